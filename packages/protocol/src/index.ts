@@ -13,3 +13,4 @@ export * from './paths.ts';
 export * from './records/generated.ts';
 export { generateRecords } from './records/generator.ts';
 export { schema } from './records/schema.ts';
+export { Secret } from './secret.ts';
