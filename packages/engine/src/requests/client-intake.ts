@@ -1,9 +1,7 @@
 import {
   type Acl,
-  assert,
   ErrorCode,
   type EventType,
-  type FrameReceiver,
   JuteReader,
   JuteWriter,
   OpCode,
@@ -11,9 +9,8 @@ import {
 } from '@meerkat/protocol';
 import { isPermitted } from '../access/permissions.ts';
 import type { Clock, ConnectionId, Network } from '../base/ports.ts';
-import { Backpressure, type Load } from '../connections/backpressure.ts';
+import { TurnClock } from '../base/turn-clock.ts';
 import { type ClientConnection, ConnectionPhase } from '../connections/client-connection.ts';
-import { ClientRequest } from '../connections/client-request.ts';
 import { ConnectionTable } from '../connections/connection-table.ts';
 import { writeNotification } from '../connections/notification.ts';
 import type { ReplySink } from '../connections/reply-sink.ts';
@@ -22,12 +19,11 @@ import type { Session } from '../sessions/session.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
 import type { EventSink } from '../transactions/transaction-applier.ts';
 import type { DigestHash } from './authenticate.ts';
-import { ReplyWriter } from './reply-writer.ts';
-import { type DispatchHost, RequestDispatcher } from './request-dispatcher.ts';
-import { RequestThrottle } from './request-throttle.ts';
+import { type ReplyHost, ReplyWriter } from './reply-writer.ts';
+import { RequestDispatcher } from './request-dispatcher.ts';
+import { type FlowHost, RequestFlow } from './request-flow.ts';
 import { ServerCounters } from './server-counters.ts';
 import { type OpeningHost, SessionOpening } from './session-opening.ts';
-import { TurnClock } from './turn-clock.ts';
 import type { WriteRoute } from './writes/write-route.ts';
 
 /** Services of the replica that `ClientIntake` uses. */
@@ -42,16 +38,13 @@ export interface IntakeHost {
 }
 
 /**
- * Handles client connections: cuts bytes into frames, opens a session with the first frame, and
- * passes the others on as requests (`NIOServerCnxn`, `ZooKeeperServer.processConnectRequest`).
+ * Handles client connections (`NIOServerCnxn`). Owns them, and delivers watch events and the
+ * answers to applied transactions.
  *
- * Owns the connections and the limits on what each may have in progress. Delivers watch events and
- * the answers to applied transactions. `session-opening.ts` opens sessions; `request-dispatcher.ts`
- * handles requests.
+ * `request-flow.ts` cuts their bytes into frames and decides when these run. `session-opening.ts`
+ * opens a session with the first frame; `request-dispatcher.ts` handles the others.
  */
-export class ClientIntake
-  implements FrameReceiver, ReplySink, EventSink, DispatchHost, OpeningHost, Load
-{
+export class ClientIntake implements ReplySink, EventSink, FlowHost, OpeningHost, ReplyHost {
   readonly connections: ConnectionTable;
   readonly replies: ReplyWriter;
   readonly counters: ServerCounters = new ServerCounters();
@@ -63,14 +56,9 @@ export class ClientIntake
   isServing = false;
   readonly #state: ReplicaState;
   readonly #host: IntakeHost;
-  readonly #request = new ClientRequest();
   readonly #sessionReader = new JuteReader();
-  #current: ClientConnection | null = null;
-  /** Whether stalled connections could continue, but this turn had no time left. */
-  #hasMoreStalled = false;
   #isReadOnly = false;
-  readonly #backpressure: Backpressure;
-  readonly #throttle: RequestThrottle;
+  readonly #flow: RequestFlow;
   readonly #dispatcher: RequestDispatcher;
   readonly #opening: SessionOpening;
 
@@ -79,13 +67,12 @@ export class ClientIntake
     this.#host = host;
     this.connections = new ConnectionTable(state.watches, state.limits.frameBytesMax);
     this.touchedSessions = new TouchedSessions(state.sessions);
-    this.#backpressure = new Backpressure(host.network, state.limits, this);
-    this.#throttle = new RequestThrottle(state.config.requestThrottle);
-    this.replies = new ReplyWriter(state, host.network, (slow) => this.#onSlowClient(slow));
+    this.replies = new ReplyWriter(state, host.network, this);
     this.clock = new TurnClock(host.clock);
     this.digestHash = host.digestHash;
     this.#dispatcher = new RequestDispatcher(state, this);
     this.#opening = new SessionOpening(state, this, this.#dispatcher);
+    this.#flow = new RequestFlow(state, host.network, this, this.#dispatcher, this.#opening);
   }
 
   /** Number of unanswered requests. */
@@ -134,10 +121,7 @@ export class ClientIntake
   onReceived(id: ConnectionId, bytes: Uint8Array, start: number, end: number): void {
     const connection = this.connections.get(id);
     if (connection === undefined || connection.phase === ConnectionPhase.closed) return;
-    this.#current = connection;
-    this.clock.refresh();
-    connection.frames.push(bytes, start, end, this);
-    this.#backpressure.check(connection);
+    this.#flow.receive(connection, bytes, start, end);
   }
 
   /** Handles the end of a connection. */
@@ -145,7 +129,7 @@ export class ClientIntake
     const connection = this.connections.get(id);
     if (connection === undefined) return;
     this.counters.connectionsEnded++;
-    this.#backpressure.forget(connection);
+    this.#flow.forget(connection);
     this.#dispatcher.waiting.remove(connection);
     this.replies.forget(connection);
     this.connections.remove(connection);
@@ -158,57 +142,19 @@ export class ClientIntake
 
   /** Ends a turn: sends replies, and resumes connections that have caught up. */
   flush(): void {
-    if (this.#throttle.size > 0) this.#runThrottled();
-    this.replies.flush();
-    this.#dispatcher.waiting.beginTurn();
-    this.#hasMoreStalled = false;
-    this.#dispatcher.isPreparing = false;
+    this.#flow.endTurn();
     if (this.#state.longLists.size > 0) this.#state.longLists.prune(this.clock.nowMs);
-    if (this.#dispatcher.waiting.stalled.size > 0) this.#resumeStalled();
-    this.#backpressure.resume();
     if (this.connections.hasWatchesOfClosed) this.connections.removeWatchesOfClosed();
   }
 
   /** Whether work is left for another turn, which should follow at once. */
   get hasMoreWork(): boolean {
-    const { isTurnSpent } = this.#dispatcher.waiting;
-    if (isTurnSpent || this.#hasMoreStalled || this.#dispatcher.isPreparing) return true;
-    return this.connections.hasWatchesOfClosed;
+    return this.#flow.hasMoreWork || this.connections.hasWatchesOfClosed;
   }
 
   /** Whether a connection waits until its client has read more. Flush again soon. */
   get hasPausedClients(): boolean {
-    return this.#dispatcher.waiting.stalled.size > 0 || this.#backpressure.hasPausedClients;
-  }
-
-  onFrame(bytes: Uint8Array, start: number, end: number): boolean {
-    const connection = this.#connection();
-    const { nowMs } = this.clock;
-    connection.stats.received++;
-    this.counters.received++;
-    this.counters.receivedBytes += end - start + frameLengthBytes;
-    if (connection.phase === ConnectionPhase.handshake) {
-      this.#opening.begin(connection, bytes, start, end);
-    } else if (connection.phase === ConnectionPhase.establishing) {
-      this.#dispatcher.keep(connection, this.#request.reset(bytes, start, end, nowMs));
-    } else if (this.#isTooLarge(end - start)) {
-      this.counters.largeRequestsRejected++;
-      this.refuse(connection, 'large-request', `a request of ${end - start} bytes`);
-    } else if (this.#throttle.mustWait(this.inProcess)) {
-      this.counters.throttleWaits++;
-      // The request can wait for longer than the session timeout.
-      const { session } = connection;
-      if (session?.closing === false) this.#dispatcher.touchSession(connection, session);
-      this.#throttle.push(connection, bytes.slice(start, end), nowMs);
-      this.#backpressure.pause(connection);
-    } else {
-      this.#dispatcher.dispatch(connection, this.#request.reset(bytes, start, end, nowMs));
-    }
-    return connection.phase !== ConnectionPhase.closed;
-  }
-
-  onBadLength(length: number): void {
-    this.refuse(this.#connection(), 'frame-length', `a frame of ${length} bytes was announced`);
+    return this.#flow.hasPausedClients;
   }
 
   /** Closes a session on behalf of the server: it has expired, or an operator asked for it. */
@@ -222,7 +168,7 @@ export class ClientIntake
       return;
     }
     if (connection !== null) connection.isExpiring = true;
-    this.#dispatcher.submit(
+    this.#dispatcher.writes.submit(
       connection,
       session,
       0,
@@ -231,21 +177,12 @@ export class ClientIntake
     );
   }
 
-  /** See `DispatchHost`. */
-  endLocalSession(connection: ClientConnection, session: Session, xid: number): void {
-    this.#state.sessions.remove(session.idHi, session.idLo);
-    const { lastProcessedZxid } = this.#state;
-    this.replies.header(connection, xid, lastProcessedZxid, ErrorCode.ok);
-    this.#dispatcher.onAnswered(connection, xid, OpCode.closeSession, this.clock.nowMs);
-    this.close(connection);
-  }
-
   /** Deletes a container or TTL znode that has become useless. */
   deleteContainer(path: string): void {
     this.clock.refresh();
     const body = new JuteWriter(path.length + 8);
     body.writeString(path);
-    this.#dispatcher.submit(
+    this.#dispatcher.writes.submit(
       null,
       null,
       0,
@@ -274,9 +211,9 @@ export class ClientIntake
       const writer = this.replies.outbox(connection);
       const frame = this.replies.begin(writer, xid, this.#state.lastProcessedZxid);
       if (error === ErrorCode.ok) writer.writeBytes(body.bytes, 0, body.length);
-      const isWrite = true;
-      this.replies.end(writer, frame, error, isWrite);
-      this.#dispatcher.onAnswered(connection, xid, type, receivedMs);
+      const isApplied = true;
+      this.replies.end(writer, frame, error, isApplied);
+      this.replies.countAnswer(connection, xid, type, receivedMs);
       this.replies.collected(body.length);
     }
     if (type === OpCode.closeSession) this.close(connection);
@@ -343,81 +280,12 @@ export class ClientIntake
     this.onClosed(connection.id);
   }
 
-  /**
-   * Checks `largeRequestThreshold` and `largeRequestMaxBytes`
-   * (`checkRequestSizeWhenReceivingMessage`).
-   */
-  #isTooLarge(length: number): boolean {
-    const { largeRequestThresholdBytes, largeRequestBytesMax } = this.#state.config;
-    if (largeRequestThresholdBytes < 0 || length <= largeRequestThresholdBytes) return false;
-    return this.#dispatcher.pipeline.largeBytes + length > largeRequestBytesMax;
-  }
-
-  /** Runs requests that the throttle held back, as far as there is room. */
-  #runThrottled(): void {
-    this.clock.refresh();
-    while (this.#throttle.hasReady(this.inProcess)) {
-      const { connection, bytes, receivedMs } = this.#throttle.shift();
-      const request = this.#request.reset(bytes, 0, bytes.length, receivedMs);
-      const decision = this.#throttle.check(connection, request, this.clock.nowMs);
-      if (decision === 'drop') {
-        this.counters.staleRequestsDropped++;
-        this.close(connection);
-        continue;
-      }
-      this.#current = connection;
-      this.#dispatcher.isOverdue = decision === 'refuse';
-      this.#dispatcher.dispatch(connection, request);
-      this.#dispatcher.isOverdue = false;
-    }
-  }
-
-  /**
-   * Resumes reads that waited until their client had read earlier answers. Handles a limited
-   * number: the system may accept answers as fast as they come, in particular for a client that is
-   * gone.
-   */
-  #resumeStalled(): void {
-    this.clock.refresh();
-    const { stalled } = this.#dispatcher.waiting;
-    const endMs = this.#host.clock.monotonicMs() + this.#state.limits.sliceMs;
-    // A connection that stalls again goes to the end, so that each gets its turn.
-    let left = stalled.size;
-    for (const connection of stalled) {
-      if (left-- === 0 || this.#dispatcher.waiting.isTurnSpent) return;
-      for (let rounds = 0; rounds < roundsPerTurn; rounds++) {
-        if (!connection.isStalled || this.#backpressure.isSlow(connection)) break;
-        if (this.#dispatcher.waiting.isTurnSpent) return;
-        this.#dispatcher.waiting.resume(connection);
-        this.replies.sendNow(connection);
-        if (this.#host.clock.monotonicMs() < endMs) continue;
-        this.#hasMoreStalled = true;
-        return;
-      }
-    }
-  }
-
-  /** Pauses a connection whose client reads more slowly than it asks, and cuts it in the end. */
-  #onSlowClient(connection: ClientConnection): void {
-    const unsent = this.#host.network.unsentBytes(connection.id);
-    if (this.#backpressure.isOverLimit(connection, unsent)) {
-      this.counters.slowClientsCut++;
-      this.#host.notice('slow-client', connection, `it has not read ${unsent} bytes`);
-      this.#host.network.destroy(connection.id);
-      this.onClosed(connection.id);
-    } else if (this.#backpressure.isSlow(connection)) {
-      this.#backpressure.pause(connection);
-    }
-  }
-
-  #connection(): ClientConnection {
-    assert(this.#current !== null, 'a connection is being served');
-    return this.#current;
+  /** See `ReplyHost`. */
+  onSlowClient(connection: ClientConnection): void {
+    this.#flow.onSlowClient(connection);
   }
 }
 
-/** Limit for the answers to one connection in a turn, as a multiple of `unreadBytesMax`. */
-const roundsPerTurn = 16;
 /** Size of the length in front of each frame. */
 const frameLengthBytes = 4;
 const none = new Uint8Array(0);

@@ -1,8 +1,20 @@
-import { ErrorCode, type JuteWriter } from '@meerkat/protocol';
+import { ErrorCode, type JuteWriter, OpCode } from '@meerkat/protocol';
 import type { Network } from '../base/ports.ts';
+import type { TurnClock } from '../base/turn-clock.ts';
 import type { ClientConnection } from '../connections/client-connection.ts';
+import type { ClientRequest } from '../connections/client-request.ts';
 import { OutboxPool } from '../connections/outbox.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
+import { isWrite } from './operations.ts';
+import type { ServerCounters } from './server-counters.ts';
+
+/** Services of `ClientIntake` that `ReplyWriter` uses. */
+export interface ReplyHost {
+  readonly clock: TurnClock;
+  readonly counters: ServerCounters;
+  /** The network has not taken all replies of a connection. */
+  onSlowClient(connection: ClientConnection): void;
+}
 
 /**
  * Collects replies for each connection, and sends them with one network operation per connection
@@ -24,16 +36,12 @@ export class ReplyWriter {
   #collectedBytes = 0;
   #speaking: ClientConnection[] = [];
   #flushing: ClientConnection[] = [];
-  readonly #onTooSlow: (connection: ClientConnection) => void;
+  readonly #host: ReplyHost;
 
-  constructor(
-    state: ReplicaState,
-    network: Network,
-    onTooSlow: (connection: ClientConnection) => void,
-  ) {
+  constructor(state: ReplicaState, network: Network, host: ReplyHost) {
     this.#state = state;
     this.#network = network;
-    this.#onTooSlow = onTooSlow;
+    this.#host = host;
   }
 
   /** Returns the buffer for this turn's replies to a connection. */
@@ -65,12 +73,12 @@ export class ReplyWriter {
    *
    * @returns the error code that is sent
    */
-  end(writer: JuteWriter, frame: number, error: ErrorCode, isWrite = false): ErrorCode {
+  end(writer: JuteWriter, frame: number, error: ErrorCode, isApplied = false): ErrorCode {
     const bytesMax = this.#state.limits.responseBytesMax;
     let sent = error;
     if (sent !== ErrorCode.ok) {
       writer.length = frame + replyHeadBytes;
-    } else if (writer.length - frame - 4 > bytesMax && !isWrite) {
+    } else if (writer.length - frame - 4 > bytesMax && !isApplied) {
       writer.length = frame + replyHeadBytes;
       sent = ErrorCode.marshallingError;
       this.oversizedAnswers++;
@@ -86,6 +94,36 @@ export class ReplyWriter {
   header(connection: ClientConnection, xid: number, zxid: number, error: ErrorCode): void {
     const writer = this.outbox(connection);
     this.end(writer, this.begin(writer, xid, zxid), error);
+  }
+
+  /** Answers a request with an error now. */
+  answerError(connection: ClientConnection, request: ClientRequest, error: ErrorCode): void {
+    this.header(connection, request.xid, this.#state.lastProcessedZxid, error);
+    this.answered(connection, request);
+  }
+
+  /** Counts an answered request, after its reply was written. */
+  answered(connection: ClientConnection, { xid, type, receivedMs }: ClientRequest): void {
+    this.countAnswer(connection, xid, type, receivedMs);
+  }
+
+  /** Like `answered`, when the bytes of the request are gone. */
+  countAnswer(connection: ClientConnection, xid: number, type: OpCode, receivedMs: number): void {
+    const latencyMs = this.#host.clock.nowMs > receivedMs ? this.#host.clock.nowMs - receivedMs : 0;
+    const { counters } = this.#host;
+    counters.answeredAfter(latencyMs, isWrite(type));
+    if (type !== OpCode.ping) counters.responseBytes += this.sizes.last;
+    const { stats } = connection;
+    stats.sent++;
+    stats.lastType = type;
+    stats.lastXid = xid;
+    stats.lastZxid = this.#state.lastProcessedZxid;
+    stats.lastResponseMs = this.#host.clock.nowMs;
+    stats.lastLatencyMs = latencyMs;
+    stats.answered++;
+    stats.totalLatencyMs += latencyMs;
+    if (latencyMs < stats.minLatencyMs) stats.minLatencyMs = latencyMs;
+    if (latencyMs > stats.maxLatencyMs) stats.maxLatencyMs = latencyMs;
   }
 
   /** Resets the counters, for `srst`. */
@@ -135,7 +173,7 @@ export class ReplyWriter {
     connection.outbox = null;
     const reusable = this.#network.send(connection.id, writer.bytes, 0, writer.length);
     if (reusable) this.#pool.release(writer);
-    else this.#onTooSlow(connection);
+    else this.#host.onSlowClient(connection);
   }
 
   #count(length: number): void {

@@ -7,6 +7,7 @@
  * rules for the first frame.
  */
 import { assert, JuteError, JuteReader, JuteWriter, OpCode } from '@meerkat/protocol';
+import type { TurnClock } from '../base/turn-clock.ts';
 import { type ClientConnection, ConnectionPhase } from '../connections/client-connection.ts';
 import type { ConnectionTable } from '../connections/connection-table.ts';
 import type { Session } from '../sessions/session.ts';
@@ -15,7 +16,6 @@ import { checkHandshake, writeHandshakeAnswer } from './handshake.ts';
 import type { ReplyWriter } from './reply-writer.ts';
 import type { RequestDispatcher } from './request-dispatcher.ts';
 import type { ServerCounters } from './server-counters.ts';
-import type { TurnClock } from './turn-clock.ts';
 
 /** Services of `ClientIntake` that `SessionOpening` uses. */
 export interface OpeningHost {
@@ -92,7 +92,7 @@ export class SessionOpening {
     const body = this.#body.clear();
     body.writeInt(connection.sessionTimeoutMs);
     const reader = this.#reader.reset(body.bytes, 0, body.length);
-    this.#dispatcher.submit(connection, session, 0, OpCode.createSession, reader);
+    this.#dispatcher.writes.submit(connection, session, 0, OpCode.createSession, reader);
   }
 
   /** A local session is known to this member only. */

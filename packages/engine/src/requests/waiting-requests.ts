@@ -96,6 +96,15 @@ export class WaitingRequests {
     if (mayBeWrite) connection.deferredWrites++;
   }
 
+  /** Answers an error after the connection's earlier requests. */
+  answerErrorInOrder(connection: ClientConnection, request: ClientRequest, error: ErrorCode): void {
+    if (connection.pendingWrites === 0 && connection.deferredCount === 0) {
+      return this.#host.replies.answerError(connection, request, error);
+    }
+    const mayBeWrite = false;
+    this.defer(connection, request, mayBeWrite, error);
+  }
+
   /** Runs the requests that waited for the transaction applied last. */
   drain(connection: ClientConnection): void {
     this.#drainUpTo(connection, this.#host.pending.oldestSequence);

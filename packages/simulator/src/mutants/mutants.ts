@@ -243,7 +243,7 @@ export const mutants: readonly Mutant[] = [
     name: 'reads-overtake-writes',
     fault: "reads do not wait for the same connection's writes",
     package: 'engine',
-    file: 'requests/request-dispatcher.js',
+    file: 'requests/read-dispatcher.js',
     find: 'if (connection.pendingWrites > 0 || connection.deferredCount > 0) {',
     replace: 'if (connection.deferredCount > 0) {',
   },

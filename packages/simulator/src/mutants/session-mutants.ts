@@ -9,7 +9,7 @@ export const sessionMutants: readonly Mutant[] = [
     name: 'multi-does-not-upgrade',
     fault: 'a multi that creates an ephemeral znode leaves a local session local',
     package: 'engine',
-    file: 'requests/local-session-rules.js',
+    file: 'requests/writes/local-session-rules.js',
     find: 'if (isEphemeral(readFlags(reader)))\n                    return true;',
     replace: 'readFlags(reader);',
   },

@@ -1,6 +1,6 @@
 /** Finds requests that need a global session (`QuorumZooKeeperServer.checkUpgradeSession`). */
 import { CreateFlag, JuteError, type JuteReader, OpCode } from '@meerkat/protocol';
-import { readAclVector } from '../access/acl-wire.ts';
+import { readAclVector } from '../../access/acl-wire.ts';
 
 /**
  * Whether a request creates an ephemeral znode, possibly within a multi. As in Java, createTTL does

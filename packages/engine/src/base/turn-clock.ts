@@ -1,4 +1,4 @@
-import type { Clock } from '../base/ports.ts';
+import type { Clock } from './ports.ts';
 
 /** The time of a turn. The clock is read once for all requests that arrive together. */
 export class TurnClock {

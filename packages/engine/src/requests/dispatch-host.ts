@@ -1,0 +1,32 @@
+import type { TurnClock } from '../base/turn-clock.ts';
+import type { ClientConnection } from '../connections/client-connection.ts';
+import type { TouchedSessions } from '../connections/touched-sessions.ts';
+import type { DigestHash } from './authenticate.ts';
+import type { ReplyWriter } from './reply-writer.ts';
+import type { ServerCounters } from './server-counters.ts';
+import type { WaitingRequests } from './waiting-requests.ts';
+import type { WriteRoute } from './writes/write-route.ts';
+
+/** Services of `ClientIntake` that the dispatchers use. */
+export interface DispatchHost {
+  readonly digestHash: DigestHash;
+  readonly replies: ReplyWriter;
+  readonly counters: ServerCounters;
+  readonly clock: TurnClock;
+  /** Sessions to report to the leader. */
+  readonly touchedSessions: TouchedSessions;
+  /** Reports a client's behaviour that deserves a log line, once per kind. */
+  notice(kind: string, connection: ClientConnection, detail: string): void;
+  /** Closes a connection after sending what was written so far. */
+  close(connection: ClientConnection): void;
+  /** Closes a connection without an answer, counts it, and reports the reason once. */
+  refuse(connection: ClientConnection, kind: string, detail: string): void;
+}
+
+/** The two queues that keep the requests of a connection in order. */
+export interface RequestOrder {
+  /** Writes whose transactions are not applied yet. */
+  readonly pipeline: WriteRoute;
+  /** Requests that have not run yet. */
+  readonly waiting: WaitingRequests;
+}

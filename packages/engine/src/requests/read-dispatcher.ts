@@ -1,0 +1,150 @@
+import { ErrorCode, JuteError, JuteReader, OpCode } from '@meerkat/protocol';
+import type { ClientConnection } from '../connections/client-connection.ts';
+import { type ClientRequest, requestHeaderBytes } from '../connections/client-request.ts';
+import type { ReplicaState } from '../transactions/replica-state.ts';
+import type { DispatchHost, RequestOrder } from './dispatch-host.ts';
+import { findReadOperation, isLong } from './operations.ts';
+import { isAnswerReady } from './reads/read-operations.ts';
+import { describeRequest } from './reads/request-text.ts';
+import { setWatches } from './reads/watch-operations.ts';
+import { deferInParts, watchPart } from './watch-parts.ts';
+
+/** Answers reads from the applied state (`FinalRequestProcessor`), now or when their turn comes. */
+export class ReadDispatcher {
+  /** Whether part of a list of children was collected in this turn. */
+  isPreparing = false;
+  readonly #state: ReplicaState;
+  readonly #host: DispatchHost;
+  readonly #order: RequestOrder;
+  /** Looks into waiting requests. */
+  readonly #aheadReader = new JuteReader();
+
+  constructor(state: ReplicaState, host: DispatchHost, order: RequestOrder) {
+    this.#state = state;
+    this.#host = host;
+    this.#order = order;
+  }
+
+  /** Answers a read, or stores it if it has to wait. */
+  dispatch(connection: ClientConnection, request: ClientRequest): void {
+    if (request.wasDeferred || !this.#deferRead(connection, request)) {
+      this.#read(connection, request);
+    }
+  }
+
+  /** See `WaitingHost`. */
+  isAnswerReady(
+    connection: ClientConnection,
+    bytes: Uint8Array,
+    start: number,
+    end: number,
+  ): boolean {
+    // The request arrived before its session, and was not checked yet. `dispatch` refuses it.
+    if (end - start < requestHeaderBytes) return true;
+    const type = this.#aheadReader.reset(bytes, start + 4, end).readInt() as OpCode;
+    if (type !== OpCode.getChildren && type !== OpCode.getChildren2) return true;
+    const record = start + requestHeaderBytes;
+    const { nowMs } = this.#host.clock;
+    if (isAnswerReady(this.#state, connection, type, bytes, record, end, nowMs)) return true;
+    this.isPreparing = true;
+    return false;
+  }
+
+  /** Stores a read that cannot run now. Returns false when it can. */
+  #deferRead(connection: ClientConnection, request: ClientRequest): boolean {
+    const { waiting } = this.#order;
+    if (deferInParts(waiting, connection, request)) return true;
+    const isLongRead = isLong(request.type);
+    if (connection.pendingWrites > 0 || connection.deferredCount > 0) {
+      // The answers to writes cannot wait for many long reads, so the writes wait instead.
+      const holdsWrites = isLongRead && connection.deferredCount >= longDeferredMax;
+      waiting.defer(connection, request, holdsWrites);
+      return true;
+    }
+    const mustWait =
+      waiting.mustReadFirst(connection) ||
+      (isLongRead && (waiting.isTurnSpent || !this.#isReadReady(connection, request)));
+    if (!mustWait) return false;
+    waiting.defer(connection, request, false);
+    waiting.stall(connection);
+    return true;
+  }
+
+  #isReadReady(connection: ClientConnection, request: ClientRequest): boolean {
+    return this.isAnswerReady(connection, request.reader.bytes, request.start, request.end);
+  }
+
+  #read(connection: ClientConnection, request: ClientRequest): void {
+    const { xid, type, reader } = request;
+    if (type === watchPart) return this.#setWatchPart(connection, reader);
+    const operation = findReadOperation(type);
+    if (operation === undefined && type !== OpCode.setWatches && type !== OpCode.setWatches2) {
+      if (type === OpCode.check && this.#order.pipeline.isReadOnly) {
+        return this.#host.replies.answerError(connection, request, ErrorCode.notReadOnly);
+      }
+      return this.rejectUnknown(connection, request);
+    }
+    const record = reader.position;
+    const writer = this.#host.replies.outbox(connection);
+    const zxid = this.#state.lastProcessedZxid;
+    const before = writer.length;
+    const startMs = isLong(type) ? this.#host.clock.monotonicMs() : -1;
+    let frame = before;
+    let error: ErrorCode;
+    try {
+      if (operation === undefined) {
+        const lists = type === OpCode.setWatches ? 3 : 5;
+        this.#order.waiting.spend(reader.remaining, 0);
+        error = setWatches(this.#state, connection, reader, writer, lists);
+        if (connection.hasRefusedWatches) error = ErrorCode.systemError;
+        connection.hasRefusedWatches = false;
+        frame = this.#host.replies.begin(writer, xid, zxid);
+      } else {
+        frame = this.#host.replies.begin(writer, xid, zxid);
+        error = operation(this.#state, connection, reader, writer);
+      }
+    } catch (cause) {
+      if (!(cause instanceof JuteError)) throw cause;
+      this.#host.counters.malformed++;
+      this.#host.notice('malformed', connection, cause.message);
+      writer.length = before;
+      frame = this.#host.replies.begin(writer, xid, zxid);
+      error = ErrorCode.marshallingError;
+    }
+    if (error === ErrorCode.systemError) {
+      const { watches } = this.#state;
+      const detail =
+        `the client has ${watches.watchCountOf(connection.slot)} of ${watches.watchCount} watches, ` +
+        `whose paths take ${watches.pathBytes} bytes`;
+      this.#host.notice('watches-full', connection, detail);
+    }
+    const length = writer.length - frame;
+    const sent = this.#host.replies.end(writer, frame, error);
+    if (sent !== error) {
+      const description = describeRequest(type, reader.bytes, record, reader.end);
+      const detail = `the answer to ${description} has ${length} bytes, more than maxResponseBytes`;
+      this.#host.notice('long-response', connection, detail);
+    }
+    if (startMs >= 0) this.#order.waiting.spend(0, this.#host.clock.monotonicMs() - startMs);
+    this.#host.replies.answered(connection, request);
+  }
+
+  /** Runs one part of a long setWatches, which has no reply of its own. */
+  #setWatchPart(connection: ClientConnection, reader: JuteReader): void {
+    this.#order.waiting.spend(reader.remaining, 0);
+    const events = this.#host.replies.outbox(connection);
+    const error = setWatches(this.#state, connection, reader, events, 5);
+    if (error !== ErrorCode.ok) connection.hasRefusedWatches = true;
+  }
+
+  /** Java answers with zxid -1 and closes the connection (`UnimplementedRequestProcessor.java`). */
+  rejectUnknown(connection: ClientConnection, { xid, type }: ClientRequest): void {
+    this.#host.counters.unknownOperations++;
+    this.#host.notice('unknown-operation', connection, `operation code ${type}`);
+    this.#host.replies.header(connection, xid, -1, ErrorCode.unimplemented);
+    this.#host.close(connection);
+  }
+}
+
+/** Number of waiting requests of a connection above which a long read holds back later writes. */
+const longDeferredMax = 64;

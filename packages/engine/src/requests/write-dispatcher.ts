@@ -1,0 +1,155 @@
+import { ErrorCode, JuteError, JuteReader, JuteWriter, OpCode } from '@meerkat/protocol';
+import type { ClientConnection } from '../connections/client-connection.ts';
+import type { ClientRequest } from '../connections/client-request.ts';
+import type { Session } from '../sessions/session.ts';
+import type { ReplicaState } from '../transactions/replica-state.ts';
+import type { DispatchHost, RequestOrder } from './dispatch-host.ts';
+import { eagerRefusal } from './writes/eager-refusal.ts';
+import { createsEphemeral } from './writes/local-session-rules.ts';
+import type { WriteRequest } from './writes/write-route.ts';
+
+/** Passes writes to the write route, and answers those that need no transaction. */
+export class WriteDispatcher {
+  readonly #state: ReplicaState;
+  readonly #host: DispatchHost;
+  readonly #order: RequestOrder;
+  readonly #write: WriteRequest = {
+    connection: null,
+    sessionHi: 0,
+    sessionLo: 0,
+    authIds: [],
+    xid: 0,
+    type: OpCode.error,
+    receivedMs: 0,
+    largeBytes: 0,
+    owner: null,
+  };
+
+  constructor(state: ReplicaState, host: DispatchHost, order: RequestOrder) {
+    this.#state = state;
+    this.#host = host;
+    this.#order = order;
+  }
+
+  /** Submits a client's write, or stores it behind the connection's waiting requests. */
+  dispatch(connection: ClientConnection, session: Session, request: ClientRequest): void {
+    if ((connection.deferredWrites > 0 || connection.isStalled) && !request.wasDeferred) {
+      const mayBeWrite = true;
+      return this.#order.waiting.defer(connection, request, mayBeWrite);
+    }
+    if (this.#refusesEagerly(connection, request)) return;
+    if (session.isLocal && this.#handleLocalSession(connection, session, request)) return;
+    this.#submitRequest(connection, session, request);
+  }
+
+  /**
+   * Answers a write that fails without a proposal (`enableEagerACLCheck`). Behind other writes of
+   * the connection the leader decides, because they may change the permission. Java checks these as
+   * well, and answers out of order.
+   */
+  #refusesEagerly(connection: ClientConnection, request: ClientRequest): boolean {
+    const { ensemble } = this.#state.config;
+    if (ensemble === null || !ensemble.eagerAclCheck || this.#order.pipeline.isReadOnly)
+      return false;
+    if (connection.pendingWrites > 0 || connection.deferredCount > 0) return false;
+    const error = eagerRefusal(this.#state, connection, request.type, request.reader);
+    if (error === ErrorCode.ok) return false;
+    this.#host.replies.header(connection, request.xid, 0, error);
+    this.#host.replies.answered(connection, request);
+    return true;
+  }
+
+  /**
+   * Handles requests of a local session that are not proposed as they are: closeSession, writes
+   * without a leader, and ephemeral znodes, which need a global session
+   * (`QuorumZooKeeperServer.checkUpgradeSession`).
+   *
+   * @returns whether the request was handled
+   */
+  #handleLocalSession(
+    connection: ClientConnection,
+    session: Session,
+    request: ClientRequest,
+  ): boolean {
+    const { type, wasDeferred } = request;
+    if (type === OpCode.closeSession) {
+      const isInTurn = connection.pendingWrites === 0 && connection.deferredCount === 0;
+      if (wasDeferred || isInTurn) this.#endLocalSession(connection, session, request);
+      else this.#order.waiting.defer(connection, request, true);
+      return true;
+    }
+    let error: ErrorCode = ErrorCode.ok;
+    if (this.#order.pipeline.isReadOnly) error = ErrorCode.notReadOnly;
+    else if (!createsEphemeral(type, request.reader)) return false;
+    else if (this.#state.config.ensemble?.localSessionsUpgradingEnabled === true) {
+      this.#upgradeSession(connection, session);
+      return false;
+    } else if (type === OpCode.multi || this.#order.pipeline.ownsSessions) {
+      // The transaction fails, or one operation of the multi.
+      return false;
+    } else error = ErrorCode.ephemeralOnLocalSession;
+    this.#fail(connection, request, error);
+    return true;
+  }
+
+  #endLocalSession(connection: ClientConnection, session: Session, request: ClientRequest): void {
+    this.#state.sessions.remove(session.idHi, session.idLo);
+    this.#host.replies.header(connection, request.xid, this.#state.lastProcessedZxid, ErrorCode.ok);
+    this.#host.replies.answered(connection, request);
+    this.#host.close(connection);
+  }
+
+  /** Makes a session global, with a createSession before the write that needs it. */
+  #upgradeSession(connection: ClientConnection, session: Session): void {
+    this.#state.sessions.upgrade(session);
+    const body = new JuteWriter(4);
+    body.writeInt(session.timeoutMs);
+    const reader = new JuteReader(body.bytes, 0, body.length);
+    this.submit(connection, session, 0, OpCode.createSession, reader);
+  }
+
+  /** Answers a write with an error, in order with the connection's other writes. */
+  #fail(connection: ClientConnection, request: ClientRequest, error: ErrorCode): void {
+    if (request.wasDeferred) this.#host.replies.answerError(connection, request, error);
+    else this.#order.waiting.answerErrorInOrder(connection, request, error);
+  }
+
+  #submitRequest(connection: ClientConnection, session: Session, request: ClientRequest): void {
+    const { xid, type, reader, receivedMs } = request;
+    try {
+      this.submit(connection, session, xid, type, reader, receivedMs);
+    } catch (error) {
+      if (!(error instanceof JuteError)) throw error;
+      this.#host.counters.malformed++;
+      this.#host.notice('malformed', connection, error.message);
+      this.#fail(connection, request, ErrorCode.marshallingError);
+    }
+  }
+
+  /**
+   * Passes a write of a client or of the server to the write route.
+   * @throws JuteError
+   */
+  submit(
+    connection: ClientConnection | null,
+    session: Session | null,
+    xid: number,
+    type: OpCode,
+    reader: JuteReader,
+    receivedMs: number = this.#host.clock.nowMs,
+  ): void {
+    const write = this.#write;
+    write.connection = connection;
+    write.sessionHi = session?.idHi ?? 0;
+    write.sessionLo = session?.idLo ?? 0;
+    write.authIds = connection?.authIds ?? [];
+    write.xid = xid;
+    write.type = type;
+    write.receivedMs = receivedMs;
+    const { largeRequestThresholdBytes } = this.#state.config;
+    const isLarge =
+      largeRequestThresholdBytes >= 0 && reader.remaining > largeRequestThresholdBytes;
+    write.largeBytes = isLarge ? reader.remaining : 0;
+    this.#order.pipeline.prepare(write, reader, this.#host.clock.wallMs);
+  }
+}
