@@ -7,10 +7,11 @@ const testSource = '[.]test[.]ts$|/src/.*testing/';
 /** @type {Record<string, readonly string[]>} */
 const mayImport = {
   protocol: [],
+  sasl: ['protocol'],
   engine: ['protocol'],
-  server: ['protocol', 'engine'],
-  client: ['protocol'],
-  cli: ['protocol', 'client', 'server', 'testing'],
+  server: ['protocol', 'sasl', 'engine'],
+  client: ['protocol', 'sasl'],
+  cli: ['protocol', 'sasl', 'client', 'server', 'testing'],
   simulator: ['protocol', 'engine', 'client'],
   testing: ['protocol', 'engine', 'server', 'client', 'simulator'],
 };

@@ -18,6 +18,8 @@ await build({
   entryPoints: [join(dist, 'run-server.js')],
   outfile,
   bundle: true,
+  // Loaded only by servers whose settings need them.
+  external: ['@meerkat/sasl'],
   platform: 'node',
   format: 'esm',
   target: 'node20.19',

@@ -3,12 +3,15 @@
  */
 export {
   AddWatchMode,
+  type DigestCredential,
   ErrorCode,
   errorName,
   errorTable,
   formatLong,
   formatZxid,
   Perms,
+  type SaslClientStep,
+  SaslError,
 } from '@meerkat/protocol';
 export {
   type Acl,
@@ -29,8 +32,10 @@ export type {
   Clock,
   HostCallback,
   HostPort,
+  KerberosCredential,
   Random,
   Resolver,
+  SaslMechanism,
   SrvCallback,
   SrvRecord,
   Stream,
@@ -81,7 +86,7 @@ export type {
 } from './requests/hooks.ts';
 export type { RequestOptions } from './requests/request.ts';
 export { type RunOptions, runWithSession, type SessionWork } from './run-with-session.ts';
-export { type SaslCredential, SaslError } from './sasl/digest-md5.ts';
+export type { SaslCredential } from './sasl/mechanism.ts';
 export { type ConnectTarget, formatServer, parseConnectString } from './servers/connect-string.ts';
 export type { SessionTicket } from './session/handshake.ts';
 export {

@@ -16,6 +16,8 @@ export type PeerName =
   | 'curator'
   | 'curator-x-discovery'
   | 'kazoo'
+  | 'pure-sasl'
+  | 'krb5kdc'
   | 'libzookeeper_mt'
   | 'netty-codec.jar'
   | 'keytool'
@@ -72,6 +74,10 @@ const detectors: Record<PeerName, () => boolean> = {
   'curator-x-discovery': () => existsSync(`${javaLibraries}/curator-x-discovery.jar`),
   mariadb: () => existsSync('/usr/sbin/mariadbd'),
   kazoo: () => existsSync(pythonPath) && runs(pythonPath, ['-c', 'import kazoo']),
+  'pure-sasl': () => runs(pythonPath, ['-c', 'import puresasl, kerberos']),
+  krb5kdc: () =>
+    ['/usr/sbin/krb5kdc', '/usr/sbin/kadmin.local', '/usr/bin/kinit'].every(existsSync) &&
+    resolves('koffi'),
   libzookeeper_mt: () =>
     existsSync('/usr/include/zookeeper/zookeeper.h') && runs('gcc', ['--version']),
   'netty-codec.jar': () => existsSync(`${javaLibraries}/netty-codec.jar`),

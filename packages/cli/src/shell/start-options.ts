@@ -4,6 +4,7 @@ import { CliError, invalidInvocation } from './cli-error.ts';
 import { clientOptionsOf } from './client-properties.ts';
 import { parseWhole } from './command.ts';
 import { parseProperties } from './properties.ts';
+import { saslOptionsOf } from './sasl-properties.ts';
 
 /** The parsed options of `meerkat shell`. */
 export interface StartOptions {
@@ -77,7 +78,7 @@ export function parseStartOptions(
   }
   // As in Java, the file has precedence over the flags.
   const properties = new Map([...systemProperties(flags), ...configured]);
-  client = { ...clientOptionsOf(properties), ...client };
+  client = { ...clientOptionsOf(properties), ...saslOptionsOf(properties), ...client };
   return { connectString, client, waitForConnection, showHelp, words: args.slice(at) };
 }
 

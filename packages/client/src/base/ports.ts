@@ -1,3 +1,5 @@
+import type { SaslClientStep } from '@meerkat/protocol';
+
 /**
  * The client's access to its environment: streams, time, randomness and DNS. `node/` implements
  * them on Node, `testing/` and the simulator in memory with virtual time.
@@ -11,6 +13,8 @@ export interface ClientPorts {
   readonly random: Random;
   /** Without it `dns-srv://` is an error, and the transport receives names instead of addresses. */
   readonly resolver?: Resolver;
+  /** Starts a GSSAPI exchange with the server on `host`. Without it, GSSAPI fails. */
+  readonly kerberos?: (credential: KerberosCredential, host: string) => SaslMechanism;
 }
 
 /** A server of the connect string. */
@@ -94,4 +98,30 @@ export interface Clock {
 export interface Random {
   /** A whole number n with 0 <= n < bound. `bound` is at most 2^32. */
   below(bound: number): number;
+}
+
+/** Credentials for SASL GSSAPI, which needs the package `koffi` and MIT Kerberos. */
+export interface KerberosCredential {
+  readonly mechanism: 'GSSAPI';
+  /** The client's principal. Default: that of the ticket cache, or the first of the keytab. */
+  readonly principal?: string | undefined;
+  /** Path of a keytab, with which the client gets and renews its tickets. Default: none. */
+  readonly keytab?: string | undefined;
+  /** The ticket cache, if there is no keytab. Default: that of `kinit`. */
+  readonly ticketCache?: string | undefined;
+  /** A server has to prove `<service>/<its host in the connect string>`. Default `zookeeper`. */
+  readonly service?: string | undefined;
+  /** The principal of all servers, if they share one. Replaces `service`. */
+  readonly serverPrincipal?: string | undefined;
+}
+
+/** The client's side of one SASL exchange. */
+export interface SaslMechanism {
+  /**
+   * Handles a token of the server; the first one is empty. A `SaslError` ends the session, any
+   * other error only the connection.
+   */
+  step(token: Uint8Array): Promise<SaslClientStep>;
+  /** Ends the exchange, also during a step. Idempotent. */
+  close(): void;
 }

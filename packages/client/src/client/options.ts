@@ -5,7 +5,7 @@ import { type ClientLimits, defaultLimits } from '../base/limits.ts';
 import type { ListenerErrorHandler } from '../base/listeners.ts';
 import type { Credential } from '../requests/credentials.ts';
 import type { ClientHooks } from '../requests/hooks.ts';
-import type { SaslCredential } from '../sasl/digest-md5.ts';
+import type { SaslCredential } from '../sasl/mechanism.ts';
 import { parseConnectString } from '../servers/connect-string.ts';
 import type { SessionTicket } from '../session/handshake.ts';
 import type { SessionSettings } from '../session/session-settings.ts';
@@ -32,7 +32,9 @@ export interface ClientOptions extends Partial<ClientLimits> {
   readonly canBeReadOnly?: boolean;
   /** Credentials, sent at the start of every connection. `addAuth` adds more. */
   readonly auth?: readonly Credential[];
-  /** User for SASL DIGEST-MD5, authenticated at the start of every connection. Default: no SASL. */
+  /**
+   * Password or Kerberos credentials, proved at the start of every connection. Default: no SASL.
+   */
   readonly sasl?: SaslCredential;
   /** Time limit of calls without an own `timeoutMs`, ms. Default: no limit. */
   readonly requestTimeoutMs?: number;
@@ -163,7 +165,16 @@ function validHooks(hooks: ClientHooks): ClientHooks {
 }
 
 function validSasl(sasl: SaslCredential): SaslCredential {
-  const { username, password } = sasl;
+  if (sasl.mechanism === 'GSSAPI') {
+    for (const [name, value] of Object.entries(sasl)) {
+      if (value !== undefined && (typeof value !== 'string' || value === ''))
+        throw badOption(`sasl.${name}`, value, 'a string that is not empty');
+    }
+    return { ...sasl };
+  }
+  const { mechanism = 'DIGEST-MD5', username, password } = sasl;
+  if (mechanism !== 'DIGEST-MD5')
+    throw badOption('sasl.mechanism', mechanism, 'DIGEST-MD5 or GSSAPI');
   if (typeof username !== 'string' || username === '')
     throw badOption('sasl.username', username, 'a user name');
   // The password is a secret and must not appear in the message.

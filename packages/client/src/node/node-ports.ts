@@ -3,9 +3,10 @@ import dns from 'node:dns';
 import { createConnection } from 'node:net';
 import { performance } from 'node:perf_hooks';
 import type { ClientPorts, HostPort, Stream, StreamHandler } from '../base/ports.ts';
+import { kerberos } from './kerberos.ts';
 import { SocketStream } from './socket-stream.ts';
 
-/** The client's ports on Node: TCP, monotonic time, random numbers and DNS. */
+/** The client's ports on Node: TCP, monotonic time, random numbers, Kerberos and DNS. */
 export const nodePorts: ClientPorts = {
   transport: { dial },
   clock: {
@@ -17,6 +18,7 @@ export const nodePorts: ClientPorts = {
     endOfTurn: (callback) => queueMicrotask(() => process.nextTick(callback)),
   },
   random: { below: (bound) => randomInt(bound) },
+  kerberos,
   resolver: {
     resolveHost: (name, callback) => {
       dns.lookup(name, { all: true }, (error, found) => {

@@ -1,48 +1,73 @@
-import { ErrorCode, type JuteReader, JuteWriter, OpCode } from '@meerkat/protocol';
+import {
+  ErrorCode,
+  type JuteReader,
+  JuteWriter,
+  OpCode,
+  type SaslClientStep,
+  SaslError,
+} from '@meerkat/protocol';
 import { ProtocolError } from '../base/errors.ts';
-import type { Random, Stream } from '../base/ports.ts';
-import { DigestMd5, type SaslCredential, SaslError } from './digest-md5.ts';
+import type { SaslMechanism, Stream } from '../base/ports.ts';
 
 /**
- * SASL authentication on a new connection, before all other requests. Sends an empty token, then
- * the responses to the server's tokens, as requests of type 102 (`ZooKeeperSaslClient.java`).
+ * SASL authentication on a new connection, before all other requests. Sends the tokens of a
+ * mechanism as requests of type 102 (`ZooKeeperSaslClient.java`).
  */
 export class SaslExchange {
-  readonly #mechanism: DigestMd5;
+  readonly #mechanism: SaslMechanism;
   readonly #stream: Stream;
+  readonly #done: (error: Error | null) => void;
   #xid = 0;
-
-  constructor(credential: SaslCredential, random: Random, stream: Stream) {
-    this.#mechanism = new DigestMd5(credential, random);
-    this.#stream = stream;
-    this.#send(new Uint8Array(0));
-  }
+  #waitsFor: 'mechanism' | 'token' | 'acceptance' | 'nothing' = 'mechanism';
 
   /**
-   * Handles a reply.
-   *
-   * @returns true when the authentication is complete
-   * @throws SaslError when the authentication failed; ProtocolError | JuteError when the reply is
-   * malformed
+   * @param done called once, and not after `close`; a `SaslError` means that retrying is useless
    */
-  onReply(reader: JuteReader): boolean {
+  constructor(mechanism: SaslMechanism, stream: Stream, done: (error: Error | null) => void) {
+    this.#mechanism = mechanism;
+    this.#stream = stream;
+    this.#done = done;
+    this.#step(new Uint8Array(0));
+  }
+
+  /** @throws ProtocolError | JuteError when the reply is malformed */
+  onReply(reader: JuteReader): void {
     const xid = reader.readInt();
     reader.readLongAsDouble();
     const code = reader.readInt();
+    if (this.#waitsFor === 'mechanism')
+      throw new ProtocolError('Received a SASL reply without a request');
     if (xid !== this.#xid) {
       throw new ProtocolError(`Received a SASL reply with xid ${xid}, expected xid ${this.#xid}`);
     }
-    if (code === ErrorCode.authFailed || code === ErrorCode.sessionClosedRequireSaslAuth)
-      throw new SaslError('the server rejected the user name or the password');
+    if (code === ErrorCode.authFailed || code === ErrorCode.sessionClosedRequireSaslAuth) {
+      return this.#finish(
+        new SaslError('the server rejected the credentials; its log has the reason'),
+      );
+    }
     if (code !== ErrorCode.ok)
       throw new ProtocolError(`Received a SASL reply with the unexpected code ${code}`);
-    const answer = this.#mechanism.step(reader.readBuffer() ?? new Uint8Array(0));
-    if (answer === null) return true;
-    this.#send(answer);
-    return false;
+    if (this.#waitsFor === 'acceptance') this.#finish(null);
+    else this.#step(new Uint8Array(reader.readBuffer() ?? []));
   }
 
-  #send(token: Uint8Array): void {
+  close(): void {
+    this.#waitsFor = 'nothing';
+    this.#mechanism.close();
+  }
+
+  #step(token: Uint8Array): void {
+    this.#waitsFor = 'mechanism';
+    this.#mechanism.step(token).then(
+      (step) => this.#onStep(step),
+      (error: Error) => this.#finish(error),
+    );
+  }
+
+  #onStep({ token, isComplete }: SaslClientStep): void {
+    if (this.#waitsFor === 'nothing') return;
+    if (token === null) return this.#finish(null);
+    this.#waitsFor = isComplete ? 'acceptance' : 'token';
     this.#xid += 1;
     const writer = new JuteWriter(token.length + 16);
     const start = writer.beginFrame();
@@ -51,5 +76,11 @@ export class SaslExchange {
     writer.writeBuffer(token);
     writer.endFrame(start);
     this.#stream.write(writer.toBytes());
+  }
+
+  #finish(error: Error | null): void {
+    if (this.#waitsFor === 'nothing') return;
+    this.close();
+    this.#done(error);
   }
 }

@@ -1,11 +1,10 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
-import { ErrorCode, OpCode } from '@meerkat/protocol';
+import { ErrorCode, OpCode, SaslError } from '@meerkat/protocol';
 import { AuthFailedError, BadArgumentsError } from '../base/errors.ts';
 import { type FakeClient, fakeClient, outcome } from '../testing/fake-client.ts';
 import { turn, writeTestStat } from '../testing/fake-ports.ts';
-import { SaslError } from './digest-md5.ts';
 
 const sasl = { username: 'bob', password: 'secret' };
 const challenge = 'realm="zk-sasl-md5",nonce="n0",charset=utf-8,algorithm=md5-sess';

@@ -1,7 +1,7 @@
-import { JuteError, JuteReader } from '@meerkat/protocol';
+import { JuteError, JuteReader, SaslError } from '@meerkat/protocol';
 import { ProtocolError } from '../base/errors.ts';
 import type { ClientPorts, HostPort, Stream, StreamHandler } from '../base/ports.ts';
-import { SaslError } from '../sasl/digest-md5.ts';
+import { createMechanism } from '../sasl/mechanism.ts';
 import { SaslExchange } from '../sasl/sasl-exchange.ts';
 import { formatServer } from '../servers/connect-string.ts';
 import { FrameAssembler, type FrameSink } from './frame-assembler.ts';
@@ -75,6 +75,7 @@ export class ServerConnection implements StreamHandler, FrameSink {
   close(): void {
     if (this.#phase === 'closed') return;
     this.#phase = 'closed';
+    this.#sasl?.close();
     this.#stream.close();
   }
 
@@ -98,6 +99,7 @@ export class ServerConnection implements StreamHandler, FrameSink {
 
   onClosed(cause: Error | null): void {
     this.#phase = 'closed';
+    this.#sasl?.close();
     this.#owner.onDisconnected(
       cause ?? new Error(`${formatDialedServer(this.#server)} closed the connection`),
     );
@@ -106,7 +108,7 @@ export class ServerConnection implements StreamHandler, FrameSink {
   onFrame(bytes: Uint8Array, start: number, end: number): boolean {
     const reader = this.#reader.reset(bytes, start, end);
     if (this.#phase === 'connected') this.#owner.onReply(reader);
-    else if (this.#phase === 'authenticating') this.#onSaslReply(reader);
+    else if (this.#phase === 'authenticating') this.#sasl?.onReply(reader);
     else this.#onHandshakeReply(reader);
     return this.#isOpen;
   }
@@ -122,17 +124,15 @@ export class ServerConnection implements StreamHandler, FrameSink {
       this.#onAuthenticated();
     } else {
       this.#phase = 'authenticating';
-      this.#sasl = new SaslExchange(sasl, this.#ports.random, this.#stream);
+      const mechanism = createMechanism(sasl, this.#server.host, this.#ports);
+      this.#sasl = new SaslExchange(mechanism, this.#stream, (error) => this.#onSaslEnded(error));
     }
   }
 
-  #onSaslReply(reader: JuteReader): void {
-    try {
-      if (this.#sasl?.onReply(reader) === true) this.#onAuthenticated();
-    } catch (error) {
-      if (!(error instanceof SaslError)) throw error;
-      this.#owner.onSaslFailed(error);
-    }
+  #onSaslEnded(error: Error | null): void {
+    if (error === null) this.#onAuthenticated();
+    else if (error instanceof SaslError) this.#owner.onSaslFailed(error);
+    else this.#owner.onDisconnected(error);
   }
 
   #onAuthenticated(): void {

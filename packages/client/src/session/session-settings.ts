@@ -3,7 +3,7 @@ import type { ListenerErrorHandler } from '../base/listeners.ts';
 import type { HostPort } from '../base/ports.ts';
 import type { Credential } from '../requests/credentials.ts';
 import type { ClientHooks } from '../requests/hooks.ts';
-import type { SaslCredential } from '../sasl/digest-md5.ts';
+import type { SaslCredential } from '../sasl/mechanism.ts';
 import type { SessionTicket } from './handshake.ts';
 
 /** The settings of a session. `ClientOptions` documents them. */

@@ -1,4 +1,4 @@
-import type { JuteReader } from '@meerkat/protocol';
+import type { JuteReader, SaslError } from '@meerkat/protocol';
 import { ConnectionTimeoutError } from '../base/errors.ts';
 import { Dispatcher } from '../base/listeners.ts';
 import type { ClientPorts, HostPort, Stream } from '../base/ports.ts';
@@ -9,7 +9,6 @@ import type { Credential } from '../requests/credentials.ts';
 import { HookRunner } from '../requests/hooks.ts';
 import { noTarget, type PendingRequest, Request } from '../requests/request.ts';
 import type { RequestQueue } from '../requests/request-queue.ts';
-import type { SaslError } from '../sasl/digest-md5.ts';
 import { formatServer } from '../servers/connect-string.ts';
 import { WatchManager } from '../watches/watch-manager.ts';
 import { Activity } from './activity.ts';

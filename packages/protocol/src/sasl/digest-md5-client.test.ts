@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
-import { DigestMd5, SaslError } from './digest-md5.ts';
+import { clientPortService } from './digest-md5.ts';
+import { type DigestCredential, DigestMd5Client } from './digest-md5-client.ts';
 import { md5, toHex } from './md5.ts';
+import { SaslError } from './steps.ts';
 
-const random = { below: (bound: number) => bound - 1 };
 const cnonce = 'f'.repeat(32);
 const challenge = 'realm="zk-sasl-md5",nonce="n0",charset=utf-8,algorithm=md5-sess';
 
@@ -13,6 +14,12 @@ const hash = (...parts: readonly (string | Buffer)[]): Buffer => {
   for (const part of parts) digest.update(part);
   return digest.digest();
 };
+
+function started(credential: DigestCredential): DigestMd5Client {
+  const client = new DigestMd5Client(clientPortService, credential, cnonce);
+  assert.equal(client.step(new Uint8Array(0)).token?.length, 0);
+  return client;
+}
 
 /** Computes the proof of RFC 2831 with Node's MD5. */
 function proof(secret: Buffer, nonce: string, action: string): string {
@@ -29,27 +36,27 @@ test("md5() matches Node's digest for all lengths around the block size", () => 
 });
 
 test("the response follows RFC 2831, and the server's proof is checked", () => {
-  const exchange = new DigestMd5({ username: 'bob', password: 'secret' }, random);
-  const answer = Buffer.from(exchange.step(Buffer.from(challenge)) ?? []).toString();
+  const exchange = started({ username: 'bob', password: 'secret' });
+  const answer = Buffer.from(exchange.step(Buffer.from(challenge)).token ?? []).toString();
   const secret = hash('bob:zk-sasl-md5:secret');
   assert.equal(
     answer,
     `charset=utf-8,username="bob",realm="zk-sasl-md5",nonce="n0",nc=00000001,cnonce="${cnonce}",` +
       `digest-uri="zookeeper/zk-sasl-md5",maxbuf=65536,response=${proof(secret, 'n0', 'AUTHENTICATE')},qop=auth`,
   );
-  assert.equal(exchange.step(Buffer.from(`rspauth=${proof(secret, 'n0', '')}`)), null);
+  assert.equal(exchange.step(Buffer.from(`rspauth=${proof(secret, 'n0', '')}`)).isComplete, true);
 });
 
 test('a server that does not know the password is rejected', () => {
-  const exchange = new DigestMd5({ username: 'bob', password: 'secret' }, random);
+  const exchange = started({ username: 'bob', password: 'secret' });
   exchange.step(Buffer.from(challenge));
   const wrong = proof(hash('bob:zk-sasl-md5:other'), 'n0', '');
   assert.throws(() => exchange.step(Buffer.from(`rspauth=${wrong}`)), SaslError);
 });
 
 test('credentials are hashed as Latin-1 if possible, otherwise as UTF-8', () => {
-  const exchange = new DigestMd5({ username: 'bé"b', password: '密' }, random);
-  const answer = Buffer.from(exchange.step(Buffer.from(challenge)) ?? []).toString();
+  const exchange = started({ username: 'bé"b', password: '密' });
+  const answer = Buffer.from(exchange.step(Buffer.from(challenge)).token ?? []).toString();
   const user = Buffer.from('bé"b', 'latin1');
   const secret = hash(user, ':zk-sasl-md5:', Buffer.from('密', 'utf8'));
   assert.ok(answer.includes('username="bé\\"b"'));
@@ -65,13 +72,13 @@ for (const [name, text] of [
   ['noise', '\u0000\u00ff,,,='],
 ] as const) {
   test(`an invalid challenge is rejected: ${name}`, () => {
-    const exchange = new DigestMd5({ username: 'bob', password: 'secret' }, random);
+    const exchange = started({ username: 'bob', password: 'secret' });
     assert.throws(() => exchange.step(Buffer.from(text, 'latin1')), SaslError);
   });
 }
 
 test('a malicious challenge of quotes and commas is rejected quickly', () => {
-  const exchange = new DigestMd5({ username: 'bob', password: 'secret' }, random);
+  const exchange = started({ username: 'bob', password: 'secret' });
   const noise = `nonce="${'\\"a,='.repeat(100_000)}`;
   assert.throws(() => exchange.step(Buffer.from(noise)), SaslError);
 });

@@ -1,6 +1,6 @@
 /**
- * Returns the MD5 digest (RFC 1321), 16 bytes. Only for DIGEST-MD5. Implemented here, since the
- * client's core uses no platform API.
+ * Returns the MD5 digest (RFC 1321), 16 bytes. Only for DIGEST-MD5. Implemented here, since this
+ * package uses no platform API.
  */
 export function md5(bytes: Uint8Array): Uint8Array {
   const padded = new Uint8Array((((bytes.length + 8) >> 6) + 1) << 6);

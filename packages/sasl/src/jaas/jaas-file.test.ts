@@ -1,0 +1,80 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { homedir, tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+import { JaasFile } from './jaas-file.ts';
+import { JaasError } from './parse-jaas.ts';
+
+const directory = mkdtempSync(join(tmpdir(), 'meerkat-jaas-'));
+after(() => rmSync(directory, { recursive: true }));
+
+function read(text: string, prefix = ''): JaasFile {
+  const path = join(directory, 'jaas.conf');
+  writeFileSync(path, text);
+  return new JaasFile(prefix + path, new Map([['java.specification.version', '17']]));
+}
+
+function usersOf(text: string): Record<string, string> {
+  const login = read(text).serverLogin('Server');
+  assert.ok(login.mechanism === 'DIGEST-MD5');
+  return Object.fromEntries([...login.users].map(([name, secret]) => [name, secret.reveal()]));
+}
+
+test('27 files have the same users as in Java, or are refused where Java finds none', () => {
+  const recorded = readFileSync(
+    new URL('../../src/jaas/testdata/java-17.json', import.meta.url),
+    'utf8',
+  );
+  const cases = JSON.parse(recorded) as { text: string; users: object | null }[];
+  assert.equal(cases.length, 27);
+  for (const { text, users } of cases) {
+    if (users === null) assert.throws(() => usersOf(text), JaasError, text);
+    else assert.deepEqual(usersOf(text), users, text);
+  }
+});
+
+test("a section with Kafka's PlainLoginModule has only the users of its user_ options", () => {
+  const text = `Server { // for the brokers\r
+    org.apache.kafka.common.security.plain.PlainLoginModule required\r
+    username="admin" password="a" /* user_old="b" */ user_kafka="c//d";\r
+  };`;
+  assert.deepEqual(usersOf(text), { kafka: 'c//d' });
+});
+
+test('a module that would look users up elsewhere is refused', () => {
+  assert.throws(() => usersOf('Server { a.LdapLoginModule required url="x"; };'), /has neither/);
+});
+
+test('an error has the line, and no part of a password', () => {
+  for (const value of ["'hunter2'", '2hunter', '"a"hunter2"', 'a hunter2', `"\${hunter2}"`]) {
+    assert.throws(
+      () => usersOf(`Server {\n M required user_a=${value}; };`),
+      ({ message }: Error) => message.includes('line 2') && !message.includes('hunter'),
+      value,
+    );
+  }
+});
+
+test('Krb5LoginModule uses a keytab or a ticket cache only if its flag is set', () => {
+  const module = `a.Krb5LoginModule required keyTab="\${user.home}/k" ticketCache=c`;
+  const file = read(
+    `A { ${module} useKeyTab=true principal=p; }; B { ${module} useTicketCache=TRUE; };`,
+  );
+  const none = {
+    mechanism: 'GSSAPI',
+    principal: undefined,
+    keytab: undefined,
+    ticketCache: undefined,
+  };
+  assert.deepEqual(file.serverLogin('A'), { ...none, principal: 'p', keytab: `${homedir()}/k` });
+  assert.deepEqual(file.clientLogin('B'), { ...none, ticketCache: 'c' });
+  assert.throws(() => file.serverLogin('B'), /no option principal/);
+});
+
+test("the location may have Java's prefixes, and must be a regular file", () => {
+  for (const prefix of ['=', 'file:', 'file://'])
+    assert.deepEqual(read('A {};', prefix).sections, ['A']);
+  assert.throws(() => new JaasFile(directory), /not a regular file/);
+  assert.throws(() => new JaasFile(join(directory, 'missing')), JaasError);
+});
