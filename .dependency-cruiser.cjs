@@ -16,6 +16,9 @@ const mayImport = {
   testing: ['protocol', 'engine', 'server', 'client', 'simulator'],
 };
 
+/** The tree and the types of its parts. */
+const tree = ['tree', 'tree/memory', 'tree/znodes', 'tree/quotas', 'tree/walks'];
+
 /**
  * The folders of a package's `src`, each with the other folders that it may import. A row names
  * only rows above it, so there are no cycles. Files beside the folders (`index.ts`) put the package
@@ -27,8 +30,11 @@ const folders = {
   engine: {
     quorum: [],
     base: ['quorum'],
-    'tree/nodes': [],
-    tree: ['base', 'tree/nodes'],
+    'tree/memory': [],
+    'tree/znodes': ['base', 'tree/memory'],
+    'tree/quotas': ['tree/memory', 'tree/znodes'],
+    'tree/walks': ['tree/memory', 'tree/znodes'],
+    tree: ['base', 'tree/memory', 'tree/quotas', 'tree/walks', 'tree/znodes'],
     watches: ['base'],
     sessions: [],
     'storage/files': ['base'],
@@ -36,12 +42,12 @@ const folders = {
     'storage/snapshot': ['base', 'storage/files', 'storage/log'],
     storage: ['base', 'storage/files', 'storage/log', 'storage/snapshot'],
     election: ['base', 'quorum'],
-    access: ['base', 'tree'],
-    transactions: ['base', 'access', 'sessions', 'tree', 'tree/nodes', 'watches'],
+    access: ['base', ...tree],
+    transactions: ['base', 'access', 'sessions', ...tree, 'watches'],
     connections: ['base', 'sessions', 'watches'],
-    database: ['base', 'storage', 'transactions', 'tree'],
-    'requests/reads': ['access', 'connections', 'transactions', 'tree', 'watches'],
-    'requests/writes': ['base', 'access', 'connections', 'sessions', 'transactions', 'tree'],
+    database: ['base', 'storage', 'transactions', ...tree],
+    'requests/reads': ['access', 'connections', 'transactions', ...tree, 'watches'],
+    'requests/writes': ['base', 'access', 'connections', 'sessions', 'transactions', ...tree],
     requests: [
       'base',
       'access',
@@ -52,7 +58,7 @@ const folders = {
       'sessions',
       'transactions',
     ],
-    'replication/wire': ['base', 'requests', 'storage/snapshot', 'transactions', 'tree'],
+    'replication/wire': ['base', 'requests', 'storage/snapshot', 'transactions', ...tree],
     'replication/state': [
       'base',
       'database',
@@ -104,6 +110,7 @@ const folders = {
       'quorum',
       'replication/leader',
       'replication/learner',
+      'replication/learner-master',
       'replication/state',
       'replication/wire',
       'requests',

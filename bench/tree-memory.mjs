@@ -2,7 +2,7 @@
 // [znodes]. With the argument `map`, it measures a Map from paths to objects for comparison.
 import assert from 'node:assert/strict';
 import { performance } from 'node:perf_hooks';
-import { Tree } from '../packages/engine/dist/tree/tree.js';
+import { Tree, ZnodeChange } from '../packages/engine/dist/tree/tree.js';
 
 const count = Number(process.argv[2] ?? 1_100_000);
 const parents = Math.ceil(count / 1000);
@@ -18,18 +18,20 @@ else measureTree(() => gc());
 function measureTree(collect) {
   const options = { digestEnabled: true, extendedTypesEnabled: false, emulate353TtlNodes: false };
   const tree = new Tree(options);
-  const path = new Uint8Array(64);
+  // The longest path of the tree fits in front of the data.
+  const change = ZnodeChange.of('/'.repeat(64), data);
   collect();
   const emptyBytes = process.memoryUsage().rss;
-  let zxid = 1;
   let worstMs = 0;
   /** @param {string} text @param {Uint8Array | null} content */
   const create = (text, content) => {
-    const end = write(path, text);
+    change.path.end = write(change.bytes, text);
+    change.hasData = content !== null;
+    change.dataEnd = change.dataStart + (content?.length ?? 0);
+    change.zxid++;
+    change.timeMs = 1_700_000_000_000 + change.zxid;
     const startMs = performance.now();
-    const now = 1_700_000_000_000 + zxid;
-    const dataEnd = content?.length ?? 0;
-    tree.createNode(path, 0, end, content, 0, dataEnd, -1, 0, 0, -1, ++zxid, now);
+    tree.createNode(change);
     worstMs = Math.max(worstMs, performance.now() - startMs);
   };
   const startMs = performance.now();
@@ -50,7 +52,7 @@ function measureTree(collect) {
   reportLookups('find', () => {
     for (let i = 0, start = 0; i < lookups; i++) {
       const end = /** @type {number} */ (ends[i]);
-      if (tree.find(bytes, start, end) !== 0) found++;
+      if (tree.znodes.find(bytes, start, end) !== 0) found++;
       start = end;
     }
   });

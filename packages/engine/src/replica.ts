@@ -14,8 +14,8 @@ import type { DataDirectories, RecoveryReport, TransactionLog } from './storage/
 import { OutstandingChanges } from './transactions/outstanding-changes.ts';
 import type { ReplicaState } from './transactions/replica-state.ts';
 import { TransactionApplier } from './transactions/transaction-applier.ts';
-import { LongLists } from './tree/long-lists.ts';
 import { Tree } from './tree/tree.ts';
+import { LongLists } from './tree/walks/long-lists.ts';
 import { WatchTable } from './watches/watch-table.ts';
 
 /** Services of the server that a replica uses besides the ports. */
@@ -66,7 +66,7 @@ export class Replica implements TimerListener {
       watches: new WatchTable(config.limits, tree.hashSeed),
       sessions: new SessionTable(config.tickTimeMs),
       outstanding: new OutstandingChanges(tree, config.digestEnabled),
-      longLists: new LongLists(tree),
+      longLists: new LongLists(tree.znodes, tree.walks),
       onSoftQuotaExceeded: (path) => events.onSoftQuotaExceeded(path),
       onWriteRefused: (reason) => events.onWriteRefused(reason),
       lastProcessedZxid: 0,

@@ -263,7 +263,7 @@ test('who does not vote promises an epoch only when a quorum has', () => {
   ensemble.fabric.setSlow('host2', 'host3', 300);
   const observer = ensemble.peer('intruder');
   observer.dial('host3', hello(9, { isObserver: true }));
-  until(ensemble, () => ensemble.member(2).replica?.member?.epochs.acceptedEpoch === 1);
+  until(ensemble, () => ensemble.member(2).replica?.member?.context.epochs.acceptedEpoch === 1);
   // The promise is on its way: it might never arrive.
   ensemble.run(100);
   assert.deepEqual(observer.packets(), []);

@@ -6,7 +6,7 @@ import { type Acl, ErrorCode, type Id } from '@meerkat/protocol';
 import { defaultLimits, type Limits } from '../base/limits.ts';
 import type { RequestedAcl } from './acl-wire.ts';
 
-export { openAcl } from '../tree/acl-table.ts';
+export { openAcl } from '../tree/znodes/acl-table.ts';
 
 /** The result of `fixupAcl`. */
 export type FixedAcl =

@@ -3,7 +3,7 @@
  * written as bytes, without objects.
  */
 import { type Acl, type JuteReader, type JuteWriter, writeAcl } from '@meerkat/protocol';
-import { openAcl, openAclBytes } from '../tree/acl-table.ts';
+import { openAcl, openAclBytes } from '../tree/znodes/acl-table.ts';
 
 /**
  * An ACL entry of a request. Scheme and id can be null: clients that encode empty strings as null

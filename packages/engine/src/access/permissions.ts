@@ -7,7 +7,7 @@
  * gets a new list.
  */
 import { type Acl, type Id, Perms } from '@meerkat/protocol';
-import { openAcl } from '../tree/acl-table.ts';
+import { openAcl } from '../tree/znodes/acl-table.ts';
 import { addressMatches } from './access.ts';
 
 /**

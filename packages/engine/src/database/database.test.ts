@@ -7,12 +7,13 @@ import { TransactionApplier } from '../transactions/transaction-applier.ts';
 import { Database } from './database.ts';
 
 test('a tree that a leader sent while it changed is saved without a digest until it is complete', () => {
-  const tree = { finishLoad: () => {}, digestHi: 1, digestLo: 2 };
+  const tree = { beginLoad: () => ({ finish: () => {} }), digest: { hi: 1, lo: 2 } };
   const state = { tree, config: { digestEnabled: true }, lastProcessedZxid: 0 };
   const applier = new TransactionApplier(state as unknown as ReplicaState, { deliver: () => {} });
   const database = new Database(state as unknown as ReplicaState, applier, {
     monotonicMs: () => 0,
   } as unknown as Clock);
+  database.beginAcls();
   database.finishLoad(asZxid(3), null);
   const none = { zxid: 0, version: 2, digestHi: 0, digestLo: 0 };
   assert.deepEqual(database.digest(), none);

@@ -1,11 +1,4 @@
-import {
-  assert,
-  asZxid,
-  type JuteReader,
-  type JuteWriter,
-  JuteReader as Reader,
-  type Zxid,
-} from '@meerkat/protocol';
+import { assert, asZxid, JuteReader, type JuteWriter, type Zxid } from '@meerkat/protocol';
 import type { Clock } from '../base/ports.ts';
 import type {
   RecoveryState,
@@ -15,7 +8,8 @@ import type {
 } from '../storage/index.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
 import type { TransactionApplier } from '../transactions/transaction-applier.ts';
-import { digestVersion } from '../tree/digest.ts';
+import type { TreeLoader } from '../tree/tree-loader.ts';
+import { digestVersion } from '../tree/znodes/digest.ts';
 
 /** Receives the history that is recovered from disk. */
 export interface ReplayListener {
@@ -33,7 +27,9 @@ export class Database implements RecoveryState, SnapshotSource {
   loadedMs: number | null = null;
   readonly #applier: TransactionApplier;
   readonly #clock: Clock;
-  readonly #reader = new Reader();
+  readonly #reader = new JuteReader();
+  /** Loads the current snapshot; null between snapshots. */
+  #loader: TreeLoader | null = null;
 
   constructor(state: ReplicaState, applier: TransactionApplier, clock: Clock) {
     this.#state = state;
@@ -64,8 +60,7 @@ export class Database implements RecoveryState, SnapshotSource {
 
   beginAcls(): void {
     // The snapshot also contains the znodes of a new tree.
-    this.#state.tree.beginLoad();
-    this.#state.tree.acls.clear();
+    this.#loader = this.#state.tree.beginLoad();
   }
 
   loadAcl(reader: JuteReader): void {
@@ -73,29 +68,14 @@ export class Database implements RecoveryState, SnapshotSource {
   }
 
   loadNode(bytes: Uint8Array, start: number, end: number): void {
-    const reader = this.#reader.reset(bytes, start, end);
-    const pathLength = reader.skipBuffer();
-    const pathEnd = reader.position;
-    const dataLength = reader.skipBuffer();
-    const dataStart = reader.position - Math.max(0, dataLength);
-    const aclIdHi = reader.readInt();
-    const aclIdLo = reader.readInt();
-    const { tree } = this.#state;
-    const pathStart = pathEnd - Math.max(0, pathLength);
-    tree.loadNode(
-      bytes,
-      pathStart,
-      pathEnd,
-      dataStart,
-      dataLength,
-      aclIdHi,
-      aclIdLo,
-      reader.position,
-    );
+    assert(this.#loader !== null, 'the znodes of a snapshot follow its ACLs');
+    this.#loader.loadNode(this.#reader.reset(bytes, start, end));
   }
 
   finishLoad(zxid: Zxid, digest: SnapshotDigest | null): void {
-    this.#state.tree.finishLoad();
+    assert(this.#loader !== null, 'a finished snapshot was begun');
+    this.#loader.finish();
+    this.#loader = null;
     this.#state.lastProcessedZxid = zxid;
     // The walk over the tree ended after this transaction, and digests can be compared from then
     // on. Without a digest in the snapshot that transaction is unknown, unless the database is new.
@@ -112,7 +92,7 @@ export class Database implements RecoveryState, SnapshotSource {
   removeOrphans(): number {
     const { tree, sessions } = this.#state;
     let removed = 0;
-    for (const { hi, lo } of Array.from(tree.sessionsWithEphemerals())) {
+    for (const { hi, lo } of Array.from(tree.ephemerals.sessions())) {
       if (sessions.get(hi, lo) !== undefined) continue;
       removed += tree.killSession(hi, lo, this.#state.lastProcessedZxid);
     }
@@ -147,14 +127,14 @@ export class Database implements RecoveryState, SnapshotSource {
   }
 
   openCursor(): SnapshotCursor {
-    return this.#state.tree.openCursor();
+    return this.#state.tree.walks.openCursor();
   }
 
   digest(): SnapshotDigest | null {
     if (!this.#state.config.digestEnabled) return null;
     // The digest of a tree that is ahead of its zxid would not match the log in a replay.
     if (this.isFuzzy) return noDigest;
-    const { digestHi, digestLo } = this.#state.tree;
+    const { hi: digestHi, lo: digestLo } = this.#state.tree.digest;
     return { zxid: this.lastZxid(), version: digestVersion, digestHi, digestLo };
   }
 }

@@ -17,7 +17,7 @@ import type { ReplySink } from '../connections/reply-sink.ts';
 import { TouchedSessions } from '../connections/touched-sessions.ts';
 import type { Session } from '../sessions/session.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
-import type { EventSink } from '../transactions/transaction-applier.ts';
+import type { EventSink } from '../transactions/watch-trigger.ts';
 import type { DigestHash } from './authenticate.ts';
 import { type ReplyHost, ReplyWriter } from './reply-writer.ts';
 import { RequestDispatcher } from './request-dispatcher.ts';

@@ -97,7 +97,7 @@ export class LeaderDuties {
 
   #findContainers(): void {
     const { maxNeverUsedIntervalMs } = this.#config.container;
-    const { paths, isOver } = this.#state.tree.expiredContainers(
+    const { paths, isOver } = this.#state.tree.expiring.findExpired(
       this.#clock.wallMs(),
       maxNeverUsedIntervalMs,
       this.#leftOfCheck,

@@ -1,7 +1,7 @@
 import type { Acl } from '@meerkat/protocol';
-import { openAcl } from '../tree/acl-table.ts';
-import { nodeDigest } from '../tree/digest.ts';
 import { type NodeId, noNode, type Tree } from '../tree/tree.ts';
+import { openAcl } from '../tree/znodes/acl-table.ts';
+import { nodeDigest } from '../tree/znodes/digest.ts';
 
 /**
  * The state of a znode after all pending transactions (`ChangeRecord` of `ZooKeeperServer.java`).
@@ -63,22 +63,22 @@ export class ChangeRecord {
     this.pathLength = 0;
     this.exists = true;
     this.zxid = 0;
-    this.czxid = tree.czxid(node);
-    this.mzxid = tree.mzxid(node);
-    this.pzxid = tree.pzxid(node);
-    this.ctime = tree.ctime(node);
-    this.mtime = tree.mtime(node);
-    this.version = tree.version(node);
-    this.createCounter = tree.createCounter(node);
-    this.aversion = tree.aversion(node);
-    this.ownerHi = tree.ownerHi(node);
-    this.ownerLo = tree.ownerLo(node);
-    this.childCount = tree.childCount(node);
-    this.dataLength = tree.dataLength(node);
-    this.prefixState = tree.prefixState(node);
-    this.digested = tree.isDigested(node);
-    this.digest = tree.digestOf(node);
-    this.acl = tree.acls.get(tree.aclId(node));
+    this.czxid = tree.znodes.czxid(node);
+    this.mzxid = tree.znodes.mzxid(node);
+    this.pzxid = tree.znodes.pzxid(node);
+    this.ctime = tree.znodes.ctime(node);
+    this.mtime = tree.znodes.mtime(node);
+    this.version = tree.znodes.version(node);
+    this.createCounter = tree.znodes.createCounter(node);
+    this.aversion = tree.znodes.aversion(node);
+    this.ownerHi = tree.znodes.ownerHi(node);
+    this.ownerLo = tree.znodes.ownerLo(node);
+    this.childCount = tree.znodes.childCount(node);
+    this.dataLength = tree.znodes.dataLength(node);
+    this.prefixState = tree.digest.prefixState(node);
+    this.digested = tree.digest.includes(node);
+    this.digest = tree.digest.of(node);
+    this.acl = tree.acls.get(tree.znodes.aclId(node));
     return this;
   }
 

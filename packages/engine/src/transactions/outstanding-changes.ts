@@ -1,6 +1,6 @@
 import { assert } from '@meerkat/protocol';
-import { DigestSum } from '../tree/digest.ts';
 import { type NodeId, noNode, type Tree } from '../tree/tree.ts';
+import { DigestSum } from '../tree/znodes/digest.ts';
 import { ChangeRecord } from './change-record.ts';
 import { PathRecords } from './path-records.ts';
 import { RecordBuckets } from './record-buckets.ts';
@@ -76,9 +76,9 @@ export class OutstandingChanges {
    */
   pendingAt(node: NodeId): ChangeRecord | null {
     if (this.#byPath.size > 0) {
-      const length = this.#tree.pathLength(node);
+      const length = this.#tree.znodes.pathLength(node);
       if (this.#path.length < length) this.#path = new Uint8Array(2 * length);
-      this.#tree.copyPath(node, this.#path, 0);
+      this.#tree.znodes.copyPath(node, this.#path, 0);
       const created = this.#byPath.get(this.#path, 0, length);
       if (created !== null) return created;
     }
@@ -223,8 +223,8 @@ export class OutstandingChanges {
   }
 
   #takeTreeDigest(): void {
-    this.#digest.hi = this.#tree.digestHi;
-    this.#digest.lo = this.#tree.digestLo;
+    this.#digest.hi = this.#tree.digest.hi;
+    this.#digest.lo = this.#tree.digest.lo;
   }
 }
 

@@ -1,5 +1,5 @@
 import { assert } from '@meerkat/protocol';
-import { continueHash } from '../tree/nodes/path-index.ts';
+import { continueHash } from '../tree/memory/path-index.ts';
 import type { ChangeRecord } from './change-record.ts';
 import { RecordBuckets } from './record-buckets.ts';
 

@@ -2,8 +2,8 @@ import type { ErrorCode, Id, JuteReader, JuteWriter } from '@meerkat/protocol';
 import type { Limits } from '../base/limits.ts';
 import type { ReplicaConfig } from '../base/replica-config.ts';
 import type { SessionTable } from '../sessions/session-table.ts';
-import type { LongLists } from '../tree/long-lists.ts';
 import type { KnownChange, Tree } from '../tree/tree.ts';
+import type { LongLists } from '../tree/walks/long-lists.ts';
 import type { WatchTable } from '../watches/watch-table.ts';
 import type { OutstandingChanges } from './outstanding-changes.ts';
 

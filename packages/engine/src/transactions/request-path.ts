@@ -57,5 +57,5 @@ export function lastSlash(bytes: Uint8Array, start: number, end: number): number
 /** Returns the znode at a path. An invalid path has none, but the empty path is the root. */
 export function findZnode(tree: Tree, bytes: Uint8Array, start: number, end: number): NodeId {
   if (start === end) return rootNode;
-  return bytes[start] === 0x2f ? tree.find(bytes, start, end) : noNode;
+  return bytes[start] === 0x2f ? tree.znodes.find(bytes, start, end) : noNode;
 }

@@ -1,35 +1,13 @@
-import {
-  ErrorCode,
-  type EventType,
-  JuteError,
-  JuteReader,
-  JuteWriter,
-  OpCode,
-  type Zxid,
-} from '@meerkat/protocol';
-import { openAcl } from '../access/access.ts';
+import { ErrorCode, JuteError, JuteReader, JuteWriter, OpCode, type Zxid } from '@meerkat/protocol';
 import { skipAclVector } from '../access/acl-wire.ts';
-import { digestVersion } from '../tree/digest.ts';
 import { DigestHistory, isNotedInHistory } from '../tree/digest-history.ts';
-import { containerOwner, ttlOwner } from '../tree/ephemeral-type.ts';
-import { type KnownChange, type NodeId, noNode, rootNode } from '../tree/tree.ts';
-import type { AclOf, WatcherId, WatchSink } from '../watches/watch-table.ts';
+import { type KnownChange, ZnodeChange } from '../tree/tree.ts';
+import { digestVersion } from '../tree/znodes/digest.ts';
+import { containerOwner, ttlOwner } from '../tree/znodes/ephemeral-type.ts';
 import type { ReplicaState } from './replica-state.ts';
-import { type PathRange, readPath } from './request-path.ts';
+import { readPath } from './request-path.ts';
 import { type TransactionCode, unknownTransaction } from './transaction-codes.ts';
-
-/** Sends a watch event to a connection, if the ACLs allow it. */
-export interface EventSink {
-  deliver(
-    watcher: WatcherId,
-    type: EventType,
-    bytes: Uint8Array,
-    start: number,
-    end: number,
-    zxid: number,
-    acl: typeof openAcl,
-  ): void;
-}
+import { type EventSink, WatchTrigger } from './watch-trigger.ts';
 
 /**
  * Applies transactions to the tree, directly from the bytes of the log (`DataTree.processTxn`).
@@ -38,7 +16,7 @@ export interface EventSink {
  * Fires watches and writes the bodies of replies. A transaction that does not fit a fuzzy tree is
  * skipped, as in ZooKeeper.
  */
-export class TransactionApplier implements WatchSink {
+export class TransactionApplier {
   /** Number of transactions whose digest differed from the tree's. Should always be 0. */
   digestMismatches = 0;
   /** Samples of the tree digest. */
@@ -49,28 +27,18 @@ export class TransactionApplier implements WatchSink {
    */
   #fuzzyUpToZxid = -1;
   readonly #state: ReplicaState;
-  readonly #events: EventSink;
+  readonly #watches: WatchTrigger;
   readonly #reader = new JuteReader();
   readonly #scratch = new JuteWriter(256);
-  readonly #path: PathRange = { start: 0, end: 0 };
+  /** The current operation, with the zxid and time of its transaction. */
+  readonly #change = new ZnodeChange();
   // From the header of the current transaction.
   #sessionHi = 0;
   #sessionLo = 0;
-  #zxid = 0 as Zxid;
-  #timeMs = 0;
-  // The ACLs that decide which clients get the event.
-  #nodeAcl = openAcl;
-  #parentAcl = openAcl;
-  // From the current create.
-  #dataStart = 0;
-  #dataLength = -1;
-  #aclId = -1;
-  /** From the current setData or create. */
-  #known: KnownChange | null = null;
 
   constructor(state: ReplicaState, events: EventSink) {
     this.#state = state;
-    this.#events = events;
+    this.#watches = new WatchTrigger(state, events);
   }
 
   /**
@@ -89,14 +57,16 @@ export class TransactionApplier implements WatchSink {
     reply: JuteWriter | null,
     known: KnownChange | null = null,
   ): ErrorCode {
-    this.#known = known;
+    const change = this.#change;
+    change.bytes = bytes;
+    change.known = known;
     const reader = this.#reader.reset(bytes, start, end);
     this.#sessionHi = reader.readInt();
     this.#sessionLo = reader.readInt();
     reader.readInt();
     const zxid = reader.readSafeLong() as Zxid;
-    this.#zxid = zxid;
-    this.#timeMs = reader.readSafeLong();
+    change.zxid = zxid;
+    change.timeMs = reader.readSafeLong();
     const type = reader.readInt() as TransactionCode;
     const error = this.#applyRecord(type, reply);
     const state = this.#state;
@@ -110,7 +80,7 @@ export class TransactionApplier implements WatchSink {
       this.#compareDigest();
     }
     if (isNotedInHistory(zxid) && zxid > this.#fuzzyUpToZxid) {
-      this.digests.add(zxid, state.tree.digestHi, state.tree.digestLo);
+      this.digests.add(zxid, state.tree.digest.hi, state.tree.digest.lo);
     }
     return error;
   }
@@ -143,20 +113,6 @@ export class TransactionApplier implements WatchSink {
     return this.#compareFromZxid === Number.POSITIVE_INFINITY;
   }
 
-  /** Called by the watch table for each watcher of the applied change. */
-  deliver(
-    watcher: WatcherId,
-    type: EventType,
-    bytes: Uint8Array,
-    start: number,
-    end: number,
-    zxid: number,
-    aclOf: AclOf,
-  ): void {
-    const acl = aclOf === 0 ? this.#nodeAcl : this.#parentAcl;
-    this.#events.deliver(watcher, type, bytes, start, end, zxid, acl);
-  }
-
   #applyRecord(type: TransactionCode, reply: JuteWriter | null): ErrorCode {
     switch (type) {
       case OpCode.create:
@@ -166,8 +122,7 @@ export class TransactionApplier implements WatchSink {
         return this.#create(type, reply);
       case OpCode.delete:
       case OpCode.deleteContainer:
-        readPath(this.#reader, this.#path);
-        return this.#delete(this.#reader.bytes, this.#path.start, this.#path.end);
+        return this.#readAndDelete();
       case OpCode.setData:
         return this.#setData(reply);
       case OpCode.reconfig:
@@ -182,7 +137,7 @@ export class TransactionApplier implements WatchSink {
       case OpCode.error:
         return this.#reader.readInt() as ErrorCode;
       case OpCode.check:
-        readPath(this.#reader, this.#path);
+        readPath(this.#reader, this.#change.path);
         this.#reader.readInt();
         return ErrorCode.ok;
       case OpCode.multi:
@@ -194,64 +149,40 @@ export class TransactionApplier implements WatchSink {
 
   #create(type: OpCode, reply: JuteWriter | null): ErrorCode {
     const { tree } = this.#state;
-    const reader = this.#reader;
-    this.#readCreate();
-    let ownerHi = 0;
-    let ownerLo = 0;
-    let parentCVersion: number;
-    if (type === OpCode.createContainer) {
-      parentCVersion = reader.readInt();
-      ownerHi = containerOwner.hi;
-      ownerLo = containerOwner.lo;
-    } else if (type === OpCode.createTTL) {
-      parentCVersion = reader.readInt();
-      const owner = ttlOwner(reader.readInt(), reader.readInt());
-      if (owner === null) throw new JuteError('The TTL of a createTTL is out of range');
-      ownerHi = owner.hi;
-      ownerLo = owner.lo;
-    } else {
-      if (reader.readBoolean()) {
-        ownerHi = this.#sessionHi;
-        ownerLo = this.#sessionLo;
-      }
-      // A CreateTxnV0, from before 3.4, ends here.
-      parentCVersion = reader.remaining >= 4 ? reader.readInt() : -1;
-    }
-    const { start, end } = this.#path;
-    const bytes = reader.bytes;
-    const data = this.#dataLength === -1 ? null : bytes;
-    const dataEnd = this.#dataStart + Math.max(0, this.#dataLength);
-    const error = tree.createNode(
-      bytes,
-      start,
-      end,
-      data,
-      this.#dataStart,
-      dataEnd,
-      this.#aclId,
-      ownerHi,
-      ownerLo,
-      parentCVersion,
-      this.#zxid,
-      this.#timeMs,
-      this.#known,
-    );
+    const change = this.#readCreate(type);
+    const error = tree.createNode(change);
     if (error !== ErrorCode.ok) return error;
-    this.#fireCreated(bytes, start, end);
+    this.#watches.created(tree.changedNode, change);
     if (reply !== null) {
+      const { start, end } = change.path;
       reply.writeInt(end - start);
-      reply.writeBytes(bytes, start, end);
-      if (type !== OpCode.create) tree.writeStat(reply, tree.changedNode);
+      reply.writeBytes(change.bytes, start, end);
+      if (type !== OpCode.create) tree.encoder.writeStat(reply, tree.changedNode);
     }
     return ErrorCode.ok;
   }
 
-  #readCreate(): void {
+  #readCreate(type: OpCode): ZnodeChange {
     const reader = this.#reader;
-    readPath(reader, this.#path);
-    this.#dataLength = reader.skipBuffer();
-    this.#dataStart = reader.position - Math.max(0, this.#dataLength);
-    this.#aclId = this.#readAclId();
+    const change = this.#change;
+    readPath(reader, change.path);
+    change.readData(reader);
+    change.aclId = this.#readAclId();
+    if (type === OpCode.createContainer || type === OpCode.createTTL) {
+      change.parentCVersion = reader.readInt();
+      const owner =
+        type === OpCode.createTTL ? ttlOwner(reader.readInt(), reader.readInt()) : containerOwner;
+      if (owner === null) throw new JuteError('The TTL of a createTTL is out of range');
+      change.ownerHi = owner.hi;
+      change.ownerLo = owner.lo;
+      return change;
+    }
+    const isEphemeral = reader.readBoolean();
+    change.ownerHi = isEphemeral ? this.#sessionHi : 0;
+    change.ownerLo = isEphemeral ? this.#sessionLo : 0;
+    // A CreateTxnV0, from before 3.4, ends here.
+    change.parentCVersion = reader.remaining >= 4 ? reader.readInt() : -1;
+    return change;
   }
 
   #readAclId(): number {
@@ -261,26 +192,16 @@ export class TransactionApplier implements WatchSink {
     return this.#state.tree.acls.fromWire(reader.bytes, start, reader.position);
   }
 
-  #fireCreated(bytes: Uint8Array, start: number, end: number): void {
-    const { watches, tree } = this.#state;
-    if (watches.watchCount === 0) return;
-    this.#nodeAcl = this.#aclOf(tree.changedNode);
-    this.#parentAcl = this.#aclOf(this.#parentOf(bytes, start, end));
-    watches.nodeCreated(bytes, start, end, this.#zxid, this);
+  #readAndDelete(): ErrorCode {
+    const { start, end } = readPath(this.#reader, this.#change.path);
+    return this.#delete(this.#reader.bytes, start, end);
   }
 
-  #delete(bytes: Uint8Array, start: number, end: number): ErrorCode {
-    const { watches, tree } = this.#state;
-    const watched = watches.watchCount > 0;
-    if (watched) {
-      const node = tree.find(bytes, start, end);
-      if (node !== noNode) {
-        this.#nodeAcl = this.#aclOf(node);
-        this.#parentAcl = this.#aclOf(this.#parentOf(bytes, start, end));
-      }
-    }
-    const error = tree.deleteNode(bytes, start, end, this.#zxid);
-    if (watched && error === ErrorCode.ok) watches.nodeDeleted(bytes, start, end, this.#zxid, this);
+  #delete(path: Uint8Array, start: number, end: number): ErrorCode {
+    const { zxid } = this.#change;
+    this.#watches.beforeDeletion(path, start, end);
+    const error = this.#state.tree.deleteNode(path, start, end, zxid);
+    if (error === ErrorCode.ok) this.#watches.deleted(path, start, end, zxid);
     return error;
   }
 
@@ -295,48 +216,26 @@ export class TransactionApplier implements WatchSink {
   }
 
   #setData(reply: JuteWriter | null): ErrorCode {
-    const { tree, watches } = this.#state;
-    const reader = this.#reader;
-    readPath(reader, this.#path);
-    const { start, end } = this.#path;
-    const dataLength = reader.skipBuffer();
-    const dataEnd = reader.position;
-    const version = reader.readInt();
-    const bytes = reader.bytes;
-    const error = tree.setData(
-      bytes,
-      start,
-      end,
-      dataLength === -1 ? null : bytes,
-      dataEnd - Math.max(0, dataLength),
-      dataEnd,
-      version,
-      this.#zxid,
-      this.#timeMs,
-      this.#known,
-    );
+    const { tree } = this.#state;
+    const change = this.#change;
+    readPath(this.#reader, change.path);
+    change.readData(this.#reader);
+    change.version = this.#reader.readInt();
+    const error = tree.setData(change);
     if (error !== ErrorCode.ok) return error;
-    const watched = watches.watchCount > 0;
-    if (!watched && reply === null) return error;
-    const node = tree.changedNode;
-    if (watched) {
-      this.#nodeAcl = this.#aclOf(node);
-      watches.nodeDataChanged(bytes, start, end, this.#zxid, this);
-    }
-    if (reply !== null) tree.writeStat(reply, node);
-    return error;
+    this.#watches.dataChanged(tree.changedNode, change);
+    if (reply !== null) tree.encoder.writeStat(reply, tree.changedNode);
+    return ErrorCode.ok;
   }
 
   #setAcl(reply: JuteWriter | null): ErrorCode {
     const { tree } = this.#state;
-    const reader = this.#reader;
-    readPath(reader, this.#path);
-    const { start, end } = this.#path;
-    const aclId = this.#readAclId();
-    const error = tree.setAcl(reader.bytes, start, end, aclId, reader.readInt());
-    if (error === ErrorCode.ok && reply !== null) {
-      tree.writeStat(reply, tree.changedNode);
-    }
+    const change = this.#change;
+    readPath(this.#reader, change.path);
+    change.aclId = this.#readAclId();
+    change.version = this.#reader.readInt();
+    const error = tree.setAcl(change);
+    if (error === ErrorCode.ok && reply !== null) tree.encoder.writeStat(reply, tree.changedNode);
     return error;
   }
 
@@ -344,15 +243,15 @@ export class TransactionApplier implements WatchSink {
   #closeSession(): ErrorCode {
     const { tree, sessions } = this.#state;
     if (this.#hasPathList()) this.#deleteListed();
-    const owned = [...tree.ephemeralsOf(this.#sessionHi, this.#sessionLo)];
+    const owned = tree.ephemerals.of(this.#sessionHi, this.#sessionLo);
     for (const node of owned) {
       const path = this.#scratch.clear();
-      tree.writePath(path, node);
+      tree.encoder.writePath(path, node);
       this.#delete(path.bytes, 4, path.length);
     }
     // The session has no ephemeral znodes left, but the tree keeps an entry for each session that
     // had one.
-    tree.killSession(this.#sessionHi, this.#sessionLo, this.#zxid);
+    tree.killSession(this.#sessionHi, this.#sessionLo, this.#change.zxid);
     sessions.remove(this.#sessionHi, this.#sessionLo);
     return ErrorCode.ok;
   }
@@ -370,12 +269,8 @@ export class TransactionApplier implements WatchSink {
   }
 
   #deleteListed(): void {
-    const reader = this.#reader;
-    const count = reader.readVectorCount(4);
-    for (let i = 0; i < count; i++) {
-      readPath(reader, this.#path);
-      this.#delete(reader.bytes, this.#path.start, this.#path.end);
-    }
+    const count = this.#reader.readVectorCount(4);
+    for (let i = 0; i < count; i++) this.#readAndDelete();
   }
 
   /** Applies all operations at one zxid. When one has failed, only the results are written. */
@@ -423,24 +318,13 @@ export class TransactionApplier implements WatchSink {
     reader.end = outerEnd;
   }
 
-  #parentOf(bytes: Uint8Array, start: number, end: number): NodeId {
-    let slash = end - 1;
-    while (slash > start && bytes[slash] !== 0x2f) slash--;
-    return slash <= start ? rootNode : this.#state.tree.find(bytes, start, slash);
-  }
-
-  #aclOf(node: NodeId): typeof openAcl {
-    if (node === noNode) return openAcl;
-    return this.#state.tree.acls.get(this.#state.tree.aclId(node));
-  }
-
   #compareDigest(): void {
     const reader = this.#reader;
     const { tree } = this.#state;
     const version = reader.readInt();
     const hi = reader.readInt();
     const lo = reader.readInt();
-    if (version === digestVersion && (hi !== tree.digestHi || lo !== tree.digestLo))
+    if (version === digestVersion && (hi !== tree.digest.hi || lo !== tree.digest.lo))
       this.digestMismatches++;
   }
 }

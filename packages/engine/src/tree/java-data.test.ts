@@ -18,16 +18,10 @@ import {
   readTxnHeader,
   type TxnHeader,
 } from '@meerkat/protocol';
-import { containerOwner, ttlOwner } from './ephemeral-type.ts';
 import type { Change } from './testing/model-tree.ts';
-import {
-  applyTo,
-  contentOf,
-  defaultOptions,
-  digestOf,
-  loadRecord,
-} from './testing/tree-testing.ts';
+import { applyTo, contentOf, defaultOptions, digestOf } from './testing/tree-testing.ts';
 import { Tree } from './tree.ts';
+import { containerOwner, ttlOwner } from './znodes/ephemeral-type.ts';
 
 const testdata = join(import.meta.dirname, '../../src/storage/testdata/java-3.8.0');
 const read = (path: string): Uint8Array => new Uint8Array(readFileSync(path));
@@ -160,10 +154,10 @@ function loadJavaSnapshot(tree: Tree, bytes: Uint8Array): void {
   reader.position = 16;
   const sessions = reader.readInt();
   reader.position += sessions * 12;
-  tree.beginLoad();
+  const loader = tree.beginLoad();
   tree.acls.deserialize(reader);
-  while (!isEndMark(reader)) loadRecord(tree, reader);
-  tree.finishLoad();
+  while (!isEndMark(reader)) loader.loadNode(reader);
+  loader.finish();
 }
 
 function isEndMark(reader: JuteReader): boolean {

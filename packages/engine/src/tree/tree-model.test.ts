@@ -97,11 +97,11 @@ test('any changes, including replays, have the same effect as on the model', () 
         const loaded = new Tree(defaultOptions);
         loadSnapshot(loaded, acls, nodes);
         // As in ZooKeeper, a load counts the root's data under both its names, a change only once.
-        const rootBytes = tree.copyData(rootNode)?.length ?? 0;
+        const rootBytes = tree.znodes.copyData(rootNode)?.length ?? 0;
         assert.equal(loaded.approximateDataBytes, tree.approximateDataBytes + rootBytes);
         for (const { hi, lo } of sessions) {
           // A session without ephemeral znodes is not part of a snapshot's znodes.
-          if (tree.ephemeralsOf(hi, lo).length === 0) model.sessions.delete(`${hi}:${lo}`);
+          if (tree.ephemerals.of(hi, lo).length === 0) model.sessions.delete(`${hi}:${lo}`);
         }
         assertSame(loaded, model);
       },
@@ -156,8 +156,8 @@ test('a snapshot taken during changes and a replay of them give the tree (ZB 7.5
       const acls = new JuteWriter();
       tree.acls.serialize(acls);
       const nodes = new JuteWriter();
-      const cursor = tree.openCursor();
-      const other = tree.openCursor();
+      const cursor = tree.walks.openCursor();
+      const other = tree.walks.openCursor();
       for (const [i, txn] of history.slice(start).entries()) {
         for (let n = steps[i % steps.length] ?? 0; n > 0; n--) cursor.writeNext(nodes);
         applyTo(tree, txn, ++zxid, zxid);
@@ -171,7 +171,7 @@ test('a snapshot taken during changes and a replay of them give the tree (ZB 7.5
       for (const txn of history.slice(start)) applyTo(replayed, txn, ++replayZxid, replayZxid);
       assert.deepEqual(sorted(contentOf(replayed)), sorted(contentOf(tree)));
       assert.equal(digestOf(replayed), digestOf(tree));
-      assert.equal(replayed.ephemeralCount, tree.ephemeralCount);
+      assert.equal(replayed.ephemerals.count, tree.ephemerals.count);
     }),
     { numRuns: 300 },
   );

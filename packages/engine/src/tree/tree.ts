@@ -1,115 +1,128 @@
 import { type Acl, assert, ErrorCode, utf8 } from '@meerkat/protocol';
-import { openAclId } from './acl-table.ts';
-import { prefixStateOf } from './digest.ts';
-import { LoadableTree } from './loadable-tree.ts';
-import { Column, type NodeId, noNode } from './nodes/node-table.ts';
-import { continueHash } from './nodes/path-index.ts';
-import { charactersIn, lastSlash, type TreeOptions } from './tree-store.ts';
+import { DigestTracker } from './digest-tracker.ts';
+import { ExpiringZnodes } from './expiring-znodes.ts';
+import { Column, type NodeId, noNode } from './memory/node-table.ts';
+import type { Ephemerals } from './memory/owned-nodes.ts';
+import { continueHash } from './memory/path-index.ts';
+import { Quotas } from './quotas/quotas.ts';
+import { TreeLoader } from './tree-loader.ts';
+import { TreeWalks } from './walks/tree-walks.ts';
+import { AclTable, openAclId } from './znodes/acl-table.ts';
+import type { EphemeralTypeOptions } from './znodes/ephemeral-type.ts';
+import { ZnodeChange } from './znodes/znode-change.ts';
+import { ZnodeEncoder } from './znodes/znode-encoder.ts';
+import { ZnodeReader } from './znodes/znode-reader.ts';
+import { lastSlash, type TreeMemory, ZnodeStore } from './znodes/znode-store.ts';
 
-export { nodeDigest } from './digest.ts';
-export { NodeKind } from './ephemeral-type.ts';
-export { type NodeId, noNode, rootNode } from './nodes/node-table.ts';
+export { type NodeId, noNode, rootNode } from './memory/node-table.ts';
 export { TreeLoadError } from './tree-load-error.ts';
-export type { TreeOptions } from './tree-store.ts';
-
-/** Results of a transaction's preparation that applying it can reuse. */
-export interface KnownChange {
-  /** The znode that changes; for a creation, its parent. */
-  node: NodeId;
-  /** CRC-32 register after path and data of the changed or created znode. */
-  prefixState: number;
-  /** Digest of that znode after the change. */
-  digest: number;
-  /** For a creation: the hash of the path. */
-  hash: number;
-  /** For a creation: the digest of the parent after the change. */
-  parentDigest: number;
-}
+export { nodeDigest } from './znodes/digest.ts';
+export { NodeKind } from './znodes/ephemeral-type.ts';
+export { type KnownChange, ZnodeChange } from './znodes/znode-change.ts';
 
 /**
  * The data tree, with the rules of `DataTree.java` for applying transactions. Permissions, versions
- * and limits were checked before; watches are fired by the caller.
+ * and limits were checked before; watches are fired by the caller. The fields are for reading: all
+ * changes go through the methods of this class, which keep the parts in agreement.
  *
  * Changes are idempotent, as a replay over a fuzzy snapshot needs it. A transaction whose effect is
  * there already, or was undone by a later one, returns an error code and leaves what the following
  * transactions need.
  */
-export class Tree extends LoadableTree {
-  /**
-   * The znode of the last successful `createNode`, `setData` or `setAcl`, so that the caller need
-   * not find it.
-   */
+export class Tree {
+  /** Seed for the hashes of paths. */
+  readonly hashSeed: number;
+  readonly znodes: ZnodeReader;
+  readonly encoder: ZnodeEncoder;
+  readonly acls: AclTable;
+  readonly digest: DigestTracker;
+  readonly quotas: Quotas;
+  readonly expiring: ExpiringZnodes;
+  readonly walks: TreeWalks;
+  /** The znode of the last successful `createNode`, `setData` or `setAcl`. */
   changedNode: NodeId = noNode;
+  readonly #store: ZnodeStore;
 
   /** Creates the tree of a new server: the root, /zookeeper, and its quota and config. */
   constructor(options: TreeOptions) {
-    super(options);
-    this.#plantAll();
+    this.hashSeed = (options.hashSeed ?? 0) | 0;
+    const store = new ZnodeStore(this.hashSeed, options);
+    this.#store = store;
+    this.znodes = new ZnodeReader(store);
+    this.encoder = new ZnodeEncoder(store, this.znodes);
+    this.acls = new AclTable(this.hashSeed);
+    this.digest = new DigestTracker(store, this.znodes, options.digestEnabled);
+    this.quotas = new Quotas(store, this.znodes, this.hashSeed);
+    this.expiring = new ExpiringZnodes(store, this.znodes);
+    this.walks = new TreeWalks(this.znodes, this.encoder);
+    this.#addSystemNodes();
+  }
+
+  /** The ephemeral znodes by session. */
+  get ephemerals(): Pick<Ephemerals, 'count' | 'sessionCount' | 'sessions' | 'of'> {
+    return this.#store.ephemerals;
+  }
+
+  /**
+   * Characters of all paths and bytes of all data, as counted by ZooKeeper
+   * (`DataTree.cachedApproximateDataSize`): edits of quota sums are ignored.
+   */
+  get approximateDataBytes(): number {
+    return this.#store.approximateDataBytes;
+  }
+
+  /** Returns the memory used for znodes. */
+  memory(): TreeMemory {
+    return this.#store.memory();
   }
 
   /** Resets the tree to that of a new server. */
   reset(): void {
-    this.clear();
-    this.isLoading = false;
-    this.#plantAll();
+    this.#clear();
+    this.#addSystemNodes();
+  }
+
+  /** Empties the tree for a snapshot. Load its ACLs into `acls`, then its znodes. */
+  beginLoad(): TreeLoader {
+    this.#clear();
+    return new TreeLoader(this.#store, this);
   }
 
   /**
-   * Applies a creation. Takes over the caller's use of `aclId`, also after an error; see
+   * Applies a creation. Takes over the caller's use of the ACL, also after an error; see
    * `AclTable`.
    *
-   * @param data null for no data; else `data[dataStart, dataEnd)`
-   * @param parentCVersion the create counter of the parent afterwards; -1 in old transactions: one
-   *   more
-   * @param known results of the preparation, so that they are not computed twice
    * @returns noNode when the parent is missing; nodeExists when a replay finds the znode: its ACL
    *   and its parent's counters are then updated to this transaction
    * @throws EphemeralOwnerError when the owner has an unknown extended type
    */
-  createNode(
-    path: Uint8Array,
-    start: number,
-    end: number,
-    data: Uint8Array | null,
-    dataStart: number,
-    dataEnd: number,
-    aclId: number,
-    ownerHi: number,
-    ownerLo: number,
-    parentCVersion: number,
-    zxid: number,
-    time: number,
-    known: KnownChange | null = null,
-  ): ErrorCode {
-    const slashAt = lastSlash(path, start, end);
-    if (slashAt < start) return this.#refuseCreation(aclId, ErrorCode.badArguments);
-    if (slashAt === end - 1) return this.#refuseCreation(aclId, ErrorCode.nodeExists);
-    const parentHash = known === null ? continueHash(this.hashSeed, path, start, slashAt) : 0;
-    const parent = known?.node ?? this.index.find(parentHash, path, start, slashAt);
-    if (parent === noNode) return this.#refuseCreation(aclId, ErrorCode.noNode);
-    assert(this.nodes.isLive(parent), 'the parent of a created znode exists', parent);
-    const hash = known?.hash ?? continueHash(parentHash, path, slashAt, end);
-    const existing = this.index.find(hash, path, start, end);
-    this.#countCreation(parent, parentCVersion, zxid, known);
+  createNode(change: ZnodeChange): ErrorCode {
+    const { bytes, known, aclId } = change;
+    const { start, end } = change.path;
+    const { nodes, index } = this.#store;
+    const slashAt = lastSlash(bytes, start, end);
+    if (slashAt < start) return this.#refuse(aclId, ErrorCode.badArguments);
+    if (slashAt === end - 1) return this.#refuse(aclId, ErrorCode.nodeExists);
+    const parentHash = known === null ? this.#store.hashOf(bytes, start, slashAt) : 0;
+    const parent = known?.node ?? index.find(parentHash, bytes, start, slashAt);
+    if (parent === noNode) return this.#refuse(aclId, ErrorCode.noNode);
+    assert(nodes.isLive(parent), 'the parent of a created znode exists', parent);
+    const hash = known?.hash ?? continueHash(parentHash, bytes, slashAt, end);
+    const existing = index.find(hash, bytes, start, end);
+    this.#countCreation(parent, change);
     if (existing !== noNode) {
-      this.acls.removeUsage(this.aclId(existing));
-      this.nodes.set(existing, Column.aclId, aclId);
+      this.acls.removeUsage(this.znodes.aclId(existing));
+      nodes.set(existing, Column.aclId, aclId);
       return ErrorCode.nodeExists;
     }
-    const where = this.placeAt(path, start, slashAt + 1, end, hash);
-    const content = this.contentOf(data, dataStart, dataEnd, aclId, ownerHi, ownerLo);
-    content.known = known;
-    const node = this.insert(parent, where, content);
-    this.nodes.setLong(node, Column.czxid, zxid);
-    this.nodes.setLong(node, Column.mzxid, zxid);
-    this.nodes.setLong(node, Column.pzxid, zxid);
-    this.nodes.setLong(node, Column.ctime, time);
-    this.nodes.setLong(node, Column.mtime, time);
-    if (known === null) this.addDigest(node);
-    else if (this.digestEnabled) this.putDigest(node, known.digest);
-    const dataBytes = Math.max(0, this.dataLength(node));
-    this.dataBytes += charactersIn(path, start, end) + dataBytes;
-    this.quotas.created(path, start, end, node, dataBytes);
+    const node = this.#store.insert(parent, change, slashAt + 1, hash);
+    nodes.setLong(node, Column.czxid, change.zxid);
+    nodes.setLong(node, Column.mzxid, change.zxid);
+    nodes.setLong(node, Column.pzxid, change.zxid);
+    nodes.setLong(node, Column.ctime, change.timeMs);
+    nodes.setLong(node, Column.mtime, change.timeMs);
+    this.digest.dataChanged(node, change);
+    this.quotas.created(bytes, start, end, node, change.dataBytes);
     this.changedNode = node;
     return ErrorCode.ok;
   }
@@ -122,82 +135,56 @@ export class Tree extends LoadableTree {
    *   updated in any case
    */
   deleteNode(path: Uint8Array, start: number, end: number, zxid: number): ErrorCode {
+    const { nodes, index } = this.#store;
     const slashAt = lastSlash(path, start, end);
     if (slashAt < start || slashAt === end - 1) return ErrorCode.badArguments;
-    const parentHash = continueHash(this.hashSeed, path, start, slashAt);
-    const parent = this.index.find(parentHash, path, start, slashAt);
+    const parentHash = this.#store.hashOf(path, start, slashAt);
+    const parent = index.find(parentHash, path, start, slashAt);
     if (parent === noNode) return ErrorCode.noNode;
-    if (zxid > this.pzxid(parent)) {
-      this.subtractDigest(parent);
-      this.nodes.setLong(parent, Column.pzxid, zxid);
-      this.addDigest(parent);
+    if (zxid > this.znodes.pzxid(parent)) {
+      nodes.setLong(parent, Column.pzxid, zxid);
+      this.digest.statChanged(parent);
     }
-    const node = this.index.find(continueHash(parentHash, path, slashAt, end), path, start, end);
+    const node = index.find(continueHash(parentHash, path, slashAt, end), path, start, end);
     if (node === noNode) return ErrorCode.noNode;
-    if (this.childCount(node) > 0) this.#removeDescendants(node);
-    this.remove(node, path, start, end);
+    if (this.znodes.childCount(node) > 0) this.#removeDescendants(node);
+    this.#remove(node, path, start, end);
     return ErrorCode.ok;
   }
 
   /**
    * Applies new data.
-   *
-   * @param data null for no data; else `data[dataStart, dataEnd)`
-   * @param version the version afterwards
-   * @param known results of the preparation, so that they are not computed twice
    * @returns noNode when the znode is missing
    */
-  setData(
-    path: Uint8Array,
-    start: number,
-    end: number,
-    data: Uint8Array | null,
-    dataStart: number,
-    dataEnd: number,
-    version: number,
-    zxid: number,
-    time: number,
-    known: KnownChange | null = null,
-  ): ErrorCode {
-    const node = known === null ? this.find(path, start, end) : known.node;
+  setData(change: ZnodeChange): ErrorCode {
+    const { bytes, path } = change;
+    const store = this.#store;
+    const node = change.known?.node ?? this.znodes.find(bytes, path.start, path.end);
     if (node === noNode) return ErrorCode.noNode;
-    assert(this.nodes.isLive(node), 'a changed znode exists', node);
-    const bytesBefore = Math.max(0, this.dataLength(node));
-    this.subtractDigest(node);
-    this.replaceData(node, data, dataStart, dataEnd);
-    this.nodes.setLong(node, Column.mtime, time);
-    this.nodes.setLong(node, Column.mzxid, zxid);
-    this.nodes.set(node, Column.version, version);
-    if (this.digestEnabled && this.isDigested(node)) {
-      const register =
-        known?.prefixState ?? prefixStateOf(path, start, end, data, dataStart, dataEnd);
-      this.nodes.set(node, Column.prefixState, register);
-      this.putDigest(node, known?.digest ?? this.computeDigest(node));
-    }
-    const bytesMore = Math.max(0, this.dataLength(node)) - bytesBefore;
-    this.dataBytes += bytesMore;
-    this.quotas.changed(path, start, end, bytesMore, 0);
+    assert(store.nodes.isLive(node), 'a changed znode exists', node);
+    const bytesMore = change.dataBytes - store.dataBytes(node);
+    store.replaceData(node, change.hasData ? bytes : null, change.dataStart, change.dataEnd);
+    store.approximateDataBytes += bytesMore;
+    store.nodes.setLong(node, Column.mtime, change.timeMs);
+    store.nodes.setLong(node, Column.mzxid, change.zxid);
+    store.nodes.set(node, Column.version, change.version);
+    this.digest.dataChanged(node, change);
+    this.quotas.changed(bytes, path.start, path.end, bytesMore, 0);
     this.changedNode = node;
     return ErrorCode.ok;
   }
 
   /**
-   * Applies a new ACL. Takes over the caller's use of `aclId`.
-   *
-   * @param version the aversion afterwards
+   * Applies a new ACL. Takes over the caller's use of the ACL, also after an error.
    * @returns noNode when the znode is missing
    */
-  setAcl(path: Uint8Array, start: number, end: number, aclId: number, version: number): ErrorCode {
-    const node = this.find(path, start, end);
-    if (node === noNode) {
-      this.acls.removeUsage(aclId);
-      return ErrorCode.noNode;
-    }
-    this.acls.removeUsage(this.aclId(node));
-    this.subtractDigest(node);
-    this.nodes.set(node, Column.aclId, aclId);
-    this.nodes.set(node, Column.aversion, version);
-    this.addDigest(node);
+  setAcl({ bytes, path, aclId, version }: ZnodeChange): ErrorCode {
+    const node = this.znodes.find(bytes, path.start, path.end);
+    if (node === noNode) return this.#refuse(aclId, ErrorCode.noNode);
+    this.acls.removeUsage(this.znodes.aclId(node));
+    this.#store.nodes.set(node, Column.aclId, aclId);
+    this.#store.nodes.set(node, Column.aversion, version);
+    this.digest.statChanged(node);
     this.changedNode = node;
     return ErrorCode.ok;
   }
@@ -216,7 +203,7 @@ export class Tree extends LoadableTree {
     zxid: number,
     onDelete?: (path: Uint8Array, start: number, end: number, node: NodeId) => void,
   ): number {
-    const ephemerals = this.ephemerals.get(sessionHi, sessionLo)?.nodes;
+    const ephemerals = this.#store.ephemerals.get(sessionHi, sessionLo)?.nodes;
     if (ephemerals === undefined) return 0;
     let count = 0;
     for (let node = ephemerals.first; node !== noNode; node = ephemerals.first) {
@@ -226,19 +213,8 @@ export class Tree extends LoadableTree {
       assert(error === ErrorCode.ok, 'an ephemeral that is listed can be deleted', node, error);
       count++;
     }
-    this.ephemerals.close(sessionHi, sessionLo);
+    this.#store.ephemerals.close(sessionHi, sessionLo);
     return count;
-  }
-
-  /**
-   * Adds /zookeeper/config if it is missing, as in a new server: empty and readable by all. Its
-   * aversion is -1, because ZooKeeper passes -1 as the ACL's version (`DataTree.addConfigNode`).
-   */
-  addConfigNode(): void {
-    if (this.findString('/zookeeper/config') !== noNode) return;
-    if (this.findString('/zookeeper') === noNode) return;
-    const config = this.#plant('/zookeeper/config', this.acls.convertAcls(readableAcl));
-    this.nodes.set(config, Column.aversion, -1);
   }
 
   /**
@@ -249,79 +225,96 @@ export class Tree extends LoadableTree {
    * @param wallMs current time, ms since 1970
    */
   setConfig(text: string, version: number, wallMs: number): void {
-    this.addConfigNode();
-    const path = utf8('/zookeeper/config');
-    const data = utf8(text);
-    this.setData(path, 0, path.length, data, 0, data.length, -1, version, wallMs);
+    this.#addConfigNode();
+    const fields = { version: -1, zxid: version, timeMs: wallMs };
+    this.setData(ZnodeChange.of('/zookeeper/config', utf8(text), fields));
   }
 
-  #plantAll(): void {
-    this.#plant('');
-    this.#plant('/zookeeper');
-    this.#plant('/zookeeper/quota');
-    this.addConfigNode();
+  #clear(): void {
+    this.walks.clear();
+    this.#store.clear();
+    this.expiring.clear();
+    this.acls.clear();
+    this.quotas.clear();
+    this.digest.clear();
   }
 
-  /** Adds a znode that every tree has, without data and with a stat of zeros. */
-  #plant(path: string, aclId: number = openAclId): NodeId {
-    const bytes = utf8(path);
-    const slashAt = Math.max(0, path.lastIndexOf('/'));
-    const parent = path === '' ? noNode : this.find(bytes, 0, slashAt);
-    const nameStart = Math.min(slashAt + 1, bytes.length);
-    const hash = continueHash(this.hashSeed, bytes, 0, bytes.length);
-    const where = this.placeAt(bytes, 0, nameStart, bytes.length, hash);
-    const node = this.insert(parent, where, this.contentOf(none, 0, 0, aclId, 0, 0));
-    this.addDigest(node);
-    // The root counts under both its names, "" and "/".
-    this.dataBytes += Math.max(1, path.length);
+  #addSystemNodes(): void {
+    for (const path of ['', '/zookeeper', '/zookeeper/quota']) this.#addSystemNode(path, openAclId);
+    this.#addConfigNode();
+  }
+
+  /**
+   * Adds /zookeeper/config if it is missing, as in a new server: empty and readable by all. Its
+   * aversion is -1, because ZooKeeper passes -1 as the ACL's version (`DataTree.addConfigNode`).
+   */
+  #addConfigNode(): void {
+    if (this.znodes.findString('/zookeeper/config') !== noNode) return;
+    if (this.znodes.findString('/zookeeper') === noNode) return;
+    const config = this.#addSystemNode('/zookeeper/config', this.acls.convertAcls(readableAcl));
+    this.#store.nodes.set(config, Column.aversion, -1);
+  }
+
+  /** Adds a znode that every tree has, with empty data and a stat of zeros. */
+  #addSystemNode(path: string, aclId: number): NodeId {
+    const store = this.#store;
+    const change = ZnodeChange.of(path, new Uint8Array(0), { aclId });
+    const slashAt = path.lastIndexOf('/');
+    const parent = path === '' ? noNode : store.find(change.bytes, 0, slashAt);
+    const hash = store.hashOf(change.bytes, 0, path.length);
+    const node = store.insert(parent, change, slashAt + 1, hash);
+    this.digest.dataChanged(node, change);
     return node;
   }
 
   /** Updates the parent's counters, unless a later transaction has done so. */
-  #countCreation(
-    parent: NodeId,
-    parentCVersion: number,
-    zxid: number,
-    known: KnownChange | null,
-  ): void {
-    const counter = this.createCounter(parent);
+  #countCreation(parent: NodeId, { parentCVersion, zxid, known }: ZnodeChange): void {
+    const counter = this.znodes.createCounter(parent);
     const counterAfter = parentCVersion === -1 ? (counter + 1) | 0 : parentCVersion;
     if (counterAfter <= counter) return;
-    this.subtractDigest(parent);
-    this.nodes.set(parent, Column.createCounter, counterAfter);
-    this.nodes.setLong(parent, Column.pzxid, zxid);
-    if (known === null) this.addDigest(parent);
-    else if (this.digestEnabled) this.putDigest(parent, known.parentDigest);
+    this.#store.nodes.set(parent, Column.createCounter, counterAfter);
+    this.#store.nodes.setLong(parent, Column.pzxid, zxid);
+    this.digest.statChanged(parent, known?.parentDigest);
   }
 
-  #refuseCreation(aclId: number, error: ErrorCode): ErrorCode {
+  #refuse(aclId: number, error: ErrorCode): ErrorCode {
     this.acls.removeUsage(aclId);
     return error;
   }
 
+  #remove(node: NodeId, path: Uint8Array, start: number, end: number): void {
+    const dataBytes = this.#store.dataBytes(node);
+    this.walks.remove(node);
+    this.digest.remove(node);
+    this.acls.removeUsage(this.znodes.aclId(node));
+    this.#store.remove(node, path, start, end);
+    this.quotas.deleted(path, start, end, dataBytes);
+  }
+
   /** Removes the descendants of a znode, leaves first. */
   #removeDescendants(node: NodeId): void {
-    while (this.childCount(node) > 0) {
-      let leaf = this.firstChild(node);
-      while (this.childCount(leaf) > 0) leaf = this.firstChild(leaf);
+    while (this.znodes.childCount(node) > 0) {
+      let leaf = this.znodes.firstChild(node);
+      while (this.znodes.childCount(leaf) > 0) leaf = this.znodes.firstChild(leaf);
       const path = this.#copyOfPath(leaf);
-      this.remove(leaf, path, 0, path.length);
+      this.#remove(leaf, path, 0, path.length);
     }
   }
 
   #copyOfPath(node: NodeId): Uint8Array {
-    const path = new Uint8Array(this.pathLength(node));
-    this.copyPath(node, path, 0);
+    const path = new Uint8Array(this.znodes.pathLength(node));
+    this.znodes.copyPath(node, path, 0);
     return path;
   }
 }
 
-/** Whether a znode counts in the tree digest: all but those below /zookeeper. */
-export function isDigested(tree: Tree, node: NodeId): boolean {
-  return tree.isDigested(node);
+/** Options of a tree. */
+export interface TreeOptions extends EphemeralTypeOptions {
+  /** Whether the tree has a digest. */
+  readonly digestEnabled: boolean;
+  /** Seed for the hashes of paths, unknown to clients. Default: 0. */
+  readonly hashSeed?: number;
 }
-
-const none = new Uint8Array(0);
 
 /** ZooKeeper's `READ_ACL_UNSAFE`: `world:anyone` may read. */
 const readableAcl: readonly Acl[] = [{ perms: 1, id: { scheme: 'world', id: 'anyone' } }];

@@ -61,9 +61,9 @@ export class ReplicaView implements ServerView {
       packetsSent: intake.replies.framesSent,
       outstandingRequests: intake.inProcess,
       lastProcessedZxid: state.lastProcessedZxid,
-      nodeCount: tree.nodeCount,
+      nodeCount: tree.znodes.count,
       watchCount: watches.watchCount,
-      ephemeralsCount: tree.ephemeralCount,
+      ephemeralsCount: tree.ephemerals.count,
       approximateDataBytes: tree.approximateDataBytes,
       globalSessions: sessions.count - sessions.localCount,
       localSessions: sessions.localCount,
@@ -135,13 +135,12 @@ export class ReplicaView implements ServerView {
   }
 
   get sessionsWithEphemerals(): number {
-    return this.#replica.state.tree.sessionsWithEphemeralsCount;
+    return this.#replica.state.tree.ephemerals.sessionCount;
   }
 
   *ephemerals(): Iterable<readonly [SessionIdView, Iterable<string>]> {
     const { tree } = this.#replica.state;
-    for (const session of tree.sessionsWithEphemerals())
-      yield [session, ephemeralsOf(tree, session)];
+    for (const session of tree.ephemerals.sessions()) yield [session, ephemeralsOf(tree, session)];
   }
 
   watchTotals(): { connections: number; paths: number; watches: number } {
@@ -263,7 +262,7 @@ const wordBytes = 4;
 /** The ephemerals of a session, without those that are deleted meanwhile. */
 function* ephemeralsOf(tree: Tree, { hi, lo, nodes }: SessionEphemerals): Iterable<string> {
   for (const node of nodes.toArray()) {
-    if (tree.isEphemeralOf(node, hi, lo)) yield tree.pathOf(node);
+    if (tree.znodes.isEphemeralOf(node, hi, lo)) yield tree.znodes.pathOf(node);
   }
 }
 

@@ -55,11 +55,11 @@ function compareTrees(at: string, tree: EngineTree, model: ModelTree): void {
   const writer = new JuteWriter();
   const aclsInUse = new Set<number>();
   for (const [path, node] of model) {
-    const id = tree.findString(path);
+    const id = tree.znodes.findString(path);
     demand(id !== noNode, 'trees agree', () => `${at}: there is no ${path}`);
     // The open ACL is in no table.
-    if (tree.aclId(id) > 0) aclsInUse.add(tree.aclId(id));
-    const data = tree.copyData(id);
+    if (tree.znodes.aclId(id) > 0) aclsInUse.add(tree.znodes.aclId(id));
+    const data = tree.znodes.copyData(id);
     const text = data === null ? null : Buffer.from(data).toString();
     if (path === configPath) {
       // When it came in force is each member's own matter. Nothing is known of it where members
@@ -70,12 +70,12 @@ function compareTrees(at: string, tree: EngineTree, model: ModelTree): void {
       });
       continue;
     }
-    tree.writeStat(writer.clear(), id);
+    tree.encoder.writeStat(writer.clear(), id);
     const { ephemeralOwnerHi, ephemeralOwnerLo, ...rest } = readStat(
       new JuteReader(writer.bytes, 0, writer.length),
     );
     const owner = sessionName(ephemeralOwnerHi, ephemeralOwnerLo);
-    const found = { data: text, acl: tree.acls.get(tree.aclId(id)), ...rest, owner };
+    const found = { data: text, acl: tree.acls.get(tree.znodes.aclId(id)), ...rest, owner };
     const expected = { data: node.data, acl: node.acl, ...statOf(model, path) };
     demand(isDeepStrictEqual(found, expected), 'trees agree', () => {
       return `${at}: ${path} is\n  ${JSON.stringify(found)}, the model says\n  ${JSON.stringify(expected)}`;
@@ -85,7 +85,7 @@ function compareTrees(at: string, tree: EngineTree, model: ModelTree): void {
     return `${at}: ${tree.acls.size} ACLs are kept, ${aclsInUse.size} are in use`;
   });
   // The root counts twice: '' and '/' are one znode to clients.
-  demand(tree.nodeCount === model.size + 1, 'trees agree', () => {
-    return `${at}: ${tree.nodeCount - 1} znodes, the model has ${model.size}`;
+  demand(tree.znodes.count === model.size + 1, 'trees agree', () => {
+    return `${at}: ${tree.znodes.count - 1} znodes, the model has ${model.size}`;
   });
 }

@@ -112,7 +112,7 @@ function hasItsRole({ id, role, replica }: EnsembleMember): boolean {
 }
 
 function versionAt({ replica }: EnsembleMember): number {
-  return replica?.member?.membership.current.version ?? -1;
+  return replica?.member?.context.membership.current.version ?? -1;
 }
 
 /** Several elections, and a leader that waits in vain for a quorum once. */

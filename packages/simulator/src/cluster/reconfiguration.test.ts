@@ -38,7 +38,7 @@ test('a change that is only proposed is not in force for a member that joins mea
   assert.equal(versionAt(cluster, leader.id), before);
   assert.equal(versionAt(cluster, late.id), before);
   // The proposed configuration counts there already, as on every member that has logged it.
-  const seen = late.replica?.member?.membership.lastSeen;
+  const seen = late.replica?.member?.context.membership.lastSeen;
   assert.equal(seen?.members.has(gone.id), false);
   cluster.until(() => versionAt(cluster, leader.id) > before);
   cluster.advance(50);

@@ -27,7 +27,7 @@ function stateOf(cluster: ScriptedCluster): { roles: string[]; digests: Set<stri
     assert.ok(replica !== null);
     const { tree, lastProcessedZxid } = replica.state;
     assert.equal(replica.applier.digestMismatches, 0);
-    return `${tree.digestHi} ${tree.digestLo} ${lastProcessedZxid}`;
+    return `${tree.digest.hi} ${tree.digest.lo} ${lastProcessedZxid}`;
   });
   return { roles, digests: new Set(digests) };
 }

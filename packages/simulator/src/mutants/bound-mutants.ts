@@ -25,7 +25,7 @@ export const boundMutants: readonly Mutant[] = [
     name: 'quota-counts-up-only',
     fault: 'znodes that are deleted stay in the count of their quota',
     package: 'engine',
-    file: 'tree/quotas.js',
+    file: 'tree/quotas/quotas.js',
     find: 'this.changed(path, start, end, -dataBytes, -1);',
     replace: '',
   },

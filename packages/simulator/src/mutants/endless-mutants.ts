@@ -42,9 +42,9 @@ export const endlessMutants: readonly Mutant[] = [
     name: 'ttl-never-over',
     fault: 'TTL znodes stay whatever their time is',
     package: 'engine',
-    file: 'tree/tree-store.js',
-    find: 'if (ttlMs !== 0 && nowMs - this.mtime(node) > ttlMs)',
-    replace: 'if (ttlMs !== 0 && nowMs - this.mtime(node) > 1000 * ttlMs)',
+    file: 'tree/expiring-znodes.js',
+    find: 'if (ttlMs !== 0 && nowMs - znodes.mtime(node) > ttlMs)',
+    replace: 'if (ttlMs !== 0 && nowMs - znodes.mtime(node) > 1000 * ttlMs)',
   },
   {
     name: 'paused-clients-stay-paused',

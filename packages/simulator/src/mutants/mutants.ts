@@ -163,7 +163,7 @@ export const mutants: readonly Mutant[] = [
     fault:
       'what was proposed and logged is not part of the history that a member stands for election with',
     package: 'engine',
-    file: 'replication/member.js',
+    file: 'replication/settle-history.js',
     find: 'while (recent.outstandingCount > 0) {',
     replace: 'while (recent.outstandingCount < 0) {',
   },
@@ -204,7 +204,7 @@ export const mutants: readonly Mutant[] = [
     fault: 'the ephemeral znodes of a session stay when it ends',
     package: 'engine',
     file: 'transactions/transaction-applier.js',
-    find: 'const owned = [...tree.ephemeralsOf(this.#sessionHi, this.#sessionLo)];',
+    find: 'const owned = tree.ephemerals.of(this.#sessionHi, this.#sessionLo);',
     replace: 'const owned = [];',
   },
   {

@@ -92,8 +92,8 @@ export const rareStateMutants: readonly Mutant[] = [
     name: 'emptied-container-stays',
     fault: 'a container that has lost its last child goes no sooner than one that never had any',
     package: 'engine',
-    file: 'tree/tree-store.js',
-    find: 'const isUsed = this.createCounter(node) > 0;',
+    file: 'tree/expiring-znodes.js',
+    find: 'const isUsed = znodes.createCounter(node) > 0;',
     replace: 'const isUsed = false;',
   },
 ];

@@ -17,7 +17,7 @@ export const storageMutants: readonly Mutant[] = [
     name: 'cursor-stops-at-the-deleted',
     fault: 'a snapshot ends at a znode that was deleted while it was written',
     package: 'engine',
-    file: 'tree/nodes/tree-cursor.js',
+    file: 'tree/walks/tree-cursor.js',
     find: 'if (node === this.#next)\n            this.#next = this.#walk.after(node);',
     replace: 'if (node === this.#next)\n            this.#next = noNode;',
   },
@@ -27,8 +27,9 @@ export const storageMutants: readonly Mutant[] = [
       'a deletion that is replayed over a snapshot without that znode does not reach its parent',
     package: 'engine',
     file: 'tree/tree.js',
-    find: 'if (zxid > this.pzxid(parent)) {',
-    replace: 'if (zxid > this.pzxid(parent) && this.find(path, start, end) !== noNode) {',
+    find: 'if (zxid > this.znodes.pzxid(parent)) {',
+    replace:
+      'if (zxid > this.znodes.pzxid(parent) && this.znodes.find(path, start, end) !== noNode) {',
   },
   {
     name: 'purge-forgets-log-folder',
@@ -67,7 +68,7 @@ export const storageMutants: readonly Mutant[] = [
     fault: 'a creation that is replayed over a snapshot takes the ACL away from the znode there',
     package: 'engine',
     file: 'tree/tree.js',
-    find: 'this.nodes.set(existing, Column.aclId, aclId);',
+    find: 'nodes.set(existing, Column.aclId, aclId);',
     replace: '',
   },
 ];

@@ -62,6 +62,6 @@ test('ZOOKEEPER-4708: a leader whose line says the same host and ports goes on l
 /** Returns the configuration in a member's `/zookeeper/config`. */
 function membersInTree({ replica }: EnsembleMember): string {
   const tree = replica?.state.tree;
-  const data = tree?.copyData(tree.findString(configPath)) ?? new Uint8Array(0);
+  const data = tree?.znodes.copyData(tree.znodes.findString(configPath)) ?? new Uint8Array(0);
   return Buffer.from(data).toString();
 }

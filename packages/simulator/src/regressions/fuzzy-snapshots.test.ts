@@ -74,7 +74,7 @@ test('a member that replays a log over a fuzzy snapshot counts each use of an AC
   ensemble.begin([follower]);
   const { tree } = follower.replica.state;
   for (const path of [...paths, '/zookeeper/config'])
-    tree.acls.removeUsage(tree.aclId(tree.findString(path)));
+    tree.acls.removeUsage(tree.znodes.aclId(tree.znodes.findString(path)));
   assert.equal(tree.acls.size, 0, 'no ACL is counted that no znode uses');
 });
 

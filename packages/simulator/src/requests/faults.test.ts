@@ -52,7 +52,7 @@ test('a full disk ends the log, and not the reads', () => {
   server.disk.fault = () => null;
   server.start();
   const { state } = server.replica;
-  assert.ok(state.tree.nodeCount - 5 >= written);
+  assert.ok(state.tree.znodes.count - 5 >= written);
   assert.ok(written > 50);
 });
 

@@ -16,7 +16,7 @@ import { ScriptedClient } from '../standalone/scripted-client.ts';
 
 /*
  * Lists of children that are too long for one turn are collected in parts
- * (`engine/tree/long-lists.ts`).
+ * (`engine/tree/walks/long-lists.ts`).
  */
 
 const childCount = 30_000;

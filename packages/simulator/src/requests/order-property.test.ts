@@ -15,7 +15,7 @@ import { ScriptedClient } from '../standalone/scripted-client.ts';
 import { SeededRandom } from '../world/seeded-random.ts';
 
 /** `ORDER_SEEDS=first..last` runs others: `ORDER_SEEDS=17..17` one that failed. */
-const range = (process.env['ORDER_SEEDS'] ?? '1..150').split('..').map(Number);
+const range = (process.env.ORDER_SEEDS ?? '1..150').split('..').map(Number);
 
 const malformed: Operation = [OpCode.setData, (writer) => writer.writeInt(12_345)];
 

@@ -143,7 +143,7 @@ test('closeSession is answered, then the connection closed, and the ephemerals a
   assert.deepEqual(client.takeSummary(), ['#3', '#4', '#5', '#6', '#7']);
   assert.ok(client.isClosed);
   assert.deepEqual(readStrings(other.call(...getChildren('/p')).body), []);
-  assert.equal(server.replica.state.tree.sessionsWithEphemeralsCount, 0);
+  assert.equal(server.replica.state.tree.ephemerals.sessionCount, 0);
   assert.equal(server.replica.applier.digestMismatches, 0);
 });
 

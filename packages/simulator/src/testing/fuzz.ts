@@ -162,8 +162,8 @@ export class FuzzRun {
     assert.equal(state.sessions.count, 0, 'sessions');
     assert.deepEqual(state.sessions.expiry.buckets(), [], 'expiry buckets');
     assert.equal(state.watches.watchCount, 0, 'watches');
-    assert.equal(state.tree.ephemeralCount, 0, 'ephemerals');
-    assert.equal(state.tree.sessionsWithEphemeralsCount, 0, 'sessions with ephemerals');
+    assert.equal(state.tree.ephemerals.count, 0, 'ephemerals');
+    assert.equal(state.tree.ephemerals.sessionCount, 0, 'sessions with ephemerals');
     assert.equal(state.outstanding.count, 0, 'outstanding changes');
     assert.equal(intake.inProcess, 0, 'requests in process');
     assert.equal(applier.digestMismatches, 0, 'digests');
@@ -176,9 +176,9 @@ export class FuzzRun {
     this.#server.start();
     const { state, applier } = this.#server.replica;
     assert.equal(state.lastProcessedZxid, before.lastProcessedZxid);
-    assert.equal(state.tree.digestHi, before.tree.digestHi);
-    assert.equal(state.tree.digestLo, before.tree.digestLo);
-    assert.equal(state.tree.nodeCount, before.tree.nodeCount);
+    assert.equal(state.tree.digest.hi, before.tree.digest.hi);
+    assert.equal(state.tree.digest.lo, before.tree.digest.lo);
+    assert.equal(state.tree.znodes.count, before.tree.znodes.count);
     assert.equal(applier.digestMismatches, 0);
   }
 }

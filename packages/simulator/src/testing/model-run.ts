@@ -281,20 +281,20 @@ export class ModelRun implements ModelHistory {
     const { tree, sessions } = this.#at(zxid);
     const alive = [...state.sessions.all()].map(({ idHi, idLo }) => sessionName(idHi, idLo));
     assert.deepEqual(new Set(alive), sessions, 'sessions');
-    assert.equal(state.tree.nodeCount, tree.size + 1);
+    assert.equal(state.tree.znodes.count, tree.size + 1);
     const writer = new JuteWriter();
     for (const [path, node] of tree) {
-      const id = state.tree.findString(path);
+      const id = state.tree.znodes.findString(path);
       assert.ok(id !== -1, path);
-      const data = state.tree.copyData(id);
+      const data = state.tree.znodes.copyData(id);
       assert.equal(data === null ? null : Buffer.from(data).toString(), node.data, path);
-      state.tree.writeStat(writer.clear(), id);
+      state.tree.encoder.writeStat(writer.clear(), id);
       const { ephemeralOwnerHi, ephemeralOwnerLo, ...rest } = readStat(
         new JuteReader(writer.bytes, 0, writer.length),
       );
       const owner = sessionName(ephemeralOwnerHi, ephemeralOwnerLo);
       assert.deepEqual({ ...rest, owner }, statOf(tree, path), path);
-      const acl: readonly Acl[] = state.tree.acls.get(state.tree.aclId(id));
+      const acl: readonly Acl[] = state.tree.acls.get(state.tree.znodes.aclId(id));
       assert.deepEqual(acl, node.acl, path);
     }
   }

@@ -162,7 +162,7 @@ export class LearnerSync {
     const { config, recent, state } = this.#context;
     if (!config.digestEnabled) return 'off';
     const next = recent.numberFrom(asZxid(zxid + 1));
-    if (next >= recent.committedEnd) return { hi: state.tree.digestHi, lo: state.tree.digestLo };
+    if (next >= recent.committedEnd) return { hi: state.tree.digest.hi, lo: state.tree.digest.lo };
     return recent.digestBefore(next);
   }
 

@@ -161,7 +161,7 @@ export class HistoryTakeover {
     this.#isMemoryStale = false;
     if (storage.isDistrusted) return this.#fail({ code: 'truncateFailed' });
     assert(state.lastProcessedZxid <= zxid, 'a log that was cut ends there', zxid);
-    const { digestHi: hi, digestLo: lo } = state.tree;
+    const { hi, lo } = state.tree.digest;
     if (config.digestEnabled && areDifferent(digest, { hi, lo })) {
       // The leader compares digests as well, and will send a snapshot next time.
       return this.#fail({ code: 'historyDifferent', zxid });

@@ -332,7 +332,7 @@ export class Learner
     const isCounted = isNew && (isVoter || counterOf(lastZxid) !== 0);
     this.#outbox.writeInt(isCounted ? epochs.currentEpoch : -1);
     if (config.digestEnabled) {
-      writeDigest(this.#outbox, { hi: state.tree.digestHi, lo: state.tree.digestLo });
+      writeDigest(this.#outbox, { hi: state.tree.digest.hi, lo: state.tree.digest.lo });
     }
     endPacket(this.#outbox, answer, null);
     this.#phase = 'promised';

@@ -1,34 +1,39 @@
-import type { Zxid } from '@meerkat/protocol';
+import { assert, asZxid, type Zxid } from '@meerkat/protocol';
 import type { EnsembleConfig } from '../../base/ensemble-config.ts';
-import type { Clock, Disk, PeerNetwork } from '../../base/ports.ts';
+import {
+  type Clock,
+  type Disk,
+  DiskError,
+  type PeerNetwork,
+  type Ports,
+} from '../../base/ports.ts';
 import type { ReplicaConfig } from '../../base/replica-config.ts';
 import type { ListenFailure, MemberFailure, RoleEndReason } from '../../base/role-end-reason.ts';
 import type { Database } from '../../database/database.ts';
+import type { ReplicaEvents } from '../../database/replica-events.ts';
 import type { ReplicaStorage } from '../../database/replica-storage.ts';
+import { formatQuorumConfig } from '../../quorum/quorum-config.ts';
 import type { QuorumView } from '../../quorum/quorum-view.ts';
 import type { ClientIntake } from '../../requests/client-intake.ts';
 import type { LeaderDuties } from '../../requests/leader-duties.ts';
+import { StorageError } from '../../storage/index.ts';
 import type { ReplicaState } from '../../transactions/replica-state.ts';
 import type { TransactionApplier } from '../../transactions/transaction-applier.ts';
 import type { LearnerHandlerLimits } from '../wire/packet-reader.ts';
-import type { EpochStore } from './epoch-store.ts';
-import type { ForeignVoters } from './foreign-voters.ts';
-import type { MemberCounters } from './member-counters.ts';
-import type { Membership, MembershipChange } from './membership.ts';
-import type { RecentTransactions } from './recent-transactions.ts';
+import { EpochStore } from './epoch-store.ts';
+import { ForeignVoters, foreignVoterText } from './foreign-voters.ts';
+import { MemberCounters } from './member-counters.ts';
+import { Membership, type MembershipChange } from './membership.ts';
+import { RecentTransactions } from './recent-transactions.ts';
 
-/** The parts of a replica that a member and its roles work with. */
-export interface SharedParts {
+/** State and services that all roles of a member share. Outlives each role. */
+export class MemberContext {
   readonly state: ReplicaState;
   readonly intake: ClientIntake;
   readonly applier: TransactionApplier;
   readonly database: Database;
   readonly storage: ReplicaStorage;
   readonly duties: LeaderDuties;
-}
-
-/** State and services that all roles of a member share. */
-export interface MemberContext extends SharedParts {
   readonly config: ReplicaConfig;
   readonly ensemble: EnsembleConfig;
   readonly clock: Clock;
@@ -38,29 +43,117 @@ export interface MemberContext extends SharedParts {
   readonly foreignVoters: ForeignVoters;
   readonly recent: RecentTransactions;
   readonly packetLimits: LearnerHandlerLimits;
-  readonly counters: MemberCounters;
+  readonly counters: MemberCounters = new MemberCounters();
   readonly membership: Membership;
+  /** Zxid of the last durable transaction. Roles only read it. */
+  durableZxid: Zxid = asZxid(0);
+  readonly #parts: MemberParts;
+  readonly #roleEvents: RoleEvents;
+
+  constructor(parts: MemberParts, roleEvents: RoleEvents) {
+    const { ports, state } = parts;
+    const { ensemble, limits } = state.config;
+    assert(ensemble !== null && ports.peers !== undefined, 'a member has peers');
+    this.#parts = parts;
+    this.#roleEvents = roleEvents;
+    this.config = state.config;
+    this.ensemble = ensemble;
+    this.clock = ports.clock;
+    this.peers = ports.peers;
+    this.disk = ports.disk;
+    this.state = state;
+    this.intake = parts.intake;
+    this.applier = parts.applier;
+    this.database = parts.database;
+    this.storage = parts.storage;
+    this.duties = parts.duties;
+    this.epochs = new EpochStore(ports.disk);
+    this.recent = new RecentTransactions(ensemble.commitLogCount, ensemble.limits.recentBytesMax);
+    this.foreignVoters = new ForeignVoters(ports.disk, (voter, epoch) => {
+      this.notice('foreign history', voter.leader, foreignVoterText(voter, epoch));
+    });
+    this.packetLimits = {
+      dataBytesMax: limits.frameBytesMax + limits.extraBytesMax,
+      authIdsMax: ensemble.limits.forwardedIdsMax,
+      authBytesMax: ensemble.limits.forwardedIdBytesMax,
+      helloBytesMax: ensemble.limits.helloBytesMax,
+      streamAheadBytes: ensemble.limits.streamAheadBytes,
+    };
+    // A restarted leader can bring learners up to date from these transactions, without a snapshot.
+    this.database.replayed = this.recent;
+    this.membership = new Membership(ensemble, ports.disk, this.config.reconfigEnabled);
+  }
+
   /** The configurations that count for quorums. Changes with reconfigurations. */
-  readonly view: QuorumView;
-  /** Zxid of the last durable transaction. */
-  readonly durableZxid: Zxid;
+  get view(): QuorumView {
+    return this.membership.view;
+  }
+
   /**
    * Reports that the log was cut or the history replaced: the durable history ends with the tree.
    */
-  onHistoryReplaced(): void;
+  onHistoryReplaced(): void {
+    this.durableZxid = asZxid(this.state.lastProcessedZxid);
+    // A loaded tree has the configuration of its snapshot, not this member's (ZOOKEEPER-2819).
+    this.writeConfigNode();
+  }
+
   /** Reports an event that deserves a log line. */
-  notice(kind: string, peer: number | null, text: string): void;
+  notice(kind: string, peer: number | null, text: string): void {
+    this.#parts.events.ensemble?.onEnsembleNotice(kind, peer, text);
+  }
+
   /** Reports an own address that cannot be listened on. */
-  onListenFailed(failure: ListenFailure): void;
+  onListenFailed(failure: ListenFailure): void {
+    this.#parts.events.ensemble?.onListenFailed(failure);
+  }
+
+  /** Ends a turn that a timer has begun. */
+  endTurn(): void {
+    this.#parts.endTurn();
+  }
+
+  /** Runs `action`, and ends the process when it fails because of this member's disk. */
+  attempt(action: () => void): void {
+    try {
+      action();
+    } catch (error) {
+      if (!(error instanceof DiskError) && !(error instanceof StorageError)) throw error;
+      this.#roleEvents.onFatal(unexpectedExitCode, { code: 'storageFailed', cause: error.message });
+    }
+  }
+
+  /** Writes the configuration in force into the tree. */
+  writeConfigNode(): void {
+    const { current } = this.membership;
+    this.state.tree.setConfig(formatQuorumConfig(current), current.version, this.clock.wallMs());
+  }
+
   /**
    * Cuts this member's history after `zxid`, on disk and in memory.
    * @throws StorageError
    */
-  truncate(zxid: Zxid): void;
-  /** Runs `action`, and ends the process when it fails because of this member's disk. */
-  attempt(action: () => void): void;
-  /** Ends a turn that a timer has begun. */
-  endTurn(): void;
+  truncate(zxid: Zxid): void {
+    this.storage.truncate(zxid);
+    this.onHistoryReplaced();
+    this.settleTree();
+  }
+
+  /** Prepares the tree for a role: it has no pending changes, and the configuration in force. */
+  settleTree(): void {
+    this.state.outstanding.clear();
+    this.writeConfigNode();
+  }
+}
+
+/** The parts of a replica that a member is created from. */
+export interface MemberParts
+  extends Pick<
+    MemberContext,
+    'state' | 'intake' | 'applier' | 'database' | 'storage' | 'duties' | 'endTurn'
+  > {
+  readonly ports: Ports;
+  readonly events: ReplicaEvents;
 }
 
 /** Receives the events of a role. */
@@ -83,3 +176,6 @@ export interface RoleEvents {
   /** The process cannot continue. */
   onFatal(exitCode: number, failure: MemberFailure): void;
 }
+
+/** `ExitCode.UNEXPECTED_ERROR`. */
+const unexpectedExitCode = 1;

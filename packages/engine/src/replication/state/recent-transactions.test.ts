@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { asZxid, makeZxid, OpCode, type Zxid } from '@meerkat/protocol';
 import fc from 'fast-check';
-import { digestVersion } from '../../tree/digest.ts';
+import { digestVersion } from '../../tree/znodes/digest.ts';
 import { RecentTransactions } from './recent-transactions.ts';
 
 /** Adds a transaction of `length` bytes with the value `zxid % 251`. */

@@ -4,7 +4,7 @@
  */
 import { type JuteReader, type JuteWriter, OpCode } from '@meerkat/protocol';
 import { int32At, transactionBytesMin, typeIn } from '../../transactions/transaction-bytes.ts';
-import { digestVersion } from '../../tree/digest.ts';
+import { digestVersion } from '../../tree/znodes/digest.ts';
 
 export interface TreeDigest {
   readonly hi: number;

@@ -13,8 +13,8 @@ import { isPermitted } from '../../access/permissions.ts';
 import type { ClientConnection } from '../../connections/client-connection.ts';
 import type { ReplicaState } from '../../transactions/replica-state.ts';
 import { findZnode, type PathRange, readPath } from '../../transactions/request-path.ts';
-import { inOrderOfHashes } from '../../tree/child-order.ts';
 import { type NodeId, noNode } from '../../tree/tree.ts';
+import { inOrderOfHashes } from '../../tree/znodes/child-order.ts';
 
 /**
  * A read, with its one-shot watch (`FinalRequestProcessor.java`). Reads the request, writes the
@@ -48,7 +48,7 @@ export function exists(
     state.watches.addData(connection.slot, reader.bytes, path.start, path.end);
   }
   if (node === noNode) return ErrorCode.noNode;
-  state.tree.writeStat(reply, node);
+  state.tree.encoder.writeStat(reply, node);
   return ErrorCode.ok;
 }
 
@@ -69,8 +69,8 @@ export function getData(
       return ErrorCode.systemError;
     state.watches.addData(connection.slot, reader.bytes, path.start, path.end);
   }
-  state.tree.writeData(reply, node);
-  state.tree.writeStat(reply, node);
+  state.tree.encoder.writeData(reply, node);
+  state.tree.encoder.writeStat(reply, node);
   return ErrorCode.ok;
 }
 
@@ -95,7 +95,7 @@ export function getChildren2(
 ): ErrorCode {
   const node = writeChildren(state, connection, reader, reply, true);
   if (node < 0) return node as ErrorCode;
-  state.tree.writeStat(reply, node);
+  state.tree.encoder.writeStat(reply, node);
   return ErrorCode.ok;
 }
 
@@ -119,7 +119,7 @@ function writeChildren(
     state.watches.addChild(connection.slot, reader.bytes, path.start, path.end);
   }
   const list = state.longLists.size === 0 ? undefined : state.longLists.find(node);
-  if (list === undefined) state.tree.writeChildNames(reply, node);
+  if (list === undefined) state.tree.encoder.writeChildNames(reply, node);
   else list.write(reply);
   return node;
 }
@@ -162,7 +162,7 @@ export function getAllChildrenNumber(
   const node = findReadable(state, connection, reader.bytes, path);
   if (node < 0) return node as ErrorCode;
   const root = path.start === path.end ? 1 : 0;
-  reply.writeInt(state.tree.allChildrenCount(node) + root);
+  reply.writeInt(state.tree.znodes.allChildrenCount(node) + root);
   return ErrorCode.ok;
 }
 
@@ -187,7 +187,7 @@ export function getAcl(
     reply.writeInt(acl.length);
     for (const entry of acl) writeAcl(reply, masked(entry));
   }
-  state.tree.writeStat(reply, node);
+  state.tree.encoder.writeStat(reply, node);
   return ErrorCode.ok;
 }
 
@@ -205,10 +205,10 @@ export function getEphemerals(
   const countAt = reply.reserve(4);
   let count = 0;
   if (session !== null) {
-    const owned = state.tree.ephemeralsOf(session.idHi, session.idLo);
-    for (const node of inOrderOfHashes(owned, (each) => state.tree.pathOf(each))) {
+    const owned = state.tree.ephemerals.of(session.idHi, session.idLo);
+    for (const node of inOrderOfHashes(owned, (each) => state.tree.znodes.pathOf(each))) {
       const before = reply.length;
-      state.tree.writePath(reply, node);
+      state.tree.encoder.writePath(reply, node);
       if (beginsWith(reply.bytes, before + 4, reply.length, start)) count++;
       else reply.length = before;
     }
@@ -262,7 +262,7 @@ export function whoAmI(
 
 /** Whether the connection may read a znode. */
 export function mayRead(state: ReplicaState, connection: ClientConnection, node: NodeId): boolean {
-  if (state.config.skipAcl || state.tree.aclId(node) === -1) return true;
+  if (state.config.skipAcl || state.tree.znodes.aclId(node) === -1) return true;
   return isPermitted(aclOf(state, node), Perms.read, connection.authIds);
 }
 
@@ -289,7 +289,7 @@ function holdsNul(bytes: Uint8Array, { start, end }: PathRange): boolean {
 }
 
 function aclOf(state: ReplicaState, node: NodeId): readonly Acl[] {
-  return state.tree.acls.get(state.tree.aclId(node));
+  return state.tree.acls.get(state.tree.znodes.aclId(node));
 }
 
 function masked(entry: Acl): Acl {

@@ -188,7 +188,7 @@ function dataEvent(
 ): EventType {
   const node = find(state, bytes, start, end);
   if (node === noNode) return EventType.nodeDeleted;
-  return state.tree.mzxid(node) > relativeZxid ? EventType.nodeDataChanged : EventType.none;
+  return state.tree.znodes.mzxid(node) > relativeZxid ? EventType.nodeDataChanged : EventType.none;
 }
 
 function childEvent(
@@ -200,5 +200,7 @@ function childEvent(
 ): EventType {
   const node = find(state, bytes, start, end);
   if (node === noNode) return EventType.nodeDeleted;
-  return state.tree.pzxid(node) > relativeZxid ? EventType.nodeChildrenChanged : EventType.none;
+  return state.tree.znodes.pzxid(node) > relativeZxid
+    ? EventType.nodeChildrenChanged
+    : EventType.none;
 }

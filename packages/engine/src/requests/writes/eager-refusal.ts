@@ -75,7 +75,7 @@ function permissionError(
   if (state.config.skipAcl) return ErrorCode.ok;
   const node = findZnode(state.tree, bytes, path.start, end);
   if (node === noNode) return ErrorCode.ok;
-  const acl = state.tree.acls.get(state.tree.aclId(node));
+  const acl = state.tree.acls.get(state.tree.znodes.aclId(node));
   return isPermitted(acl, perms, authIds) ? ErrorCode.ok : ErrorCode.noAuth;
 }
 

@@ -5,8 +5,8 @@ import { isPermitted } from '../../access/permissions.ts';
 import type { ChangeRecord } from '../../transactions/change-record.ts';
 import type { WriteContext } from '../../transactions/replica-state.ts';
 import { isNull, lastSlash } from '../../transactions/request-path.ts';
-import { isDigestedPath, prefixStateOf } from '../../tree/digest.ts';
-import { containerOwner, isEphemeralOwner, ttlOwner } from '../../tree/ephemeral-type.ts';
+import { isDigestedPath, prefixStateOf } from '../../tree/znodes/digest.ts';
+import { containerOwner, isEphemeralOwner, ttlOwner } from '../../tree/znodes/ephemeral-type.ts';
 import { CreateRequest } from './create-request.ts';
 import { exceedsQuota } from './quota-check.ts';
 

@@ -3,7 +3,7 @@ import { isPermitted } from '../../access/permissions.ts';
 import type { ChangeRecord } from '../../transactions/change-record.ts';
 import type { WriteContext } from '../../transactions/replica-state.ts';
 import { isNull, lastSlash, readNullablePath, readPath } from '../../transactions/request-path.ts';
-import { NodeKind, nodeKindOf, ttlMsOf } from '../../tree/ephemeral-type.ts';
+import { NodeKind, nodeKindOf, ttlMsOf } from '../../tree/znodes/ephemeral-type.ts';
 
 /**
  * Prepares delete (`PrepRequestProcessor.pRequest2Txn`). The order of the errors is ZB section 2,
@@ -53,7 +53,7 @@ export function prepareDeleteContainer(context: WriteContext): ErrorCode {
   return ErrorCode.ok;
 }
 
-/** Same rule as `TreeStore.expiredContainers`. */
+/** Same rule as `ExpiringZnodes.findExpired`. */
 function isUseless(record: ChangeRecord, { state: { config }, timeMs }: WriteContext): boolean {
   const { ownerHi, ownerLo, createCounter, mtime } = record;
   const kind = nodeKindOf(ownerHi, ownerLo, config);

@@ -25,21 +25,23 @@ export function prepareCloseSession(context: WriteContext): ErrorCode {
   if (state.config.closeSessionTxnEnabled) {
     const source: PathSource<Ephemeral> = {
       writePath: (writer, ephemeral) => {
-        if (typeof ephemeral === 'number') tree.writePath(writer, ephemeral);
+        if (typeof ephemeral === 'number') tree.encoder.writePath(writer, ephemeral);
         else writer.writeString(pathOf(ephemeral));
       },
       parentOf: (ephemeral) =>
-        typeof ephemeral === 'number' ? tree.parentOf(ephemeral) : parentPath(pathOf(ephemeral)),
+        typeof ephemeral === 'number'
+          ? tree.znodes.parentOf(ephemeral)
+          : parentPath(pathOf(ephemeral)),
     };
     const unnamed = writePaths(context, ephemerals, source);
     context.unnamedPaths = unnamed.map((each) =>
-      typeof each === 'number' ? tree.pathOf(each) : pathOf(each),
+      typeof each === 'number' ? tree.znodes.pathOf(each) : pathOf(each),
     );
   }
   for (const ephemeral of ephemerals) {
     outstanding.beginOperation();
     if (typeof ephemeral === 'number') {
-      const parent = outstanding.findNode(tree.parentOf(ephemeral));
+      const parent = outstanding.findNode(tree.znodes.parentOf(ephemeral));
       const record = outstanding.findNode(ephemeral);
       if (parent !== null && record !== null) removeChild(context, parent, record);
     } else {
@@ -58,7 +60,7 @@ type Ephemeral = NodeId | ChangeRecord;
 /** Returns the ephemeral znodes of the session after all pending transactions. */
 function ephemeralsOf({ state, sessionHi, sessionLo }: WriteContext): Ephemeral[] {
   const { tree, outstanding } = state;
-  const ephemerals: Ephemeral[] = tree.ephemeralsOf(sessionHi, sessionLo);
+  const ephemerals: Ephemeral[] = tree.ephemerals.of(sessionHi, sessionLo);
   if (outstanding.count === 0) return ephemerals;
   const left = ephemerals.filter((node) => {
     const pending = outstanding.pendingAt(node as NodeId);

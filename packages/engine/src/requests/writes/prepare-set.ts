@@ -4,7 +4,7 @@ import { readAclVector, writeAclVector } from '../../access/acl-wire.ts';
 import { isPermitted } from '../../access/permissions.ts';
 import type { WriteContext } from '../../transactions/replica-state.ts';
 import { isNull, readNullablePath } from '../../transactions/request-path.ts';
-import { prefixStateOf } from '../../tree/digest.ts';
+import { prefixStateOf } from '../../tree/znodes/digest.ts';
 import { exceedsQuota } from './quota-check.ts';
 
 /**

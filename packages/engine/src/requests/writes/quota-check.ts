@@ -18,10 +18,10 @@ export function exceedsQuota(
   countDiff: number,
 ): boolean {
   if (!state.config.enforceQuota) return false;
-  const root = state.tree.quotaRoot(path, start, end);
+  const root = state.tree.quotas.rootOf(path, start, end);
   if (root === undefined) return false;
-  const limits = state.tree.quotaLimits(root);
-  const stats = state.tree.quotaStats(root);
+  const limits = state.tree.quotas.limitsOf(root);
+  const stats = state.tree.quotas.statsOf(root);
   if (limits === undefined || stats === undefined) return false;
   const countHit = isOver(stats.count, countDiff, limits.count, limits.countHardLimit);
   const bytesHit = isOver(stats.bytes, bytesDiff, limits.bytes, limits.byteHardLimit);

@@ -18,8 +18,8 @@ import type { ReplicaState, WriteContext } from '../../transactions/replica-stat
 import type { TransactionApplier } from '../../transactions/transaction-applier.ts';
 import type { TransactionCode } from '../../transactions/transaction-codes.ts';
 import { mayBeTooLong, transactionBytesMax } from '../../transactions/transaction-size.ts';
-import { digestVersion } from '../../tree/digest.ts';
 import { noNode } from '../../tree/tree.ts';
+import { digestVersion } from '../../tree/znodes/digest.ts';
 import { PendingSyncs } from './pending-syncs.ts';
 import { PendingTransactions } from './pending-transactions.ts';
 import { prepareConfig } from './prepare-config.ts';

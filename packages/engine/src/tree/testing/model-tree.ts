@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib';
 import { type Acl, ErrorCode } from '@meerkat/protocol';
-import { NodeKind, nodeKindOf } from '../ephemeral-type.ts';
 import type { TreeOptions } from '../tree.ts';
+import { NodeKind, nodeKindOf } from '../znodes/ephemeral-type.ts';
 
 /** A znode as a plain object. */
 export interface ModelNode {

@@ -86,8 +86,8 @@ export class ServerTruth {
     const { replica } = member;
     if (replica === null || member.lastProcessedZxid < znode.czxid) return;
     const { tree, sessions } = replica.state;
-    const id = tree.findString(znode.path);
-    if (id !== noNode && tree.czxid(id) === znode.czxid) return;
+    const id = tree.znodes.findString(znode.path);
+    if (id !== noNode && tree.znodes.czxid(id) === znode.czxid) return;
     if (!this.#present.delete(znode)) return;
     const [hi, lo] = halvesOf(znode.sessionId);
     znode.onDeleted(sessions.get(hi, lo) === undefined);

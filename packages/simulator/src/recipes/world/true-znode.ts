@@ -30,28 +30,28 @@ export function subtreeOf(tree: EngineTree, root: string): Map<string, TrueZnode
 
 /** Reads the znode at a path; null if there is none. */
 export function readZnode(tree: EngineTree, path: string): TrueZnode | null {
-  const id = tree.findString(path);
+  const id = tree.znodes.findString(path);
   if (id === noNode) return null;
-  const bytes = tree.copyData(id) ?? new Uint8Array(0);
+  const bytes = tree.znodes.copyData(id) ?? new Uint8Array(0);
   return {
     bytes,
     data: Buffer.from(bytes).toString(),
-    czxid: tree.czxid(id),
-    mzxid: tree.mzxid(id),
-    version: tree.version(id),
-    ctimeMs: tree.ctime(id),
-    mtimeMs: tree.mtime(id),
-    owner: (BigInt(tree.ownerHi(id)) << 32n) | BigInt(tree.ownerLo(id) >>> 0),
+    czxid: tree.znodes.czxid(id),
+    mzxid: tree.znodes.mzxid(id),
+    version: tree.znodes.version(id),
+    ctimeMs: tree.znodes.ctime(id),
+    mtimeMs: tree.znodes.mtime(id),
+    owner: (BigInt(tree.znodes.ownerHi(id)) << 32n) | BigInt(tree.znodes.ownerLo(id) >>> 0),
   };
 }
 
 /** The names of the children of a path. */
 export function namesUnder(tree: EngineTree, path: string): string[] {
-  const id = tree.findString(path);
+  const id = tree.znodes.findString(path);
   const names: string[] = [];
   if (id === noNode) return names;
-  for (let at = tree.firstChild(id); at !== noNode; at = tree.nextSibling(at)) {
-    names.push(tree.nameOf(at));
+  for (let at = tree.znodes.firstChild(id); at !== noNode; at = tree.znodes.nextSibling(at)) {
+    names.push(tree.znodes.nameOf(at));
   }
   return names;
 }

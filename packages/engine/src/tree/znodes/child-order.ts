@@ -1,6 +1,6 @@
 import { assert } from '@meerkat/protocol';
-import { Column, type NodeId, type NodeTable, noNode } from './nodes/node-table.ts';
-import { oldestChild } from './nodes/siblings.ts';
+import { Column, type NodeId, type NodeTable, noNode } from '../memory/node-table.ts';
+import { oldestChild } from '../memory/siblings.ts';
 
 /**
  * The order in which the children of a znode are listed. ZooKeeper stores their names in a hash set

@@ -1,17 +1,21 @@
-import type { LongList } from './nodes/long-list.ts';
-import type { NodeId, Tree } from './tree.ts';
+import type { NodeId } from '../memory/node-table.ts';
+import type { ZnodeReader } from '../znodes/znode-reader.ts';
+import type { LongList } from './long-list.ts';
+import type { TreeWalks } from './tree-walks.ts';
 
 /**
  * Lists of children that are too long to be written in one turn. Clients that ask for one wait
  * until it is collected. Lists are shared and kept for a short time.
  */
 export class LongLists {
-  readonly #tree: Tree;
+  readonly #znodes: ZnodeReader;
+  readonly #walks: TreeWalks;
   /** Lists by parent; the last used one comes last. */
   readonly #lists = new Map<NodeId, { readonly list: LongList; usedMs: number }>();
 
-  constructor(tree: Tree) {
-    this.#tree = tree;
+  constructor(znodes: ZnodeReader, walks: TreeWalks) {
+    this.#znodes = znodes;
+    this.#walks = walks;
   }
 
   /** Number of lists. */
@@ -26,7 +30,7 @@ export class LongLists {
    * @returns whether the list can be written now
    */
   prepare(node: NodeId, nowMs: number, bytesMax: number): boolean {
-    if (this.#tree.childCount(node) < longListMin) return true;
+    if (this.#znodes.childCount(node) < longListMin) return true;
     const list = this.#open(node, nowMs);
     return list.length > bytesMax || list.collect(childrenPerPart);
   }
@@ -54,13 +58,13 @@ export class LongLists {
     const [oldest] = this.#lists;
     if (oldest !== undefined && this.#lists.size >= listsMax)
       this.#close(oldest[0], oldest[1].list);
-    const list = this.#tree.openLongList(node);
+    const list = this.#walks.openLongList(node);
     this.#lists.set(node, { list, usedMs: nowMs });
     return list;
   }
 
   #close(node: NodeId, list: LongList): void {
-    this.#tree.closeLongList(list);
+    this.#walks.closeLongList(list);
     this.#lists.delete(node);
   }
 }

@@ -66,9 +66,9 @@ export class OwnedNodes {
    */
   visitSome(countMax: number, visit: (node: NodeId) => boolean): boolean {
     let node = this.#next === noNode ? this.#head : this.#next;
-    let goesOn = true;
-    for (let count = 0; node !== noNode && count < countMax && goesOn; count++) {
-      goesOn = visit(node);
+    let continues = true;
+    for (let count = 0; node !== noNode && count < countMax && continues; count++) {
+      continues = visit(node);
       node = this.after(node);
     }
     this.#next = node;
@@ -131,6 +131,11 @@ export class Ephemerals {
 
   get(sessionHi: number, sessionLo: number): SessionEphemerals | undefined {
     return this.#sessions.get(sessionLo)?.find((session) => session.hi === sessionHi);
+  }
+
+  /** Returns the ephemeral znodes of a session, oldest first. */
+  of(sessionHi: number, sessionLo: number): NodeId[] {
+    return this.get(sessionHi, sessionLo)?.nodes.toArray() ?? [];
   }
 
   add(node: NodeId, sessionHi: number, sessionLo: number): void {

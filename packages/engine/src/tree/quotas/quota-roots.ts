@@ -1,5 +1,5 @@
 import { utf8 } from '@meerkat/protocol';
-import { continueHash } from './nodes/path-index.ts';
+import { continueHash } from '../memory/path-index.ts';
 
 /**
  * The paths with a quota. Finds the nearest one above a znode. The limits and sums themselves are

@@ -1,30 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ErrorCode, utf8 } from '@meerkat/protocol';
+import { defaultOptions, digestOf, loadSnapshot, snapshotOf } from '../testing/tree-testing.ts';
+import { noNode, Tree, ZnodeChange } from '../tree.ts';
 import { StatsTrack } from './stats-track.ts';
-import { defaultOptions, digestOf, loadSnapshot, snapshotOf } from './testing/tree-testing.ts';
-import { noNode, Tree } from './tree.ts';
 
 let zxid = 0;
 
 function create(tree: Tree, path: string, data = ''): void {
-  const bytes = utf8(path);
-  const content = utf8(data);
-  zxid++;
-  const error = tree.createNode(
-    bytes,
-    0,
-    bytes.length,
-    content,
-    0,
-    content.length,
-    -1,
-    0,
-    0,
-    -1,
-    zxid,
-    zxid,
-  );
+  const error = tree.createNode(ZnodeChange.of(path, utf8(data), { zxid: ++zxid }));
   assert.equal(error, ErrorCode.ok, path);
 }
 
@@ -34,13 +18,12 @@ function remove(tree: Tree, path: string): void {
 }
 
 function setData(tree: Tree, path: string, data: string | null): void {
-  const bytes = utf8(path);
   const content = data === null ? null : utf8(data);
-  tree.setData(bytes, 0, bytes.length, content, 0, content?.length ?? 0, 1, ++zxid, zxid);
+  tree.setData(ZnodeChange.of(path, content, { version: 1, zxid: ++zxid }));
 }
 
 function textOf(tree: Tree, path: string): string {
-  return Buffer.from(tree.copyData(tree.findString(path)) ?? []).toString();
+  return Buffer.from(tree.znodes.copyData(tree.znodes.findString(path)) ?? []).toString();
 }
 
 /** The effect of `setquota`. */
@@ -48,7 +31,7 @@ function setQuota(tree: Tree, path: string, limits: string): void {
   let at = '/zookeeper/quota';
   for (const part of path.split('/').slice(1)) {
     at += `/${part}`;
-    if (tree.findString(at) === noNode) create(tree, at);
+    if (tree.znodes.findString(at) === noNode) create(tree, at);
   }
   create(tree, `${at}/zookeeper_limits`, limits);
   create(tree, `${at}/zookeeper_stats`, 'count=0,bytes=0');
@@ -56,7 +39,7 @@ function setQuota(tree: Tree, path: string, limits: string): void {
 
 function rootOf(tree: Tree, path: string): string | undefined {
   const bytes = utf8(path);
-  const root = tree.quotaRoot(bytes, 0, bytes.length);
+  const root = tree.quotas.rootOf(bytes, 0, bytes.length);
   return root === undefined ? undefined : Buffer.from(root.path).toString();
 }
 
@@ -68,8 +51,8 @@ test('sums include the quota root and follow every change (ZB 2, Quota accountin
   setQuota(tree, '/app', 'count=10,bytes=-1');
   const stats = '/zookeeper/quota/app/zookeeper_stats';
   assert.equal(textOf(tree, stats), 'count=2,bytes=7');
-  const node = tree.findString(stats);
-  const [version, mzxid] = [tree.version(node), tree.mzxid(node)];
+  const node = tree.znodes.findString(stats);
+  const [version, mzxid] = [tree.znodes.version(node), tree.znodes.mzxid(node)];
   create(tree, '/app/b', 'abc');
   create(tree, '/app/b/c', '');
   assert.equal(textOf(tree, stats), 'count=4,bytes=10');
@@ -80,7 +63,7 @@ test('sums include the quota root and follow every change (ZB 2, Quota accountin
   assert.equal(textOf(tree, stats), 'count=4,bytes=7');
   remove(tree, '/app/a');
   assert.equal(textOf(tree, stats), 'count=3,bytes=5');
-  assert.deepEqual([tree.version(node), tree.mzxid(node)], [version, mzxid]);
+  assert.deepEqual([tree.znodes.version(node), tree.znodes.mzxid(node)], [version, mzxid]);
 });
 
 test('the nearest ancestor with limits counts, by whole path segments (PathTrie)', () => {
@@ -93,15 +76,15 @@ test('the nearest ancestor with limits counts, by whole path segments (PathTrie)
   assert.equal(rootOf(tree, '/a/b/c/d'), '/a/b/c');
   assert.equal(rootOf(tree, '/'), undefined);
   const bytes = utf8('/a/b/c/d');
-  const root = tree.quotaRoot(bytes, 0, bytes.length);
+  const root = tree.quotas.rootOf(bytes, 0, bytes.length);
   assert(root !== undefined);
-  const limits = tree.quotaLimits(root);
+  const limits = tree.quotas.limitsOf(root);
   assert.deepEqual(
     [limits?.count, limits?.bytes, limits?.byteHardLimit, limits?.countHardLimit],
     [5, 5, 6, 7],
   );
-  assert.equal(tree.quotaStats(root)?.count, 0);
-  assert.equal([...tree.quotaRoots()].length, 2);
+  assert.equal(tree.quotas.statsOf(root)?.count, 0);
+  assert.equal([...tree.quotas.roots()].length, 2);
   remove(tree, '/zookeeper/quota/a/b/c/zookeeper_limits');
   assert.equal(rootOf(tree, '/a/b/c/d'), '/a');
   remove(tree, '/zookeeper/quota/a/zookeeper_limits');

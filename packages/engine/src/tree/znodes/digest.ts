@@ -4,7 +4,12 @@
  * stores the CRC register after path and data, so that a changed stat costs 60 bytes only.
  */
 import { utf8 } from '@meerkat/protocol';
-import { crc32Initial, crc32Update, crc32UpdateInt, crc32UpdateLong } from '../base/checksums.ts';
+import {
+  crc32Initial,
+  crc32Update,
+  crc32UpdateInt,
+  crc32UpdateLong,
+} from '../../base/checksums.ts';
 
 /** The version number that is stored with digests. */
 export const digestVersion = 2;

@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ErrorCode, JuteWriter, utf8 } from '@meerkat/protocol';
-import { openAclId } from '../acl-table.ts';
 import { defaultOptions } from '../testing/tree-testing.ts';
-import { Tree } from '../tree.ts';
+import { Tree, ZnodeChange } from '../tree.ts';
 
 /** Pseudo-random numbers that are the same in every run. */
 function numbersFrom(seed: number): (below: number) => number {
@@ -37,9 +36,7 @@ class Folder {
   }
 
   #create(path: string, zxid: number): void {
-    const bytes = utf8(path);
-    const { length } = bytes;
-    const error = this.tree.createNode(bytes, 0, length, null, 0, 0, openAclId, 0, 0, -1, zxid, 1);
+    const error = this.tree.createNode(ZnodeChange.of(path, null, { zxid }));
     assert.equal(error, ErrorCode.ok, path);
   }
 }
@@ -54,7 +51,7 @@ test('a list collected in parts equals the children at the end', () => {
       folder.create(...Array.from({ length: count }, () => `n${next++}`));
     };
     while (folder.names.length < 3000) create();
-    const list = folder.tree.openLongList(folder.tree.findString('/a'));
+    const list = folder.tree.walks.openLongList(folder.tree.znodes.findString('/a'));
     for (let rounds = 0; !list.collect(below(200)) || rounds < 40; rounds++) {
       for (let i = below(60); i > 0; i--) {
         if (below(3) === 0) create();
@@ -70,12 +67,12 @@ test('a list collected in parts equals the children at the end', () => {
     }
     while (!list.collect(100));
     const [expected, found] = [new JuteWriter(), new JuteWriter()];
-    folder.tree.writeChildNames(expected, folder.tree.findString('/a'));
+    folder.tree.encoder.writeChildNames(expected, folder.tree.znodes.findString('/a'));
     list.write(found);
     if (folder.names.length > 12) {
       assert.deepEqual(found.toBytes(), expected.toBytes(), `seed ${seed}`);
     }
-    folder.tree.closeLongList(list);
+    folder.tree.walks.closeLongList(list);
   }
 });
 
@@ -83,7 +80,7 @@ test('a list whose znodes are all deleted is empty, and can be collected again',
   const folder = new Folder();
   const names = Array.from({ length: 100 }, (_, i) => `n${i}`);
   folder.create(...names);
-  const list = folder.tree.openLongList(folder.tree.findString('/a'));
+  const list = folder.tree.walks.openLongList(folder.tree.znodes.findString('/a'));
   assert.equal(list.collect(50), false);
   while (folder.names.length > 0) folder.remove(folder.names.length - 1);
   assert.equal(list.collect(0), true);
@@ -91,14 +88,14 @@ test('a list whose znodes are all deleted is empty, and can be collected again',
   folder.create(...names);
   assert.equal(list.collect(100), true);
   const [expected, found] = [new JuteWriter(), new JuteWriter()];
-  folder.tree.writeChildNames(expected, folder.tree.findString('/a'));
+  folder.tree.encoder.writeChildNames(expected, folder.tree.znodes.findString('/a'));
   list.write(found);
   assert.deepEqual(found.toBytes(), expected.toBytes());
 });
 
 test('an emptied tree closes its lists', () => {
   const folder = new Folder();
-  const list = folder.tree.openLongList(folder.tree.findString('/a'));
+  const list = folder.tree.walks.openLongList(folder.tree.znodes.findString('/a'));
   folder.tree.reset();
   assert.equal(list.isClosed, true);
 });

@@ -1,5 +1,7 @@
 import { utf8 } from '@meerkat/protocol';
-import { type NodeId, noNode } from './nodes/node-table.ts';
+import { type NodeId, noNode } from '../memory/node-table.ts';
+import type { ZnodeReader } from '../znodes/znode-reader.ts';
+import type { ZnodeStore } from '../znodes/znode-store.ts';
 import {
   QuotaPart,
   type QuotaRoot,
@@ -9,7 +11,6 @@ import {
   quotaSubject,
 } from './quota-roots.ts';
 import { StatsTrack, statsTextBytesMax } from './stats-track.ts';
-import type { TreeView } from './tree-view.ts';
 
 /**
  * Updates the sums of quotas: for each subtree with limits, its stats znode contains the number of
@@ -18,14 +19,14 @@ import type { TreeView } from './tree-view.ts';
  * `DataTree.updateQuotaStat`, `updateQuotaForPath`, `setupQuota`.
  */
 export class Quotas {
-  readonly #tree: TreeView;
-  readonly #replaceData: ReplaceData;
+  readonly #store: ZnodeStore;
+  readonly #znodes: ZnodeReader;
   readonly #roots: QuotaRoots;
 
-  constructor(tree: TreeView, replaceData: ReplaceData) {
-    this.#tree = tree;
-    this.#replaceData = replaceData;
-    this.#roots = new QuotaRoots(tree.hashSeed);
+  constructor(store: ZnodeStore, znodes: ZnodeReader, hashSeed: number) {
+    this.#store = store;
+    this.#znodes = znodes;
+    this.#roots = new QuotaRoots(hashSeed);
   }
 
   /** Returns the nearest path with a quota at or above a path. */
@@ -38,10 +39,14 @@ export class Quotas {
     return this.#roots.all();
   }
 
-  /** Parses the limits or stats znode at `path`; undefined when it is missing. */
-  read(path: Uint8Array): StatsTrack | undefined {
-    const node = this.#tree.find(path, 0, path.length);
-    return node === noNode ? undefined : StatsTrack.parse(this.#tree.copyData(node));
+  /** Returns the limits of a quota; undefined when their znode is missing. */
+  limitsOf(root: QuotaRoot): StatsTrack | undefined {
+    return this.#read(root.limitsPath);
+  }
+
+  /** Returns the sums of a quota; undefined when their znode is missing. */
+  statsOf(root: QuotaRoot): StatsTrack | undefined {
+    return this.#read(root.statsPath);
   }
 
   /** Handles a created znode: limits start a quota, and a stats znode gets its sums. */
@@ -63,30 +68,30 @@ export class Quotas {
   changed(path: Uint8Array, start: number, end: number, bytes: number, count: number): void {
     const root = this.#roots.find(path, start, end);
     if (root === undefined) return;
-    const node = this.#tree.find(root.statsPath, 0, root.statsPath.length);
+    const node = this.#znodes.find(root.statsPath, 0, root.statsPath.length);
     if (node === noNode) return;
     // Our own sums are never that long: a client has written this text.
-    if (this.#tree.dataLength(node) > statsTextBytesMax) return this.#recount(root.path, node);
-    const track = StatsTrack.parse(this.#tree.copyData(node));
+    if (this.#znodes.dataLength(node) > statsTextBytesMax) return this.#recount(root.path, node);
+    const track = StatsTrack.parse(this.#znodes.copyData(node));
     track.count += count;
     track.bytes += bytes;
-    this.#replaceData(node, track.toBytes());
+    this.#write(node, track);
   }
 
   /** Finds all quotas and sums them up, after a load. */
   setUp(): void {
     this.#roots.clear();
-    const top = this.#tree.find(quotaPath, 0, quotaPath.length);
+    const top = this.#znodes.find(quotaPath, 0, quotaPath.length);
     if (top === noNode) return;
-    for (let node = top; node !== noNode; node = this.#tree.nextInSubtree(node, top)) {
-      const path = utf8(this.#tree.pathOf(node));
-      if (this.#tree.childCount(node) > 0) continue;
+    for (let node = top; node !== noNode; node = this.#znodes.nextInSubtree(node, top)) {
+      const path = utf8(this.#znodes.pathOf(node));
+      if (this.#znodes.childCount(node) > 0) continue;
       if (quotaPartOf(path, 0, path.length) !== QuotaPart.limits) continue;
       const subject = quotaSubject(path, 0, path.length);
       this.#roots.add(subject);
       const root = this.#roots.find(subject, 0, subject.length);
       if (root === undefined) continue;
-      const stats = this.#tree.find(root.statsPath, 0, root.statsPath.length);
+      const stats = this.#znodes.find(root.statsPath, 0, root.statsPath.length);
       if (stats !== noNode) this.#recount(subject, stats);
     }
   }
@@ -101,14 +106,22 @@ export class Quotas {
     const track = new StatsTrack();
     track.count = 0;
     track.bytes = 0;
-    const top = subject.length === 0 ? noNode : this.#tree.find(subject, 0, subject.length);
+    const top = subject.length === 0 ? noNode : this.#znodes.find(subject, 0, subject.length);
     if (top !== noNode) {
-      track.count = this.#tree.allChildrenCount(top) + 1;
-      track.bytes = this.#tree.allChildrenBytes(top) + Math.max(0, this.#tree.dataLength(top));
+      track.count = this.#znodes.allChildrenCount(top) + 1;
+      track.bytes = this.#znodes.allChildrenBytes(top) + Math.max(0, this.#znodes.dataLength(top));
     }
-    this.#replaceData(statsNode, track.toBytes());
+    this.#write(statsNode, track);
+  }
+
+  /** Parses the limits or stats znode at `path`; undefined when it is missing. */
+  #read(path: Uint8Array): StatsTrack | undefined {
+    const node = this.#znodes.find(path, 0, path.length);
+    return node === noNode ? undefined : StatsTrack.parse(this.#znodes.copyData(node));
+  }
+
+  #write(statsNode: NodeId, track: StatsTrack): void {
+    const text = track.toBytes();
+    this.#store.replaceData(statsNode, text, 0, text.length);
   }
 }
-
-/** Replaces the data of a znode without changing its stat. */
-export type ReplaceData = (node: NodeId, data: Uint8Array) => void;

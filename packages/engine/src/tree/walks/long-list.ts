@@ -1,5 +1,7 @@
 import { assert, JuteWriter } from '@meerkat/protocol';
-import { type NodeId, noNode } from './node-table.ts';
+import { type NodeId, noNode } from '../memory/node-table.ts';
+import type { ZnodeEncoder } from '../znodes/znode-encoder.ts';
+import type { ZnodeReader } from '../znodes/znode-reader.ts';
 
 /**
  * The names of a znode's children, oldest first, collected in parts while the tree changes. A list
@@ -12,7 +14,8 @@ export class LongList {
   readonly parent: NodeId;
   /** Whether the tree was emptied, so that the list is useless. */
   isClosed = false;
-  readonly #tree: ListedTree;
+  readonly #znodes: ZnodeReader;
+  readonly #encoder: ZnodeEncoder;
   readonly #names = new JuteWriter(64 * 1024);
   /** The youngest collected child; `noNode` when all were deleted. */
   #last: NodeId = noNode;
@@ -29,8 +32,9 @@ export class LongList {
   #untilMark = 0;
   readonly #name = new JuteWriter(256);
 
-  constructor(tree: ListedTree, parent: NodeId) {
-    this.#tree = tree;
+  constructor(znodes: ZnodeReader, encoder: ZnodeEncoder, parent: NodeId) {
+    this.#znodes = znodes;
+    this.#encoder = encoder;
     this.parent = parent;
   }
 
@@ -59,9 +63,9 @@ export class LongList {
 
   /** Removes a child that is about to be deleted. It can belong to another znode. */
   remove(child: NodeId): void {
-    const tree = this.#tree;
-    if (tree.parentOf(child) !== this.parent || this.#last === noNode) return;
-    if (tree.czxid(child) > tree.czxid(this.#last)) return;
+    const znodes = this.#znodes;
+    if (znodes.parentOf(child) !== this.parent || this.#last === noNode) return;
+    if (znodes.czxid(child) > znodes.czxid(this.#last)) return;
     const offset = this.#find(child);
     // Not collected yet: the same multi has created it and the last one.
     if (offset === -1) return;
@@ -71,13 +75,13 @@ export class LongList {
     this.#gone.push(offset);
     this.#goneBytes += 4 + length;
     this.#count--;
-    if (child === this.#last) this.#last = tree.nextSibling(child);
+    if (child === this.#last) this.#last = znodes.nextSibling(child);
   }
 
   /** Writes the complete list as a vector of names. */
   write(reply: JuteWriter): void {
     const { bytes, view, length } = this.#names;
-    const count = this.#tree.childCount(this.parent);
+    const count = this.#znodes.childCount(this.parent);
     assert(this.#count === count, 'a list that is written is complete', this.#count, count);
     reply.writeInt(count);
     this.#gone.sort((a, b) => a - b);
@@ -91,18 +95,18 @@ export class LongList {
 
   /** Returns the next child to collect. */
   #next(): NodeId {
-    if (this.#last === noNode) return this.#tree.oldestChild(this.parent);
-    if (this.#last === this.#tree.firstChild(this.parent)) return noNode;
-    return this.#tree.youngerSibling(this.#last);
+    if (this.#last === noNode) return this.#znodes.oldestChild(this.parent);
+    if (this.#last === this.#znodes.firstChild(this.parent)) return noNode;
+    return this.#znodes.youngerSibling(this.#last);
   }
 
   #collect(child: NodeId): void {
     if (this.#untilMark === 0) {
-      this.#marks.push({ offset: this.#names.length, czxid: this.#tree.czxid(child) });
+      this.#marks.push({ offset: this.#names.length, czxid: this.#znodes.czxid(child) });
       this.#untilMark = markSpacing;
     }
     this.#untilMark--;
-    this.#tree.writeName(this.#names, child);
+    this.#encoder.writeName(this.#names, child);
     this.#last = child;
     this.#count++;
   }
@@ -112,12 +116,12 @@ export class LongList {
    * children created around the same time.
    */
   #find(child: NodeId): number {
-    const czxid = this.#tree.czxid(child);
+    const czxid = this.#znodes.czxid(child);
     const first = this.#marksBelow(czxid);
     let offset = first === 0 ? 0 : (this.#marks[first - 1]?.offset ?? 0);
     const end = this.#marks[this.#marksBelow(czxid + 1)]?.offset ?? this.#names.length;
     this.#name.clear();
-    this.#tree.writeName(this.#name, child);
+    this.#encoder.writeName(this.#name, child);
     const { view } = this.#names;
     while (offset < end) {
       if (this.#isNameAt(offset)) return offset;
@@ -145,21 +149,6 @@ export class LongList {
     for (let i = 0; i < name.length; i++) if (bytes[offset + i] !== name.bytes[i]) return false;
     return true;
   }
-}
-
-/** Methods of the tree that a long list uses. */
-export interface ListedTree {
-  parentOf(node: NodeId): NodeId;
-  czxid(node: NodeId): number;
-  childCount(node: NodeId): number;
-  /** Returns the youngest child. */
-  firstChild(node: NodeId): NodeId;
-  /** Returns the next older child of the same parent. */
-  nextSibling(node: NodeId): NodeId;
-  oldestChild(node: NodeId): NodeId;
-  /** Returns the next younger child of the same parent, which must exist. */
-  youngerSibling(node: NodeId): NodeId;
-  writeName(writer: JuteWriter, node: NodeId): void;
 }
 
 const markSpacing = 1024;

@@ -8,7 +8,7 @@ import {
   utf8,
   writeAcl,
 } from '@meerkat/protocol';
-import { continueHash } from './nodes/path-index.ts';
+import { continueHash } from '../memory/path-index.ts';
 
 /**
  * Stores each distinct ACL once, under a number that znodes refer to, and counts its uses. An

@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ErrorCode, JuteReader, JuteWriter, utf8 } from '@meerkat/protocol';
-import { openAclId } from './acl-table.ts';
+import { defaultOptions, loadSnapshot, snapshotOf } from '../testing/tree-testing.ts';
+import { Tree, ZnodeChange } from '../tree.ts';
 import { hashCode, shortListMax } from './child-order.ts';
-import { defaultOptions, loadRecord, loadSnapshot, snapshotOf } from './testing/tree-testing.ts';
-import { Tree } from './tree.ts';
 
 /* tests/peers/child-order.test.ts compares with a Java server. */
 
@@ -12,10 +11,8 @@ let zxid = 100;
 
 function create(tree: Tree, ...paths: readonly string[]): void {
   for (const path of paths) {
-    const bytes = utf8(path);
-    const { length } = bytes;
     zxid++;
-    const error = tree.createNode(bytes, 0, length, null, 0, 0, openAclId, 0, 0, -1, zxid, 1);
+    const error = tree.createNode(ZnodeChange.of(path, null, { zxid }));
     assert.equal(error, ErrorCode.ok, path);
   }
 }
@@ -27,7 +24,7 @@ function remove(tree: Tree, path: string): void {
 
 function childrenOf(tree: Tree, path: string): string[] {
   const writer = new JuteWriter();
-  tree.writeChildNames(writer, tree.findString(path));
+  tree.encoder.writeChildNames(writer, tree.znodes.findString(path));
   const reader = new JuteReader(writer.toBytes());
   const names = Array.from({ length: reader.readInt() }, () => reader.readString());
   assert.equal(reader.remaining, 0);
@@ -100,7 +97,7 @@ test('a snapshot of Java with children in any order is listed in order of creati
   const paths = numbered('/a', 40);
   create(tree, '/a', ...paths);
   const records: Uint8Array[] = [];
-  const cursor = tree.openCursor();
+  const cursor = tree.walks.openCursor();
   for (const writer = new JuteWriter(); cursor.writeNext(writer); writer.clear()) {
     records.push(writer.toBytes());
   }
@@ -110,11 +107,11 @@ test('a snapshot of Java with children in any order is listed in order of creati
   const shuffled = listed.map((record, i) => ({ record, key: (i * 17) % 40 }));
   shuffled.sort((a, b) => a.key - b.key);
   const loaded = new Tree(defaultOptions);
-  loaded.beginLoad();
+  const loader = loaded.beginLoad();
   for (const record of [...head, ...shuffled.map(({ record }) => record), ...rest]) {
-    loadRecord(loaded, new JuteReader(record));
+    loader.loadNode(new JuteReader(record));
   }
-  loaded.finishLoad();
+  loader.finish();
   assert.deepEqual(childrenOf(loaded, '/a'), namesOf(paths));
   for (const path of paths) remove(loaded, path);
   assert.deepEqual(childrenOf(loaded, '/a'), []);

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Acl, JuteError, JuteReader, JuteWriter, utf8, writeAcl } from '@meerkat/protocol';
-import { crc32 } from '../base/checksums.ts';
+import { crc32 } from '../../base/checksums.ts';
+import { continueHash } from '../memory/path-index.ts';
 import { AclTable, openAcl, openAclBytes, openAclId, unknownAclId } from './acl-table.ts';
-import { continueHash } from './nodes/path-index.ts';
 
 const ipAcl: readonly Acl[] = [{ perms: 3, id: { scheme: 'ip', id: '10.0.0.1' } }];
 const digestAcl: readonly Acl[] = [{ perms: 31, id: { scheme: 'digest', id: 'user:猫' } }];

@@ -2,13 +2,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ErrorCode, utf8 } from '@meerkat/protocol';
 import { defaultOptions } from '../testing/tree-testing.ts';
-import { noNode, Tree } from '../tree.ts';
+import { noNode, Tree, ZnodeChange } from '../tree.ts';
 
 const count = 40_000;
 
 function create(tree: Tree, path: string, zxid: number): void {
-  const bytes = utf8(path);
-  const error = tree.createNode(bytes, 0, bytes.length, null, 0, 0, -1, 0, 0, -1, zxid, 1);
+  const error = tree.createNode(ZnodeChange.of(path, null, { zxid }));
   assert.equal(error, ErrorCode.ok);
 }
 
@@ -21,9 +20,9 @@ function remove(tree: Tree, path: string, zxid: number): void {
 function foundIn(tree: Tree, numbers: Iterable<number>): Set<number> {
   const found = new Set<number>();
   for (const number of numbers) {
-    const node = tree.findString(`/n${number}`);
+    const node = tree.znodes.findString(`/n${number}`);
     if (node === noNode) continue;
-    assert.equal(tree.pathOf(node), `/n${number}`);
+    assert.equal(tree.znodes.pathOf(node), `/n${number}`);
     found.add(number);
   }
   return found;

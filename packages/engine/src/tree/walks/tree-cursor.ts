@@ -1,5 +1,5 @@
 import type { JuteWriter } from '@meerkat/protocol';
-import { type NodeId, noNode, rootNode } from './node-table.ts';
+import { type NodeId, noNode, rootNode } from '../memory/node-table.ts';
 
 /**
  * Walks the tree in pre-order, one znode per call, while the tree changes. This makes a fuzzy

@@ -1,0 +1,61 @@
+import { assert, asZxid } from '@meerkat/protocol';
+import type { MemberContext } from './state/member-context.ts';
+
+/**
+ * Brings memory and disk to the same history after a role has ended: makes the log durable and
+ * applies all of it, or loads memory from disk if it holds anything else. A member stands for
+ * election only with that history [ZOOKEEPER-4712].
+ *
+ * @param mustReload whether memory differs from the files by more than unapplied proposals
+ */
+export function settleHistory(
+  context: MemberContext,
+  mustReload: boolean,
+  events: SettleEvents,
+): void {
+  const { storage } = context;
+  const onDurable = (): void => {
+    if (events.isClosed()) return;
+    context.attempt(() => {
+      if (mustReload || storage.log === null) reload(context);
+      else applyProposals(context);
+      context.settleTree();
+      events.onSettled();
+    });
+  };
+  // The leader may have gone right after a cut or a snapshot had begun: a log that is closing
+  // passes no barrier.
+  if (mustReload || storage.log === null || storage.isClosing) storage.close(onDurable);
+  else storage.barrier((error) => (error === null ? onDurable() : undefined));
+}
+
+/** Connects `settleHistory` to its member. */
+export interface SettleEvents {
+  /** Whether the member was closed while it waited for the disk. */
+  isClosed(): boolean;
+  /** The history is settled. Not called after a failure of the disk. */
+  onSettled(): void;
+}
+
+function reload(context: MemberContext): void {
+  context.storage.reload();
+  const { directories } = context.storage;
+  assert(directories !== null, 'the directories are known after recovery');
+  // A leader's snapshot can become durable after the role has ended. In the older epoch of a lost
+  // disk, this member would rank below older histories and could help to elect one of them.
+  context.epochs.load(directories.snapshots, asZxid(Math.max(0, context.state.lastProcessedZxid)));
+  context.onHistoryReplaced();
+}
+
+/**
+ * Applies all proposals: they are part of this member's history, committed or not
+ * (`ZKDatabase.fastForwardDataBase`).
+ */
+function applyProposals({ recent, applier }: MemberContext): void {
+  while (recent.outstandingCount > 0) {
+    const number = recent.committedEnd;
+    const block = recent.blockOf(number);
+    recent.commitNext();
+    applier.apply(block, recent.bodyStart(number), recent.bodyEnd(number), null);
+  }
+}
