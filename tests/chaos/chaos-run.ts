@@ -92,7 +92,7 @@ export class ChaosRun {
         await delay(this.#random.below(2500));
       }
       await this.#check();
-      this.#say(
+      this.#logEvent(
         `round ${rounds} is over: ${this.#shared.operations} operations, ${this.#shared.unknown} answers lost`,
       );
     } while (this.#elapsedMs < durationMs);
@@ -206,7 +206,7 @@ export class ChaosRun {
     if (count !== '0') throw new Error(`${member.name}: zk_digest_mismatches_count is ${count}`);
   }
 
-  #say(text: string): void {
+  #logEvent(text: string): void {
     console.log(`${this.#clock()} ${text}`);
     this.#recorder.note({ text });
   }

@@ -11,14 +11,17 @@ import { tickTimeMs } from './chaos-ensemble.ts';
 /**
  * Runs the simulator's checkers on a recorded history.
  *
- * @param say receives the progress messages
+ * @param logEvent receives the progress messages
  * @throws Violation when a guarantee was violated, with the line of the history
  */
 export async function checkHistory(
   path: string,
-  say?: (text: string) => void,
+  logEvent?: (text: string) => void,
 ): Promise<RecordedReport> {
-  const history = new RecordedHistory({ tickTimeMs, ...(say === undefined ? {} : { say }) });
+  const history = new RecordedHistory({
+    tickTimeMs,
+    ...(logEvent === undefined ? {} : { logEvent }),
+  });
   await eachLine(path, (entry) => history.gather(entry));
   history.settle();
   await eachLine(path, (entry) => history.follow(entry));

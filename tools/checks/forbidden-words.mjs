@@ -13,7 +13,7 @@ export const forbiddenWords = [
   { pattern: /letGo|\blet go\b/i, instead: 'close, drop, disconnect or release' },
   { pattern: /judg(e|ing)/i, instead: 'check, ownsSessions' },
   { pattern: /verdict/i, instead: 'result, revalidation' },
-  { pattern: /doomed/i, instead: 'closing, expired' },
+  { pattern: /doom/i, instead: 'closing, expired' },
   { pattern: /\bheirs?\b|\bheir[A-Z]|[a-z]Heir/, instead: 'successor' },
   { pattern: /stranger/i, instead: 'removed member, foreign voter' },
   { pattern: /honoured/i, instead: 'supported' },

@@ -46,7 +46,7 @@ export interface CheckerHost {
   nowMs(): number;
   /** Counts what was checked. */
   readonly counts: { replies: number; writes: number; events: number; readOnlyReplies: number };
-  say(text: string): void;
+  logEvent(text: string): void;
 }
 
 /** A request without an answer yet. */
@@ -201,7 +201,7 @@ export class ConnectionChecker implements ConnectionTap {
     if (request === undefined)
       throw new Error(`${this.name} sent #${xid}, which no client has requested`);
     const { acknowledgedZxid } = this.#host;
-    this.#host.say(`${this.name} > #${xid} ${shortly(request)}`);
+    this.#host.logEvent(`${this.name} > #${xid} ${shortly(request)}`);
     this.#expected.push({ xid, request, sentMs: nowMs, acknowledgedZxid });
     if ('write' in request) {
       const { write } = request;
@@ -238,7 +238,7 @@ export class ConnectionChecker implements ConnectionTap {
     this.isEstablished = true;
     const { session } = this;
     if (timeOut <= 0) {
-      this.#host.say(`${this.name} is told that its session is no more`);
+      this.#host.logEvent(`${this.name} is told that its session is no more`);
       session.isToldExpired = true;
       return;
     }
@@ -275,12 +275,12 @@ export class ConnectionChecker implements ConnectionTap {
     session.timeoutMs = timeOut;
     session.answered(this.askedMs);
     this.#fired = history.indexAt(session.seenZxid);
-    this.#host.say(`${this.name} has session ${name} for ${timeOut} ms`);
+    this.#host.logEvent(`${this.name} has session ${name} for ${timeOut} ms`);
   }
 
   #onEvent(event: string, zxid: number): void {
     this.#host.counts.events += 1;
-    this.#host.say(`${this.name} < event ${event} ${zxid === -1 ? '' : formatZxid(zxid)}`);
+    this.#host.logEvent(`${this.name} < event ${event} ${zxid === -1 ? '' : formatZxid(zxid)}`);
     if (zxid === -1) {
       this.#caughtUp.push(event);
       return;
@@ -302,7 +302,7 @@ export class ConnectionChecker implements ConnectionTap {
     this.#host.counts.replies += 1;
     const { xid, zxid, err } = reply;
     const expected = this.#expected.shift();
-    this.#host.say(`${this.name} < #${xid} ${err} at ${formatZxid(zxid)}`);
+    this.#host.logEvent(`${this.name} < #${xid} ${err} at ${formatZxid(zxid)}`);
     demand(expected?.xid === xid, 'replies come in the order of the requests', () => {
       return `${this.name} got #${xid} in place of #${expected?.xid}`;
     });

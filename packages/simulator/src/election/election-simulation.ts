@@ -52,7 +52,7 @@ export class ElectionSimulation {
     this.#verifier = quorumVerifierOf(this.#config);
     this.#members = [...this.#config.members.keys()].map((id) => this.#drawMember(id));
     this.#checker = new ElectionChecker(this.#config, this.#members);
-    this.#say(`latency ${latencyMs.join(' to ')} ms, ${formatQuorumConfig(this.#config)}`);
+    this.#logEvent(`latency ${latencyMs.join(' to ')} ms, ${formatQuorumConfig(this.#config)}`);
   }
 
   /**
@@ -99,13 +99,15 @@ export class ElectionSimulation {
   #start(member: ElectionMember): void {
     if (member.isUp) return;
     member.start(this.clock);
-    this.#say(`${member.id} starts with ${member.currentEpoch}, 0x${member.lastZxid.toString(16)}`);
+    this.#logEvent(
+      `${member.id} starts with ${member.currentEpoch}, 0x${member.lastZxid.toString(16)}`,
+    );
   }
 
   #elected(member: ElectionMember, election: Election): void {
     this.#elections += 1;
     const { vote, supporters } = election;
-    this.#say(
+    this.#logEvent(
       `${member.id} decides for ${vote.leader} in round ${vote.electionEpoch} by ${[...supporters].join()}`,
     );
     this.#checker.onElected(member, election);
@@ -113,7 +115,7 @@ export class ElectionSimulation {
 
   #noticed(member: ElectionMember, notice: ElectionNotice): void {
     if (notice.kind === 'listening') return;
-    this.#say(`${member.id}: ${notice.text}`);
+    this.#logEvent(`${member.id}: ${notice.text}`);
     if (notice.kind.startsWith('malformed') || notice.kind === 'own id') {
       throw new Error(`member ${member.id} was sent nonsense: ${notice.text}`);
     }
@@ -126,34 +128,34 @@ export class ElectionSimulation {
     const other = this.#anyMember();
     const kind = random.below(8);
     if (kind === 0 && member.isUp) {
-      this.#say(`${member.id} crashes`);
+      this.#logEvent(`${member.id} crashes`);
       member.crash();
     } else if (kind <= 1) {
       this.#start(member);
     } else if (kind === 2) {
-      this.#say('a stream is cut');
+      this.#logEvent('a stream is cut');
       this.#fabric.cutAny();
     } else if (kind === 3) {
-      this.#say(`nothing goes from ${member.id} to ${other.id}`);
+      this.#logEvent(`nothing goes from ${member.id} to ${other.id}`);
       this.#fabric.setBlocked(member.host, other.host, true);
     } else if (kind === 4) {
       this.#partition();
     } else if (kind === 5) {
-      this.#say('the network is whole again');
+      this.#logEvent('the network is whole again');
       this.#fabric.heal();
     } else if (kind === 6) {
       const ms = random.below(8000);
-      this.#say(`${member.id} stands still for ${ms} ms`);
+      this.#logEvent(`${member.id} stands still for ${ms} ms`);
       member.standStill(ms);
     } else if (member.leader !== null) {
-      this.#say(`${member.id} gives up`);
+      this.#logEvent(`${member.id} gives up`);
       member.lookAgain();
     }
   }
 
   #partition(): void {
     const left = this.#members.filter(() => this.#random.percent(50));
-    this.#say(`${left.map(({ id }) => id).join()} are cut off from the others`);
+    this.#logEvent(`${left.map(({ id }) => id).join()} are cut off from the others`);
     for (const a of left) {
       for (const b of this.#members.filter((member) => !left.includes(member))) {
         this.#fabric.setBlocked(a.host, b.host, true);
@@ -171,7 +173,7 @@ export class ElectionSimulation {
       this.#start(member);
       up.add(member.id);
     }
-    this.#say(`from now on nothing breaks, ${[...up].join()} are up`);
+    this.#logEvent(`from now on nothing breaks, ${[...up].join()} are up`);
   }
 
   #untilHealed(): number {
@@ -203,7 +205,7 @@ export class ElectionSimulation {
       if (this.#isServed(member)) member.aloneSinceMs = null;
       else member.aloneSinceMs ??= nowMs;
       if (member.aloneSinceMs === null || nowMs - member.aloneSinceMs < patienceMs) continue;
-      this.#say(`${member.id} is alone and looks for a leader`);
+      this.#logEvent(`${member.id} is alone and looks for a leader`);
       member.lookAgain();
     }
     this.clock.after(250, () => this.#observe());
@@ -251,7 +253,7 @@ export class ElectionSimulation {
     return member;
   }
 
-  #say(text: string): void {
+  #logEvent(text: string): void {
     this.trace.push(`${this.clock.monotonicMs()} ${text}`);
   }
 }

@@ -86,8 +86,8 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost {
     this.#greedy.isGreedy = true;
     this.#greedyWorkload = new GreedyWorkload(this.#variety, this.settings, hasEphemerals);
     if (admin !== undefined) this.#admin = admin;
-    this.say(`seed ${seed}: ${JSON.stringify(this.settings)}`);
-    this.say(`faults: ${this.#faults.kinds.join(', ')}`);
+    this.logEvent(`seed ${seed}: ${JSON.stringify(this.settings)}`);
+    this.logEvent(`faults: ${this.#faults.kinds.join(', ')}`);
   }
 
   /**
@@ -154,7 +154,7 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost {
     } else if (!(client.isConnected || client.isConnectedReadOnly) || client.underWay > 30) {
       return;
     } else if (this.#isStorm && this.#dice.below(150) === 0) {
-      this.say(`${client.name} closes its session`);
+      this.logEvent(`${client.name} closes its session`);
       client.close();
     } else if (client === this.#admin) {
       if (client.isConnected) this.#changes.act(client);
@@ -189,7 +189,7 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost {
   #ask(client: SimulatedClient): void {
     const { tree } = this.history.last;
     if (this.#variety.percent(5) && client.authenticate(credentials, digestId)) {
-      this.say(`${client.name} says who it is`);
+      this.logEvent(`${client.name} says who it is`);
     }
     // A session may begin with a multi, which makes it everybody's when it was a local one.
     const isFirst = client.record.seenZxid === 0 && client.underWay === 0;
@@ -208,10 +208,10 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost {
     this.#changes.end();
     this.#replacedDisks.end();
     for (const member of this.members) {
-      member.doom(0, 'kill');
+      member.crashAfter(0, 'kill');
       if (this.#changes.wants(member)) this.#startLater(member, 1000);
     }
-    this.say('from now on nothing breaks');
+    this.logEvent('from now on nothing breaks');
     this.sessions.calmSinceMs = this.nowMs();
     for (const client of this.clients) client.successes = 0;
     const isHealed = (): boolean =>
@@ -255,9 +255,9 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost {
   #settle(): void {
     this.runFor(10 * this.tickTimeMs);
     this.#isQuiet = true;
-    this.say('the clients ask for nothing more');
+    this.logEvent('the clients ask for nothing more');
     // A purge must work with all files that the faults have left.
-    for (const member of this.members) purgeFiles(member, 3, (text) => this.say(text));
+    for (const member of this.members) purgeFiles(member, 3, (text) => this.logEvent(text));
     this.runFor(5 * this.tickTimeMs);
     // The leader still deletes unused znodes. The simulation ends when all members have everything.
     for (let count = -1; count !== this.agreed.length; this.runFor(this.tickTimeMs)) {
@@ -265,14 +265,14 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost {
     }
     this.checkEnd();
     checkPasswords(this, this.#variety);
-    this.#outliveClients();
+    this.#runWithoutClients();
   }
 
   /**
    * All clients die without a word, some right behind a request: their sessions last as long as
    * they have to, and all that they have is gone once these are over.
    */
-  #outliveClients(): void {
+  #runWithoutClients(): void {
     // The container of their locks has to go as well, once the last session has ended.
     for (const client of this.clients) {
       if (client.isConnected && client !== this.#admin) client.submit(this.#workload.lock());
@@ -286,7 +286,7 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost {
       });
     }
     this.runFor(2 * this.tickTimeMs);
-    this.say('all clients are gone');
+    this.logEvent('all clients are gone');
     const goneMs = this.nowMs();
     const longestSessionMs = outlivingTicks * this.tickTimeMs;
     if (this.#variety.percent(50)) this.#pauseLeader(goneMs + longestSessionMs);

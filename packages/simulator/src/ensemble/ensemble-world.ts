@@ -69,7 +69,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     this.agreed = new AgreedHistory((transaction) => {
       this.history.append(transaction);
       const inForce = this.#membership.onCommitted(this.nowMs());
-      if (inForce !== null) this.say(`committed: ${inForce.replaceAll('\n', ', ')}`);
+      if (inForce !== null) this.logEvent(`committed: ${inForce.replaceAll('\n', ', ')}`);
       this.sessions.onCommitted(this.history.last);
       this.deadlines.onCommitted(this.history.last);
       this.#durability.onCommitted(transaction.zxid);
@@ -119,7 +119,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
 
   /** Starts a member that is down. */
   start(member: EnsembleMember): void {
-    this.say(`${member.id} starts, life ${member.lives + 1}`);
+    this.logEvent(`${member.id} starts, life ${member.lives + 1}`);
     this.survive(() => {
       this.#shown = [];
       if (!member.start()) return;
@@ -136,7 +136,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
   loseDisk(member: EnsembleMember, damage: (member: EnsembleMember) => void): boolean {
     if (!this.mayLoseDisk(member)) return false;
     if (member.isUp) {
-      this.say(`${member.id} ends, and its disk with it`);
+      this.logEvent(`${member.id} ends, and its disk with it`);
       member.crash('power');
     }
     member.isDamaged = true;
@@ -165,7 +165,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
 
   /** Gives a member an empty disk. The member is down, and its data is not needed. */
   replaceDisk(member: EnsembleMember): void {
-    this.say(`${member.id} gets an empty disk`);
+    this.logEvent(`${member.id} gets an empty disk`);
     this.leadership.onDiskLost(member);
     member.wipe();
     member.isDamaged = false;
@@ -174,10 +174,10 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
 
   /** Stops a member in good order. */
   stop(member: EnsembleMember): void {
-    this.say(`${member.id} is told to stop`);
+    this.logEvent(`${member.id} is told to stop`);
     this.survive(() => {
       member.stop(() => {
-        this.say(`${member.id} has stopped`);
+        this.logEvent(`${member.id} has stopped`);
         this.onDown(member);
       });
     });
@@ -257,7 +257,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
           this.#applied(member, bytes.subarray(start, end), before),
         onRole: (member, role, detail) => this.#roleChanged(member, role, detail),
         onSessionExpired: (member, session) => {
-          this.say(`${member.id} lets ${session} expire`);
+          this.logEvent(`${member.id} lets ${session} expire`);
           this.sessions.onExpired(member, session);
         },
         onSnapshotWritten: (member, elapsedMs) => {
@@ -271,7 +271,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
           checkLinkLoss(`${id}: ${why}`);
           if (this.configurations.has(id)) this.steadiness.onLost(`${id}: ${why}`, this.nowMs());
         },
-        onNotice: (member, text) => this.say(`${member.id}: ${text}`),
+        onNotice: (member, text) => this.logEvent(`${member.id}: ${text}`),
         onEnded: (member, why, isDataLost) => this.#endedItself(member, why, isDataLost),
       },
     );
@@ -351,7 +351,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
 
   #roleChanged(member: EnsembleMember, role: string, detail: RoleDetail): void {
     const at = formatZxid(member.lastProcessedZxid);
-    this.say(
+    this.logEvent(
       `${member.id} is ${role} in epoch ${detail.epoch} at ${at}, leader ${detail.leader}, ${detail.sync} ${describeReason(detail.reason)}`,
     );
     if (role === 'looking' && detail.reason?.code === 'zxidsExhausted') {
@@ -371,7 +371,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
   }
 
   #endedItself(member: EnsembleMember, why: string, isDataLost: boolean): void {
-    this.say(`${member.id} ends itself: ${why}`);
+    this.logEvent(`${member.id} ends itself: ${why}`);
     if (!isDataLost) {
       this.crash(member, 'power');
       return;

@@ -78,7 +78,7 @@ export class MembershipChanges {
       if (member.isUp && !this.#isStranded(member)) continue;
       const line = configurations.inForce.lines.get(member.id) ?? '';
       if (member.isUp) {
-        this.#world.say(`${member.id} has moved to unknown addresses`);
+        this.#world.logEvent(`${member.id} has moved to unknown addresses`);
         this.#world.crash(member, 'kill');
         this.#writeFiles(member, line);
       }
@@ -176,7 +176,7 @@ export class MembershipChanges {
     this.#world.configurations.noteAsked(next, this.#world.nowMs());
     const name = `asked: ${kind}`;
     this.counts.set(name, (this.counts.get(name) ?? 0) + 1);
-    this.#world.say(`to be asked: ${kind} ${JSON.stringify(request)}`);
+    this.#world.logEvent(`to be asked: ${kind} ${JSON.stringify(request)}`);
     const choice = random.below(100);
     if (choice < 65) return request;
     // By its version; the one before, or one that never was, is refused.
@@ -227,7 +227,7 @@ export class MembershipChanges {
     const random = this.#random;
     if (member.isUp && random.percent(12)) {
       this.#kept.delete(member);
-      this.#world.say(`${member.id} is not needed any more`);
+      this.#world.logEvent(`${member.id} is not needed any more`);
       if (random.percent(50)) this.#world.stop(member);
       else this.#world.crash(member, 'power');
     } else if (!member.isUp && member.lives > 0 && random.percent(6)) {

@@ -56,7 +56,7 @@ export class ReplacedDisks {
     const others = world.members.filter((each) => each !== member);
     this.#calm();
     member.crash('power');
-    world.say(`${member.id} ends, to come back on another disk`);
+    world.logEvent(`${member.id} ends, to come back on another disk`);
     const isReady = (): boolean => {
       const epoch = world.leader?.epoch;
       return others.every((each) => {
@@ -70,7 +70,7 @@ export class ReplacedDisks {
     if (!isReady() || !world.mayLoseDisk(member)) return world.start(member);
     const [kind, files, isForeign] = this.#draw(others, copy);
     world.loseDisk(member, () => replaceFiles(member, files));
-    world.say(`${member.id} has ${kind}`);
+    world.logEvent(`${member.id} has ${kind}`);
     this.counts.set(kind, (this.counts.get(kind) ?? 0) + 1);
     this.#meet(member, isForeign);
   }
@@ -99,7 +99,7 @@ export class ReplacedDisks {
   #calm(): void {
     this.#world.fabric.heal();
     for (const member of this.#world.members) {
-      member.doom(0, 'kill');
+      member.crashAfter(0, 'kill');
       member.diskFault = () => null;
       member.diskDelayMs = 0;
       // The others elect a new leader when theirs stands still, whatever disk comes back.

@@ -51,14 +51,14 @@ export async function runSeries(series: SeedSeries): Promise<SeedOutcome[]> {
     if (untilFailure && outcome.failure !== undefined) end = Math.min(end, outcome.seed + 1);
   };
   const workers = Array.from({ length: Math.max(1, Math.min(jobs, count)) }, () =>
-    employ(series.overrides ?? {}, takeSeed, onDone),
+    runWorker(series.overrides ?? {}, takeSeed, onDone),
   );
   await Promise.all(workers);
   return outcomes.filter(({ seed }) => seed < end).sort((a, b) => a.seed - b.seed);
 }
 
 /** Gives seeds to one worker until there are none. */
-function employ(
+function runWorker(
   overrides: Partial<EnsembleSettings>,
   takeSeed: () => number | null,
   onDone: (outcome: SeedOutcome) => void,

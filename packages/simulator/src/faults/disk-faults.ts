@@ -9,7 +9,7 @@ export const diskFaults: Readonly<Record<string, Fault>> = {
   'failing sync': (host, random) => {
     const member = anyUp(host, random);
     if (member === undefined) return false;
-    host.say(`the next sync of ${member.id} fails`);
+    host.logEvent(`the next sync of ${member.id} fails`);
     let isSpent = false;
     member.diskFault = ({ kind }) => {
       if (kind !== 'sync' || isSpent) return null;
@@ -21,7 +21,7 @@ export const diskFaults: Readonly<Record<string, Fault>> = {
   'full disk': (host, random, isOver) => {
     const member = anyUp(host, random);
     if (member === undefined) return false;
-    host.say(`the disk of ${member.id} is full`);
+    host.logEvent(`the disk of ${member.id} is full`);
     member.diskFault = fullDisk;
     healLater(host, random, isOver, () => {
       member.diskFault = () => null;
@@ -32,7 +32,7 @@ export const diskFaults: Readonly<Record<string, Fault>> = {
     const member = anyUp(host, random);
     if (member === undefined) return false;
     const ms = random.percent(50) ? 50 + random.below(500) : random.below(3 * host.tickTimeMs);
-    host.say(`every order to the disk of ${member.id} takes ${ms} ms longer`);
+    host.logEvent(`every order to the disk of ${member.id} takes ${ms} ms longer`);
     member.diskDelayMs = ms;
     healLater(host, random, isOver, () => {
       member.diskDelayMs = 0;
@@ -63,7 +63,7 @@ export const diskFaults: Readonly<Record<string, Fault>> = {
       // A digit that becomes another digit is an epoch like any other: nothing can notice it.
       if (name.endsWith('Epoch') && flipped >= 0x30 && flipped <= 0x39) return;
       disk.corrupt(path, position, flipped);
-      host.say(`a bit of ${name} of ${member.id} is flipped, at ${position}`);
+      host.logEvent(`a bit of ${name} of ${member.id} is flipped, at ${position}`);
     });
   },
   'misdirected write': (host, random) => {
@@ -76,7 +76,7 @@ export const diskFaults: Readonly<Record<string, Fault>> = {
         .filter((name) => disk.sizeBytes(`${directory}/${name}`) > 0);
       const tearBytes = config.limits.logGroupBytesMax + 1024;
       const what = misdirectWrite(disk, directory, files, tearBytes, random);
-      if (what !== null) host.say(`on the disk of ${member.id} ${what}`);
+      if (what !== null) host.logEvent(`on the disk of ${member.id} ${what}`);
     });
   },
   'lost disk': (host, random) => {
@@ -84,7 +84,7 @@ export const diskFaults: Readonly<Record<string, Fault>> = {
     if (member === undefined) return false;
     return host.loseDisk(member, () => {
       member.wipe();
-      host.say(`the disk of ${member.id} is replaced by an empty one`);
+      host.logEvent(`the disk of ${member.id} is replaced by an empty one`);
     });
   },
 };

@@ -24,7 +24,7 @@ export interface FaultHost {
   readonly fabric: PeerFabric;
   readonly tickTimeMs: number;
   after(ms: number, action: () => void): void;
-  say(text: string): void;
+  logEvent(text: string): void;
   /** Crashes a member. It is started again later. */
   crash(member: EnsembleMember, how: EndOfLife): void;
   /**

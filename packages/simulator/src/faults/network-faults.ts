@@ -3,26 +3,26 @@ import { allHosts, type Fault, healLater, setBlocked } from './fault.ts';
 /** Faults of the network between hosts. */
 export const networkFaults: Readonly<Record<string, Fault>> = {
   'stream cut': (host) => {
-    host.say('a stream is cut');
+    host.logEvent('a stream is cut');
     host.fabric.cutAny();
     return true;
   },
   'reconnect storm': (host) => {
     let cut = 0;
     for (const { host: name } of host.clients) cut += host.fabric.cutAllOf(name);
-    host.say(`${cut} clients are cut off at once`);
+    host.logEvent(`${cut} clients are cut off at once`);
     return true;
   },
   'client moves': (host, random) => {
     const client = host.clients[random.below(host.clients.length)];
     if (client === undefined) return false;
-    host.say(`${client.name} is cut off`);
+    host.logEvent(`${client.name} is cut off`);
     return host.fabric.cutAllOf(client.host) > 0;
   },
   partition: (host, random, isOver) => {
     const left = allHosts(host).filter(() => random.percent(50));
     const right = allHosts(host).filter((name) => !left.includes(name));
-    host.say(`${left.join()} are cut off from ${right.join()}`);
+    host.logEvent(`${left.join()} are cut off from ${right.join()}`);
     setBlocked(host, left, right, true);
     healLater(host, random, isOver, () => setBlocked(host, left, right, false));
     return true;
@@ -32,7 +32,7 @@ export const networkFaults: Readonly<Record<string, Fault>> = {
     if (leader === undefined) return false;
     const others = host.members.filter((member) => member !== leader).map((member) => member.host);
     const name = [leader.host];
-    host.say(`${leader.id} is cut off from the other members, not from its clients`);
+    host.logEvent(`${leader.id} is cut off from the other members, not from its clients`);
     setBlocked(host, name, others, true);
     if (random.percent(50)) host.rush?.((4 + random.below(6)) * host.tickTimeMs);
     healLater(host, random, isOver, () => setBlocked(host, name, others, false));
@@ -48,7 +48,9 @@ export const networkFaults: Readonly<Record<string, Fault>> = {
     const side = [leader, ...withIt];
     const others = host.members.filter((member) => !side.includes(member)).map((each) => each.host);
     const names = side.map((member) => member.host);
-    host.say(`${side.map(({ id }) => id).join()} are cut off, and only the other members notice`);
+    host.logEvent(
+      `${side.map(({ id }) => id).join()} are cut off, and only the other members notice`,
+    );
     setBlocked(host, names, others, true);
     for (const other of others) for (const name of names) host.fabric.endFor(other, name);
     // While two lead, or think so, clients on both sides write and look.
@@ -60,7 +62,7 @@ export const networkFaults: Readonly<Record<string, Fault>> = {
     const names = allHosts(host);
     const from = names[random.below(names.length)] as string;
     const to = names[random.below(names.length)] as string;
-    host.say(`nothing goes from ${from} to ${to}`);
+    host.logEvent(`nothing goes from ${from} to ${to}`);
     host.fabric.setBlocked(from, to, true);
     healLater(host, random, isOver, () => host.fabric.setBlocked(from, to, false));
     return true;
@@ -71,7 +73,9 @@ export const networkFaults: Readonly<Record<string, Fault>> = {
     const others = names.filter((name) => name !== bridge);
     const left = others.slice(0, others.length >> 1);
     const right = others.slice(others.length >> 1);
-    host.say(`${left.join()} and ${right.join()} reach each other no more, but ${bridge} both`);
+    host.logEvent(
+      `${left.join()} and ${right.join()} reach each other no more, but ${bridge} both`,
+    );
     setBlocked(host, left, right, true);
     healLater(host, random, isOver, () => setBlocked(host, left, right, false));
     return true;
@@ -81,7 +85,7 @@ export const networkFaults: Readonly<Record<string, Fault>> = {
     if (member === undefined) return false;
     const name = [member.host];
     const others = allHosts(host).filter((each) => each !== member.host);
-    host.say(`the network of ${member.id} comes and goes`);
+    host.logEvent(`the network of ${member.id} comes and goes`);
     let left = 2 * (2 + random.below(6));
     const flap = (): void => {
       left -= 1;
@@ -96,13 +100,13 @@ export const networkFaults: Readonly<Record<string, Fault>> = {
     const from = names[random.below(names.length)] as string;
     const to = names[random.below(names.length)] as string;
     const ms = 20 + random.below(random.percent(50) ? 200 : 4 * host.tickTimeMs);
-    host.say(`from ${from} to ${to} everything takes ${ms} ms longer`);
+    host.logEvent(`from ${from} to ${to} everything takes ${ms} ms longer`);
     host.fabric.setSlow(from, to, ms);
     healLater(host, random, isOver, () => host.fabric.setSlow(from, to, 0));
     return true;
   },
   'network whole': (host) => {
-    host.say('the network is whole again');
+    host.logEvent('the network is whole again');
     host.fabric.heal();
     return true;
   },

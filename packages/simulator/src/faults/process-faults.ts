@@ -14,29 +14,29 @@ export const processFaults: Readonly<Record<string, Fault>> = {
     if (member === undefined) return false;
     const orders = 1 + random.below(random.percent(50) ? 20 : 300);
     const how = random.percent(60) ? 'power' : 'kill';
-    host.say(`${member.id} will die at its ${orders}th order, by ${how}`);
-    member.doom(orders, how);
+    host.logEvent(`${member.id} will die at its ${orders}th order, by ${how}`);
+    member.crashAfter(orders, how);
     return true;
   },
   'leader crash': (host, random) => {
     const leader = host.members.find(({ role }) => role === 'leading');
     if (leader === undefined) return false;
     if (random.percent(50)) host.crash(leader, random.percent(60) ? 'power' : 'kill');
-    else leader.doom(1 + random.below(30), 'power');
+    else leader.crashAfter(1 + random.below(30), 'power');
     return true;
   },
   blackout: (host, random) => {
     const up = host.members.filter(({ isUp }) => isUp);
     if (up.length === 0) return false;
-    host.say('the power fails everywhere');
+    host.logEvent('the power fails everywhere');
     for (const member of up) if (random.percent(90)) host.crash(member, 'power');
     return true;
   },
   'blackout in the middle': (host, random) => {
     const up = host.members.filter(({ isUp }) => isUp);
     if (up.length === 0) return false;
-    host.say('everybody will die in the middle of something');
-    for (const member of up) member.doom(1 + random.below(40), 'power');
+    host.logEvent('everybody will die in the middle of something');
+    for (const member of up) member.crashAfter(1 + random.below(40), 'power');
     return true;
   },
   stop: (host, random) => {
@@ -49,7 +49,7 @@ export const processFaults: Readonly<Record<string, Fault>> = {
     const member = anyUp(host, random);
     if (member === undefined) return false;
     const ms = random.below(random.percent(50) ? 1000 : 10 * host.tickTimeMs);
-    host.say(`${member.id} stands still for ${ms} ms`);
+    host.logEvent(`${member.id} stands still for ${ms} ms`);
     member.standStill(ms);
     return true;
   },
@@ -58,7 +58,7 @@ export const processFaults: Readonly<Record<string, Fault>> = {
     if (member === undefined) return false;
     const everyMs = 1000 + random.below(4000);
     const longestMs = 100 + random.below(900);
-    host.say(`${member.id} stands still for up to ${longestMs} ms every ${everyMs} ms`);
+    host.logEvent(`${member.id} stands still for up to ${longestMs} ms every ${everyMs} ms`);
     let left = 2 + random.below(30);
     const pause = (): void => {
       left -= 1;
@@ -72,13 +72,13 @@ export const processFaults: Readonly<Record<string, Fault>> = {
   'client pause': (host, random) => {
     const client = host.clients[random.below(host.clients.length)];
     const ms = random.below(8 * host.tickTimeMs);
-    host.say(`${client?.name} stands still for ${ms} ms`);
+    host.logEvent(`${client?.name} stands still for ${ms} ms`);
     client?.standStill(ms);
     return true;
   },
   'client crash': (host, random) => {
     const client = host.clients[random.below(host.clients.length)];
-    host.say(`${client?.name} is gone`);
+    host.logEvent(`${client?.name} is gone`);
     client?.crash();
     return true;
   },
@@ -86,7 +86,7 @@ export const processFaults: Readonly<Record<string, Fault>> = {
     const member = anyUp(host, random);
     if (member === undefined) return false;
     const ms = random.below(200_000) - 100_000;
-    host.say(`the wall clock of ${member.id} jumps by ${ms} ms`);
+    host.logEvent(`the wall clock of ${member.id} jumps by ${ms} ms`);
     member.jumpWallClock(ms);
     return true;
   },
@@ -103,7 +103,7 @@ export const processFaults: Readonly<Record<string, Fault>> = {
   purge: (host, random) => {
     const member = anyUp(host, random);
     if (member === undefined) return false;
-    return purgeFiles(member, 3 + random.below(2), (text) => host.say(text));
+    return purgeFiles(member, 3 + random.below(2), (text) => host.logEvent(text));
   },
   snapshot: (host, random) => {
     const member = anyUp(host, random);

@@ -9,7 +9,7 @@ import { demand } from '../world/violation.ts';
 export function purgeFiles(
   member: EnsembleMember,
   retainCount: number,
-  say: (text: string) => void,
+  logEvent: (text: string) => void,
 ): boolean {
   if (!member.isUp || member.isPurging) return false;
   const before = dataFilesOf(member);
@@ -18,14 +18,14 @@ export function purgeFiles(
   const purge = new Purge(member.disk, {
     onPurged: (count) => {
       member.isPurging = false;
-      say(`${count} old files of ${member.id} are purged`);
+      logEvent(`${count} old files of ${member.id} are purged`);
       // A member that takes over a leader's history removes files of its own.
       if (!isWhole || !isServing || member.roleSinceMs !== roleSinceMs) return;
       checkPurged(member, before, retainCount);
     },
     onPurgeFailed: (path, error) => {
       isWhole = false;
-      say(`${path} cannot be purged: ${error.message}`);
+      logEvent(`${path} cannot be purged: ${error.message}`);
     },
   });
   member.isPurging = true;

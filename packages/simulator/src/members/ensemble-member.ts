@@ -151,8 +151,8 @@ export class EnsembleMember {
   #clients: ClientPort | null = null;
   #replica: Replica | null = null;
   /** Orders to disk or network until it dies; 0 is never. */
-  #doomIn = 0;
-  #doom: EndOfLife = 'power';
+  #operationsUntilCrash = 0;
+  #crashKind: EndOfLife = 'power';
 
   constructor(
     id: number,
@@ -277,15 +277,15 @@ export class EnsembleMember {
     this.#peers?.crash();
     this.#replica = null;
     this.role = 'looking';
-    this.#doomIn = 0;
+    this.#operationsUntilCrash = 0;
     this.disk =
       how === 'power' ? this.disk.crash(this.#random) : this.disk.endProcess(this.#diskOptions);
   }
 
   /** It will die at the `orders`-th order from now on that it gives to its disk or the network. */
-  doom(orders: number, how: EndOfLife): void {
-    this.#doomIn = orders;
-    this.#doom = how;
+  crashAfter(orders: number, how: EndOfLife): void {
+    this.#operationsUntilCrash = orders;
+    this.#crashKind = how;
   }
 
   /** It stands still for a while, as under SIGSTOP. */
@@ -436,12 +436,12 @@ export class EnsembleMember {
 
   /** Counts its orders to disk and network, for the faults. */
   #lieInWait(process: ProcessClock, peers: SimulatedPeerNetwork): void {
-    peers.beforeSend = () => this.#comeCloserToDoom();
+    peers.beforeSend = () => this.#countDownToCrash();
     this.disk.process = process;
     this.disk.delayMs = (path) => this.#delayMs(path);
     this.disk.onWait = (ms) => this.standStill(ms);
     this.disk.fault = (order) => {
-      this.#comeCloserToDoom();
+      this.#countDownToCrash();
       return this.diskFault(order);
     };
   }
@@ -454,10 +454,10 @@ export class EnsembleMember {
     return (isSpared ? 0 : this.diskDelayMs) + (isOfSnapshot ? snapshotDelayMs : 0);
   }
 
-  #comeCloserToDoom(): void {
-    if (this.#doomIn === 0) return;
-    this.#doomIn -= 1;
-    if (this.#doomIn === 0) throw new ProcessDied(this, this.#doom);
+  #countDownToCrash(): void {
+    if (this.#operationsUntilCrash === 0) return;
+    this.#operationsUntilCrash -= 1;
+    if (this.#operationsUntilCrash === 0) throw new ProcessDied(this, this.#crashKind);
   }
 
   #failedToStart(error: unknown): void {

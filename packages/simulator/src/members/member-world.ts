@@ -38,14 +38,14 @@ export abstract class MemberWorld {
     this.clock.after(ms, action);
   }
 
-  say(text: string): void {
-    this.trace.say(text);
+  logEvent(text: string): void {
+    this.trace.logEvent(text);
   }
 
   /** Crashes a member. */
   crash(member: EnsembleMember, how: EndOfLife): void {
     if (!member.isUp) return;
-    this.say(`${member.id} ends by ${how}`);
+    this.logEvent(`${member.id} ends by ${how}`);
     member.crash(how);
     this.onDown(member);
   }
@@ -60,7 +60,7 @@ export abstract class MemberWorld {
       const path = error instanceof DiskError ? error.path : '';
       const owner = this.members.find(({ id }) => path.startsWith(`${dataDirOf(id)}/`));
       if (owner === undefined) throw error;
-      this.say(`${owner.id} ends with ${String(error)}`);
+      this.logEvent(`${owner.id} ends with ${String(error)}`);
       this.crash(owner, 'power');
     }
   }

@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
 import type { Mutant } from './mutant.ts';
-import { type MutantFate, MutationRun } from './mutation-run.ts';
+import { type MutantOutcome, MutationRun } from './mutation-run.ts';
 
 /** A deliberate fault, and how far to look for it. */
 export interface MutantTrial {
@@ -21,29 +21,29 @@ export interface MutantSeries {
    */
   readonly jobs?: number;
   /** Called with what became of each, in the order in which they end. */
-  readonly onFate?: (mutant: Mutant, fate: MutantFate) => void;
+  readonly onOutcome?: (mutant: Mutant, outcome: MutantOutcome) => void;
 }
 
 /** Tries all of them. Returns what became of each, by name. */
-export async function runMutants(series: MutantSeries): Promise<Map<string, MutantFate>> {
+export async function runMutants(series: MutantSeries): Promise<Map<string, MutantOutcome>> {
   const { trials, from = 1, jobs = availableParallelism() } = series;
-  const fates = new Map<string, MutantFate>();
+  const outcomes = new Map<string, MutantOutcome>();
   // Those that take longest begin, so that no core is left with one of them in the end.
   const waiting = trials.toSorted((a, b) => costOf(a) - costOf(b));
   const work = async (): Promise<void> => {
     const run = new MutationRun();
     try {
       for (let trial = waiting.pop(); trial !== undefined; trial = waiting.pop()) {
-        const fate = await run.run(trial.mutant, trial.seedsMax, from, trial.script);
-        fates.set(trial.mutant.name, fate);
-        series.onFate?.(trial.mutant, fate);
+        const outcome = await run.run(trial.mutant, trial.seedsMax, from, trial.script);
+        outcomes.set(trial.mutant.name, outcome);
+        series.onOutcome?.(trial.mutant, outcome);
       }
     } finally {
       run.close();
     }
   };
   await Promise.all(Array.from({ length: Math.min(jobs, trials.length) }, work));
-  return fates;
+  return outcomes;
 }
 
 function costOf({ seedsMax }: MutantTrial): number {

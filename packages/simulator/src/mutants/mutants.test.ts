@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { documentedFaults } from './documented-seeds.ts';
+import { documentedFaults } from './documented-faults.ts';
 import { runMutants } from './mutant-series.ts';
 import { mutants } from './mutants.ts';
 import { MutationRun } from './mutation-run.ts';
@@ -53,14 +53,14 @@ test(`the simulation notices ${wanted.length} deliberate faults about as soon as
     return { mutant, script, seedsMax: seeds === 0 ? 0 : seeds * 2 + seedsMore };
   });
   const missed: string[] = [];
-  const fates = await runMutants({ trials });
+  const outcomes = await runMutants({ trials });
   for (const { mutant, seedsMax } of trials) {
-    const fate = fates.get(mutant.name);
-    const bySeed = typeof fate?.seeds === 'number';
-    if (!(bySeed || (seedsMax === 0 && fate?.isCaught === true)))
-      missed.push(`${mutant.name} by ${seedsMax} seeds: ${fate?.finding}`);
+    const outcome = outcomes.get(mutant.name);
+    const bySeed = typeof outcome?.seeds === 'number';
+    if (!(bySeed || (seedsMax === 0 && outcome?.isCaught === true)))
+      missed.push(`${mutant.name} by ${seedsMax} seeds: ${outcome?.finding}`);
   }
-  t.diagnostic([...fates].map(([name, { seeds }]) => `${name} ${seeds ?? 'script'}`).join(', '));
+  t.diagnostic([...outcomes].map(([name, { seeds }]) => `${name} ${seeds ?? 'script'}`).join(', '));
   assert.deepEqual(missed, []);
 });
 

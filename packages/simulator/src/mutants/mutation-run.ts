@@ -14,7 +14,7 @@ import { fileURLToPath } from 'node:url';
 import type { Mutant } from './mutant.ts';
 
 /** The outcome of a mutant. */
-export interface MutantFate {
+export interface MutantOutcome {
   /** Seeds that it took to catch it; null when none of them did. */
   readonly seeds: number | null;
   /** Whether anything caught it: a seed, or else one of the named regressions. */
@@ -57,7 +57,7 @@ export class MutationRun {
     seedsMax: number,
     from = 1,
     script: string | null = null,
-  ): Promise<MutantFate> {
+  ): Promise<MutantOutcome> {
     const path = this.#pathOf(mutant);
     const source = readFileSync(path, 'utf8');
     const places = this.placesOf(mutant);
@@ -88,7 +88,11 @@ export class MutationRun {
     rmSync(this.#folder, { recursive: true, force: true });
   }
 
-  async #simulate(recipe: string | undefined, seedsMax: number, from: number): Promise<MutantFate> {
+  async #simulate(
+    recipe: string | undefined,
+    seedsMax: number,
+    from: number,
+  ): Promise<MutantOutcome> {
     const main = join(this.#packageFolder('simulator'), 'dist/simulate.js');
     const limits = [
       '--seeds',
@@ -116,7 +120,7 @@ export class MutationRun {
    *
    * @param only the file of the only script to run, for example `sync.test.ts`; all by default
    */
-  async runScripts(only: string | null = null): Promise<MutantFate> {
+  async runScripts(only: string | null = null): Promise<MutantOutcome> {
     for (const name of scriptFolders) {
       const folder = join(this.#packageFolder('simulator'), 'dist', name);
       const files = readdirSync(folder).filter(
@@ -167,4 +171,4 @@ function runNode(args: readonly string[]): Promise<{ stdout: string; status: num
   });
 }
 
-const unnoticed: MutantFate = { seeds: null, isCaught: false, finding: 'nothing was noticed' };
+const unnoticed: MutantOutcome = { seeds: null, isCaught: false, finding: 'nothing was noticed' };

@@ -18,16 +18,16 @@ const wanted = mutants.filter(({ name, recipe }) => {
   if (positionals.length === 0 || positionals.includes(name)) return true;
   return positionals.includes('recipes') && recipe !== undefined;
 });
-const fates = await runMutants({
+const outcomes = await runMutants({
   trials: wanted.map((mutant) => ({ mutant, seedsMax: Number(values.seeds) })),
   from: Number(values.from),
   jobs: Number(values.jobs),
-  onFate: ({ name }, { seeds, finding }) => {
+  onOutcome: ({ name }, { seeds, finding }) => {
     const count = seeds === null ? '   -' : String(seeds).padStart(4);
     console.log(`${count} ${name.padEnd(28)} ${finding.slice(0, 120)}`);
   },
 });
-const alive = wanted.filter(({ name }) => fates.get(name)?.isCaught !== true);
+const alive = wanted.filter(({ name }) => outcomes.get(name)?.isCaught !== true);
 const names = alive.map(({ name }) => name).join(', ');
 const caught = wanted.length - alive.length;
 console.log(

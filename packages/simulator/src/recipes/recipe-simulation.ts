@@ -51,8 +51,8 @@ export class RecipeSimulation extends RecipeWorld implements ScenarioHost {
     this.#scenario = makeScenario(this);
     const schedule = new SeededRandom(random.below(2 ** 32));
     this.#faults = new FaultSchedule(schedule, this, faults);
-    this.say(`seed ${seed}: ${JSON.stringify(this.settings)}`);
-    this.say(`faults: ${this.#faults.kinds.join(', ')}`);
+    this.logEvent(`seed ${seed}: ${JSON.stringify(this.settings)}`);
+    this.logEvent(`faults: ${this.#faults.kinds.join(', ')}`);
   }
 
   /**
@@ -101,10 +101,10 @@ export class RecipeSimulation extends RecipeWorld implements ScenarioHost {
     this.isCalm = true;
     this.#faults.end();
     for (const member of this.members) {
-      member.doom(0, 'kill');
+      member.crashAfter(0, 'kill');
       this.startLater(member, 1000);
     }
-    this.say('no more faults');
+    this.logEvent('no more faults');
     this.#scenario.onCalm();
     const isServed = (): boolean => this.#scenario.isServed;
     const withinMs = healingTicksMax * this.tickTimeMs;
@@ -121,7 +121,7 @@ export class RecipeSimulation extends RecipeWorld implements ScenarioHost {
    */
   async #finish(): Promise<void> {
     this.#scenario.isEnding = true;
-    this.say('finishing');
+    this.logEvent('finishing');
     // A member that returns touches its sessions, which extends those of crashed processes.
     const isFinished = (): boolean => {
       return this.#scenario.isFinished && this.members.every((member) => member.isServing);
@@ -148,7 +148,7 @@ const faults: Readonly<Record<string, Fault>> = {
   'client crash': processFaults['client crash'] as Fault,
   'client ends its session': (host, random) => {
     const client = host.clients[random.below(host.clients.length)] as RecipeProcess | undefined;
-    host.say(`${client?.name} ends its session`);
+    host.logEvent(`${client?.name} ends its session`);
     client?.endSession();
     return true;
   },

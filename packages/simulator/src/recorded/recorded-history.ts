@@ -18,7 +18,7 @@ export interface RecordedHistoryOptions {
   /** The `tickTime` of the ensemble. */
   readonly tickTimeMs: number;
   /** Hears what happens, line by line. */
-  readonly say?: (text: string) => void;
+  readonly logEvent?: (text: string) => void;
 }
 
 /** The result of the checks. */
@@ -44,7 +44,7 @@ export class RecordedHistory implements ConnectionHost {
   readonly counts = { replies: 0, writes: 0, events: 0, readOnlyReplies: 0 };
   readonly hasLocalSessions = false;
   acknowledgedZxid = 0;
-  readonly say: (text: string) => void;
+  readonly logEvent: (text: string) => void;
   readonly #committed: KnownTransaction[] = [];
   readonly #agreed = new AgreedHistory((transaction) => this.#committed.push(transaction));
   readonly #sessions: SessionChecker;
@@ -63,8 +63,8 @@ export class RecordedHistory implements ConnectionHost {
   #nowMs = 0;
   #isSilent = false;
 
-  constructor({ tickTimeMs, say = () => {} }: RecordedHistoryOptions) {
-    this.say = say;
+  constructor({ tickTimeMs, logEvent = () => {} }: RecordedHistoryOptions) {
+    this.logEvent = logEvent;
     this.#sessions = new SessionChecker(
       this.history,
       { monotonicMs: () => this.#nowMs },
@@ -232,7 +232,7 @@ export class RecordedHistory implements ConnectionHost {
   #checkSilence(): void {
     this.#isSilent = true;
     const { last } = this.history;
-    this.say(`silence at ${formatZxid(last.zxid)}`);
+    this.logEvent(`silence at ${formatZxid(last.zxid)}`);
     for (const connection of this.#connections.values()) {
       if (connection.isServed) connection.checkEnd();
     }

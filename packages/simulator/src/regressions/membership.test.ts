@@ -124,7 +124,7 @@ test('a member that had a configuration in force knows it, wherever its process 
     const [first, second] = ensemble.theFollowers();
     const { admin } = ensemble;
     // All die while they put it in force, and have nothing but their disks.
-    for (const member of ensemble.belonging) member.doom(orders, 'kill');
+    for (const member of ensemble.belonging) member.crashAfter(orders, 'kill');
     ensemble.propose(admin, joining(first, 'participant', 10));
     ensemble.runFor(300);
     ensemble.crashAll([first, second]);

@@ -147,7 +147,7 @@ export class ScriptedEnsemble extends EnsembleWorld {
   finish(): void {
     this.fabric.heal();
     for (const member of this.members) {
-      member.doom(0, 'kill');
+      member.crashAfter(0, 'kill');
       member.diskFault = () => null;
     }
     this.begin();

@@ -23,7 +23,7 @@ test('ZOOKEEPER-3023, 3911, 4643, 4646, 4785: a follower may die anywhere while 
     // that dies.
     ensemble.crash(old, 'power');
     ensemble.start(late);
-    late.doom(order, 'power');
+    late.crashAfter(order, 'power');
     ensemble.runFor(3000);
     ensemble.crashAll([late, other]);
     // An epoch on its disk without the history that goes with it would make the late one win now,
@@ -85,7 +85,7 @@ test('ZOOKEEPER-3642: half a snapshot is never built upon', () => {
     ensemble.write(client, 'many', 20);
     // A snapshot it must be, for memory holds two transactions only; it dies with part of it.
     ensemble.start(late);
-    late.doom(order, order % 2 === 0 ? 'power' : 'kill');
+    late.crashAfter(order, order % 2 === 0 ? 'power' : 'kill');
     ensemble.runFor(2000);
     if (late.isUp) ensemble.crash(late, 'kill');
     ensemble.write(client, 'more', 1);
@@ -176,7 +176,7 @@ test('ZOOKEEPER-2307, 4269: the next leader may crash at any point of its electi
     const [first, second, winner] = ensemble.members;
     assert.ok(first !== undefined && second !== undefined && winner !== undefined);
     for (const member of ensemble.members) ensemble.start(member);
-    winner.doom(order, order % 2 === 0 ? 'power' : 'kill');
+    winner.crashAfter(order, order % 2 === 0 ? 'power' : 'kill');
     ensemble.runFor(3000);
     ensemble.crash(winner, 'power');
     ensemble.runFor(500);
@@ -232,7 +232,7 @@ test('a disk that was lost is no vote for an older history, wherever the leader 
     ensemble.crashAll([old, other]);
     ensemble.wipe(other);
     for (const member of ensemble.members) ensemble.start(member);
-    old.doom(order, 'power');
+    old.crashAfter(order, 'power');
     ensemble.runFor(5000);
     // Were it to count for less than the late one, that one would lead the two without the writes.
     const isBack = other.isUp && other.historyZxid >= ensemble.agreed.lastZxid;
@@ -293,7 +293,7 @@ test('a learner that accepted the epoch late stays connected while the logs are 
   // The leader waits initLimit for the learner. The search begins shortly before that time is over,
   // and takes nearly a tick.
   ensemble.ticks(4);
-  peer.say(ackEpoch(zxidOf(1, 1900), 1));
+  peer.logEvent(ackEpoch(zxidOf(1, 1900), 1));
   ensemble.ticks(1);
   assert.deepEqual(ensemble.takeLines(), [
     '3: syncing of 1: follower 1 at 0x10000076c gets a DIFF',

@@ -22,7 +22,7 @@ export class Trace {
     return `${this.#count}-${(this.#hash >>> 0).toString(16).padStart(8, '0')}`;
   }
 
-  say(text: string): void {
+  logEvent(text: string): void {
     const line = `${(this.#clock.monotonicMs() / 1000).toFixed(3)} ${text}`;
     let hash = this.#hash;
     for (let i = 0; i < line.length; i++) hash = Math.imul(hash ^ line.charCodeAt(i), 0x01000193);

@@ -61,7 +61,7 @@ export class DoubleBarrierScenario extends TurnScenario {
       const path = `${roundsPath}/${round}`;
       const barrier = new DoubleBarrier(process.zk, path, { membersMin: this.#membersMin });
       if (!(await this.#enter(process, barrier))) return;
-      this.say(`${process.alias} is in round ${round}`);
+      this.logEvent(`${process.alias} is in round ${round}`);
       const were = this.#counts().some((counts) => (counts.get(path) ?? 0) >= this.#membersMin);
       this.demand(
         were,
@@ -77,7 +77,7 @@ export class DoubleBarrierScenario extends TurnScenario {
         'leave() waits for all processes',
         () => `${process.alias} in round ${round}`,
       );
-      this.say(`${process.alias} is out of round ${round}`);
+      this.logEvent(`${process.alias} is out of round ${round}`);
       this.#round = Math.max(this.#round, round + 1);
       this.count('rounds');
       this.serve(process);

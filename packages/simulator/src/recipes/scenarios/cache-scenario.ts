@@ -46,7 +46,7 @@ export class CacheScenario extends RecipeScenario {
     if (kind === 0) return { cache: await NodeCache.start(zk, root), depthMax: 0 };
     if (kind === 1) return { cache: await ChildrenCache.start(zk, root), depthMax: 1 };
     const watches = kind === 2 ? 'recursive' : 'oneShot';
-    this.say(`${process.alias} starts a tree cache with ${watches} watches`);
+    this.logEvent(`${process.alias} starts a tree cache with ${watches} watches`);
     return { cache: await TreeCache.start(zk, root, { watches }), depthMax: 9 };
   }
 
@@ -57,7 +57,7 @@ export class CacheScenario extends RecipeScenario {
     for await (const change of cache.changes(limits)) {
       this.count('changes');
       checker.onChange(change);
-      this.say(`${process.alias} sees ${describeChange(change)}`);
+      this.logEvent(`${process.alias} sees ${describeChange(change)}`);
       if (isSlow) await process.sleep(random.below(300));
     }
   }

@@ -116,7 +116,7 @@ export class ConfigScenario extends TurnScenario {
     const noted = { stored, outcome: 'unknown' as Outcome };
     this.#outcomes.set(value, noted);
     noted.outcome = await outcomeOf(set);
-    this.say(`${value} in ${stored.join()} is ${noted.outcome}`);
+    this.logEvent(`${value} in ${stored.join()} is ${noted.outcome}`);
     this.count(noted.outcome);
   }
 
@@ -158,7 +158,7 @@ export class ConfigScenario extends TurnScenario {
       if (chosen === undefined || typeof chosen.stored !== 'string') return;
       this.#rolledBack.add(chosen.stored);
       const version = await config.rollBack(name, chosen.version);
-      this.say(`${alias} rolls ${name} back to ${chosen.version}, as ${version}`);
+      this.logEvent(`${alias} rolls ${name} back to ${chosen.version}, as ${version}`);
       this.#onVersions(chosen.stored, { [name]: version });
       this.count('rolled back');
     } catch (error) {
@@ -185,7 +185,7 @@ export class ConfigScenario extends TurnScenario {
       this.count('snapshots');
       const { source, versions, values } = snapshot;
       const text = `${source} a ${versions.a} ${values.a}, b ${versions.b} ${values.b}`;
-      this.say(`${process.alias} sees ${text}`);
+      this.logEvent(`${process.alias} sees ${text}`);
       const found = source === 'file' ? this.#findFallback(snapshot) : this.#find(snapshot, at);
       this.demand(found !== -1, 'readers see states of the server, in order', () => {
         return `${process.alias}: ${text}`;

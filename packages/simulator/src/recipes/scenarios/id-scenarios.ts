@@ -34,7 +34,7 @@ export class IdSequenceScenario extends IdScenario {
       const greatest = this.#greatest;
       try {
         const id = await ids.next();
-        this.say(`${process.alias} gets ${id}`);
+        this.logEvent(`${process.alias} gets ${id}`);
         // With a block size of 1 ids increase across all processes.
         this.checkId(process, id, this.#blockSize === 1 ? greatest : last);
         last = id;

@@ -54,7 +54,7 @@ abstract class QueueScenario extends RecipeScenario {
   protected onTaken(process: RecipeProcess, name: string): Item {
     const item = this.items.get(name);
     this.demand(item !== undefined, 'only added items are taken', () => name);
-    this.say(`${process.alias} gets ${name}`);
+    this.logEvent(`${process.alias} gets ${name}`);
     this.count('taken');
     this.serve(process);
     const known = item as Item;
@@ -73,7 +73,7 @@ abstract class QueueScenario extends RecipeScenario {
         await put(name);
         item.isAcknowledged = true;
         this.count('put');
-        this.say(`${name} was added`);
+        this.logEvent(`${name} was added`);
       } catch (error) {
         if (!isInterruption(error)) throw error;
       }
@@ -137,12 +137,12 @@ export class WorkQueueScenario extends QueueScenario {
     ledger.use(granted);
     ledger.releasing(granted);
     if (random.percent(20)) {
-      this.say(`${alias} releases ${name}`);
+      this.logEvent(`${alias} releases ${name}`);
       await work.release();
       return;
     }
     await work.done();
-    this.say(`${alias} is done with ${name}`);
+    this.logEvent(`${alias} is done with ${name}`);
     item.isDone = true;
     const there = this.host.truth.get(work.path);
     this.demand(there === null, 'finished work leaves the queue', () => `${name} still exists`);

@@ -74,7 +74,7 @@ export class TransactionScenario extends TurnScenario {
       () => `${alias} on ${id}`,
     );
     const agrees = page.isPrepared || random.percent(85);
-    this.say(`${alias} ${agrees ? 'votes yes on' : 'votes no on'} ${id}`);
+    this.logEvent(`${alias} ${agrees ? 'votes yes on' : 'votes no on'} ${id}`);
     page.isPrepared = agrees;
     return agrees;
   }
@@ -87,7 +87,7 @@ export class TransactionScenario extends TurnScenario {
     const { alias, random } = process;
     if (random.percent(50)) await process.sleep(random.below(50));
     if (random.percent(5)) throw new RangeError('busy');
-    this.say(`${alias} carries out ${id}: ${outcome}`);
+    this.logEvent(`${alias} carries out ${id}: ${outcome}`);
     this.count(outcome);
     const page = this.#recordOf(id, process.name);
     page.outcome ??= outcome;

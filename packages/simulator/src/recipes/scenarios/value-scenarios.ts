@@ -18,7 +18,7 @@ abstract class TextScenario extends TurnScenario {
       this.#outcomes.set(word, 'unknown');
       const outcome = await outcomeOf(() => append(` ${word}`));
       this.#outcomes.set(word, outcome);
-      this.say(`${word} is ${outcome}`);
+      this.logEvent(`${word} is ${outcome}`);
       this.count(outcome);
       if (outcome === 'done') this.serve(process);
     };
@@ -156,7 +156,7 @@ export class CounterScenario extends TurnScenario {
     added: { least: bigint; before: bigint; after: bigint; delta: bigint },
   ): void {
     const { least, before, after, delta } = added;
-    this.say(`${alias} adds ${delta}: ${after}`);
+    this.logEvent(`${alias} adds ${delta}: ${after}`);
     this.demand(after === before + delta, 'an addition returns its result', () => {
       return `${alias}: ${before} + ${delta} = ${after}`;
     });

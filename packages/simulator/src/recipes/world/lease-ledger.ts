@@ -69,7 +69,7 @@ export class LeaseLedger {
         });
       },
     };
-    scenario.say(`${alias} holds ${kind} ${path}, token ${czxid}`);
+    scenario.logEvent(`${alias} holds ${kind} ${path}, token ${czxid}`);
     scenario.count('leases');
     const user = `${path} of ${alias}`;
     const known = this.#tokens.get(`${czxid} ${path}`);
@@ -95,7 +95,7 @@ export class LeaseLedger {
   /** The holder begins to release a lease. */
   releasing(granted: GrantedLease): void {
     granted.isReleased = true;
-    this.#scenario.say(`${granted.holder} releases ${granted.path}`);
+    this.#scenario.logEvent(`${granted.holder} releases ${granted.path}`);
   }
 
   /** A process begins to release all its leases. */

@@ -15,7 +15,7 @@ export interface RecipeProcessHost {
   touch(): void;
   /** Runs at the end of the turn, after the promises of the current event have settled. */
   atEndOfTurn(process: ProcessClock, callback: () => void): void;
-  say(text: string): void;
+  logEvent(text: string): void;
   fail(error: unknown): void;
 }
 
@@ -95,13 +95,13 @@ export class RecipeProcess implements FaultyClient {
       onListenerError: (error) => host.fail(error),
     });
     this.#zk = zk;
-    host.say(`${this.alias} starts`);
+    host.logEvent(`${this.alias} starts`);
     zk.onState((state) => {
-      host.say(`${this.alias} is ${state.status}`);
+      host.logEvent(`${this.alias} is ${state.status}`);
       if (state.status === 'disconnected') this.interruptions += 1;
     });
     life(this).then(
-      () => host.say(`${this.alias} has finished`),
+      () => host.logEvent(`${this.alias} has finished`),
       (error: unknown) => this.#onFailure(zk, error),
     );
   }
@@ -168,7 +168,7 @@ export class RecipeProcess implements FaultyClient {
       this.#host.fail(error);
       return;
     }
-    this.#host.say(`${this.alias} ends with ${(error as Error).name}`);
+    this.#host.logEvent(`${this.alias} ends with ${(error as Error).name}`);
     this.crash();
   }
 }

@@ -12,7 +12,7 @@ export interface ScenarioHost {
   readonly isCalm: boolean;
   nowMs(): number;
   after(ms: number, action: () => void): void;
-  say(text: string): void;
+  logEvent(text: string): void;
   fail(error: unknown): void;
 }
 
@@ -70,8 +70,8 @@ export abstract class RecipeScenario {
     this.counts.set(what, (this.counts.get(what) ?? 0) + 1);
   }
 
-  say(text: string): void {
-    this.host.say(text);
+  logEvent(text: string): void {
+    this.host.logEvent(text);
   }
 
   /**

@@ -55,7 +55,7 @@ export class RecipeWorld extends MemberWorld implements FaultHost, RecipeProcess
   startLater(member: EnsembleMember, withinMs: number): void {
     this.after(this.#random.below(withinMs), () => {
       if (member.isUp) return;
-      this.say(`${member.id} starts, life ${member.lives + 1}`);
+      this.logEvent(`${member.id} starts, life ${member.lives + 1}`);
       this.survive(() => member.start());
     });
   }
@@ -66,7 +66,7 @@ export class RecipeWorld extends MemberWorld implements FaultHost, RecipeProcess
   }
 
   stop(member: EnsembleMember): void {
-    this.say(`${member.id} gets SIGTERM`);
+    this.logEvent(`${member.id} gets SIGTERM`);
     member.stop(() => this.onDown(member));
   }
 
@@ -130,13 +130,13 @@ export class RecipeWorld extends MemberWorld implements FaultHost, RecipeProcess
       {
         onApplied: (member) => this.truth.onApplied(member),
         onRole: (member, role, { epoch }) => {
-          this.say(`${member.id} is ${role} in epoch ${epoch}`);
+          this.logEvent(`${member.id} is ${role} in epoch ${epoch}`);
           this.truth.onApplied(member);
         },
-        onSessionExpired: (member, session) => this.say(`${member.id} expires ${session}`),
+        onSessionExpired: (member, session) => this.logEvent(`${member.id} expires ${session}`),
         onNotice: () => {},
         onEnded: (member, why, isDataLost) => {
-          this.say(`${member.id} stops itself: ${why}`);
+          this.logEvent(`${member.id} stops itself: ${why}`);
           if (isDataLost) throw new Violation('a disk that lost nothing is trusted', why);
           this.crash(member, 'power');
         },
