@@ -1,9 +1,11 @@
-export {
-  addressMatches,
-  fixupAcl,
-  isValidAddressExpression,
-} from './access/access.ts';
-export { isPermitted } from './access/permissions.ts';
+export { addressMatches, isValidAddressExpression } from './access/addresses.ts';
+export type { AuthClient, AuthProvider } from './access/auth-provider.ts';
+export type { DigestHash } from './access/digest-scheme.ts';
+export { isDistinguishedName } from './access/distinguished-name.ts';
+export { maskedEntry, userName } from './access/masking.ts';
+export { builtInSchemes, type SchemeHost } from './access/scheme-table.ts';
+export type { SessionClient, SignInEvents } from './access/sign-in-events.ts';
+export * from './base/access-config.ts';
 export * from './base/ensemble-config.ts';
 export { LateTimer } from './base/late-timer.ts';
 export * from './base/limits.ts';
@@ -15,6 +17,7 @@ export {
   type ClientConnection,
   ConnectionPhase,
   type ConnectionStats,
+  type OpenedClient,
 } from './connections/client-connection.ts';
 export * from './database/replica-events.ts';
 export * from './election/index.ts';
@@ -22,7 +25,6 @@ export * from './quorum/index.ts';
 export * from './replica.ts';
 export type { LearnerState, Member } from './replication/member.ts';
 export { MemberCounters } from './replication/state/member-counters.ts';
-export type { DigestHash } from './requests/authenticate.ts';
 export { ClientIntake } from './requests/client-intake.ts';
 export { operationName } from './requests/operations.ts';
 export { ServerCounters } from './requests/server-counters.ts';

@@ -1,11 +1,14 @@
 import { assert } from '@meerkat/protocol';
+import { Permissions } from './access/permissions.ts';
+import { createSchemes, type SchemeHost } from './access/scheme-table.ts';
+import { ignoredSignIns } from './access/sign-in-events.ts';
 import type { ConnectionId, DiskError, Ports, TimerListener } from './base/ports.ts';
 import type { ReplicaConfig } from './base/replica-config.ts';
+import type { OpenedClient } from './connections/client-connection.ts';
 import { Database } from './database/database.ts';
 import type { ReplicaEvents } from './database/replica-events.ts';
 import { databaseMissing, ReplicaStorage } from './database/replica-storage.ts';
 import { Member } from './replication/member.ts';
-import type { DigestHash } from './requests/authenticate.ts';
 import { ClientIntake } from './requests/client-intake.ts';
 import { LeaderDuties } from './requests/leader-duties.ts';
 import { WritePipeline } from './requests/writes/write-pipeline.ts';
@@ -19,9 +22,7 @@ import { LongLists } from './tree/walks/long-lists.ts';
 import { WatchTable } from './watches/watch-table.ts';
 
 /** Services of the server that a replica uses besides the ports. */
-export interface ReplicaHost {
-  /** The hash function of `DigestAuthenticationProvider.digestAlg`. */
-  readonly digestHash: DigestHash;
+export interface ReplicaHost extends SchemeHost {
   /** Returns whether another session may be created or renewed now (`connection_throttle_…`). */
   admitSession(isRenewal: boolean): boolean;
 }
@@ -59,9 +60,13 @@ export class Replica implements TimerListener {
     this.config = config;
     // A random seed, so that clients cannot choose colliding paths.
     const tree = new Tree({ ...config, hashSeed: ports.random.below(hashSeeds) });
+    const schemes = createSchemes(config, host);
     this.state = {
       config,
       limits: config.limits,
+      schemes,
+      permissions: new Permissions(schemes, config),
+      signIns: events.signIns ?? ignoredSignIns,
       tree,
       watches: new WatchTable(config.limits, tree.hashSeed),
       sessions: new SessionTable(config.tickTimeMs),
@@ -74,7 +79,6 @@ export class Replica implements TimerListener {
     this.intake = new ClientIntake(this.state, {
       network: ports.network,
       clock: ports.clock,
-      digestHash: host.digestHash,
       admitSession: (isRenewal) => host.admitSession(isRenewal),
       notice: (kind, connection, detail) =>
         events.onClientRefused(kind, connection.id, connection.address, detail),
@@ -152,11 +156,9 @@ export class Replica implements TimerListener {
     member.start(report);
   }
 
-  onClientOpened(
-    connection: ConnectionId,
-    info: { address: string; port: number; secure: boolean },
-  ): void {
-    this.intake.onOpened({ id: connection, ...info });
+  /** Adds a connection. Closes it before the call returns if its identities exceed a limit. */
+  onClientOpened(connection: ConnectionId, client: OpenedClient): void {
+    this.intake.onOpened(connection, client);
   }
 
   /** Handles `bytes[start, end)` from a client. They are read before the call returns. */

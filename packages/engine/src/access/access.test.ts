@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Acl, ErrorCode, type Id, Perms } from '@meerkat/protocol';
-import { addressMatches, fixupAcl, isValidAddressExpression } from './access.ts';
+import { fixupAcl } from './access.ts';
+import { addressMatches, isValidAddressExpression } from './addresses.ts';
+import { testSchemes } from './testing/test-schemes.ts';
+
+const schemes = testSchemes();
 
 const caller: readonly Id[] = [
   { scheme: 'ip', id: '10.1.2.3' },
@@ -60,7 +64,7 @@ test("an ACL is stored without duplicates, with auth replaced by the client's id
   const fixed = fixupAcl(
     [entry('auth', ''), entry('auth', ''), entry('ip', '1.2.3.4')],
     caller,
-    true,
+    schemes,
   );
   assert.deepEqual(fixed, {
     error: ErrorCode.ok,
@@ -75,21 +79,25 @@ test('an empty ACL and an unknown scheme are invalid', () => {
     [entry('world', 'client')],
     [entry('digest', 'user')],
     [entry('digest', 'a:b:c')],
+    [entry('digest', 'a:')],
     [entry('ip', 'here')],
     [entry('super', '')],
     [entry('unknown', 'id')],
     [entry('world', 'anyone'), entry('sasl', 'user')],
   ];
   for (const acl of bad) {
-    assert.equal(fixupAcl(acl, caller, true).error, ErrorCode.invalidAcl, JSON.stringify(acl));
+    assert.equal(fixupAcl(acl, caller, schemes).error, ErrorCode.invalidAcl, JSON.stringify(acl));
   }
-  assert.equal(fixupAcl([entry('auth', '')], [], true).error, ErrorCode.invalidAcl);
-  assert.equal(fixupAcl([entry('digest', 'user:h')], caller, false).error, ErrorCode.invalidAcl);
+  assert.equal(fixupAcl([entry('auth', '')], [], schemes).error, ErrorCode.invalidAcl);
+  assert.equal(
+    fixupAcl([entry('digest', 'user:h')], caller, new Map()).error,
+    ErrorCode.invalidAcl,
+  );
 });
 
 test('the identities that auth stands for are limited', () => {
   const many = Array.from({ length: 1000 }, (_, i) => ({ scheme: 'digest', id: `user${i}:hash` }));
   const acl = Array.from({ length: 1000 }, (_, i) => entry('auth', '', i));
-  assert.equal(fixupAcl(acl.slice(0, 10), many, true).error, ErrorCode.ok);
-  assert.equal(fixupAcl(acl, many, true).error, ErrorCode.invalidAcl);
+  assert.equal(fixupAcl(acl.slice(0, 10), many, schemes).error, ErrorCode.ok);
+  assert.equal(fixupAcl(acl, many, schemes).error, ErrorCode.invalidAcl);
 });

@@ -1,10 +1,8 @@
-/**
- * Validates the ACLs that clients send, and matches addresses (ZB section 4). `permissions.ts`
- * evaluates ACLs.
- */
+/** Validates the ACLs that clients send. `permissions.ts` evaluates ACLs. */
 import { type Acl, ErrorCode, type Id } from '@meerkat/protocol';
 import { defaultLimits, type Limits } from '../base/limits.ts';
 import type { RequestedAcl } from './acl-wire.ts';
+import type { Schemes } from './scheme.ts';
 
 export { openAcl } from '../tree/znodes/acl-table.ts';
 
@@ -25,7 +23,7 @@ const malformed: FixedAcl = { error: ErrorCode.marshallingError };
 export function fixupAcl(
   acl: readonly RequestedAcl[] | null,
   ids: readonly Id[],
-  digestEnabled: boolean,
+  schemes: Schemes,
   limits: Pick<Limits, 'aclEntriesMax' | 'aclCharactersMax'> = defaultLimits,
 ): FixedAcl {
   if (acl === null || acl.length === 0 || acl.length > limits.aclEntriesMax) return invalid;
@@ -34,7 +32,7 @@ export function fixupAcl(
   for (const entry of withoutDuplicates(acl)) {
     const { scheme, id } = entry.id;
     if (scheme === 'auth') {
-      const proved = ids.filter((own) => own.scheme === 'digest' && digestEnabled);
+      const proved = ids.filter((own) => schemes.get(own.scheme)?.isProved === true);
       if (proved.length === 0) return invalid;
       for (const own of proved) {
         fixed.push({ perms: entry.perms, id: own });
@@ -42,11 +40,11 @@ export function fixupAcl(
       }
       // A short `auth` entry stands for all identities of the client, and can be repeated.
       if (characters > limits.aclCharactersMax) return invalid;
-    } else if (scheme === null || !hasProvider(scheme, digestEnabled)) {
+    } else if (scheme === null || (scheme !== 'world' && !schemes.has(scheme))) {
       return invalid;
     } else if (id === null) {
       return malformed;
-    } else if (isValidId(scheme, id)) {
+    } else if (scheme === 'world' ? id === 'anyone' : schemes.get(scheme)?.isValid(id) === true) {
       fixed.push({ perms: entry.perms, id: { scheme, id } });
     } else {
       return invalid;
@@ -64,92 +62,4 @@ function withoutDuplicates(acl: readonly RequestedAcl[]): readonly RequestedAcl[
     seen.add(key);
     return true;
   });
-}
-
-/** Whether ids of this scheme can be granted permissions. */
-function hasProvider(scheme: string, digestEnabled: boolean): boolean {
-  return scheme === 'world' || scheme === 'ip' || (scheme === 'digest' && digestEnabled);
-}
-
-function isValidId(scheme: string, id: string): boolean {
-  if (scheme === 'world') return id === 'anyone';
-  return scheme === 'ip' ? isValidAddressExpression(id) : id.split(':').length === 2;
-}
-
-/**
- * Whether `expression` is `address` or `address/bits`, IPv4 or IPv6
- * (`IPAuthenticationProvider.isValid`, ZOOKEEPER-4240).
- */
-export function isValidAddressExpression(expression: string): boolean {
-  const [address = '', bits, rest] = expression.split('/');
-  if (rest !== undefined) return false;
-  const bytes = parseAddress(address);
-  if (bytes === null) return false;
-  return bits === undefined || (/^\d{1,3}$/.test(bits) && Number(bits) <= bytes.length * 8);
-}
-
-/** Whether a client at `address` matches `expression`. A malformed expression matches no client. */
-export function addressMatches(address: string, expression: string): boolean {
-  const [network = '', bitsText, rest] = expression.split('/');
-  if (rest !== undefined) return false;
-  const own = parseAddress(address);
-  const wanted = parseAddress(network);
-  if (own === null || wanted === null || own.length !== wanted.length) return false;
-  const bits = bitsText === undefined ? own.length * 8 : Number(bitsText);
-  if (!Number.isInteger(bits) || bits < 0 || bits > own.length * 8) return false;
-  return samePrefix(own, wanted, bits);
-}
-
-function samePrefix(a: readonly number[], b: readonly number[], bits: number): boolean {
-  for (let i = 0; i < a.length && i * 8 < bits; i++) {
-    const mask = bits - i * 8 >= 8 ? 0xff : (0xff << (8 - (bits - i * 8))) & 0xff;
-    if ((((a[i] as number) ^ (b[i] as number)) & mask) !== 0) return false;
-  }
-  return true;
-}
-
-function parseAddress(text: string): readonly number[] | null {
-  return text.includes(':') ? parseIpv6(text) : parseIpv4(text);
-}
-
-function parseIpv4(text: string): readonly number[] | null {
-  const parts = text.split('.');
-  if (parts.length !== 4) return null;
-  const bytes = parts.map((part) => (/^\d{1,3}$/.test(part) ? Number(part) : 256));
-  return bytes.every((byte) => byte <= 255) ? bytes : null;
-}
-
-function parseIpv6(text: string): readonly number[] | null {
-  const withoutZone = text.split('%')[0] ?? text;
-  const halves = withoutZone.split('::');
-  if (halves.length > 2) return null;
-  const head = parseGroups(halves[0] ?? '');
-  const tail = halves.length === 2 ? parseGroups(halves[1] ?? '') : [];
-  if (head === null || tail === null) return null;
-  const missing = 16 - head.length - tail.length;
-  if (halves.length === 2 ? missing < 2 : missing !== 0) return null;
-  const bytes = [...head, ...new Array<number>(missing).fill(0), ...tail];
-  // An IPv4 client of a dual-stack socket has an IPv4-mapped address.
-  const mapped =
-    bytes.slice(0, 10).every((byte) => byte === 0) && bytes[10] === 255 && bytes[11] === 255;
-  return mapped ? bytes.slice(12) : bytes;
-}
-
-function parseGroups(text: string): number[] | null {
-  if (text === '') return [];
-  const bytes: number[] = [];
-  const groups = text.split(':');
-  for (const [i, group] of groups.entries()) {
-    if (group.includes('.')) {
-      const ipv4 = i === groups.length - 1 ? parseIpv4(group) : null;
-      if (ipv4 === null) return null;
-      bytes.push(...ipv4);
-    } else if (/^[0-9a-fA-F]{1,4}$/.test(group)) {
-      const value = Number.parseInt(group, 16);
-      bytes.push(value >> 8, value & 0xff);
-    } else {
-      return null;
-    }
-  }
-  return bytes;
 }

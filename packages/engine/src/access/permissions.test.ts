@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Acl, type Id, Perms } from '@meerkat/protocol';
-import { isPermitted } from './permissions.ts';
+import { Permissions } from './permissions.ts';
+import { testSchemes } from './testing/test-schemes.ts';
+
+const permissions = new Permissions(testSchemes(), { skipAcl: false });
+const isPermitted = permissions.isPermitted.bind(permissions);
 
 const anyone: Id = { scheme: 'world', id: 'anyone' };
 const caller: readonly Id[] = [
@@ -76,21 +80,47 @@ test('the cost of a check does not grow with the product of entries and identiti
   assert.ok(reads <= 4 * long.length, `${reads} identities were read`);
 });
 
-test('the networks of a long ACL are compared with an address once', () => {
-  let reads = 0;
-  const acl = Array.from({ length: 1000 }, (_, i) => ({
-    perms: Perms.read,
-    id: {
-      scheme: 'ip',
-      get id() {
-        reads++;
-        return `10.0.${i >> 8}.${i & 255}`;
-      },
+test('the entries of a long ACL are matched with an identity once', () => {
+  let calls = 0;
+  const provider = {
+    scheme: 'prefix',
+    authenticate: () => null,
+    isValid: () => true,
+    matches(id: string, aclId: string) {
+      calls++;
+      return id.startsWith(aclId);
     },
-  }));
+  };
+  const own = new Permissions(testSchemes({}, [provider]), { skipAcl: false });
+  const acl = Array.from({ length: 1000 }, (_, i) => entry('prefix', `${i}/`, Perms.read));
   for (let i = 0; i < 100; i++) {
-    assert.ok(isPermitted(acl, Perms.read, [{ scheme: 'ip', id: '10.0.2.2' }]));
-    assert.ok(!isPermitted(acl, Perms.write, [{ scheme: 'ip', id: '10.0.2.2' }]));
+    assert.ok(own.isPermitted(acl, Perms.read, [{ scheme: 'prefix', id: '7/a' }]));
+    assert.ok(!own.isPermitted(acl, Perms.write, [{ scheme: 'prefix', id: '7/a' }]));
   }
-  assert.ok(reads <= 4 * acl.length, `${reads} networks were read`);
+  assert.equal(calls, acl.length);
+});
+
+test('direct comparison, search and index agree for every scheme', () => {
+  const schemes = testSchemes({ saslEnabled: true, x509Enabled: true, anySaslUserId: 'any' });
+  const own = new Permissions(schemes, { skipAcl: false });
+  const cases = [
+    ['sasl', 'bob', entry('sasl', 'bob'), true],
+    ['sasl', 'bob', entry('sasl', 'ann'), false],
+    ['sasl', 'bob', entry('sasl', 'any'), true],
+    ['sasl', 'any', entry('sasl', 'bob'), false],
+    ['sasl', 'super', entry('sasl', 'ann'), true],
+    ['sasl', 'super', entry('x509', 'CN=a'), false],
+    ['sasl', 'CN=a', entry('x509', 'CN=a'), false],
+    ['x509', 'CN=a', entry('sasl', 'any'), false],
+    ['x509', 'CN=a', entry('x509', 'CN=a'), true],
+    ['x509', 'CN=a', entry('x509', 'cn=a'), false],
+    ['unknown', 'a', entry('unknown', 'a'), false],
+  ] as const;
+  for (const [scheme, id, tested, expected] of cases) {
+    for (const length of [0, 10, 100]) {
+      const acl = [...Array.from({ length }, (_, i) => entry('digest', `${i}:x`)), tested];
+      const actual = own.isPermitted(acl, Perms.read, [...caller, { scheme, id }]);
+      assert.equal(actual, expected, `${scheme}:${id} for ${tested.id.id} after ${length}`);
+    }
+  }
 });

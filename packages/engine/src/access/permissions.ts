@@ -1,168 +1,117 @@
+import { type Acl, type Id, Perms } from '@meerkat/protocol';
+import { openAcl } from '../tree/znodes/acl-table.ts';
+import { AclIndex, isAnyone } from './acl-index.ts';
+import type { Schemes } from './scheme.ts';
+
 /**
- * Checks a client's identities against ACLs (`ZooKeeperServer.checkACL`).
+ * Checks a client's identities against ACLs (`ZooKeeperServer.checkACL`). An entry of a scheme that
+ * the server does not have grants nothing.
  *
- * An ACL can have ten thousands of entries, a client a thousand identities, and one multi can need
+ * An ACL can have ten thousands of entries, a client dozens of identities, and one multi can need
  * fifty thousand checks of both. Long ACLs are therefore indexed, and results are cached for each
  * pair of ACL and identities. Both lists are immutable: a connection that proves another identity
  * gets a new list.
  */
-import { type Acl, type Id, Perms } from '@meerkat/protocol';
-import { openAcl } from '../tree/znodes/acl-table.ts';
-import { addressMatches } from './access.ts';
+export class Permissions {
+  readonly #schemes: Schemes;
+  readonly #skipsAcls: boolean;
+  readonly #clients = new WeakMap<readonly Id[], KnownClient>();
+  readonly #indexes = new WeakMap<readonly Acl[], AclIndex>();
 
-/**
- * Whether one of `ids` has one of the permissions in `perms`. An empty ACL grants everything, as in
- * ZooKeeper.
- */
-export function isPermitted(acl: readonly Acl[], perms: number, ids: readonly Id[]): boolean {
-  if (acl === openAcl || acl.length === 0) return true;
-  if (acl.length * ids.length <= comparisonsMax) {
-    const result = compareAll(acl, perms, ids);
-    if (result !== undefined) return result;
+  constructor(schemes: Schemes, { skipAcl }: { readonly skipAcl: boolean }) {
+    this.#schemes = schemes;
+    this.#skipsAcls = skipAcl;
   }
-  return (identitiesOf(ids).permissionsBy(acl) & perms) !== 0;
-}
 
-/**
- * Checks short lists without an index. Returns undefined when the result depends on addresses,
- * which are slow to compare.
- */
-function compareAll(acl: readonly Acl[], perms: number, ids: readonly Id[]): boolean | undefined {
-  let dependsOnAddress = false;
-  for (const { perms: permitted, id } of acl) {
-    const isWanted = (permitted & perms) !== 0;
-    if (isWanted && isAnyone(id)) return true;
-    for (const own of ids) {
-      if (own.scheme === 'super') return true;
-      if (!isWanted || own.scheme !== id.scheme) continue;
-      if (id.scheme === 'ip') dependsOnAddress = true;
-      else if (own.id === id.id) return true;
+  /**
+   * Whether one of `ids` has one of the permissions in `perms`. An empty ACL grants everything, as
+   * in ZooKeeper, and so does `skipACL`.
+   */
+  isPermitted(acl: readonly Acl[], perms: number, ids: readonly Id[]): boolean {
+    if (acl === openAcl || acl.length === 0 || this.#skipsAcls) return true;
+    if (acl.length * ids.length <= comparisonsMax) {
+      const result = this.#compareAll(acl, perms, ids);
+      if (result !== undefined) return result;
     }
+    return (this.#cachedPermissions(acl, ids) & perms) !== 0;
   }
-  return dependsOnAddress ? undefined : false;
-}
 
-const knownIdentities = new WeakMap<readonly Id[], ClientIdentities>();
-
-function identitiesOf(ids: readonly Id[]): ClientIdentities {
-  const known = knownIdentities.get(ids);
-  if (known !== undefined) return known;
-  const caller = new ClientIdentities(ids);
-  knownIdentities.set(ids, caller);
-  return caller;
-}
-
-/** The identities of a connection. */
-class ClientIdentities {
-  readonly #ids: readonly Id[];
-  readonly #byScheme = new Map<string, Set<string>>();
-  /** Results by ACL. Cleared when there are `knownAclsMax` of them. */
-  #known = new WeakMap<readonly Acl[], number>();
-  #knownCount = 0;
-
-  constructor(ids: readonly Id[]) {
-    this.#ids = ids;
-    for (const { scheme, id } of ids) {
-      const ofScheme = this.#byScheme.get(scheme);
-      if (ofScheme === undefined) this.#byScheme.set(scheme, new Set([id]));
-      else ofScheme.add(id);
+  /** Checks short lists directly. Returns undefined when the result depends on a slow scheme. */
+  #compareAll(acl: readonly Acl[], perms: number, ids: readonly Id[]): boolean | undefined {
+    let result: false | undefined = false;
+    for (const { perms: permitted, id } of acl) {
+      const isWanted = (permitted & perms) !== 0;
+      if (isWanted && isAnyone(id)) return true;
+      for (const own of ids) {
+        if (own.scheme === 'super') return true;
+        if (!isWanted || own.scheme !== id.scheme) continue;
+        const scheme = this.#schemes.get(own.scheme);
+        if (scheme === undefined) continue;
+        if (scheme.isSlow === true) result = undefined;
+        else if (scheme.matches?.(own.id, id.id) ?? own.id === id.id) return true;
+      }
     }
+    return result;
   }
 
-  permissionsBy(acl: readonly Acl[]): number {
-    if (this.#byScheme.has('super')) return Perms.all;
-    const known = this.#known.get(acl);
+  #cachedPermissions(acl: readonly Acl[], ids: readonly Id[]): number {
+    const client = this.#clientOf(ids);
+    if (client.idsByScheme.has('super')) return Perms.all;
+    const known = client.results.get(acl);
     if (known !== undefined) return known;
-    const isLong = acl.length > Math.max(this.#ids.length, shortAclEntries);
-    const perms = isLong ? indexOf(acl).permissionsOf(this.#ids) : this.#searchedPermissions(acl);
-    if (++this.#knownCount > knownAclsMax) {
-      this.#known = new WeakMap();
-      this.#knownCount = 1;
+    const isLong = acl.length > Math.max(ids.length, shortAclEntries);
+    const perms = isLong ? this.#indexOf(acl).permissionsOf(ids) : this.#search(acl, client);
+    if (++client.resultCount > knownAclsMax) {
+      client.results = new WeakMap();
+      client.resultCount = 1;
     }
-    this.#known.set(acl, perms);
+    client.results.set(acl, perms);
     return perms;
   }
 
-  #searchedPermissions(acl: readonly Acl[]): number {
+  #search(acl: readonly Acl[], client: KnownClient): number {
     let perms = 0;
-    for (const entry of acl) if (this.#matches(entry.id)) perms |= entry.perms;
+    for (const entry of acl) if (this.#matches(entry.id, client)) perms |= entry.perms;
     return perms;
   }
 
-  #matches(id: Id): boolean {
-    if (isAnyone(id)) return true;
-    const ofScheme = this.#byScheme.get(id.scheme);
-    if (ofScheme === undefined) return false;
-    if (id.scheme !== 'ip') return ofScheme.has(id.id);
-    // A connection has one address.
-    for (const address of ofScheme) if (addressMatches(address, id.id)) return true;
+  #matches(aclId: Id, client: KnownClient): boolean {
+    if (isAnyone(aclId)) return true;
+    const ownIds = client.idsByScheme.get(aclId.scheme);
+    const scheme = this.#schemes.get(aclId.scheme);
+    if (ownIds === undefined || scheme === undefined) return false;
+    if (scheme.matches === undefined) return ownIds.has(aclId.id);
+    for (const own of ownIds) if (scheme.matches(own, aclId.id)) return true;
     return false;
   }
-}
 
-const indexes = new WeakMap<readonly Acl[], AclIndex>();
-
-function indexOf(acl: readonly Acl[]): AclIndex {
-  const known = indexes.get(acl);
-  if (known !== undefined) return known;
-  const index = new AclIndex(acl);
-  indexes.set(acl, index);
-  return index;
-}
-
-/** A long ACL, indexed by identity. */
-class AclIndex {
-  #ofAnyone = 0;
-  readonly #byScheme = new Map<string, Map<string, number>>();
-  readonly #networks: Acl[] = [];
-  /**
-   * Permissions that network expressions grant to an address. Cleared when there are
-   * `knownAddressesMax` of them.
-   */
-  readonly #byAddress = new Map<string, number>();
-
-  constructor(acl: readonly Acl[]) {
-    for (const entry of acl) {
-      const { scheme, id } = entry.id;
-      if (isAnyone(entry.id)) this.#ofAnyone |= entry.perms;
-      else if (scheme === 'ip') this.#networks.push(entry);
-      else this.#add(scheme, id, entry.perms);
-    }
-  }
-
-  permissionsOf(ids: readonly Id[]): number {
-    let perms = this.#ofAnyone;
-    for (const { scheme, id } of ids) {
-      if (scheme === 'ip') perms |= this.#ofAddress(id);
-      else perms |= this.#byScheme.get(scheme)?.get(id) ?? 0;
-    }
-    return perms;
-  }
-
-  #add(scheme: string, id: string, perms: number): void {
-    let ofScheme = this.#byScheme.get(scheme);
-    if (ofScheme === undefined) {
-      ofScheme = new Map();
-      this.#byScheme.set(scheme, ofScheme);
-    }
-    ofScheme.set(id, (ofScheme.get(id) ?? 0) | perms);
-  }
-
-  #ofAddress(address: string): number {
-    const known = this.#byAddress.get(address);
+  #clientOf(ids: readonly Id[]): KnownClient {
+    const known = this.#clients.get(ids);
     if (known !== undefined) return known;
-    let perms = 0;
-    for (const entry of this.#networks) {
-      if (addressMatches(address, entry.id.id)) perms |= entry.perms;
+    const idsByScheme = new Map<string, Set<string>>();
+    for (const { scheme, id } of ids) {
+      idsByScheme.set(scheme, (idsByScheme.get(scheme) ?? new Set<string>()).add(id));
     }
-    if (this.#byAddress.size >= knownAddressesMax) this.#byAddress.clear();
-    this.#byAddress.set(address, perms);
-    return perms;
+    const client: KnownClient = { idsByScheme, results: new WeakMap(), resultCount: 0 };
+    this.#clients.set(ids, client);
+    return client;
+  }
+
+  #indexOf(acl: readonly Acl[]): AclIndex {
+    const known = this.#indexes.get(acl);
+    if (known !== undefined) return known;
+    const index = new AclIndex(acl, this.#schemes);
+    this.#indexes.set(acl, index);
+    return index;
   }
 }
 
-function isAnyone({ scheme, id }: Id): boolean {
-  return scheme === 'world' && id === 'anyone';
+/** The identities of a connection, and the permissions that were computed for them. */
+interface KnownClient {
+  readonly idsByScheme: ReadonlyMap<string, ReadonlySet<string>>;
+  /** Cleared when there are `knownAclsMax` of them. */
+  results: WeakMap<readonly Acl[], number>;
+  resultCount: number;
 }
 
 /** Number of comparisons that are cheaper than an index. */
@@ -170,4 +119,3 @@ const comparisonsMax = 16;
 /** Length up to which an ACL is searched instead of indexed. */
 const shortAclEntries = 16;
 const knownAclsMax = 10_000;
-const knownAddressesMax = 1000;

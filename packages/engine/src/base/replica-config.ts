@@ -1,6 +1,7 @@
 /**
  * All settings of a replica, validated and with units. `packages/server` reads them from zoo.cfg.
  */
+import { type AccessConfig, defaultAccessConfig } from './access-config.ts';
 import type { EnsembleConfig } from './ensemble-config.ts';
 import { defaultLimits, type Limits } from './limits.ts';
 
@@ -180,6 +181,7 @@ export interface ReplicaConfig {
    */
   readonly readOnlyModeEnabled: boolean;
   readonly digestAuth: DigestAuthConfig;
+  readonly access: AccessConfig;
   readonly container: ContainerConfig;
   readonly requestThrottle: RequestThrottleConfig;
   readonly connectionThrottle: ConnectionThrottleConfig;
@@ -233,6 +235,7 @@ export const defaultReplicaConfig: ReplicaConfig = {
   skipAcl: false,
   readOnlyModeEnabled: false,
   digestAuth: { enabled: true, algorithm: 'SHA1', superDigest: null },
+  access: defaultAccessConfig,
   container: { checkIntervalMs: 60_000, maxPerMinute: 10_000, maxNeverUsedIntervalMs: 300_000 },
   requestThrottle: {
     maxRequests: 0,

@@ -39,7 +39,7 @@ export class ClientConnection {
   /** Whether the client's ConnectRequest has the read-only field. The response then has it, too. */
   hasReadOnlyField = false;
   /** The client's identities: its address, then what it has proved. */
-  authIds: Id[];
+  authIds: readonly Id[];
   /** Number of this connection's transactions that are not applied yet. */
   pendingWrites = 0;
   /** Sequence number of its newest pending transaction. */
@@ -104,6 +104,16 @@ export class ClientConnection {
     this.deferred ??= new DeferredRequests();
     return this.deferred;
   }
+}
+
+/** The other end of a new connection. */
+export interface OpenedClient {
+  readonly address: string;
+  readonly port: number;
+  /** Whether the connection uses TLS. */
+  readonly secure: boolean;
+  /** The identities that the TLS handshake has proved. Default: none. */
+  readonly identities?: readonly Id[];
 }
 
 /** Statistics of a connection, for `cons` and `stat`. */

@@ -1,3 +1,4 @@
+import type { SignInEvents } from '../access/sign-in-events.ts';
 import type { ConnectionId, DiskError } from '../base/ports.ts';
 import type { ListenFailure, MemberFailure, RoleEndReason } from '../base/role-end-reason.ts';
 import type { RecoveryReport, WrittenSnapshot } from '../storage/index.ts';
@@ -24,6 +25,7 @@ export interface ReplicaEvents {
   onSoftQuotaExceeded(path: string): void;
   /** A write has failed for a reason that the client cannot know. */
   onWriteRefused(reason: string): void;
+  readonly signIns?: SignInEvents;
   /** Receives the events of an ensemble; not used by a standalone replica. */
   readonly ensemble?: EnsembleEvents;
 }

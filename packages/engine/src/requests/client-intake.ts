@@ -7,10 +7,14 @@ import {
   OpCode,
   Perms,
 } from '@meerkat/protocol';
-import { isPermitted } from '../access/permissions.ts';
+import { signIn } from '../authentication/sign-in.ts';
 import type { Clock, ConnectionId, Network } from '../base/ports.ts';
 import { TurnClock } from '../base/turn-clock.ts';
-import { type ClientConnection, ConnectionPhase } from '../connections/client-connection.ts';
+import {
+  type ClientConnection,
+  ConnectionPhase,
+  type OpenedClient,
+} from '../connections/client-connection.ts';
 import { ConnectionTable } from '../connections/connection-table.ts';
 import { writeNotification } from '../connections/notification.ts';
 import type { ReplySink } from '../connections/reply-sink.ts';
@@ -18,7 +22,6 @@ import { TouchedSessions } from '../connections/touched-sessions.ts';
 import type { Session } from '../sessions/session.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
 import type { EventSink } from '../transactions/watch-trigger.ts';
-import type { DigestHash } from './authenticate.ts';
 import { type ReplyHost, ReplyWriter } from './reply-writer.ts';
 import { RequestDispatcher } from './request-dispatcher.ts';
 import { type FlowHost, RequestFlow } from './request-flow.ts';
@@ -30,7 +33,6 @@ import type { WriteRoute } from './writes/write-route.ts';
 export interface IntakeHost {
   readonly network: Network;
   readonly clock: Clock;
-  readonly digestHash: DigestHash;
   /** Whether another session may be created or renewed now (`BlueThrottle.java`). */
   admitSession(isRenewal: boolean): boolean;
   /** Reports a client's behaviour that deserves a log line, once per kind. */
@@ -51,7 +53,6 @@ export class ClientIntake implements ReplySink, EventSink, FlowHost, OpeningHost
   readonly clock: TurnClock;
   /** Sessions that were active since the last PING of the leader. */
   readonly touchedSessions: TouchedSessions;
-  readonly digestHash: DigestHash;
   /** Whether sessions are accepted. A member without a leader accepts none. */
   isServing = false;
   readonly #state: ReplicaState;
@@ -69,7 +70,6 @@ export class ClientIntake implements ReplySink, EventSink, FlowHost, OpeningHost
     this.touchedSessions = new TouchedSessions(state.sessions);
     this.replies = new ReplyWriter(state, host.network, this);
     this.clock = new TurnClock(host.clock);
-    this.digestHash = host.digestHash;
     this.#dispatcher = new RequestDispatcher(state, this);
     this.#opening = new SessionOpening(state, this, this.#dispatcher);
     this.#flow = new RequestFlow(state, host.network, this, this.#dispatcher, this.#opening);
@@ -113,8 +113,13 @@ export class ClientIntake implements ReplySink, EventSink, FlowHost, OpeningHost
     }
   }
 
-  onOpened(options: { id: ConnectionId; address: string; port: number; secure: boolean }): void {
-    this.connections.add({ ...options, openedMs: this.#host.clock.monotonicMs() });
+  onOpened(id: ConnectionId, { address, port, secure, identities = [] }: OpenedClient): void {
+    const openedMs = this.#host.clock.monotonicMs();
+    const connection = this.connections.add({ id, address, port, secure, openedMs });
+    for (const identity of identities) {
+      const refusal = signIn(this.#state, connection, identity);
+      if (refusal !== null) return this.refuse(connection, 'auth-failed', refusal);
+    }
   }
 
   /** Handles bytes of a client, which are valid during the call. */
@@ -232,8 +237,7 @@ export class ClientIntake implements ReplySink, EventSink, FlowHost, OpeningHost
   ): void {
     const connection = this.connections.bySlot(watcher);
     if (connection === null || connection.phase !== ConnectionPhase.open) return;
-    const { skipAcl } = this.#state.config;
-    if (!skipAcl && !isPermitted(acl, Perms.read, connection.authIds)) return;
+    if (!this.#state.permissions.isPermitted(acl, Perms.read, connection.authIds)) return;
     const writer = this.replies.outbox(connection);
     const before = writer.length;
     writeNotification(writer, type, bytes, start, end, zxid);

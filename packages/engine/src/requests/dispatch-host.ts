@@ -1,7 +1,6 @@
 import type { TurnClock } from '../base/turn-clock.ts';
 import type { ClientConnection } from '../connections/client-connection.ts';
 import type { TouchedSessions } from '../connections/touched-sessions.ts';
-import type { DigestHash } from './authenticate.ts';
 import type { ReplyWriter } from './reply-writer.ts';
 import type { ServerCounters } from './server-counters.ts';
 import type { WaitingRequests } from './waiting-requests.ts';
@@ -9,7 +8,6 @@ import type { WriteRoute } from './writes/write-route.ts';
 
 /** Services of `ClientIntake` that the dispatchers use. */
 export interface DispatchHost {
-  readonly digestHash: DigestHash;
   readonly replies: ReplyWriter;
   readonly counters: ServerCounters;
   readonly clock: TurnClock;

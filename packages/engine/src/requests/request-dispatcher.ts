@@ -1,9 +1,10 @@
 import { assert, ErrorCode, JuteError, OpCode, SpecialXid } from '@meerkat/protocol';
+import type { AuthRefusal } from '../access/scheme.ts';
+import { authenticate } from '../authentication/authenticate.ts';
 import type { ClientConnection } from '../connections/client-connection.ts';
 import type { ClientRequest } from '../connections/client-request.ts';
 import type { Session } from '../sessions/session.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
-import { authenticate } from './authenticate.ts';
 import type { DispatchHost, RequestOrder } from './dispatch-host.ts';
 import { isWrite } from './operations.ts';
 import { ReadDispatcher } from './read-dispatcher.ts';
@@ -132,18 +133,18 @@ export class RequestDispatcher implements WaitingHost, RequestOrder {
   }
 
   #authenticate(connection: ClientConnection, { xid, reader }: ClientRequest): void {
-    let refusal: string | null;
+    let refusal: AuthRefusal | null;
     try {
-      refusal = authenticate(this.#state, connection, reader, this.#host.digestHash);
+      refusal = authenticate(this.#state, connection, reader);
     } catch (cause) {
       if (!(cause instanceof JuteError)) throw cause;
       return this.#host.refuse(connection, 'auth-packet', cause.message);
     }
     const error = refusal === null ? ErrorCode.ok : ErrorCode.authFailed;
-    this.#host.replies.header(connection, xid, 0, error);
+    if (refusal?.isSilent !== true) this.#host.replies.header(connection, xid, 0, error);
     if (refusal === null) return;
     this.#host.counters.authFailures++;
-    this.#host.notice('auth-failed', connection, refusal);
+    this.#host.notice('auth-failed', connection, refusal.reason);
     this.#host.close(connection);
   }
 

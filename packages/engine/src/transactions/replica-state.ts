@@ -1,4 +1,7 @@
 import type { ErrorCode, Id, JuteReader, JuteWriter } from '@meerkat/protocol';
+import type { Permissions } from '../access/permissions.ts';
+import type { Schemes } from '../access/scheme.ts';
+import type { SignInEvents } from '../access/sign-in-events.ts';
 import type { Limits } from '../base/limits.ts';
 import type { ReplicaConfig } from '../base/replica-config.ts';
 import type { SessionTable } from '../sessions/session-table.ts';
@@ -11,6 +14,9 @@ import type { OutstandingChanges } from './outstanding-changes.ts';
 export interface ReplicaState {
   readonly config: ReplicaConfig;
   readonly limits: Limits;
+  readonly schemes: Schemes;
+  readonly permissions: Permissions;
+  readonly signIns: SignInEvents;
   readonly tree: Tree;
   readonly watches: WatchTable;
   readonly sessions: SessionTable;

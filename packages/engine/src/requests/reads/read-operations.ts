@@ -9,7 +9,7 @@ import {
   writeAcl,
 } from '@meerkat/protocol';
 import { writeAclVector } from '../../access/acl-wire.ts';
-import { isPermitted } from '../../access/permissions.ts';
+import { maskedEntry, userName } from '../../access/masking.ts';
 import type { ClientConnection } from '../../connections/client-connection.ts';
 import type { ReplicaState } from '../../transactions/replica-state.ts';
 import { findZnode, type PathRange, readPath } from '../../transactions/request-path.ts';
@@ -178,14 +178,14 @@ export function getAcl(
   if (node === noNode) return ErrorCode.noNode;
   const acl = aclOf(state, node);
   const { authIds } = connection;
-  if (!state.config.skipAcl && !isPermitted(acl, Perms.read | Perms.admin, authIds)) {
+  if (!state.permissions.isPermitted(acl, Perms.read | Perms.admin, authIds)) {
     return ErrorCode.noAuth;
   }
-  if (state.config.skipAcl || isPermitted(acl, Perms.admin, authIds)) {
+  if (state.permissions.isPermitted(acl, Perms.admin, authIds)) {
     writeAclVector(reply, acl);
   } else {
     reply.writeInt(acl.length);
-    for (const entry of acl) writeAcl(reply, masked(entry));
+    for (const entry of acl) writeAcl(reply, maskedEntry(entry));
   }
   state.tree.encoder.writeStat(reply, node);
   return ErrorCode.ok;
@@ -253,17 +253,17 @@ export function whoAmI(
   reply: JuteWriter,
 ): ErrorCode {
   reply.writeInt(connection.authIds.length);
-  for (const { scheme, id } of connection.authIds) {
-    reply.writeString(scheme);
-    reply.writeString(scheme === 'digest' ? (id.split(':')[0] ?? id) : id);
+  for (const id of connection.authIds) {
+    reply.writeString(id.scheme);
+    reply.writeString(userName(id));
   }
   return ErrorCode.ok;
 }
 
 /** Whether the connection may read a znode. */
 export function mayRead(state: ReplicaState, connection: ClientConnection, node: NodeId): boolean {
-  if (state.config.skipAcl || state.tree.znodes.aclId(node) === -1) return true;
-  return isPermitted(aclOf(state, node), Perms.read, connection.authIds);
+  if (state.tree.znodes.aclId(node) === -1) return true;
+  return state.permissions.isPermitted(aclOf(state, node), Perms.read, connection.authIds);
 }
 
 /** Returns the znode at `path`; an error code, which is negative, when it cannot be read. */
@@ -290,9 +290,4 @@ function holdsNul(bytes: Uint8Array, { start, end }: PathRange): boolean {
 
 function aclOf(state: ReplicaState, node: NodeId): readonly Acl[] {
   return state.tree.acls.get(state.tree.znodes.aclId(node));
-}
-
-function masked(entry: Acl): Acl {
-  if (entry.id.scheme !== 'digest') return entry;
-  return { perms: entry.perms, id: { scheme: 'digest', id: entry.id.id.replace(/:.*/, ':x') } };
 }

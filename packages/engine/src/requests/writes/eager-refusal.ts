@@ -6,7 +6,6 @@
 import { ErrorCode, JuteError, type JuteReader, OpCode, Perms } from '@meerkat/protocol';
 import { fixupAcl, openAcl } from '../../access/access.ts';
 import { readAclVector } from '../../access/acl-wire.ts';
-import { isPermitted } from '../../access/permissions.ts';
 import type { ClientConnection } from '../../connections/client-connection.ts';
 import type { ReplicaState } from '../../transactions/replica-state.ts';
 import { findZnode, lastSlash, type PathRange, readPath } from '../../transactions/request-path.ts';
@@ -69,14 +68,14 @@ function permissionError(
   if (end === -1) return ErrorCode.ok;
   const given = hasAcl ? readAclVector(reader) : openAcl;
   if (given !== openAcl) {
-    const { error } = fixupAcl(given, authIds, state.config.digestAuth.enabled);
+    const { error } = fixupAcl(given, authIds, state.schemes);
     if (error !== ErrorCode.ok) return error;
   }
   if (state.config.skipAcl) return ErrorCode.ok;
   const node = findZnode(state.tree, bytes, path.start, end);
   if (node === noNode) return ErrorCode.ok;
   const acl = state.tree.acls.get(state.tree.znodes.aclId(node));
-  return isPermitted(acl, perms, authIds) ? ErrorCode.ok : ErrorCode.noAuth;
+  return state.permissions.isPermitted(acl, perms, authIds) ? ErrorCode.ok : ErrorCode.noAuth;
 }
 
 const path: PathRange = { start: 0, end: 0 };

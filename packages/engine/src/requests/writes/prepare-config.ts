@@ -1,5 +1,4 @@
 import { ErrorCode, Perms, utf8 } from '@meerkat/protocol';
-import { isPermitted } from '../../access/permissions.ts';
 import type { WriteContext } from '../../transactions/replica-state.ts';
 
 /**
@@ -10,7 +9,7 @@ export function prepareConfig(context: WriteContext, text: string): ErrorCode {
   const { writer, state } = context;
   const record = state.outstanding.find(configPath, 0, configPath.length);
   if (record === null) return ErrorCode.noNode;
-  if (!state.config.skipAcl && !isPermitted(record.acl, Perms.write, context.authIds)) {
+  if (!state.permissions.isPermitted(record.acl, Perms.write, context.authIds)) {
     return ErrorCode.noAuth;
   }
   const data = utf8(text);

@@ -1,7 +1,6 @@
 import { CreateFlag, checkPath, ErrorCode, OpCode, Perms } from '@meerkat/protocol';
 import { fixupAcl, openAcl } from '../../access/access.ts';
 import { writeAclVector } from '../../access/acl-wire.ts';
-import { isPermitted } from '../../access/permissions.ts';
 import type { ChangeRecord } from '../../transactions/change-record.ts';
 import type { WriteContext } from '../../transactions/replica-state.ts';
 import { isNull, lastSlash } from '../../transactions/request-path.ts';
@@ -33,7 +32,7 @@ export function prepareCreate(context: WriteContext, type: OpCode): ErrorCode {
   const { outstanding, config } = context.state;
   const parent = outstanding.find(bytes, path.start, slash);
   if (parent === null) return ErrorCode.noNode;
-  if (!config.skipAcl && !isPermitted(parent.acl, Perms.create, context.authIds)) {
+  if (!context.state.permissions.isPermitted(parent.acl, Perms.create, context.authIds)) {
     return ErrorCode.noAuth;
   }
   request.setName(bytes, parent.createCounter);
@@ -89,9 +88,9 @@ function checkMode(context: WriteContext, request: CreateRequest): ErrorCode {
 function fixAcl(context: WriteContext, request: CreateRequest): ErrorCode {
   request.acl = openAcl;
   if (request.requestedAcl === openAcl) return ErrorCode.ok;
-  const { config, limits } = context.state;
+  const { schemes, limits } = context.state;
   const { requestedAcl } = request;
-  const fixed = fixupAcl(requestedAcl, context.authIds, config.digestAuth.enabled, limits);
+  const fixed = fixupAcl(requestedAcl, context.authIds, schemes, limits);
   if (fixed.error === ErrorCode.ok) request.acl = fixed.acl;
   return fixed.error;
 }

@@ -1,5 +1,4 @@
 import { ErrorCode, isSpecialPath, Perms } from '@meerkat/protocol';
-import { isPermitted } from '../../access/permissions.ts';
 import type { ChangeRecord } from '../../transactions/change-record.ts';
 import type { WriteContext } from '../../transactions/replica-state.ts';
 import { isNull, lastSlash, readNullablePath, readPath } from '../../transactions/request-path.ts';
@@ -21,7 +20,7 @@ export function prepareDelete(context: WriteContext): ErrorCode {
   if (slash === -1 || isSpecialPath(bytes, path.start, path.end)) return ErrorCode.badArguments;
   const parent = state.outstanding.find(bytes, path.start, slash);
   if (parent === null) return ErrorCode.noNode;
-  if (!state.config.skipAcl && !isPermitted(parent.acl, Perms.delete, context.authIds)) {
+  if (!state.permissions.isPermitted(parent.acl, Perms.delete, context.authIds)) {
     return ErrorCode.noAuth;
   }
   const record = state.outstanding.find(bytes, path.start, path.end);

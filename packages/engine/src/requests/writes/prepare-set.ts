@@ -1,7 +1,6 @@
 import { type Acl, checkPath, ErrorCode, Perms } from '@meerkat/protocol';
 import { fixupAcl, openAcl } from '../../access/access.ts';
 import { readAclVector, writeAclVector } from '../../access/acl-wire.ts';
-import { isPermitted } from '../../access/permissions.ts';
 import type { WriteContext } from '../../transactions/replica-state.ts';
 import { isNull, readNullablePath } from '../../transactions/request-path.ts';
 import { prefixStateOf } from '../../tree/znodes/digest.ts';
@@ -23,7 +22,7 @@ export function prepareSetData(context: WriteContext): ErrorCode {
   if (isNull(path) || checkPath(bytes, start, end) !== 0) return ErrorCode.badArguments;
   const record = state.outstanding.find(bytes, start, end);
   if (record === null) return ErrorCode.noNode;
-  if (!state.config.skipAcl && !isPermitted(record.acl, Perms.write, context.authIds)) {
+  if (!state.permissions.isPermitted(record.acl, Perms.write, context.authIds)) {
     return ErrorCode.noAuth;
   }
   const growth = Math.max(0, dataLength) - Math.max(0, record.dataLength);
@@ -74,14 +73,14 @@ export function prepareSetAcl(context: WriteContext): ErrorCode {
   if (isNull(path) || checkPath(bytes, start, end) !== 0) return ErrorCode.badArguments;
   let acl: readonly Acl[] = openAcl;
   if (requestedAcl !== openAcl) {
-    const { config, limits } = state;
-    const fixed = fixupAcl(requestedAcl, context.authIds, config.digestAuth.enabled, limits);
+    const { schemes, limits } = state;
+    const fixed = fixupAcl(requestedAcl, context.authIds, schemes, limits);
     if (fixed.error !== ErrorCode.ok) return fixed.error;
     acl = fixed.acl;
   }
   const record = state.outstanding.find(bytes, start, end);
   if (record === null) return ErrorCode.noNode;
-  if (!state.config.skipAcl && !isPermitted(record.acl, Perms.admin, context.authIds)) {
+  if (!state.permissions.isPermitted(record.acl, Perms.admin, context.authIds)) {
     return ErrorCode.noAuth;
   }
   if (version !== -1 && version !== record.aversion) return ErrorCode.badVersion;
@@ -111,7 +110,7 @@ export function prepareCheck(context: WriteContext): ErrorCode {
   if (isNull(path) || checkPath(bytes, start, end) !== 0) return ErrorCode.badArguments;
   const record = state.outstanding.find(bytes, start, end);
   if (record === null) return ErrorCode.noNode;
-  if (!state.config.skipAcl && !isPermitted(record.acl, Perms.read, context.authIds)) {
+  if (!state.permissions.isPermitted(record.acl, Perms.read, context.authIds)) {
     return ErrorCode.noAuth;
   }
   if (version !== -1 && version !== record.version) return ErrorCode.badVersion;

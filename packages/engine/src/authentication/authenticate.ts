@@ -1,0 +1,36 @@
+import type { JuteReader } from '@meerkat/protocol';
+import type { AuthRefusal } from '../access/scheme.ts';
+import type { ClientConnection } from '../connections/client-connection.ts';
+import type { ReplicaState } from '../transactions/replica-state.ts';
+import { signIn } from './sign-in.ts';
+
+/**
+ * Handles an auth request: adds the identities that it proves to the connection
+ * (`ZooKeeperServer.processPacket`).
+ *
+ * @returns null on success
+ * @throws JuteError
+ */
+export function authenticate(
+  state: ReplicaState,
+  connection: ClientConnection,
+  reader: JuteReader,
+): AuthRefusal | null {
+  reader.readInt();
+  const name = reader.readNullableString() ?? '';
+  const credentials = reader.readBuffer();
+  const scheme = state.schemes.get(name);
+  // An unknown name is not reported: it is the password of a client that swaps its arguments.
+  const result = scheme?.authenticate(credentials, connection) ?? {
+    reason: `the scheme is unknown; this server has ${[...state.schemes.keys()].join(', ')}`,
+  };
+  if ('reason' in result) {
+    state.signIns.onSignInFailed(connection, scheme === undefined ? null : name, result.reason);
+    return result;
+  }
+  for (const id of result) {
+    const reason = signIn(state, connection, { scheme: name, id });
+    if (reason !== null) return { reason };
+  }
+  return null;
+}

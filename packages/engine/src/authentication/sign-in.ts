@@ -1,0 +1,42 @@
+import type { Id } from '@meerkat/protocol';
+import type { Limits } from '../base/limits.ts';
+import type { ClientConnection } from '../connections/client-connection.ts';
+import type { ReplicaState } from '../transactions/replica-state.ts';
+
+/**
+ * Adds a proved identity to a connection, and the identity `super` if it is a superuser's. Auth
+ * requests, SASL and certificates all end here. Reports the result to `state.signIns`.
+ *
+ * @returns null; or why the identity was not added, and the connection has to be closed
+ */
+export function signIn(state: ReplicaState, connection: ClientConnection, id: Id): string | null {
+  const isSuperuser = state.schemes.get(id.scheme)?.superusers?.includes(id.id) === true;
+  const added = (isSuperuser ? [superId, id] : [id]).filter((each) => !has(connection, each));
+  if (added.length === 0) return null;
+  // Permissions are cached by list, so the list is replaced, never changed.
+  const authIds = [...connection.authIds, ...added];
+  const refusal = checkLimits(authIds, state.limits);
+  if (refusal !== null) {
+    state.signIns.onSignInFailed(connection, id.scheme, refusal);
+    return refusal;
+  }
+  connection.authIds = authIds;
+  state.signIns.onSignIn(connection, id, isSuperuser);
+  return null;
+}
+
+const superId: Id = { scheme: 'super', id: '' };
+
+function has({ authIds }: ClientConnection, { scheme, id }: Id): boolean {
+  return authIds.some((known) => known.scheme === scheme && known.id === id);
+}
+
+function checkLimits(ids: readonly Id[], limits: Limits): string | null {
+  const { authIdsMax, authIdCharactersMax } = limits;
+  const characters = ids.reduce((sum, { id }) => sum + id.length, 0);
+  if (ids.length <= authIdsMax && characters <= authIdCharactersMax) return null;
+  return (
+    `it would have ${ids.length} identities with ${characters} characters. ` +
+    `The limits are ${authIdsMax} identities and ${authIdCharactersMax} characters`
+  );
+}

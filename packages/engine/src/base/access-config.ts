@@ -1,0 +1,28 @@
+/** The schemes x509, sasl and ensemble. */
+export interface AccessConfig {
+  /** Whether the scheme x509 exists: clients can use TLS, or `authProvider.N` names it. */
+  readonly x509Enabled: boolean;
+  /** The subject that passes every ACL; null for none. `X509AuthenticationProvider.superUser`. */
+  readonly x509Superuser: string | null;
+  /** Whether the scheme sasl exists: JAAS is set up, or `authProvider.N` names it. */
+  readonly saslEnabled: boolean;
+  /** The SASL ids that pass every ACL. `superUser`, `superUser.N`. */
+  readonly saslSuperusers: readonly string[];
+  /** The id in ACLs that stands for every SASL user; null for none. `letAnySaslUserDoX`. */
+  readonly anySaslUserId: string | null;
+  /**
+   * The names of this ensemble. An empty list accepts every name; with null, the scheme ensemble
+   * does not exist. `ensembleAuthName`.
+   */
+  readonly ensembleNames: readonly string[] | null;
+}
+
+/** None of the three schemes exists by default. */
+export const defaultAccessConfig: AccessConfig = {
+  x509Enabled: false,
+  x509Superuser: null,
+  saslEnabled: false,
+  saslSuperusers: [],
+  anySaslUserId: null,
+  ensembleNames: null,
+};
