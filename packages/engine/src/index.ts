@@ -5,6 +5,7 @@ export { isDistinguishedName } from './access/distinguished-name.ts';
 export { maskedEntry, userName } from './access/masking.ts';
 export { builtInSchemes, type SchemeHost } from './access/scheme-table.ts';
 export type { SessionClient, SignInEvents } from './access/sign-in-events.ts';
+export type * from './authentication/authenticator.ts';
 export * from './base/access-config.ts';
 export * from './base/ensemble-config.ts';
 export { LateTimer } from './base/late-timer.ts';

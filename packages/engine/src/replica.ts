@@ -2,6 +2,7 @@ import { assert } from '@meerkat/protocol';
 import { Permissions } from './access/permissions.ts';
 import { createSchemes, type SchemeHost } from './access/scheme-table.ts';
 import { ignoredSignIns } from './access/sign-in-events.ts';
+import type { Authenticator } from './authentication/authenticator.ts';
 import type { ConnectionId, DiskError, Ports, TimerListener } from './base/ports.ts';
 import type { ReplicaConfig } from './base/replica-config.ts';
 import type { OpenedClient } from './connections/client-connection.ts';
@@ -23,6 +24,8 @@ import { WatchTable } from './watches/watch-table.ts';
 
 /** Services of the server that a replica uses besides the ports. */
 export interface ReplicaHost extends SchemeHost {
+  /** The SASL mechanisms for clients. Default: none. */
+  readonly authenticator?: Authenticator | null;
   /** Returns whether another session may be created or renewed now (`connection_throttle_…`). */
   admitSession(isRenewal: boolean): boolean;
 }
@@ -79,6 +82,8 @@ export class Replica implements TimerListener {
     this.intake = new ClientIntake(this.state, {
       network: ports.network,
       clock: ports.clock,
+      authenticator: host.authenticator ?? null,
+      endTurn: () => this.onTurnEnd(),
       admitSession: (isRenewal) => host.admitSession(isRenewal),
       notice: (kind, connection, detail) =>
         events.onClientRefused(kind, connection.id, connection.address, detail),
@@ -184,14 +189,17 @@ export class Replica implements TimerListener {
     this.#ports.clock.startTimer(1, this, TimerToken.turn);
   }
 
-  /** Expires sessions, deletes containers, and resumes slow clients. */
+  /** Expires sessions and sign-ins, deletes containers, and resumes slow clients. */
   onTimer(token: number): void {
     if (this.#isClosed) return;
     if (token === TimerToken.turn) {
       this.#isNextTurnDue = false;
       return this.onTurnEnd();
     }
-    const more = this.#duties.beat(this.#ports.clock.monotonicMs());
+    const nowMs = this.#ports.clock.monotonicMs();
+    this.intake.sasl.closeOverdue(nowMs);
+    this.intake.requiredIdentity.closeOverdue(nowMs);
+    const more = this.#duties.beat(nowMs);
     this.onTurnEnd();
     const beatMs = this.intake.hasPausedClients
       ? Math.min(readersBeatMs, this.#beatMs)
@@ -208,6 +216,7 @@ export class Replica implements TimerListener {
   close(done: () => void): void {
     if (this.#isClosed) return done();
     this.#isClosed = true;
+    this.intake.sasl.close();
     this.member?.close();
     this.#storage.close(() => done());
   }

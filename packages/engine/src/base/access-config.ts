@@ -1,4 +1,4 @@
-/** The schemes x509, sasl and ensemble. */
+/** The schemes x509, sasl and ensemble, and the identities that clients must have. */
 export interface AccessConfig {
   /** Whether the scheme x509 exists: clients can use TLS, or `authProvider.N` names it. */
   readonly x509Enabled: boolean;
@@ -15,6 +15,10 @@ export interface AccessConfig {
    * does not exist. `ensembleAuthName`.
    */
   readonly ensembleNames: readonly string[] | null;
+  /** A client needs an identity of one of these schemes, if there are any. `enforce.auth.*`. */
+  readonly requiredSchemes: readonly string[];
+  /** Whether a client whose SASL fails stays connected. `allowSaslFailedClients`. */
+  readonly allowSaslFailedClients: boolean;
 }
 
 /** None of the three schemes exists by default. */
@@ -25,4 +29,6 @@ export const defaultAccessConfig: AccessConfig = {
   saslSuperusers: [],
   anySaslUserId: null,
   ensembleNames: null,
+  requiredSchemes: [],
+  allowSaslFailedClients: false,
 };

@@ -54,6 +54,8 @@ export interface Limits {
   readonly aclEntriesMax: number;
   /** Length of the ids in a stored ACL, characters, after `auth` was replaced. Not in ZooKeeper. */
   readonly aclCharactersMax: number;
+  /** Time for gaining a required identity, and for a SASL exchange, ms. Not in ZooKeeper. */
+  readonly signInTimeoutMs: number;
   /**
    * Number of identities of a connection. Not in ZooKeeper, where a follower sends all of them to
    * the leader with each write.
@@ -102,6 +104,7 @@ export const defaultLimits: Limits = {
   unreadBytesMax: 1024 * 1024,
   deferredBytesMax: 4 * 1024 * 1024,
   multiOperationsMax: 1_000_000,
+  signInTimeoutMs: 10_000,
   aclEntriesMax: 100_000,
   aclCharactersMax: 1024 * 1024,
   authIdsMax: 100,

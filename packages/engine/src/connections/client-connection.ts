@@ -40,6 +40,12 @@ export class ClientConnection {
   hasReadOnlyField = false;
   /** The client's identities: its address, then what it has proved. */
   authIds: readonly Id[];
+  /** Whether an identity is required that the connection is not known to have yet. */
+  mustSignIn = false;
+  /** Whether its only SASL exchange has begun. */
+  hasStartedSasl = false;
+  /** Whether a SASL token is being checked. All later requests wait for the result. */
+  awaitsSasl = false;
   /** Number of this connection's transactions that are not applied yet. */
   pendingWrites = 0;
   /** Sequence number of its newest pending transaction. */

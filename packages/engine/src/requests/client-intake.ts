@@ -7,6 +7,9 @@ import {
   OpCode,
   Perms,
 } from '@meerkat/protocol';
+import type { Authenticator } from '../authentication/authenticator.ts';
+import { RequiredIdentity } from '../authentication/required-identity.ts';
+import { SaslRequests } from '../authentication/sasl-requests.ts';
 import { signIn } from '../authentication/sign-in.ts';
 import type { Clock, ConnectionId, Network } from '../base/ports.ts';
 import { TurnClock } from '../base/turn-clock.ts';
@@ -33,6 +36,9 @@ import type { WriteRoute } from './writes/write-route.ts';
 export interface IntakeHost {
   readonly network: Network;
   readonly clock: Clock;
+  readonly authenticator: Authenticator | null;
+  /** Ends a turn that the authenticator has started. */
+  endTurn(): void;
   /** Whether another session may be created or renewed now (`BlueThrottle.java`). */
   admitSession(isRenewal: boolean): boolean;
   /** Reports a client's behaviour that deserves a log line, once per kind. */
@@ -53,6 +59,8 @@ export class ClientIntake implements ReplySink, EventSink, FlowHost, OpeningHost
   readonly clock: TurnClock;
   /** Sessions that were active since the last PING of the leader. */
   readonly touchedSessions: TouchedSessions;
+  readonly sasl: SaslRequests;
+  readonly requiredIdentity: RequiredIdentity;
   /** Whether sessions are accepted. A member without a leader accepts none. */
   isServing = false;
   readonly #state: ReplicaState;
@@ -67,6 +75,8 @@ export class ClientIntake implements ReplySink, EventSink, FlowHost, OpeningHost
     this.#state = state;
     this.#host = host;
     this.connections = new ConnectionTable(state.watches, state.limits.frameBytesMax);
+    this.sasl = new SaslRequests(state, this, host.authenticator);
+    this.requiredIdentity = new RequiredIdentity(state, this);
     this.touchedSessions = new TouchedSessions(state.sessions);
     this.replies = new ReplyWriter(state, host.network, this);
     this.clock = new TurnClock(host.clock);
@@ -116,6 +126,7 @@ export class ClientIntake implements ReplySink, EventSink, FlowHost, OpeningHost
   onOpened(id: ConnectionId, { address, port, secure, identities = [] }: OpenedClient): void {
     const openedMs = this.#host.clock.monotonicMs();
     const connection = this.connections.add({ id, address, port, secure, openedMs });
+    this.requiredIdentity.add(connection);
     for (const identity of identities) {
       const refusal = signIn(this.#state, connection, identity);
       if (refusal !== null) return this.refuse(connection, 'auth-failed', refusal);
@@ -136,8 +147,16 @@ export class ClientIntake implements ReplySink, EventSink, FlowHost, OpeningHost
     this.counters.connectionsEnded++;
     this.#flow.forget(connection);
     this.#dispatcher.waiting.remove(connection);
+    this.sasl.forget(connection);
+    this.requiredIdentity.forget(connection);
     this.replies.forget(connection);
     this.connections.remove(connection);
+  }
+
+  /** See `AuthenticationHost`. */
+  onSaslAnswered(connection: ClientConnection): void {
+    if (connection.deferredCount > 0) this.#dispatcher.waiting.drainApplied(connection);
+    this.#host.endTurn();
   }
 
   /** Prepares for applied transactions: refreshes the clock. */

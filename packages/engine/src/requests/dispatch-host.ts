@@ -1,3 +1,5 @@
+import type { RequiredIdentity } from '../authentication/required-identity.ts';
+import type { SaslRequests } from '../authentication/sasl-requests.ts';
 import type { TurnClock } from '../base/turn-clock.ts';
 import type { ClientConnection } from '../connections/client-connection.ts';
 import type { TouchedSessions } from '../connections/touched-sessions.ts';
@@ -8,6 +10,8 @@ import type { WriteRoute } from './writes/write-route.ts';
 
 /** Services of `ClientIntake` that the dispatchers use. */
 export interface DispatchHost {
+  readonly sasl: SaslRequests;
+  readonly requiredIdentity: RequiredIdentity;
   readonly replies: ReplyWriter;
   readonly counters: ServerCounters;
   readonly clock: TurnClock;

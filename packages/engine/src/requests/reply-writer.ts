@@ -126,6 +126,20 @@ export class ReplyWriter {
     if (latencyMs > stats.maxLatencyMs) stats.maxLatencyMs = latencyMs;
   }
 
+  /** Answers a SASL request. Unlike other replies, this one has a body even with an error. */
+  saslToken(
+    connection: ClientConnection,
+    xid: number,
+    error: ErrorCode,
+    token: Uint8Array | null,
+  ): void {
+    const writer = this.outbox(connection);
+    const frame = this.begin(writer, xid, 0);
+    writer.writeBuffer(token);
+    this.end(writer, frame, ErrorCode.ok);
+    writer.view.setInt32(frame + 16, error);
+  }
+
   /** Resets the counters, for `srst`. */
   reset(): void {
     this.framesSent = 0;

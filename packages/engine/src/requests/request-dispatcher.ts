@@ -102,6 +102,8 @@ export class RequestDispatcher implements WaitingHost, RequestOrder {
     const { session } = connection;
     if (session === null) return;
     if (type === watchPart && !wasDeferred) return this.reads.rejectUnknown(connection, request);
+    const isSigningIn = connection.mustSignIn || connection.awaitsSasl || type === OpCode.sasl;
+    if (isSigningIn && this.#handleSignIn(connection, session, request)) return;
     if (session.closing) {
       // A closing session gets no answers to new requests, as in Java. Reads from before its
       // closeSession are answered, because the closeSession waits for them.
@@ -125,11 +127,26 @@ export class RequestDispatcher implements WaitingHost, RequestOrder {
     }
   }
 
-  /** Stores a request that arrives before its connection has a session. */
+  /** Stores a request that arrives before its connection has a session, or its identity. */
   keep(connection: ClientConnection, request: ClientRequest): void {
     if (request.hasHeader && deferInParts(this.waiting, connection, request)) return;
     const mayBeWrite = true;
     this.waiting.defer(connection, request, mayBeWrite);
+  }
+
+  /**
+   * Runs the requests of a connection one at a time while it signs in, so that each has exactly the
+   * identities that the requests before it have proved.
+   *
+   * @returns false when the request may run as usual
+   */
+  #handleSignIn(connection: ClientConnection, session: Session, request: ClientRequest): boolean {
+    if (!session.closing) this.touchSession(connection, session);
+    const isBusy = connection.awaitsSasl || connection.pendingWrites + connection.deferredCount > 0;
+    if (isBusy && !request.wasDeferred) this.keep(connection, request);
+    else if (request.type === OpCode.sasl) this.#host.sasl.handle(connection, request);
+    else return !this.#host.requiredIdentity.admits(connection, request);
+    return true;
   }
 
   #authenticate(connection: ClientConnection, { xid, reader }: ClientRequest): void {

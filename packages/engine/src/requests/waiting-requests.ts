@@ -146,6 +146,7 @@ export class WaitingRequests {
     const { deferred } = connection;
     this.#draining = connection;
     while (deferred !== null && connection.deferredCount > 0 && deferred.isReady(sequence)) {
+      if (connection.awaitsSasl) break;
       const isAnswered = this.mustReadFirst(connection);
       if (
         connection.pendingWrites === 0 &&

@@ -13,6 +13,7 @@ import { assert, formatLong, formatZxid } from '@meerkat/protocol';
 import type { ManualClock } from '../world/manual-clock.ts';
 import { ProcessClock, type ProcessClockOptions } from '../world/process-clock.ts';
 import { SeededRandom } from '../world/seeded-random.ts';
+import { SimulatedAuthenticator } from '../world/simulated-authenticator.ts';
 import {
   type DiskOrder,
   SimulatedDisk,
@@ -393,6 +394,7 @@ export class EnsembleMember {
       },
       {
         digestHash: (bytes) => createHash('sha1').update(bytes).digest(),
+        authenticator: this.config.access.saslEnabled ? new SimulatedAuthenticator(process) : null,
         admitSession: () => true,
       },
     );

@@ -276,3 +276,8 @@ function withVersion(type: number, path: string, version: number): Operation {
     },
   ];
 }
+
+/** A SASL request. */
+export function sasl(token: string | null): Operation {
+  return [OpCode.sasl, (writer) => writer.writeBuffer(token === null ? null : utf8(token))];
+}

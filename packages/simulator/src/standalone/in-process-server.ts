@@ -13,6 +13,7 @@ import { formatLong, formatZxid } from '@meerkat/protocol';
 import { ManualClock } from '../world/manual-clock.ts';
 import { ProcessClock } from '../world/process-clock.ts';
 import { SeededRandom } from '../world/seeded-random.ts';
+import { SimulatedAuthenticator } from '../world/simulated-authenticator.ts';
 import { SimulatedDisk, type SimulatedDiskOptions } from '../world/simulated-disk.ts';
 import {
   type SimulatedConnection,
@@ -132,6 +133,7 @@ export class InProcessServer {
       },
       {
         digestHash: (bytes) => createHash('sha1').update(bytes).digest(),
+        authenticator: this.config.access.saslEnabled ? new SimulatedAuthenticator(clock) : null,
         admitSession: () => true,
       },
     );
