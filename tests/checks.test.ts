@@ -20,7 +20,7 @@ interface MessageFinder {
 }
 
 interface QuickRun {
-  isInQuickRun: (source: string) => boolean;
+  isInQuickRun: (source: string, changed: string[]) => boolean;
   isWholeRun: (environment: Record<string, string>) => boolean;
 }
 
@@ -109,14 +109,20 @@ test('docs/messages.md is up to date with the sources', () => {
   assert.ok(page === renderMessages(), 'docs/messages.md is out of date: run `npm run generate`');
 });
 
-test('the quick run has all unit tests, but only the main tests with other programs', () => {
-  assert.ok(isInQuickRun('packages/simulator/src/ensemble/ensemble-simulation.test.ts'));
+test('the quick run has the unit tests, and the slow tests whose subject has changed', () => {
+  assert.ok(isInQuickRun('packages/simulator/src/ensemble/ensemble-simulation.test.ts', []));
   const names = readdirSync(join(repositoryRoot, 'tests/peers'));
-  const tests = names.filter((name) => name.endsWith('.test.ts'));
-  assert.deepEqual(
-    tests.filter((name) => isInQuickRun(`tests/peers/${name}`)),
-    ['differential.test.ts', 'kazoo.test.ts', 'kill-9.test.ts'],
-  );
+  const peerTestsFor = (...changed: string[]): string[] =>
+    names.filter(
+      (name) => name.endsWith('.test.ts') && isInQuickRun(`tests/peers/${name}`, changed),
+    );
+  assert.deepEqual(peerTestsFor(), []);
+  assert.deepEqual(peerTestsFor('tests/peers/naming.test.ts'), ['naming.test.ts']);
+  assert.deepEqual(peerTestsFor('packages/engine/src/storage/recover.ts'), [
+    'differential.test.ts',
+    'handover.test.ts',
+    'kill-9.test.ts',
+  ]);
 });
 
 test('build servers run all tests', () => {

@@ -1,5 +1,7 @@
-// The selection that `npm test` runs: everything that a change is likely to break, in a few
-// minutes. `npm run test:all` runs everything, and so does `npm test` where `CI` or `PEERS` is set.
+// The selection that `npm test` runs: all quick tests, and the slow ones whose subject has changed.
+// `npm run test:all` runs everything, and so does `npm test` where `CI` or `PEERS` is set.
+import { spawnSync } from 'node:child_process';
+import { root } from './set-up.mjs';
 
 /**
  * Seeds and repetitions of the tests that have many. The whole run uses the defaults of the test
@@ -7,7 +9,7 @@
  * @type {Readonly<Record<string, string>>}
  */
 const shortSeries = {
-  ENSEMBLE_SEEDS: '1..6',
+  ENSEMBLE_SEEDS: '1..4',
   RECIPE_SIMULATION_SEEDS: '1..20',
   STORAGE_SEEDS: '1..30',
   ELECTION_SEEDS: '1..100',
@@ -17,13 +19,42 @@ const shortSeries = {
   DIFFERENTIAL_REQUESTS: '5000',
 };
 
-/** Tests of the whole run only: they start many servers, or build packages. */
-const slowTests = ['tests/example-folders.test.ts', 'tests/package-size.test.ts', 'tests/peers/'];
-
-/** Tests with other programs that are in the quick run: the most general ones. */
-const mainPeerTests = ['differential', 'kazoo', 'kill-9'].map(
-  (name) => `tests/peers/${name}.test.ts`,
-);
+/**
+ * Tests that start many processes, each with the folders whose changes add it to the quick run.
+ * Keys and folders are beginnings of paths, and the first matching key counts. A test also runs
+ * when its own file has changed.
+ * @type {Readonly<Record<string, readonly string[]>>}
+ */
+const slowTests = {
+  'packages/cli/src/ensemble/run-ensemble': ['packages/cli/src/ensemble/', 'packages/server/'],
+  'packages/cli/src/test-server/': ['packages/cli/src/test-server/', 'packages/testing/'],
+  'packages/simulator/src/mutants/mutants.': ['packages/simulator/'],
+  'packages/simulator/src/recipes/recipe-simulation': [
+    'packages/client/',
+    'packages/simulator/src/recipes/',
+  ],
+  'tests/api-reference': ['packages/client/', 'tools/'],
+  'tests/client-document': ['packages/client/', 'docs/client.md'],
+  'tests/recipes-document': ['packages/client/', 'docs/recipes.md'],
+  'tests/examples.': ['packages/client/', 'packages/testing/', 'docs/', 'README'],
+  'tests/example-folders': ['examples/'],
+  'tests/package-size': ['packages/client/package.json', 'tools/slim-package.mjs'],
+  'tests/peers/differential': [
+    'packages/protocol/',
+    'packages/engine/',
+    'tests/peers/differential/',
+  ],
+  'tests/peers/kill-9': ['packages/engine/src/storage/', 'packages/server/src/ports/'],
+  'tests/peers/handover': ['packages/engine/src/storage/', 'packages/engine/src/database/'],
+  'tests/peers/ensemble.': ['packages/engine/src/replication/wire/'],
+  'tests/peers/election': ['packages/engine/src/election/'],
+  'tests/peers/kazoo': ['packages/engine/src/sessions/', 'packages/server/src/listener/'],
+  'tests/peers/settings': ['packages/server/src/configuration/'],
+  'tests/peers/four-letter-words': ['packages/server/src/four-letter-words/'],
+  'tests/peers/shell': ['packages/cli/src/shell/'],
+  'tests/peers/recipes-curator': ['packages/client/src/recipes/'],
+  'tests/peers/': [],
+};
 
 /**
  * Whether the environment asks for the whole run: a build server sets `CI`, and `PEERS=required`
@@ -38,10 +69,35 @@ export function isWholeRun({ CI = '', PEERS }) {
 /**
  * Whether a test file is in the quick run.
  * @param {string} source its path from the top of the repository
+ * @param {readonly string[]} changed the result of `changedFiles`
  * @returns {boolean}
  */
-export function isInQuickRun(source) {
-  return mainPeerTests.includes(source) || !slowTests.some((part) => source.startsWith(part));
+export function isInQuickRun(source, changed) {
+  const [, subjects] = Object.entries(slowTests).find(([test]) => source.startsWith(test)) ?? [];
+  if (subjects === undefined) return true;
+  return changed.some((file) => file === source || subjects.some((path) => file.startsWith(path)));
+}
+
+/**
+ * Lists the files that differ from the main branch of the origin, or else from the last commit,
+ * including new ones. Outside a git clone there are none.
+ * @returns {string[]}
+ */
+export function changedFiles() {
+  const [base = 'HEAD'] = git('merge-base', 'HEAD', 'origin/HEAD');
+  return [
+    ...git('diff', '--name-only', base),
+    ...git('ls-files', '--others', '--exclude-standard'),
+  ];
+}
+
+/**
+ * @param {string[]} args
+ * @returns {string[]} the printed lines; none when the command fails
+ */
+function git(...args) {
+  const { status, stdout } = spawnSync('git', args, { cwd: root, encoding: 'utf8' });
+  return status === 0 ? stdout.split('\n').filter((line) => line !== '') : [];
 }
 
 /**

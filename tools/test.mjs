@@ -9,21 +9,15 @@ import { pipeline } from 'node:stream/promises';
 import { run } from 'node:test';
 import { spec } from 'node:test/reporters';
 import { check } from './check.mjs';
-import { isInQuickRun, isWholeRun, shortenSeries } from './quick-run.mjs';
+import { changedFiles, isInQuickRun, isWholeRun, shortenSeries } from './quick-run.mjs';
 import { bundleServer, installWhenNeeded, root, runTool } from './set-up.mjs';
+import { groupTests } from './test-groups.mjs';
 
-/** @typedef {{ files: string[], concurrency: number, timeoutMs: number }} TestGroup */
+/** @typedef {import('./test-groups.mjs').TestGroup} TestGroup */
 /**
  * @typedef {{ nesting: number, message: string, name: string, skip?: string | boolean }} TestData
  */
 /** @typedef {{ type: string, data: TestData }} TestEvent */
-
-/** Series of seeds, each of which uses all cores by itself. */
-const series = [
-  'ensemble/ensemble-simulation.test.js',
-  'mutants/mutants.test.js',
-  'recipes/recipe-simulation.test.js',
-];
 
 const args = process.argv.slice(2);
 const parts = args.filter((arg) => arg !== '--all');
@@ -42,11 +36,7 @@ if (parts.length > 0) {
   process.exitCode = 1;
 }
 
-/**
- * Runs the packages' tests side by side, then the series of seeds, then those under tests/, which
- * start servers and load the machine; the latter two one at a time. Node's reporter prints all as
- * one run with one summary.
- */
+/** Runs the selected tests. Node's reporter prints all groups as one run with one summary. */
 async function runTests() {
   const packages = readdirSync(join(root, 'packages'));
   const unit = packages.flatMap((name) => {
@@ -54,25 +44,18 @@ async function runTests() {
     return compiledTests(join(folder, 'src'), join(folder, 'dist'));
   });
   const whole = compiledTests(join(root, 'tests'), join(root, 'tests', 'dist'));
-  /** @param {string} file */
-  const isWanted = (file) => {
+  const changed = isQuick ? changedFiles() : [];
+  const tests = [...unit, ...whole].flatMap((file) => {
     const compiled = relative(root, file).split(sep).join('/');
     const inSource = compiled.replace(/^tests\/dist/, 'tests').replace('/dist/', '/src/');
     const source = inSource.replace(/\.js$/, '.ts');
-    if (parts.length === 0) return !isQuick || isInQuickRun(source);
-    return parts.some((part) => `${source} ${compiled}`.includes(part));
-  };
-  /** @param {string} file */
-  const isSeries = (file) => series.some((name) => file.endsWith(join(...name.split('/'))));
-  const groups = [
-    {
-      files: unit.filter((file) => isWanted(file) && !isSeries(file)),
-      concurrency: 2,
-      timeoutMs: 5 * 60_000,
-    },
-    { files: unit.filter(isWanted).filter(isSeries), concurrency: 1, timeoutMs: 40 * 60_000 },
-    { files: whole.filter(isWanted), concurrency: 1, timeoutMs: 20 * 60_000 },
-  ].filter(({ files }) => files.length > 0);
+    const isWanted =
+      parts.length === 0
+        ? !isQuick || isInQuickRun(source, changed)
+        : parts.some((part) => `${source} ${compiled}`.includes(part));
+    return isWanted ? [{ source, compiled: file }] : [];
+  });
+  const groups = groupTests(tests);
   if (groups.length === 0) {
     console.error(`Cannot run tests: no test file has ${parts.join(' or ')} in its path`);
     process.exitCode = 1;
@@ -92,10 +75,9 @@ async function* eventsOf(groups) {
   const totals = new Map();
   /** @type {string[]} */
   const skipped = [];
-  for (const { files, concurrency, timeoutMs } of groups) {
-    /** @type {AsyncIterable<TestEvent>} */
-    const events = run({ files, concurrency, timeout: timeoutMs });
-    for await (const event of events) {
+  const started = groups.map((group) => (group.isBackground ? start(group) : null));
+  for (const [index, group] of groups.entries()) {
+    for await (const event of started[index] ?? start(group)) {
       if (event.type === 'test:fail') process.exitCode = 1;
       if (event.type === 'test:pass' && event.data.skip !== undefined) {
         skipped.push(`skipped: ${event.data.name} (${event.data.skip})`);
@@ -107,6 +89,14 @@ async function* eventsOf(groups) {
   }
   for (const message of skipped) yield diagnostic(message);
   for (const [name, value] of totals) yield diagnostic(`${name} ${value}`);
+}
+
+/**
+ * @param {TestGroup} group
+ * @returns {AsyncIterable<TestEvent>} its events, which are kept until they are read
+ */
+function start({ files, concurrency, timeoutMs }) {
+  return run({ files, concurrency, timeout: timeoutMs });
 }
 
 /**
