@@ -33,6 +33,7 @@ export { Session } from './sessions/session.ts';
 export { SessionTable } from './sessions/session-table.ts';
 export * from './storage/index.ts';
 export type { ReplicaState } from './transactions/replica-state.ts';
+export { zxidIn } from './transactions/transaction-bytes.ts';
 export type { SessionEphemerals } from './tree/memory/owned-nodes.ts';
 export { type NodeId, noNode, rootNode, Tree } from './tree/tree.ts';
 export { NodeKind } from './tree/znodes/ephemeral-type.ts';

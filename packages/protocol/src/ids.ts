@@ -46,7 +46,9 @@ export function makeZxid(epoch: number, counter: number): Zxid {
 
 /** Formats a zxid like ZooKeeper: `0x` and lower-case hexadecimal digits. */
 export function formatZxid(zxid: number): string {
-  return zxid < 0 ? `-0x${(-zxid).toString(16)}` : `0x${zxid.toString(16)}`;
+  if (zxid < 0) return `-${formatZxid(-zxid)}`;
+  // V8 formats two halves much faster than one number above 2^32.
+  return formatLong(Math.floor(zxid / 2 ** 32), zxid | 0);
 }
 
 /**

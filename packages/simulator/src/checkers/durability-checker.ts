@@ -115,7 +115,13 @@ function readOn(before: DurableEnd, content: Uint8Array): DurableEnd {
     logZxid = view.getInt32(at) * 2 ** 32 + view.getUint32(at + 4);
     offset = next;
   }
-  return { ...before, zxid: Math.max(before.zxid, logZxid), offset, logZxid };
+  return {
+    disk: before.disk,
+    log: before.log,
+    zxid: Math.max(before.zxid, logZxid),
+    offset,
+    logZxid,
+  };
 }
 
 /** Where the zxid stands in a record's body, and what ends the body. */

@@ -45,7 +45,7 @@ export interface ModelVersion {
   readonly body: unknown;
   /** Sessions alive after it. */
   readonly sessions: ReadonlySet<string>;
-  /** Sessions that ever ended. */
+  /** The request behind it; null when there was none. */
   readonly write: ModelWrite | null;
   /** When its client sent it; 0 for what no client has asked for. */
   readonly sentMs: number;
@@ -182,7 +182,7 @@ export class ModelHistory {
       ofSession = new Map();
       this.#sent.set(session, ofSession);
     }
-    ofSession.set(cxid, { ...sent, afterZxid: this.last.zxid });
+    ofSession.set(cxid, { afterZxid: this.last.zxid, ...sent });
   }
 
   /**
@@ -224,7 +224,7 @@ export class ModelHistory {
     } else if (type === OpCode.closeSession) version = this.#closeSession(before, header, session);
     else if (session === noSession) version = this.#byItself(before, header, reader);
     else version = this.#write(before, header, session, reader);
-    const tree = withQuotas(version.tree);
+    const tree = version.tree === before.tree ? before.tree : withQuotas(version.tree);
     if (tree !== version.tree) version = { ...version, tree };
     this.#versions.push(version);
     this.#byZxid.set(zxid, version);
@@ -296,8 +296,9 @@ export class ModelHistory {
       this.#checkInProgress(txnErr, zxid, sent);
       return { ...unchanged(before, header, session), err: txnErr, write, sentMs };
     }
-    if (isError)
+    if (refusals.has(txnErr)) {
       this.#checkRefusal(txnErr, before, sent, `${formatZxid(zxid)}, ${session} #${cxid}`);
+    }
     const isTooMuch =
       (sent.isGreedy && txnErr === ErrorCode.marshallingError) ||
       (this.mayThrottle && txnErr === ErrorCode.throttledOp);
@@ -394,7 +395,8 @@ export class ModelHistory {
 
 function unchanged(before: ModelVersion, header: TxnHeader, session: string): ModelVersion {
   return {
-    ...before,
+    tree: before.tree,
+    sessions: before.sessions,
     zxid: header.zxid,
     header,
     session,

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { noNode, type Replica } from '@meerkat/engine';
 import { formatZxid, JuteReader, JuteWriter, readStat } from '@meerkat/protocol';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
-import { sessionName } from '../model/describe-reply.ts';
+import { describeStat, sessionName } from '../model/describe-reply.ts';
 import { isSameMembersText } from '../model/model-members.ts';
 import { configPath } from '../model/model-reconfig.ts';
 import { type ModelTree, statOf } from '../model/model-tree.ts';
@@ -53,6 +53,7 @@ type EngineTree = Replica['state']['tree'];
 
 function compareTrees(at: string, tree: EngineTree, model: ModelTree): void {
   const writer = new JuteWriter();
+  const reader = new JuteReader();
   const aclsInUse = new Set<number>();
   for (const [path, node] of model) {
     const id = tree.znodes.findString(path);
@@ -71,12 +72,9 @@ function compareTrees(at: string, tree: EngineTree, model: ModelTree): void {
       continue;
     }
     tree.encoder.writeStat(writer.clear(), id);
-    const { ephemeralOwnerHi, ephemeralOwnerLo, ...rest } = readStat(
-      new JuteReader(writer.bytes, 0, writer.length),
-    );
-    const owner = sessionName(ephemeralOwnerHi, ephemeralOwnerLo);
-    const found = { data: text, acl: tree.acls.get(tree.znodes.aclId(id)), ...rest, owner };
-    const expected = { data: node.data, acl: node.acl, ...statOf(model, path) };
+    const stat = describeStat(readStat(reader.reset(writer.bytes, 0, writer.length)));
+    const found = { data: text, acl: tree.acls.get(tree.znodes.aclId(id)), stat };
+    const expected = { data: node.data, acl: node.acl, stat: statOf(model, path) };
     demand(isDeepStrictEqual(found, expected), 'trees agree', () => {
       return `${at}: ${path} is\n  ${JSON.stringify(found)}, the model says\n  ${JSON.stringify(expected)}`;
     });

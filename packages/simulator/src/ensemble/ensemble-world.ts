@@ -3,8 +3,8 @@
  * subclass controls the faults, at random or from a script.
  */
 import type { HostPort } from '@meerkat/client';
-import type { RoleDetail } from '@meerkat/engine';
-import { formatZxid, JuteReader, readTxnHeader } from '@meerkat/protocol';
+import { type RoleDetail, zxidIn } from '@meerkat/engine';
+import { formatZxid } from '@meerkat/protocol';
 import { AgreedHistory } from '../checkers/agreed-history.ts';
 import { Configurations } from '../checkers/configurations.ts';
 import type { CheckerHost, ConnectionChecker } from '../checkers/connection-checker.ts';
@@ -322,7 +322,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
   }
 
   #applied(member: EnsembleMember, bytes: Uint8Array, before: number): void {
-    const { zxid } = readTxnHeader(new JuteReader(bytes));
+    const zxid = zxidIn(bytes, 0);
     this.#recovery.onApplied(member, this.nowMs());
     // A repeated transaction: a fuzzy snapshot had it already.
     if (zxid <= before) return;

@@ -66,6 +66,8 @@ function runWorker(
   return new Promise((resolve, reject) => {
     const worker = new Worker(new URL('./seed-worker.js', import.meta.url), {
       workerData: overrides,
+      // Most objects of a seed then die before they are copied or promoted.
+      resourceLimits: { maxYoungGenerationSizeMb: 192 },
     });
     let current: number | null = null;
     const startNext = (): void => {

@@ -242,7 +242,7 @@ export class EnsembleMember {
     this.#peers = peers;
     this.#pauses = [];
     this.isPurging = false;
-    this.#lieInWait(process, peers);
+    this.#interceptOperations(process, peers);
     const replica = this.#newReplica(process, peers, network);
     this.#replica = replica;
     this.#tap(replica);
@@ -437,7 +437,7 @@ export class EnsembleMember {
   }
 
   /** Counts its orders to disk and network, for the faults. */
-  #lieInWait(process: ProcessClock, peers: SimulatedPeerNetwork): void {
+  #interceptOperations(process: ProcessClock, peers: SimulatedPeerNetwork): void {
     peers.beforeSend = () => this.#countDownToCrash();
     this.disk.process = process;
     this.disk.delayMs = (path) => this.#delayMs(path);

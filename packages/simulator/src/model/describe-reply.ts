@@ -11,21 +11,23 @@ export function describeReply(request: ModelRead | ModelWrite, reply: Reply): un
   switch (request.kind) {
     case 'create': {
       const path = body.readString();
-      return request.type === OpCode.create ? { path } : { path, stat: describe(readStat(body)) };
+      return request.type === OpCode.create
+        ? { path }
+        : { path, stat: describeStat(readStat(body)) };
     }
     case 'setData':
     case 'setAcl':
     case 'exists':
-      return { stat: describe(readStat(body)) };
+      return { stat: describeStat(readStat(body)) };
     case 'getData':
     case 'reconfig':
-      return { data: readText(body), stat: describe(readStat(body)) };
+      return { data: readText(body), stat: describeStat(readStat(body)) };
     case 'getChildren':
       return { children: readStrings(body) };
     case 'getChildren2':
-      return { children: readStrings(body), stat: describe(readStat(body)) };
+      return { children: readStrings(body), stat: describeStat(readStat(body)) };
     case 'getAcl':
-      return { acl: readAcls(body), stat: describe(readStat(body)) };
+      return { acl: readAcls(body), stat: describeStat(readStat(body)) };
     case 'getAllChildrenNumber':
       return { count: body.readInt() };
     case 'getEphemerals':
@@ -38,7 +40,7 @@ export function describeReply(request: ModelRead | ModelWrite, reply: Reply): un
     case 'multiRead':
       return {
         results: readMultiResults(reply).map(({ stat, ...rest }) =>
-          stat === undefined ? rest : { ...rest, stat: describe(stat) },
+          stat === undefined ? rest : { stat: describeStat(stat), ...rest },
         ),
       };
     default:
@@ -47,8 +49,21 @@ export function describeReply(request: ModelRead | ModelWrite, reply: Reply): un
   }
 }
 
-function describe({ ephemeralOwnerHi, ephemeralOwnerLo, ...rest }: Stat): unknown {
-  return { ...rest, owner: sessionName(ephemeralOwnerHi, ephemeralOwnerLo) };
+/** Returns a Stat in the form of the model. */
+export function describeStat(stat: Stat): Record<string, unknown> {
+  return {
+    czxid: stat.czxid,
+    mzxid: stat.mzxid,
+    ctime: stat.ctime,
+    mtime: stat.mtime,
+    version: stat.version,
+    cversion: stat.cversion,
+    aversion: stat.aversion,
+    owner: sessionName(stat.ephemeralOwnerHi, stat.ephemeralOwnerLo),
+    dataLength: stat.dataLength,
+    numChildren: stat.numChildren,
+    pzxid: stat.pzxid,
+  };
 }
 
 /** How the model names a session; '' for none. */

@@ -10,7 +10,7 @@ export function withQuotas(tree: ModelTree): ModelTree {
   if ((tree.get(quotaPath)?.created ?? 0) === 0) return tree;
   let after: Map<string, ModelNode> | null = null;
   for (const [path, node] of tree) {
-    if (!path.startsWith(`${quotaPath}/`) || !path.endsWith(statsName)) continue;
+    if (!path.endsWith(statsName) || !path.startsWith(`${quotaPath}/`)) continue;
     const folder = path.slice(0, -statsName.length);
     if (!tree.has(`${folder}${limitsName}`)) continue;
     const data = sumUp(tree, folder.slice(quotaPath.length));
@@ -22,10 +22,11 @@ export function withQuotas(tree: ModelTree): ModelTree {
 }
 
 function sumUp(tree: ModelTree, subject: string): string {
+  const prefix = `${subject}/`;
   let count = 0;
   let bytes = 0;
   for (const [path, { data }] of tree) {
-    if (path !== subject && !path.startsWith(`${subject}/`)) continue;
+    if (path !== subject && !path.startsWith(prefix)) continue;
     count += 1;
     bytes += Buffer.byteLength(data ?? '');
   }

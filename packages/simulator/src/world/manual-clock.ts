@@ -31,7 +31,7 @@ export class ManualClock implements Clock {
   }
 
   cancelTimer(handle: number): void {
-    const index = this.#due.findIndex((action) => action.handle === handle);
+    const index = this.#due.findLastIndex((action) => action.handle === handle);
     if (index >= 0) this.#due.splice(index, 1);
   }
 

@@ -67,7 +67,7 @@ export class ProcessClock implements Clock {
    * once it is stopped.
    */
   after(delayMs: number, action: () => void): number {
-    const handle = this.#clock.after(delayMs, () => this.#run({ handle, action }));
+    const handle = this.#clock.after(delayMs, () => this.#run(handle, action));
     return handle;
   }
 
@@ -91,13 +91,13 @@ export class ProcessClock implements Clock {
     this.#isStopped = true;
   }
 
-  #run(due: Postponed): void {
+  #run(handle: number, action: () => void): void {
     if (this.#isStopped) return;
     if (this.#postponed.length > 0 || this.#stillMs > 0) {
-      this.#postponed.push(due);
+      this.#postponed.push({ handle, action });
       if (this.#postponed.length === 1) this.#wakeIn(this.#stillMs);
     } else {
-      due.action();
+      action();
     }
   }
 

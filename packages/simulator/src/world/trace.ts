@@ -5,11 +5,11 @@ import type { ManualClock } from './manual-clock.ts';
  * were the same.
  */
 export class Trace {
-  /** The latest lines, the last one last. */
-  readonly lines: string[] = [];
   /** Called with every line. */
-  onLine: (line: string) => void = () => {};
+  onLine: ((line: string) => void) | null = null;
   readonly #clock: ManualClock;
+  /** The latest events. Most are never read, so they are formatted on demand. */
+  readonly #events: TraceEvent[] = [];
   #hash = 0x811c9dc5;
   #count = 0;
 
@@ -22,16 +22,31 @@ export class Trace {
     return `${this.#count}-${(this.#hash >>> 0).toString(16).padStart(8, '0')}`;
   }
 
+  /** The latest lines, oldest first. */
+  get lines(): string[] {
+    return this.#events.map(lineOf);
+  }
+
   logEvent(text: string): void {
-    const line = `${(this.#clock.monotonicMs() / 1000).toFixed(3)} ${text}`;
-    let hash = this.#hash;
-    for (let i = 0; i < line.length; i++) hash = Math.imul(hash ^ line.charCodeAt(i), 0x01000193);
+    const event = { timeMs: this.#clock.monotonicMs(), text };
+    let hash = Math.imul(this.#hash ^ event.timeMs, fnvPrime);
+    for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), fnvPrime);
     this.#hash = hash;
     this.#count += 1;
-    this.lines.push(line);
-    if (this.lines.length > linesKept * 2) this.lines.splice(0, linesKept);
-    this.onLine(line);
+    this.#events.push(event);
+    if (this.#events.length > linesKept * 2) this.#events.splice(0, linesKept);
+    this.onLine?.(lineOf(event));
   }
 }
 
+interface TraceEvent {
+  readonly timeMs: number;
+  readonly text: string;
+}
+
+function lineOf({ timeMs, text }: TraceEvent): string {
+  return `${(timeMs / 1000).toFixed(3)} ${text}`;
+}
+
+const fnvPrime = 0x01000193;
 const linesKept = 2000;

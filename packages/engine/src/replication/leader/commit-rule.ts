@@ -36,11 +36,18 @@ export function agreedRound(answered: ReadonlyMap<number, number>, view: QuorumV
 
 /** Returns the largest number that a quorum of the view has reached. */
 function newestOf(acked: ReadonlyMap<number, number>, view: QuorumView): number {
-  const candidates = [...new Set(acked.values())].sort((a, b) => b - a);
-  for (const number of candidates) {
-    const tracker = view.newTracker();
-    for (const [sid, last] of acked) if (last >= number) tracker.addAck(sid);
+  const tracker = view.newTracker();
+  let number = largestBelow(acked, Number.POSITIVE_INFINITY);
+  for (; number !== -1; number = largestBelow(acked, number)) {
+    for (const [sid, last] of acked) if (last === number) tracker.addAck(sid);
     if (tracker.hasAllQuorums()) return number;
   }
   return -1;
+}
+
+/** Returns -1 when no number is below the bound. */
+function largestBelow(acked: ReadonlyMap<number, number>, bound: number): number {
+  let largest = -1;
+  for (const last of acked.values()) if (last < bound && last > largest) largest = last;
+  return largest;
 }

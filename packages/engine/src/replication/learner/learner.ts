@@ -72,7 +72,7 @@ export class Learner
   readonly #connector: LeaderConnector;
   readonly #reader: PacketReader;
   readonly #data = new JuteReader();
-  readonly #outbox: JuteWriter = new JuteWriter(64 * 1024);
+  readonly #outbox: JuteWriter = new JuteWriter(4096);
   readonly #forwardedWrites: ForwardedWrites;
   readonly #takeover: HistoryTakeover;
   readonly #membership: LearnerMembership;

@@ -205,7 +205,7 @@ export class PacketReader {
     const more = end - start;
     if (this.#keptEnd + more > this.#kept.length) {
       const kept = this.keptBytes;
-      const room = Math.max(2 * (kept + more), keptBytesIdle);
+      const room = Math.max(2 * (kept + more), keptBytesMin);
       const target = kept + more <= this.#kept.length / 2 ? this.#kept : new Uint8Array(room);
       target.set(this.#kept.subarray(this.#keptStart, this.#keptEnd));
       this.#kept = target;
@@ -223,3 +223,5 @@ const none = new Uint8Array(0);
 const tooLong = -2;
 /** Buffer size that is kept while no packet is incomplete. */
 const keptBytesIdle = 64 * 1024;
+/** Size of the first buffer for an incomplete packet. */
+const keptBytesMin = 4096;

@@ -6,7 +6,7 @@ import { fileHeaderBytes, writeLogHeader } from './log-format.ts';
  * parts of a limited size. There is room for a file header in front of the first record.
  */
 export class LogGroup {
-  readonly writer: JuteWriter = new JuteWriter(64 * 1024);
+  readonly writer: JuteWriter = new JuteWriter(4096);
   /** Number of records that are not written yet. */
   count = 0;
 

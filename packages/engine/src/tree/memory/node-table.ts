@@ -150,7 +150,7 @@ export class NodeTable {
     let page = this.#sidePages[id >>> pageShift] as Int32Array;
     if (page === noSidePage) {
       if (value === 0) return;
-      page = new Int32Array(pageRows << 2);
+      page = new Int32Array(Math.min(this.#end, pageRows) << 2);
       this.#sidePages[id >>> pageShift] = page;
     }
     page[((id & pageMask) << 2) + field] = value;
@@ -158,9 +158,9 @@ export class NodeTable {
 
   #grow(): void {
     if (this.#end < pageRows) {
-      const first = new Int32Array(this.#end * 2 * rowInts);
-      first.set(this.pages[0] as Int32Array);
-      this.pages[0] = first;
+      const side = this.#sidePages[0] as Int32Array;
+      this.pages[0] = doubled(this.pages[0] as Int32Array);
+      if (side !== noSidePage) this.#sidePages[0] = doubled(side);
       this.#end *= 2;
       return;
     }
@@ -246,6 +246,12 @@ const sideOwnerLo = 1;
 const sideNext = 2;
 const sidePrevious = 3;
 const noSidePage = new Int32Array(0);
+
+function doubled(page: Int32Array): Int32Array {
+  const larger = new Int32Array(page.length * 2);
+  larger.set(page);
+  return larger;
+}
 
 function rowStart(id: NodeId): number {
   return (id & pageMask) * rowInts;
