@@ -232,7 +232,7 @@ test('a snapshot that never ends is given up after a time', () => {
   }
   const said = ensemble.takeLines().filter((line) => /^[12]: looking/.test(line));
   assert.ok(
-    said.some((line) => line.includes('snapshotEndless')),
+    said.some((line) => line.includes('snapshotTooLarge')),
     said.join('\n'),
   );
 });

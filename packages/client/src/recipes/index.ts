@@ -80,7 +80,7 @@ export {
   type CreateParentsOptions,
   createParents,
   createProtected,
-  deleteSurely,
+  deleteGuaranteed,
   type ProtectedCreateOptions,
 } from './primitives/znodes.ts';
 export { SimpleQueue, type SimpleQueueOptions } from './queues/simple-queue.ts';

@@ -400,7 +400,7 @@ export const functions: Readonly<Record<string, Arguments>> = {
   open: ({ server }) => ['one:1', { ports: server.ports() }],
   createParents: ({ zk, own }) => [zk, `${own}/a/b`],
   createProtected: ({ zk, own }) => [zk, `${own}/job-`],
-  deleteSurely: ({ zk, own }) => [zk, own],
+  deleteGuaranteed: ({ zk, own }) => [zk, own],
   serviceNames: ({ zk, own }) => [zk, own],
 };
 

@@ -136,7 +136,7 @@ export async function withTimeLimit<T, Options extends RequestOptions>(
  * Deletes a znode and tries again after lost connections. Succeeds when the znode does not exist,
  * or when the session has ended, which deletes ephemeral znodes.
  */
-export async function deleteSurely(
+export async function deleteGuaranteed(
   zk: Connection & { delete(path: string): Promise<void> },
   path: string,
 ): Promise<void> {
@@ -196,5 +196,5 @@ async function deleteOrphan(zk: CreateAccess, parent: string, prefix: string): P
     prefix,
     new Error('the outcome of the create is unknown'),
   );
-  if (path !== null) await deleteSurely(zk, path);
+  if (path !== null) await deleteGuaranteed(zk, path);
 }

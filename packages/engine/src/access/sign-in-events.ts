@@ -5,7 +5,9 @@ import type { AuthClient } from './auth-provider.ts';
 export interface SignInEvents {
   /** A connection has gained an identity. Show it only through `userName`. */
   onSignIn(client: SessionClient, id: Id, isSuperuser: boolean): void;
-  /** A connection has failed to gain an identity. `scheme` is null if the server has no such one. */
+  /**
+   * A connection has failed to gain an identity. `scheme` is null if the server has no such one.
+   */
   onSignInFailed(client: SessionClient, scheme: string | null, reason: string): void;
 }
 

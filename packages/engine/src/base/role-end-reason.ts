@@ -23,7 +23,7 @@ export type LearnerEndReason =
   /** The zxid of a TRUNC or SNAP packet is not one that this member can go to. */
   | { readonly code: 'syncInvalid'; readonly sync: 'TRUNC' | 'SNAP'; readonly zxid: number }
   /** The snapshot is larger, or takes longer, than the limits allow. */
-  | { readonly code: 'snapshotEndless'; readonly leader: number }
+  | { readonly code: 'snapshotTooLarge'; readonly leader: number }
   /** The leader sent a DIFF, and this member's own log or snapshots are damaged. */
   | { readonly code: 'historyDamaged' }
   /** After a TRUNC to `zxid` the tree differs from the leader's. */

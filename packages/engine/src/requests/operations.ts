@@ -3,8 +3,8 @@
  * counters and the four-letter words read from it what kind of request they have.
  *
  * A new code in `OpCode` does not compile without a row here. A new write needs a `TransactionCode`
- * as well, and then a case wherever transactions are prepared, checked and applied. See "How to add
- * an operation" in CONTRIBUTING.md.
+ * as well, and then a case wherever transactions are prepared, checked and applied. See "Add a
+ * write" in CONTRIBUTING.md.
  */
 import { OpCode } from '@meerkat/protocol';
 import type { TransactionCode } from '../transactions/transaction-codes.ts';
@@ -29,7 +29,7 @@ interface Operation {
   /** Runs although the server is busy (`RequestThrottler`). */
   readonly isUnthrottled?: true;
   /**
-   * Takes longer the longer it is, or the more there is to answer. It changes no znode, so it can
+   * Its cost grows with the size of the request or of the reply. It changes no znode, so it can
    * wait for another turn.
    */
   readonly isLong?: true;
@@ -102,7 +102,7 @@ const operations: {
 };
 
 const codeMin = OpCode.closeSession;
-const codeEnd = OpCode.whoAmI + 1;
+const codeEnd = Math.max(...Object.values(OpCode)) + 1;
 const writeFlag = 1;
 const longFlag = 2;
 const unthrottledFlag = 4;

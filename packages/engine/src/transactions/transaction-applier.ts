@@ -280,7 +280,7 @@ export class TransactionApplier {
     const first = reader.position;
     let failed = false;
     for (let i = 0; i < count; i++) {
-      failed ||= reader.readInt() === OpCode.error;
+      failed = reader.readInt() === OpCode.error || failed;
       reader.skipBuffer();
     }
     reader.position = first;

@@ -31,7 +31,7 @@ const texts: {
   epochInvalid: ({ epoch }) => `the leader's epoch ${epoch} is out of range`,
   syncInvalid: ({ sync, zxid }) =>
     `the leader sent ${sync} with zxid ${formatZxid(zxid)}, which is not valid for this server`,
-  snapshotEndless: ({ leader }) =>
+  snapshotTooLarge: ({ leader }) =>
     `the snapshot from the leader, server ${leader}, is larger or takes longer than allowed`,
   historyDamaged: () =>
     'the leader sent only the latest transactions, but the data of this server is damaged: it will ask for a snapshot',

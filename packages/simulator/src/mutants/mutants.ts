@@ -188,7 +188,7 @@ export const mutants: readonly Mutant[] = [
     fault: 'a multi that fails leaves what came before its error',
     package: 'engine',
     file: 'transactions/transaction-applier.js',
-    find: 'failed ||= reader.readInt() === OpCode.error;',
+    find: 'failed = reader.readInt() === OpCode.error || failed;',
     replace: 'reader.readInt();',
   },
   {

@@ -60,7 +60,7 @@ export const rareStateMutants: readonly Mutant[] = [
     name: 'last-identity-counts',
     fault: 'a client that logs in again loses the identity that it had',
     package: 'engine',
-    file: 'requests/authenticate.js',
+    file: 'authentication/authenticate.js',
     find: 'connection.authIds = [...authIds, id];',
     replace: 'connection.authIds = [id];',
   },

@@ -10,7 +10,7 @@ import {
   waitForWatch,
   withTimeout,
 } from '../primitives/waiting.ts';
-import { createIfMissing, createProtected, deleteSurely, uuid } from '../primitives/znodes.ts';
+import { createIfMissing, createProtected, deleteGuaranteed, uuid } from '../primitives/znodes.ts';
 
 /** Options of `DoubleBarrier`. */
 export interface DoubleBarrierOptions {
@@ -82,7 +82,7 @@ export class DoubleBarrier {
         try {
           await this.#waitUntilReady(acl, signal);
         } catch (error) {
-          deleteSurely(this.#zk, own).catch(() => {});
+          deleteGuaranteed(this.#zk, own).catch(() => {});
           throw error;
         }
       },
@@ -103,7 +103,7 @@ export class DoubleBarrier {
         while (await this.#waitForOthers(signal)) {
           // A process has left, possibly this one: read the members again.
         }
-        await deleteSurely(this.#zk, this.#readyPath);
+        await deleteGuaranteed(this.#zk, this.#readyPath);
       },
     );
   }
@@ -147,10 +147,10 @@ export class DoubleBarrier {
     const isFirst = names[0] === this.#name;
     if (isFirst && names.length === 1) {
       // Another process may have entered in the meantime.
-      await deleteSurely(this.#zk, own);
+      await deleteGuaranteed(this.#zk, own);
       return true;
     }
-    if (isIn && !isFirst) await deleteSurely(this.#zk, own);
+    if (isIn && !isFirst) await deleteGuaranteed(this.#zk, own);
     const path = childPath(this.path, (isFirst ? names.at(-1) : names[0]) as string);
     const read = async (watch: () => void): Promise<boolean> => {
       try {

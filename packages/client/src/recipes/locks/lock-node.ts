@@ -14,7 +14,7 @@ import {
   untilWritable,
   waitForWatch,
 } from '../primitives/waiting.ts';
-import { createProtected, deleteSurely } from '../primitives/znodes.ts';
+import { createProtected, deleteGuaranteed } from '../primitives/znodes.ts';
 
 /** Name and contents of a new lock node. */
 export interface LockNodeOptions {
@@ -143,7 +143,7 @@ export class LockNode {
   /** Leaves the queue. Resolves when the znode is deleted. */
   async delete(): Promise<void> {
     this.markReleased();
-    await deleteSurely(this.#zk, this.path);
+    await deleteGuaranteed(this.#zk, this.path);
   }
 
   /** Leaves the queue without waiting, for callers that have an error to report. */

@@ -8,7 +8,7 @@ import { protectedCreate } from '../../znodes/protected-create.ts';
 import { isSessionEnded, isUnanswered, untilAnswered } from './waiting.ts';
 
 export { type CreateParentsOptions, createParents } from '../../znodes/create-parents.ts';
-export { deleteSurely, protectionPrefix, uuid } from '../../znodes/protected-create.ts';
+export { deleteGuaranteed, protectionPrefix, uuid } from '../../znodes/protected-create.ts';
 
 /** Options of `createProtected`. */
 export interface ProtectedCreateOptions {

@@ -10,7 +10,7 @@ import {
   waitForWatch,
   withTimeout,
 } from '../primitives/waiting.ts';
-import { createParents, deleteSurely, uuid } from '../primitives/znodes.ts';
+import { createParents, deleteGuaranteed, uuid } from '../primitives/znodes.ts';
 import {
   beginOperations,
   coordinatorName,
@@ -160,7 +160,7 @@ export class TransactionCoordinator {
    * deleted.
    */
   async #acknowledge(path: string): Promise<void> {
-    await deleteSurely(this.#zk, childPath(path, coordinatorName));
+    await deleteGuaranteed(this.#zk, childPath(path, coordinatorName));
     await deleteIfFinished(this.#zk, path);
   }
 

@@ -237,7 +237,7 @@ export class LearnerHandler implements PacketReceiver {
         return this.#events.onSynced(this);
       case LearnerStage.synced:
       case LearnerStage.serving:
-        return this.#takePacket(packet);
+        return this.#handlePacket(packet);
       default:
         return this.#refuse(packet, 'silence');
     }
@@ -370,7 +370,7 @@ export class LearnerHandler implements PacketReceiver {
     this.#events.onEpochAccepted(this, currentEpoch);
   }
 
-  #takePacket(packet: ReceivedPacket): void {
+  #handlePacket(packet: ReceivedPacket): void {
     const reader = dataReader(packet, this.#data);
     switch (packet.type) {
       case PacketType.ack:

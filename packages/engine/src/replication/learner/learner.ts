@@ -3,7 +3,7 @@
  * It takes over the leader's history (`history-takeover.ts`), then takes part in the broadcast
  * (`learner-broadcast.ts`).
  *
- * Owns the connection to the leader, and the order that keeps promises: received data is durable
+ * Owns the connection to the leader, and the order of durability: received data is durable
  * before it is acknowledged; the epoch is written once its whole history is durable; only then is
  * NEWLEADER acknowledged [ZOOKEEPER-3911, 4643, 4646, 4785].
  */
@@ -219,7 +219,7 @@ export class Learner
     const isSettled = this.#phase === 'synced' || this.#phase === 'serving';
     const ticks = isSettled ? ensemble.syncLimitTicks : ensemble.initLimitTicks;
     if (this.#takeover.isOverLimit) {
-      return this.disconnect({ code: 'snapshotEndless', leader: this.#leader });
+      return this.disconnect({ code: 'snapshotTooLarge', leader: this.#leader });
     }
     // While its own disk works, this member reads nothing from the leader.
     const isBusy = this.#takeover.isDiskBusy || this.#phase === 'persisting';
@@ -254,7 +254,7 @@ export class Learner
       case 'syncing':
       case 'synced':
       case 'serving':
-        return this.#takePacket(packet);
+        return this.#handlePacket(packet);
       default:
         return this.refuse(packet);
     }
@@ -345,7 +345,7 @@ export class Learner
     if (!this.#takeover.begin(packet, ownZxid, this.#epoch)) this.refuse(packet);
   }
 
-  #takePacket(packet: ReceivedPacket): void {
+  #handlePacket(packet: ReceivedPacket): void {
     switch (packet.type) {
       case PacketType.proposal:
         if (this.#phase === 'serving') this.#context.counters.proposalsReceived++;

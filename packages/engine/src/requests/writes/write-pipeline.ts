@@ -96,13 +96,13 @@ export class WritePipeline implements WriteRoute {
     log: TransactionSink,
     applier: TransactionApplier,
     replies: ReplySink,
-    tap: ProposalListener | null = null,
+    proposals: ProposalListener | null = null,
   ) {
     const ensemble = state.config.ensemble ?? defaultEnsembleConfig;
     this.#ended = new EndedSessions(ensemble.limits.endedSessionsMax);
     this.#outstandingBytesMax = ensemble.limits.outstandingBytesMax;
-    this.#proposals = tap;
-    this.preparesSyncs = tap !== null;
+    this.#proposals = proposals;
+    this.preparesSyncs = proposals !== null;
     this.#state = state;
     this.#log = log;
     this.#applier = applier;
@@ -136,7 +136,7 @@ export class WritePipeline implements WriteRoute {
    *
    * @param reader positioned at the record
    * @param wallMs time of the transaction, ms since 1970
-   * @param settled the error, when it is known already
+   * @param knownError the error, when it is known already
    * @returns its sequence number among the pending transactions
    * @throws JuteError when the request does not decode; nothing has changed then
    */
@@ -144,7 +144,7 @@ export class WritePipeline implements WriteRoute {
     request: WriteRequest,
     reader: JuteReader,
     wallMs: number,
-    settled: ErrorCode = ErrorCode.ok,
+    knownError: ErrorCode = ErrorCode.ok,
   ): number {
     if (request.type === OpCode.sync) return this.#prepareSync(request, reader);
     const zxid = (this.lastZxid + 1) as Zxid;
@@ -167,7 +167,7 @@ export class WritePipeline implements WriteRoute {
     writer.writeLongFromDouble(wallMs);
     const typeAt = writer.reserve(4);
     writer.view.setInt32(typeAt, request.type);
-    const sessionError = settled === ErrorCode.ok ? this.#checkSession(request) : settled;
+    const sessionError = knownError === ErrorCode.ok ? this.#checkSession(request) : knownError;
     const error =
       sessionError === ErrorCode.ok
         ? this.#prepareRecord(request.type as TransactionCode, start)
@@ -277,7 +277,7 @@ export class WritePipeline implements WriteRoute {
    * are applied.
    */
   #prepareSync(request: WriteRequest, reader: JuteReader): number {
-    assert(this.#proposals !== null, 'a standalone server has no pending revalidations');
+    assert(this.#proposals !== null, 'a standalone server has no pending syncs');
     const path = reader.readNullableString();
     this.#syncs.add(path, this.#proposals.requestRound());
     return this.#enqueue(request);
@@ -291,8 +291,8 @@ export class WritePipeline implements WriteRoute {
     }
   }
 
-  #onSessionEnding([sessionHi, sessionLo]: SessionId, isUntold: boolean): void {
-    if (isUntold) this.#replies.onSessionEnding(sessionHi, sessionLo);
+  #onSessionEnding([sessionHi, sessionLo]: SessionId, notifiesClient: boolean): void {
+    if (notifiesClient) this.#replies.onSessionEnding(sessionHi, sessionLo);
     if (this.#hasLocalSessions) this.#ended.add(sessionHi, sessionLo);
   }
 
@@ -301,7 +301,7 @@ export class WritePipeline implements WriteRoute {
   }
 
   /**
-   * Checks that the session lives and has not moved to another member since the request
+   * Checks that the session is open and has not moved to another member since the request
    * (`SessionTrackerImpl.checkSession`).
    */
   #checkSession(request: WriteRequest): ErrorCode {

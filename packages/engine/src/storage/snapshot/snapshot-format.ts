@@ -16,7 +16,7 @@
  * The last two sections depend on settings of the writer, and Java's reader looks for what its own
  * settings say; ours looks at what is there. The zxid in the file name is the last transaction that
  * was applied before the walk over the tree began; what was applied during the walk is partly in
- * the file, and the log from that zxid on makes it whole.
+ * the file, and the log from that zxid on makes it consistent.
  */
 import type { JuteReader, JuteWriter, Zxid } from '@meerkat/protocol';
 

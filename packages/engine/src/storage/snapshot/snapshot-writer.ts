@@ -118,7 +118,7 @@ export class SnapshotWriter implements TimerListener {
     // Data that accumulates in the system's cache delays the next sync of the log.
     const sync = run.unsyncedBytes >= unsyncedBytesMax;
     if (sync) run.unsyncedBytes = 0;
-    run.restMs = Math.max(1, Math.ceil(restPerSlice * (this.#clock.monotonicMs() - startMs)));
+    run.restMs = Math.max(1, Math.ceil(pauseFactor * (this.#clock.monotonicMs() - startMs)));
     run.file.write(this.#slice.bytes, 0, length, start, sync, this.#onSliceWritten);
   }
 
@@ -247,7 +247,7 @@ export interface WrittenSnapshot {
  * Length of a pause, in slices. When many znodes are created, a snapshot is being written most of
  * the time.
  */
-const restPerSlice = 3;
+const pauseFactor = 3;
 
 /** Initial buffer size for a slice. */
 const firstSliceBytes = 16 * 1024;
@@ -256,7 +256,7 @@ const firstSliceBytes = 16 * 1024;
 const unsyncedBytesMax = 8 * 1024 * 1024;
 
 /** Number of znodes between two readings of the clock. */
-const nodesPerLook = 32;
+const nodesPerClockCheck = 32;
 
 /** A snapshot that is being written. */
 class SnapshotRun {
@@ -306,7 +306,7 @@ class SnapshotRun {
   ): void {
     let more = true;
     for (let looked = 0; more && writer.length < options.sliceBytes; looked++) {
-      if (looked % nodesPerLook === nodesPerLook - 1) {
+      if (looked % nodesPerClockCheck === nodesPerClockCheck - 1) {
         if (clock.monotonicMs() - startMs >= options.sliceMs) break;
       }
       more = this.cursor.writeNext(writer);

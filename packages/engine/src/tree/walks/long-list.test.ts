@@ -84,7 +84,7 @@ test('a list whose znodes are all deleted is empty, and can be collected again',
   assert.equal(list.collect(50), false);
   while (folder.names.length > 0) folder.remove(folder.names.length - 1);
   assert.equal(list.collect(0), true);
-  assert.equal(list.isWorn, true);
+  assert.equal(list.isMostlyDeleted, true);
   folder.create(...names);
   assert.equal(list.collect(100), true);
   const [expected, found] = [new JuteWriter(), new JuteWriter()];

@@ -25,8 +25,8 @@ export class LongList {
    * Offsets of the names of deleted children. The length of such a name is stored as its
    * complement.
    */
-  readonly #gone: number[] = [];
-  #goneBytes = 0;
+  readonly #deletedOffsets: number[] = [];
+  #deletedBytes = 0;
   /** Offset and creation zxid of every `markSpacing`th name. */
   readonly #marks: { readonly offset: number; readonly czxid: number }[] = [];
   #untilMark = 0;
@@ -44,8 +44,8 @@ export class LongList {
   }
 
   /** Whether more than half of the list belongs to deleted children. */
-  get isWorn(): boolean {
-    return this.#goneBytes * 2 > this.#names.length;
+  get isMostlyDeleted(): boolean {
+    return this.#deletedBytes * 2 > this.#names.length;
   }
 
   /**
@@ -72,8 +72,8 @@ export class LongList {
     const { view } = this.#names;
     const length = view.getInt32(offset);
     view.setInt32(offset, ~length);
-    this.#gone.push(offset);
-    this.#goneBytes += 4 + length;
+    this.#deletedOffsets.push(offset);
+    this.#deletedBytes += 4 + length;
     this.#count--;
     if (child === this.#last) this.#last = znodes.nextSibling(child);
   }
@@ -84,9 +84,9 @@ export class LongList {
     const count = this.#znodes.childCount(this.parent);
     assert(this.#count === count, 'a list that is written is complete', this.#count, count);
     reply.writeInt(count);
-    this.#gone.sort((a, b) => a - b);
+    this.#deletedOffsets.sort((a, b) => a - b);
     let from = 0;
-    for (const offset of this.#gone) {
+    for (const offset of this.#deletedOffsets) {
       reply.writeBytes(bytes, from, offset);
       from = offset + 4 + ~view.getInt32(offset);
     }

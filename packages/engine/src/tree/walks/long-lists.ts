@@ -50,7 +50,7 @@ export class LongLists {
 
   #open(node: NodeId, nowMs: number): LongList {
     const known = this.#lists.get(node);
-    if (known !== undefined && !known.list.isClosed && !known.list.isWorn) {
+    if (known !== undefined && !known.list.isClosed && !known.list.isMostlyDeleted) {
       known.usedMs = nowMs;
       return known.list;
     }
