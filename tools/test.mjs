@@ -75,6 +75,7 @@ async function* eventsOf(groups) {
   const totals = new Map();
   /** @type {string[]} */
   const skipped = [];
+  const startMs = performance.now();
   const started = groups.map((group) => (group.isBackground ? start(group) : null));
   for (const [index, group] of groups.entries()) {
     for await (const event of started[index] ?? start(group)) {
@@ -87,6 +88,8 @@ async function* eventsOf(groups) {
       else totals.set(total.name, (totals.get(total.name) ?? 0) + total.value);
     }
   }
+  // Groups overlap, so the sum of their times is too high.
+  totals.set('duration_ms', performance.now() - startMs);
   for (const message of skipped) yield diagnostic(message);
   for (const [name, value] of totals) yield diagnostic(`${name} ${value}`);
 }
