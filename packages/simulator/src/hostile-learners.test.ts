@@ -72,13 +72,13 @@ test('a peer with an endless first packet is disconnected before it needs much m
   const endless = packet(11, 0, new Uint8Array(1_000_000));
   peer.dial('host3', endless.subarray(0, 3000));
   assert.equal(peer.isClosed, false);
-  peer.logEvent(endless.subarray(3000, 6000));
+  peer.send(endless.subarray(3000, 6000));
   assertTurnedAway(ensemble, peer, /it sent a packet of more than \d+ bytes too early/);
   const slow = ensemble.peer('intruder');
   slow.dial('host3', endless.subarray(0, 16));
   for (let i = 0; i < 12; i++) {
     ensemble.ticks(1);
-    slow.logEvent(Uint8Array.of(1));
+    slow.send(Uint8Array.of(1));
   }
   assertTurnedAway(ensemble, slow, /it has sent nothing within its time limit/);
 });
@@ -137,13 +137,13 @@ test('an unknown server may follow, and does not count for a quorum', () => {
   const peer = ensemble.peer('intruder');
   peer.dial('host3', hello(77));
   assert.deepEqual(peer.packets(), ['17 0x100000000']);
-  peer.logEvent(ackEpoch(0, 0), packet(Type.ack, zxidOf(1, 0)));
+  peer.send(ackEpoch(0, 0), packet(Type.ack, zxidOf(1, 0)));
   assert.equal(peer.isClosed, false);
   ensemble.member(2).crash('power');
   ensemble.run(100);
   const before = ensemble.leader.lastProcessedZxid;
   ensemble.write('a');
-  peer.logEvent(packet(Type.ack, zxidOf(1, 1)));
+  peer.send(packet(Type.ack, zxidOf(1, 1)));
   ensemble.run(100);
   assert.equal(ensemble.leader.lastProcessedZxid, before);
 });
@@ -154,7 +154,7 @@ test('a learner that has promised a later epoch cannot join an earlier one', () 
     const peer = ensemble.peer('intruder');
     peer.dial('host3', hello(77, { acceptedEpoch: 5, isObserver }));
     assert.deepEqual(peer.packets(), ['17 0x100000000']);
-    peer.logEvent(ackEpoch(0, 0));
+    peer.send(ackEpoch(0, 0));
     assertTurnedAway(ensemble, peer, /it has accepted epoch 5 and cannot join epoch 1/);
   }
 });
@@ -182,7 +182,7 @@ test('a voter of a far epoch is not followed into it while the epoch is looked f
   for (let i = 0; i < 20; i++) {
     peer.dialLater({ host: 'host3', port: 2888 });
     ensemble.run(20);
-    if (peer.stream.isOpen) peer.logEvent(hello(1, { acceptedEpoch: far }));
+    if (peer.stream.isOpen) peer.send(hello(1, { acceptedEpoch: far }));
   }
   ensemble.untilServing(2);
   assert.equal(ensemble.leader.epoch, 1);
@@ -219,7 +219,7 @@ test('nor does it while that voter comes back', () => {
     for (let ms = 0; ms < 60_000 && !voter.isServing; ms += 20) {
       peer.dialLater({ host: 'host3', port: 2888 });
       ensemble.run(20);
-      if (peer.stream.isOpen) peer.logEvent(hello(1, { acceptedEpoch: 900 }));
+      if (peer.stream.isOpen) peer.send(hello(1, { acceptedEpoch: 900 }));
     }
     assert.equal(voter.isServing, true);
   }
@@ -296,9 +296,9 @@ test('a peer that acknowledges an unknown proposal is disconnected, and nothing 
   const peer = servingAs1(ensemble);
   ensemble.write('a');
   const { lastProcessedZxid } = ensemble.leader;
-  peer.logEvent(packet(Type.ack, lastProcessedZxid));
+  peer.send(packet(Type.ack, lastProcessedZxid));
   assert.equal(peer.isClosed, false);
-  peer.logEvent(packet(Type.ack, lastProcessedZxid + 1));
+  peer.send(packet(Type.ack, lastProcessedZxid + 1));
   assertTurnedAway(ensemble, peer, /acknowledges 0x100000002, which was never proposed/);
 });
 
@@ -324,16 +324,16 @@ test('a REQUEST that is malformed fails or ends its learner, and the next ones a
   for (const type of writes) {
     for (const body of bodies) {
       const before = ensemble.leader.lastProcessedZxid;
-      peer.logEvent(packet(Type.request, -1, Buffer.concat([head(type), body])));
+      peer.send(packet(Type.request, -1, Buffer.concat([head(type), body])));
       assert.equal(ensemble.leader.lastProcessedZxid, before + 1, `type ${type}`);
-      peer.logEvent(packet(Type.ack, before + 1));
+      peer.send(packet(Type.ack, before + 1));
     }
   }
   assert.equal(peer.isClosed, false);
   assert.deepEqual(ensemble.takeLines(), []);
   for (const type of [0, 3, 4, 8, 11, 12, 100, 101, 106, -1, 2 ** 31 - 1]) {
     const other = type === 0 ? peer : servingAs1(ensemble);
-    other.logEvent(packet(Type.request, -1, head(type)));
+    other.send(packet(Type.request, -1, head(type)));
     assertTurnedAway(
       ensemble,
       other,
@@ -350,7 +350,7 @@ test('a session that would make znodes of another kind is not begun', () => {
   writer.writeInt(0);
   writer.writeInt(-10);
   writer.writeInt(30_000);
-  peer.logEvent(packet(Type.request, -1, writer.toBytes()));
+  peer.send(packet(Type.request, -1, writer.toBytes()));
   assertTurnedAway(ensemble, peer, /session whose id marks an extended type/);
 });
 
@@ -370,7 +370,7 @@ test('what is too short, or has ids that are none, ends its learner', () => {
   for (const [bytes, why] of cases) {
     const ensemble = ensembleOf([2, 3]);
     const peer = servingAs1(ensemble);
-    peer.logEvent(bytes);
+    peer.send(bytes);
     assertTurnedAway(ensemble, peer, why);
   }
 });
@@ -388,7 +388,7 @@ test('pings and revalidations of unknown sessions are answered and change nothin
     flood.push(packet(Type.revalidate, -1, question.toBytes()));
     flood.push(packet(Type.ping, -1, question.toBytes()));
   }
-  peer.logEvent(Buffer.concat(flood));
+  peer.send(Buffer.concat(flood));
   ensemble.run(100);
   assert.equal(peer.isClosed, false);
   assert.equal(peer.packets().filter((each) => each === '6 -1').length, 5000);

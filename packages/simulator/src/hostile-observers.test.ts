@@ -76,7 +76,7 @@ test('what the leader would hang up on costs an observer its link, not its follo
   ];
   for (const [bytes, why] of cases) {
     const peer = observing(ensemble);
-    peer.logEvent(bytes);
+    peer.send(bytes);
     assertTurnedAway(ensemble, peer, why);
   }
 });
@@ -85,8 +85,8 @@ test('a write that fails is answered through the follower, and the next ones are
   const ensemble = ensembleOf();
   const peer = observing(ensemble);
   const before = ensemble.leader.lastProcessedZxid;
-  peer.logEvent(packet(Type.request, -1, request(OpCode.delete)));
-  peer.logEvent(packet(Type.request, -1, request(OpCode.check)));
+  peer.send(packet(Type.request, -1, request(OpCode.delete)));
+  peer.send(packet(Type.request, -1, request(OpCode.check)));
   assert.equal(ensemble.leader.lastProcessedZxid, before + 2);
   assert.deepEqual(peer.packets().slice(-2), ['8 0x100000001', '8 0x100000002']);
   assert.deepEqual(ensemble.takeLines(), []);
@@ -103,8 +103,8 @@ test('endless syncs and revalidations have to wait, and disconnect no other memb
     const count = 3 * defaultEnsembleLimits.forwardedQuestionsMax;
     const answersTo = (each: HostilePeer): number =>
       each.packets().filter((text) => /^[67] /.test(text)).length;
-    peer.logEvent(Buffer.concat(Array.from({ length: count }, () => bytes)));
-    other.logEvent(bytes);
+    peer.send(Buffer.concat(Array.from({ length: count }, () => bytes)));
+    other.send(bytes);
     ensemble.run(100);
     assert.equal(answersTo(peer), count);
     assert.equal(answersTo(other), 1);
@@ -157,7 +157,7 @@ test('no more of them than may take a snapshot at once are let in, until one has
   late.dialPort(port1, hello(30, { isObserver: true }), ackEpoch(-1, 0));
   assert.equal(late.isClosed, true);
   assert.match(ensemble.takeLines().join('\n'), /too many observers are being synchronised/);
-  taking[0]?.logEvent(packet(Type.ack, zxidOf(1, 0)));
+  taking[0]?.send(packet(Type.ack, zxidOf(1, 0)));
   late.dialPort(port1, hello(30, { isObserver: true }), ackEpoch(-1, 0));
   assert.equal(late.isClosed, false);
 });
@@ -166,7 +166,7 @@ test('two observers with one id are told which of them must change, and the firs
   const ensemble = ensembleOf();
   const first = observing(ensemble, 8, 'here');
   for (let i = 0; i < 3; i++) {
-    first.logEvent(packet(Type.ping, 0, new Uint8Array(0)));
+    first.send(packet(Type.ping, 0, new Uint8Array(0)));
     const second = ensemble.peer('there');
     second.dialPort(port1, hello(8, { isObserver: true }));
     assert.equal(second.isClosed, true);
@@ -200,7 +200,7 @@ test('an observer that reads a long snapshot slowly stays connected', () => {
     body.writeString('world');
     body.writeString('anyone');
     body.writeInt(0);
-    writer.logEvent(packet(Type.request, -1, request(OpCode.create, body.toBytes())));
+    writer.send(packet(Type.request, -1, request(OpCode.create, body.toBytes())));
   }
   ensemble.run(2000);
   writer.network.close(writer.stream.id);
@@ -210,7 +210,7 @@ test('an observer that reads a long snapshot slowly stays connected', () => {
   const peer = ensemble.peer('slow');
   peer.dialPort(port1, hello(77, { isObserver: true }));
   peer.network.setReading(peer.stream.id, false);
-  peer.logEvent(ackEpoch(-1, 0));
+  peer.send(ackEpoch(-1, 0));
   let ticks = 0;
   for (; ticks < 1000 && !peer.isClosed; ticks += 8) {
     ensemble.ticks(8);
@@ -237,7 +237,7 @@ test('an observer that never reads is disconnected, and the others are served me
   assert.equal(other.packets().filter((each) => each.startsWith('8 ')).length, 20);
   for (let i = 0; i < 8; i++) {
     ensemble.run(tickTimeMs);
-    other.logEvent(packet(Type.ping, 0, new Uint8Array(0)));
+    other.send(packet(Type.ping, 0, new Uint8Array(0)));
   }
   peer.network.setReading(peer.stream.id, true);
   ensemble.run(100);

@@ -28,7 +28,7 @@ test('a learner that answers pings but no proposals is disconnected', () => {
   ensemble.write('a');
   for (let i = 0; i < 10; i++) {
     ensemble.ticks(1);
-    if (!peer.isClosed) peer.logEvent(packet(Type.ping, 0, new Uint8Array(0)));
+    if (!peer.isClosed) peer.send(packet(Type.ping, 0, new Uint8Array(0)));
   }
   assertTurnedAway(ensemble, peer, /does not acknowledge proposals/);
 });
@@ -40,7 +40,7 @@ test('a learner that does not read its snapshot is disconnected', () => {
   const peer = ensemble.peer('host1');
   peer.dial('host3', hello(1));
   peer.network.setReading(peer.stream.id, false);
-  peer.logEvent(ackEpoch(-1, 0));
+  peer.send(ackEpoch(-1, 0));
   ensemble.ticks(12);
   peer.network.setReading(peer.stream.id, true);
   ensemble.run(100);
@@ -53,7 +53,7 @@ test('a learner that reads a long snapshot slowly stays connected', () => {
   const ensemble = new HostileEnsemble({ real: [2, 3], systemBytesMax: 10 }).untilServing(2);
   const writer = servingAs1(ensemble);
   for (let i = 0; i < 8; i++)
-    writer.logEvent(packet(Type.request, -1, createRequest(`/n${i}`, 500_000)));
+    writer.send(packet(Type.request, -1, createRequest(`/n${i}`, 500_000)));
   ensemble.run(1000);
   assert.equal(ensemble.leader.lastProcessedZxid, zxidOf(1, 8));
   writer.network.close(writer.stream.id);
@@ -62,7 +62,7 @@ test('a learner that reads a long snapshot slowly stays connected', () => {
   const peer = ensemble.peer('intruder');
   peer.dial('host3', hello(77));
   peer.network.setReading(peer.stream.id, false);
-  peer.logEvent(ackEpoch(-1, 0));
+  peer.send(ackEpoch(-1, 0));
   let ticks = 0;
   for (; ensemble.leader.replica?.member?.learners.some(({ sid }) => sid === 77); ticks += 8) {
     ensemble.ticks(8);

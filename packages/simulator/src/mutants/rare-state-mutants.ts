@@ -60,9 +60,9 @@ export const rareStateMutants: readonly Mutant[] = [
     name: 'last-identity-counts',
     fault: 'a client that logs in again loses the identity that it had',
     package: 'engine',
-    file: 'authentication/authenticate.js',
-    find: 'connection.authIds = [...authIds, id];',
-    replace: 'connection.authIds = [id];',
+    file: 'authentication/sign-in.js',
+    find: 'const authIds = [...connection.authIds, ...added];',
+    replace: 'const authIds = added;',
   },
   {
     name: 'identities-not-forwarded',

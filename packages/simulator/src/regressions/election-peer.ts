@@ -25,7 +25,7 @@ export class ElectionPeer implements PeerStreamEvents, PeerListenerEvents {
   }
 
   /** Dials a member and says these, one after the other. */
-  logEvent(host: string, ...said: readonly Uint8Array[]): void {
+  send(host: string, ...said: readonly Uint8Array[]): void {
     const stream = this.#network.dial({ host, port: electionPort }, 1000, this);
     this.#unsaid.set(stream, said);
     this.#ensemble.runFor(100);

@@ -54,7 +54,7 @@ test('ZOOKEEPER-3720: without multiAddress a member greets as Java 3.5 does, and
     const version = i === 0 ? oneAddress : severalAddresses;
     const addresses = i === 0 ? 'host4:3888' : 'host5:3888|backup:3888';
     const { length } = peer.heard;
-    peer.logEvent(first.host, greeting(version, 4 + i, addresses), notification({ leader: 4 + i }));
+    peer.send(first.host, greeting(version, 4 + i, addresses), notification({ leader: 4 + i }));
     const answer = peer.heard.subarray(length);
     // The answer to a looking member from one that is not looking: its state, and its leader.
     assert.equal(Number(answer.readBigInt64BE(8)), ensemble.theLeader().id, 'it is answered');
@@ -80,7 +80,7 @@ test('ZOOKEEPER-3769: malformed notifications are ignored, and later ones of the
     notification({ config: Buffer.from([0xc3, 0x28, 0xff]) }),
     notification({ config: Buffer.from('server.1=\nversion=zz') }),
   ];
-  for (const bytes of bad) peer.logEvent(first.host, greeting(oneAddress, 3, 'host3:3888'), bytes);
+  for (const bytes of bad) peer.send(first.host, greeting(oneAddress, 3, 'host3:3888'), bytes);
   assert.ok(first.isUp && first.role === 'looking');
   peer.end();
   // Two are enough only when both are heard; and then it is the one whose place was taken.
@@ -111,7 +111,7 @@ test('ZOOKEEPER-4787: names in notifications and greetings are UTF-8, counted in
   assert.ok(peer.heard.includes(Buffer.from(greeted)), 'a greeting');
   assert.ok(first.members !== null);
   const config = Buffer.from(formatQuorumConfig(first.members));
-  peer.logEvent(first.host, greeting(severalAddresses, 3, 'host3:3888'), notification({ config }));
+  peer.send(first.host, greeting(severalAddresses, 3, 'host3:3888'), notification({ config }));
   const at = peer.heard.indexOf('server.1=');
   const length = peer.heard.readInt32BE(at - 4);
   const text = peer.heard.toString('utf8', at, at + length);

@@ -246,6 +246,40 @@ test('a disk that was lost is no vote for an older history, wherever the leader 
   assert.ok(takenOver > 0, 'the leader never went when its snapshot had been taken over');
 });
 
+test('a snapshot that becomes durable after its leader has failed counts in the next election', () => {
+  const ensemble = new ScriptedEnsemble({ commitLogCount: 2, snapshotSizeFactor: -1 }).begin();
+  const old = ensemble.theLeader();
+  const [late, wiped] = ensemble.theFollowers();
+  ensemble.crash(late, 'power');
+  ensemble.write(ensemble.client(1, old), 'kept', 5);
+  ensemble.crashAll([old, wiped]);
+  ensemble.wipe(wiped);
+  for (const member of ensemble.members) ensemble.start(member);
+  // The late member votes, but never gets the writes onto its disk.
+  late.disk.renameLater = () => {};
+  const { disk } = wiped;
+  const renameLater = disk.renameLater.bind(disk);
+  // The role of the follower ends while its snapshot gets its name.
+  disk.renameLater = (from, to, done) => {
+    disk.renameLater = renameLater;
+    ensemble.clock.after(0, () => {
+      ensemble.crash(old, 'kill');
+      ensemble.crash(late, 'power');
+    });
+    ensemble.clock.after(2000, () => renameLater(from, to, done));
+  };
+  ensemble.runUntil(
+    () => !old.isUp,
+    20_000,
+    'the snapshot is sent',
+    () => '',
+  );
+  ensemble.start(late);
+  ensemble.untilServing([late, wiped]);
+  assert.equal(ensemble.theLeader().id, wiped.id);
+  ensemble.finish();
+});
+
 test('a leader may go while a learner lets go of its log for a cut or a snapshot', () => {
   for (let seed = 1; seed <= 24; seed++) {
     // The disk takes its time, so that the end of the leader is heard of before the log is closed.
@@ -293,7 +327,7 @@ test('a learner that accepted the epoch late stays connected while the logs are 
   // The leader waits initLimit for the learner. The search begins shortly before that time is over,
   // and takes nearly a tick.
   ensemble.ticks(4);
-  peer.logEvent(ackEpoch(zxidOf(1, 1900), 1));
+  peer.send(ackEpoch(zxidOf(1, 1900), 1));
   ensemble.ticks(1);
   assert.deepEqual(ensemble.takeLines(), [
     '3: syncing of 1: follower 1 at 0x10000076c gets a DIFF',

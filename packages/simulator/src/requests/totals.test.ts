@@ -51,7 +51,8 @@ test('one client cannot fill the memory with long paths that it watches', () => 
   const client = ScriptedClient.open(server);
   for (const length of [100, 10_000, 150_000, 900_000]) {
     const name = 'x'.repeat(length);
-    for (let i = 0; i < 300; i++) client.call(...exists(`/${i}${name}`, true));
+    const count = Math.min(300, (2 * watchBytesMax) / length);
+    for (let i = 0; i < count; i++) client.call(...exists(`/${i}${name}`, true));
     assert.ok(server.replica.state.watches.pathBytes <= watchBytesMax);
   }
   assert.ok(server.replica.state.watches.refusedCount > 0);

@@ -186,7 +186,7 @@ export class HostilePeer implements PeerStreamEvents, PeerListenerEvents {
   dialPort(address: NetworkAddress, ...said: readonly Uint8Array[]): HostileStream {
     this.dialLater(address);
     this.#ensemble.run(20);
-    this.logEvent(...said);
+    this.send(...said);
     return this.stream;
   }
 
@@ -196,7 +196,7 @@ export class HostilePeer implements PeerStreamEvents, PeerListenerEvents {
   }
 
   /** Says more, and waits until it has arrived. */
-  logEvent(...said: readonly Uint8Array[]): void {
+  send(...said: readonly Uint8Array[]): void {
     for (const bytes of said) {
       if (bytes.length > 0) this.network.send(this.stream.id, bytes, 0, bytes.length);
     }
