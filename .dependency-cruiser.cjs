@@ -9,8 +9,9 @@ const mayImport = {
   protocol: [],
   sasl: ['protocol'],
   engine: ['protocol'],
-  server: ['protocol', 'sasl', 'engine'],
-  client: ['protocol', 'sasl'],
+  tls: ['protocol'],
+  server: ['protocol', 'tls', 'sasl', 'engine'],
+  client: ['protocol', 'tls', 'sasl'],
   cli: ['protocol', 'sasl', 'client', 'server', 'testing'],
   simulator: ['protocol', 'engine', 'client'],
   testing: ['protocol', 'engine', 'server', 'client', 'simulator'],
@@ -257,7 +258,7 @@ module.exports = {
       from: { path: '^packages/([^/]+)/src/' },
       to: {
         path: '^packages/[^/]+/',
-        pathNot: '^packages/$1/src/|^packages/[^/]+/dist/(recipes/)?index[.](js|d[.]ts)$',
+        pathNot: '^packages/$1/src/|^packages/[^/]+/dist/(recipes/|stores/)?index[.](js|d[.]ts)$',
       },
     },
     {

@@ -19,7 +19,7 @@ await build({
   outfile,
   bundle: true,
   // Loaded only by servers whose settings need them.
-  external: ['@meerkat/sasl'],
+  external: ['@meerkat/sasl', '@meerkat/tls'],
   platform: 'node',
   format: 'esm',
   target: 'node20.19',

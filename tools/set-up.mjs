@@ -114,6 +114,7 @@ function sourcesFingerprint() {
   for (const name of [
     'protocol',
     'sasl',
+    'tls',
     'engine',
     'client',
     'server',

@@ -1,8 +1,8 @@
 import { X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { createSecureContext, type SecureContext } from 'node:tls';
+import { readKeyStore, readTrustStore, StoreError } from '@meerkat/tls/stores';
 import { BadArgumentsError } from '../base/errors.ts';
-import { readKeyStore } from './key-store.ts';
 
 /**
  * A file or its content: a path, a URL, the text of a PEM file (recognized by `-----BEGIN`), or
@@ -26,7 +26,7 @@ export interface TlsOptions {
   readonly ca?: TlsFile | readonly TlsFile[];
   /**
    * The trusted authorities as a store, like Java's `ssl.trustStore.location`. PKCS#12 requires the
-   * package `jks-js`, too.
+   * package `node-forge`.
    */
   readonly trustStore?: TlsStore;
   /** The client's certificate chain, PEM. Servers use it for the ACL scheme `x509`. */
@@ -109,25 +109,35 @@ async function readMaterial(options: TlsOptions): Promise<Material> {
   if (key !== undefined) material.key = await readTlsFile('key', key);
   if (passphrase !== undefined) material.passphrase = passphrase;
   if (trustStore !== undefined) {
-    material.ca = (await readStore('trustStore', trustStore, 'trust')).ca;
+    material.ca = (await readStore('trustStore', trustStore, readTrustStore)).map(String);
   }
-  if (keyStore !== undefined) {
-    const { ca: _, ...own } = await readStore('keyStore', keyStore, 'key');
-    Object.assign(material, own);
-  }
+  if (keyStore !== undefined)
+    Object.assign(material, await readStore('keyStore', keyStore, readKey));
   return material;
 }
 
-async function readStore(
+async function readStore<Content>(
   name: string,
   { store, passphrase = '' }: TlsStore,
-  purpose: 'key' | 'trust',
-): Promise<Material & { ca: string[] }> {
+  read: (bytes: Buffer, passphrase: string) => Promise<Content>,
+): Promise<Content> {
   const bytes = await readTlsFile(name, store);
   try {
-    return await readKeyStore(bytes, passphrase, purpose);
+    return await read(bytes, passphrase);
   } catch (error) {
     throw unusableFile(`tls.${name}`, describeFile(store), error);
+  }
+}
+
+/** Node reads PKCS#12 without a package, unless it has the encryption of Java 8. */
+async function readKey(bytes: Buffer, passphrase: string): Promise<Material> {
+  try {
+    createSecureContext({ pfx: bytes, passphrase });
+    return { pfx: bytes, passphrase };
+  } catch (error) {
+    if (/mac verify/.test(String(error))) throw new StoreError('password', 'the password is wrong');
+    const { key, chain } = await readKeyStore(bytes, passphrase);
+    return { key, cert: chain.join('') };
   }
 }
 

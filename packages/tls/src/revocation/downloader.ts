@@ -1,0 +1,64 @@
+import { once } from 'node:events';
+import * as http from 'node:http';
+import * as https from 'node:https';
+import { tlsLimits } from '../limits.ts';
+import { RevocationError } from './status.ts';
+
+/** Requests revocation lists and OCSP responses, within limits of time, size and sockets. */
+export class Downloader {
+  readonly #httpAgent = new http.Agent({ maxSockets: tlsLimits.downloadsMax });
+  readonly #httpsAgent = new https.Agent({ maxSockets: tlsLimits.downloadsMax });
+
+  /**
+   * Returns the body from the first HTTP address that answers. The addresses share the time limit.
+   * Redirects are not followed.
+   *
+   * @param ocspRequest the body of a POST; without it, the method is GET
+   * @throws RevocationError with the reason for each address
+   */
+  async download(
+    addresses: readonly string[],
+    bytesMax: number,
+    ocspRequest?: Buffer,
+  ): Promise<Buffer> {
+    const urls = addresses.filter((address) => /^https?:/.test(address));
+    if (urls.length === 0) throw new RevocationError('the certificate has no HTTP address for it');
+    const failures: string[] = [];
+    for (const url of urls) {
+      const signal = AbortSignal.timeout(Math.ceil(tlsLimits.downloadTimeoutMs / urls.length));
+      try {
+        return await readBody(await this.#request(url, signal, ocspRequest), bytesMax);
+      } catch (error) {
+        failures.push(`${url}: ${signal.aborted ? 'no answer in time' : (error as Error).message}`);
+      }
+    }
+    throw new RevocationError(failures.join(', '));
+  }
+
+  async #request(url: string, signal: AbortSignal, body?: Buffer): Promise<http.IncomingMessage> {
+    const post = { method: 'POST', headers: { 'content-type': 'application/ocsp-request' } };
+    const options = { signal, ...(body === undefined ? {} : post) };
+    const request = url.startsWith('https:')
+      ? https.request(url, { ...options, agent: this.#httpsAgent })
+      : http.request(url, { ...options, agent: this.#httpAgent });
+    // Errors after the headers also end the response.
+    request.on('error', () => {}).end(body);
+    const [response] = (await once(request, 'response', { signal })) as [http.IncomingMessage];
+    return response;
+  }
+}
+
+async function readBody(response: http.IncomingMessage, bytesMax: number): Promise<Buffer> {
+  if (response.statusCode !== 200) {
+    response.destroy();
+    throw new RevocationError(`HTTP status ${response.statusCode}`);
+  }
+  const chunks: Buffer[] = [];
+  let length = 0;
+  for await (const chunk of response as AsyncIterable<Buffer>) {
+    length += chunk.length;
+    if (length > bytesMax) throw new RevocationError(`the answer has more than ${bytesMax} bytes`);
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks);
+}

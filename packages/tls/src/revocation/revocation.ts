@@ -1,0 +1,193 @@
+import type { X509Certificate } from 'node:crypto';
+import { tlsLimits } from '../limits.ts';
+import { readSettingFile } from '../store-files.ts';
+import type { KeyAndChain } from '../stores/index.ts';
+import { TlsSettingError, type TlsSettings } from '../tls-settings.ts';
+import {
+  isValidAt,
+  listAddressesOf,
+  responderAddressesOf,
+  subjectOf,
+} from '../x509/certificate-fields.ts';
+import { isIssuedBy } from '../x509/signature.ts';
+import { Downloader } from './downloader.ts';
+import type { OcspAnswer } from './ocsp.ts';
+import { Renewed } from './renewed.ts';
+import { RevocationList } from './revocation-list.ts';
+import { combine, RevocationError, type Status, unknown } from './status.ts';
+
+/** Finds out whether certificates are revoked: by a file, by downloaded lists and by OCSP. */
+export class Revocation {
+  /** Whether any source is configured. */
+  readonly isEnabled: boolean;
+  readonly #settings: TlsSettings;
+  readonly #wallMs: () => number;
+  readonly #downloader = new Downloader();
+  readonly #lists = new Map<string, Renewed<RevocationList>>();
+  readonly #answers = new Map<string, Renewed<OcspAnswer>>();
+  #fileLists: readonly RevocationList[] = [];
+
+  /** @param wallMs returns the time in ms since 1970 */
+  constructor(settings: TlsSettings, wallMs: () => number) {
+    this.isEnabled = settings.crl || settings.crlFile !== null || settings.ocsp;
+    this.#settings = settings;
+    this.#wallMs = wallMs;
+  }
+
+  /**
+   * Reads `crlFile`, if it is set.
+   *
+   * @throws TlsSettingError; the previous lists then stay in use
+   */
+  async loadFile(): Promise<void> {
+    const { prefix, crlFile } = this.#settings;
+    if (crlFile === null) return;
+    const bytes = await readSettingFile(`${prefix}crlFile`, crlFile);
+    try {
+      this.#fileLists = RevocationList.parse(bytes);
+    } catch (error) {
+      throw new TlsSettingError(
+        `${prefix}crlFile is ${crlFile}, but ${(error as Error).message}; set it to a file with complete revocation lists in PEM or DER`,
+      );
+    }
+  }
+
+  /** Downloads the lists that are past half of their lifetime. Returns the reasons of failures. */
+  async renewLists(): Promise<string[]> {
+    const lists = [...this.#lists.values()];
+    await Promise.all(lists.map((list) => list.renewIfDue()));
+    return lists.flatMap(({ failure }) => failure ?? []);
+  }
+
+  /**
+   * Checks a certificate and its issuers up to a trusted one. Signatures are verified first, so
+   * only an authority can cause a request to an address.
+   *
+   * @param presented the issuers that the peer claims to have
+   */
+  async check(
+    certificate: X509Certificate,
+    presented: readonly X509Certificate[],
+    trusted: readonly X509Certificate[],
+  ): Promise<Status> {
+    const candidates = [
+      ...trusted,
+      ...presented.filter((one) => one.ca && isValidAt(one, this.#wallMs())),
+    ];
+    const links: [X509Certificate, X509Certificate][] = [];
+    let last = certificate;
+    while (!trusted.some(({ raw }) => raw.equals(last.raw))) {
+      const issuer = candidates.find((candidate) => isIssuedBy(last, candidate));
+      if (issuer === undefined || links.length === tlsLimits.chainLengthMax)
+        return unknown(`the issuer of ${subjectOf(last)} is missing`);
+      links.push([last, issuer]);
+      last = issuer;
+    }
+    const all = await Promise.all(links.map((link) => this.#checkOne(...link)));
+    const bad = all.filter(({ kind }) => kind !== 'good');
+    return bad.length === 0 ? { kind: 'good' } : combine(bad);
+  }
+
+  /** Returns a function that gives the current OCSP response for a chain, without waiting. */
+  stapleFor(
+    [own, ...issuers]: KeyAndChain['chain'],
+    trusted: readonly X509Certificate[],
+  ): () => Buffer | undefined {
+    const issuer = [...issuers, ...trusted].find((candidate) => isIssuedBy(own, candidate));
+    if (issuer === undefined) return () => undefined;
+    const answer = this.#answerFor(own, issuer);
+    void answer.renewIfDue();
+    return () => {
+      void answer.renewIfDue();
+      return answer.current?.bytes;
+    };
+  }
+
+  async #checkOne(certificate: X509Certificate, issuer: X509Certificate): Promise<Status> {
+    const { crl, crlFile, crlSoftFail, ocsp } = this.#settings;
+    const local = crlFile === null ? [] : [this.#checkFile(certificate, issuer)];
+    const remote = await Promise.all([
+      ...(crl ? [this.#checkList(certificate, issuer)] : []),
+      ...(ocsp ? [this.#checkResponder(certificate, issuer)] : []),
+    ]);
+    const status = combine([...local, ...remote]);
+    return status.kind === 'unknown' && crlSoftFail && !ocsp ? { kind: 'good' } : status;
+  }
+
+  #checkFile(certificate: X509Certificate, issuer: X509Certificate): Status {
+    const lists = this.#fileLists.filter((list) => list.isFrom(issuer));
+    if (lists.length === 0)
+      return unknown(
+        `${this.#settings.prefix}crlFile has no list that ${subjectOf(issuer)} has signed`,
+      );
+    return combine(lists.map((list) => list.statusOf(certificate, this.#wallMs())));
+  }
+
+  async #checkList(certificate: X509Certificate, issuer: X509Certificate): Promise<Status> {
+    const addresses = listAddressesOf(certificate);
+    if (addresses.length === 0) return unknown('it names no revocation list');
+    const download = async (): Promise<RevocationList> => {
+      const bytes = await this.#downloader.download(addresses, tlsLimits.listBytesMax);
+      const list = RevocationList.parse(bytes).find((one) => one.isFrom(issuer));
+      if (list !== undefined) return list;
+      throw new RevocationError(`the list is not signed by ${subjectOf(issuer)}`);
+    };
+    const key = `${issuer.fingerprint256} ${addresses.join(' ')}`;
+    const list = cached(
+      this.#lists,
+      key,
+      tlsLimits.listsMax,
+      () => new Renewed(download, this.#wallMs),
+    );
+    await list.prepare();
+    return (
+      list.value?.statusOf(certificate, this.#wallMs()) ??
+      unknown(`no revocation list (${list.failure})`)
+    );
+  }
+
+  async #checkResponder(certificate: X509Certificate, issuer: X509Certificate): Promise<Status> {
+    const create = (): Renewed<OcspAnswer> => this.#answerFor(certificate, issuer);
+    const answer = cached(
+      this.#answers,
+      certificate.fingerprint256,
+      tlsLimits.responsesMax,
+      create,
+    );
+    await answer.prepare();
+    return (
+      answer.current?.status ??
+      unknown(`no OCSP response (${answer.failure ?? 'it is out of date'})`)
+    );
+  }
+
+  #answerFor(certificate: X509Certificate, issuer: X509Certificate): Renewed<OcspAnswer> {
+    return new Renewed(async () => {
+      // Only OCSP needs the large package pkijs.
+      const { OcspQuery } = await import('./ocsp.ts');
+      const query = await OcspQuery.create(certificate, issuer);
+      const addresses = responderAddressesOf(certificate);
+      const bytes = await this.#downloader.download(
+        addresses,
+        tlsLimits.responseBytesMax,
+        query.encode(),
+      );
+      return query.readResponse(bytes, this.#wallMs());
+    }, this.#wallMs);
+  }
+}
+
+/** Finds or creates an entry. A full cache drops the least recently used one. */
+function cached<Value>(
+  cache: Map<string, Value>,
+  key: string,
+  sizeMax: number,
+  create: () => Value,
+): Value {
+  const value = cache.get(key) ?? create();
+  cache.delete(key);
+  cache.set(key, value);
+  const [oldest = key] = cache.keys();
+  if (cache.size > sizeMax) cache.delete(oldest);
+  return value;
+}

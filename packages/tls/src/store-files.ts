@@ -1,0 +1,63 @@
+import { readFile, stat } from 'node:fs/promises';
+import { StoreError } from './stores/index.ts';
+import { TlsSettingError, type TlsSettings } from './tls-settings.ts';
+
+/**
+ * Reads a configured store with its password.
+ *
+ * @throws TlsSettingError
+ */
+export async function loadStore<Content>(
+  settings: TlsSettings,
+  store: keyof typeof contents,
+  read: (bytes: Buffer, password: string) => Promise<Content>,
+): Promise<Content> {
+  const key = settings.prefix + store;
+  const { location, password, passwordPath } = settings[store];
+  const remedy = `set it to a PEM, PKCS#12 or JKS file with ${contents[store]}`;
+  if (location === null) throw new TlsSettingError(`${key}.location is missing; ${remedy}`);
+  const bytes = await readSettingFile(`${key}.location`, location);
+  const passwordKey = `${key}.${passwordPath === null ? 'password' : 'passwordPath'}`;
+  const text =
+    passwordPath === null
+      ? (password?.reveal() ?? '')
+      : (await readSettingFile(passwordKey, passwordPath)).toString().replace(/\r?\n$/, '');
+  try {
+    return await read(bytes, text);
+  } catch (error) {
+    if (!(error instanceof StoreError)) throw error;
+    if (error.kind === 'password')
+      throw new TlsSettingError(`${passwordKey} does not open ${location}; correct the password`);
+    const advice = /\.bcfks$/i.test(location)
+      ? 'convert BCFKS with keytool -importkeystore -deststoretype PKCS12'
+      : remedy;
+    throw new TlsSettingError(`${key}.location is ${location}, but ${error.message}; ${advice}`);
+  }
+}
+
+/**
+ * Reads the file that a key names.
+ *
+ * @throws TlsSettingError
+ */
+export async function readSettingFile(key: string, path: string): Promise<Buffer> {
+  try {
+    return await readFile(path);
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    throw new TlsSettingError(
+      `${key} is ${path}, which cannot be read (${code}); check the path and its permissions`,
+    );
+  }
+}
+
+/** Whether the mode of a file lets all users read it. Always false on Windows, which has none. */
+export async function isReadableByAll(path: string): Promise<boolean> {
+  const status = await stat(path).catch(() => null);
+  return process.platform !== 'win32' && status !== null && (status.mode & 0o004) !== 0;
+}
+
+const contents = {
+  keyStore: "the server's key and its certificate",
+  trustStore: 'the authorities that sign the certificates of peers',
+};

@@ -1,0 +1,2 @@
+export { type KeyAndChain, readKeyStore, readTrustStore } from './read-store.ts';
+export { StoreError } from './store-content.ts';

@@ -1,0 +1,138 @@
+import type { X509Certificate } from 'node:crypto';
+import type { Socket } from 'node:net';
+import {
+  type ConnectionOptions,
+  connect,
+  createSecureContext,
+  createServer,
+  type SecureContext,
+  type SecureContextOptions,
+  type Server,
+  TLSSocket,
+} from 'node:tls';
+import { protocolOptions } from './protocol-options.ts';
+import type { Revocation } from './revocation/revocation.ts';
+import { isReadableByAll, loadStore } from './store-files.ts';
+import { type KeyAndChain, readKeyStore, readTrustStore } from './stores/index.ts';
+import { TlsSettingError, type TlsSettings } from './tls-settings.ts';
+import { type PeerVerification, verifyPeer } from './verify-peer.ts';
+import { isValidAt } from './x509/certificate-fields.ts';
+
+/** The key, certificates and protocol settings of a server, as they were when it was loaded. */
+export class TlsContext {
+  /** The server's certificate, then its issuers. */
+  readonly chain: KeyAndChain['chain'];
+  /** The certificates of the trust store. */
+  readonly trusted: readonly X509Certificate[];
+  readonly #settings: TlsSettings;
+  readonly #revocation: Revocation;
+  readonly #secureContext: SecureContext;
+  readonly #stapler: Server | undefined;
+
+  /**
+   * Reads the stores.
+   *
+   * @param warn receives problems that do not prevent TLS
+   * @throws TlsSettingError
+   */
+  static async load(
+    settings: TlsSettings,
+    revocation: Revocation,
+    warn: (message: string) => void,
+  ): Promise<TlsContext> {
+    const { prefix, keyStore, trustStore, clientAuth } = settings;
+    const protocols = protocolOptions(settings, warn);
+    const own = await loadStore(settings, 'keyStore', readKeyStore);
+    // There is no default: with the public authorities, anyone could obtain an identity.
+    const needsTrust =
+      prefix === 'ssl.quorum.' || clientAuth !== 'none' || trustStore.location !== null;
+    const trusted = needsTrust ? await loadStore(settings, 'trustStore', readTrustStore) : [];
+    const setting = `${prefix}keyStore.location is ${keyStore.location}`;
+    if (await isReadableByAll(keyStore.location ?? ''))
+      warn(`${setting}, which all users of this machine can read; protect it with chmod o-r`);
+    try {
+      return new TlsContext(settings, revocation, protocols, own, trusted);
+    } catch (error) {
+      throw new TlsSettingError(
+        `${setting}, which OpenSSL rejects (${(error as Error).message}); create a new key and certificate`,
+      );
+    }
+  }
+
+  private constructor(
+    settings: TlsSettings,
+    revocation: Revocation,
+    protocols: SecureContextOptions,
+    { key, chain }: KeyAndChain,
+    trusted: readonly X509Certificate[],
+  ) {
+    this.chain = chain;
+    this.trusted = trusted;
+    this.#settings = settings;
+    this.#revocation = revocation;
+    const own = { key, cert: chain.join('') };
+    this.#secureContext = createSecureContext({
+      ...protocols,
+      ...own,
+      ca: trusted.map(String),
+      // As in Java, a trusted certificate does not have to be a root.
+      allowPartialTrustChain: true,
+    });
+    this.#stapler = settings.ocspStapling ? this.#createStapler(own) : undefined;
+  }
+
+  /** The time at which the first certificate of the chain expires, ms since 1970. */
+  get expiresMs(): number {
+    return Math.min(...this.chain.map(({ validTo }) => Date.parse(validTo)));
+  }
+
+  /** Whether the server's certificate is valid at a time, in ms since 1970. */
+  isValidAt(ms: number): boolean {
+    return isValidAt(this.chain[0], ms);
+  }
+
+  /**
+   * Starts the server's side of a handshake. It emits `secure` for invalid certificates too, so
+   * `verify` has to follow.
+   *
+   * @param received all bytes that were read from the socket; they must not change any more
+   */
+  accept(socket: Socket, received: Uint8Array): TLSSocket {
+    const { clientAuth } = this.#settings;
+    socket.pause().unshift(received);
+    const secured = new TLSSocket(socket, {
+      isServer: true,
+      secureContext: this.#secureContext,
+      server: this.#stapler,
+      requestCert: clientAuth !== 'none',
+      rejectUnauthorized: clientAuth === 'need',
+    });
+    // Without a tls.Server, Node reports errors after the handshake only by this event, and goes on
+    // buffering all that the peer sends.
+    return secured.on('_tlsError', (error: Error) => secured.destroy(error));
+  }
+
+  /**
+   * Starts the client's side of a handshake. It emits `secureConnect` for invalid certificates too,
+   * so `verify` has to follow.
+   */
+  connect(target: Pick<ConnectionOptions, 'socket' | 'host' | 'port' | 'servername'>): TLSSocket {
+    return connect({ ...target, secureContext: this.#secureContext, rejectUnauthorized: false });
+  }
+
+  /**
+   * Checks the peer's chain and its revocation, but no host names. Call it once, when the handshake
+   * has ended. Never rejects.
+   */
+  verify(socket: TLSSocket): Promise<PeerVerification> {
+    return verifyPeer(socket, this.#settings, this.trusted, this.#revocation);
+  }
+
+  /** Node asks a `tls.Server` for the response to staple. This one never listens. */
+  #createStapler(own: SecureContextOptions): Server {
+    const response = this.#revocation.stapleFor(this.chain, this.trusted);
+    return createServer(own).on('OCSPRequest', (_certificate, _issuer, answer) => {
+      answer(null, response() as Buffer);
+    });
+  }
+}

@@ -1,0 +1,75 @@
+import type { X509Certificate } from 'node:crypto';
+import { DerValue, Tag } from './der.ts';
+import { formatX500Name } from './x500-name.ts';
+
+/* The parts of a certificate that Node does not expose (RFC 5280, 4). All throw `DerError`. */
+
+/** The subject as Java prints it. */
+export function subjectOf(certificate: X509Certificate): string {
+  return formatX500Name(fieldOf(certificate, 4).bytes);
+}
+
+/** The encoded serial number in hexadecimal. */
+export function serialOf(certificate: X509Certificate): string {
+  return fieldOf(certificate, 0).content.toString('hex');
+}
+
+/** Whether a time, in ms since 1970, is in the certificate's period of validity. */
+export function isValidAt(certificate: X509Certificate, ms: number): boolean {
+  return Date.parse(certificate.validFrom) <= ms && ms <= Date.parse(certificate.validTo);
+}
+
+/** The addresses of the revocation lists for a certificate. */
+export function listAddressesOf(certificate: X509Certificate): string[] {
+  return [...(extensionOf(certificate, crlDistributionPoints) ?? [])].flatMap(addressesOfPoint);
+}
+
+/** The addresses in a distribution point of a certificate or a revocation list. */
+export function addressesOfPoint(point: DerValue): string[] {
+  return urisOf(point.find(Tag.field0)?.find(Tag.field0) ?? []);
+}
+
+/** The addresses of the OCSP responders for a certificate. */
+export function responderAddressesOf(certificate: X509Certificate): string[] {
+  const services = [...(extensionOf(certificate, authorityInfoAccess) ?? [])];
+  return services.filter((service) => service.child(0).oid() === ocspService).flatMap(urisOf);
+}
+
+/** An extension of a certificate or a revocation list. */
+export interface Extension {
+  readonly oid: string;
+  readonly isCritical: boolean;
+  /** The octet string around the value. */
+  readonly wrapper: DerValue;
+}
+
+/** Reads the optional field with the extensions. */
+export function readExtensions(field: DerValue | undefined): Extension[] {
+  return Array.from(field?.child(0) ?? [], (extension) => {
+    const flag = extension.find(Tag.boolean);
+    return {
+      oid: extension.child(0).oid(),
+      isCritical: flag !== undefined && flag.content[0] !== 0,
+      wrapper: extension.child(flag === undefined ? 1 : 2),
+    };
+  });
+}
+
+const crlDistributionPoints = '2.5.29.31';
+const authorityInfoAccess = '1.3.6.1.5.5.7.1.1';
+const ocspService = '1.3.6.1.5.5.7.48.1';
+
+/** @param index the position after the optional version */
+function fieldOf(certificate: X509Certificate, index: number): DerValue {
+  const body = new DerValue(certificate.raw).child(0);
+  return body.child(body.child(0).tag === Tag.field0 ? index + 1 : index);
+}
+
+function extensionOf(certificate: X509Certificate, oid: string): DerValue | undefined {
+  const extensions = readExtensions(new DerValue(certificate.raw).child(0).find(Tag.field3));
+  return extensions.find((extension) => extension.oid === oid)?.wrapper.child(0);
+}
+
+function urisOf(names: Iterable<DerValue>): string[] {
+  return [...names].filter(({ tag }) => tag === Tag.uri).map(({ content }) => content.toString());
+}

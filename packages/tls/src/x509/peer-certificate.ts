@@ -1,0 +1,27 @@
+import type { X509Certificate } from 'node:crypto';
+import { isIP } from 'node:net';
+import { subjectOf } from './certificate-fields.ts';
+
+/** The certificate that the other end of a connection has presented. */
+export class PeerCertificate {
+  readonly x509: X509Certificate;
+  /** The subject as Java prints it, which is the id of the scheme `x509`. */
+  readonly subject: string;
+
+  /** @throws DerError when the subject is malformed */
+  constructor(x509: X509Certificate) {
+    this.x509 = x509;
+    this.subject = subjectOf(x509);
+  }
+
+  /**
+   * Whether the certificate is for a host name or an IP address. DNS is never asked. As in Java,
+   * the common name counts only if the certificate has no DNS names.
+   */
+  hasHost(host: string): boolean {
+    if (isIP(host) !== 0) return this.x509.checkIP(host.replace(/%.*/, '')) !== undefined;
+    // For OpenSSL, a leading dot means any subdomain.
+    if (!/^\w[\w.-]*$/.test(host)) return false;
+    return this.x509.checkHost(host.replace(/\.$/, ''), { partialWildcards: false }) !== undefined;
+  }
+}
