@@ -8,6 +8,16 @@ export interface ServerLimits {
   readonly reservedDescriptors: number;
   /** The default of `clientPortListenBacklog`. */
   readonly listenBacklog: number;
+  /** Bytes that a client may send before its TLS handshake starts: a record and a little more. */
+  readonly tlsHelloBytesMax: number;
+  /** Number of TLS handshakes that wait or are in progress; further clients are disconnected. */
+  readonly tlsQueueLengthMax: number;
+  /** The fraction of the time for TLS handshakes while there are requests in every turn. */
+  readonly tlsHandshakeShare: number;
+  /** Interval at which suspended TLS handshakes receive slots, ms. */
+  readonly tlsSlotRotationMs: number;
+  /** Interval at which the expiry of certificates and revocation lists is checked, ms. */
+  readonly certificateCheckMs: number;
   /** Time limit for a DNS lookup, after which the last known addresses are used, ms. */
   readonly lookupTimeoutMs: number;
   /** Maximum number of host names whose addresses are cached. */
@@ -42,6 +52,11 @@ export const serverLimits: ServerLimits = {
   closeTimeoutMs: 5000,
   reservedDescriptors: 64,
   listenBacklog: 511,
+  tlsHelloBytesMax: 17 * 1024,
+  tlsQueueLengthMax: 10_000,
+  tlsHandshakeShare: 0.25,
+  tlsSlotRotationMs: 1,
+  certificateCheckMs: 10_000,
   lookupTimeoutMs: 500,
   hostNamesMax: 1000,
   listenRetryMs: 5000,

@@ -12,6 +12,7 @@ import { DirectoryLockedError } from './directory-lock/data-directory-lock.ts';
 import { ExitCode } from './exit-codes.ts';
 import { raiseInliningBudget } from './inlining.ts';
 import { serverLimits } from './limits.ts';
+import { formatAddress } from './listener/listening-socket.ts';
 import { createLog, type LogFormat, type LogLevel } from './logging/create-log.ts';
 import { type Log, silentLog } from './logging/log.ts';
 import { withDiskAdvice } from './messages/disk-advice.ts';
@@ -115,19 +116,37 @@ function exitOnError(error: Error, log: Log): never {
 
 /** Prints the address of the server and the next command to try. */
 function announce(server: RunningServer, config: ServerConfig, format: LogFormat, log: Log): void {
-  const host = config.listener.host ?? '0.0.0.0';
-  const address = `${host.includes(':') ? `[${host}]` : host}:${server.port}`;
+  const { listener } = config;
+  const isSecureOnly = listener.port === null;
+  const host = (isSecureOnly ? listener.secure?.host : listener.host) ?? '0.0.0.0';
+  const address = formatAddress({ host, port: server.port });
   const isUsual = server.port === 2181 && ['0.0.0.0', '127.0.0.1', 'localhost'].includes(host);
   const shellHost = host === '0.0.0.0' ? `127.0.0.1:${server.port}` : address;
-  const next = isUsual ? 'npx meerkat shell' : `npx meerkat shell -server ${shellHost}`;
+  const shell = isUsual ? 'npx meerkat shell' : `npx meerkat shell -server ${shellHost}`;
+  const next = isSecureOnly ? `${shell} -client-configuration <file>` : shell;
   const { ensemble, dataDir } = config.replica;
-  const text = `Meerkat listens on ${address}, data in ${dataDir}`;
+  const text = `Meerkat listens on ${describePorts(server, config)}, data in ${dataDir}`;
   const line =
     ensemble === null
       ? `${text}. Next: ${next}`
       : `${text}. It is server ${ensemble.myId} of the ensemble ${formatMemberIds(ensemble.members.members)}. Next, when the ensemble has a leader: ${next}`;
   if (format === 'pretty') process.stdout.write(`${line}\n`);
-  else log.info(line, { host, port: server.port, dataDir: config.replica.dataDir });
+  else
+    log.info(line, {
+      host,
+      port: server.port,
+      securePort: server.securePort ?? undefined,
+      dataDir,
+    });
+}
+
+function describePorts({ port, securePort }: RunningServer, { listener }: ServerConfig): string {
+  const client =
+    formatAddress({ host: listener.host, port }) +
+    (listener.portUnification ? ' (plain and TLS)' : '');
+  if (securePort === null) return client;
+  const secure = `${formatAddress({ host: listener.secure?.host ?? null, port: securePort })} (TLS)`;
+  return listener.port === null ? secure : `${client} and ${secure}`;
 }
 
 function exitCodeOf(error: unknown): ExitCode {
@@ -144,7 +163,7 @@ function messageOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const { code, port } = error as NodeJS.ErrnoException & { port?: number };
   if (code === 'EADDRINUSE') {
-    return `Cannot listen on port ${port}: another process uses it; stop that process, or change clientPort`;
+    return `Cannot listen on port ${port}: another process uses it; stop that process, or change clientPort or secureClientPort`;
   }
   const isKnown = error instanceof ConfigurationError || error instanceof DirectoryLockedError;
   if (error instanceof DiskError) return withDiskAdvice(error.message);

@@ -1,15 +1,6 @@
-import { resolve } from 'node:path';
-import {
-  type DigestHash,
-  type DiskError,
-  parseQuorumConfig,
-  type QuorumMember,
-  Replica,
-  type ReplicaEvents,
-} from '@meerkat/engine';
+import { type DigestHash, type DiskError, Replica, type ReplicaEvents } from '@meerkat/engine';
 import { ConfigurationError } from './configuration/configuration-error.ts';
 import type { ServerConfig } from './configuration/server-config.ts';
-import { moveMembersToDynamicFile } from './configuration/static-configuration.ts';
 import { ConnectionThrottle } from './connection-throttle.ts';
 import { findDigestHash } from './digest-hash.ts';
 import type { DataDirectoryLock } from './directory-lock/data-directory-lock.ts';
@@ -28,12 +19,18 @@ import { NodeNetwork } from './ports/node-network.ts';
 import { NodePeerNetwork } from './ports/node-peer-network.ts';
 import { NodeRandom } from './ports/node-random.ts';
 import { PurgeTask } from './purge-task.ts';
+import { Reconfiguration } from './reconfiguration.ts';
+import { loadSecurity, type Security } from './security/load-security.ts';
+import { TlsAcceptor } from './security/tls/tls-acceptor.ts';
+import { tlsMetrics } from './security/tls/tls-metrics.ts';
 import { Turn } from './turn.ts';
 
 /** A server that accepts clients. */
 export interface RunningServer {
-  /** The client port; chosen by the system when `clientPort` is 0. */
+  /** The client port, or the secure one if it is the only one. For 0, the system chooses it. */
   readonly port: number;
+  /** The port that accepts only TLS; null if there is none. */
+  readonly securePort: number | null;
   readonly replica: Replica;
   /** Resolves when the server has to stop because of an error; never after `close`. */
   readonly failed: Promise<ExitCode>;
@@ -59,11 +56,14 @@ export async function startServer(config: ServerConfig, log: Log): Promise<Runni
     },
     onLost: () => server?.onDirectoryLost(),
   });
+  let security: Security | null = null;
   try {
-    server = new Server(config, log, digestHash, locks);
+    security = await loadSecurity(config, log);
+    server = new Server(config, log, security, digestHash, locks);
     await server.start();
     return server;
   } catch (error) {
+    security?.close();
     for (const lock of locks) lock.release();
     throw error;
   }
@@ -73,6 +73,7 @@ export async function startServer(config: ServerConfig, log: Log): Promise<Runni
 class Server implements RunningServer {
   readonly #config: ServerConfig;
   readonly #log: Log;
+  readonly #security: Security;
   readonly #locks: readonly DataDirectoryLock[];
   readonly #clock = new NodeClock();
   readonly #disk = new NodeDisk();
@@ -81,6 +82,7 @@ class Server implements RunningServer {
   readonly #throttle: ConnectionThrottle;
   readonly #network: NodeNetwork;
   readonly #peers: NodePeerNetwork;
+  readonly #tls: TlsAcceptor | null;
   readonly #listener: ClientListener;
   readonly #view: ReplicaView;
   readonly #words: FourLetterWords;
@@ -93,11 +95,13 @@ class Server implements RunningServer {
   constructor(
     config: ServerConfig,
     log: Log,
+    security: Security,
     digestHash: DigestHash,
     locks: readonly DataDirectoryLock[],
   ) {
     this.#config = config;
     this.#log = log;
+    this.#security = security;
     this.#locks = locks;
     this.failed = new Promise((resolve) => {
       this.#resolveFailed = resolve;
@@ -105,7 +109,14 @@ class Server implements RunningServer {
     const { connectionThrottle } = config.replica;
     this.#throttle = new ConnectionThrottle(connectionThrottle, this.#clock, this.#random);
     this.#network = this.#createNetwork();
-    this.#listener = new ClientListener(config.listener, this.#network, this.#clock, log);
+    this.#tls = this.#createTlsAcceptor();
+    this.#listener = new ClientListener(
+      config.listener,
+      this.#network,
+      this.#clock,
+      log,
+      this.#tls,
+    );
     this.#peers = new NodePeerNetwork(config.peers.keepAlive, () => this.#turn.scheduleEnd());
     this.replica = this.#createReplica(digestHash);
     this.#view = new ReplicaView(this.replica, this.#clock);
@@ -113,12 +124,16 @@ class Server implements RunningServer {
   }
 
   get port(): number {
-    return this.#listener.port;
+    return this.#listener.portOf('client') ?? this.securePort ?? 0;
+  }
+
+  get securePort(): number | null {
+    return this.#listener.portOf('secureClient');
   }
 
   async start(): Promise<void> {
-    await this.#listener.listen();
     try {
+      await this.#listener.listen();
       const report = this.replica.start();
       this.#purge = new PurgeTask(
         { clock: this.#clock, disk: this.#disk },
@@ -175,6 +190,19 @@ class Server implements RunningServer {
       handshakeTimeoutMs: this.#config.listener.handshakeTimeoutMs,
       onClosed: (connection) => this.#listener.onClosed(connection),
       onHandshakeTimeout: (connection) => this.#listener.onHandshakeTimeout(connection),
+      onUnexpectedTls: (connection) => this.#listener.onUnexpectedTls(connection),
+    });
+  }
+
+  #createTlsAcceptor(): TlsAcceptor | null {
+    const { clientTls } = this.#security;
+    if (clientTls === null) return null;
+    return new TlsAcceptor(clientTls, {
+      config: this.#config.listener,
+      clock: this.#clock,
+      log: this.#log,
+      busyTurns: () => this.#turn.count,
+      isServing: () => this.#view.serving,
     });
   }
 
@@ -203,7 +231,8 @@ class Server implements RunningServer {
       {
         view: this.#view,
         config: this.#config,
-        clientPort: () => this.port,
+        portOf: (kind) => this.#listener.portOf(kind),
+        securityMetrics: () => tlsMetrics(this.#tls, this.#security.tlsEndpoints),
         connections: () => this.#network.connections,
         listenerCounters: () => this.#listener.counters,
         dropProbability: () => this.#throttle.dropProbability,
@@ -215,52 +244,15 @@ class Server implements RunningServer {
 
   #createEvents(): ReplicaEvents {
     const { serverId } = this.#config.replica;
+    const reconfiguration = new Reconfiguration(this.#config, this.#listener, this.#log);
     return logReplica(this.#log, {
       onLogFailed: (error) => this.#onLogFailed(error),
       ensemble: logEnsemble(this.#log, serverId, {
         onRole: (role, detail) => this.#view.member?.onRole(role, detail),
         onEnsembleFailed: (exitCode) => this.#failWith(exitCode as ExitCode),
-        onMembersChanged: (text, version) => {
-          const own = parseQuorumConfig(text).members.get(serverId) ?? null;
-          this.#saveMembers(own, version);
-          if (own !== null) this.#moveClientPort(own);
-        },
+        onMembersChanged: (text, version) => reconfiguration.apply(text, version),
       }),
     });
-  }
-
-  /** Makes zoo.cfg refer to the file to which the engine has written the members. */
-  #saveMembers(own: QuorumMember | null, version: number): void {
-    const { file, replica } = this.#config;
-    const dynamicFile = replica.ensemble?.dynamicFile ?? null;
-    if (file === null || dynamicFile === null) return;
-    const path = `${resolve(dynamicFile)}.${version.toString(16)}`;
-    try {
-      moveMembersToDynamicFile(file, path, (own?.client ?? null) !== null);
-    } catch (error) {
-      this.#log.error(
-        'the configuration file could not be updated after a reconfiguration: replace its server.N lines by the line in this message',
-        {
-          file,
-          line: `dynamicConfigFile=${path}`,
-          error: error instanceof Error ? error.message : String(error),
-        },
-      );
-    }
-  }
-
-  /**
-   * Follows the client address of the member's own line. Without one, nothing changes, as in Java.
-   */
-  #moveClientPort({ id, client, secureClient }: QuorumMember): void {
-    if (secureClient !== null) {
-      this.#log.error(
-        `server.${id} now has the TLS port ${secureClient.port}, but TLS is not supported yet: remove the port with another reconfiguration, or this server cannot be restarted`,
-      );
-    }
-    if (client === null) return;
-    const { host, port } = client;
-    this.#listener.moveTo({ host: host === '0.0.0.0' ? null : host, port });
   }
 
   /** Stops the server. Nothing is lost: the writes that failed were not acknowledged. */
@@ -282,6 +274,7 @@ class Server implements RunningServer {
     this.#listener.close();
     this.#network.destroyAll();
     this.#peers.destroyAll();
+    this.#security.close();
     this.#clock.cancelAll();
   }
 

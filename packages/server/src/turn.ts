@@ -10,6 +10,8 @@ export class Turn {
   readonly #run: () => void;
   #isScheduled = false;
   #startMs = 0;
+  /** Number of turns in which `scheduleEnd` was called. */
+  count = 0;
 
   /** @param onTurnEnd called after each turn in which `scheduleEnd` was called */
   constructor(onTurnEnd: () => void) {
@@ -30,6 +32,7 @@ export class Turn {
       return;
     }
     this.#isScheduled = true;
+    this.count += 1;
     this.#startMs = performance.now();
     // Immediates run after the poll phase, in which the callbacks of all ready sockets run.
     setImmediate(this.#run);

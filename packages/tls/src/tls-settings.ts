@@ -10,9 +10,9 @@ export interface TlsSettings {
   readonly trustStore: StoreSettings;
   /** The newest version of TLS, unless `enabledProtocols` is set. */
   readonly protocol: TlsVersion;
-  readonly enabledProtocols: readonly TlsVersion[] | null;
+  readonly enabledProtocols: TlsVersion[] | null;
   /** IANA names in the order of preference; null means the defaults. */
-  readonly cipherSuites: readonly string[] | null;
+  readonly cipherSuites: string[] | null;
   /** Whether a peer that connects must, may or cannot present a certificate. */
   readonly clientAuth: 'need' | 'want' | 'none';
   /** Whether names in certificates are checked at all. */

@@ -10,7 +10,7 @@ export type Support =
   | 'notYet'
   /** The key configures something that Meerkat does not have or need. */
   | 'ignored'
-  /** A security feature that is not implemented yet: the server does not start without it. */
+  /** A security feature that Meerkat does not have: the server does not start without it. */
   | 'refused';
 
 /** One key of zoo.cfg. */

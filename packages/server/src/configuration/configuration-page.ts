@@ -31,7 +31,7 @@ Values have the same meaning as in ZooKeeper, which has two kinds of keys:
 const unsupported: readonly { readonly support: Support; readonly title: string }[] = [
   {
     support: 'refused',
-    title: 'Not supported yet. The server does not start if these keys require the feature:',
+    title: 'Not supported. The server does not start if these keys differ from their defaults:',
   },
   { support: 'notYet', title: 'Not supported yet. These keys cause a warning:' },
   { support: 'ignored', title: 'Ignored:' },

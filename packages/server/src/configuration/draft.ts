@@ -4,10 +4,13 @@ import {
   type EnsembleConfig,
   type LearnerType,
 } from '@meerkat/engine';
+import type { Secret } from '@meerkat/protocol';
 import type { ServerConfig } from './server-config.ts';
+import { defaultTlsSettings } from './tls-defaults.ts';
 
-/** A mutable copy of a configuration type. Maps and functions stay as they are. */
+/** A mutable copy of a configuration type. Maps, secrets and functions stay as they are. */
 export type Draft<Config> = Config extends
+  | Secret
   | ReadonlyMap<unknown, unknown>
   | ((...args: never[]) => unknown)
   ? Config
@@ -26,6 +29,8 @@ export interface ConfigurationDraft {
   dataLogDir: string | null;
   clientPort: number | null;
   clientPortAddress: string | null;
+  secureClientPort: number | null;
+  secureClientPortAddress: string | null;
   /** -1 means two ticks. */
   minSessionTimeoutMs: number;
   /** -1 means twenty ticks. */
@@ -58,12 +63,18 @@ export function emptyDraft(): ConfigurationDraft {
       listener: {
         host: null,
         port: 0,
+        secure: null,
+        portUnification: false,
+        tlsHandshakesMax: 8,
+        dropsTlsWhenNotServing: false,
         backlog: -1,
         maxClientCnxns: 60,
         maxCnxns: 0,
         handshakeTimeoutMs: 10_000,
         tcpKeepAlive: false,
       },
+      clientTls: defaultTlsSettings('ssl.'),
+      reloadIntervalMs: 10_000,
       words: { whitelist: 'srvr' },
       peers: { keepAlive: false },
       replica,
@@ -72,6 +83,8 @@ export function emptyDraft(): ConfigurationDraft {
     dataLogDir: null,
     clientPort: null,
     clientPortAddress: null,
+    secureClientPort: null,
+    secureClientPortAddress: null,
     minSessionTimeoutMs: -1,
     maxSessionTimeoutMs: -1,
     maxBufferExtraBytes: -1,

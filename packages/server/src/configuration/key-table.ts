@@ -1,5 +1,6 @@
 import type { ConfigurationKey } from './configuration-key.ts';
 import { basicKeys } from './keys/basic-keys.ts';
+import { clientTlsKeys } from './keys/client-tls-keys.ts';
 import { ensembleKeys } from './keys/ensemble-keys.ts';
 import { otherKeys } from './keys/other-keys.ts';
 import { requestKeys } from './keys/request-keys.ts';
@@ -17,6 +18,7 @@ export const keyGroups: readonly KeyGroup[] = [
   { title: 'Basic settings', keys: basicKeys },
   { title: 'Logs and snapshots', keys: storageKeys },
   { title: 'Requests and the data model', keys: requestKeys },
+  { title: 'TLS for clients', keys: clientTlsKeys },
   { title: 'Authentication and encryption', keys: securityKeys },
   { title: 'Ensembles', keys: ensembleKeys },
   { title: 'Connections and monitoring', keys: otherKeys },

@@ -222,8 +222,6 @@ test('a byte order mark makes the first key unknown, as in Java, with a warning'
 
 test('security keys that are not supported yet stop the start, unless they disable the feature', (t) => {
   for (const line of [
-    'secureClientPort=2281',
-    'ssl.keyStore.location=/k.jks',
     'zookeeper.ssl.quorum.keyStore.location=/k.jks',
     'sslQuorum=true',
     'client.portUnification=true',
@@ -313,7 +311,6 @@ test('arguments are port, directory, tick time and maxClientCnxns, which has no 
 test('findKey() accepts a key with or without its prefix, and finds the longest match', () => {
   assert.equal(findKey('zookeeper.snapCount')?.name, 'snapCount');
   assert.equal(findKey('ssl.quorum.crl')?.name, 'ssl.quorum.*');
-  assert.equal(findKey('ssl.crl')?.name, 'ssl.*');
   assert.equal(findKey('metricsProvider.httpPort')?.name, 'metricsProvider.*');
   assert.equal(findKey('ssl.'), null);
   assert.equal(findKey('toString'), null);

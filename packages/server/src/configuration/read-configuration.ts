@@ -1,11 +1,7 @@
 import { readFileSync } from 'node:fs';
-import {
-  isWildcardHost,
-  PropertiesSyntaxError,
-  type Property,
-  readProperties,
-} from '@meerkat/engine';
+import { PropertiesSyntaxError, type Property, readProperties } from '@meerkat/engine';
 import { systemErrorText } from '../messages/system-error-text.ts';
+import { finishClientAddresses } from './client-addresses.ts';
 import { ConfigurationError, ValueError } from './configuration-error.ts';
 import { type ConfigurationDraft, emptyDraft } from './draft.ts';
 import { javaTrim } from './java-trim.ts';
@@ -221,19 +217,14 @@ function finishConfiguration(draft: ConfigurationDraft, file: string): ServerCon
     throw new ConfigurationError({ file, line: 0 }, problem);
   };
   const { server } = draft;
-  const { replica, listener } = server;
+  const { replica } = server;
   if (draft.dataDir === null || draft.dataDir === '') {
     return fail('Cannot start without dataDir; add a line like dataDir=/var/lib/zookeeper');
   }
-  if (draft.clientPort === null) {
-    return fail('Cannot start without clientPort; add the line clientPort=2181');
-  }
+  finishClientAddresses(draft, { file, line: 0 });
+  replica.access.x509Enabled ||= server.clientTls.keyStore.location !== null;
   replica.dataDir = draft.dataDir;
   replica.dataLogDir = draft.dataLogDir ?? draft.dataDir;
-  listener.port = draft.clientPort;
-  const address = draft.clientPortAddress;
-  // For a wildcard address, Java listens on all addresses of both IP versions.
-  listener.host = address === null || isWildcardHost(address) ? null : address;
   const { tickTimeMs } = replica;
   replica.minSessionTimeoutMs = valueOr(draft.minSessionTimeoutMs, 2 * tickTimeMs);
   replica.maxSessionTimeoutMs = valueOr(draft.maxSessionTimeoutMs, 20 * tickTimeMs);

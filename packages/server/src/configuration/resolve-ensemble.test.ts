@@ -179,10 +179,6 @@ test('server.N lines that contradict each other or clientPort are refused', (t) 
     errorOf(t, `${basics}${others}server.2=b:2888:3888\nserver.2=d:2888:3888\n`),
     /^zoo\.cfg:8: Cannot have two members server\.2: line 7 has b:2888:3888, and this line has d:2888:3888;/,
   );
-  assert.match(
-    errorOf(t, `${basics}${others}server.2=b:2888:3888;2181;2281\n`),
-    /Cannot serve TLS clients on port 2281 of server\.2/,
-  );
 });
 
 test('members are read from a dynamic file, with the version in its name', (t) => {

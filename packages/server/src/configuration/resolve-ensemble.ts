@@ -1,18 +1,12 @@
 import { existsSync } from 'node:fs';
-import { isIP } from 'node:net';
-import {
-  type EnsembleConfig,
-  isWildcardHost,
-  type Property,
-  type QuorumConfig,
-  type QuorumMember,
-} from '@meerkat/engine';
+import type { EnsembleConfig, Property, QuorumConfig, QuorumMember } from '@meerkat/engine';
 import { OracleFile } from '../oracle-file.ts';
-import { ConfigurationError, type SettingPlace } from './configuration-error.ts';
+import { applyOwnClientAddress, applyStandaloneClientAddress } from './client-addresses.ts';
+import { ConfigurationError } from './configuration-error.ts';
 import type { ConfigurationDraft } from './draft.ts';
 import { javaTrim } from './java-trim.ts';
 import { type Membership, toQuorumConfig } from './membership.ts';
-import { findMyId, readMyId } from './my-id.ts';
+import { readMyId } from './my-id.ts';
 
 /** Suffixes of the files that reconfigurations write beside zoo.cfg (`QuorumPeerConfig.java`). */
 const dynamicSuffix = '.dynamic';
@@ -98,49 +92,4 @@ function proposedMembers(
   const values = new Map<string, string>();
   for (const { key, value } of readFile(path)) values.set(javaTrim(key), javaTrim(value));
   return toQuorumConfig(values, { file: path, line: 0 });
-}
-
-/** Uses the client address of the member's own line, which must not contradict `clientPort`. */
-function applyOwnClientAddress(
-  draft: ConfigurationDraft,
-  own: QuorumMember,
-  place: SettingPlace,
-): void {
-  const { client, secureClient } = own;
-  if (secureClient !== null) {
-    throw new ConfigurationError(
-      place,
-      `Cannot serve TLS clients on port ${secureClient.port} of server.${own.id}: TLS is not supported yet; remove the second client port from the line`,
-    );
-  }
-  if (client === null) return;
-  const host = draft.clientPortAddress;
-  const isOtherPort = draft.clientPort !== null && draft.clientPort !== client.port;
-  const isOtherHost =
-    draft.clientPort !== null && host !== null && areDifferentHosts(host, client.host);
-  if (isOtherPort || isOtherHost) {
-    throw new ConfigurationError(
-      place,
-      `Cannot serve clients at two addresses: clientPort is ${host ?? '0.0.0.0'}:${draft.clientPort}, but server.${own.id} has ${client.host}:${client.port}; make them equal, or remove clientPort`,
-    );
-  }
-  draft.clientPort = client.port;
-  draft.clientPortAddress = client.host === '0.0.0.0' ? null : client.host;
-}
-
-/** Whether two hosts are different IP addresses. Names are not resolved here. */
-function areDifferentHosts(host: string, other: string): boolean {
-  if (isWildcardHost(host)) return false;
-  return isIP(host) !== 0 && isIP(other) !== 0 && host !== other;
-}
-
-/** Uses the client address of a single `server.N` line, unless `myid` has another number. */
-function applyStandaloneClientAddress(draft: ConfigurationDraft, config: QuorumConfig): void {
-  const [member] = config.members.values();
-  if (member === undefined || member.client === null || draft.clientPort !== null) return;
-  const myId = draft.dataDir === null ? null : findMyId(draft.dataDir);
-  if (myId !== null && myId !== member.id) return;
-  const { host, port } = member.client;
-  draft.clientPort = port;
-  draft.clientPortAddress ??= host === '0.0.0.0' ? null : host;
 }

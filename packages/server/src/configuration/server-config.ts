@@ -1,21 +1,33 @@
 import type { ReplicaConfig } from '@meerkat/engine';
+import type { TlsSettings } from '@meerkat/tls';
 
 /** The validated settings of zoo.cfg or the command line. */
 export interface ServerConfig {
   /** The path of zoo.cfg; null when the settings are command-line arguments. */
   readonly file: string | null;
   readonly listener: ClientPortConfig;
+  readonly clientTls: TlsSettings;
+  /** Time between two checks for changed files, ms. `security.reloadIntervalMs`. */
+  readonly reloadIntervalMs: number;
   readonly words: FourLetterWordsConfig;
   readonly peers: PeerPortsConfig;
   readonly replica: ReplicaConfig;
 }
 
-/** The client port and its limits. */
+/** The client ports and their limits. */
 export interface ClientPortConfig {
   /** `clientPortAddress`; null means all addresses. */
   readonly host: string | null;
-  /** `clientPort`; 0 means any free port. */
-  readonly port: number;
+  /** `clientPort`; 0 means any free port, null that there is only a secure port. */
+  readonly port: number | null;
+  /** `secureClientPortAddress` and `secureClientPort`. */
+  readonly secure: ListeningAddress | null;
+  /** Whether `port` also accepts TLS. `client.portUnification`. */
+  readonly portUnification: boolean;
+  /** Number of TLS handshakes that advance at a time. `netty.server.outstandingHandshake.limit`. */
+  readonly tlsHandshakesMax: number;
+  /** `netty.server.earlyDropSecureConnectionHandshakes`. */
+  readonly dropsTlsWhenNotServing: boolean;
   /** `clientPortListenBacklog`; -1 means the default of `serverLimits`. */
   readonly backlog: number;
   /** Maximum number of connections per client address, `maxClientCnxns`; 0 means no limit. */
@@ -26,6 +38,20 @@ export interface ClientPortConfig {
   readonly handshakeTimeoutMs: number;
   /** `clientTcpKeepAlive`. */
   readonly tcpKeepAlive: boolean;
+}
+
+/** `clientPort`, which can also accept TLS, and `secureClientPort`. */
+export const portKinds = ['client', 'secureClient'] as const;
+
+/** One of the two client ports. */
+export type PortKind = (typeof portKinds)[number];
+
+/** The address of a client port. */
+export interface ListeningAddress {
+  /** Null means all addresses of the machine. */
+  readonly host: string | null;
+  /** 0 means any free port. */
+  readonly port: number;
 }
 
 /** The enabled four-letter words. */

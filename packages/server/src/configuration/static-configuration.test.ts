@@ -23,7 +23,7 @@ tickTime=500
 test('members are removed from zoo.cfg, and all other lines stay in place', (t) => {
   const path = join(temporaryDirectory(t), 'zoo.cfg');
   writeFileSync(path, before);
-  moveMembersToDynamicFile(path, '/etc/zoo.cfg.dynamic.100000003', false);
+  moveMembersToDynamicFile(path, '/etc/zoo.cfg.dynamic.100000003', []);
   const kept = `# Ours
 dataDir=/data
 clientPort=2181
@@ -37,7 +37,7 @@ dynamicConfigFile=/etc/zoo.cfg.dynamic.100000003
   assert.equal(readFileSync(path, 'latin1'), kept);
   assert.equal(readFileSync(`${path}.bak`, 'latin1'), before);
 
-  moveMembersToDynamicFile(path, '/etc/zoo.cfg.dynamic.200000001', true);
+  moveMembersToDynamicFile(path, '/etc/zoo.cfg.dynamic.200000001', ['client']);
   assert.equal(readFileSync(`${path}.bak`, 'latin1'), before);
   assert.equal(
     readFileSync(path, 'latin1'),

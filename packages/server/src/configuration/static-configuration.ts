@@ -3,6 +3,7 @@ import { dirname } from 'node:path';
 import { readProperties } from '@meerkat/engine';
 import { syncDirectory } from '../ports/node-disk.ts';
 import { javaTrim } from './java-trim.ts';
+import type { PortKind } from './server-config.ts';
 
 /** Suffix of the copy before the first change (`QuorumPeerConfig.backupOldConfig`). */
 const backupSuffix = '.bak';
@@ -12,13 +13,13 @@ const backupSuffix = '.bak';
  * (`QuorumPeerConfig.editStaticConfig`). Unlike in Java, order and comments stay. The version with
  * members is kept with the suffix `.bak`.
  *
- * @param eraseClientPort whether the member's own line has its client port
+ * @param movedPorts the client ports that the member's own line has
  * @throws the system's error when the file cannot be read or replaced
  */
 export function moveMembersToDynamicFile(
   path: string,
   dynamicFile: string,
-  eraseClientPort: boolean,
+  movedPorts: readonly PortKind[],
 ): void {
   const text = readFileSync(path, 'latin1');
   const lines = text.split(/\r\n|\r|\n/);
@@ -26,7 +27,7 @@ export function moveMembersToDynamicFile(
   if (properties.some(({ key }) => key.startsWith('server.')))
     copyFileSync(path, path + backupSuffix);
   for (const { key, line } of properties) {
-    if (!isMoved(javaTrim(key), eraseClientPort)) continue;
+    if (!isMoved(javaTrim(key), movedPorts)) continue;
     let at = line - 1;
     while (isContinued(lines[at] ?? '')) lines[at++] = '';
     lines[at] = '';
@@ -42,9 +43,9 @@ export function moveMembersToDynamicFile(
   syncDirectory(dirname(path));
 }
 
-function isMoved(key: string, eraseClientPort: boolean): boolean {
+function isMoved(key: string, movedPorts: readonly PortKind[]): boolean {
   if (/^(server\.|group|weight|dynamicConfigFile|peerType)/.test(key)) return true;
-  return eraseClientPort && (key === 'clientPort' || key === 'clientPortAddress');
+  return movedPorts.some((kind) => key === `${kind}Port` || key === `${kind}PortAddress`);
 }
 
 /** Whether the next line continues this one: it ends with an odd number of backslashes. */

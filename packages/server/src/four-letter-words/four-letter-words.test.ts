@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import type { Socket } from 'node:net';
 import test from 'node:test';
 import { emptyDraft } from '../configuration/draft.ts';
 import type { ServerConfig } from '../configuration/server-config.ts';
 import { ClientConnection } from '../listener/client-connection.ts';
+import type { ClientStream } from '../listener/client-stream.ts';
 import { silentLog } from '../logging/log.ts';
+import { tlsMetrics } from '../security/tls/tls-metrics.ts';
 import { codeOf, FourLetterWords } from './four-letter-words.ts';
 import type { ConnectionStatistics, ServerView, SessionIdView } from './server-view.ts';
 import { javaDouble } from './status-words.ts';
@@ -129,8 +130,8 @@ function makeView(changes: Partial<ServerView>): ServerView {
 }
 
 function connectionAt(id: number, port: number): ClientConnection {
-  const socket = { writableLength: 0 } as Socket;
-  return new ClientConnection(id, socket, { address: '127.0.0.1', port, secure: false });
+  const stream = { unsentBytes: 0 } as ClientStream;
+  return new ClientConnection(id, stream, { address: '127.0.0.1', port, portKind: 'client' });
 }
 
 interface Bench {
@@ -160,7 +161,8 @@ function setUp(options: {
     {
       view: makeView(options.view ?? {}),
       config: server satisfies ServerConfig,
-      clientPort: () => 23817,
+      portOf: (kind) => (kind === 'client' ? 23817 : null),
+      securityMetrics: () => tlsMetrics(null, []),
       connections: () => connections,
       listenerCounters: () => ({
         addressLimitReached: 1,

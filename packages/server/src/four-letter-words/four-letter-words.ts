@@ -69,7 +69,7 @@ export class FourLetterWords implements WordListener {
     this.#log.debug('four-letter word', { word: name, peer: peerText(connection) });
     if (code === setTraceMask) this.#context.traceMask = argument;
     try {
-      const answer = word(this.#context);
+      const answer = word(this.#context, connection.portKind);
       return typeof answer === 'string' ? answer : this.#guarded(name, answer);
     } catch (error) {
       this.#logFailure(name, error);

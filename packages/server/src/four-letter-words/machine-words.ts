@@ -37,13 +37,13 @@ export const dirs: Word = whenServing(({ config }) => {
 });
 
 /** `conf`: the configuration. */
-export const conf: Word = whenServing(({ view, config, clientPort }) => {
+export const conf: Word = whenServing(({ view, config, portOf }) => {
   const { replica, listener } = config;
   const dataDir = versionDirectory(replica.dataDir);
   const dataLogDir = versionDirectory(replica.dataLogDir);
   return [
-    `clientPort=${clientPort()}`,
-    'secureClientPort=-1',
+    `clientPort=${portOf('client') ?? -1}`,
+    `secureClientPort=${portOf('secureClient') ?? -1}`,
     `dataDir=${dataDir}`,
     `dataDirSize=${directoryBytes(dataDir)}`,
     `dataLogDir=${dataLogDir}`,

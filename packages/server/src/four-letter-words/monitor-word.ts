@@ -10,6 +10,7 @@ export const mntr: Word = whenServing((context) => {
     ...gauges(context),
     ...(context.view.member?.gauges() ?? []),
     ...listenerCounters(context),
+    ...context.securityMetrics(),
     ...context.view.counters(),
     ...[...context.view.summaries()].flatMap(([name, summary]) => summaryEntries(name, summary)),
   ];
@@ -42,7 +43,6 @@ function gauges({ view, connections, dropProbability }: WordContext): readonly E
     ['max_file_descriptor_count', Number.isFinite(max) ? max : -1],
     ['auth_failed_count', totals.authFailedCount],
     ['connection_drop_probability', javaDouble(dropProbability())],
-    ['outstanding_tls_handshake', 0],
     ['non_mtls_remote_conn_count', 0],
     ['non_mtls_local_conn_count', 0],
   ];

@@ -1,4 +1,5 @@
 import { formatLong } from '@meerkat/protocol';
+import type { PortKind } from '../configuration/server-config.ts';
 import type { ClientConnection } from '../listener/client-connection.ts';
 import type { SessionStatistics } from './server-view.ts';
 import { fullVersion } from './version.ts';
@@ -8,15 +9,15 @@ import { type Word, type WordContext, whenServing } from './word-context.ts';
 export const srvr: Word = whenServing((context) => header(context) + statistics(context));
 
 /** `stat`: the same with one line per connection. */
-export const stat: Word = whenServing(function* (context) {
+export const stat: Word = whenServing(function* (context, port) {
   yield `${header(context)}Clients:\n`;
-  yield* connectionLines(context, true);
+  yield* connectionLines(context, port, true);
   yield `\n${statistics(context)}`;
 });
 
 /** `cons`: details of all connections. */
-export const cons: Word = whenServing(function* (context) {
-  yield* connectionLines(context, false);
+export const cons: Word = whenServing(function* (context, port) {
+  yield* connectionLines(context, port, false);
   yield '\n';
 });
 
@@ -60,9 +61,10 @@ function statistics({ view, connections }: WordContext): string {
   ].join('\n');
 }
 
-function* connectionLines(context: WordContext, brief: boolean): Iterable<string> {
+/** As in Java, a port lists only its own connections. */
+function* connectionLines(context: WordContext, port: PortKind, brief: boolean): Iterable<string> {
   for (const connection of context.connections().values()) {
-    yield `${connectionLine(context, connection, brief)}\n`;
+    if (connection.portKind === port) yield `${connectionLine(context, connection, brief)}\n`;
   }
 }
 
@@ -74,7 +76,7 @@ function connectionLine(
 ): string {
   const known = context.view.connectionStatistics(connection.id);
   // Java's selector keys: 1 to read, 4 to write. The connection of a word has none.
-  const writing = connection.socket.writableLength > 0 ? 4 : 0;
+  const writing = connection.stream.unsentBytes > 0 ? 4 : 0;
   const interest = known === null ? 0 : (known.reading ? 1 : 0) + writing;
   const counts = `queued=${known?.outstandingRequests ?? 0},recved=${known?.packetsReceived ?? 1},sent=${known?.packetsSent ?? 0}`;
   const session =

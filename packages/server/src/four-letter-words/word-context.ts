@@ -1,4 +1,4 @@
-import type { ServerConfig } from '../configuration/server-config.ts';
+import type { PortKind, ServerConfig } from '../configuration/server-config.ts';
 import type { ClientConnection } from '../listener/client-connection.ts';
 import type { ListenerCounters } from '../listener/listener-counters.ts';
 import type { ServerView } from './server-view.ts';
@@ -7,8 +7,10 @@ import type { ServerView } from './server-view.ts';
 export interface WordContext {
   readonly view: ServerView;
   readonly config: ServerConfig;
-  /** The port in use. */
-  readonly clientPort: () => number;
+  /** The port in use; null if there is none. */
+  readonly portOf: (kind: PortKind) => number | null;
+  /** Names and values for `mntr`. */
+  readonly securityMetrics: () => readonly (readonly [string, number])[];
   readonly connections: () => ReadonlyMap<number, ClientConnection>;
   readonly listenerCounters: () => Readonly<ListenerCounters>;
   /** `ConnectionThrottle.dropProbability`. */
@@ -20,13 +22,13 @@ export interface WordContext {
 /** The answer to a word: a text, or lines that are created in parts because there can be many. */
 export type WordAnswer = string | Iterable<string>;
 
-/** Answers one word. The text is sent unchanged. */
-export type Word = (context: WordContext) => WordAnswer;
+/** Answers one word that has arrived on a port. The text is sent unchanged. */
+export type Word = (context: WordContext, port: PortKind) => WordAnswer;
 
 /** The answer to most words while the server does not serve. */
 export const notServing = 'This ZooKeeper instance is not currently serving requests';
 
 /** Makes a word answer `notServing` and a newline while the server does not serve. */
 export function whenServing(word: Word): Word {
-  return (context) => (context.view.serving ? word(context) : `${notServing}\n`);
+  return (context, port) => (context.view.serving ? word(context, port) : `${notServing}\n`);
 }

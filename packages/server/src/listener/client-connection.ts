@@ -1,5 +1,6 @@
-import type { Socket } from 'node:net';
 import type { ConnectionId } from '@meerkat/engine';
+import type { PortKind } from '../configuration/server-config.ts';
+import type { ClientStream, StreamReceiver } from './client-stream.ts';
 
 /** The meaning of the next bytes of a connection. */
 export const Phase = {
@@ -23,12 +24,12 @@ export type Phase = (typeof Phase)[keyof typeof Phase];
 /** A client connection. Small, because there can be tens of thousands. */
 export class ClientConnection {
   readonly id: ConnectionId;
-  readonly socket: Socket;
+  readonly stream: ClientStream;
   /** The client's address, without the prefix `::ffff:` of an IPv4 address. */
   readonly address: string;
   readonly port: number;
-  /** Whether the connection uses TLS. */
-  readonly secure: boolean;
+  /** The port that has accepted the connection. */
+  readonly portKind: PortKind;
   phase: Phase = Phase.firstBytes;
   /** Number of bytes until the phase ends. */
   missingBytes = 4;
@@ -39,15 +40,44 @@ export class ClientConnection {
   /** Whether the replica was notified of the connection and must be notified of its end. */
   isKnownToReplica = false;
 
-  constructor(
-    id: ConnectionId,
-    socket: Socket,
-    peer: { address: string; port: number; secure: boolean },
-  ) {
+  constructor(id: ConnectionId, stream: ClientStream, peer: ClientPeer) {
     this.id = id;
-    this.socket = socket;
+    this.stream = stream;
     this.address = peer.address;
     this.port = peer.port;
-    this.secure = peer.secure;
+    this.portKind = peer.portKind;
+  }
+}
+
+/** The origin of a connection. */
+export type ClientPeer = Pick<ClientConnection, 'address' | 'port' | 'portKind'>;
+
+/** Receives the events of the streams of all connections. */
+export interface ConnectionEvents {
+  onBytes(connection: ClientConnection, bytes: Uint8Array, end: number): void;
+  onDrain(connection: ClientConnection): void;
+  onClose(connection: ClientConnection): void;
+}
+
+/** Adds the connection to the events of its stream, in less memory than three closures. */
+export class ConnectionReceiver implements StreamReceiver {
+  readonly #connection: ClientConnection;
+  readonly #events: ConnectionEvents;
+
+  constructor(connection: ClientConnection, events: ConnectionEvents) {
+    this.#connection = connection;
+    this.#events = events;
+  }
+
+  onBytes(bytes: Uint8Array, end: number): void {
+    this.#events.onBytes(this.#connection, bytes, end);
+  }
+
+  onDrain(): void {
+    this.#events.onDrain(this.#connection);
+  }
+
+  onClose(): void {
+    this.#events.onClose(this.#connection);
   }
 }

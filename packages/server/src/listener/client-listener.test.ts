@@ -75,10 +75,12 @@ async function setUp(t: TestContext, changes: Partial<ClientPortConfig> = {}): P
     handshakeTimeoutMs: 10_000,
     onClosed: (connection) => listener.onClosed(connection),
     onHandshakeTimeout: (connection) => listener.onHandshakeTimeout(connection),
+    onUnexpectedTls: (connection) => listener.onUnexpectedTls(connection),
   });
   const config = { ...emptyDraft().server.listener, host: '127.0.0.1', ...changes };
-  const listener = new ClientListener(config, network, clock, silentLog);
-  const port = await listener.listen();
+  const listener = new ClientListener(config, network, clock, silentLog, null);
+  await listener.listen();
+  const port = portOf(listener);
   const clients: Socket[] = [];
   t.after(() => {
     listener.close();
@@ -93,6 +95,10 @@ async function setUp(t: TestContext, changes: Partial<ClientPortConfig> = {}): P
     return socket;
   };
   return { recorder, network, listener, clock, client };
+}
+
+function portOf(listener: ClientListener): number {
+  return listener.portOf('client') ?? assert.fail('there is no port');
 }
 
 async function answerOf(socket: Socket): Promise<string> {
@@ -267,23 +273,24 @@ test('connections beyond maxClientCnxns and maxCnxns are rejected until others a
 test('listen() rejects with the system error when the port is in use', async (t) => {
   const { network, clock } = await setUp(t);
   const config = { ...emptyDraft().server.listener, host: '127.0.0.1' };
-  const first = new ClientListener(config, network, clock, silentLog);
-  const port = await first.listen();
+  const first = new ClientListener(config, network, clock, silentLog, null);
+  await first.listen();
+  const port = portOf(first);
   t.after(() => first.close());
-  const second = new ClientListener({ ...config, port }, network, clock, silentLog);
+  const second = new ClientListener({ ...config, port }, network, clock, silentLog, null);
   await assert.rejects(second.listen(), { code: 'EADDRINUSE' });
 });
 
 test('moveTo() closes the old port and keeps connected clients', async (t) => {
   const { recorder, listener, client } = await setUp(t);
-  const former = listener.port;
+  const former = portOf(listener);
   const stays = await client();
   stays.write(handshake(3));
   await recorder.until(`bytes 1 ${greeting}`);
-  listener.moveTo({ host: '127.0.0.1', port: await freePort() });
-  assert.notEqual(listener.port, former);
+  listener.moveTo('client', { host: '127.0.0.1', port: await freePort() });
+  assert.notEqual(portOf(listener), former);
   await assert.rejects(connectTo(former), { code: 'ECONNREFUSED' });
-  const comes = await connectTo(listener.port);
+  const comes = await connectTo(portOf(listener));
   t.after(() => comes.destroy());
   comes.write(handshake(3));
   await recorder.until(`bytes 2 ${greeting}`);
@@ -293,11 +300,11 @@ test('moveTo() closes the old port and keeps connected clients', async (t) => {
 
 test('moveTo() retries a port that is in use until it is free or the address changes again', async (t) => {
   const { listener, clock } = await setUp(t);
-  const former = listener.port;
+  const former = portOf(listener);
   const other = createServer().listen(0, '127.0.0.1');
   await once(other, 'listening');
   const { port } = other.address() as AddressInfo;
-  listener.moveTo({ host: '127.0.0.1', port });
+  listener.moveTo('client', { host: '127.0.0.1', port });
   // The timer is set after the first attempt has failed.
   while (clock.timerCount === 0) await new Promise((resolve) => setImmediate(resolve));
   await assert.rejects(connectTo(former), { code: 'ECONNREFUSED' });
@@ -305,7 +312,7 @@ test('moveTo() retries a port that is in use until it is free or the address cha
   await once(other, 'close');
   clock.advance(serverLimits.listenRetryMs);
   (await connectTo(port)).destroy();
-  listener.moveTo({ host: '127.0.0.1', port: former });
+  listener.moveTo('client', { host: '127.0.0.1', port: former });
   (await connectTo(former)).destroy();
 });
 

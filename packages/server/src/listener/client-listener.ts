@@ -1,25 +1,33 @@
 import type { Socket } from 'node:net';
 import type { Clock } from '@meerkat/engine';
-import type { ServerConfig } from '../configuration/server-config.ts';
+import { assert } from '@meerkat/protocol';
+import type { ListeningAddress, PortKind, ServerConfig } from '../configuration/server-config.ts';
 import { serverLimits } from '../limits.ts';
 import type { Log } from '../logging/log.ts';
 import type { NodeNetwork } from '../ports/node-network.ts';
+import type { TlsAcceptor } from '../security/tls/tls-acceptor.ts';
 import type { ClientConnection } from './client-connection.ts';
+import type { ClientStream } from './client-stream.ts';
 import { descriptorsMax } from './descriptors.ts';
 import type { ListenerCounters } from './listener-counters.ts';
-import { type ListeningAddress, ListeningSocket } from './listening-socket.ts';
+import { ListeningSocket } from './listening-socket.ts';
+import { SocketStream } from './socket-stream.ts';
+import { adoptSocket } from './static-buffer-socket.ts';
 
 /** The configuration of the client port. */
 export type ListenerConfig = ServerConfig['listener'];
 
-/** Accepts clients within the configured limits and passes their sockets to the network. */
+/** Accepts clients on both ports, within common limits, and passes their streams to the network. */
 export class ClientListener {
   readonly #config: ListenerConfig;
   readonly #network: NodeNetwork;
   readonly #log: Log;
-  readonly #socket: ListeningSocket;
+  readonly #tls: TlsAcceptor | null;
+  readonly #sockets: Readonly<Record<PortKind, ListeningSocket>>;
   readonly #countByAddress = new Map<string, number>();
   readonly #connectionsMax: number;
+  /** False while one port is open and the host of the other is resolved: the replica starts later. */
+  #isListening = false;
   readonly counters: ListenerCounters = {
     addressLimitReached: 0,
     totalLimitReached: 0,
@@ -29,40 +37,63 @@ export class ClientListener {
   };
 
   /** @param network takes over accepted sockets; its `onClosed` must call `onClosed` here */
-  constructor(config: ListenerConfig, network: NodeNetwork, clock: Clock, log: Log) {
+  constructor(
+    config: ListenerConfig,
+    network: NodeNetwork,
+    clock: Clock,
+    log: Log,
+    tls: TlsAcceptor | null,
+  ) {
+    this.#tls = tls;
     this.#config = config;
     this.#network = network;
     this.#log = log;
     this.#connectionsMax = Math.max(1, descriptorsMax() - serverLimits.reservedDescriptors);
-    this.#socket = new ListeningSocket(config, clock, log, {
-      onConnection: (socket) => this.#onConnection(socket),
-      onAcceptError: (error) => this.#onAcceptError(error),
-    });
+    const socketFor = (kind: PortKind): ListeningSocket =>
+      new ListeningSocket(config, clock, log, {
+        onConnection: (socket) => this.#onConnection(socket, kind),
+        onAcceptError: (error) => this.#onAcceptError(error),
+      });
+    this.#sockets = { client: socketFor('client'), secureClient: socketFor('secureClient') };
   }
 
-  /** The port in use. */
-  get port(): number {
-    return this.#socket.port;
+  /** The port in use, chosen by the system when the configured one is 0; null if there is none. */
+  portOf(kind: PortKind): number | null {
+    return this.#sockets[kind].port;
   }
 
   /**
-   * Opens the port.
+   * Opens the configured ports.
    *
-   * @returns the port; chosen by the system when the configured one is 0
-   * @throws the system's error when it cannot listen on the address
+   * @throws the system's error when it cannot listen on an address
    */
-  listen(): Promise<number> {
-    return this.#socket.listen();
+  async listen(): Promise<void> {
+    const { host, port, secure } = this.#config;
+    if (port !== null) await this.#sockets.client.listen({ host, port });
+    if (secure !== null) await this.#sockets.secureClient.listen(secure);
+    this.#isListening = true;
   }
 
-  /** Listens on another address. Connected clients stay connected. */
-  moveTo(address: ListeningAddress): void {
-    this.#socket.moveTo(address);
+  /** Opens a port or moves it to another address. Connected clients stay connected. */
+  moveTo(kind: PortKind, address: ListeningAddress): void {
+    if (kind === 'client' || this.#tls !== null) return this.#sockets[kind].moveTo(address);
+    this.#log.error(
+      `Cannot listen on the secure port ${address.port} of the last reconfiguration: this server has no certificate. Set ssl.keyStore.location and ssl.trustStore.location and restart it, or remove the port`,
+    );
+  }
+
+  /** Closes a port and disconnects its clients. */
+  remove(kind: PortKind): void {
+    this.#log.info(`closing ${kind}Port, which a reconfiguration has removed`);
+    this.#sockets[kind].moveTo(null);
+    for (const { id, portKind } of this.#network.connections.values()) {
+      if (portKind === kind) this.#network.close(id);
+    }
   }
 
   /** Stops accepting clients. Connected clients stay connected. */
   close(): void {
-    this.#socket.close();
+    for (const socket of Object.values(this.#sockets)) socket.close();
   }
 
   /** Updates the number of connections of the client's address. */
@@ -85,7 +116,16 @@ export class ClientListener {
     );
   }
 
-  #onConnection(socket: Socket): void {
+  /** Logs a connection that was closed because it started TLS on a plain port. */
+  onUnexpectedTls({ address }: ClientConnection): void {
+    this.#log.warnRateLimited(
+      'unexpected-tls',
+      'client refused: it uses TLS on clientPort; connect to secureClientPort, or set client.portUnification=true',
+      { address },
+    );
+  }
+
+  #onConnection(socket: Socket, portKind: PortKind): void {
     const { remoteAddress, remotePort } = socket;
     if (remoteAddress === undefined || remotePort === undefined) {
       // The connection was reset after it was accepted.
@@ -94,12 +134,21 @@ export class ClientListener {
     }
     const address = plainAddress(remoteAddress);
     const count = this.#countByAddress.get(address) ?? 0;
-    if (!this.#admits(address, count)) {
+    const isDropped = portKind === 'secureClient' && this.#tls?.isDropping === true;
+    if (!this.#isListening || isDropped || !this.#admits(address, count)) {
       socket.on('error', ignoreError).destroy();
       return;
     }
     this.#countByAddress.set(address, count + 1);
-    this.#network.adopt(socket, { address, port: remotePort, secure: false });
+    const stream = this.#streamOf(adoptSocket(socket), address, portKind);
+    this.#network.adopt(stream, { address, port: remotePort, portKind });
+  }
+
+  #streamOf(socket: Socket, address: string, portKind: PortKind): ClientStream {
+    const allowsPlain = portKind === 'client';
+    if (allowsPlain && !this.#config.portUnification) return new SocketStream(socket);
+    assert(this.#tls !== null, 'a port accepts TLS only with certificates');
+    return this.#tls.accept(socket, address, allowsPlain);
   }
 
   #admits(address: string, count: number): boolean {

@@ -1,16 +1,8 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Clock, TimerListener } from '@meerkat/engine';
-import type { ClientPortConfig } from '../configuration/server-config.ts';
+import type { ClientPortConfig, ListeningAddress } from '../configuration/server-config.ts';
 import { serverLimits } from '../limits.ts';
 import type { Log } from '../logging/log.ts';
-
-/** The address of the client port. */
-export interface ListeningAddress {
-  /** Null means all addresses of the machine. */
-  readonly host: string | null;
-  /** 0 means any free port. */
-  readonly port: number;
-}
 
 /** Receives connections and errors. */
 export interface ListeningSocketEvents {
@@ -19,7 +11,7 @@ export interface ListeningSocketEvents {
 }
 
 /**
- * Listens on the client port. A reconfiguration can change the address
+ * Listens on a client port. A reconfiguration can change the address
  * (`ServerCnxnFactory.reconfigure`); accepted connections stay open.
  */
 export class ListeningSocket implements TimerListener {
@@ -27,47 +19,50 @@ export class ListeningSocket implements TimerListener {
   readonly #clock: Clock;
   readonly #log: Log;
   readonly #events: ListeningSocketEvents;
-  #address: ListeningAddress;
+  #address: ListeningAddress | null = null;
   #server: Server | null = null;
-  #port = 0;
+  #port: number | null = null;
   #timer = 0;
   #isClosed = false;
 
   constructor(config: ClientPortConfig, clock: Clock, log: Log, events: ListeningSocketEvents) {
     this.#config = config;
-    this.#address = config;
     this.#clock = clock;
     this.#log = log;
     this.#events = events;
   }
 
-  /** The port in use, or the one that it tries to listen on. */
-  get port(): number {
+  /** The port in use, or the one that it tries to listen on; null without an address. */
+  get port(): number | null {
     return this.#port;
   }
 
   /**
-   * Listens on the configured address.
+   * Listens on the first address.
    *
-   * @returns the port; chosen by the system when the configured one is 0
    * @throws the system's error when it cannot listen on the address
    */
-  listen(): Promise<number> {
-    return new Promise((resolve, reject) => {
-      this.#open(() => resolve(this.#port), reject);
-    });
+  listen(address: ListeningAddress): Promise<void> {
+    this.#address = address;
+    return new Promise((resolve, reject) => this.#open(address, resolve, reject));
   }
 
   /**
-   * Listens on another address. The old socket is closed first, as in ZooKeeper, because the two
+   * Listens on another address, or on none. The old socket is closed first, as in ZooKeeper, because the two
    * addresses can overlap. If listening fails, it is repeated until it succeeds or the address
    * changes again.
    */
-  moveTo(address: ListeningAddress): void {
-    if (this.#isClosed || textOf(address) === textOf(this.#address)) return;
+  moveTo(address: ListeningAddress | null): void {
+    if (
+      this.#isClosed ||
+      (address && formatAddress(address)) === (this.#address && formatAddress(this.#address))
+    )
+      return;
     this.#address = address;
     this.#clock.cancelTimer(this.#timer);
     this.#server?.close();
+    this.#server = null;
+    this.#port = null;
     this.#reopen();
   }
 
@@ -84,8 +79,10 @@ export class ListeningSocket implements TimerListener {
   }
 
   #reopen(): void {
-    const where = textOf(this.#address);
+    if (this.#address === null) return;
+    const where = formatAddress(this.#address);
     this.#open(
+      this.#address,
       () =>
         this.#log.info(`now listening for clients on ${where}; connected clients stay connected`),
       (error) => {
@@ -99,10 +96,13 @@ export class ListeningSocket implements TimerListener {
     );
   }
 
-  #open(onOpen: () => void, onFailed: (error: Error) => void): void {
+  #open(
+    { host, port }: ListeningAddress,
+    onOpen: () => void,
+    onFailed: (error: Error) => void,
+  ): void {
     const { tcpKeepAlive, backlog } = this.#config;
     const server = createServer({ noDelay: true, keepAlive: tcpKeepAlive, pauseOnConnect: true });
-    const { host, port } = this.#address;
     this.#server = server;
     this.#port = port;
     server.on('connection', (socket) => this.#events.onConnection(socket));
@@ -124,7 +124,8 @@ export class ListeningSocket implements TimerListener {
   }
 }
 
-function textOf({ host, port }: ListeningAddress): string {
+/** Formats an address as `host:port`. */
+export function formatAddress({ host, port }: ListeningAddress): string {
   const name = host ?? '0.0.0.0';
   return `${name.includes(':') ? `[${name}]` : name}:${port}`;
 }

@@ -1,25 +1,34 @@
 import assert from 'node:assert/strict';
+import type { Socket } from 'node:net';
 import { PassThrough } from 'node:stream';
 import test from 'node:test';
 import { ClientConnection } from './client-connection.ts';
 import { LongAnswers } from './long-answers.ts';
+import { SocketStream } from './socket-stream.ts';
 
 interface Peer {
   readonly socket: PassThrough;
   readonly connection: ClientConnection;
 }
 
-function makePeer(id: number): Peer {
+function makePeer(id: number, answers: LongAnswers): Peer {
   const socket = new PassThrough();
-  const taken = socket as unknown as ConstructorParameters<typeof ClientConnection>[1];
-  const peer = { address: '127.0.0.1', port: id, secure: false };
-  return { socket, connection: new ClientConnection(id, taken, peer) };
+  const stream = new SocketStream(
+    Object.assign(socket, { destroySoon: () => socket.end() }) as unknown as Socket,
+  );
+  const connection = new ClientConnection(id, stream, {
+    address: '',
+    port: id,
+    portKind: 'client',
+  });
+  socket.on('drain', () => answers.onDrain(connection));
+  return { socket, connection };
 }
 
 function makeAnswers(): LongAnswers {
   return new LongAnswers({
     onPiece: () => {},
-    onEnd: ({ socket }) => (socket as unknown as PassThrough).end(),
+    onEnd: ({ stream }) => stream.close(),
   });
 }
 
@@ -38,7 +47,7 @@ async function read(socket: PassThrough): Promise<string> {
 
 test('several long answers are sent completely at the same time', async () => {
   const answers = makeAnswers();
-  const peers = [1, 2, 3].map(makePeer);
+  const peers = [1, 2, 3].map((id) => makePeer(id, answers));
   const all = peers.map(({ socket }) => read(socket));
   for (const { connection } of peers)
     answers.send(
@@ -51,7 +60,7 @@ test('several long answers are sent completely at the same time', async () => {
 
 test('lines are created only as fast as they are read', async () => {
   const answers = makeAnswers();
-  const { socket, connection } = makePeer(1);
+  const { socket, connection } = makePeer(1, answers);
   let asked = 0;
   answers.send(
     connection,
@@ -68,7 +77,8 @@ test('lines are created only as fast as they are read', async () => {
 });
 
 test('an answer without lines ends immediately', async () => {
-  const { socket, connection } = makePeer(1);
-  makeAnswers().send(connection, []);
+  const answers = makeAnswers();
+  const { socket, connection } = makePeer(1, answers);
+  answers.send(connection, []);
   assert.equal(await read(socket), '');
 });

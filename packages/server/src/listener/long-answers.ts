@@ -18,6 +18,8 @@ export class LongAnswers {
   readonly #listener: LongAnswersListener;
   /** Answers whose peer can receive more, in the order in which they continue. */
   #ready: Answer[] = [];
+  /** Answers that wait for their peer to read. */
+  readonly #blocked = new WeakMap<ClientConnection, Answer>();
   #isScheduled = false;
   readonly #run = (): void => this.#runSlice();
 
@@ -46,8 +48,8 @@ export class LongAnswers {
 
   #sendPiece(answer: Answer): void {
     const { connection, lines } = answer;
-    const { socket } = connection;
-    if (socket.destroyed) return;
+    const { stream } = connection;
+    if (stream.isFull) return void this.#blocked.set(connection, answer);
     let text = '';
     let isOver = false;
     for (let i = 0; i < linesPerPiece && text.length < serverLimits.wordPieceCharacters; i++) {
@@ -56,14 +58,17 @@ export class LongAnswers {
       if (isOver) break;
       text += next.value;
     }
-    if (text !== '') socket.write(text);
+    if (text !== '') stream.send(Buffer.from(text));
     this.#listener.onPiece(connection);
     if (isOver) this.#listener.onEnd(connection);
-    else if (socket.writableNeedDrain) socket.once('drain', () => this.#resume(answer));
     else this.#ready.push(answer);
   }
 
-  #resume(answer: Answer): void {
+  /** Continues the answer of a connection whose stream is no longer full, if it has one. */
+  onDrain(connection: ClientConnection): void {
+    const answer = this.#blocked.get(connection);
+    if (answer === undefined) return;
+    this.#blocked.delete(connection);
     this.#ready.push(answer);
     if (this.#isScheduled) return;
     this.#isScheduled = true;

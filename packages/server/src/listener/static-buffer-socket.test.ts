@@ -2,8 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import test, { type TestContext } from 'node:test';
-import { ClientConnection } from './client-connection.ts';
-import { adoptSocket, connectionOf, startReading } from './static-buffer-socket.ts';
+import { adoptSocket, startReading } from './static-buffer-socket.ts';
 
 /** Returns an accepted socket that has not been read from, and its peer. */
 async function acceptOne(t: TestContext): Promise<{ accepted: Socket; peer: Socket }> {
@@ -23,17 +22,14 @@ async function acceptOne(t: TestContext): Promise<{ accepted: Socket; peer: Sock
 }
 
 async function readsAndEnds(socket: Socket, peer: Socket): Promise<void> {
-  const connection = new ClientConnection(1, socket, { address: '', port: 0, secure: false });
-  assert.throws(() => connectionOf(socket), { name: 'InvariantError' });
   let text = '';
   const allRead = new Promise<void>((resolve) => {
-    startReading(connection, (from, bytes, end) => {
-      assert.equal(from, connection);
+    const onBytes = (bytes: Uint8Array, end: number): void => {
       text += Buffer.from(bytes.subarray(0, end)).toString();
       if (text.length === 9) resolve();
-    });
+    };
+    startReading(socket, { onBytes, onDrain() {}, onClose() {} });
   });
-  assert.equal(connectionOf(socket), connection);
   peer.write('some');
   peer.write('bytes');
   await allRead;

@@ -1,10 +1,6 @@
 import { Socket, type SocketConstructorOpts } from 'node:net';
-import { assert } from '@meerkat/protocol';
 import { serverLimits } from '../limits.ts';
-import type { ClientConnection } from './client-connection.ts';
-
-/** Receives the bytes that a socket has read. They are valid only during the call. */
-export type OnRead = (connection: ClientConnection, bytes: Uint8Array, end: number) => void;
+import type { StreamReceiver } from './client-stream.ts';
 
 /**
  * The buffer into which all sockets read. Each read is processed before the next one, so one buffer
@@ -19,10 +15,11 @@ interface StreamHandle {
   reading?: boolean;
 }
 
-/** A socket with a reference to its connection, instead of a closure per socket. */
-class StaticBufferSocket extends Socket {
-  connection: ClientConnection | null = null;
-  onRead: OnRead | null = null;
+/** A socket with a reference to its receiver, instead of closures per socket. */
+interface ReadingSocket extends Socket {
+  _handle: StreamHandle | null;
+  receiver?: StreamReceiver | null;
+  hasStaticBuffer?: boolean;
 }
 
 /**
@@ -31,36 +28,64 @@ class StaticBufferSocket extends Socket {
  * of the accepted one. If a version of Node has no such handle, the accepted socket is returned.
  */
 export function adoptSocket(accepted: Socket): Socket {
-  const holder = accepted as unknown as { _handle: StreamHandle | null };
+  const holder = accepted as ReadingSocket;
   const handle = holder._handle;
   if (handle === null || typeof handle?.useUserBuffer !== 'function') return accepted;
   holder._handle = null;
   handle.reading = false;
   const options = { handle, onread: { buffer: readBuffer, callback: onBytes } };
-  return new StaticBufferSocket(options as SocketConstructorOpts);
+  return Object.assign(new Socket(options as SocketConstructorOpts), { hasStaticBuffer: true });
 }
 
-/** Starts reading. `onRead` is called for each read until the socket is closed. */
-export function startReading(connection: ClientConnection, onRead: OnRead): void {
-  const socket = connection.socket;
-  (socket as StaticBufferSocket).connection = connection;
-  if (socket instanceof StaticBufferSocket) {
-    socket.onRead = onRead;
-  } else {
-    socket.on('data', (bytes: Uint8Array) => onRead(connection, bytes, bytes.length));
-  }
+/**
+ * Makes a TLS socket decrypt into the shared buffer. Node ignores `onread` for a TLS socket around
+ * another socket, so this sets the same private properties. If a version of Node does not have
+ * them, the socket stays as it is.
+ */
+export function shareReadBuffer(socket: Socket): Socket {
+  const handle = (socket as ReadingSocket)._handle;
+  const symbols = Object.getOwnPropertySymbols(socket);
+  const buffer = symbols.find(({ description }) => description === 'kBuffer');
+  const callback = symbols.find(({ description }) => description === 'kBufferCb');
+  if (buffer === undefined || callback === undefined || handle?.useUserBuffer === undefined)
+    return socket;
+  handle.useUserBuffer(readBuffer);
+  return Object.assign(socket, {
+    [buffer]: readBuffer,
+    [callback]: onBytes,
+    hasStaticBuffer: true,
+  });
+}
+
+/** Starts reading, and passes the events of the socket to a receiver. */
+export function startReading(socket: Socket, receiver: StreamReceiver): void {
+  setReceiver(socket, receiver);
+  socket.on('error', ignoreError).on('drain', onDrain).on('close', onClose);
+  if ((socket as ReadingSocket).hasStaticBuffer !== true) socket.on('data', onData);
   socket.resume();
 }
 
-/** Returns the connection that was passed to `startReading` with this socket. */
-export function connectionOf(socket: Socket): ClientConnection {
-  const { connection } = socket as StaticBufferSocket;
-  assert(connection !== null && connection !== undefined, 'a socket that reads has a connection');
-  return connection;
+/** Replaces the receiver of a socket; null discards its events. */
+export function setReceiver(socket: Socket, receiver: StreamReceiver | null): void {
+  (socket as ReadingSocket).receiver = receiver;
 }
 
-function onBytes(this: unknown, length: number, bytes: Uint8Array): boolean {
-  const { connection, onRead } = this as StaticBufferSocket;
-  if (connection !== null && onRead !== null) onRead(connection, bytes, length);
+function onBytes(this: ReadingSocket, length: number, bytes: Uint8Array): boolean {
+  this.receiver?.onBytes(bytes, length);
   return true;
 }
+
+function onData(this: ReadingSocket, bytes: Uint8Array): void {
+  this.receiver?.onBytes(bytes, bytes.length);
+}
+
+function onDrain(this: ReadingSocket): void {
+  this.receiver?.onDrain();
+}
+
+function onClose(this: ReadingSocket): void {
+  this.receiver?.onClose();
+}
+
+/** Each error is followed by the event `close`. */
+function ignoreError(): void {}

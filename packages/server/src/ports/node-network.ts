@@ -1,12 +1,17 @@
-import type { Socket } from 'node:net';
 import type { Clock, ConnectionId, Network } from '@meerkat/engine';
-import { assert } from '@meerkat/protocol';
+import { assert, type Id } from '@meerkat/protocol';
 import type { WordAnswer } from '../four-letter-words/word-context.ts';
 import { serverLimits } from '../limits.ts';
-import { ClientConnection, Phase } from '../listener/client-connection.ts';
+import {
+  ClientConnection,
+  type ClientPeer,
+  type ConnectionEvents,
+  ConnectionReceiver,
+  Phase,
+} from '../listener/client-connection.ts';
+import { type ClientStream, tlsFirstByte } from '../listener/client-stream.ts';
 import { DeadlineQueue } from '../listener/deadline-queue.ts';
 import { LongAnswers } from '../listener/long-answers.ts';
-import { adoptSocket, connectionOf, startReading } from '../listener/static-buffer-socket.ts';
 import type { Turn } from '../turn.ts';
 
 /** Receives the events of client connections. `Replica` has these methods. */
@@ -24,6 +29,7 @@ export interface ClientInfo {
   readonly address: string;
   readonly port: number;
   readonly secure: boolean;
+  readonly identities: readonly Id[];
 }
 
 /** Handles four-letter words, the first four bytes of a connection. */
@@ -48,19 +54,19 @@ export interface NodeNetworkOptions {
   readonly onClosed: (connection: ClientConnection) => void;
   /** Called before a connection is closed because its connect request is late. */
   readonly onHandshakeTimeout: (connection: ClientConnection) => void;
+  /** Called before a connection is closed because it starts TLS on a plain port. */
+  readonly onUnexpectedTls: (connection: ClientConnection) => void;
 }
 
 /**
- * Client connections over TCP. It parses only the first length; the replica parses the requests.
+ * The connections of clients. It parses only the first length; the replica parses the requests.
  */
-export class NodeNetwork implements Network {
+export class NodeNetwork implements Network, ConnectionEvents {
   readonly #options: NodeNetworkOptions;
   readonly #connections = new Map<ConnectionId, ClientConnection>();
   readonly #handshakes: DeadlineQueue<ClientConnection>;
   readonly #closings: DeadlineQueue<ClientConnection>;
   readonly #longAnswers: LongAnswers;
-  /** One function for all sockets. Node calls it with the socket as `this`. */
-  readonly #onSocketClose: (this: Socket) => void;
   #lastId = 0;
 
   constructor(options: NodeNetworkOptions) {
@@ -71,11 +77,11 @@ export class NodeNetwork implements Network {
       (connection) => {
         options.onHandshakeTimeout(connection);
         connection.phase = Phase.closing;
-        connection.socket.destroy();
+        connection.stream.destroy();
       },
     );
     this.#closings = new DeadlineQueue(options.clock, serverLimits.closeTimeoutMs, (connection) => {
-      connection.socket.destroy();
+      connection.stream.destroy();
     });
     this.#longAnswers = new LongAnswers({
       onPiece: (connection) => {
@@ -85,10 +91,6 @@ export class NodeNetwork implements Network {
       },
       onEnd: (connection) => this.#closeAfterSending(connection),
     });
-    const onClose = (connection: ClientConnection): void => this.#onClose(connection);
-    this.#onSocketClose = function onSocketClose(this: Socket): void {
-      onClose(connectionOf(this));
-    };
   }
 
   /** Connections in all phases, including those of four-letter words. */
@@ -96,32 +98,24 @@ export class NodeNetwork implements Network {
     return this.#connections;
   }
 
-  /** Takes over an accepted socket that has not been read from. */
-  adopt(accepted: Socket, info: ClientInfo): ClientConnection {
+  /** Takes over a stream that has not been started. */
+  adopt(stream: ClientStream, peer: ClientPeer): ClientConnection {
     this.#lastId += 1;
-    const socket = adoptSocket(accepted);
-    const connection = new ClientConnection(this.#lastId, socket, info);
+    const connection = new ClientConnection(this.#lastId, stream, peer);
     this.#connections.set(connection.id, connection);
     this.#handshakes.add(connection);
-    // Each error is followed by the event 'close'.
-    socket.on('error', ignoreError);
-    socket.on('close', this.#onSocketClose);
-    startReading(connection, this.#onRead);
+    stream.start(new ConnectionReceiver(connection, this));
     return connection;
   }
 
   send(id: ConnectionId, bytes: Uint8Array, start: number, end: number): boolean {
     const connection = this.#connections.get(id);
     if (connection === undefined || connection.phase === Phase.closing) return true;
-    const socket = connection.socket;
-    if (socket.destroyed) return true;
-    socket.write(Buffer.from(bytes.buffer, bytes.byteOffset + start, end - start));
-    // Node writes immediately and buffers only the bytes that the kernel does not accept.
-    return socket.writableLength === 0;
+    return connection.stream.send(Buffer.from(bytes.buffer, bytes.byteOffset + start, end - start));
   }
 
   unsentBytes(id: ConnectionId): number {
-    return this.#connections.get(id)?.socket.writableLength ?? 0;
+    return this.#connections.get(id)?.stream.unsentBytes ?? 0;
   }
 
   close(id: ConnectionId): void {
@@ -133,14 +127,13 @@ export class NodeNetwork implements Network {
     const connection = this.#connections.get(id);
     if (connection === undefined) return;
     connection.phase = Phase.closing;
-    connection.socket.destroy();
+    connection.stream.destroy();
   }
 
   setReading(id: ConnectionId, reading: boolean): void {
     const connection = this.#connections.get(id);
     if (connection === undefined || connection.phase === Phase.closing) return;
-    if (reading) connection.socket.resume();
-    else connection.socket.pause();
+    connection.stream.setReading(reading);
   }
 
   /** Closes all connections immediately and discards unsent bytes. */
@@ -149,11 +142,11 @@ export class NodeNetwork implements Network {
     this.#closings.clear();
     for (const connection of this.#connections.values()) {
       connection.phase = Phase.closing;
-      connection.socket.destroy();
+      connection.stream.destroy();
     }
   }
 
-  readonly #onRead = (connection: ClientConnection, bytes: Uint8Array, end: number): void => {
+  onBytes(connection: ClientConnection, bytes: Uint8Array, end: number): void {
     if (connection.phase === Phase.client) {
       this.#options.turn.scheduleEnd();
       this.#options.events.onClientBytes(connection.id, bytes, 0, end);
@@ -163,7 +156,25 @@ export class NodeNetwork implements Network {
     if (connection.phase === Phase.firstBytes) this.#onFirstBytes(connection, bytes, end);
     else if (connection.phase === Phase.wordArgument) this.#onArgument(connection, bytes, 0, end);
     else if (connection.phase === Phase.handshake) this.#onHandshake(connection, bytes, 0, end);
-  };
+  }
+
+  onDrain(connection: ClientConnection): void {
+    if (connection.phase === Phase.answering) this.#longAnswers.onDrain(connection);
+    // The replica resumes slow clients at the end of a turn.
+    else if (connection.phase === Phase.client) this.#options.turn.scheduleEnd();
+  }
+
+  onClose(connection: ClientConnection): void {
+    connection.phase = Phase.closing;
+    this.#handshakes.remove(connection);
+    this.#closings.remove(connection);
+    const known = this.#connections.delete(connection.id);
+    assert(known, 'a connection is closed once', connection.id);
+    this.#options.onClosed(connection);
+    if (!connection.isKnownToReplica) return;
+    this.#options.turn.scheduleEnd();
+    this.#options.events.onClientClosed(connection.id);
+  }
 
   #onFirstBytes(connection: ClientConnection, bytes: Uint8Array, end: number): void {
     const missing = connection.missingBytes;
@@ -177,11 +188,21 @@ export class NodeNetwork implements Network {
       this.#onArgument(connection, bytes, at, end);
       return;
     }
+    const { id, address, port, stream } = connection;
+    if (code >>> 24 === tlsFirstByte && !stream.secure) {
+      this.#options.onUnexpectedTls(connection);
+      return this.destroy(id);
+    }
     connection.phase = Phase.handshake;
     connection.missingBytes = Math.max(code, 0);
     connection.isKnownToReplica = true;
     turn.scheduleEnd();
-    events.onClientOpened(connection.id, connection);
+    events.onClientOpened(id, {
+      address,
+      port,
+      secure: stream.secure,
+      identities: stream.identities,
+    });
     if (missing < 4) {
       // The length arrived in parts: pass it to the replica as a whole.
       const length = Buffer.alloc(4);
@@ -218,7 +239,7 @@ export class NodeNetwork implements Network {
       BigInt.asIntN(64, connection.argument),
     );
     if (reply === null || typeof reply === 'string') {
-      if (reply !== null) connection.socket.write(reply);
+      if (reply !== null) connection.stream.send(Buffer.from(reply));
       return this.#closeAfterSending(connection);
     }
     connection.phase = Phase.answering;
@@ -232,23 +253,9 @@ export class NodeNetwork implements Network {
     connection.phase = Phase.closing;
     this.#handshakes.remove(connection);
     this.#closings.add(connection);
-    connection.socket.destroySoon();
-  }
-
-  #onClose(connection: ClientConnection): void {
-    connection.phase = Phase.closing;
-    this.#handshakes.remove(connection);
-    this.#closings.remove(connection);
-    const known = this.#connections.delete(connection.id);
-    assert(known, 'a connection is closed once', connection.id);
-    this.#options.onClosed(connection);
-    if (!connection.isKnownToReplica) return;
-    this.#options.turn.scheduleEnd();
-    this.#options.events.onClientClosed(connection.id);
+    connection.stream.close();
   }
 }
-
-function ignoreError(): void {}
 
 function isClosing(connection: ClientConnection): boolean {
   return connection.phase === Phase.closing;

@@ -1,8 +1,27 @@
 import { hostAsJavaPrintsIt } from '@meerkat/engine';
 import { type ConfigurationKey, supported } from '../configuration-key.ts';
-import { decodedInteger, integer, lenientBoolean, orDefault, path, text } from '../readers.ts';
+import {
+  decodedInteger,
+  integer,
+  lenientBoolean,
+  orDefault,
+  path,
+  type Reader,
+  text,
+} from '../readers.ts';
 
-const port = integer({ min: 0, max: 65_535, unit: 'port' });
+/** Reads the host on which the server listens. */
+export const listeningHost: Reader<string> = {
+  type: text.type,
+  read(value, warn) {
+    if (value !== '') return hostOf(value);
+    warn('is empty, which means 127.0.0.1; remove the key to listen on all addresses');
+    return '127.0.0.1';
+  },
+};
+
+/** Reads the port on which the server listens. */
+export const port: Reader<number> = integer({ min: 0, max: 65_535, unit: 'port' });
 
 /** Directories, ports and the length of a tick. */
 export const basicKeys: readonly ConfigurationKey[] = [
@@ -18,18 +37,22 @@ export const basicKeys: readonly ConfigurationKey[] = [
       draft.dataLogDir = value;
     },
   ),
-  supported('clientPort', port, null, 'port for clients; required', (draft, value) => {
-    draft.clientPort = value;
-  }),
+  supported(
+    'clientPort',
+    port,
+    null,
+    'port for clients; required unless there is a `secureClientPort`',
+    (draft, value) => {
+      draft.clientPort = value;
+    },
+  ),
   supported(
     'clientPortAddress',
-    text,
+    listeningHost,
     null,
     'address on which the server listens for clients, IPv6 with or without brackets; the default is all addresses',
-    (draft, value, warn) => {
-      if (value === '')
-        warn('is empty, which means 127.0.0.1; remove the key to listen on all addresses');
-      draft.clientPortAddress = value === '' ? '127.0.0.1' : hostOf(value);
+    (draft, value) => {
+      draft.clientPortAddress = value;
     },
   ),
   supported(

@@ -14,10 +14,6 @@ export const otherKeys: readonly ConfigurationKey[] = [
     'nio.shutdownTimeout': '5000',
     'netty.advancedFlowControl.enabled': 'false',
   }),
-  ...notYet('TLS', {
-    'netty.server.outstandingHandshake.limit': '-1',
-    'netty.server.earlyDropSecureConnectionHandshakes': 'false',
-  }),
   ...notYet('the admin server', {
     'admin.enableServer': 'false',
     'admin.serverPort': '8080',

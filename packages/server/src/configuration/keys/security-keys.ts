@@ -8,7 +8,6 @@ import {
 } from '../configuration-key.ts';
 import { lenientBoolean, text } from '../readers.ts';
 
-const tls = 'TLS';
 const sasl = 'SASL';
 
 /** Java's classes for the schemes that are always available. */
@@ -47,10 +46,6 @@ export const securityKeys: readonly ConfigurationKey[] = [
     },
   ),
   authProviderKey(),
-  refused('secureClientPort', tls),
-  refused('secureClientPortAddress', tls),
-  refused('client.portUnification', tls, ['false', '']),
-  refused('ssl.*', tls, ['']),
   refused('sslQuorum', 'TLS between servers', ['false']),
   refused('ssl.quorum.*', 'TLS between servers', ['']),
   refused('portUnification', 'TLS between servers', ['false']),
@@ -88,7 +83,6 @@ export const securityKeys: readonly ConfigurationKey[] = [
     requireKerberosConfig: null,
     jaasLoginRenew: null,
     'fips-mode': 'true',
-    'client.certReload': 'false',
     'com.sun.net.ssl.checkRevocation': 'false',
   }),
   ...notYet('the admin server', {

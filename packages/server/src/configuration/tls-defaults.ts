@@ -1,0 +1,23 @@
+import type { TlsSettings } from '@meerkat/tls';
+
+/** Creates the settings of a zoo.cfg without keys that begin with `prefix`. */
+export function defaultTlsSettings(prefix: TlsSettings['prefix']): TlsSettings {
+  return {
+    prefix,
+    keyStore: { location: null, password: null, passwordPath: null },
+    trustStore: { location: null, password: null, passwordPath: null },
+    protocol: 'TLSv1.3',
+    enabledProtocols: null,
+    cipherSuites: null,
+    clientAuth: 'need',
+    hostnameVerification: true,
+    clientHostnameVerification: prefix === 'ssl.quorum.',
+    crl: false,
+    crlFile: null,
+    crlSoftFail: false,
+    ocsp: false,
+    ocspStapling: false,
+    handshakeTimeoutMs: 5000,
+    reload: true,
+  };
+}

@@ -1,0 +1,39 @@
+import type { Id } from '@meerkat/protocol';
+
+/**
+ * The bytes between the server and one client. The code above this interface knows neither sockets
+ * nor TLS. No method calls the receiver before it returns.
+ */
+export interface ClientStream {
+  /** Whether the bytes are encrypted on the way. Final when the receiver gets the first ones. */
+  readonly secure: boolean;
+  /** The identities that the transport has proved. Final at the same time. */
+  readonly identities: readonly Id[];
+  /** Number of bytes that wait to be sent. */
+  readonly unsentBytes: number;
+  /** Whether a sender of much data has to wait for `onDrain`. Stays true when it is closed. */
+  readonly isFull: boolean;
+  /** Starts reading. */
+  start(receiver: StreamReceiver): void;
+  /** Returns true when the bytes can be reused at once; otherwise they must never change. */
+  send(bytes: Buffer): boolean;
+  /** Pauses or resumes calls of `onBytes`. */
+  setReading(reading: boolean): void;
+  /** Closes the stream after everything was sent. */
+  close(): void;
+  /** Closes the stream at once and drops unsent bytes. */
+  destroy(): void;
+}
+
+/** Receives the events of a stream. */
+export interface StreamReceiver {
+  /** `bytes[0, end)` have arrived. They are valid only during the call. */
+  onBytes(bytes: Uint8Array, end: number): void;
+  /** A full stream has sent everything. */
+  onDrain(): void;
+  /** The stream is closed. Called once, for every cause. */
+  onClose(): void;
+}
+
+/** The first byte of a TLS connection. Neither a word nor a connect request begins with it. */
+export const tlsFirstByte = 0x16;

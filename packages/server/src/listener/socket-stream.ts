@@ -1,0 +1,50 @@
+import type { Socket } from 'node:net';
+import type { Id } from '@meerkat/protocol';
+import type { ClientStream, StreamReceiver } from './client-stream.ts';
+import { startReading } from './static-buffer-socket.ts';
+
+/** A stream over a socket of this thread. */
+export class SocketStream implements ClientStream {
+  readonly secure: boolean = false;
+  readonly identities: readonly Id[] = noIdentities;
+  readonly #socket: Socket;
+
+  constructor(socket: Socket) {
+    this.#socket = socket;
+  }
+
+  get unsentBytes(): number {
+    return this.#socket.writableLength;
+  }
+
+  get isFull(): boolean {
+    return this.#socket.writableNeedDrain || !this.#socket.writable;
+  }
+
+  start(receiver: StreamReceiver): void {
+    startReading(this.#socket, receiver);
+  }
+
+  send(bytes: Buffer): boolean {
+    const socket = this.#socket;
+    if (socket.destroyed) return true;
+    socket.write(bytes);
+    // Node writes immediately and buffers only the bytes that the kernel does not accept.
+    return socket.writableLength === 0;
+  }
+
+  setReading(reading: boolean): void {
+    if (reading) this.#socket.resume();
+    else this.#socket.pause();
+  }
+
+  close(): void {
+    this.#socket.destroySoon();
+  }
+
+  destroy(): void {
+    this.#socket.destroy();
+  }
+}
+
+const noIdentities: readonly Id[] = [];

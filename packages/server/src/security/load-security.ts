@@ -1,0 +1,44 @@
+import type { ServerConfig } from '../configuration/server-config.ts';
+import type { Log } from '../logging/log.ts';
+import { NodeClock } from '../ports/node-clock.ts';
+import { FilePoller } from './file-poller.ts';
+import type { SecurityEnvironment } from './security-environment.ts';
+import { loadClientTls } from './tls/load-client-tls.ts';
+import type { TlsEndpoint } from './tls/tls-endpoint.ts';
+
+/** The security features of a server. Those that are not configured are null. */
+export interface Security {
+  /** TLS for clients. */
+  readonly clientTls: TlsEndpoint | null;
+  /** All users of certificates, for metrics. */
+  readonly tlsEndpoints: readonly TlsEndpoint[];
+  /** Stops reloading files. Idempotent. */
+  close(): void;
+}
+
+/**
+ * Reads the files and loads the libraries that the security settings need, before a port is open.
+ *
+ * @throws ConfigurationError when a setting cannot take effect
+ */
+export async function loadSecurity(config: ServerConfig, log: Log): Promise<Security> {
+  const clock = new NodeClock();
+  const files = new FilePoller(clock, config.reloadIntervalMs);
+  const place = { file: config.file ?? 'arguments', line: 0 };
+  const environment: SecurityEnvironment = { clock, log, files, place };
+  const close = (): void => {
+    files.close();
+    clock.cancelAll();
+  };
+  try {
+    const clientTls = await loadClientTls(config, environment);
+    return {
+      clientTls,
+      tlsEndpoints: [clientTls].filter((endpoint) => endpoint !== null),
+      close,
+    };
+  } catch (error) {
+    close();
+    throw error;
+  }
+}

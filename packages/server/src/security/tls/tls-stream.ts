@@ -1,0 +1,69 @@
+import type { TLSSocket } from 'node:tls';
+import type { Id } from '@meerkat/protocol';
+import type { ClientStream, StreamReceiver } from '../../listener/client-stream.ts';
+import { SocketStream } from '../../listener/socket-stream.ts';
+import { shareReadBuffer } from '../../listener/static-buffer-socket.ts';
+
+/** A stream over a TLS socket. It delivers no bytes before `admit`. */
+export class TlsStream extends SocketStream implements ClientStream, StreamReceiver {
+  override readonly secure: boolean = true;
+  override identities: readonly Id[] = [];
+  #receiver: StreamReceiver | null = null;
+  /** Node decrypts all of a read even if the socket is paused meanwhile. The rest waits here. */
+  readonly #held: Uint8Array[] = [];
+  #isPaused = true;
+
+  constructor(socket: TLSSocket) {
+    super(shareReadBuffer(socket));
+  }
+
+  override start(receiver: StreamReceiver): void {
+    this.#receiver = receiver;
+    super.start(this);
+  }
+
+  /** Starts delivering the bytes of a peer that has passed all checks. */
+  admit(identities: readonly Id[]): void {
+    this.identities = identities;
+    this.setReading(true);
+  }
+
+  override send(bytes: Buffer): boolean {
+    // OpenSSL copies a write at once, though Node counts it as unsent until the next turn. Writes
+    // in the meantime are queued without a copy.
+    const isIdle = this.unsentBytes === 0;
+    return super.send(bytes) || isIdle;
+  }
+
+  override setReading(reading: boolean): void {
+    this.#isPaused = !reading;
+    if (this.#held.length === 0) super.setReading(reading);
+    else if (reading) setImmediate(() => this.#deliverHeld());
+  }
+
+  onBytes(bytes: Uint8Array, end: number): void {
+    if (!this.#isPaused && this.#held.length === 0) {
+      this.#receiver?.onBytes(bytes, end);
+      return;
+    }
+    this.#held.push(bytes.slice(0, end));
+    super.setReading(false);
+  }
+
+  onDrain(): void {
+    this.#receiver?.onDrain();
+  }
+
+  onClose(): void {
+    this.#held.length = 0;
+    this.#receiver?.onClose();
+  }
+
+  #deliverHeld(): void {
+    while (!this.#isPaused) {
+      const bytes = this.#held.shift();
+      if (bytes === undefined) return super.setReading(true);
+      this.#receiver?.onBytes(bytes, bytes.length);
+    }
+  }
+}
