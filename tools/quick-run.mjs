@@ -51,6 +51,12 @@ const slowTests = {
   'tests/peers/kazoo': ['packages/engine/src/sessions/', 'packages/server/src/listener/'],
   'tests/peers/settings': ['packages/server/src/configuration/'],
   'tests/peers/four-letter-words': ['packages/server/src/four-letter-words/'],
+  'tests/peers/security/sasl-': [
+    'packages/sasl/',
+    'packages/protocol/src/sasl/',
+    'packages/client/src/sasl/',
+    'packages/server/src/security/sasl/',
+  ],
   'tests/peers/shell': ['packages/cli/src/shell/'],
   'tests/peers/recipes-curator': ['packages/client/src/recipes/'],
   'tests/peers/': [],

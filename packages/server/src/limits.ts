@@ -22,6 +22,14 @@ export interface ServerLimits {
   readonly lookupTimeoutMs: number;
   /** Maximum number of host names whose addresses are cached. */
   readonly hostNamesMax: number;
+  /** SASL failures from one address within `saslDelayMs` after which its answers are delayed. */
+  readonly saslFailuresMax: number;
+  /** That delay, ms. */
+  readonly saslDelayMs: number;
+  /** Addresses whose SASL failures are remembered. */
+  readonly saslAddressesMax: number;
+  /** Kerberos exchanges with clients that are in progress. Further ones wait. */
+  readonly kerberosExchangesMax: number;
   /** Pause between attempts to listen on the client port of a reconfiguration, ms. */
   readonly listenRetryMs: number;
   /** Minimum time between two rate-limited warnings of one kind, ms. */
@@ -59,6 +67,10 @@ export const serverLimits: ServerLimits = {
   certificateCheckMs: 10_000,
   lookupTimeoutMs: 500,
   hostNamesMax: 1000,
+  saslFailuresMax: 3,
+  saslDelayMs: 1000,
+  saslAddressesMax: 10_000,
+  kerberosExchangesMax: 100,
   listenRetryMs: 5000,
   warningIntervalMs: 60_000,
   turnMs: 2,

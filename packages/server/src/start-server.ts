@@ -21,6 +21,7 @@ import { NodeRandom } from './ports/node-random.ts';
 import { PurgeTask } from './purge-task.ts';
 import { Reconfiguration } from './reconfiguration.ts';
 import { loadSecurity, type Security } from './security/load-security.ts';
+import { checkRequiredSchemes } from './security/sasl/required-schemes.ts';
 import { TlsAcceptor } from './security/tls/tls-acceptor.ts';
 import { tlsMetrics } from './security/tls/tls-metrics.ts';
 import { Turn } from './turn.ts';
@@ -60,6 +61,7 @@ export async function startServer(config: ServerConfig, log: Log): Promise<Runni
   try {
     security = await loadSecurity(config, log);
     server = new Server(config, log, security, digestHash, locks);
+    checkRequiredSchemes(config, server.replica.state.schemes.keys(), security.clientSasl !== null);
     await server.start();
     return server;
   } catch (error) {
@@ -221,6 +223,7 @@ class Server implements RunningServer {
       this.#createEvents(),
       {
         digestHash,
+        authenticator: this.#security.clientSasl?.authenticator ?? null,
         admitSession: (isRenewal) => this.#throttle.admit(isRenewal ? 'renew' : newSessionKind),
       },
     );
@@ -232,7 +235,10 @@ class Server implements RunningServer {
         view: this.#view,
         config: this.#config,
         portOf: (kind) => this.#listener.portOf(kind),
-        securityMetrics: () => tlsMetrics(this.#tls, this.#security.tlsEndpoints),
+        securityMetrics: () => [
+          ...tlsMetrics(this.#tls, this.#security.tlsEndpoints),
+          ...(this.#security.clientSasl?.metrics ?? []),
+        ],
         connections: () => this.#network.connections,
         listenerCounters: () => this.#listener.counters,
         dropProbability: () => this.#throttle.dropProbability,

@@ -1,6 +1,6 @@
 import { SaslError } from '@meerkat/protocol';
-import { kerberosTokenBytesMax } from '../limits.ts';
-import { Slots } from '../slots.ts';
+import { kerberosTokenBytesMax } from '../base/limits.ts';
+import { Slots } from '../base/slots.ts';
 import { bufferOf, emptyBuffer, GssLibrary, type Handle } from './gss-library.ts';
 import { displayName, importName, kerberosMechanism } from './gss-names.ts';
 

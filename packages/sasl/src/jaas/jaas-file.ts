@@ -2,8 +2,8 @@ import { readFileSync, statSync } from 'node:fs';
 import { homedir, tmpdir, userInfo } from 'node:os';
 import { sep } from 'node:path';
 import { Secret } from '@meerkat/protocol';
+import { jaasBytesMax } from '../base/limits.ts';
 import type { KerberosLogin } from '../gssapi/gss-context.ts';
-import { jaasBytesMax } from '../limits.ts';
 import { JaasError, type JaasModule, parseJaas } from './parse-jaas.ts';
 
 /** The credentials with which a server checks clients. */
@@ -43,7 +43,7 @@ export class JaasFile {
       const text = readFileSync(this.path, 'utf8');
       this.#sections = parseJaas(text, (name) => properties.get(name) ?? systemProperty(name));
     } catch (error) {
-      throw this.#error(error instanceof Error ? error.message : String(error));
+      throw this.error(error instanceof Error ? error.message : String(error));
     }
   }
 
@@ -67,14 +67,14 @@ export class JaasFile {
     const kerberos = kerberosLogin(modules);
     if (kerberos !== null) {
       if (kerberos.principal !== undefined) return kerberos;
-      throw this.#error(`the section ${section} has no option principal`);
+      throw this.error(`the section ${section} has no option principal`);
     }
     const users = new Map<string, Secret>();
     for (const [key, value] of modules.flatMap(({ options }) => [...options])) {
       if (key.startsWith('user_')) users.set(key.slice('user_'.length), new Secret(value));
     }
     if (users.size === 0 && !modules.some(({ name }) => name.endsWith('.DigestLoginModule'))) {
-      throw this.#error(
+      throw this.error(
         `the section ${section} has neither a Krb5LoginModule nor an option user_<name>="<password>"`,
       );
     }
@@ -96,7 +96,7 @@ export class JaasFile {
       if (username === undefined || password === undefined) continue;
       return { mechanism: 'DIGEST-MD5', username, password: new Secret(password) };
     }
-    throw this.#error(
+    throw this.error(
       `the section ${section} has neither a Krb5LoginModule nor the options username and password`,
     );
   }
@@ -105,10 +105,11 @@ export class JaasFile {
     const modules = this.#sections.get(section);
     if (modules !== undefined) return modules;
     const others = this.#sections.size === 0 ? '' : `, only ${this.sections.join(', ')}`;
-    throw this.#error(`it has no section ${section}${others}; add it, or correct its name`);
+    throw this.error(`it has no section ${section}${others}; add it, or correct its name`);
   }
 
-  #error(problem: string): JaasError {
+  /** Creates an error about the content of this file. */
+  error(problem: string): JaasError {
     return new JaasError(`Cannot use the JAAS file ${this.path}: ${problem}`);
   }
 }

@@ -5,6 +5,7 @@ import {
   type LearnerType,
 } from '@meerkat/engine';
 import type { Secret } from '@meerkat/protocol';
+import { defaultSaslSettings, type EnforcementKeys } from './security/sasl-settings.ts';
 import type { ServerConfig } from './server-config.ts';
 import { defaultTlsSettings } from './tls-defaults.ts';
 
@@ -50,6 +51,7 @@ export interface ConfigurationDraft {
   /** `peerType`, only compared with the member's own line. */
   peerType: LearnerType | null;
   oraclePath: string | null;
+  readonly enforcement: EnforcementKeys;
   /** `observer.syncEnabled`, which overrides `syncEnabled`. */
   observerLogs: boolean | null;
 }
@@ -78,6 +80,7 @@ export function emptyDraft(): ConfigurationDraft {
       words: { whitelist: 'srvr' },
       peers: { keepAlive: false },
       replica,
+      sasl: { ...defaultSaslSettings },
     },
     dataDir: null,
     dataLogDir: null,
@@ -96,6 +99,7 @@ export function emptyDraft(): ConfigurationDraft {
     quorumCnxnTimeoutMs: -1,
     peerType: null,
     oraclePath: null,
+    enforcement: { requiresSasl: false, isEnabled: false, schemes: [], olderSchemes: [] },
     observerLogs: null,
   };
 }

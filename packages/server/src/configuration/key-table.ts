@@ -4,6 +4,7 @@ import { clientTlsKeys } from './keys/client-tls-keys.ts';
 import { ensembleKeys } from './keys/ensemble-keys.ts';
 import { otherKeys } from './keys/other-keys.ts';
 import { requestKeys } from './keys/request-keys.ts';
+import { saslKeys } from './keys/sasl-keys.ts';
 import { securityKeys } from './keys/security-keys.ts';
 import { storageKeys } from './keys/storage-keys.ts';
 
@@ -20,6 +21,7 @@ export const keyGroups: readonly KeyGroup[] = [
   { title: 'Requests and the data model', keys: requestKeys },
   { title: 'TLS for clients', keys: clientTlsKeys },
   { title: 'Authentication and encryption', keys: securityKeys },
+  { title: 'SASL and mandatory authentication', keys: saslKeys },
   { title: 'Ensembles', keys: ensembleKeys },
   { title: 'Connections and monitoring', keys: otherKeys },
 ];

@@ -13,6 +13,7 @@ import {
   readMembership,
 } from './membership.ts';
 import { peerTypeWarning, resolveEnsemble } from './resolve-ensemble.ts';
+import { resolveRequiredSchemes } from './security/sasl-settings.ts';
 import type { ConfigurationNotice, ServerConfig } from './server-config.ts';
 
 /** A configuration with messages about it. */
@@ -233,6 +234,7 @@ function finishConfiguration(draft: ConfigurationDraft, file: string): ServerCon
       `Cannot start: minSessionTimeout is ${replica.minSessionTimeoutMs} ms, expected at most maxSessionTimeout, which is ${replica.maxSessionTimeoutMs} ms; the defaults are 2 and 20 ticks`,
     );
   }
+  replica.access.requiredSchemes = resolveRequiredSchemes(draft.enforcement, fail);
   scaleThrottle(replica.connectionThrottle);
   // The protocol has 32 bits for a timeout.
   if (replica.maxSessionTimeoutMs > int32Max) {

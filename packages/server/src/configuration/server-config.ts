@@ -1,5 +1,6 @@
 import type { ReplicaConfig } from '@meerkat/engine';
 import type { TlsSettings } from '@meerkat/tls';
+import type { SaslSettings } from './security/sasl-settings.ts';
 
 /** The validated settings of zoo.cfg or the command line. */
 export interface ServerConfig {
@@ -12,6 +13,7 @@ export interface ServerConfig {
   readonly words: FourLetterWordsConfig;
   readonly peers: PeerPortsConfig;
   readonly replica: ReplicaConfig;
+  readonly sasl: SaslSettings;
 }
 
 /** The client ports and their limits. */

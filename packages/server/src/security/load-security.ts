@@ -2,6 +2,7 @@ import type { ServerConfig } from '../configuration/server-config.ts';
 import type { Log } from '../logging/log.ts';
 import { NodeClock } from '../ports/node-clock.ts';
 import { FilePoller } from './file-poller.ts';
+import { ClientSasl } from './sasl/client-sasl.ts';
 import type { SecurityEnvironment } from './security-environment.ts';
 import { loadClientTls } from './tls/load-client-tls.ts';
 import type { TlsEndpoint } from './tls/tls-endpoint.ts';
@@ -10,6 +11,8 @@ import type { TlsEndpoint } from './tls/tls-endpoint.ts';
 export interface Security {
   /** TLS for clients. */
   readonly clientTls: TlsEndpoint | null;
+  /** SASL for clients. */
+  readonly clientSasl: ClientSasl | null;
   /** All users of certificates, for metrics. */
   readonly tlsEndpoints: readonly TlsEndpoint[];
   /** Stops reloading files. Idempotent. */
@@ -32,8 +35,10 @@ export async function loadSecurity(config: ServerConfig, log: Log): Promise<Secu
   };
   try {
     const clientTls = await loadClientTls(config, environment);
+    const clientSasl = await ClientSasl.load(config.sasl, [], environment);
     return {
       clientTls,
+      clientSasl,
       tlsEndpoints: [clientTls].filter((endpoint) => endpoint !== null),
       close,
     };

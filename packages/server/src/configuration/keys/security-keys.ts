@@ -8,8 +8,6 @@ import {
 } from '../configuration-key.ts';
 import { lenientBoolean, text } from '../readers.ts';
 
-const sasl = 'SASL';
-
 /** Java's classes for the schemes that are always available. */
 const builtInProviders: readonly string[] = [
   'org.apache.zookeeper.server.auth.DigestAuthenticationProvider',
@@ -53,14 +51,7 @@ export const securityKeys: readonly ConfigurationKey[] = [
   refused('quorum.auth.enableSasl', 'SASL between servers', ['false']),
   refused('quorum.auth.serverRequireSasl', 'SASL between servers', ['false']),
   refused('quorum.auth.learnerRequireSasl', 'SASL between servers', ['false']),
-  refused('enforce.auth.enabled', 'mandatory authentication', ['false', '']),
-  refused('sessionRequireClientSASLAuth', 'mandatory authentication', ['false', '']),
   refused('ensembleAuthName', 'the check of the ensemble name', ['']),
-  refused('java.security.auth.login.config', sasl, ['']),
-  refused('requireClientAuthScheme', sasl, ['']),
-  ...notYet('mandatory authentication', {
-    'enforce.auth.schemes': null,
-  }),
   ...notYet('SASL between servers', {
     'quorum.auth.server.saslLoginContext': 'QuorumServer',
     'quorum.auth.learner.saslLoginContext': 'QuorumLearner',
@@ -71,18 +62,8 @@ export const securityKeys: readonly ConfigurationKey[] = [
     superUser: null,
     'superUser.*': null,
     'X509AuthenticationProvider.superUser': null,
-    'SASLAuthenticationProvider.superPassword': null,
     letAnySaslUserDoX: null,
-    allowSaslFailedClients: 'false',
-    'sasl.serverconfig': 'Server',
-    'kerberos.removeHostFromPrincipal': 'false',
-    'kerberos.removeRealmFromPrincipal': 'false',
     'kerberos.canonicalizeHostNames': 'false',
-    'kerberos.minReLoginTimeMs': '60000',
-    'security.auth_to_local': null,
-    requireKerberosConfig: null,
-    jaasLoginRenew: null,
-    'fips-mode': 'true',
     'com.sun.net.ssl.checkRevocation': 'false',
   }),
   ...notYet('the admin server', {
