@@ -6,6 +6,7 @@ import { digestVersion } from '../tree/znodes/digest.ts';
 import { containerOwner, ttlOwner } from '../tree/znodes/ephemeral-type.ts';
 import type { ReplicaState } from './replica-state.ts';
 import { readPath } from './request-path.ts';
+import { digestBytes, hasPathList } from './transaction-bytes.ts';
 import { type TransactionCode, unknownTransaction } from './transaction-codes.ts';
 import { type EventSink, WatchTrigger } from './watch-trigger.ts';
 
@@ -242,7 +243,7 @@ export class TransactionApplier {
   /** Closes a session: deletes the listed znodes, then all others that it owns. */
   #closeSession(): ErrorCode {
     const { tree, sessions } = this.#state;
-    if (this.#hasPathList()) this.#deleteListed();
+    if (hasPathList(this.#reader)) this.#deleteListed();
     const owned = tree.ephemerals.of(this.#sessionHi, this.#sessionLo);
     for (const node of owned) {
       const path = this.#scratch.clear();
@@ -254,18 +255,6 @@ export class TransactionApplier {
     tree.killSession(this.#sessionHi, this.#sessionLo, this.#change.zxid);
     sessions.remove(this.#sessionHi, this.#sessionLo);
     return ErrorCode.ok;
-  }
-
-  /**
-   * Whether the record lists paths. Without `closeSessionTxn.enabled`, only a digest follows the
-   * header. Twelve bytes that start with 2 are a digest: a list of two paths is longer.
-   */
-  #hasPathList(): boolean {
-    const reader = this.#reader;
-    if (reader.remaining !== digestBytes) return reader.remaining > 0;
-    const first = reader.readInt();
-    reader.position -= 4;
-    return first !== digestVersion;
   }
 
   #deleteListed(): void {
@@ -347,6 +336,3 @@ function writeErrorResult(reply: JuteWriter, error: ErrorCode): void {
   writeMultiHeader(reply, OpCode.error, false, error);
   reply.writeInt(error);
 }
-
-/** A TxnDigest: version (4), digest (8). */
-const digestBytes = 12;

@@ -1,5 +1,6 @@
 /** Offsets in a transaction: TxnHeader (clientId, cxid, zxid, time, type), then the record. */
 import { decodeUtf8, JuteReader } from '@meerkat/protocol';
+import { digestVersion } from '../tree/znodes/digest.ts';
 
 /** Size of a TxnHeader, the smallest transaction. */
 export const transactionBytesMin = 32;
@@ -32,3 +33,17 @@ export function int32At(bytes: Uint8Array, at: number): number {
 }
 
 const two32 = 4294967296;
+
+/** A TxnDigest: version (4), digest (8). */
+export const digestBytes = 12;
+
+/**
+ * Whether a closeSession lists paths. Without `closeSessionTxn.enabled`, only a digest follows the
+ * header. Twelve bytes that start with 2 are a digest: a list of two paths is longer.
+ */
+export function hasPathList(reader: JuteReader): boolean {
+  if (reader.remaining !== digestBytes) return reader.remaining > 0;
+  const first = reader.readInt();
+  reader.position -= 4;
+  return first !== digestVersion;
+}

@@ -51,7 +51,11 @@ function transaction(type: OpCode, writes: readonly Write[]): Uint8Array {
 
 function isReadable(bytes: Uint8Array, end: number = bytes.length): boolean {
   try {
-    new TransactionShape().check(bytes, 0, end);
+    new TransactionShape({ extendedTypesEnabled: true, emulate353TtlNodes: false }).check(
+      bytes,
+      0,
+      end,
+    );
     return true;
   } catch (error) {
     assert.ok(error instanceof JuteError, String(error));
@@ -97,6 +101,19 @@ test('an unknown type is refused, alone and in a multi', () => {
     assert.equal(isReadable(transaction(type, [ints(0, 0, 0, 0)])), false);
     assert.equal(isReadable(transaction(OpCode.multi, [ints(1, type, 4, 0)])), false);
   }
+});
+
+test('a transaction that is complete but cannot be applied is refused', () => {
+  const ephemeral = [strings('/a', ''), acl, ints(-1)];
+  const cases = {
+    'a time above 2^53': transaction(OpCode.error, [ints(0)]).fill(0x7f, 20, 21),
+    'an owner of an unknown type': transaction(OpCode.create, ephemeral).fill(0xff, 0, 2),
+    'a null path': transaction(OpCode.delete, [ints(-1)]),
+    'a null id': transaction(OpCode.setACL, [strings('/a'), ints(1, 31, 0, -1, 0)]),
+    'a TTL of zero': transaction(OpCode.createTTL, [strings('/a', ''), acl, ints(5, 0, 0)]),
+    'paths with the length of a digest': transaction(OpCode.closeSession, [ints(1, 99, 0)]),
+  };
+  for (const [name, bytes] of Object.entries(cases)) assert.equal(isReadable(bytes), false, name);
 });
 
 test('random bytes are a transaction or a JuteError', () => {

@@ -4,13 +4,20 @@
  * start could get past it.
  */
 import { JuteError, JuteReader, OpCode } from '@meerkat/protocol';
-import { skipAclVector } from '../access/acl-wire.ts';
-import { transactionBytesMin } from './transaction-bytes.ts';
+import { type EphemeralTypeOptions, nodeKindOf, ttlOwner } from '../tree/znodes/ephemeral-type.ts';
+import { hasPathList } from './transaction-bytes.ts';
 import { type TransactionCode, unknownTransaction } from './transaction-codes.ts';
 
 /** Skips through transactions. One object is reused for all of them. */
 export class TransactionShape {
   readonly #reader = new JuteReader();
+  readonly #ephemeralTypes: EphemeralTypeOptions;
+  #sessionHi = 0;
+  #sessionLo = 0;
+
+  constructor(ephemeralTypes: EphemeralTypeOptions) {
+    this.#ephemeralTypes = ephemeralTypes;
+  }
 
   /**
    * Checks the header and record in `bytes[start, end)`. Ignores the digest after them.
@@ -18,7 +25,13 @@ export class TransactionShape {
    * @throws JuteError when they are malformed or of an unknown type
    */
   check(bytes: Uint8Array, start: number, end: number): void {
-    const reader = this.#reader.reset(bytes, start + transactionBytesMin - 4, end);
+    const reader = this.#reader.reset(bytes, start, end);
+    this.#sessionHi = reader.readInt();
+    this.#sessionLo = reader.readInt();
+    // The client's xid, the zxid and the time.
+    reader.readInt();
+    reader.readSafeLong();
+    reader.readSafeLong();
     const type = reader.readInt() as TransactionCode;
     if (type === OpCode.multi) this.#skipMulti();
     else this.#skipRecord(type);
@@ -26,17 +39,15 @@ export class TransactionShape {
 
   #skipMulti(): void {
     const reader = this.#reader;
+    const { bytes, end } = reader;
     const count = reader.readVectorCount(8);
     for (let i = 0; i < count; i++) {
       const type = reader.readInt() as TransactionCode;
-      const length = Math.max(0, reader.readInt());
-      const next = reader.position + length;
-      if (length > reader.remaining)
-        throw new JuteError(`A part of the multi has ${length} bytes, more than are left`);
+      const length = Math.max(0, reader.skipBuffer());
+      const next = reader.position;
+      reader.reset(bytes, next - length, next);
       this.#skipRecord(type);
-      if (reader.position > next)
-        throw new JuteError(`A part of the multi, of type ${type}, is longer than it says`);
-      reader.position = next;
+      reader.reset(bytes, next, end);
     }
   }
 
@@ -45,7 +56,7 @@ export class TransactionShape {
     switch (type) {
       case OpCode.setData:
       case OpCode.reconfig:
-        reader.skipBuffer();
+        this.#skipString();
         reader.skipBuffer();
         reader.readInt();
         return;
@@ -56,15 +67,15 @@ export class TransactionShape {
         return this.#skipCreate(type);
       case OpCode.delete:
       case OpCode.deleteContainer:
-        reader.skipBuffer();
+        this.#skipString();
         return;
       case OpCode.setACL:
-        reader.skipBuffer();
-        skipAclVector(reader);
+        this.#skipString();
+        this.#skipAcl();
         reader.readInt();
         return;
       case OpCode.check:
-        reader.skipBuffer();
+        this.#skipString();
         reader.readInt();
         return;
       case OpCode.error:
@@ -80,24 +91,36 @@ export class TransactionShape {
     }
   }
 
-  /** The paths are optional: the twelve bytes may be a digest. */
   #skipPaths(): void {
     const reader = this.#reader;
-    if (reader.remaining === 0 || reader.remaining === digestBytes) return;
+    if (!hasPathList(reader)) return;
     const count = reader.readVectorCount(4);
-    for (let i = 0; i < count; i++) reader.skipBuffer();
+    for (let i = 0; i < count; i++) this.#skipString();
   }
 
   #skipCreate(type: OpCode): void {
     const reader = this.#reader;
+    this.#skipString();
     reader.skipBuffer();
-    reader.skipBuffer();
-    skipAclVector(reader);
+    this.#skipAcl();
     if (type === OpCode.createContainer || type === OpCode.createTTL) reader.readInt();
-    else reader.readBoolean();
-    if (type === OpCode.createTTL) reader.readLongAsDouble();
+    else if (reader.readBoolean())
+      nodeKindOf(this.#sessionHi, this.#sessionLo, this.#ephemeralTypes);
+    if (type === OpCode.createTTL && ttlOwner(reader.readInt(), reader.readInt()) === null) {
+      throw new JuteError('The TTL of a createTTL is out of range');
+    }
+  }
+
+  #skipAcl(): void {
+    const count = this.#reader.readVectorCount(12);
+    for (let i = 0; i < count; i++) {
+      this.#reader.readInt();
+      this.#skipString();
+      this.#skipString();
+    }
+  }
+
+  #skipString(): void {
+    if (this.#reader.skipBuffer() === -1) throw new JuteError('A path or an id is null');
   }
 }
-
-/** Version and digest after a record. */
-const digestBytes = 12;

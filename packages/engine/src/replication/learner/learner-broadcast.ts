@@ -50,7 +50,7 @@ export class LearnerBroadcast {
   readonly #route: ForwardedWrites;
   readonly #membership: LearnerMembership;
   readonly #follower: BroadcastHost;
-  readonly #shape = new TransactionShape();
+  readonly #shape: TransactionShape;
   readonly #data = new JuteReader();
   /** The observers that follow this member; null when it accepts none. */
   observerMaster: ObserverMaster | null = null;
@@ -73,6 +73,7 @@ export class LearnerBroadcast {
     follower: BroadcastHost,
   ) {
     this.#context = context;
+    this.#shape = new TransactionShape(context.config);
     this.#outbox = outbox;
     this.#route = route;
     this.#membership = membership;
