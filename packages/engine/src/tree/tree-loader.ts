@@ -31,7 +31,7 @@ export class TreeLoader {
    * Reads the complete record of a znode and adds it. Its parent comes before it, the root with the
    * empty path first.
    *
-   * @throws TreeLoadError when the parent is missing or the znode exists
+   * @throws TreeLoadError when the parent is missing, the znode exists or the root has an owner
    * @throws JuteError when the path is not UTF-8
    * @throws EphemeralOwnerError when the owner has an unknown extended type
    */
@@ -44,6 +44,9 @@ export class TreeLoader {
     checkText(bytes, start, end);
     const slashAt = lastSlash(bytes, start, end);
     const parent = this.#findParent(bytes, start, slashAt, end);
+    if (parent === noNode && (change.ownerHi | change.ownerLo) !== 0) {
+      throw new TreeLoadError('The root in the snapshot is not persistent');
+    }
     const hash = store.hashOf(bytes, start, end);
     if (parent !== noNode && store.index.find(hash, bytes, start, end) !== noNode) {
       throw new TreeLoadError(`The snapshot contains ${decodeUtf8(bytes, start, end)} twice`);

@@ -343,6 +343,14 @@ test('a snapshot that is no tree is refused with the path', () => {
   assert.equal(loaded.znodes.count, 4);
 });
 
+test('a snapshot whose root belongs to a session is refused', () => {
+  const writer = new JuteWriter();
+  new Tree(defaultOptions).walks.openCursor().writeNext(writer);
+  // The owner ends eight bytes before the record does.
+  const root = new JuteReader(writer.toBytes().fill(1, -9, -8));
+  assert.throws(() => new Tree(defaultOptions).beginLoad().loadNode(root), /not persistent/);
+});
+
 test('a znode with an unknown ACL waits for its transaction (ZB 7.5, ACL ordering)', () => {
   const tree = new Tree(defaultOptions);
   const acl = [{ perms: 1, id: { scheme: 'ip', id: '::1' } }];
