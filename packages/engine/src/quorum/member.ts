@@ -55,7 +55,7 @@ export function parseMember(id: number, text: string): QuorumMember {
       );
     }
     addresses.push({
-      host: hostOf(host),
+      host: hostOf(host, key),
       quorumPort: portOf(quorumPort, key, text),
       electionPort: portOf(electionPort, key, text),
     });
@@ -93,6 +93,11 @@ function checkAddresses(
   types: ReadonlySet<LearnerType>,
   key: string,
 ): void {
+  if (addresses.length === 0) {
+    throw new QuorumConfigError(
+      `Cannot read the configuration: ${key} has no address, expected host:2888:3888`,
+    );
+  }
   const twice = addresses.find(({ quorumPort, electionPort }) => quorumPort === electionPort);
   if (twice !== undefined) {
     throw new QuorumConfigError(
@@ -115,7 +120,7 @@ function clientAddressOf(text: string, key: string): ClientAddress | null {
       `Cannot read the configuration: the client address of ${key} is "${text}", expected ;2181 or ;host:2181`,
     );
   }
-  return { host: parts.length === 2 ? hostOf(parts[0] ?? '') : '0.0.0.0', port };
+  return { host: parts.length === 2 ? hostOf(parts[0] ?? '', key) : '0.0.0.0', port };
 }
 
 function formatClient({ host, port }: ClientAddress): string {
@@ -131,7 +136,13 @@ function partsOf(text: string): string[] {
 }
 
 /** For Java, an empty host is this machine (`InetAddress.getByName`). */
-function hostOf(text: string): string {
+function hostOf(text: string, key: string): string {
+  // Members save and send the list without escapes, and could not read such a host again.
+  if (/[\n\r\\[\]]/.test(text)) {
+    throw new QuorumConfigError(
+      `Cannot read the configuration: a host of ${key} is ${JSON.stringify(text)}, expected a name or an address`,
+    );
+  }
   return text === '' ? 'localhost' : hostAsJavaPrintsIt(text);
 }
 

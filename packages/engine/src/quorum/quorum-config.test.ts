@@ -75,3 +75,13 @@ test('configurations are equal if their versions or all of their members are', (
     !isSameQuorumConfig(config(`${hierarchical}1`), config(`${hierarchical}2\nweight.1=0`)),
   );
 });
+
+test('a host that would change the lines of a saved configuration is refused', () => {
+  for (const member of ['a\\nb:1:2', 'a\\\\u:1:2', 'a:1:2;b\\rc:3', '[[a]:1:2']) {
+    assert.throws(() => parseQuorumConfig(`server.1=${member}`), /a host of server\.1 is/, member);
+  }
+});
+
+test('a member without an address is refused', () => {
+  assert.throws(() => parseQuorumConfig('server.1=|'), /server\.1 has no address/);
+});
