@@ -13,3 +13,7 @@ test('timingOf() returns the timeouts of ClientCnxn', () => {
   assert.equal(timingOf(4000, 1).pingIdleMs, 1001);
   assert.equal(timingOf(60_000, 1).pingIdleMs, 10_000);
 });
+
+test('pings have a pause between them, however short a timeout the server grants', () => {
+  assert.equal(timingOf(2, 1).pingIdleMs, 1);
+});

@@ -31,6 +31,6 @@ export function timingOf(sessionTimeoutMs: number, servers: number): Timing {
  * leaves time for another ping.
  */
 function pingIdleMs(readTimeoutMs: number): number {
-  const half = Math.floor(readTimeoutMs / 2);
+  const half = Math.max(1, Math.floor(readTimeoutMs / 2));
   return half <= 1000 ? half : Math.min(10_000, Math.max(1001, half - 1000));
 }
