@@ -46,7 +46,7 @@ export class ControlServer {
   }
 
   async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const path = new URL(request.url ?? '/', 'http://127.0.0.1').pathname;
+    const path = pathOf(request);
     try {
       rejectBrowserRequests(request);
       checkMethod(request, path, response);
@@ -60,12 +60,20 @@ export class ControlServer {
       }
       send(response, 200, statusOf(this.#ensemble));
     } catch (error) {
+      // The connection has ended inside the body, so there is no client to answer.
+      if (error === request.errored) return;
       if (!(error instanceof ControlError)) throw error;
       // The rest of the request is not read.
       if (!request.complete) response.setHeader('Connection', 'close');
       send(response, error.status, { error: error.message });
     }
   }
+}
+
+/** A target that is no URL is returned as it is, and is then an unknown path. */
+function pathOf({ url = '/' }: IncomingMessage): string {
+  const base = 'http://127.0.0.1';
+  return URL.canParse(url, base) ? new URL(url, base).pathname : url;
 }
 
 /** Browsers send the origin of the page and the host name that was looked up. */

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { request } from 'node:http';
+import { createConnection } from 'node:net';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { type TestContext, test } from 'node:test';
@@ -136,6 +137,15 @@ test('invalid requests are rejected with a status and a reason', async (t) => {
     assert.equal(response.statusCode, 403);
   }
   assert.equal((await fetch(`${announced.controlUrl}/status`)).status, 200);
+});
+
+test('an incomplete body and a target that is no URL do not end a test server', async (t) => {
+  const { announced } = await start(t);
+  const socket = createConnection(Number(new URL(announced.controlUrl).port), '127.0.0.1');
+  socket.end('POST /heal HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\n\r\n{');
+  await once(socket.resume(), 'close');
+  assert.equal((await post(announced, '//')).status, 404);
+  assert.equal((await post(announced, '/heal')).status, 200);
 });
 
 test('an ensemble is controlled over HTTP', async (t) => {
