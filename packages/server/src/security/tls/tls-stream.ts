@@ -3,6 +3,7 @@ import type { Id } from '@meerkat/protocol';
 import type { ClientStream, StreamReceiver } from '../../listener/client-stream.ts';
 import { SocketStream } from '../../listener/socket-stream.ts';
 import { shareReadBuffer } from '../../listener/static-buffer-socket.ts';
+import { RecordPerFrame } from './record-per-frame.ts';
 
 /** A stream over a TLS socket. It delivers no bytes before `admit`. */
 export class TlsStream extends SocketStream implements ClientStream, StreamReceiver {
@@ -12,9 +13,11 @@ export class TlsStream extends SocketStream implements ClientStream, StreamRecei
   /** Node decrypts all of a read even if the socket is paused meanwhile. The rest waits here. */
   readonly #held: Uint8Array[] = [];
   #isPaused = true;
+  readonly #records: RecordPerFrame;
 
   constructor(socket: TLSSocket) {
     super(shareReadBuffer(socket));
+    this.#records = new RecordPerFrame(socket);
   }
 
   override start(receiver: StreamReceiver): void {
@@ -32,6 +35,7 @@ export class TlsStream extends SocketStream implements ClientStream, StreamRecei
     // OpenSSL copies a write at once, though Node counts it as unsent until the next turn. Writes
     // in the meantime are queued without a copy.
     const isIdle = this.unsentBytes === 0;
+    if (this.#records.isActive) return this.#records.send(bytes) <= 1 && isIdle;
     return super.send(bytes) || isIdle;
   }
 
@@ -42,6 +46,7 @@ export class TlsStream extends SocketStream implements ClientStream, StreamRecei
   }
 
   onBytes(bytes: Uint8Array, end: number): void {
+    this.#records.onRecord(bytes, end);
     if (!this.#isPaused && this.#held.length === 0) {
       this.#receiver?.onBytes(bytes, end);
       return;
