@@ -26,10 +26,3 @@ export const forbiddenWords = [
     instead: '"Cannot <do>: <option> is <value>, expected <rule>", for invalid arguments only',
   },
 ];
-
-/**
- * Folders and files that still have old names and comments. Delete one from the list when
- * `node tools/checks/source-style.mjs <path>` reports nothing for it. Nothing is ever added.
- * @type {readonly string[]}
- */
-export const notConverted = [];

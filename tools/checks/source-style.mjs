@@ -1,12 +1,11 @@
 // Rules of style that no linter has: see `findStyleErrors` and `findDocumentErrors`. Part of
 // `npm run check`.
-// `node tools/checks/source-style.mjs <folder or file> ...` lists the errors of these only,
-// converted or not.
+// `node tools/checks/source-style.mjs <folder or file> ...` lists the errors of these only.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { root } from '../set-up.mjs';
-import { forbiddenWords, notConverted } from './forbidden-words.mjs';
+import { forbiddenWords } from './forbidden-words.mjs';
 import { documentFiles, sourceFiles } from './source-files.mjs';
 
 /** @typedef {{ line: number, message: string }} StyleError */
@@ -22,7 +21,7 @@ const sentencesThatBeginWithWho =
 const wordList = 'tools/checks/forbidden-words.mjs';
 
 /**
- * Checks all sources and documents outside of the folders that are not converted yet.
+ * Checks all sources and documents.
  * @returns {number} how many errors it printed
  */
 export function checkSourceStyle() {
@@ -31,14 +30,7 @@ export function checkSourceStyle() {
     console.log('Skipped: not a git clone.');
     return 0;
   }
-  const isOld = (/** @type {string} */ file) => notConverted.some((each) => isIn(file, each));
-  const errors = printErrors(files.filter((file) => !isOld(file)));
-  for (const folder of notConverted) {
-    const left = files.filter((file) => isIn(file, folder)).flatMap(errorsIn).length;
-    const advice = left === 0 ? `delete it from ${wordList}` : `not converted yet, ${left} errors`;
-    console.log(`${folder}: ${advice}`);
-  }
-  return errors;
+  return printErrors(files);
 }
 
 /**
@@ -132,14 +124,6 @@ function errorsIn(file) {
 /** @param {readonly string[]} paths */
 function checkedFiles(paths) {
   return [...(sourceFiles(paths) ?? []), ...(documentFiles(paths) ?? [])];
-}
-
-/**
- * @param {string} file
- * @param {string} path a folder or a file
- */
-function isIn(file, path) {
-  return file === path || file.startsWith(`${path}/`);
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
