@@ -46,7 +46,7 @@ test('a lost write at the end of the history is detected', () => {
   const end = recorded.filter((entry) => 'transaction' in entry).at(-21);
   assert.ok(end !== undefined && 'transaction' in end);
   const serves = { at: 0, member: 1, serves: end.transaction };
-  assert.throws(() => check([...shorter, serves]), { rule: 'what is acknowledged is committed' });
+  assert.throws(() => check([...shorter, serves]), { rule: 'acknowledged writes are committed' });
 });
 
 test('a different transaction on one member is detected', () => {
@@ -64,7 +64,7 @@ test('a NONODE reply for an existing znode is detected', () => {
     reply.frame.writeInt32BE(-101, 12);
     return [reply.frame.subarray(0, headerBytes)];
   });
-  assert.throws(() => check(damaged), { rule: 'an answer is what the history says' });
+  assert.throws(() => check(damaged), { rule: 'replies match the history' });
 });
 
 test('a reply with different data is detected', () => {
@@ -73,7 +73,7 @@ test('a reply with different data is detected', () => {
     frame.writeUInt8(frame.readUInt8(frame.length - 1) ^ 1, frame.length - 1);
     return [frame];
   });
-  assert.throws(() => check(damaged), { rule: 'an answer is what the history says' });
+  assert.throws(() => check(damaged), { rule: 'replies match the history' });
 });
 
 test('a reply with outdated data is detected', () => {
@@ -142,7 +142,7 @@ function check(entries: readonly RecordedEntry[]): void {
   for (const entry of entries) history.gather(entry);
   history.settle();
   for (const entry of entries) history.follow(entry);
-  history.end();
+  history.finish();
 }
 
 interface FoundReply {

@@ -25,7 +25,7 @@ export async function checkHistory(
   await eachLine(path, (entry) => history.gather(entry));
   history.settle();
   await eachLine(path, (entry) => history.follow(entry));
-  return history.end();
+  return history.finish();
 }
 
 async function eachLine(path: string, take: (entry: RecordedEntry) => void): Promise<void> {

@@ -24,7 +24,7 @@ export { ManualClock } from './world/manual-clock.ts';
 export { ProcessClock } from './world/process-clock.ts';
 export { SeededRandom } from './world/seeded-random.ts';
 export {
-  type DiskOrder,
+  type DiskOperation,
   SimulatedDisk,
   type SimulatedDiskOptions,
 } from './world/simulated-disk.ts';

@@ -5,7 +5,7 @@ import { runSeries, type SeedOutcome } from './ensemble/seed-series.ts';
 import { summarize } from './ensemble/series-summary.ts';
 import { simulateRecipe, simulateRecipes } from './recipes/simulate-recipes.ts';
 
-// `npm run simulate -- --seed N` runs one ensemble and prints what happens; `--seeds 1000 --from K`
+// `npm run simulate -- --seed N` runs one ensemble and prints its trace; `--seeds 1000 --from K`
 // runs many.
 const { values } = parseArgs({
   options: {

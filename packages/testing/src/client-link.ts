@@ -145,7 +145,7 @@ export class ClientLink implements Stream {
   }
 
   #closeConnection(): void {
-    this.#connection?.end();
+    this.#connection?.close();
     this.#release();
     this.#options.time.wake();
   }

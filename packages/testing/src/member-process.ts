@@ -112,7 +112,7 @@ export class MemberProcess {
 
   /** Pauses the process until `resume`, like SIGSTOP. */
   pause(): void {
-    this.#clock.standStill(Number.POSITIVE_INFINITY);
+    this.#clock.pause(Number.POSITIVE_INFINITY);
   }
 
   /** Resumes the process, like SIGCONT. */

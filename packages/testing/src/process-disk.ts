@@ -1,8 +1,8 @@
 import type {
+  Compression,
   CreateOptions,
   Disk,
   DiskDone,
-  Packing,
   ReadableFile,
   WritableFile,
 } from '@meerkat/engine';
@@ -106,8 +106,8 @@ export class ProcessDisk implements Disk {
     return this.#disk.readRange(path, position, length);
   }
 
-  openForReading(path: string, packing: Packing): ReadableFile {
-    return this.#disk.openForReading(path, packing);
+  openForReading(path: string, compression: Compression): ReadableFile {
+    return this.#disk.openForReading(path, compression);
   }
 
   create(path: string, options: CreateOptions): WritableFile {

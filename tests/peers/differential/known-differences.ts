@@ -33,7 +33,7 @@ export const knownDifferences: readonly KnownDifference[] = [
   },
   {
     name: 'exists needs READ',
-    reason: 'ZOOKEEPER-2590 (3.9.2) answers NOAUTH; before, everybody could see a Stat',
+    reason: 'ZOOKEEPER-2590 (3.9.2) answers NOAUTH; before, every client could see a Stat',
     translate: (reference, subject, request) =>
       request?.type === OpCode.exists &&
       isReply(reference, ErrorCode.ok) &&

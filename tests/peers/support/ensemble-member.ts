@@ -125,7 +125,7 @@ export class EnsembleMember {
   /** Pauses the process with SIGSTOP and waits until all its threads are stopped. */
   async pause(): Promise<void> {
     this.#process?.kill('SIGSTOP');
-    await until(`${this.name} stands still`, () => isStopped(this.pid));
+    await until(`${this.name} is paused`, () => isStopped(this.pid));
   }
 
   /** Resumes a paused process. */

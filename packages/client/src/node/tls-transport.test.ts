@@ -64,7 +64,7 @@ function ask(options: TlsOptions, server: HostPort, text: string, length: number
         resolve(received);
       },
       onDrained() {},
-      onClosed: (cause) => reject(cause ?? new Error('closed in good order')),
+      onClosed: (cause) => reject(cause ?? new Error('closed gracefully')),
     });
   });
 }

@@ -159,7 +159,7 @@ export class DiskError extends Error {
 export type DiskDone = (error: DiskError | null) => void;
 
 /** The compression of a snapshot, by the suffix of its file name (`SnapStream.java`). */
-export type Packing = 'none' | 'gzip' | 'snappy';
+export type Compression = 'none' | 'gzip' | 'snappy';
 
 /**
  * File operations. Paths are strings with `/`. Operations at the start, and those on directories,
@@ -200,7 +200,7 @@ export interface Disk {
    * Opens a file for reading and decompresses it. Positions refer to the uncompressed bytes and
    * only increase.
    */
-  openForReading(path: string, packing: Packing): ReadableFile;
+  openForReading(path: string, compression: Compression): ReadableFile;
   /**
    * Creates a file. Its directory entry is durable after the first `sync`. A compressed file has to
    * be written in order.
@@ -215,7 +215,7 @@ export interface Disk {
 
 /** Options of `Disk.create`. */
 export interface CreateOptions {
-  readonly packing: Packing;
+  readonly compression: Compression;
   readonly replace: boolean;
 }
 

@@ -293,7 +293,7 @@ export class ReplicaStorage {
     this.reload();
   }
 
-  /** Recovers the database from disk, replacing what is in memory, and opens the log. */
+  /** Recovers the database from disk, replacing the state in memory, and opens the log. */
   reload(): void {
     this.recover();
     this.open();

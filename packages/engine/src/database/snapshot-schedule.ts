@@ -45,7 +45,7 @@ export class SnapshotSchedule {
       options.clock,
       {
         directory: options.directory,
-        packing: config.snapshot.compression,
+        compression: config.snapshot.compression,
         withLastZxid: config.snapshot.serializeLastProcessedZxid,
         sliceMs: config.limits.sliceMs,
         sliceBytes: config.limits.snapshotSliceBytes,

@@ -44,8 +44,8 @@ export function isReserveCandidate({ leader, zxid }: Candidate): boolean {
 /**
  * Returns the vote of a reserve candidate `myId`: a candidate with at least as much history, or
  * itself. Otherwise the ensemble would wait for a candidate that does not exist. A member that has
- * taken part in an epoch has everything that the epoch began with, whatever its last transaction
- * is.
+ * taken part in an epoch has everything that the epoch began with, regardless of its last
+ * transaction.
  */
 export function voteOfReserve(myId: number, own: Candidate, candidate: Candidate): Candidate {
   const zxid = Math.max(candidate.zxid, candidate.peerEpoch * zxidsOfEpoch);

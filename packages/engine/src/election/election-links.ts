@@ -349,7 +349,7 @@ export class ElectionLinks implements PeerStreamEvents, TimerListener {
     this.#events.onLinkLost(peer.sid);
   }
 
-  /** Closes a stream and ignores what still arrives on it. */
+  /** Closes a stream and ignores further data on it. */
   #drop(stream: Stream): void {
     this.#clock.cancelTimer(stream.timer);
     stream.phase = 'over';
@@ -387,7 +387,8 @@ export class ElectionLinks implements PeerStreamEvents, TimerListener {
     const unnamed = [...this.#streams.values()].filter(({ phase }) => phase === 'unnamed');
     if (unnamed.length < this.#options.limits.unnamedStreamsMax) return;
     const [oldest] = unnamed;
-    if (oldest !== undefined) this.#refuse(oldest, 'too many streams have not said who they are');
+    if (oldest !== undefined)
+      this.#refuse(oldest, 'too many streams have not identified themselves');
   }
 }
 

@@ -69,7 +69,7 @@ class Member {
     return this;
   }
 
-  /** Returns what was sent since the last call: receiver, state, candidate, round. */
+  /** Returns the messages sent since the last call: receiver, state, candidate, round. */
   takeSent(): string[] {
     const names = ['looking', 'following', 'leading', 'observing'];
     return this.sent
@@ -240,7 +240,7 @@ test('a member joins an existing ensemble when a quorum follows a leader that co
   assert.equal(one.election.electionEpoch, 11);
 });
 
-test('a member that hears of a leader and cannot join yet asks again soon, once per message', () => {
+test('a member that learns of a leader and cannot join yet asks again soon, once per message', () => {
   const one = member(1, { ...fresh, lastZxid: -1 });
   one.clock.advance(100_000);
   const settled = { leader: 3, electionEpoch: 5, peerEpoch: 4 };
@@ -364,7 +364,7 @@ test('a voter of the proposed configuration only is a candidate if the others ha
   assert.equal(four.election.proposal.leader, 3);
 });
 
-test('an observer is no candidate and learns who leads', () => {
+test('an observer is not a candidate and discovers the leader', () => {
   const config = `${three}\nserver.4=d:1:2:observer`;
   const four = member(4, { ...fresh, learnerType: 'observer', lastZxid: 500 }, config);
   const [first] = four.sent;

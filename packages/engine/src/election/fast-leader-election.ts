@@ -182,7 +182,7 @@ export class FastLeaderElection implements TimerListener {
     else this.#takeVote(sid, notification);
   }
 
-  /** Handles a new link. The other member may have missed who leads. */
+  /** Handles a new link. The other member may have missed the election result. */
   onPeerConnected(sid: number): void {
     const vote = this.#currentVote;
     if (this.#phase !== 'elected' || vote === null || this.#view.member(sid) === null) return;
@@ -242,8 +242,8 @@ export class FastLeaderElection implements TimerListener {
     if (state === PeerState.looking && electionEpoch < this.#electionEpoch) {
       if (isCandidate && this.#proposal.leader === noCandidate) {
         // This member has voted for no candidate, so its round means nothing, and it joins that of
-        // the voters. They ignore its round, because they do not look at votes without a candidate,
-        // and would wait for its vote forever.
+        // the voters. They ignore its round, because they skip votes without a candidate, and would
+        // wait for its vote forever.
         this.#electionEpoch = electionEpoch;
         this.#votes.clear();
       } else {
@@ -432,8 +432,8 @@ export class FastLeaderElection implements TimerListener {
   }
 
   /**
-   * Answers a server without a vote that asks who leads. Java answers each of its messages; two
-   * members with different configurations would then answer each other forever.
+   * Answers a server without a vote that asks for the leader. Java answers each of its messages;
+   * two members with different configurations would then answer each other forever.
    */
   #answerNonVoter(sid: number, notification: Notification): void {
     const vote = this.#currentVote;

@@ -30,7 +30,7 @@ export interface QuorumMember {
   readonly secureClient: ClientAddress | null;
 }
 
-/** A text is no valid configuration of an ensemble. The message tells what to write instead. */
+/** The text of an ensemble's configuration is invalid. The message says how to correct it. */
 export class QuorumConfigError extends Error {
   override readonly name: string = 'QuorumConfigError';
 }

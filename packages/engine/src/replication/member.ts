@@ -314,7 +314,7 @@ export class Member implements RoleEvents, TimerListener {
   }
 
   #onVoterLooking(sid: number, candidate: Candidate): void {
-    // Only a vote for itself tells what history a voter has.
+    // Only a voter's vote for itself shows its history.
     if (candidate.leader === sid) {
       const leader = this.#role === 'leading' ? this.#leader : null;
       const running = this.#role === 'following' ? this.#learner : leader;

@@ -144,7 +144,7 @@ export class SessionOpening {
       this.establish(connection);
       return;
     }
-    // The client wants to find out what became of its requests, so the pending ones are applied
+    // The client wants to find out the outcome of its requests, so the pending ones are applied
     // first.
     connection.phase = ConnectionPhase.establishing;
     connection.newestPendingSequence = newestPendingSequence;

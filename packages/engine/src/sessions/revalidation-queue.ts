@@ -18,7 +18,7 @@ export class RevalidationQueue<Asker> {
 
   /**
    * Removes the oldest revalidation of a session.
-   * @returns who asked; undefined when there is none
+   * @returns its requester; undefined when there is none
    */
   take(sessionHi: number, sessionLo: number): Asker | undefined {
     const key = keyOf(sessionHi, sessionLo);
@@ -32,7 +32,7 @@ export class RevalidationQueue<Asker> {
 
   /**
    * Removes all revalidations of a session.
-   * @returns who asked
+   * @returns their requesters
    */
   takeAll(sessionHi: number, sessionLo: number): readonly Asker[] {
     const key = keyOf(sessionHi, sessionLo);

@@ -2,11 +2,11 @@ export * from './adopt-snapshot.ts';
 export * from './files/data-directories.ts';
 export * from './files/epoch-files.ts';
 export {
+  compressionOf,
   type DataFile,
   listLogs,
   listSnapshots,
   logFileName,
-  packingOf,
   snapshotFileName,
   versionDirectory,
 } from './files/file-names.ts';

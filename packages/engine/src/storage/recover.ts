@@ -26,7 +26,7 @@ import { snapshotBytes } from './snapshot/snapshot-writer.ts';
  *
  * Refuses a state in which an acknowledged transaction may be missing. An older snapshot is used
  * only if the logs continue it without a gap, at least up to the skipped newer snapshots. All data
- * that was read is durable afterwards, including what an earlier process has written without a
+ * that was read is durable afterwards, including data that an earlier process has written without a
  * sync.
  *
  * @throws StorageError with file, offset, record and remedy

@@ -29,7 +29,7 @@ export class ExpiringZnodes {
    * they have no children, and a container was used or is too old, a TTL znode has not changed for
    * its TTL. Each call continues where the last one ended.
    *
-   * @param maxNeverUsedMs how long an unused container is kept, ms; 0 for ever
+   * @param maxNeverUsedMs how long an unused container is kept, ms; 0 for no limit
    * @param max number of paths to return at most
    * @param stepsMax number of znodes to check at most
    * @returns their paths, and whether all znodes were checked; the next call then starts again

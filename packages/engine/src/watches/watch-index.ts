@@ -2,8 +2,8 @@
  * One table of watches. Like `DataTree`, a replica has one for data and one for children
  * (`WatchManager.java`).
  *
- * Stores who watches which path in which modes, and removes one-shot watches when they fire.
- * `watch-table.ts` decides which events there are.
+ * Stores which connection watches which path in which modes, and removes one-shot watches when they
+ * fire. `watch-table.ts` decides which events there are.
  *
  * The ring of a path starts with the recursive watches, newest first, followed by the others in the
  * order in which they were set. So an ancestor with many ordinary watches costs nothing.

@@ -25,10 +25,10 @@ export class CompressedWritableFile implements WritableFile {
   readonly #compressor: Compressor;
   #position = 0;
 
-  constructor(path: string, file: WritableFile, packing: 'gzip' | 'snappy') {
+  constructor(path: string, file: WritableFile, compression: 'gzip' | 'snappy') {
     this.#path = path;
     this.#file = file;
-    this.#compressor = packing === 'gzip' ? new GzipCompressor() : new SnappyCompressor();
+    this.#compressor = compression === 'gzip' ? new GzipCompressor() : new SnappyCompressor();
   }
 
   write(

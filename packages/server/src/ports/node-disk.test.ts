@@ -3,7 +3,7 @@ import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import type { DiskError, Packing, WritableFile } from '@meerkat/engine';
+import type { Compression, DiskError, WritableFile } from '@meerkat/engine';
 import { temporaryDirectory } from '../testing/temporary-directory.ts';
 import { NodeDisk } from './node-disk.ts';
 
@@ -27,8 +27,8 @@ function ended(order: (done: (error: DiskError | null) => void) => void): Promis
   });
 }
 
-function readAll(disk: NodeDisk, path: string, packing: Packing): Buffer {
-  const file = disk.openForReading(path, packing);
+function readAll(disk: NodeDisk, path: string, compression: Compression): Buffer {
+  const file = disk.openForReading(path, compression);
   const pieces: Buffer[] = [];
   const piece = Buffer.alloc(1000);
   for (;;) {
@@ -76,7 +76,7 @@ test('NodeDisk replaces, lists, truncates and removes files', async (t) => {
 test('a file can be written at any position, with and without a sync', async (t) => {
   const { disk, directory } = setUp(t);
   const path = join(directory, 'log.1');
-  const file = disk.create(path, { packing: 'none', replace: false });
+  const file = disk.create(path, { compression: 'none', replace: false });
   await write(file, 'head', 0, true);
   await write(file, 'pad', 100, false);
   await write(file, 'body', 4, true);
@@ -87,36 +87,39 @@ test('a file can be written at any position, with and without a sync', async (t)
   const bytes = readFileSync(path);
   assert.equal(bytes.subarray(0, 12).toString(), 'headbodymore');
   assert.equal(bytes.length, 103);
-  assert.throws(() => disk.create(path, { packing: 'none', replace: false }), { code: 'EEXIST' });
-  await ended((done) => disk.create(path, { packing: 'none', replace: true }).close(done));
+  assert.throws(() => disk.create(path, { compression: 'none', replace: false }), {
+    code: 'EEXIST',
+  });
+  await ended((done) => disk.create(path, { compression: 'none', replace: true }).close(done));
   assert.equal(statSync(path).size, 0);
 });
 
 test('a file refuses a second operation before the first one has ended', async (t) => {
   const { disk, directory } = setUp(t);
-  const file = disk.create(join(directory, 'log.1'), { packing: 'none', replace: false });
+  const file = disk.create(join(directory, 'log.1'), { compression: 'none', replace: false });
   const first = write(file, 'a', 0, true);
   assert.throws(() => file.sync(() => {}), { name: 'InvariantError' });
   await first;
   await ended((done) => file.close(done));
 });
 
-for (const packing of ['gzip', 'snappy'] as const) {
-  test(`a ${packing} file has its original content when it is read`, async (t) => {
+for (const compression of ['gzip', 'snappy'] as const) {
+  test(`a ${compression} file has its original content when it is read`, async (t) => {
     const { disk, directory } = setUp(t);
     const path = join(directory, 'snapshot.1');
-    const file = disk.create(path, { packing, replace: false });
+    const file = disk.create(path, { compression, replace: false });
     const text = 'a znode among others; '.repeat(5000);
     await write(file, text, 0, false);
     await write(file, 'the end', 0, true);
     await ended((done) => file.close(done));
     assert.ok(statSync(path).size < text.length / 4);
-    assert.equal(readAll(disk, path, packing).toString(), `${text}the end`);
-    if (packing === 'gzip') assert.equal(gunzipSync(readFileSync(path)).length, text.length + 7);
+    assert.equal(readAll(disk, path, compression).toString(), `${text}the end`);
+    if (compression === 'gzip')
+      assert.equal(gunzipSync(readFileSync(path)).length, text.length + 7);
 
     const packed = readFileSync(path);
     writeFileSync(path, packed.subarray(0, packed.length - 9));
-    assert.throws(() => readAll(disk, path, packing), { name: 'DiskError' });
+    assert.throws(() => readAll(disk, path, compression), { name: 'DiskError' });
   });
 }
 

@@ -1,11 +1,11 @@
 import * as fs from 'node:fs';
 import { dirname } from 'node:path';
 import {
+  type Compression,
   type CreateOptions,
   type Disk,
   type DiskDone,
   DiskError,
-  type Packing,
   type ReadableFile,
   type WritableFile,
 } from '@meerkat/engine';
@@ -135,15 +135,15 @@ export class NodeDisk implements Disk {
     });
   }
 
-  openForReading(path: string, packing: Packing): ReadableFile {
-    return openReadableFile(path, packing);
+  openForReading(path: string, compression: Compression): ReadableFile {
+    return openReadableFile(path, compression);
   }
 
   create(path: string, options: CreateOptions): WritableFile {
     const file = attempt(path, 'create', () => fs.openSync(path, options.replace ? 'w' : 'wx'));
     const plain = new PlainWritableFile(path, file);
-    if (options.packing === 'none') return plain;
-    return new CompressedWritableFile(path, plain, options.packing);
+    if (options.compression === 'none') return plain;
+    return new CompressedWritableFile(path, plain, options.compression);
   }
 
   freeBytes(path: string): number {

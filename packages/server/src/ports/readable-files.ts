@@ -4,7 +4,7 @@
  */
 import * as fs from 'node:fs';
 import { createRequire } from 'node:module';
-import type { Packing, ReadableFile } from '@meerkat/engine';
+import type { Compression, ReadableFile } from '@meerkat/engine';
 import type * as Minizlib from 'minizlib';
 import { toDiskError } from './disk-error.ts';
 import { SnappyStreamReader } from './snappy/snappy-stream.ts';
@@ -16,14 +16,14 @@ const compressedPieceBytes = 64 * 1024;
  *
  * @throws DiskError when it cannot be opened
  */
-export function openReadableFile(path: string, packing: Packing): ReadableFile {
+export function openReadableFile(path: string, compression: Compression): ReadableFile {
   let file: number;
   try {
     file = fs.openSync(path, 'r');
   } catch (error) {
     throw toDiskError(error, path, 'open');
   }
-  switch (packing) {
+  switch (compression) {
     case 'none':
       return new PlainReadableFile(path, file);
     case 'gzip':

@@ -2,7 +2,7 @@ import { formatZxid } from '@meerkat/protocol';
 import { ByteArena } from '../world/byte-arena.ts';
 import { demand } from '../world/violation.ts';
 
-/** A transaction, the same for every member that has it. */
+/** A transaction, the same forevery member that has it. */
 export interface KnownTransaction {
   readonly zxid: number;
   /** Header, record and digest. */
@@ -46,7 +46,7 @@ export class AgreedHistory {
   }
 
   /**
-   * Records that a member has a transaction behind the one at `before`; -1 when that is unknown.
+   * Records that a member has a transaction after the one at `before`; -1 when that is unknown.
    *
    * @throws Violation when another transaction was seen there before
    */
@@ -82,10 +82,10 @@ export class AgreedHistory {
       // only be this transaction; the comparison of the trees verifies that.
       if (transaction !== undefined && transaction.before === -1) transaction.before = last;
       demand(transaction !== undefined, 'a history without holes', () => {
-        return `${who} serves ${formatZxid(zxid)}, and no member has shown what leads to ${formatZxid(at)}`;
+        return `${who} serves ${formatZxid(zxid)}, and no member has shown the predecessor of ${formatZxid(at)}`;
       });
-      demand(at > last, 'what was committed stays', () => {
-        return `${who} serves ${formatZxid(zxid)}, which does not go on from ${formatZxid(last)} but from ${formatZxid(at)}`;
+      demand(at > last, 'committed transactions are never lost', () => {
+        return `${who} serves ${formatZxid(zxid)}, which does not continue from ${formatZxid(last)} but from ${formatZxid(at)}`;
       });
       chain.push(transaction);
       at = transaction.before;

@@ -10,7 +10,7 @@ import {
 } from '../model/model-members.ts';
 import { demand } from '../world/violation.ts';
 
-/** A configuration, and what it began with: its transaction, or the beginning of an epoch. */
+/** A configuration and its starting point: its transaction, or the start of an epoch. */
 interface InForce {
   readonly from: number;
   readonly members: ModelMembers;
@@ -28,10 +28,10 @@ export class Configurations {
   readonly #claims = new Map<number, string>();
   #asked: { readonly atMs: number; readonly members: ModelMembers }[] = [];
   readonly #byVersion = new Map<number, string>();
-  /** By what each epoch began. */
+  /** The configuration with which each epoch began. */
   readonly #byEpoch = new Map<number, ModelMembers>();
 
-  /** @param text what all members begin with */
+  /** @param text the initial configuration of all members */
   constructor(text: string) {
     const members = readMembers(text);
     this.#history = [{ from: 0, members, voters: new Electorate(members) }];
@@ -63,14 +63,14 @@ export class Configurations {
   }
 
   /**
-   * Whether a member belongs to it and does not vote: it hears of a change only when that is
+   * Whether a member belongs to it and does not vote: it learns of a change only when it is
    * committed.
    */
   isObserver(id: number): boolean {
     return this.has(id) && !this.isVoter(id);
   }
 
-  /** Whether these members are enough to decide. */
+  /** Whether these members are a quorum. */
   isQuorum(ids: Iterable<number>): boolean {
     return this.#newest.voters.isQuorum(ids);
   }
@@ -135,7 +135,7 @@ export class Configurations {
     const isFirst = version % 2 ** 32 === 0 && this.inForce.version === 0;
     const isAsked = this.#asked.some((asked) => isSameMembers(asked.members, members));
     const isSame = isSameMembers(this.inForce, members);
-    demand(isFirst ? isSame : isAsked, 'a configuration was asked for', () => {
+    demand(isFirst ? isSame : isAsked, 'every configuration was requested', () => {
       return `the leader of ${formatZxid(epochZxid)} has ${text}`;
     });
     this.#learn(version, text);
@@ -152,7 +152,7 @@ export class Configurations {
     const { version } = readMembers(text);
     const known = this.#byVersion.get(version) ?? this.#claims.get(version);
     if (known === undefined) {
-      demand(version > this.inForce.version, 'what is in force was committed', () => {
+      demand(version > this.inForce.version, 'an active configuration was committed', () => {
         return `${id} says that ${text} is in force, which never was`;
       });
       this.#claims.set(version, text);
@@ -164,24 +164,25 @@ export class Configurations {
   }
 
   /**
-   * A member has come back.
+   * Checks a restarted member.
    *
-   * @param epoch the newest that it has taken part in, by its disk
-   * @throws Violation when it has forgotten what was in force, or by what its epoch began
+   * @param epoch the newest epoch that it has taken part in, according to its disk
+   * @throws Violation when it has forgotten its active configuration, or the one with which its
+   * epoch began
    */
   onRecovered(member: EnsembleMember, epoch: number): void {
     const { id, members, config, toldVersion, isGivenMembers } = member;
     const proposed = config.ensemble?.proposedMembers ?? null;
     const version = Math.max(members?.version ?? 0, proposed?.version ?? 0);
-    demand(version >= toldVersion, 'who has seen a configuration in force knows it', () => {
-      return `${id} comes back with ${formatZxid(version)}, in force there was ${formatZxid(toldVersion)}`;
+    demand(version >= toldVersion, 'a member remembers its active configuration', () => {
+      return `${id} restarts with ${formatZxid(version)}, but had activated ${formatZxid(toldVersion)}`;
     });
     const needed = this.#byEpoch.get(epoch);
     if (isGivenMembers || needed === undefined || version >= needed.version || members === null)
       return;
     const own = readMembers(formatQuorumConfig(members));
     demand(isSameMembers(own, needed), 'an epoch on disk comes with its configuration', () => {
-      return `${id} comes back with epoch ${epoch} and version ${formatZxid(version)}, it began by ${formatZxid(needed.version)}`;
+      return `${id} restarts with epoch ${epoch} and version ${formatZxid(version)}, but the epoch began with ${formatZxid(needed.version)}`;
     });
   }
 
@@ -191,8 +192,8 @@ export class Configurations {
    * @throws Violation when the version is not committed
    */
   onServing(id: number, version: number): void {
-    demand(this.#byVersion.has(version), 'what is in force was committed', () => {
-      return `${id} serves by version ${formatZxid(version)}, in force is ${formatZxid(this.inForce.version)}`;
+    demand(this.#byVersion.has(version), 'an active configuration was committed', () => {
+      return `${id} serves with version ${formatZxid(version)}, in force is ${formatZxid(this.inForce.version)}`;
     });
   }
 
@@ -219,10 +220,10 @@ export class Configurations {
   }
 }
 
-/** Whether two configurations are one but for their versions. */
+/** Whether two configurations differ only in their versions. */
 function isSameMembers(a: ModelMembers, b: ModelMembers): boolean {
   return linesOf(a).join() === linesOf(b).join();
 }
 
-/** How long a request may be on its way, ms. */
+/** Maximum time that a request is in flight, ms. */
 const unknownForMs = 60_000;

@@ -37,14 +37,14 @@ export type SentRequest =
 /** The state that the checkers of all connections share. */
 export interface CheckerHost {
   readonly history: ModelHistory;
-  /** Whether members give sessions that they alone know. */
+  /** Whether members create local sessions. */
   readonly hasLocalSessions: boolean;
-  /** The newest zxid of a write that anybody was told the end of. */
+  /** The zxid of the newest write that was acknowledged to any client. */
   acknowledgedZxid: number;
   /** Whether a member is an observer that follows a follower. */
   isBehindFollower(host: string): boolean;
   nowMs(): number;
-  /** Counts what was checked. */
+  /** Counts the checked replies and events. */
   readonly counts: { replies: number; writes: number; events: number; readOnlyReplies: number };
   logEvent(text: string): void;
 }
@@ -54,29 +54,29 @@ interface Expected {
   readonly xid: number;
   readonly request: SentRequest;
   readonly sentMs: number;
-  /** Writes that were acknowledged to anybody before it was sent. */
+  /** Writes that were acknowledged to any client before it was sent. */
   readonly acknowledgedZxid: number;
 }
 
 /**
- * One connection of a session as it passes over the wire, checked against the committed history:
- * replies in the order of the requests, each as the model has it at the zxid that it carries, no
- * zxid before one that the session has seen, `sync` as far as anybody was told, and in between
- * exactly the events of its watches, each before the first reply that shows the change.
+ * Checks the traffic of one connection against the committed history. Replies come in request order
+ * and match the model at their zxid. No zxid is older than one that the session has seen. A `sync`
+ * covers all writes acknowledged to any client. The connection receives exactly the events of its
+ * watches, each before the first reply that shows the change.
  */
 export class ConnectionChecker implements ConnectionTap {
   readonly session: SessionRecord;
   readonly watches: ModelWatches = new ModelWatches();
-  /** Whether a server has taken the session over this connection. */
+  /** Whether a server has accepted the session on this connection. */
   isEstablished = false;
   isOver = false;
   /** When its client sent the connect request, ms. */
   askedMs = 0;
-  /** Since when its client knows that. */
+  /** When the client learned that the session was accepted. */
   establishedMs: number = Number.POSITIVE_INFINITY;
-  /** The number of the client's end of it. */
+  /** The stream id at the client's end. */
   stream = 0;
-  /** Where it leads; '' when that is not known. */
+  /** The server; '' if unknown. */
   serverHost = '';
   readonly name: string;
   readonly #host: CheckerHost;
@@ -85,7 +85,7 @@ export class ConnectionChecker implements ConnectionTap {
   readonly #pings: number[] = [];
   readonly #toServer = new FrameDecoder(2 ** 31 - 1);
   readonly #toClient = new FrameDecoder(2 ** 31 - 1);
-  /** The server has no leader, and serves from what it has. */
+  /** The server has no leader and serves its local state. */
   #isReadOnly = false;
   #isGreeted = false;
   #wasEndedWhenGreeted = false;
@@ -98,10 +98,12 @@ export class ConnectionChecker implements ConnectionTap {
     events: [],
   };
   #caughtUp: string[] = [];
-  /** Reads show at least this: what was acknowledged when a `sync` was sent that has come back. */
+  /**
+   * Lower bound for reads: the newest acknowledged zxid when the last completed `sync` was sent.
+   */
   #syncedZxid = 0;
 
-  /** @param requestOf what the client sent under a number */
+  /** @param requestOf returns the request that the client sent with an xid */
   constructor(
     name: string,
     session: SessionRecord,
@@ -151,9 +153,8 @@ export class ConnectionChecker implements ConnectionTap {
   }
 
   /**
-   * Everything has been told: no event may be missing.
-   *
-   * @throws Violation when one is
+   * Call it after all events were delivered.
+   * @throws Violation when an event is missing
    */
   checkAllEvents(): void {
     this.#fireUpTo(this.#host.history.last.zxid);
@@ -178,9 +179,9 @@ export class ConnectionChecker implements ConnectionTap {
       this.session.moves.asked(this);
       const { sessionIdHi, sessionIdLo, lastZxidSeen } = readConnectRequest(reader);
       const { seenZxid } = this.session;
-      // Of a recorded connection it is not known what has reached the client.
+      // A recording does not show which bytes have reached the client.
       const isSaid = this.serverHost === '' || lastZxidSeen >= seenZxid;
-      demand(isSaid, 'a client tells each server what it has seen', () => {
+      demand(isSaid, 'a client sends its last seen zxid to each server', () => {
         return `${this.name} says ${formatZxid(lastZxidSeen)}, and has seen ${formatZxid(seenZxid)}`;
       });
       const isNew = sessionIdHi === 0 && sessionIdLo === 0;
@@ -201,7 +202,7 @@ export class ConnectionChecker implements ConnectionTap {
     if (request === undefined)
       throw new Error(`${this.name} sent #${xid}, which no client has requested`);
     const { acknowledgedZxid } = this.#host;
-    this.#host.logEvent(`${this.name} > #${xid} ${shortly(request)}`);
+    this.#host.logEvent(`${this.name} > #${xid} ${describeRequest(request)}`);
     this.#expected.push({ xid, request, sentMs: nowMs, acknowledgedZxid });
     if ('write' in request) {
       const { write } = request;
@@ -238,13 +239,13 @@ export class ConnectionChecker implements ConnectionTap {
     this.isEstablished = true;
     const { session } = this;
     if (timeOut <= 0) {
-      this.#host.logEvent(`${this.name} is told that its session is no more`);
+      this.#host.logEvent(`${this.name} is told that its session has expired`);
       session.isToldExpired = true;
       return;
     }
     const name = formatLong(sessionIdHi, sessionIdLo);
-    demand(!this.#wasEndedWhenGreeted, 'a session that has ended stays so', () => {
-      return `${this.name} is let in with ${name}`;
+    demand(!this.#wasEndedWhenGreeted, 'an ended session is never resumed', () => {
+      return `${this.name} is accepted with ${name}`;
     });
     demand(
       this.#askedForSession === '' || this.#askedForSession === name,
@@ -261,7 +262,7 @@ export class ConnectionChecker implements ConnectionTap {
     }
     demand(
       session.isLocal ||
-        // It may have ended again before its client hears of it.
+        // The session may have ended before its client receives the reply.
         history.last.sessions.has(name) ||
         history.hasEnded(name) ||
         this.#askedForSession !== '',
@@ -353,7 +354,7 @@ export class ConnectionChecker implements ConnectionTap {
     }
     if (body !== null) {
       forgetTime(answer.body);
-      // Each member writes the others down in its own order.
+      // Each member lists the servers in its own order.
       const { data } = answer.body as { readonly data: string };
       if (isSameMembersText(data, body.data)) Object.assign(body, { data });
     }
@@ -366,7 +367,7 @@ export class ConnectionChecker implements ConnectionTap {
     );
     demand(
       isDeepStrictEqual(this.#caughtUp, answer.events ?? []),
-      'watches set anew tell what was missed',
+      'restored watches report missed changes',
       () => {
         return `${what()}: [${this.#caughtUp.join()}], expected [${answer.events?.join() ?? ''}]`;
       },
@@ -374,7 +375,7 @@ export class ConnectionChecker implements ConnectionTap {
     this.#caughtUp = [];
   }
 
-  /** Whether an answer about the members goes with what they are in this tree. */
+  /** Whether a reply with the configuration matches the members in this tree. */
   #mayShow(read: ModelRead, body: { readonly data: string } | null, tree: ModelTree): boolean {
     const node = tree.get(configPath);
     if (body !== null) return isSameMembersText(node?.data ?? '', body.data);
@@ -398,14 +399,14 @@ export class ConnectionChecker implements ConnectionTap {
     if (this.#isReadOnly && 'write' in request) return this.#checkRefused(what, err);
     this.#host.counts.writes += 1;
     const { history } = this.#host;
-    // The end of a local session is no transaction.
+    // The end of a local session is not a transaction.
     if (write.kind === 'closeSession' && history.isLocalAt(history.last, session.name)) return;
     demand(zxid > session.seenZxid, 'a write is not seen before it happens', what);
     demand(zxid > acknowledgedZxid, 'writes are linearizable', () => {
       return `${what()} was sent after ${formatZxid(acknowledgedZxid)} had been acknowledged`;
     });
     const version = history.of(zxid);
-    demand(version !== undefined, 'what is acknowledged is committed', what);
+    demand(version !== undefined, 'acknowledged writes are committed', what);
     demand(
       version.session === session.name && version.header.cxid === xid,
       'a write is answered with its own transaction',
@@ -426,12 +427,12 @@ export class ConnectionChecker implements ConnectionTap {
     describe: () => unknown,
     modelBody: unknown,
   ): void {
-    demand(err === modelErr, 'an answer is what the history says', () => {
+    demand(err === modelErr, 'replies match the history', () => {
       return `${what()}: error ${err}, the model says ${modelErr}`;
     });
     if (err !== 0) return;
     const body = describe();
-    demand(isDeepStrictEqual(body, modelBody ?? {}), 'an answer is what the history says', () => {
+    demand(isDeepStrictEqual(body, modelBody ?? {}), 'replies match the history', () => {
       return `${what()}\n  ${JSON.stringify(body)}, the model says\n  ${JSON.stringify(modelBody)}`;
     });
   }
@@ -445,14 +446,12 @@ export class ConnectionChecker implements ConnectionTap {
     );
   }
 
-  /**
-   * Lets the transactions after the last one fire, and stops behind the first that has something to
-   * tell.
-   */
+  /** Fires watches for the next transactions, up to the first one that produces an event. */
   #fireUpTo(zxid: number): void {
     const { history } = this.#host;
     const until = history.indexAt(zxid);
-    // Without a leader nothing happens: what is seen to be committed meanwhile was there before.
+    // Without a leader the tree does not change: it already had any transaction found committed
+    // since.
     if (this.#isReadOnly) this.#fired = until;
     if (this.watches.isEmpty) {
       if (this.#due.events.length === 0 && until > this.#fired) this.#fired = until;
@@ -469,7 +468,7 @@ export class ConnectionChecker implements ConnectionTap {
   }
 }
 
-/** Frames, each as a reader of bytes that are gone afterwards. */
+/** Passes each frame as a reader that is valid only during the call. */
 function receiver(onFrame: (reader: JuteReader) => void): FrameReceiver {
   return {
     onFrame(bytes, start, end) {
@@ -477,12 +476,12 @@ function receiver(onFrame: (reader: JuteReader) => void): FrameReceiver {
       return true;
     },
     onBadLength(length) {
-      throw new Violation('frames are whole', `current length is ${length}`);
+      throw new Violation('frames are whole', `invalid frame length ${length}`);
     },
   };
 }
 
-/** When members put a configuration in force is each member's own matter, if no transaction did. */
+/** Without a transaction, members may activate a configuration at different times. */
 function describeMembers(read: ModelRead, reply: Reply): { readonly data: string } {
   const body = describeReply(read, reply) as { readonly data: string };
   forgetTime(body);
@@ -493,8 +492,8 @@ function forgetTime(body: unknown): void {
   Object.assign((body as { stat: { mtime: number } }).stat, { mtime: 0 });
 }
 
-/** A request in a few words. */
-function shortly(request: SentRequest): string {
+/** Returns a short description of a request. */
+function describeRequest(request: SentRequest): string {
   if ('end' in request) return 'closeSession';
   const asked = 'read' in request ? request.read : request.write;
   const watch = 'watch' in asked && asked.watch ? ' and watch' : '';
@@ -521,13 +520,13 @@ function readRearming(type: OpCode, reader: JuteReader): SentRequest {
   };
 }
 
-/** Errors of a request that is more than a client may ask. */
+/** Errors of a request that exceeds a limit. */
 const boundErrors: ReadonlySet<number> = new Set<number>([
   ErrorCode.marshallingError,
   ErrorCode.systemError,
 ]);
 
-/** The connection is served no longer; nothing is said about the request. */
+/** The connection is no longer served; the outcome of the request is unknown. */
 const lateErrors = new Set<number>([
   ErrorCode.sessionMoved,
   ErrorCode.sessionExpired,

@@ -24,15 +24,15 @@ export class DurabilityChecker {
     for (const voters of this.#configurations.neededFor(zxid)) {
       const members = this.#members.filter(({ id }) => voters.has(id));
       const having = members.filter((member) => this.#hadIt(member, zxid)).map(({ id }) => id);
-      // Most have it in the log that was read last. To look for another one costs more than to read
-      // on.
+      // Most members have it in the log that was read last. Continuing there is cheaper than
+      // finding another log.
       for (const has of [this.#hasInSameLog, this.#hasAnywhere]) {
         for (const member of members) {
           if (voters.isQuorum(having)) break;
           if (!having.includes(member.id) && has(member, zxid)) having.push(member.id);
         }
       }
-      demand(voters.isQuorum(having), 'what is committed is durable on a quorum', () => {
+      demand(voters.isQuorum(having), 'committed transactions are durable on a quorum', () => {
         return `${formatZxid(zxid)} is on the disks of ${having.join()}, of ${[...voters.ids].join()}`;
       });
     }
@@ -47,7 +47,7 @@ export class DurabilityChecker {
     return member.isDamaged || (end?.disk === member.disk && end.zxid >= zxid);
   }
 
-  /** Reads on in the log that was read last. */
+  /** Continues reading the log that was read last. */
   readonly #hasInSameLog = (member: EnsembleMember, zxid: number): boolean => {
     const { disk, logDirectory } = member;
     const before = this.#seen.get(member);
@@ -103,7 +103,7 @@ function durableEnd(
   return readOn(known, content);
 }
 
-/** Reads the records of the same log that have come since. */
+/** Reads the records appended to the same log since the last call. */
 function readOn(before: DurableEnd, content: Uint8Array): DurableEnd {
   let { offset, logZxid } = before;
   const view = new DataView(content.buffer, content.byteOffset, content.byteLength);
@@ -124,6 +124,6 @@ function readOn(before: DurableEnd, content: Uint8Array): DurableEnd {
   };
 }
 
-/** Where the zxid stands in a record's body, and what ends the body. */
+/** The offset of the zxid in a record's body, and the byte that ends the body. */
 const zxidInBody = 12;
 const recordEnd = 0x42;

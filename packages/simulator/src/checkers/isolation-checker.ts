@@ -16,7 +16,7 @@ export class IsolationChecker {
   /** By serving member: since when it is cut off, from which member, and in which direction. */
   readonly #since = new Map<EnsembleMember, { readonly ms: number; readonly cut: string }>();
 
-  /** @param patienceMs how long it may take until a member that is cut off has noticed */
+  /** @param patienceMs the time within which a member must notice that it is isolated */
   constructor(
     members: readonly EnsembleMember[],
     configurations: Configurations,
@@ -30,10 +30,10 @@ export class IsolationChecker {
   }
 
   /** @throws Violation when a member has been cut off for too long and serves */
-  look(nowMs: number): void {
+  check(nowMs: number): void {
     if (this.#members.length === 1) return;
     for (const member of this.#members) {
-      const isCutOff = member.isServing && !member.isStandingStill && !this.#isInTouch(member);
+      const isCutOff = member.isServing && !member.isPaused && !this.#isInTouch(member);
       if (!isCutOff) {
         this.#since.delete(member);
         continue;
@@ -44,7 +44,7 @@ export class IsolationChecker {
       const before = this.#since.get(member);
       const since = before?.cut === cut ? before : { ms: nowMs, cut };
       this.#since.set(member, since);
-      demand(nowMs - since.ms <= this.#patienceMs, 'who is cut off serves no more', () => {
+      demand(nowMs - since.ms <= this.#patienceMs, 'an isolated member stops serving', () => {
         return `${member.id} is ${member.role}, and cut off for ${nowMs - since.ms} ms`;
       });
     }
@@ -58,7 +58,7 @@ export class IsolationChecker {
         (each) => each.role === 'leading' && this.#areInTouch(member, each),
       );
     }
-    // A leader that is no voter any more has to go too.
+    // A leader that is no longer a voter must step down too.
     if (!this.#configurations.isVoter(member.id)) return false;
     const reached = this.#members.filter(
       (each) => each === member || (each.isUp && this.#areInTouch(member, each)),
@@ -66,7 +66,7 @@ export class IsolationChecker {
     return this.#configurations.isQuorum(reached.map(({ id }) => id));
   }
 
-  /** Which ways between a member and those that lead, or those that follow it, are blocked. */
+  /** The blocked directions between a member and its leaders or followers. */
   #cutOf(member: EnsembleMember): string {
     const others =
       member.role === 'leading'

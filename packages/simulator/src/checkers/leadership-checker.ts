@@ -39,7 +39,7 @@ export class LeadershipChecker {
     return this.#leaders.size;
   }
 
-  /** @throws Violation when the role cannot be */
+  /** @throws Violation when the role is impossible */
   onRole(member: EnsembleMember, role: MemberRole, { epoch }: RoleDetail): void {
     if (role === 'looking') return;
     if (role === 'leading') this.#onLeading(member, epoch);
@@ -54,24 +54,23 @@ export class LeadershipChecker {
   }
 
   /**
-   * A member begins to lead.
-   *
-   * @param wasVoter whether it voted before what it brings into its epoch was committed: it may put
-   * a configuration in force that it is no part of, and go then
-   * @throws Violation when it has no vote
+   * Records that a member starts to lead.
+   * @param wasVoter whether it was a voter before the initial history of its epoch was committed:
+   *   it may activate a configuration that excludes it, and then step down
+   * @throws Violation when it is not a voter
    */
   checkVote({ id, epoch }: EnsembleMember, wasVoter: boolean): void {
-    demand(wasVoter || this.#configurations.isVoter(id), 'who leads votes', () => {
+    demand(wasVoter || this.#configurations.isVoter(id), 'a leader is a voter', () => {
       return `${id} leads in epoch ${epoch}, voters are ${[...this.#configurations.voters].join()}`;
     });
   }
 
-  /** A member's disk was lost: what it promised is forgotten. */
+  /** Forgets the promises of a member whose disk was lost. */
   onDiskLost(member: EnsembleMember): void {
     this.#servedIn.delete(member.id);
   }
 
-  /** A member has come back from its disk. */
+  /** Checks a member that has recovered from its disk. */
   onRecovered(member: EnsembleMember): void {
     if (member.config.ensemble === null || member.isDamaged) return;
     const zxid = Math.max(0, member.historyZxid);
@@ -84,11 +83,11 @@ export class LeadershipChecker {
     this.#configurations.onRecovered(member, current);
     if (!member.isVoter) return;
     demand(current >= served, 'an epoch that was served in is on disk', () => {
-      return `${member.id} comes back with currentEpoch ${current}, and served in ${served}`;
+      return `${member.id} restarts with currentEpoch ${current}, and served in ${served}`;
     });
     const needed = this.#committedBefore.get(current) ?? 0;
     demand(zxid >= needed, 'an epoch on disk comes with its history', () => {
-      return `${member.id} comes back with epoch ${current} at ${formatZxid(zxid)}, which began behind ${formatZxid(needed)}`;
+      return `${member.id} restarts with epoch ${current} at ${formatZxid(zxid)}, which began after ${formatZxid(needed)}`;
     });
   }
 
@@ -98,11 +97,11 @@ export class LeadershipChecker {
       return `${member.id} leads in epoch ${epoch}, which ${other} led`;
     });
     const last = this.lastBefore(member.historyZxid);
-    // An older epoch that is heard of late was committed without those behind it.
+    // An older epoch that is reported late does not contain the commits of later epochs.
     const isNewest = epoch > Math.max(0, ...this.#leaders.keys());
     demand(
       !isNewest || last === -1 || last >= this.#history.lastZxid,
-      'what was committed stays',
+      'committed transactions are never lost',
       () => {
         return `${member.id} leads in epoch ${epoch} at ${formatZxid(last)}, committed is ${formatZxid(this.#history.lastZxid)}`;
       },

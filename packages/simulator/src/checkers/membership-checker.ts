@@ -15,8 +15,8 @@ export class MembershipChecker {
   readonly #mayChange: boolean;
 
   /**
-   * @param text the members in the beginning
-   * @param mayChange whether they do not stay so
+   * @param text the initial configuration
+   * @param mayChange whether reconfiguration is enabled
    */
   constructor(
     configurations: Configurations,
@@ -31,8 +31,8 @@ export class MembershipChecker {
   }
 
   /**
-   * The newest transaction is committed. Returns the members that it puts in force; null when it
-   * does nothing like it.
+   * Handles the commit of the newest transaction. Returns the members that it activates; null if it
+   * is not a reconfiguration.
    */
   onCommitted(nowMs: number): string | null {
     const { write, err, body, zxid } = this.#history.last;
@@ -49,18 +49,24 @@ export class MembershipChecker {
   }
 
   /**
-   * A member has applied a change of the members, in a turn that is over.
-   *
-   * @throws Violation when it serves by an older configuration
+   * Checks a member after the turn in which it applied a reconfiguration.
+   * @throws Violation when it serves with an older configuration
    */
-  checkInForce({ id, isServing, isStandingStill, members }: EnsembleMember, zxid: number): void {
-    if (!isServing || isStandingStill || members === null) return;
-    demand(members.version >= zxid, 'who has applied a reconfiguration serves by it', () => {
-      return `${id} has applied ${formatZxid(zxid)} and serves by ${formatZxid(members.version)}`;
-    });
+  checkInForce({ id, isServing, isPaused, members }: EnsembleMember, zxid: number): void {
+    if (!isServing || isPaused || members === null) return;
+    demand(
+      members.version >= zxid,
+      'a member serves with the configuration that it has applied',
+      () => {
+        return `${id} has applied ${formatZxid(zxid)} and serves with ${formatZxid(members.version)}`;
+      },
+    );
   }
 
-  /** A member says that a configuration is in force. @throws Violation when that cannot be */
+  /**
+   * A member says that a configuration is in force.
+   * @throws Violation when that is impossible
+   */
   onTold(member: EnsembleMember, text: string): void {
     if (this.#mayChange) this.#configurations.onTold(member.id, text);
   }

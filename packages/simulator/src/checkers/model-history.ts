@@ -12,7 +12,7 @@ import { withQuotas } from '../model/model-quotas.ts';
 import { applyReconfig, configPath, configured } from '../model/model-reconfig.ts';
 import {
   applyWrite,
-  deleteUseless,
+  deleteUnused,
   type ModelCaller,
   type ModelChange,
   type ModelNode,
@@ -29,11 +29,11 @@ import type { KnownTransaction } from './agreed-history.ts';
 export interface ModelVersion {
   readonly zxid: number;
   readonly header: TxnHeader;
-  /** The session that the transaction is of, as `formatLong` has it. */
+  /** The session of the transaction, formatted by `formatLong`. */
   readonly session: string;
   readonly tree: ModelTree;
   readonly changes: readonly ModelChange[];
-  /** Whether the changes may be told in any order: those of a closeSession. */
+  /** Whether the changes may be reported in any order: those of a closeSession. */
   readonly isUnordered: boolean;
   /** The error code of the write, from its error transaction. */
   readonly err: number;
@@ -45,9 +45,9 @@ export interface ModelVersion {
   readonly body: unknown;
   /** Sessions alive after it. */
   readonly sessions: ReadonlySet<string>;
-  /** The request behind it; null when there was none. */
+  /** The request that caused it; null when there was none. */
   readonly write: ModelWrite | null;
-  /** When its client sent it; 0 for what no client has asked for. */
+  /** When its client sent it; 0 if no client requested it. */
   readonly sentMs: number;
 }
 
@@ -56,7 +56,7 @@ export interface SentWrite {
   readonly write: ModelWrite;
   readonly caller: ModelCaller;
   readonly sentMs: number;
-  /** Whether it may be refused because it is too long, or too much. */
+  /** Whether it may be refused for exceeding a size or load limit. */
   readonly isGreedy: boolean;
   /** Whether it was sent to an observer that follows a follower. */
   readonly isBehindFollower: boolean;
@@ -67,28 +67,28 @@ export interface SentWrite {
 }
 
 /**
- * The committed history, understood: each transaction is the request of some client (or the end of
- * a session), and the model of ZooKeeper's data says what it must have come to. Owns the model's
- * states; knows nothing of members.
+ * Interprets the committed history. Each transaction is a client's request or the end of a session,
+ * and the model of ZooKeeper's data determines its expected result. Owns the model's states and is
+ * independent of members.
  */
 export class ModelHistory {
   readonly #versions: ModelVersion[] = [];
   readonly #byZxid = new Map<number, ModelVersion>();
   readonly #sent = new Map<string, Map<number, SentWrite>>();
   readonly #ended = new Set<string>();
-  /** Sessions that began as local ones, and the transactions that made sessions everybody's. */
+  /** Sessions that began as local ones, and the transactions that made sessions global. */
   readonly #local = new Set<string>();
   readonly #createdBy = new Map<string, number>();
   readonly #timeouts = new Map<string, number>();
   readonly #newestCxid = new Map<string, number>();
   readonly #maxNeverUsedMs: number;
-  /** Whether a leader may refuse any write while too much is not committed. */
+  /** Whether a leader may refuse any write while too many are uncommitted. */
   mayThrottle = false;
   /** Znodes that a leader deleted by itself. */
   useless = 0;
   readonly #sequences = new Map<string, number>();
 
-  /** @param maxNeverUsedMs how long containers wait for their first child; 0 for ever */
+  /** @param maxNeverUsedMs how long containers wait for their first child; 0 for no limit */
   constructor(maxNeverUsedMs = 0) {
     this.#maxNeverUsedMs = maxNeverUsedMs;
     const header = {
@@ -156,9 +156,9 @@ export class ModelHistory {
   }
 
   /**
-   * A member gives a session that no transaction has created.
+   * A member grants a session that no transaction has created.
    *
-   * @throws Violation when it was given before
+   * @throws Violation when it was granted before
    */
   noteLocal(session: string): void {
     const isNew = !this.#local.has(session) && !this.#createdBy.has(session);
@@ -167,8 +167,7 @@ export class ModelHistory {
   }
 
   /**
-   * Whether a session began as a local one, and no transaction up to `version` has made it
-   * everybody's.
+   * Whether a session began as a local one, and no transaction up to `version` has made it global.
    */
   isLocalAt({ zxid }: ModelVersion, session: string): boolean {
     const created = this.#createdBy.get(session) ?? Number.POSITIVE_INFINITY;
@@ -186,8 +185,8 @@ export class ModelHistory {
   }
 
   /**
-   * Members are in force from `zxid` on without a transaction: the beginning of an epoch, or of
-   * all.
+   * Activates a configuration at `zxid` without a transaction: the initial one, or one that starts
+   * an epoch.
    */
   configure(zxid: number, text: string): void {
     const before = this.last;
@@ -209,7 +208,7 @@ export class ModelHistory {
   /**
    * A transaction is committed.
    *
-   * @throws Violation when no client asked for it, or it should have come to something else
+   * @throws Violation when no client asked for it, or its result differs from the model's
    */
   append({ zxid, bytes }: KnownTransaction): void {
     const reader = new JuteReader(bytes);
@@ -231,7 +230,7 @@ export class ModelHistory {
   }
 
   #createSession(before: ModelVersion, header: TxnHeader, session: string): ModelVersion {
-    demand(!this.#ended.has(session), 'a session has one life', () => {
+    demand(!this.#ended.has(session), 'a session is created once', () => {
       return `${session} is created again by ${formatZxid(header.zxid)}`;
     });
     this.#createdBy.set(session, header.zxid);
@@ -259,13 +258,13 @@ export class ModelHistory {
   /** Applies a deletion of an unused container or TTL znode, which leaders do without a request. */
   #byItself(before: ModelVersion, header: TxnHeader, reader: JuteReader): ModelVersion {
     const { zxid, time, type } = header;
-    // Children came meanwhile, or it is gone already.
+    // The znode has gained children or is already deleted.
     if (type === OpCode.error) return unchanged(before, header, noSession);
     demand(type === OpCode.deleteContainer, 'every transaction was asked for', () => {
       return `${formatZxid(zxid)} is of type ${type} without a session`;
     });
     const path = reader.readString();
-    const outcome = deleteUseless(before.tree, path, zxid, time, this.#maxNeverUsedMs);
+    const outcome = deleteUnused(before.tree, path, zxid, time, this.#maxNeverUsedMs);
     demand(outcome !== null, 'a leader deletes only unused znodes', () => {
       const node = JSON.stringify(before.tree.get(path));
       return `${formatZxid(zxid)} deletes ${path} at ${time}, which was ${node}`;
@@ -289,7 +288,7 @@ export class ModelHistory {
     const isError = header.type === OpCode.error;
     const txnErr = isError ? reader.readInt() : 0;
     demand(sent !== undefined, 'every transaction was asked for', () => {
-      return `${formatZxid(zxid)} is of type ${header.type} by ${session} #${cxid}, who sent no such write`;
+      return `${formatZxid(zxid)} is of type ${header.type} by ${session} #${cxid}, which sent no such write`;
     });
     const { write, caller, sentMs } = sent;
     if (isError && write.kind === 'reconfig' && reconfigRefusals.has(txnErr)) {
@@ -321,8 +320,8 @@ export class ModelHistory {
       return { ...unchanged(before, header, session), ...failed };
     }
     const isReconfig = write.kind === 'reconfig' && !isError;
-    demand(outcome.err === txnErr, 'a write comes to what the state before it says', () => {
-      return `${what()} came to ${txnErr}, the model says ${outcome.err}`;
+    demand(outcome.err === txnErr, 'the result of a write follows from the previous state', () => {
+      return `${what()} resulted in ${txnErr}, the model says ${outcome.err}`;
     });
     if (!isError) {
       this.#checkOrder(session, cxid, what);
@@ -355,7 +354,7 @@ export class ModelHistory {
   }
 
   /**
-   * Another reconfiguration is under way when one of the same epoch was not committed as this one
+   * Another reconfiguration is in flight when one of the same epoch was not committed as this one
    * was sent.
    */
   #checkInProgress(txnErr: number, zxid: number, { afterZxid, write }: SentWrite): void {
@@ -378,14 +377,13 @@ export class ModelHistory {
     this.#newestCxid.set(session, cxid);
   }
 
-  /** The numbers of sequential znodes only grow, whatever was deleted meanwhile. */
+  /** Sequence numbers only increase, even after deletions. */
   #checkSequence(write: ModelWrite, body: unknown, what: () => string): void {
     if (write.kind !== 'create' || !sequentialFlags.has(write.flags)) return;
     const { path } = body as { path: string };
     const parent = path.slice(0, path.lastIndexOf('/'));
     const number = Number(path.slice(-10));
-    // A parent that was deleted begins anew; its name then has another czxid, which the model
-    // compares.
+    // A recreated parent restarts its counter. It has a new czxid, which the model compares.
     const key = `${parent} ${this.last.tree.get(parent === '' ? '/' : parent)?.czxid}`;
     const last = this.#sequences.get(key) ?? -1;
     demand(number > last, 'sequence numbers grow', () => `${what()} got ${number} after ${last}`);
@@ -410,33 +408,27 @@ function unchanged(before: ModelVersion, header: TxnHeader, session: string): Mo
   };
 }
 
-/**
- * The order in which members are written down is the servers' own; everything else must be the
- * model's.
- */
+/** Servers may list the members in any order; everything else must match the model. */
 function withTextOf(reader: JuteReader, outcome: ModelOutcome, what: () => string): ModelOutcome {
   const path = reader.readString();
   const text = Buffer.from(reader.readBuffer() ?? []).toString();
   const { data } = outcome.body as { data: string };
   const isSo = path === configPath && isSameMembersText(data, text);
-  demand(isSo, 'a reconfiguration comes to what the one before says', () => {
-    return `${what()} came to ${path}\n${text}\nthe model says\n${data}`;
+  demand(isSo, 'the result of a reconfiguration follows from the previous configuration', () => {
+    return `${what()} resulted in ${path}\n${text}\nthe model says\n${data}`;
   });
   const node = outcome.tree.get(configPath) as ModelNode;
   const tree = configured(outcome.tree, text, node.mtime);
   return { ...outcome, tree, body: { data: text, stat: statOf(tree, configPath) } };
 }
 
-/**
- * Errors of a reconfiguration that depend on who is connected to the leader, and on what it has
- * under way.
- */
+/** Reconfiguration errors that depend on the leader's connected learners and pending proposals. */
 const reconfigRefusals = new Set<number>([
   ErrorCode.newConfigNoQuorum,
   ErrorCode.reconfigInProgress,
 ]);
 
-/** The session of what a leader does by itself. */
+/** The session of transactions that the leader initiates. */
 const noSession = '0x0';
 const sequentialFlags = new Set<number>([2, 3, 6]);
 

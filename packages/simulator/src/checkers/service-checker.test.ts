@@ -17,7 +17,7 @@ test('the election after a used-up epoch gets its time, however long the ensembl
 });
 
 test('a member that needs a snapshot serves when its disk is no longer full', () => {
-  // The logs are never sent, so that what is older than 5 transactions needs a snapshot.
+  // Logs are never sent, so a member more than 5 transactions behind needs a snapshot.
   const settings = { tickTimeMs: 500, commitLogCount: 5, snapshotSizeFactor: -1 };
   const ensemble = new ScriptedEnsemble(settings).begin();
   const client = ensemble.client(1, ensemble.theLeader());
@@ -39,13 +39,13 @@ test('a member that stays out of a healthy ensemble is a violation', () => {
   Object.defineProperty(follower, 'isServing', { value: false });
   assert.throws(() => ensemble.runFor(35 * ensemble.tickTimeMs), {
     name: Violation.name,
-    message: /who reaches a quorum serves/,
+    message: /a member that reaches a quorum serves/,
   });
 });
 
 /** Nothing has changed between the members for longer than an election may take. */
 function quietEnsemble(): ScriptedEnsemble {
-  // An election takes longer than half a tick: the checker looks while it lasts.
+  // An election takes longer than half a tick: the checker runs during it.
   const latencyMs = [60, 80] as const;
   const ensemble = new ScriptedEnsemble({ tickTimeMs: 500, latencyMs, epochTransactionsMax: 60 });
   ensemble.begin();

@@ -6,7 +6,7 @@ import type { Configurations } from './configurations.ts';
 
 /**
  * Checks that a working quorum serves: members that reach each other and no other members, and that
- * include a quorum with its data, must all serve within a time limit, whatever is broken elsewhere.
+ * include a quorum with its data, must all serve within a time limit, despite faults elsewhere.
  * Checks the network from outside, twice per tick, and starts again after every change between
  * members.
  */
@@ -33,15 +33,15 @@ export class ServiceChecker {
   }
 
   /**
-   * Gives all members the whole time again: a leader that has used up the zxids of its epoch makes
-   * an election necessary.
+   * Restarts the deadline of all members: a leader that has used up the zxids of its epoch makes an
+   * election necessary.
    */
   begin(nowMs: number): void {
     this.#sinceMs = nowMs;
   }
 
   /** @throws Violation when a member that could serve has not begun to */
-  look(nowMs: number): void {
+  check(nowMs: number): void {
     const state = this.#members.map((member) => this.#stateOf(member)).join();
     if (state !== this.#state) {
       this.#state = state;
@@ -57,18 +57,22 @@ export class ServiceChecker {
       // A member cannot take a snapshot from its leader while its disk is full.
       if (member.diskFault === fullDisk) continue;
       const group = this.#groupOf(member);
-      demand(group === null || !this.#canWork(group), 'who reaches a quorum serves', () => {
-        const ids = group?.map(({ id }) => id).join();
-        return `${member.id} is ${member.role} for ${nowMs - this.#sinceMs} ms, and reaches ${ids}`;
-      });
+      demand(
+        group === null || !this.#canWork(group),
+        'a member that reaches a quorum serves',
+        () => {
+          const ids = group?.map(({ id }) => id).join();
+          return `${member.id} is ${member.role} for ${nowMs - this.#sinceMs} ms, and reaches ${ids}`;
+        },
+      );
     }
   }
 
   /** Describes everything that can prevent a member from serving. */
   #stateOf(member: EnsembleMember): string {
-    const { id, isUp, lives, isStandingStill, diskDelayMs, diskFault, host } = member;
+    const { id, isUp, lives, isPaused, diskDelayMs, diskFault, host } = member;
     const ways = this.#members.map((other) => this.#fabric.delayMs(host, other.host)).join(' ');
-    return `${id} ${isUp} ${lives} ${isStandingStill} ${diskDelayMs} ${diskFault === fullDisk} ${ways}`;
+    return `${id} ${isUp} ${lives} ${isPaused} ${diskDelayMs} ${diskFault === fullDisk} ${ways}`;
   }
 
   /**
@@ -88,8 +92,8 @@ export class ServiceChecker {
 
   #canWork(group: readonly EnsembleMember[]): boolean {
     const working = group.filter(
-      ({ isDamaged, isEmpty, isStandingStill, diskDelayMs, diskFault }) =>
-        !isDamaged && !isEmpty && !isStandingStill && diskDelayMs === 0 && diskFault !== fullDisk,
+      ({ isDamaged, isEmpty, isPaused, diskDelayMs, diskFault }) =>
+        !isDamaged && !isEmpty && !isPaused && diskDelayMs === 0 && diskFault !== fullDisk,
     );
     return this.#configurations.isQuorum(working.map(({ id }) => id));
   }
@@ -104,7 +108,7 @@ export class ServiceChecker {
 }
 
 /**
- * An election and a synchronisation that come to nothing, each after `initLimit`, and others that
- * do.
+ * Allows an election and a synchronisation to fail, each after `initLimit`, and the next ones to
+ * succeed.
  */
 const servingTicksMax = 30;

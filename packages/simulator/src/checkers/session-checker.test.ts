@@ -3,7 +3,7 @@ import test from 'node:test';
 import { ModelHistory } from './model-history.ts';
 import { SessionChecker } from './session-checker.ts';
 import { SessionRecord } from './session-record.ts';
-import { HeardSessions } from './touched-sessions.ts';
+import { TouchedSessions } from './touched-sessions.ts';
 
 /**
  * Checks a session of 4000 ms, with ticks of 2000 ms, that ends at `endMs` while there are no
@@ -11,7 +11,12 @@ import { HeardSessions } from './touched-sessions.ts';
  */
 function check(answeredMs: readonly number[], endMs: number): void {
   const clock = { monotonicMs: () => endMs };
-  const checker = new SessionChecker(new ModelHistory(), clock, new HeardSessions([], 2000), 2000);
+  const checker = new SessionChecker(
+    new ModelHistory(),
+    clock,
+    new TouchedSessions([], 2000),
+    2000,
+  );
   checker.calmSinceMs = 0;
   const record = new SessionRecord('');
   record.name = '0x1';
@@ -44,7 +49,7 @@ test('a session does not expire within a timeout of a packet that the leader mus
   check([100_000], 104_000);
 });
 
-test('what was heard before stays known, however much is answered after it', () => {
+test('earlier activity of a session still counts after many later replies', () => {
   const burst = Array.from({ length: 5000 }, (_, i) => 103_000 + i / 10);
   assert.throws(
     () => check([100_500, ...burst], 103_600),

@@ -3,7 +3,7 @@ import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { demand } from '../world/violation.ts';
 import type { ModelHistory, ModelVersion } from './model-history.ts';
 import type { SessionRecord } from './session-record.ts';
-import type { HeardSessions } from './touched-sessions.ts';
+import type { TouchedSessions } from './touched-sessions.ts';
 
 /**
  * Checks that sessions live as long as their clients are active, and ephemeral znodes as long as
@@ -11,7 +11,7 @@ import type { HeardSessions } from './touched-sessions.ts';
  *
  * A leader may not let a session expire
  * - within the first session timeout of its leadership;
- * - within a session timeout of a packet that it must know of (see `HeardSessions`), with any
+ * - within a session timeout of a packet that it must know of (see `TouchedSessions`), with any
  *   faults;
  * - without faults, within a session timeout of a request that a server has answered and that the
  *   leader must know of. Members report at the next PING, at most half a tick later, and observers
@@ -26,26 +26,23 @@ import type { HeardSessions } from './touched-sessions.ts';
  * fast.
  */
 export class SessionChecker {
-  /**
-   * Since when nothing breaks any more; before that a member may be deaf to its clients without
-   * fault.
-   */
+  /** When the faults ended. Before that, a correct member may miss packets of its clients. */
   calmSinceMs: number = Number.POSITIVE_INFINITY;
   readonly #history: ModelHistory;
   readonly #clock: { monotonicMs(): number };
   readonly #tickTimeMs: number;
   readonly #records = new Set<SessionRecord>();
-  readonly #everTold: SessionRecord[] = [];
-  readonly #heard: HeardSessions;
+  readonly #allRecords: SessionRecord[] = [];
+  readonly #heard: TouchedSessions;
   /** By session and epoch: why an expiry was too early, until it is committed. */
-  readonly #hasty = new Map<string, string>();
+  readonly #earlyExpiries = new Map<string, string>();
   /** When a leader let a session expire, by session and epoch, until that is committed. */
   readonly #decidedMs = new Map<string, number>();
 
   constructor(
     history: ModelHistory,
     clock: { monotonicMs(): number },
-    heard: HeardSessions,
+    heard: TouchedSessions,
     tickTimeMs: number,
   ) {
     this.#history = history;
@@ -60,10 +57,10 @@ export class SessionChecker {
    */
   watch(record: SessionRecord): void {
     this.#records.add(record);
-    this.#everTold.push(record);
+    this.#allRecords.push(record);
   }
 
-  /** A leader lets a session expire, which comes to nothing unless it is committed. */
+  /** Records that a leader expires a session. This has no effect unless it is committed. */
   onExpired(leader: EnsembleMember, name: string): void {
     const isLocal = this.#history.isLocalAt(this.#history.last, name);
     if (leader.role !== 'leading' && !isLocal) return;
@@ -79,20 +76,20 @@ export class SessionChecker {
       if (nowMs - sinceMs >= patienceMs || (isLocal && heardMs === null)) continue;
       const why = `${name} is expired by ${leader.id} ${nowMs - sinceMs} ms after ${what}, of ${record.timeoutMs}`;
       demand(!isLocal, 'a session does not expire while its client is active', () => why);
-      this.#hasty.set(`${name} ${leader.epoch}`, why);
+      this.#earlyExpiries.set(`${name} ${leader.epoch}`, why);
     }
   }
 
   /**
    * A transaction is committed.
    *
-   * @throws Violation when it ends a session whose client was heard in time
+   * @throws Violation when it ends a session whose client was active within its timeout
    */
   onCommitted(version: ModelVersion): void {
     this.checkEphemerals(version);
     if (version.write?.kind !== 'closeSession') return;
     const decision = `${version.session} ${Math.floor(version.zxid / 2 ** 32)}`;
-    const hasty = this.#hasty.get(decision);
+    const hasty = this.#earlyExpiries.get(decision);
     demand(
       hasty === undefined,
       'a session does not expire while its client is active',
@@ -106,42 +103,41 @@ export class SessionChecker {
   }
 
   /**
-   * A session ends by a transaction made at `nowMs`, by the clock of what was heard.
-   *
-   * @throws Violation when all is calm, its client was heard in time, and did not ask for that
+   * Checks a session that ends at `nowMs`, on the clock that times client activity.
+   * @throws Violation when there are no faults, and its client was active in time and did not close
+   *   it
    */
   onEnded(session: string, zxid: number, nowMs: number): void {
     for (const record of this.#records) {
       if (record.name !== session || record.isClosing) continue;
       const heardMs = record.newestAnswered(nowMs - knownWithinTicks * this.#tickTimeMs);
-      // Followers tell the leader twice a tick; what they heard before the calm may have been lost.
+      // Followers report twice per tick. Reports from before the faults ended may have been lost.
       if (heardMs < this.calmSinceMs + 2 * this.#tickTimeMs) continue;
       demand(
         nowMs - heardMs >= patienceOf(record),
         'a session does not expire while its client is active',
         () => {
-          return `${record.name} ends at ${formatZxid(zxid)}, ${nowMs - heardMs} ms after it was heard, of ${record.timeoutMs}`;
+          return `${record.name} ends at ${formatZxid(zxid)}, ${nowMs - heardMs} ms after its last activity, of ${record.timeoutMs}`;
         },
       );
     }
   }
 
   /**
-   * All is quiet.
-   *
-   * @throws Violation when a client was told that its session is over, and it is not
+   * Call it when the ensemble is idle.
+   * @throws Violation when a live session was reported as expired
    */
   checkEnd(): void {
-    for (const record of this.#everTold) {
+    for (const record of this.#allRecords) {
       if (!record.isToldExpired || record.name === '') continue;
       const lives = this.#history.last.sessions.has(record.name);
-      demand(!lives, 'no session is told a lie', () => {
-        return `${record.name} was told that it is no more, and it lives`;
+      demand(!lives, 'a live session is never reported as expired', () => {
+        return `${record.name} was reported as expired but is alive`;
       });
     }
   }
 
-  /** @throws Violation when a transaction makes an ephemeral znode of a session that is no more */
+  /** @throws Violation when a transaction creates an ephemeral znode of a session that has ended */
   checkEphemerals(version: ModelVersion): void {
     for (const change of version.changes) {
       if (change.kind !== 'create') continue;
@@ -150,23 +146,24 @@ export class SessionChecker {
         owner === '' || version.sessions.has(owner),
         'ephemerals live as long as their session',
         () => {
-          return `${change.path} is made by ${owner} at ${formatZxid(version.zxid)}, which is no more`;
+          return `${change.path} is made by ${owner} at ${formatZxid(version.zxid)}, which has ended`;
         },
       );
     }
   }
 }
 
-/** How long a session must live after it was heard of, ms, by a clock that is not the leader's. */
+/**
+ * Minimum lifetime of a session after its last activity, ms, on a clock other than the leader's.
+ */
 function patienceOf({ timeoutMs }: SessionRecord): number {
   return timeoutMs / fastestRate - 1;
 }
 
 /**
- * By when a leader has heard of what a member has, once nothing breaks: see above, by the slowest
- * clocks.
+ * Time for a member's report to reach the leader without faults, on the slowest clocks. See above.
  */
 const knownWithinTicks = 1.2;
 
-/** How fast a clock of the simulation runs at most, with a little to spare. */
+/** The fastest clock rate in the simulation, with a margin. */
 const fastestRate = 1.04;

@@ -1,24 +1,24 @@
-/** A connection over which the client of a session asks a member to take it. */
+/** A connection on which a client asks a member to accept its session. */
 export interface AskingConnection {
-  /** The number of the client's end of it. */
+  /** The stream id at the client's end. */
   readonly stream: number;
   readonly serverHost: string;
   /** When its client sent the connect request, ms. */
   readonly askedMs: number;
-  /** When its client was told that the member has taken the session, ms; `Infinity` before. */
+  /** When the client learned that the member accepted the session, ms; `Infinity` until then. */
   readonly establishedMs: number;
 }
 
 /**
- * The members that the client of a session has asked to take it. The question may reach the leader
- * late: the session then moves to that member, though its client has been served by another one
+ * Tracks the members that a client has asked to accept its session. A revalidation may reach the
+ * leader late: the session then moves to that member, although another one has served the client
  * since.
  */
 export class SessionMoves {
   readonly #arrived: AskingConnection[] = [];
   /**
-   * Connect requests that may still be under way, by stream. A later one may arrive first, at
-   * another member, while this one's member stands still.
+   * Connect requests that may still be in flight, by stream. A later one may arrive first, at
+   * another member, while this one's member is paused.
    */
   readonly #underWay = new Map<number, AskingConnection>();
 
@@ -27,7 +27,7 @@ export class SessionMoves {
     this.#underWay.set(connection.stream, connection);
   }
 
-  /** Something that the client sent has arrived at a member that serves clients. */
+  /** A packet that the client sent has arrived at a member that serves clients. */
   arrived(stream: number): void {
     const connection = this.#underWay.get(stream);
     if (connection === undefined) return;

@@ -4,7 +4,7 @@ import { SessionMoves } from './session-moves.ts';
 
 /** The state of a session as seen from outside, over all its connections. */
 export class SessionRecord {
-  /** As `formatLong` has it; '' until a server has given it. */
+  /** Formatted by `formatLong`; '' until a server has granted the session. */
   name = '';
   timeoutMs = 0;
   /** The digest identity of the client; '' without one. */
@@ -13,24 +13,21 @@ export class SessionRecord {
   otherIds: readonly string[] = [];
   /** The newest zxid that a reply has shown. */
   seenZxid = 0;
-  /**
-   * When those of its packets were sent that a server has answered, ms: each was heard then or
-   * later.
-   */
+  /** The send times of answered packets, ms. A server received each at that time or later. */
   #answeredMs: number[] = [];
   readonly moves: SessionMoves = new SessionMoves();
   /** Its packets that have arrived at members that served, the newest last. */
   readonly hearings: Hearing[] = [];
-  /** Whether it was known to its member alone when it was given. */
+  /** Whether it began as a local session. */
   isLocal = false;
-  /** The client has been told that the session is no more. */
+  /** The client has been told that the session has expired. */
   isToldExpired = false;
-  /** The client has asked for its end. */
+  /** The client has sent closeSession. */
   isClosing = false;
-  /** Its client asks for more than it may get, so that a request may be refused for that alone. */
+  /** Its client exceeds limits, so a valid request may be refused. */
   isGreedy = false;
 
-  /** @param digestId what its client proves, '' for nothing */
+  /** @param digestId the identity of its client; '' for none */
   constructor(digestId: string) {
     this.digestId = digestId;
   }
@@ -39,7 +36,7 @@ export class SessionRecord {
     return { session: this.name, digestId: this.digestId, otherIds: this.otherIds };
   }
 
-  /** A server has answered what was sent at `sentMs`. */
+  /** Records the reply to a packet sent at `sentMs`. */
   answered(sentMs: number): void {
     this.#answeredMs.push(sentMs);
     if (this.#answeredMs.length % 1000 !== 0) return;
@@ -48,7 +45,7 @@ export class SessionRecord {
     this.#answeredMs = this.#answeredMs.filter((ms) => ms >= keptFromMs);
   }
 
-  /** When the newest of those was sent by `untilMs` that a server has answered, ms; 0 for none. */
+  /** The send time of the newest answered packet sent by `untilMs`, ms; 0 for none. */
   newestAnswered(untilMs: number): number {
     return this.#answeredMs.reduce((newest, ms) => (ms <= untilMs && ms > newest ? ms : newest), 0);
   }

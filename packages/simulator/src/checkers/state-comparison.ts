@@ -10,7 +10,7 @@ import { demand } from '../world/violation.ts';
 import type { ModelHistory, ModelVersion } from './model-history.ts';
 
 /**
- * Compares all that a member holds with the model at the same zxid: each znode's data, Stat and
+ * Compares a member's state with the model at the same zxid: each znode's data, Stat and
  * ACL, and the sessions.
  *
  * @throws Violation when they differ
@@ -21,10 +21,9 @@ export function compareState(member: EnsembleMember, history: ModelHistory): voi
 }
 
 /**
- * Compares all that a replica holds with the model at the same zxid.
- *
- * @param name what the replica is called in messages
- * @param mismatchesBefore digests that may differ from their maker's
+ * Compares a replica's state with the model at the same zxid.
+ * @param name the replica's name in messages
+ * @param mismatchesBefore the number of tolerated digest mismatches
  * @throws Violation when they differ
  */
 export function compareReplica(
@@ -39,7 +38,7 @@ export function compareReplica(
   const at = `${name} at ${formatZxid(state.lastProcessedZxid)}`;
   const mismatches = applier.digestMismatches - mismatchesBefore;
   demand(mismatches === 0, 'digests agree', () => {
-    return `${at}: ${mismatches} transactions came to another digest than their maker's`;
+    return `${at}: ${mismatches} transactions have a digest mismatch`;
   });
   compareTrees(at, state.tree, version.tree);
   const global = [...state.sessions.all()].filter(({ isLocal }) => !isLocal);
@@ -63,10 +62,10 @@ function compareTrees(at: string, tree: EngineTree, model: ModelTree): void {
     const data = tree.znodes.copyData(id);
     const text = data === null ? null : Buffer.from(data).toString();
     if (path === configPath) {
-      // When it came in force is each member's own matter. Nothing is known of it where members
-      // never change.
+      // Members may activate it at different times. The model does not track it when membership is
+      // fixed.
       const isSame = node.data === '' || isSameMembersText(text ?? '', node.data ?? '');
-      demand(isSame, 'members agree on who they are', () => {
+      demand(isSame, 'members agree on the configuration', () => {
         return `${at}:\n${text}\nthe model says\n${node.data}`;
       });
       continue;

@@ -21,7 +21,7 @@ import {
 import type { Arrival } from '../world/simulated-peer-network.ts';
 import type { Hearing, SessionRecord } from './session-record.ts';
 
-export class HeardSessions {
+export class TouchedSessions {
   readonly #members: readonly EnsembleMember[];
   readonly #tickTimeMs: number;
   /** By pair of members: the packets from one to the other, in the order of arrival. */
@@ -32,10 +32,7 @@ export class HeardSessions {
     this.#tickTimeMs = tickTimeMs;
   }
 
-  /**
-   * Something has arrived, `nowMs`. `record` is the session on whose connection it did, if it was
-   * on one's.
-   */
+  /** Records an arrival at `nowMs`. `record` is the session of the connection, if any. */
   arrived({ from, to, port, sentMs }: Arrival, nowMs: number, record: SessionRecord | null): void {
     if (port >= clientPort && port < clientPort + clientPortCount) {
       const member = this.#members.find(({ host }) => host === to);
@@ -59,8 +56,7 @@ export class HeardSessions {
   }
 
   /**
-   * When the newest packet of a session arrived that `leader`, who lets it go, must have heard of,
-   * or null.
+   * The arrival time of a session's newest packet that the expiring `leader` must know of, or null.
    */
   newestKnownTo(leader: EnsembleMember, record: SessionRecord): number | null {
     for (let i = record.hearings.length - 1; i >= 0; i--) {
@@ -73,7 +69,7 @@ export class HeardSessions {
     return null;
   }
 
-  /** By when `leader` knows what `member` has heard by `heardMs`, as far as that has happened. */
+  /** When `leader` learned of the activity that `member` saw by `heardMs`, if it has yet. */
   #knownAt(leader: EnsembleMember, member: EnsembleMember, heardMs: number): number | null {
     if (member === leader) return heardMs;
     const isLearner = member.role === 'following' || member.role === 'observing';
@@ -84,7 +80,7 @@ export class HeardSessions {
     if (pingMs === null) return null;
     const answerMs = this.#arrival(member, upstream, pingMs);
     if (answerMs === null) return null;
-    if (member.stoodStillSince(heardMs) || upstream.stoodStillSince(heardMs)) return null;
+    if (member.wasPausedSince(heardMs) || upstream.wasPausedSince(heardMs)) return null;
     return this.#knownAt(leader, upstream, answerMs);
   }
 

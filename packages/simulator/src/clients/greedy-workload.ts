@@ -21,13 +21,13 @@ export class GreedyWorkload {
     this.#random = random;
     this.#hasEphemerals = hasEphemerals;
     const all = { ...defaultLimits, ...limits };
-    // By default a frame of a megabyte is taken, which would only be slow to simulate.
+    // The default limit of a megabyte per frame would only slow the simulation.
     this.#dataBytesMax = areTight ? Math.min(all.frameBytesMax, 60_000) - requestBytes : 20_000;
     this.#partsMax = Math.min(all.multiOperationsMax, manyMax);
     this.#idsMax = Math.min(all.authIdsMax, 30);
   }
 
-  /** How it opens a session: with as many identities as it may have, now and then. */
+  /** Draws session options, sometimes with the maximum number of identities. */
   drawOpening(opening: OpenOptions): OpenOptions {
     const count = this.#random.percent(50) ? 0 : this.#random.below(this.#idsMax);
     const moreCredentials = Array.from({ length: count }, (_, i) => `${'greedy'.repeat(3)}${i}:me`);
@@ -62,7 +62,7 @@ export class GreedyWorkload {
   }
 
   /**
-   * Ephemerals with long names and ACLs that stand for all that the client has proved: it ends with
+   * Ephemerals with long names and ACLs that expand to all identities of the client. They end with
    * its session.
    */
   #longMulti(): ModelWrite {
@@ -101,7 +101,7 @@ export class GreedyWorkload {
     return Array.from({ length: manyMax }, () => ({ kind: 'sync', path: folder }));
   }
 
-  /** Takes some of its znodes away again, so that the tree stays small. */
+  /** Deletes some of its znodes to keep the tree small. */
   #tidying(): ModelWrite {
     return { kind: 'delete', path: nameOf(this.#random.below(namesMax)), version: -1 };
   }

@@ -31,7 +31,7 @@ export interface SimulatedClientOptions {
   /** `host:port,host:port,…` */
   readonly servers: string;
   readonly checkers: CheckerHost;
-  /** Where a server of the list awaits clients now; there unless given. */
+  /** Resolves a listed server to its current client address. Default: the listed address. */
   readonly locate?: (server: HostPort) => HostPort;
   /**
    * Called when a connection of a live session is closed, by either side. Not called for the greedy
@@ -43,19 +43,19 @@ export interface SimulatedClientOptions {
 /** How a session of a simulated client is opened. */
 export interface OpenOptions {
   readonly sessionTimeoutMs: number;
-  /** Whether a member without a leader will do; default false. */
+  /** Whether the client accepts a read-only member; default false. */
   readonly canBeReadOnly?: boolean;
-  /** Where it goes, `host:port,…`; everywhere unless given. */
+  /** The servers to connect to, `host:port,…`; default: all. */
   readonly servers?: string;
-  /** Sent as digest credentials, and who that makes the client; null proves nothing. */
+  /** Digest credentials and the resulting identity; null for no authentication. */
   readonly credentials: { readonly auth: string; readonly digestId: string } | null;
-  /** Credentials for the digest scheme that are sent besides; none by default. */
+  /** Additional digest credentials; none by default. */
   readonly moreCredentials?: readonly string[];
 }
 
 /**
- * One client of a simulated ensemble: the session of the client library's core, on a host of its
- * own, life after life. Owns the requests under way; every connection is watched by a checker.
+ * A client of a simulated ensemble: runs the client library's session core on its own host, across
+ * restarts. Owns the pending requests. Every connection has a checker.
  */
 export class SimulatedClient {
   readonly name: string;
@@ -64,17 +64,17 @@ export class SimulatedClient {
   record: SessionRecord = new SessionRecord('');
   /** The connection that was opened last, null before. */
   connection: ConnectionChecker | null = null;
-  /** Writes of this life that were answered: done, or failed as they should. */
+  /** Writes of this process that succeeded or failed as expected. */
   successes = 0;
   lives = 0;
-  /** It asks for more than it may get, and may be refused or cut off for that. */
+  /** The client exceeds limits and may be refused or disconnected for that. */
   isGreedy = false;
   readonly #options: SimulatedClientOptions;
   #ports: SimulatedClientPorts | null = null;
   #session: Session | null = null;
   #requests = new Set<SimulatedRequest>();
   #connections = 0;
-  /** The sessions of all lives, by the client's end of their connections. */
+  /** The sessions of all its processes, by the client's end of their connections. */
   readonly #records = new Map<PeerStreamId, SessionRecord>();
 
   constructor(number: number, options: SimulatedClientOptions) {
@@ -83,12 +83,12 @@ export class SimulatedClient {
     this.#options = options;
   }
 
-  /** The session of this life; null between two. */
+  /** The current session; null while the client is down. */
   get session(): Session | null {
     return this.#session;
   }
 
-  /** The session on whose connection something was sent, in this life or an earlier one. */
+  /** Returns the session of a connection, including those from before a restart. */
   recordOf(stream: PeerStreamId): SessionRecord | undefined {
     return this.#records.get(stream);
   }
@@ -163,8 +163,8 @@ export class SimulatedClient {
   }
 
   /**
-   * Proves who it is in the middle of its session. Returns false when it cannot be said exactly
-   * from when on that counts: while a request or a watch is there.
+   * Authenticates in the middle of the session. Returns false while a request or watch is pending,
+   * because the moment at which the identity takes effect would be ambiguous.
    */
   authenticate(auth: string, digestId: string): boolean {
     const { connection, record } = this;
@@ -178,7 +178,7 @@ export class SimulatedClient {
     return true;
   }
 
-  /** Ends the session in good order. */
+  /** Closes the session gracefully. */
   close(): void {
     const session = this.#session;
     if (session === null) return;
@@ -189,7 +189,7 @@ export class SimulatedClient {
     });
   }
 
-  /** The process is gone, without a word. */
+  /** Kills the process without closing its session. */
   crash(): void {
     this.#ports?.crash();
     if (this.connection !== null) this.connection.isOver = true;
@@ -199,17 +199,17 @@ export class SimulatedClient {
     this.#requests = new Set();
   }
 
-  /** The process stands still. */
-  standStill(ms: number): void {
-    this.#ports?.process.standStill(ms);
+  /** Pauses the process. */
+  pause(ms: number): void {
+    this.#ports?.process.pause(ms);
   }
 
-  /** The process goes on before its time. */
+  /** Ends a pause early. */
   resume(): void {
     this.#ports?.process.resume();
   }
 
-  /** Hears the connection with its checker, and remembers whose it was. */
+  /** Attaches a checker to the connection and records its session. */
   #tapOf(connection: ConnectionChecker): ConnectionTap {
     const { session } = connection;
     return {
@@ -247,7 +247,7 @@ export class SimulatedClient {
   }
 }
 
-/** A request of the model as the client's core takes it: no promise, answered within the event. */
+/** Adapts a model request to the client core. It completes within the event, without a promise. */
 class SimulatedRequest implements PendingRequest {
   readonly operation: { opcode: number; action: string; watchKind?: WatchKind };
   readonly path: string;

@@ -18,8 +18,8 @@ export class Workload {
   readonly #ttlMsMax: number;
 
   /**
-   * @param hasEphemerals whether any are asked for; default true
-   * @param ttlMsMax how long TTL znodes stay at most; by default they outlive everything
+   * @param hasEphemerals whether to create ephemeral znodes; default true
+   * @param ttlMsMax the longest TTL; by default longer than the run
    */
   constructor(
     random: SeededRandom,
@@ -33,9 +33,8 @@ export class Workload {
   }
 
   /**
-   * How a client opens a session.
-   *
-   * @param mayBeReadOnly whether half of them take a member without a leader
+   * Draws session options.
+   * @param mayBeReadOnly whether half of the clients accept a read-only member
    */
   drawOpening(mayBeReadOnly = false): OpenOptions {
     const random = this.#random;
@@ -61,7 +60,7 @@ export class Workload {
   }
 
   /**
-   * A multi about what is there, so that most of them succeed, and later parts need earlier ones.
+   * Draws a multi on existing znodes, so that most succeed and later parts depend on earlier ones.
    */
   drawMulti(known: KnownPaths): ModelWrite {
     const random = this.#random;
@@ -83,9 +82,7 @@ export class Workload {
     return { kind: 'multi', parts };
   }
 
-  /**
-   * Returns a request for times with many clients: a write, or a read of what others have written.
-   */
+  /** Returns a request for times with many clients: a write, or a read of other clients' data. */
   drawRush(): readonly (ModelRead | ModelWrite)[] {
     const path = '/a';
     const choice = this.#random.below(3);
@@ -110,7 +107,8 @@ export class Workload {
   #drawOne(): ModelRead | ModelWrite {
     for (;;) {
       const request = drawRequest(this.#random, 0);
-      // The client's core sets watches anew; the configuration's node says what the ensemble is.
+      // The client core restores watches itself, and the configuration znode depends on the
+      // ensemble.
       if (request.kind === 'setWatches' || request.kind === 'malformed') continue;
       const text = JSON.stringify(request);
       if (text.includes('/zookeeper')) continue;
@@ -153,8 +151,7 @@ export class Workload {
   }
 
   /**
-   * Sets the quota of a subtree, takes it away, or looks at what is counted, as `setquota` and
-   * `listquota` do.
+   * Sets or deletes the quota of a subtree, or reads its usage, like `setquota` and `listquota`.
    */
   #drawQuota(known: KnownPaths): readonly (ModelRead | ModelWrite)[] {
     const folder = `${quotaPath}${this.#random.percent(50) ? '/a' : '/b'}`;
@@ -170,7 +167,7 @@ export class Workload {
     return [{ kind: 'multi', parts }];
   }
 
-  /** Deletes some of what is there, so that the tree stays small. */
+  /** Deletes some znodes to keep the tree small. */
   #drawTidying(known: KnownPaths): readonly (ModelRead | ModelWrite)[] {
     const random = this.#random;
     const paths = [...known.keys()].filter(

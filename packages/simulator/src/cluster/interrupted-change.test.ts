@@ -5,7 +5,7 @@ import { type InterruptedChange, restartDuring, versionAfter } from './interrupt
 /** All roles that three members can have, with at least two voters. */
 const rolesOfThree = ['VVV', 'VVO', 'VOV', 'OVV', 'VV-', 'V-V', '-VV'];
 
-test('an observer that is to vote by the interrupted change acknowledges it', () => {
+test('an observer that the interrupted change promotes to voter acknowledges it', () => {
   for (const informed of [
     [1, 2, 3],
     [1, 2],
@@ -37,7 +37,7 @@ test('an interrupted change of any roles is completed by all members', () => {
   }
 });
 
-test('a change that only one voter has heard of ends in one configuration, whichever that is', () => {
+test('a change that only one voter has received ends with all members in the same configuration', () => {
   for (const after of rolesOfThree) {
     for (const informed of [[1], [2], [3]]) {
       const change: InterruptedChange = { before: 'VVV', after, informed, moved: [1, 3] };

@@ -11,8 +11,8 @@ export interface InterruptedChange {
   readonly before: string;
   readonly after: string;
   /**
-   * The members whose `zoo.cfg.dynamic.next` holds the new configuration; the present voters unless
-   * given.
+   * The members whose `zoo.cfg.dynamic.next` holds the new configuration; the present voters by
+   * default.
    */
   readonly informed?: readonly number[];
   /** The members that the new configuration moves to other ports. */

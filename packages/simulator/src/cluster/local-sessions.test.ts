@@ -20,7 +20,7 @@ function transactionsOf({ lastProcessedZxid }: { lastProcessedZxid: number }): n
 const roles = ['leading', 'following'] as const;
 
 for (const role of roles) {
-  test(`a new session of a member that is ${role} is known there alone`, () => {
+  test(`a new session of a member that is ${role} is local to that member`, () => {
     const cluster = running();
     const member = cluster.first(role);
     const before = transactionsOf(member);
@@ -43,7 +43,7 @@ for (const role of roles) {
     assert.equal(member.replica?.state.sessions.count, 0);
   });
 
-  test(`a local session of a member that is ${role} becomes everybody's with its first ephemeral`, () => {
+  test(`a local session of a member that is ${role} becomes global with its first ephemeral`, () => {
     const cluster = running();
     const member = cluster.first(role);
     const client = ScriptedClient.open(cluster.server(member));
@@ -68,7 +68,7 @@ for (const role of roles) {
     assert.equal(reader.call(...exists('/e')).err, ErrorCode.noNode);
   });
 
-  test(`so it does with a multi, and with what is sent at once, on a member that is ${role}`, () => {
+  test(`a multi or pipelined requests upgrade a local session on a member that is ${role}`, () => {
     const cluster = running();
     const client = ScriptedClient.open(cluster.server(cluster.first(role)));
     const xids = [
@@ -130,14 +130,14 @@ test('a member decides about its own local sessions, and about no others', () =>
     assert.equal(intruder.session?.timeOut, 0);
     assert.ok(intruder.isClosed);
   }
-  // The leader's own are no concern of a follower's either.
+  // Nor does a follower track the leader's local sessions.
   const ofLeader = ScriptedClient.open(cluster.server(cluster.leader));
   const intruder = ScriptedClient.open(cluster.server(one), { session: ofLeader.session });
   assert.equal(intruder.session?.timeOut, 0);
   assert.ok(!ofLeader.isClosed);
 });
 
-test('what a session asked before its end is not taken for the wish of a local one', () => {
+test('a request sent before its session ended is not treated as one of a local session', () => {
   const cluster = running();
   const follower = cluster.first('following');
   const { leader, fabric } = cluster;

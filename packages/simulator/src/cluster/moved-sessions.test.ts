@@ -5,13 +5,13 @@ import { create, exists } from '../model/operations.ts';
 import { ScriptedClient } from '../standalone/scripted-client.ts';
 import { ScriptedCluster } from './scripted-cluster.ts';
 
-test('what comes on an older connection behind a question about its session is not done', () => {
+test('a request on an older connection is not executed after a revalidation of its session', () => {
   const cluster = new ScriptedCluster({}).start();
   const follower = cluster.first('following');
   const { leader, fabric } = cluster;
   const old = ScriptedClient.open(cluster.server(follower));
   assert.equal(old.call(...create('/a')).err, ErrorCode.ok);
-  // A write takes its time to the follower, the client comes back there, and gives that up for the
+  // A write is delayed on its way to the follower. The client reconnects there, then moves to the
   // leader.
   fabric.setSlow('clients', follower.host, 3000);
   old.send(...create('/late'));

@@ -29,7 +29,7 @@ function masterOf(cluster: ScriptedCluster, id: number): number {
   return master;
 }
 
-test('an observer follows a follower, and is told what is committed', () => {
+test('an observer receives committed transactions from a follower', () => {
   const cluster = running();
   const observer = cluster.first('observing');
   const master = cluster.member(masterOf(cluster, observer.id));
@@ -45,12 +45,12 @@ test('an observer follows a follower, and is told what is committed', () => {
   assert.equal(reader.takeEvents().length, 1);
 });
 
-test('what its clients ask for goes to the leader and comes back in order', () => {
+test('requests to an observer reach the leader and are answered in order', () => {
   const cluster = running();
   const observer = cluster.first('observing');
   const master = cluster.member(masterOf(cluster, observer.id));
   const client = ScriptedClient.open(cluster.server(observer));
-  // Of the follower too, so that answers might be mixed up.
+  // The follower has requests too, so that replies could be mixed up.
   const other = ScriptedClient.open(cluster.server(master));
   const xids: string[] = [];
   const others: string[] = [];
@@ -70,7 +70,7 @@ test('what its clients ask for goes to the leader and comes back in order', () =
   assert.equal(other.call(...exists('/e2')).err, ErrorCode.ok);
 });
 
-test('sessions of its clients live as long as they are heard, and move', () => {
+test('sessions on an observer stay alive while they are active, and can move', () => {
   const cluster = running(2);
   const [one, two] = cluster.members.filter(({ role }) => role === 'observing');
   assert.ok(one !== undefined && two !== undefined);
@@ -94,7 +94,7 @@ test('sessions of its clients live as long as they are heard, and move', () => {
   assert.equal(expired.session?.timeOut, 0);
 });
 
-test('it goes on with another follower when its own is gone', () => {
+test('an observer switches to another follower when its own fails', () => {
   const cluster = running();
   const observer = cluster.first('observing');
   const master = cluster.member(masterOf(cluster, observer.id));
@@ -113,7 +113,7 @@ test('it goes on with another follower when its own is gone', () => {
   assert.equal(readText(back.call(...getData('/a')).body), 'new');
 });
 
-test('one that lags far behind, and one that lost everything, are brought to the history', () => {
+test('an observer that lags far behind or has lost its data is synchronised', () => {
   const cluster = running();
   const observer = cluster.first('observing');
   observer.crash('kill');
@@ -133,7 +133,7 @@ test('one that lags far behind, and one that lost everything, are brought to the
   assert.equal(observer.lastProcessedZxid, cluster.leader.lastProcessedZxid);
 });
 
-test('one that is ahead of its new follower is waited for, and loses nothing', () => {
+test('an observer that is ahead of its new follower waits and loses nothing', () => {
   const cluster = running();
   const observer = cluster.first('observing');
   const master = cluster.member(masterOf(cluster, observer.id));
@@ -156,7 +156,7 @@ function masterOfOrNone(cluster: ScriptedCluster, id: number): number | null {
   return cluster.member(id).replica?.member?.learnerMasterId ?? null;
 }
 
-test('what a session asked its follower for before it moved to an observer is not done behind that', () => {
+test('a request sent to a follower is not executed after its session has moved to an observer', () => {
   const cluster = running();
   const observer = cluster.first('observing');
   const master = cluster.member(masterOf(cluster, observer.id));
@@ -189,7 +189,7 @@ function observersOfOneFollower(): {
   return { cluster, one, two };
 }
 
-test('what a session asked one observer for before it moved to another one is not done behind that', () => {
+test('a request sent to an observer is not executed after its session has moved to another one', () => {
   const { cluster, one, two } = observersOfOneFollower();
   const old = ScriptedClient.open(cluster.server(one));
   assert.equal(old.call(...create('/a')).err, ErrorCode.ok);
@@ -223,7 +223,7 @@ test('a client whose session was moved by its own delayed attempt to connect els
   assert.equal(neighbour.call(...exists('/b')).err, ErrorCode.ok);
 });
 
-test('it hears of another configuration, and goes on', () => {
+test('an observer learns of a new configuration and keeps serving', () => {
   const cluster = new ScriptedCluster({
     observers: 2,
     config: { reconfigEnabled: true, skipAcl: true },
@@ -249,7 +249,7 @@ test('it hears of another configuration, and goes on', () => {
   assert.equal(client.call(...create('/after')).err, ErrorCode.ok);
 });
 
-test('one that votes is refused at the port for observers', () => {
+test('a voter is refused at the observer port', () => {
   const cluster = running();
   const follower = cluster.first('following');
   const network = cluster.fabric.networkOf('intruder', cluster.clientClock);

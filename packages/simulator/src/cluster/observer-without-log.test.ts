@@ -29,7 +29,7 @@ function has(cluster: ScriptedCluster, member: EnsembleMember, path: string): bo
   return client.call(...exists(path)).err === ErrorCode.ok;
 }
 
-test('an observer without a log serves what is committed and starts from what it was synchronised to', () => {
+test('an observer without a log serves committed data and restarts from its last synchronisation', () => {
   const cluster = running();
   const observer = cluster.first('observing');
   const synchronised = observer.lastProcessedZxid;
@@ -43,7 +43,7 @@ test('an observer without a log serves what is committed and starts from what it
   assert.ok(has(cluster, observer, '/a9'));
 });
 
-test('an observer without a log takes what it lacks from the next leader, and leaves no hole on its disk', () => {
+test('an observer without a log catches up with the next leader, and leaves no hole on its disk', () => {
   const cluster = running();
   const observer = cluster.first('observing');
   const { leader } = cluster;
@@ -62,7 +62,7 @@ test('an observer without a log takes what it lacks from the next leader, and le
   );
 });
 
-test('an observer without a log that becomes a voter has on disk what it votes with', () => {
+test('an observer without a log that becomes a voter has the history of its vote on disk', () => {
   const cluster = running();
   const observer = cluster.first('observing');
   write(cluster, observer, 'a');

@@ -82,7 +82,7 @@ test('every write, a sync, a check and a multi are answered NOTREADONLY', () => 
   assert.ok(client.isClosed);
 });
 
-test('a read-only session ends with its silence, and lives as long as it is heard', () => {
+test('a read-only session stays alive while it is active and expires when it is silent', () => {
   const { cluster, server, last } = lonely();
   cluster.advance(2000);
   const silent = ScriptedClient.open(server, { readOnly: true, timeOut: 4000 });
@@ -96,7 +96,7 @@ test('a read-only session ends with its silence, and lives as long as it is hear
   assert.equal(last.replica?.state.sessions.localCount, 1);
 });
 
-test('it is over once there is a leader', () => {
+test('read-only mode ends once there is a leader', () => {
   const { cluster, server, last } = lonely();
   cluster.advance(2000);
   const client = ScriptedClient.open(server, { readOnly: true });

@@ -4,7 +4,7 @@ import { OpCode } from '@meerkat/protocol';
 import { ScriptedClient } from '../standalone/scripted-client.ts';
 import { ScriptedCluster } from './scripted-cluster.ts';
 
-/** Five voters, who may be asked to let one of them go. */
+/** Five voters with reconfiguration enabled. */
 function running(): ScriptedCluster {
   const config = { reconfigEnabled: true, skipAcl: true };
   return new ScriptedCluster({ voters: 5, config }).start();

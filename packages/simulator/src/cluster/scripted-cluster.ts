@@ -22,20 +22,19 @@ import { PeerFabric, type SimulatedPeerNetwork } from '../world/simulated-peer-n
 export interface ScriptedClusterOptions {
   /** Members that vote: ids from 1 on. */
   readonly voters?: number;
-  /** Members that observe: the ids behind. */
+  /** Number of observers. Their ids follow those of the voters. */
   readonly observers?: number;
   readonly tickTimeMs?: number;
-  /** Settings of every member, over those of the simulation. */
+  /** Overrides the simulation's settings forevery member. */
   readonly config?: Partial<ReplicaConfig>;
-  /** Settings of a member as one, over those. */
+  /** Overrides the settings that are specific to ensemble members. */
   readonly ensemble?: (id: number) => Partial<EnsembleConfig>;
   readonly seed?: number;
 }
 
 /**
- * An ensemble in this process of which nothing happens but what a test says: the replicas of
- * production on simulated networks and disks. Time stands still until `advance`; every packet takes
- * one millisecond.
+ * An in-process ensemble that is driven by a test: production replicas on simulated networks and
+ * disks. Time passes only in `advance`; every packet takes one millisecond.
  */
 export class ScriptedCluster {
   readonly clock: ManualClock = new ManualClock();
@@ -44,7 +43,7 @@ export class ScriptedCluster {
   readonly tickTimeMs: number;
   /** The notices of all members, as `id: text`. */
   readonly notices: string[] = [];
-  /** The clock of what is no member. */
+  /** The clock of hosts that are not members. */
   readonly clientClock: ProcessClock;
   readonly #clients: SimulatedPeerNetwork;
 
@@ -80,7 +79,7 @@ export class ScriptedCluster {
     return member;
   }
 
-  /** The member that believes to lead, the newest one. */
+  /** The newest member that considers itself the leader. */
   get leader(): EnsembleMember {
     const leaders = this.members.filter(({ role }) => role === 'leading');
     const leader = leaders.sort((a, b) => b.epoch - a.epoch)[0];
@@ -108,7 +107,7 @@ export class ScriptedCluster {
     this.clock.advance(ms);
   }
 
-  /** Lets time go by until something is so. */
+  /** Advances the clock until a condition is true. */
   until(isSo: () => boolean, msMax = 100_000): void {
     for (let ms = 0; !isSo(); ms++) {
       if (ms > msMax) throw new Error(`Cannot wait longer than ${msMax} ms of virtual time`);
@@ -116,7 +115,7 @@ export class ScriptedCluster {
     }
   }
 
-  /** Nothing passes between a member and the other members any more; clients reach it still. */
+  /** Isolates a member from the other members. Clients can still reach it. */
   isolate(member: EnsembleMember): void {
     for (const other of this.members) {
       if (other === member) continue;
@@ -165,7 +164,7 @@ export class ClusterConnection implements ScriptedConnection, PeerStreamEvents {
     else this.#unsent.push(bytes.slice());
   }
 
-  end(): void {
+  close(): void {
     this.#network.close(this.#id);
   }
 

@@ -22,7 +22,7 @@ test('a leader that is cut off and does not know it never answers a sync', () =>
   assert.equal(stale.call(...create('/a', { data: 'old' })).err, ErrorCode.ok);
   assert.equal(stale.call(...sync).err, ErrorCode.ok);
   cluster.isolate(old);
-  // It believes to lead, and answers reads; a sync it takes and keeps.
+  // It still considers itself the leader and answers reads, but holds the sync.
   assert.equal(old.role, 'leading');
   stale.send(...sync);
   const behind = stale.send(...getData('/a'));
@@ -45,7 +45,7 @@ test('a leader that is cut off and does not know it never answers a sync', () =>
   );
 });
 
-test('nor does a follower that is cut off with it', () => {
+test('a follower that is isolated together with its leader never answers a sync', () => {
   const cluster = new ScriptedCluster({ voters: 5 }).start();
   const old = cluster.leader;
   const [beside] = cluster.members.filter(({ role }) => role === 'following');
@@ -72,7 +72,7 @@ test('nor does a follower that is cut off with it', () => {
   );
 });
 
-test('a sync takes one round trip to a quorum, a follower’s of three no more than itself', () => {
+test('a sync takes one round trip to a quorum, and no extra one on a follower of three voters', () => {
   for (const [voters, role, roundTrips] of [
     [3, 'leading', 2],
     [3, 'following', 2],
@@ -89,7 +89,7 @@ test('a sync takes one round trip to a quorum, a follower’s of three no more t
   }
 });
 
-test('syncs are answered in their place, however they are mixed with writes and reads', () => {
+test('syncs are answered in order, however they are mixed with writes and reads', () => {
   for (const voters of [3, 5]) {
     const cluster = new ScriptedCluster({ voters, observers: 1 }).start();
     const clients = cluster.members.map((member) => ScriptedClient.open(cluster.server(member)));
@@ -111,7 +111,7 @@ test('syncs are answered in their place, however they are mixed with writes and 
   }
 });
 
-test('a read behind a sync shows what another member had acknowledged before', () => {
+test('a read after a sync sees the writes that another member has acknowledged', () => {
   const cluster = new ScriptedCluster({ voters: 5, observers: 1 }).start();
   const clients = cluster.members.map((member) => ScriptedClient.open(cluster.server(member)));
   assert.equal(clients[0]?.call(...create('/a')).err, ErrorCode.ok);

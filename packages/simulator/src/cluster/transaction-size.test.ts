@@ -42,7 +42,7 @@ function assertUndisturbed(cluster: ScriptedCluster, before: readonly string[]):
   assert.equal(digests.size, 1);
 }
 
-test('a multi that would be too long for a packet fails alone, whatever member it comes to', () => {
+test('a multi that would be too long for a packet fails alone, on every member', () => {
   for (const role of ['leading', 'following', 'observing'] as const) {
     const cluster = new ScriptedCluster({ observers: 1 }).start();
     const { roles } = stateOf(cluster);
@@ -86,7 +86,7 @@ test('every kind of write whose transaction would be too long fails alone, and t
   assertUndisturbed(cluster, roles);
 });
 
-test('a session with more ephemerals than a closeSession can name ends, and all of them go', () => {
+test('a session with more ephemerals than a closeSession can name ends, and all of them are deleted', () => {
   const cluster = new ScriptedCluster({ observers: 1 }).start();
   const { roles } = stateOf(cluster);
   const client = ScriptedClient.open(cluster.server(cluster.first('following')));
@@ -129,7 +129,7 @@ test('every parent of an ephemeral learns of the end of its session, however man
   assert.equal(stateOf(cluster).digests.size, 1);
 });
 
-test('a learner is sent a snapshot when the log has what it could not read', () => {
+test('a learner is sent a snapshot when the log has a transaction too long for it', () => {
   const limits = { ...defaultLimits, frameBytesMax: 4096, extraBytesMax: 1024 };
   for (const commitLogCount of [500, 2]) {
     const cluster = new ScriptedCluster({ ensemble: () => ({ commitLogCount }) }).start();

@@ -5,7 +5,7 @@ import { demand } from '../world/violation.ts';
 
 /**
  * Every request is answered within a bound, or its connection is closed, also while the pings of
- * the connection are answered; and once nothing breaks any more, a watch event reaches its client
+ * the connection are answered; and after the faults have ended, a watch event reaches its client
  * soon after the member has applied the transaction.
  */
 export class AnswerDeadlines {
@@ -32,11 +32,10 @@ export class AnswerDeadlines {
   }
 
   /**
-   * @param servedSinceMs since when nothing breaks any more and everybody is served; `Infinity`
-   * before
+   * @param servedSinceMs since when all clients are served without faults; `Infinity` before
    * @throws Violation when something is overdue
    */
-  look(nowMs: number, servedSinceMs: number): void {
+  check(nowMs: number, servedSinceMs: number): void {
     for (const { connection } of this.#clients) {
       if (connection === null || connection.isOver || !connection.isEstablished) continue;
       const { oldestRequestMs } = connection;
@@ -45,11 +44,11 @@ export class AnswerDeadlines {
       demand(nowMs - oldestRequestMs <= boundMs, 'every request is answered', () => {
         return `${connection.name} waits for ${nowMs - oldestRequestMs} ms`;
       });
-      if (nowMs > servedSinceMs) this.#lookAtEvents(connection, nowMs);
+      if (nowMs > servedSinceMs) this.#checkEvents(connection, nowMs);
     }
   }
 
-  #lookAtEvents(connection: ConnectionChecker, nowMs: number): void {
+  #checkEvents(connection: ConnectionChecker, nowMs: number): void {
     const before = this.#applied.get(connection);
     if (before !== undefined && nowMs - before.ms < this.#tickTimeMs) return;
     if (before !== undefined) connection.checkEventsUpTo(before.zxid);
@@ -60,8 +59,5 @@ export class AnswerDeadlines {
 }
 
 const calmTicks = 2;
-/**
- * Four ways over the network, each as late as a link can be without being given up, and a member
- * that stands still.
- */
+/** Four network hops, each with the longest delay that a link tolerates, and a paused member. */
 const stormTicks = 30;

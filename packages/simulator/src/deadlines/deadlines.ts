@@ -19,11 +19,11 @@ export interface DeadlinesHost {
 }
 
 /**
- * Upper bounds: what has to end, to go or to come does so in time. Owns by when a leader has
- * decided what was due; looks twice a tick.
+ * Checks all liveness deadlines, twice per tick. Tracks the time up to which the leader has handled
+ * all due work.
  */
 export class Deadlines {
-  /** Since when nothing breaks any more and everybody is served; `Infinity` before. */
+  /** Since when all clients are served without faults; `Infinity` until then. */
   servedSinceMs: number = Number.POSITIVE_INFINITY;
   readonly #host: DeadlinesHost;
   readonly #sessions: OverdueSessions;
@@ -45,14 +45,14 @@ export class Deadlines {
     this.#snapshots = new SnapshotDeadlines(members, history, snapCount, tickTimeMs);
   }
 
-  /** Something that a client has sent on the connection of this session has arrived at a member. */
+  /** A packet that a client has sent on the connection of this session has arrived at a member. */
   onHeard(record: SessionRecord, nowMs: number): void {
     this.#sessions.onHeard(record, nowMs);
   }
 
   /**
-   * A transaction is committed: its leader had everything that was due when the request was sent
-   * committed before it.
+   * Records a commit. The leader has already committed all work that was due when the request was
+   * sent.
    */
   onCommitted({ zxid, sentMs }: ModelVersion): void {
     const epoch = Math.floor(zxid / 2 ** 32);
@@ -62,16 +62,16 @@ export class Deadlines {
   }
 
   /** @throws Violation when something is overdue */
-  look(nowMs: number): void {
+  check(nowMs: number): void {
     const { leader } = this.#host;
     const isServed = nowMs > this.servedSinceMs;
-    this.#answers.look(nowMs, this.servedSinceMs);
-    if (isServed) this.#snapshots.look(nowMs);
+    this.#answers.check(nowMs, this.servedSinceMs);
+    if (isServed) this.#snapshots.check(nowMs);
     if (leader === undefined) return;
     const isOfLeader = this.#provenEpoch === leader.epoch;
     const provenMs = isServed ? nowMs : isOfLeader ? this.#provenMs : 0;
     const tenure = { leader, provenMs, calmSinceMs: this.servedSinceMs };
-    this.#sessions.look(tenure, nowMs);
-    this.#znodes.look(tenure, nowMs);
+    this.#sessions.check(tenure, nowMs);
+    this.#znodes.check(tenure, nowMs);
   }
 }

@@ -6,17 +6,17 @@ import type { EnsembleMember } from '../members/ensemble-member.ts';
 export interface LeaderTenure {
   readonly leader: EnsembleMember;
   /**
-   * The leader has decided, and has had committed, everything that was due by then: a write that
-   * was sent at that time is committed behind it. Once nothing breaks any more, the present.
+   * The leader has decided and committed all work due by this time, because a write sent then is
+   * committed after that work. After the faults have ended, the current time.
    */
   readonly provenMs: number;
-  /** Since when nothing breaks any more; `Infinity` while anything may. */
+  /** When the faults ended; `Infinity` until then. */
   readonly calmSinceMs: number;
 }
 
 /**
- * How long something with a timeout of `timeoutMs` may stay after `sinceMs`, ms: by the slowest
- * clock, with the time that the leader stood still in, and `ticks` more.
+ * The longest time that a timeout of `timeoutMs` can take from `sinceMs`, ms: on the slowest clock,
+ * plus the leader's pauses, plus `ticks`.
  */
 export function longestStayMs(
   { leader }: LeaderTenure,
@@ -24,8 +24,8 @@ export function longestStayMs(
   timeoutMs: number,
   extraMs: number,
 ): number {
-  return timeoutMs / slowestRate + leader.stoodStillMs(sinceMs) + extraMs;
+  return timeoutMs / slowestRate + leader.timePausedMs(sinceMs) + extraMs;
 }
 
-/** How fast a clock of the simulation runs at least, with a little to spare. */
+/** The slowest clock rate in the simulation, with a margin. */
 const slowestRate = 0.96;

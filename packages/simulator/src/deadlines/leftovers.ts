@@ -10,7 +10,11 @@ import { demand } from '../world/violation.ts';
  */
 export function checkNothingLeft(members: readonly EnsembleMember[], tree: ModelTree): void {
   for (const [path, { owner }] of tree) {
-    demand(owner === '', 'ephemerals go with their session', () => `${path} is left of ${owner}`);
+    demand(
+      owner === '',
+      'ephemerals are deleted with their session',
+      () => `${path} is left of ${owner}`,
+    );
   }
   for (const { id, replica } of members) {
     if (replica === null) continue;

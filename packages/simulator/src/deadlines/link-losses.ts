@@ -1,21 +1,21 @@
 import { Violation } from '../world/violation.ts';
 
 /**
- * Members of one version never refuse what another one sends: whatever breaks, a link or a role
+ * Members of one version never refuse each other's packets: under any fault, a link or a role
  * ends only for one of the reasons listed here. A new reason of the engine that does not blame a
- * packet belongs into the list.
+ * packet belongs in the list.
  *
  * @throws Violation when a member has another reason
  */
 export function checkLinkLoss(why: string): void {
   if (networkReasons.test(why) || ensembleReasons.test(why) || diskReasons.test(why)) return;
-  throw new Violation('members take what members send', why);
+  throw new Violation('members accept the packets of other members', why);
 }
 
-/** Streams end, and others are silent or slow. */
+/** A stream closed, or the peer is silent or slow. */
 const networkReasons =
   /by the peer|connection refused|timed out|leaderSilent|has sent nothing|reads too slowly|does not acknowledge proposals|did not arrive in time/;
-/** Others are to lead, or those who belong to the ensemble have changed. */
+/** The leadership or the membership has changed. */
 const ensembleReasons =
   /membersChanged|resigned|quorumLost|epochTimeout|syncTimeout|voterAhead|laterEpoch|epochOutdated|voterLooking|zxidsExhausted|accepted epoch|newer configuration|another ensemble|cannot join epoch|connected again/;
 /** A disk fails, or has failed before. */

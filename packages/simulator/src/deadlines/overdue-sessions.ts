@@ -4,14 +4,14 @@ import { demand } from '../world/violation.ts';
 import { type LeaderTenure, longestStayMs } from './leader-tenure.ts';
 
 /**
- * Sessions end: one whose client has not been heard by any member for its timeout and a few ticks,
- * all under one leader, is gone. The ticks are the width of an expiry bucket and the time that a
+ * Checks that a session ends when no member has heard from its client for its timeout and a few
+ * ticks, all under one leader. The ticks are the width of an expiry bucket and the time that a
  * report of a learner may take to reach the leader.
  */
 export class OverdueSessions {
   readonly #history: ModelHistory;
   readonly #tickTimeMs: number;
-  /** When a member may have heard the client of a session last, by session. */
+  /** By session: the latest time at which a member may have heard from its client. */
   readonly #heardMs = new Map<string, number>();
 
   constructor(history: ModelHistory, tickTimeMs: number) {
@@ -19,13 +19,13 @@ export class OverdueSessions {
     this.#tickTimeMs = tickTimeMs;
   }
 
-  /** Something that the client of a session has sent has arrived at a member. */
+  /** A packet that the client of a session has sent has arrived at a member. */
   onHeard({ name }: SessionRecord, nowMs: number): void {
     if (name !== '') this.#heardMs.set(name, nowMs);
   }
 
   /** @throws Violation when a session is still there that must have ended */
-  look(tenure: LeaderTenure, nowMs: number): void {
+  check(tenure: LeaderTenure, nowMs: number): void {
     const { leader, calmSinceMs, provenMs } = tenure;
     const { sessions } = this.#history.last;
     for (const name of this.#heardMs.keys()) if (!sessions.has(name)) this.#heardMs.delete(name);
@@ -38,8 +38,8 @@ export class OverdueSessions {
       const sinceMs = Math.max(heardMs, leader.roleSinceMs);
       const timeoutMs = this.#history.timeoutOf(name);
       const stayMs = longestStayMs(tenure, sinceMs, timeoutMs, extraMs);
-      demand(provenMs - sinceMs <= stayMs, 'a session that is not heard of ends', () => {
-        return `${name} lives ${provenMs - sinceMs} ms after it could be heard last, of ${timeoutMs}, led by ${leader.id}`;
+      demand(provenMs - sinceMs <= stayMs, 'a silent session expires', () => {
+        return `${name} lives ${provenMs - sinceMs} ms after its last possible activity, of ${timeoutMs}, led by ${leader.id}`;
       });
     }
   }
@@ -48,12 +48,12 @@ export class OverdueSessions {
 /** Time after the last fault for packets in flight to arrive. */
 const settlingTicks = 5;
 /**
- * A bucket, and the two PINGs that an observer's report takes through a follower, with what crosses
- * the network.
+ * A bucket, and the two PINGs that an observer's report takes through a follower, plus network
+ * latency.
  */
 const calmTicks = 3;
 /**
- * Reports may be as late as a link can be without being given up, twice where an observer follows a
+ * A report may have the longest delay that a link tolerates, twice if an observer follows a
  * follower.
  */
 const stormTicks = 13;

@@ -1,5 +1,5 @@
 import type { ModelHistory } from '../checkers/model-history.ts';
-import { deleteUseless, type ModelNode } from '../model/model-tree.ts';
+import { deleteUnused, type ModelNode } from '../model/model-tree.ts';
 import { demand } from '../world/violation.ts';
 import { type LeaderTenure, longestStayMs } from './leader-tenure.ts';
 
@@ -13,13 +13,13 @@ export class OverdueZnodes {
   readonly #checkIntervalMs: number;
   readonly #maxNeverUsedMs: number;
   readonly #extraMs: number;
-  /** Since when each is useless: by path, with everything that would begin that time anew. */
+  /** By path: since when the znode is unused, and the state whose change restarts that time. */
   #since = new Map<string, { readonly state: string; readonly ms: number }>();
 
   /**
-   * @param extraMs how much longer one may stay than two looks take
+   * @param extraMs the time allowed in addition to two checks
    * @param checkIntervalMs how often a leader looks for them
-   * @param maxNeverUsedMs how long a container may wait for its first child; 0 for ever
+   * @param maxNeverUsedMs how long a container may wait for its first child; 0 for no limit
    */
   constructor(
     history: ModelHistory,
@@ -34,20 +34,20 @@ export class OverdueZnodes {
   }
 
   /** @throws Violation when one is still there that must have been deleted */
-  look(tenure: LeaderTenure, nowMs: number): void {
+  check(tenure: LeaderTenure, nowMs: number): void {
     const { leader, provenMs } = tenure;
     const { tree, zxid } = this.#history.last;
     const since = new Map<string, { readonly state: string; readonly ms: number }>();
     for (const [path, node] of tree) {
       if (!node.isContainer && node.ttlMs === 0) continue;
-      if (deleteUseless(tree, path, zxid, leader.wallMs, this.#maxNeverUsedMs) === null) continue;
+      if (deleteUnused(tree, path, zxid, leader.wallMs, this.#maxNeverUsedMs) === null) continue;
       const state = `${stateOf(node)} ${leader.id} ${leader.epoch} ${leader.wallJumps}`;
       const before = this.#since.get(path);
-      const useless = before?.state === state ? before : { state, ms: nowMs };
-      since.set(path, useless);
-      const stayMs = longestStayMs(tenure, useless.ms, 2 * this.#checkIntervalMs, this.#extraMs);
-      demand(provenMs - useless.ms <= stayMs, 'an unused znode is deleted', () => {
-        return `${path} is there ${provenMs - useless.ms} ms after it became useless, ${JSON.stringify(node)}`;
+      const unused = before?.state === state ? before : { state, ms: nowMs };
+      since.set(path, unused);
+      const stayMs = longestStayMs(tenure, unused.ms, 2 * this.#checkIntervalMs, this.#extraMs);
+      demand(provenMs - unused.ms <= stayMs, 'an unused znode is deleted', () => {
+        return `${path} is there ${provenMs - unused.ms} ms after it became unused, ${JSON.stringify(node)}`;
       });
     }
     this.#since = since;

@@ -3,8 +3,9 @@ import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { demand } from '../world/violation.ts';
 
 /**
- * A snapshot that is begun ends, and one is taken after so many transactions. Looks at the names on
- * the disks, once nothing breaks any more: a snapshot may fail while a disk does.
+ * Checks that snapshots start after the configured number of transactions, and finish. Reads the
+ * file names on the disks, but only after the faults have ended, because a disk fault may fail a
+ * snapshot.
  */
 export class SnapshotDeadlines {
   readonly #members: readonly EnsembleMember[];
@@ -13,7 +14,7 @@ export class SnapshotDeadlines {
   readonly #patienceMs: number;
   /** By member: the unfinished or overdue snapshot, and since when. */
   readonly #since = new Map<EnsembleMember, { readonly what: string; readonly ms: number }>();
-  /** By member: where its tree stood when its newest snapshot was seen first, in this life. */
+  /** By member: its zxid when its newest snapshot was first seen, since its last start. */
   readonly #seenAt = new Map<EnsembleMember, SeenSnapshot>();
 
   constructor(
@@ -29,7 +30,7 @@ export class SnapshotDeadlines {
   }
 
   /** @throws Violation when a snapshot does not end, or is not begun */
-  look(nowMs: number): void {
+  check(nowMs: number): void {
     for (const member of this.#members) {
       const hasLog = member.role !== 'observing' || member.config.ensemble?.observerLogs === true;
       const what = member.isServing && hasLog ? this.#awaited(member) : null;
@@ -51,7 +52,7 @@ export class SnapshotDeadlines {
     const names = member.disk.list(member.snapshotDirectory);
     const unfinished = names.find((name) => name.startsWith('unfinished-'));
     if (unfinished !== undefined) {
-      // Snapshots that are due meanwhile are skipped, however many: counting begins anew with each.
+      // Snapshots that are due meanwhile are skipped, however many: the count restarts with each.
       this.#seenAt.delete(member);
       return unfinished;
     }

@@ -14,13 +14,13 @@ export class SteadinessChecker {
     this.#electionMs = electionTicks * tickTimeMs;
   }
 
-  /** Nothing breaks any more, and everybody is served. */
+  /** Records that the faults have ended and all clients are served. */
   begin(nowMs: number): void {
     this.#steadyFromMs = nowMs + this.#graceMs;
   }
 
-  /** Something breaks again. */
-  end(): void {
+  /** Records that faults are injected again. */
+  stop(): void {
     this.#steadyFromMs = Number.POSITIVE_INFINITY;
   }
 
@@ -39,7 +39,7 @@ export class SteadinessChecker {
   }
 }
 
-/** How long what broke before may have an effect. */
+/** How long an earlier fault may still have an effect. */
 const graceTicks = 5;
 /** Time for an election and for synchronising all members, whose limit is 10 ticks. */
 const electionTicks = 20;

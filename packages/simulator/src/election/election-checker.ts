@@ -25,13 +25,13 @@ export class ElectionChecker {
    *
    * @throws Error when a member votes for a worse candidate than itself
    */
-  look(): void {
+  check(): void {
     for (const member of this.#members) this.#note(member);
   }
 
   /** @throws Error when the decision breaks a rule */
   onElected(member: ElectionMember, election: Election): void {
-    this.look();
+    this.check();
     const { vote, supporters } = election;
     if (!isQuorum(this.#config, supporters)) {
       throw new Error(`${member.id} decides for ${vote.leader} without a quorum`);
@@ -118,8 +118,8 @@ function isGreater(a: readonly number[], b: readonly number[]): boolean {
 }
 
 /**
- * More than half of the weight of more than half of the groups that have any; without groups all
- * are in one.
+ * A quorum has more than half of the weight in more than half of the groups with any weight.
+ * Without groups, all voters form one group.
  */
 function isQuorum({ members, groups, weights }: QuorumConfig, ids: ReadonlySet<number>): boolean {
   const total = new Map<number, number>();

@@ -20,9 +20,8 @@ export interface ElectionMemberEvents {
 }
 
 /**
- * One member of a simulated ensemble that only elects: the engine's elector, and in the place of
- * what follows an election the little that makes one end. Owns what its disk would hold, which
- * survives a crash.
+ * A simulated member that only runs elections: the engine's elector, plus a minimal stand-in for
+ * the roles that follow. Owns the state that a disk would keep across a crash.
  */
 export class ElectionMember {
   readonly id: number;
@@ -32,7 +31,7 @@ export class ElectionMember {
   currentEpoch: number;
   /** How often it was started. */
   incarnation = 0;
-  /** When it began to be without its leader or its followers, null while all is well. */
+  /** When it lost its leader or its followers; null while it has them. */
   aloneSinceMs: number | null = null;
   readonly #config: QuorumConfig;
   readonly #fabric: PeerFabric;
@@ -113,22 +112,22 @@ export class ElectionMember {
     this.#elector.lookForLeader(this.standing);
   }
 
-  /** Its leader, or its followers, are gone: it looks for a leader again. */
-  lookAgain(): void {
+  /** Starts a new election after the loss of the leader or the followers. */
+  startElection(): void {
     this.aloneSinceMs = null;
     this.#elector?.lookForLeader(this.standing);
   }
 
-  /** It is gone, with all but what its disk holds. */
+  /** Crashes the member. Only its disk state remains. */
   crash(): void {
     this.#process?.stop();
     this.#network?.crash();
     this.#elector = null;
   }
 
-  /** It stands still for a while, as under SIGSTOP. */
-  standStill(ms: number): void {
-    this.#process?.standStill(ms);
+  /** Pauses the process, like SIGSTOP. */
+  pause(ms: number): void {
+    this.#process?.pause(ms);
   }
 }
 

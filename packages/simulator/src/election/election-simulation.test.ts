@@ -17,7 +17,7 @@ function run(seed: number): ElectionReport {
   }
 }
 
-test(`${seeds} ensembles keep the rules of elections and find a leader when nothing fails any more`, (t) => {
+test(`${seeds} ensembles keep the rules of elections and find a leader after the faults`, (t) => {
   const healedMs: number[] = [];
   let elections = 0;
   for (let seed = first; seed <= last; seed++) {
@@ -32,7 +32,7 @@ test(`${seeds} ensembles keep the rules of elections and find a leader when noth
   assert.ok(elections > seeds);
 });
 
-test('a seed repeats itself', () => {
+test('the same seed produces the same run', () => {
   const [one, two] = [new ElectionSimulation(7), new ElectionSimulation(7)];
   assert.deepEqual(one.run(), two.run());
   assert.deepEqual(one.trace, two.trace);

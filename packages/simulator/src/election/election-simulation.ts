@@ -1,7 +1,7 @@
 /**
- * An ensemble of three to seven members that elects leaders while everything around it fails, in
- * virtual time. One seed draws the members, their histories, the network and the faults, and
- * repeats them. First anything may break; then nothing does any more, and a leader must be found.
+ * Simulates elections among three to seven members under faults, in virtual time. The seed
+ * determines the members, their histories, the network and the faults. After a period with faults
+ * there is one without, in which a leader must be elected.
  */
 import {
   type Election,
@@ -25,7 +25,7 @@ export interface ElectionReport {
   /** Decisions of members for a leader. */
   readonly elections: number;
   readonly faults: number;
-  /** How long it took, once all was well, until a quorum followed one leader, ms. */
+  /** Time from the end of the faults until a quorum followed one leader, ms. */
   readonly healedAfterMs: number;
 }
 
@@ -56,7 +56,7 @@ export class ElectionSimulation {
   }
 
   /**
-   * Runs it to its end.
+   * Runs the simulation.
    *
    * @throws Error when a rule was broken
    */
@@ -68,9 +68,9 @@ export class ElectionSimulation {
     const faultsUntilMs = this.clock.monotonicMs() + 5000 + this.#random.below(60_000);
     while (this.clock.monotonicMs() < faultsUntilMs) {
       this.#runFor(this.#random.below(this.#random.percent(50) ? 300 : 6000));
-      this.#breakSomething();
+      this.#injectFault();
     }
-    this.#mend();
+    this.#endFaults();
     const healedAfterMs = this.#untilHealed();
     const { length: members } = this.#members;
     return { members, elections: this.#elections, faults: this.#faults, healedAfterMs };
@@ -92,8 +92,8 @@ export class ElectionSimulation {
     this.clock.after(ms, () => {
       isOver = true;
     });
-    while (!isOver && this.clock.step()) this.#checker.look();
-    if (this.clock.monotonicMs() < untilMs) throw new Error('virtual time stands still');
+    while (!isOver && this.clock.step()) this.#checker.check();
+    if (this.clock.monotonicMs() < untilMs) throw new Error('virtual time does not advance');
   }
 
   #start(member: ElectionMember): void {
@@ -117,11 +117,11 @@ export class ElectionSimulation {
     if (notice.kind === 'listening') return;
     this.#logEvent(`${member.id}: ${notice.text}`);
     if (notice.kind.startsWith('malformed') || notice.kind === 'own id') {
-      throw new Error(`member ${member.id} was sent nonsense: ${notice.text}`);
+      throw new Error(`member ${member.id} received an invalid message: ${notice.text}`);
     }
   }
 
-  #breakSomething(): void {
+  #injectFault(): void {
     this.#faults += 1;
     const random = this.#random;
     const member = this.#anyMember();
@@ -136,20 +136,20 @@ export class ElectionSimulation {
       this.#logEvent('a stream is cut');
       this.#fabric.cutAny();
     } else if (kind === 3) {
-      this.#logEvent(`nothing goes from ${member.id} to ${other.id}`);
+      this.#logEvent(`packets are blocked from ${member.id} to ${other.id}`);
       this.#fabric.setBlocked(member.host, other.host, true);
     } else if (kind === 4) {
       this.#partition();
     } else if (kind === 5) {
-      this.#logEvent('the network is whole again');
+      this.#logEvent('the network is healed');
       this.#fabric.heal();
     } else if (kind === 6) {
       const ms = random.below(8000);
-      this.#logEvent(`${member.id} stands still for ${ms} ms`);
-      member.standStill(ms);
+      this.#logEvent(`${member.id} is paused for ${ms} ms`);
+      member.pause(ms);
     } else if (member.leader !== null) {
       this.#logEvent(`${member.id} gives up`);
-      member.lookAgain();
+      member.startElection();
     }
   }
 
@@ -164,8 +164,8 @@ export class ElectionSimulation {
     }
   }
 
-  /** Nothing breaks any more: the network is whole, and a quorum at least is up. */
-  #mend(): void {
+  /** Ends the faults: heals the network and starts at least a quorum. */
+  #endFaults(): void {
     this.#fabric.heal();
     const up = new Set(this.#members.filter(({ isUp }) => isUp).map(({ id }) => id));
     for (const member of this.#members) {
@@ -173,7 +173,7 @@ export class ElectionSimulation {
       this.#start(member);
       up.add(member.id);
     }
-    this.#logEvent(`from now on nothing breaks, ${[...up].join()} are up`);
+    this.#logEvent(`the faults end, ${[...up].join()} are up`);
   }
 
   #untilHealed(): number {
@@ -186,7 +186,7 @@ export class ElectionSimulation {
     return this.clock.monotonicMs() - beganMs;
   }
 
-  /** Whether every member that is up is for the same leader, which leads. */
+  /** Whether all running members have chosen the same leader, and it leads. */
   #isHealed(): boolean {
     const up = this.#members.filter(({ isUp }) => isUp);
     const leaders = new Set(up.map(({ leader }) => leader));
@@ -206,7 +206,7 @@ export class ElectionSimulation {
       else member.aloneSinceMs ??= nowMs;
       if (member.aloneSinceMs === null || nowMs - member.aloneSinceMs < patienceMs) continue;
       this.#logEvent(`${member.id} is alone and looks for a leader`);
-      member.lookAgain();
+      member.startElection();
     }
     this.clock.after(250, () => this.#observe());
   }
@@ -258,7 +258,7 @@ export class ElectionSimulation {
   }
 }
 
-/** How long a member bears to be without its leader or its followers, ms. */
+/** How long a member waits without its leader or its followers, ms. */
 const patienceMs = 4000;
 /** The longest back-off: Java takes more than that, most of our members need less than a second. */
 const healingMsMax = 60_000;

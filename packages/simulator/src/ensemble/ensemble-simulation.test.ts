@@ -8,7 +8,7 @@ import { summarize } from './series-summary.ts';
 const range = (process.env.ENSEMBLE_SEEDS ?? '1..30').split('..').map(Number);
 const [first = 1, last = first] = range;
 
-test(`ensembles keep every promise through faults, and serve after them: seeds ${first} to ${last}`, async (t) => {
+test(`ensembles keep every guarantee under faults, and serve after them: seeds ${first} to ${last}`, async (t) => {
   const outcomes = await runSeries({ from: first, count: last - first + 1 });
   for (const line of summarize(outcomes)) t.diagnostic(line);
   assertKept(outcomes);
@@ -16,12 +16,12 @@ test(`ensembles keep every promise through faults, and serve after them: seeds $
   for (const { seed, report } of outcomes) assert.ok((report?.transactions ?? 0) > 0, `${seed}`);
 });
 
-test('a server that is alone keeps every promise through faults', async () => {
+test('a standalone server keeps every guarantee under faults', async () => {
   const count = Math.max(5, Math.ceil((last - first + 1) / 10));
   assertKept(await runSeries({ from: first, count, overrides: { voters: 1, observers: 0 } }));
 });
 
-/** Names the seeds that failed, and tells the end of the first ones. */
+/** Lists the failed seeds, with the end of the trace for the first few. */
 function assertKept(outcomes: readonly SeedOutcome[]): void {
   const failed = outcomes.filter(({ failure }) => failure !== undefined);
   const told = failed.slice(0, failuresTold).map(({ seed, failure }) => {
@@ -34,7 +34,7 @@ function assertKept(outcomes: readonly SeedOutcome[]): void {
 /** Each comes with the end of its trace. */
 const failuresTold = 3;
 
-test('a seed repeats itself, bit for bit', () => {
+test('the same seed produces the same run, bit for bit', () => {
   const [one, two] = [new EnsembleSimulation(7), new EnsembleSimulation(7)];
   assert.deepEqual(one.run(), two.run());
   assert.deepEqual(one.trace.lines, two.trace.lines);

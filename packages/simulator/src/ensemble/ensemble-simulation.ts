@@ -1,8 +1,7 @@
 /**
- * A whole ensemble and its clients in one process, under virtual time: the replicas of production
- * and the client library's core, while everything around them fails. One seed draws the ensemble,
- * what clients ask and what breaks, and repeats it. First anything may break; then nothing does any
- * more, and everybody must be served.
+ * Simulates an ensemble and its clients in one process, in virtual time: production replicas and
+ * the client library's core, under faults. The seed determines the ensemble, the requests and the
+ * faults. After a period with faults there is one without, in which every client must be served.
  */
 
 import { GreedyWorkload, smallWrite } from '../clients/greedy-workload.ts';
@@ -30,14 +29,14 @@ export interface EnsembleReport {
   readonly clients: number;
   /** Virtual time, ms. */
   readonly simulatedMs: number;
-  /** How long it took, once nothing broke any more, until everybody was served, ms. */
+  /** Time from the end of the faults until all clients were served, ms. */
   readonly healedAfterMs: number;
   readonly transactions: number;
   readonly replies: number;
   readonly events: number;
   readonly epochs: number;
   readonly faults: ReadonlyMap<string, number>;
-  /** A number that is the same only when everything was. */
+  /** A hash of the trace. Equal only for equal runs. */
   readonly hash: string;
 }
 
@@ -46,19 +45,19 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost {
   protected override onDown = (member: EnsembleMember): void => {
     if (!this.#changes.wants(member)) return;
     // Most members restart by themselves. The others restart after the faults, or never.
-    if (this.#dice.percent(85) || !this.#isStorm) this.#startLater(member, 10_000);
+    if (this.#actionRandom.percent(85) || !this.#isStorm) this.#startLater(member, 10_000);
   };
   readonly #seed: number;
-  readonly #dice: SeededRandom;
+  readonly #actionRandom: SeededRandom;
   readonly #faults: FaultSchedule;
   readonly #workload: Workload;
-  /** Draws what clients do besides their requests. */
+  /** Draws client actions other than requests. */
   readonly #variety: SeededRandom;
   readonly #changes: MembershipChanges;
   readonly #replacedDisks: ReplacedDisks;
   /** The client that requests reconfigurations; null in ensembles with fixed members. */
   readonly #admin: SimulatedClient | null = null;
-  /** The client that takes all that it may get. */
+  /** The client that pushes every limit. */
   readonly #greedy: SimulatedClient;
   readonly #greedyWorkload: GreedyWorkload;
   #isStorm = true;
@@ -69,7 +68,7 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost {
     const random = new SeededRandom(seed);
     super(drawnSettings(seed, random, overrides), random);
     this.#seed = seed;
-    this.#dice = new SeededRandom(random.below(2 ** 32));
+    this.#actionRandom = new SeededRandom(random.below(2 ** 32));
     const { localSessions, localSessionsUpgrading } = this.settings;
     const hasEphemerals = !localSessions || localSessionsUpgrading;
     const requests = new SeededRandom(random.below(2 ** 32));
@@ -91,9 +90,9 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost {
   }
 
   /**
-   * Runs it to its end.
+   * Runs the simulation.
    *
-   * @throws Violation when a promise was broken; any other error when an assertion of the engine
+   * @throws Violation when a guarantee was broken; any other error when an assertion of the engine
    * failed
    */
   run(): EnsembleReport {
@@ -102,13 +101,13 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost {
       if (this.#changes.wants(member)) this.#startLater(member, 1000);
     }
     if (this.#admin !== null) this.#changes.begin();
-    for (const client of this.clients) this.#live(client);
+    for (const client of this.clients) this.#scheduleTurn(client);
     this.runFor(5 * this.tickTimeMs);
     const untilMs = this.nowMs() + this.settings.stormMs;
     while (this.nowMs() < untilMs) {
-      this.runFor(1 + this.#dice.below(this.settings.faultGapMs));
-      this.survive(() => this.#faults.breakSomething());
-      this.survive(() => this.#replacedDisks.act());
+      this.runFor(1 + this.#actionRandom.below(this.settings.faultGapMs));
+      this.catchCrash(() => this.#faults.injectFault());
+      this.catchCrash(() => this.#replacedDisks.act());
     }
     const healedAfterMs = this.#heal();
     this.#settle();
@@ -132,15 +131,15 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost {
   }
 
   #startLater(member: EnsembleMember, withinMs: number): void {
-    this.after(this.#dice.below(withinMs), () => {
+    this.after(this.#actionRandom.below(withinMs), () => {
       if (!member.isUp && this.#changes.makeReady(member)) this.start(member);
     });
   }
 
-  #live(client: SimulatedClient): void {
-    this.after(1 + this.#dice.below(this.settings.thinkMs), () => {
+  #scheduleTurn(client: SimulatedClient): void {
+    this.after(1 + this.#actionRandom.below(this.settings.thinkMs), () => {
       if (!this.#isQuiet) this.#act(client);
-      this.#live(client);
+      this.#scheduleTurn(client);
     });
   }
 
@@ -153,7 +152,7 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost {
       this.sessions.watch(client.record);
     } else if (!(client.isConnected || client.isConnectedReadOnly) || client.underWay > 30) {
       return;
-    } else if (this.#isStorm && this.#dice.below(150) === 0) {
+    } else if (this.#isStorm && this.#actionRandom.below(150) === 0) {
       this.logEvent(`${client.name} closes its session`);
       client.close();
     } else if (client === this.#admin) {
@@ -178,7 +177,7 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost {
         if (client.isConnected && client !== this.#admin && client.underWay < rushingMax) {
           client.submit(this.#workload.drawRush());
         }
-        // Some go from one side to the other, and take along what they have seen.
+        // Some clients switch sides and bring their last seen zxid with them.
         if (this.#variety.percent(3)) this.fabric.cutAllOf(client.host);
         this.after(50 + this.#variety.below(400), ask);
       };
@@ -189,9 +188,9 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost {
   #ask(client: SimulatedClient): void {
     const { tree } = this.history.last;
     if (this.#variety.percent(5) && client.authenticate(credentials, digestId)) {
-      this.logEvent(`${client.name} says who it is`);
+      this.logEvent(`${client.name} authenticates`);
     }
-    // A session may begin with a multi, which makes it everybody's when it was a local one.
+    // A session may begin with a multi, which upgrades a local session.
     const isFirst = client.record.seenZxid === 0 && client.underWay === 0;
     if (isFirst && this.#variety.percent(30)) client.submit([this.#workload.drawMulti(tree)]);
     else client.submit(this.#workload.drawBurst(tree));
@@ -201,17 +200,17 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost {
     return client === this.#admin ? this.#changes.isServed(client) : client.successes > 0;
   }
 
-  /** Nothing breaks any more, all members are started, and everybody must be served soon. */
+  /** Ends the faults and starts all members. Every client must be served soon. */
   #heal(): number {
     this.#isStorm = false;
-    this.#faults.end();
-    this.#changes.end();
-    this.#replacedDisks.end();
+    this.#faults.stop();
+    this.#changes.stop();
+    this.#replacedDisks.stop();
     for (const member of this.members) {
       member.crashAfter(0, 'kill');
       if (this.#changes.wants(member)) this.#startLater(member, 1000);
     }
-    this.logEvent('from now on nothing breaks');
+    this.logEvent('the faults end');
     this.sessions.calmSinceMs = this.nowMs();
     for (const client of this.clients) client.successes = 0;
     const isHealed = (): boolean =>
@@ -234,7 +233,7 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost {
    */
   #pauseNowAndThen(member: EnsembleMember): void {
     this.after((0.3 + this.#variety.below(100) / 100) * this.tickTimeMs, () => {
-      member.standStill((this.#variety.below(20) / 100) * this.tickTimeMs);
+      member.pause((this.#variety.below(20) / 100) * this.tickTimeMs);
       this.#pauseNowAndThen(member);
     });
   }
@@ -246,16 +245,16 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost {
   #pauseLeader(untilMs: number): void {
     this.after((1 + this.#variety.below(100) / 100) * this.tickTimeMs, () => {
       if (this.nowMs() >= untilMs) return;
-      this.leader?.standStill((0.5 + this.#variety.below(40) / 100) * this.tickTimeMs);
+      this.leader?.pause((0.5 + this.#variety.below(40) / 100) * this.tickTimeMs);
       this.#pauseLeader(untilMs);
     });
   }
 
-  /** Lets all clients fall silent and everything arrive; then all members must be the same. */
+  /** Stops new requests and drains the network. All members must then have the same state. */
   #settle(): void {
     this.runFor(10 * this.tickTimeMs);
     this.#isQuiet = true;
-    this.logEvent('the clients ask for nothing more');
+    this.logEvent('the clients stop sending requests');
     // A purge must work with all files that the faults have left.
     for (const member of this.members) purgeFiles(member, 3, (text) => this.logEvent(text));
     this.runFor(5 * this.tickTimeMs);
@@ -269,18 +268,18 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost {
   }
 
   /**
-   * All clients die without a word, some right behind a request: their sessions last as long as
-   * they have to, and all that they have is gone once these are over.
+   * Kills all clients, some right after a request. Their sessions must last for their timeouts, and
+   * leave no state after they expire.
    */
   #runWithoutClients(): void {
-    // The container of their locks has to go as well, once the last session has ended.
+    // The container of their locks must be deleted as well, once the last session has ended.
     for (const client of this.clients) {
       if (client.isConnected && client !== this.#admin) client.submit(this.#workload.lock());
     }
     this.runFor(2 * this.tickTimeMs);
     for (const client of this.clients) {
       this.after(this.#variety.below(this.tickTimeMs), () => {
-        // The model does not know what the administrator may read.
+        // The model does not cover the administrator's read permissions.
         if (client !== this.#admin) client.submit([{ kind: 'exists', path: '/', watch: false }]);
         this.after(this.#variety.below(this.tickTimeMs / 2), () => client.crash());
       });
@@ -291,10 +290,10 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost {
     const longestSessionMs = outlivingTicks * this.tickTimeMs;
     if (this.#variety.percent(50)) this.#pauseLeader(goneMs + longestSessionMs);
     this.runFor(longestSessionMs);
-    // A new leader, as there is one when an epoch is used up, gives every session its whole time
-    // again. Sessions last longer by the pauses of the leader.
+    // A new leader, for example after an epoch is used up, restarts all session timeouts. Pauses of
+    // the leader extend them.
     const ledMs = this.nowMs() - (this.leader?.roleSinceMs ?? 0);
-    const pausedMs = this.leader?.stoodStillMs(goneMs) ?? 0;
+    const pausedMs = this.leader?.timePausedMs(goneMs) ?? 0;
     this.runFor(Math.max(0, longestSessionMs - ledMs) + pausedMs);
     const members = this.members.filter(({ id }) => this.configurations.has(id));
     checkNothingLeft(members, this.history.last.tree);
@@ -319,21 +318,21 @@ function drawnSettings(
   const settings = { ...members, ...storage, ...atOnce, ...limits, ...overrides };
   const drawn = drawSpares(new SeededRandom(seed + changesSeed), settings.voters);
   const spares = overrides.spares ?? drawn;
-  // One more client: the one that asks for other members.
+  // One additional client requests the reconfigurations.
   return { ...settings, spares, clients: settings.clients + (spares > 0 ? 1 : 0) };
 }
 
 /** Reconfigurations have a random sequence of their own. */
 const changesSeed = 7_000_003;
-/** And so are the disks that members are given. */
+/** So do disk replacements. */
 const disksSeed = 13_000_003;
-/** And so is how members keep their data. */
+/** So do the storage settings. */
 const storageSeed = 11_000_003;
 const limitsSeed = 17_000_003;
 
-/** Requests of one client that may be under way while it is in a hurry. */
+/** Maximum pending requests of one client during a rush. */
 const rushingMax = 6;
-/** The longest session of a client, and what `OverdueSessions` gives it more. */
+/** The longest session timeout plus the margin of `OverdueSessions`. */
 const outlivingTicks = 16;
-/** How long it may take until everybody is served, ticks. */
+/** Deadline until all clients are served, ticks. */
 const healingTicksMax = 60;

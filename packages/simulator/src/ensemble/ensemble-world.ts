@@ -16,7 +16,7 @@ import { ModelHistory } from '../checkers/model-history.ts';
 import { ServiceChecker } from '../checkers/service-checker.ts';
 import { SessionChecker } from '../checkers/session-checker.ts';
 import { compareState } from '../checkers/state-comparison.ts';
-import { HeardSessions } from '../checkers/touched-sessions.ts';
+import { TouchedSessions } from '../checkers/touched-sessions.ts';
 import { SimulatedClient } from '../clients/simulated-client.ts';
 import { Deadlines } from '../deadlines/deadlines.ts';
 import { checkLinkLoss } from '../deadlines/link-losses.ts';
@@ -42,7 +42,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
   readonly sessions: SessionChecker;
   readonly deadlines: Deadlines;
   readonly steadiness: SteadinessChecker;
-  readonly #heard: HeardSessions;
+  readonly #heard: TouchedSessions;
   readonly #random: SeededRandom;
   /**
    * Transactions from the damaged disk of a starting member. The member may still refuse the disk
@@ -55,7 +55,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
   readonly #durability: DurabilityChecker;
   readonly #recovery: RecoveryChecker;
 
-  /** @param random draws what the world does by itself: latencies, and what a crash leaves */
+  /** @param random draws latencies and the state of disks after a crash */
   constructor(settings: EnsembleSettings, random: SeededRandom) {
     super(settings, random);
     this.#random = random;
@@ -83,18 +83,18 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     if (firstEpoch > 0 && voters > 1) for (const member of this.members) member.beginIn(firstEpoch);
     this.#recovery = new RecoveryChecker(this.history);
     this.#durability = new DurabilityChecker(this.members, this.configurations);
-    this.#heard = new HeardSessions(this.members, tickTimeMs);
+    this.#heard = new TouchedSessions(this.members, tickTimeMs);
     this.fabric.onArrived = (arrival) => this.#arrived(arrival);
     this.sessions = new SessionChecker(this.history, this.clock, this.#heard, tickTimeMs);
     this.clients = Array.from({ length: settings.clients }, (_, i) => this.#newClient(i + 1));
     this.deadlines = new Deadlines(this);
-    // `syncLimit`, what was under way, and the leader's next look at its quorum.
+    // `syncLimit`, packets in flight, and the leader's next quorum check.
     const patienceMs = 9 * tickTimeMs;
     const { members, fabric } = this;
     this.#isolation = new IsolationChecker(members, configurations, fabric, patienceMs);
     this.#service = new ServiceChecker(members, configurations, fabric, tickTimeMs);
     // A member that reaches its leader only for a moment is not cut off continuously.
-    this.fabric.onFreed = () => this.#isolation.look(this.nowMs());
+    this.fabric.onFreed = () => this.#isolation.check(this.nowMs());
     this.#observe();
   }
 
@@ -102,7 +102,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     return this.settings.localSessions;
   }
 
-  /** The serving leader; the one of the newest epoch if several members believe to lead. */
+  /** The serving leader; the one of the newest epoch if several members claim to lead. */
   get leader(): EnsembleMember | undefined {
     const leaders = this.members.filter(({ role }) => role === 'leading');
     return leaders.sort((a, b) => b.epoch - a.epoch)[0];
@@ -120,23 +120,23 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
   /** Starts a member that is down. */
   start(member: EnsembleMember): void {
     this.logEvent(`${member.id} starts, life ${member.lives + 1}`);
-    this.survive(() => {
+    this.catchCrash(() => {
       this.#shown = [];
       if (!member.start()) return;
       const isTrusted = this.#shown.at(-1)?.zxid === member.lastProcessedZxid;
       for (const { zxid, bytes, before } of isTrusted ? this.#shown : [])
         this.#saw(member, zxid, bytes, before);
       this.leadership.onRecovered(member);
-      // A server that is alone serves what it has read: that is durable only now.
+      // A standalone server serves the recovered state, which is durable only now.
       if (member.isServing) this.#serves(member, member.lastProcessedZxid);
     });
   }
 
-  /** Ends a member's life, and does something to its disk that may take what it has promised. */
+  /** Crashes a member and damages its disk in a way that may lose acknowledged data. */
   loseDisk(member: EnsembleMember, damage: (member: EnsembleMember) => void): boolean {
     if (!this.mayLoseDisk(member)) return false;
     if (member.isUp) {
-      this.logEvent(`${member.id} ends, and its disk with it`);
+      this.logEvent(`${member.id} crashes with disk damage`);
       member.crash('power');
     }
     member.isDamaged = true;
@@ -148,8 +148,8 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
   }
 
   /**
-   * Whether everything is somewhere even without a member's disk: with a quorum of undamaged voters
-   * it is; and so it must be by every configuration that may be in force soon.
+   * Whether all data survives the loss of a member's disk. That takes a quorum of undamaged voters
+   * in every configuration that may be active soon.
    */
   mayLoseDisk(member: EnsembleMember): boolean {
     const { configurations } = this;
@@ -172,10 +172,10 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     member.isEmpty = true;
   }
 
-  /** Stops a member in good order. */
+  /** Stops a member gracefully. */
   stop(member: EnsembleMember): void {
     this.logEvent(`${member.id} is told to stop`);
-    this.survive(() => {
+    this.catchCrash(() => {
       member.stop(() => {
         this.logEvent(`${member.id} has stopped`);
         this.onDown(member);
@@ -183,7 +183,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     });
   }
 
-  /** Lets time go by. */
+  /** Advances the clock. */
   runFor(ms: number): void {
     let isOver = false;
     this.clock.after(ms, () => {
@@ -193,9 +193,8 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
   }
 
   /**
-   * Lets time go by until something is so.
-   *
-   * @throws Violation of `rule` when it is not so within `withinMs`
+   * Advances the clock until a condition is true.
+   * @throws Violation of `rule` after `withinMs`
    */
   runUntil(isSo: () => boolean, withinMs: number, rule: string, detail: () => string): number {
     const beganMs = this.nowMs();
@@ -208,10 +207,8 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
   }
 
   /**
-   * To be called when all is quiet and everybody is up: nothing may be missing, and all members
-   * must be the same.
-   *
-   * @throws Violation when they are not
+   * Checks that all members have the same, complete state. Call it when all are up and idle.
+   * @throws Violation when they do not
    */
   checkEnd(): void {
     for (const client of this.clients) {
@@ -306,18 +303,18 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
   }
 
   #step(): void {
-    this.survive(() => {
-      if (!this.clock.step()) throw new Error('virtual time stands still');
+    this.catchCrash(() => {
+      if (!this.clock.step()) throw new Error('virtual time does not advance');
     });
   }
 
   #observe(): void {
-    this.#isolation.look(this.nowMs());
-    this.deadlines.look(this.nowMs());
-    this.#recovery.look();
+    this.#isolation.check(this.nowMs());
+    this.deadlines.check(this.nowMs());
+    this.#recovery.check();
     // After reconfigurations, a member can have lost all addresses, and needs new configuration
     // files.
-    if (this.settings.spares === 0) this.#service.look(this.nowMs());
+    if (this.settings.spares === 0) this.#service.check(this.nowMs());
     this.clock.after(this.tickTimeMs / 2, () => this.#observe());
   }
 
@@ -371,7 +368,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
   }
 
   #endedItself(member: EnsembleMember, why: string, isDataLost: boolean): void {
-    this.logEvent(`${member.id} ends itself: ${why}`);
+    this.logEvent(`${member.id} stops itself: ${why}`);
     if (!isDataLost) {
       this.crash(member, 'power');
       return;

@@ -7,9 +7,8 @@ import { demand } from '../world/violation.ts';
 import type { EnsembleWorld } from './ensemble-world.ts';
 
 /**
- * Processes that know the ids of all sessions, and no password, ask members to resume them. To be
- * called while all is quiet: the clients of these sessions must not lose their connections by it.
- *
+ * Tries to resume every session with its id but without its password. Call it while the ensemble is
+ * idle: the clients of these sessions must keep their connections.
  * @throws Violation when a session is resumed
  */
 export function checkPasswords(world: EnsembleWorld, random: SeededRandom): void {
@@ -40,7 +39,7 @@ export function checkPasswords(world: EnsembleWorld, random: SeededRandom): void
   for (const { intruder, host, name } of attempts) {
     const isRefused = intruder.isClosed && (intruder.session?.timeOut ?? 0) === 0;
     demand(isRefused, 'a session is resumed only with its password', () => {
-      return `${host} resumes ${name} with another one`;
+      return `${host} resumes ${name} with a wrong password`;
     });
   }
   network.crash();

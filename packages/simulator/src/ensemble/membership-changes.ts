@@ -24,12 +24,12 @@ export class MembershipChanges {
   readonly #random: SeededRandom;
   readonly #world: EnsembleWorld;
   readonly #startLater: (member: EnsembleMember) => void;
-  /** Members that are no part of the ensemble, or not yet, and are to run. */
+  /** Members outside the ensemble that must keep running. */
   readonly #kept = new Set<EnsembleMember>();
   #isOver = false;
   /**
-   * Whether a change must succeed in the end; where none comes, what was proposed once must not
-   * bother anybody.
+   * Whether a final change must succeed. Without one, an abandoned proposal must not block any
+   * member.
    */
   readonly #changesInTheEnd: boolean;
 
@@ -45,31 +45,31 @@ export class MembershipChanges {
     this.#startLater = startLater;
   }
 
-  /** Whether a member is to run. */
+  /** Whether a member should be running. */
   wants(member: EnsembleMember): boolean {
     const { configurations } = this.#world;
     const mayBelong = configurations.possible.some((voters) => voters.has(member.id));
     return configurations.has(member.id) || mayBelong || this.#kept.has(member);
   }
 
-  /** Looks after those that have left, every few ticks. */
+  /** Handles removed members, every few ticks. */
   begin(): void {
     if (this.#isOver) return;
     for (const member of this.#world.members) {
-      if (!this.#world.configurations.has(member.id)) this.#lookAfter(member);
+      if (!this.#world.configurations.has(member.id)) this.#handleRemoved(member);
     }
     this.#world.after((1 + this.#random.below(4)) * this.#world.tickTimeMs, () => this.begin());
   }
 
   /** Ends the reconfigurations. Removed members that run continue to run. */
-  end(): void {
+  stop(): void {
     this.#isOver = true;
     this.#world.after(10 * this.#world.tickTimeMs, () => this.#rescue());
   }
 
   /**
-   * Does what members cannot do by themselves: starts stopped processes, and writes new addresses
-   * for members that know none.
+   * Acts as the operator: starts stopped processes, and writes new addresses for members that know
+   * none.
    */
   #rescue(): void {
     const { configurations, members } = this.#world;
@@ -88,8 +88,8 @@ export class MembershipChanges {
   }
 
   /**
-   * Whether all others have moved since it knew them, or it has, and they do not know where they
-   * are to answer.
+   * Whether all addresses that the member knows are stale, or the others do not know its new
+   * address.
    */
   #isStranded({ id, members }: EnsembleMember): boolean {
     const { inForce } = this.#world.configurations;
@@ -102,17 +102,14 @@ export class MembershipChanges {
         String(known?.electionPort) === electionPort
       );
     };
-    // It asks those who vote, as far as it knows. One with a higher id answers by dialling back.
+    // It contacts the voters that it knows. One with a higher id answers by dialling back.
     const isAsked = (each: number): boolean => members?.members.get(each)?.type === 'participant';
     return ![...inForce.lines.keys()].some(
       (each) => each !== id && isAsked(each) && isRight(each) && (each < id || isRight(id)),
     );
   }
 
-  /**
-   * Sees to it that a member can be started. False: its configuration is not one that it has a part
-   * in.
-   */
+  /** Prepares a member for starting. Returns false if its configuration does not include it. */
   makeReady(member: EnsembleMember): boolean {
     const { configurations } = this.#world;
     const stored = member.files.read(member.disk);
@@ -125,49 +122,48 @@ export class MembershipChanges {
     return true;
   }
 
-  /**
-   * How the client that may change members opens its session; now and then it forgets who it is.
-   */
+  /** Draws the session options of the admin client, which sometimes omits its credentials. */
   drawOpening(opening: OpenOptions): OpenOptions {
     const isKnown = this.#isOver || this.#random.percent(92);
     const credentials = { auth: superCredentials, digestId: superDigest };
     return { ...opening, credentials: isKnown ? credentials : null };
   }
 
-  /** Whether that client has been served, once nothing breaks any more. */
+  /** Whether the admin client has been served since the faults ended. */
   isServed(client: SimulatedClient): boolean {
     return this.#changesInTheEnd ? client.successes > 0 : client.isConnected;
   }
 
-  /** That client does something. */
+  /** Runs one action of the admin client. */
   act(client: SimulatedClient): void {
     const random = this.#random;
     if (client.underWay > 2) return;
     // The last reconfiguration must succeed, so a client with the permission requests it.
     if (this.#isOver && client.record.digestId !== superDigest) return client.close();
-    if (random.percent(40) || (this.#isOver && client.successes > 0)) return this.#look(client);
+    if (random.percent(40) || (this.#isOver && client.successes > 0))
+      return this.#readConfig(client);
     const request = this.#isOver ? this.#last() : this.#draw();
-    if (request === null) return this.#look(client);
-    // One that comes right behind another is refused while that one is under way.
+    if (request === null) return this.#readConfig(client);
+    // A reconfiguration is refused while another one is in progress.
     const next = !this.#isOver && random.percent(20) ? this.#draw() : null;
     client.submit(next === null ? [request] : [request, next]);
   }
 
-  /** Asked for when nothing breaks any more, so it must succeed. */
+  /** Requested after the faults, so it must succeed. */
   #last(): ModelReconfig | null {
     return this.#changesInTheEnd ? unchanged(this.#world.configurations.inForce) : null;
   }
 
-  #look(client: SimulatedClient): void {
+  #readConfig(client: SimulatedClient): void {
     const read: ModelRead = { kind: 'getData', path: configPath, watch: this.#random.percent(40) };
     client.submit(this.#random.percent(50) ? [read] : [{ kind: 'sync', path: configPath }, read]);
   }
 
-  /** A change that leaves enough; null when the one that was drawn would not. */
+  /** Draws a change; null if it would leave too few members. */
   #draw(): ModelReconfig | null {
     const random = this.#random;
     const { inForce } = this.#world.configurations;
-    // Where groups decide, only a whole configuration can follow.
+    // With groups, only a non-incremental reconfiguration is possible.
     const isWhole = inForce.groups !== null && random.percent(80);
     const kind = isWhole ? 'all members' : pick(random, kinds);
     const next: Draft = { version: 0, lines: new Map(inForce.lines), groups: inForce.groups };
@@ -176,15 +172,15 @@ export class MembershipChanges {
     this.#world.configurations.noteAsked(next, this.#world.nowMs());
     const name = `asked: ${kind}`;
     this.counts.set(name, (this.counts.get(name) ?? 0) + 1);
-    this.#world.logEvent(`to be asked: ${kind} ${JSON.stringify(request)}`);
+    this.#world.logEvent(`planned reconfiguration: ${kind} ${JSON.stringify(request)}`);
     const choice = random.below(100);
     if (choice < 65) return request;
-    // By its version; the one before, or one that never was, is refused.
+    // A conditional change: an old or unknown version is refused.
     const fromConfig = choice < 90 ? inForce.version : inForce.version + random.below(3) - 1;
     return { ...request, fromConfig };
   }
 
-  /** With three voters one may fail; and of those that lost their data there must be few. */
+  /** Three voters tolerate one failure. Only a few voters may have lost their data. */
   #mayBe(members: ModelMembers): boolean {
     const voters = new Electorate(members);
     if (voters.ids.size < 3 && !this.#random.percent(25)) return false;
@@ -195,10 +191,7 @@ export class MembershipChanges {
     return voters.canMiss(damaged.map(({ id }) => id));
   }
 
-  /**
-   * A member that is no part of the ensemble; its process is started, with an empty disk or what it
-   * had.
-   */
+  /** Picks a member outside the ensemble and starts it, with an empty disk or its old one. */
   recruit(): EnsembleMember | null {
     const { configurations, members } = this.#world;
     const free = members.filter(({ id }) => !configurations.has(id));
@@ -215,15 +208,15 @@ export class MembershipChanges {
     return member;
   }
 
-  /** A member that the ensemble is to do without: the leader more often than the others. */
+  /** Picks a member to remove, the leader more often than the others. */
   victim(): number {
     const { leader, configurations } = this.#world;
     if (leader !== undefined && this.#random.percent(30)) return leader.id;
     return pick(this.#random, [...configurations.inForce.lines.keys()]);
   }
 
-  /** One that has left goes on for a while, is stopped, or is started again as it was. */
-  #lookAfter(member: EnsembleMember): void {
+  /** A removed member keeps running for a while, is stopped, or is restarted unchanged. */
+  #handleRemoved(member: EnsembleMember): void {
     const random = this.#random;
     if (member.isUp && random.percent(12)) {
       this.#kept.delete(member);
@@ -246,13 +239,13 @@ export class MembershipChanges {
   }
 }
 
-/** The members that are to be, while they are drawn. */
+/** The next membership, while it is being drawn. */
 interface Draft extends ModelMembers {
   readonly lines: Map<number, string>;
   groups: ModelMembers['groups'];
 }
 
-/** Makes a request out of the members, and of those the members that it asks for. */
+/** Builds a request from the members, and updates them to the requested membership. */
 type Drawer = (
   changes: MembershipChanges,
   random: SeededRandom,
@@ -313,7 +306,7 @@ const drawers: Readonly<Record<string, Drawer>> = {
     return reconfig({ newMembers: linesOf(next).join(random.percent(50) ? ',' : '\n') });
   },
   'the same': (_changes, _random, next) => unchanged(next),
-  'what cannot be': (_changes, random, { lines }) => {
+  'invalid change': (_changes, random, { lines }) => {
     const [id, line] = pick(random, [...lines]);
     const voters = [...new Electorate({ version: 0, lines, groups: null }).ids];
     return pick(random, [
@@ -344,7 +337,7 @@ const kinds = [
   'all members',
   'all members',
   'the same',
-  'what cannot be',
+  'invalid change',
 ];
 
 function put(lines: Map<number, string>, id: number, line: string): ModelReconfig {

@@ -8,15 +8,15 @@ import { SimulatedDisk } from '../world/simulated-disk.ts';
 import { demand } from '../world/violation.ts';
 
 /**
- * A power cut at any moment leaves enough to bring the state back. Whenever a member has written a
- * snapshot, a server of its own recovers from a copy of what is durable on that member's disk, and
- * must hold what the model holds at the last transaction there.
+ * Checks that the state can be recovered after a power failure at any moment. After each snapshot
+ * of a member, a separate server recovers from a copy of the member's durable files. Its state must
+ * match the model at the last transaction in them.
  */
 export class RecoveryChecker {
   readonly #history: ModelHistory;
   /** By member: when its tree changed last. */
   readonly #appliedMs = new Map<EnsembleMember, number>();
-  /** By member: what has been recovered up to a transaction that is not committed yet. */
+  /** By member: a state recovered up to a transaction that is not committed yet. */
   readonly #waiting = new Map<EnsembleMember, Replica>();
 
   constructor(history: ModelHistory) {
@@ -29,8 +29,7 @@ export class RecoveryChecker {
   }
 
   /**
-   * A snapshot is durable and has its name. One during which nothing changed is like the tree
-   * itself, and is not looked at.
+   * Checks a completed snapshot. Skips it if the tree did not change while it was written.
    *
    * @param sinceMs when it was begun
    * @throws Violation when the copy cannot be recovered, or to another state
@@ -44,8 +43,8 @@ export class RecoveryChecker {
     this.#compare(member);
   }
 
-  /** Compares what had to wait. To be called now and then. */
-  look(): void {
+  /** Runs the deferred comparisons. Call it periodically. */
+  check(): void {
     for (const member of this.#waiting.keys()) this.#compare(member);
   }
 
@@ -61,7 +60,7 @@ export class RecoveryChecker {
   }
 }
 
-/** A server that is alone, on a copy of what is durable on a member's disk. */
+/** Starts a standalone server on a copy of a member's durable files. */
 function recoverCopy(member: EnsembleMember): Replica {
   const { config } = member;
   const replica = new Replica(
@@ -101,8 +100,8 @@ function recoverCopy(member: EnsembleMember): Replica {
 }
 
 /**
- * A disk with the newest snapshot and the logs behind it, as far as they are durable: what recovery
- * needs.
+ * A disk with the input of recovery: the durable parts of the newest snapshot and the logs after
+ * it.
  */
 function copyOfNewest({ disk, snapshotDirectory, logDirectory }: EnsembleMember): SimulatedDisk {
   const copy = new SimulatedDisk(new ManualClock());

@@ -12,13 +12,13 @@ test('a disk is replaced only after a paused leader has resumed', () => {
     // The first call copies the disks that later ones bring back.
     disks.act();
     const leader = ensemble.theLeader();
-    leader.standStill(20 * ensemble.tickTimeMs);
+    leader.pause(20 * ensemble.tickTimeMs);
     ensemble.runFor(ensemble.tickTimeMs);
-    // Throws when the ensemble elects another leader while it meets the disk.
+    // Throws when the ensemble elects another leader when the disk appears.
     disks.act();
     if (disks.counts.size === 0) continue;
     replaced++;
-    assert.equal(ensemble.theLeader().isStandingStill, false, `seed ${seed}`);
+    assert.equal(ensemble.theLeader().isPaused, false, `seed ${seed}`);
   }
   assert.ok(replaced > 0);
 });

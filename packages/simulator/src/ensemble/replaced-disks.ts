@@ -2,7 +2,7 @@
  * Starts members with wrong disks: an older copy of their own, a copy of another member's, or a
  * restored backup with other epochs and zxids. These disks have forgotten promises or never made
  * them, so no protocol can tolerate every use of them. The rule is: an ensemble that is healthy
- * when the disk appears keeps everything, whatever happens later.
+ * when the disk appears keeps everything, despite any later fault.
  *
  * Records which members have a wrong disk, and replaces it by an empty one in the end.
  */
@@ -34,7 +34,7 @@ export class ReplacedDisks {
     this.#isOn = voters >= 3 && spares === 0 && random.percent(50) && digests;
   }
 
-  /** Perhaps replaces a disk, while the ensemble is well. */
+  /** May replace a disk if the ensemble is healthy. */
   act(): void {
     const { members } = this.#world;
     const member = members[this.#random.below(members.length)];
@@ -47,7 +47,7 @@ export class ReplacedDisks {
   }
 
   /** Gives members with a foreign disk an empty one, as an operator does. */
-  end(): void {
+  stop(): void {
     for (const member of this.#foreign) this.#wipe(member);
   }
 
@@ -56,11 +56,11 @@ export class ReplacedDisks {
     const others = world.members.filter((each) => each !== member);
     this.#calm();
     member.crash('power');
-    world.logEvent(`${member.id} ends, to come back on another disk`);
+    world.logEvent(`${member.id} crashes and will restart on another disk`);
     const isReady = (): boolean => {
       const epoch = world.leader?.epoch;
       return others.every((each) => {
-        return each.isServing && !each.isStandingStill && each.epoch === epoch;
+        return each.isServing && !each.isPaused && each.epoch === epoch;
       });
     };
     // A member that lost its peer earlier may notice only now.
@@ -72,11 +72,11 @@ export class ReplacedDisks {
     world.loseDisk(member, () => replaceFiles(member, files));
     world.logEvent(`${member.id} has ${kind}`);
     this.counts.set(kind, (this.counts.get(kind) ?? 0) + 1);
-    this.#meet(member, isForeign);
+    this.#startOnDisk(member, isForeign);
   }
 
-  /** The ensemble meets the disk, and nothing else happens. */
-  #meet(member: EnsembleMember, isForeign: boolean): void {
+  /** The ensemble sees the disk without any other fault. */
+  #startOnDisk(member: EnsembleMember, isForeign: boolean): void {
     const world = this.#world;
     const before = world.leader;
     world.start(member);
@@ -102,7 +102,7 @@ export class ReplacedDisks {
       member.crashAfter(0, 'kill');
       member.diskFault = () => null;
       member.diskDelayMs = 0;
-      // The others elect a new leader when theirs stands still, whatever disk comes back.
+      // A paused leader is replaced regardless of the disk.
       member.resume();
     }
   }
@@ -137,7 +137,7 @@ export function filesOf({ disk, config }: EnsembleMember): DataFiles {
   return files;
 }
 
-/** Puts other files in the place of all data that a member has; it is down. */
+/** Replaces all data files of a member that is down. */
 export function replaceFiles(member: EnsembleMember, files: DataFiles): void {
   member.wipe();
   const { dataDir, dataLogDir } = member.config;

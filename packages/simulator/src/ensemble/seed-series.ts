@@ -1,13 +1,13 @@
 /**
- * Many seeds, spread over worker threads, one core each. Owns which worker has which seed; what
- * comes out is in the order of the seeds, and the same for any number of workers.
+ * Runs many seeds on worker threads, one per core. The outcomes are in seed order and do not depend
+ * on the number of workers.
  */
 import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import type { EnsembleSettings } from '../members/ensemble-settings.ts';
 import type { EnsembleReport } from './ensemble-simulation.ts';
 
-/** Which seeds, and how. */
+/** Options of a series of seeds. */
 export interface SeedSeries {
   /** The first seed; the others follow. */
   readonly from: number;
@@ -16,7 +16,7 @@ export interface SeedSeries {
   readonly overrides?: Partial<EnsembleSettings>;
   /** Worker threads; as many as there are cores by default. */
   readonly jobs?: number;
-  /** Whether the series ends with the first seed that fails; goes on by default. */
+  /** Whether to stop at the first failed seed; default false. */
   readonly untilFailure?: boolean;
   /** Called after each seed, in the order in which they end. */
   readonly onDone?: (outcome: SeedOutcome, done: number) => void;
@@ -27,7 +27,7 @@ export type SeedOutcome =
   | { readonly seed: number; readonly report: EnsembleReport; readonly failure?: undefined }
   | { readonly seed: number; readonly report?: undefined; readonly failure: SeedFailure };
 
-/** A promise that was broken, or an assertion that failed. */
+/** A violated guarantee or a failed assertion. */
 export interface SeedFailure {
   readonly message: string;
   /** The last lines of the trace. */
@@ -35,8 +35,7 @@ export interface SeedFailure {
 }
 
 /**
- * Runs all of them. Returns what became of each, in the order of the seeds; with `untilFailure` up
- * to the first failure.
+ * Runs the seeds and returns their outcomes in order; with `untilFailure`, up to the first failure.
  */
 export async function runSeries(series: SeedSeries): Promise<SeedOutcome[]> {
   const { from, count, untilFailure = false, jobs = availableParallelism() } = series;
@@ -47,7 +46,7 @@ export async function runSeries(series: SeedSeries): Promise<SeedOutcome[]> {
   const onDone = (outcome: SeedOutcome): void => {
     outcomes.push(outcome);
     series.onDone?.(outcome, outcomes.length);
-    // A seed before this one may be under way still, and fail as well.
+    // An earlier seed may still be running, and fail as well.
     if (untilFailure && outcome.failure !== undefined) end = Math.min(end, outcome.seed + 1);
   };
   const workers = Array.from({ length: Math.max(1, Math.min(jobs, count)) }, () =>

@@ -3,10 +3,11 @@ import type { EnsembleSettings } from '../members/ensemble-settings.ts';
 import { EnsembleSimulation } from './ensemble-simulation.ts';
 import type { SeedOutcome } from './seed-series.ts';
 
-// Errors are told by their messages; a stream that ends is an error too, and traces of calls cost.
+// Only error messages are reported. Every closed stream creates an error, and stack traces are
+// expensive.
 Error.stackTraceLimit = 0;
 
-// One thread of `runSeries`: a seed comes in, what became of it goes out.
+// A worker of `runSeries`: receives seeds and posts their outcomes.
 parentPort?.on('message', (seed: number) => parentPort?.postMessage(outcomeOf(seed)));
 
 function outcomeOf(seed: number): SeedOutcome {
@@ -19,5 +20,5 @@ function outcomeOf(seed: number): SeedOutcome {
   }
 }
 
-/** Enough to see what led to it, little enough to read. */
+/** Enough lines to show the cause of a failure, few enough to read. */
 const tailLines = 60;

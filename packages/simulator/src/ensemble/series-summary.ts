@@ -22,10 +22,7 @@ export function summarize(outcomes: readonly SeedOutcome[]): string[] {
   return lines;
 }
 
-/**
- * The seeds that failed, under the promise that was broken: what a message says before its first
- * colon.
- */
+/** Groups failed seeds by the violated rule, which is the message up to its first colon. */
 export function failuresByRule(outcomes: readonly SeedOutcome[]): Map<string, number[]> {
   const failures = new Map<string, number[]>();
   for (const { seed, failure } of outcomes) {

@@ -1,6 +1,6 @@
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import type { SeededRandom } from '../world/seeded-random.ts';
-import type { DiskOrder } from '../world/simulated-disk.ts';
+import type { DiskOperation } from '../world/simulated-disk.ts';
 import { anyUp, type Fault, healLater } from './fault.ts';
 import { misdirectWrite, newestOf, usedBytes } from './misdirected-writes.ts';
 
@@ -32,7 +32,7 @@ export const diskFaults: Readonly<Record<string, Fault>> = {
     const member = anyUp(host, random);
     if (member === undefined) return false;
     const ms = random.percent(50) ? 50 + random.below(500) : random.below(3 * host.tickTimeMs);
-    host.logEvent(`every order to the disk of ${member.id} takes ${ms} ms longer`);
+    host.logEvent(`every operation on the disk of ${member.id} takes ${ms} ms longer`);
     member.diskDelayMs = ms;
     healLater(host, random, isOver, () => {
       member.diskDelayMs = 0;
@@ -60,7 +60,7 @@ export const diskFaults: Readonly<Record<string, Fault>> = {
       // distinguish the two.
       if (isNewestLog && position > usedBytes(content) - tearBytes) return;
       const flipped = (content[position] as number) ^ (1 << random.below(8));
-      // A digit that becomes another digit is an epoch like any other: nothing can notice it.
+      // A changed digit yields another valid epoch, which cannot be detected.
       if (name.endsWith('Epoch') && flipped >= 0x30 && flipped <= 0x39) return;
       disk.corrupt(path, position, flipped);
       host.logEvent(`a bit of ${name} of ${member.id} is flipped, at ${position}`);
@@ -93,11 +93,11 @@ export const diskFaults: Readonly<Record<string, Fault>> = {
  * A member's `diskFault` while its disk is full: nothing can be written, and everything can be read
  * and removed.
  */
-export function fullDisk({ kind }: DiskOrder): string | null {
+export function fullDisk({ kind }: DiskOperation): string | null {
   return kind === 'write' || kind === 'create' || kind === 'replace' ? 'ENOSPC' : null;
 }
 
-/** The one in which a member has its data, or one of the two. */
+/** Picks one of a member's data directories. */
 function anyDirectory(
   { snapshotDirectory, logDirectory }: EnsembleMember,
   random: SeededRandom,

@@ -5,8 +5,8 @@ import { networkFaults } from './network-faults.ts';
 import { processFaults } from './process-faults.ts';
 
 /**
- * Breaks things at random. A seed uses only some kinds of faults, so that each of them meets long
- * stretches without the others. Owns which, and how many of each there were.
+ * Injects random faults and counts them. A seed uses only some kinds, so that each kind has long
+ * stretches without the others.
  */
 export class FaultSchedule {
   readonly counts: Map<string, number> = new Map();
@@ -31,16 +31,16 @@ export class FaultSchedule {
     return this.#kinds;
   }
 
-  /** Lets one thing break. */
-  breakSomething(): void {
+  /** Injects one fault. */
+  injectFault(): void {
     const kind = this.#kinds[this.#random.below(Math.max(1, this.#kinds.length))];
     if (kind === undefined) return;
     if (!this.#faults[kind]?.(this.#host, this.#random, () => this.#isOver)) return;
     this.counts.set(kind, (this.counts.get(kind) ?? 0) + 1);
   }
 
-  /** Nothing breaks any more, and what is broken for a time is whole again. */
-  end(): void {
+  /** Stops injecting faults and heals the temporary ones. */
+  stop(): void {
     this.#isOver = true;
     this.#host.fabric.heal();
     for (const member of this.#host.members) {
@@ -52,7 +52,7 @@ export class FaultSchedule {
   }
 }
 
-/** Faults by what the trace calls them. */
+/** Faults by their name in the trace. */
 export type Faults = Readonly<Record<string, Fault>>;
 
 const allFaults: Faults = {

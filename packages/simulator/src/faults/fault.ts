@@ -2,18 +2,18 @@ import type { EndOfLife, EnsembleMember } from '../members/ensemble-member.ts';
 import type { SeededRandom } from '../world/seeded-random.ts';
 import type { PeerFabric } from '../world/simulated-peer-network.ts';
 
-/** Does something to the ensemble; false when there was nothing to do it to. */
+/** Injects a fault. Returns false if there was no target. */
 export type Fault = (host: FaultHost, random: SeededRandom, isOver: () => boolean) => boolean;
 
-/** The process of a client, as far as faults know it. */
+/** A client process as a target of faults. */
 export interface FaultyClient {
   readonly name: string;
   readonly host: string;
-  /** The process is gone, without a word. */
+  /** Kills the process without closing its session. */
   crash(): void;
-  /** The process stands still. */
-  standStill(ms: number): void;
-  /** The process goes on before its time. */
+  /** Pauses the process. */
+  pause(ms: number): void;
+  /** Ends a pause early. */
   resume(): void;
 }
 
@@ -28,13 +28,13 @@ export interface FaultHost {
   /** Crashes a member. It is started again later. */
   crash(member: EnsembleMember, how: EndOfLife): void;
   /**
-   * Ends a member's life and takes its data, if enough others keep theirs. False: it would be too
-   * much.
+   * Crashes a member and damages its data. Returns false, without effect, if too few others have
+   * theirs.
    */
   loseDisk(member: EnsembleMember, damage: (member: EnsembleMember) => void): boolean;
-  /** For a while clients write, sync and read what they all know, many times a second. */
+  /** For a while clients write, sync and read shared znodes, many times a second. */
   rush?(ms: number): void;
-  /** Stops a member in good order. */
+  /** Stops a member gracefully. */
   stop(member: EnsembleMember): void;
 }
 
@@ -44,12 +44,12 @@ export function anyUp(host: FaultHost, random: SeededRandom): EnsembleMember | u
   return up[random.below(Math.max(1, up.length))];
 }
 
-/** Everybody's name in the network. */
+/** The names of all hosts. */
 export function allHosts({ members, clients }: FaultHost): string[] {
   return [...members, ...clients].map(({ host }) => host);
 }
 
-/** Blocks, or frees, everything between two sides. */
+/** Blocks or unblocks all traffic between two sides. */
 export function setBlocked(
   { fabric }: FaultHost,
   left: readonly string[],
@@ -64,7 +64,7 @@ export function setBlocked(
   }
 }
 
-/** Most of what breaks is mended after a while; the rest stays until everything is. */
+/** Heals most faults after a while. The rest last until all faults end. */
 export function healLater(
   host: FaultHost,
   random: SeededRandom,

@@ -10,15 +10,13 @@ interface Place {
 }
 
 /**
- * Puts something that was written to one of a member's files to where it does not belong: another
- * offset, or another file. Half of the time it is a record of a log that comes to stand for another
- * record, checksum and all, now and then with nothing left where it should be; otherwise any bytes
- * anywhere.
- *
- * @param names files of the directory that hold something
- * @param tearBytes so much at the end of the newest log looks like what a crash leaves: nothing can
- * tell, so it is spared
- * @returns what was done, null when nothing was
+ * Simulates a write that lands at the wrong offset or in the wrong file. Half of the time a log
+ * record overwrites another one, including its checksum, and is sometimes missing from its own
+ * place. Otherwise arbitrary bytes land anywhere.
+ * @param names the non-empty files of the directory
+ * @param tearBytes the tail of the newest log that is spared, because damage there looks like a
+ *   torn write
+ * @returns a description of the damage; null if there was none
  */
 export function misdirectWrite(
   disk: SimulatedDisk,
@@ -47,13 +45,13 @@ export function misdirectWrite(
   if (length <= 0) return null;
   const after = before.slice();
   after.set(bytes.subarray(0, length), aim.start);
-  // Digits in the place of digits are an epoch like any other.
+  // Digits that overwrite digits yield another valid epoch.
   if (aim.name.endsWith('Epoch') && /^\d+$/.test(Buffer.from(after).toString().trim())) return null;
   if (Buffer.compare(before, after) === 0) return null;
   write(disk, `${directory}/${aim.name}`, aim.start, bytes.subarray(0, length));
   const isMissed =
     records.includes(source) &&
-    // Behind the last record of a log its end is where it always is.
+    // Without its last record, a log still appears to end normally.
     source.end < Math.min(sparedFrom(source.name), usedBytes(contentOf(source.name)) - 1) &&
     random.percent(50);
   if (isMissed) {

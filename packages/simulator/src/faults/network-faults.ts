@@ -42,7 +42,7 @@ export const networkFaults: Readonly<Record<string, Fault>> = {
     const leader = host.members.find(({ role }) => role === 'leading');
     if (leader === undefined) return false;
     const followers = host.members.filter(({ role }) => role === 'following');
-    // With some of its followers, which are no quorum with it.
+    // The leader keeps some followers, but no quorum.
     const withItMax = Math.max(0, ((followers.length + 1) >> 1) - 1);
     const withIt = withItMax === 0 ? [] : followers.slice(0, random.below(withItMax + 1));
     const side = [leader, ...withIt];
@@ -53,7 +53,7 @@ export const networkFaults: Readonly<Record<string, Fault>> = {
     );
     setBlocked(host, names, others, true);
     for (const other of others) for (const name of names) host.fabric.endFor(other, name);
-    // While two lead, or think so, clients on both sides write and look.
+    // While two members claim to lead, clients on both sides write and read.
     host.rush?.((4 + random.below(6)) * host.tickTimeMs);
     healLater(host, random, isOver, () => setBlocked(host, names, others, false));
     return true;
@@ -62,7 +62,7 @@ export const networkFaults: Readonly<Record<string, Fault>> = {
     const names = allHosts(host);
     const from = names[random.below(names.length)] as string;
     const to = names[random.below(names.length)] as string;
-    host.logEvent(`nothing goes from ${from} to ${to}`);
+    host.logEvent(`packets are blocked from ${from} to ${to}`);
     host.fabric.setBlocked(from, to, true);
     healLater(host, random, isOver, () => host.fabric.setBlocked(from, to, false));
     return true;
@@ -73,9 +73,7 @@ export const networkFaults: Readonly<Record<string, Fault>> = {
     const others = names.filter((name) => name !== bridge);
     const left = others.slice(0, others.length >> 1);
     const right = others.slice(others.length >> 1);
-    host.logEvent(
-      `${left.join()} and ${right.join()} reach each other no more, but ${bridge} both`,
-    );
+    host.logEvent(`${left.join()} and ${right.join()} are partitioned, but both reach ${bridge}`);
     setBlocked(host, left, right, true);
     healLater(host, random, isOver, () => setBlocked(host, left, right, false));
     return true;
@@ -85,7 +83,7 @@ export const networkFaults: Readonly<Record<string, Fault>> = {
     if (member === undefined) return false;
     const name = [member.host];
     const others = allHosts(host).filter((each) => each !== member.host);
-    host.logEvent(`the network of ${member.id} comes and goes`);
+    host.logEvent(`the network of ${member.id} flaps`);
     let left = 2 * (2 + random.below(6));
     const flap = (): void => {
       left -= 1;
@@ -106,7 +104,7 @@ export const networkFaults: Readonly<Record<string, Fault>> = {
     return true;
   },
   'network whole': (host) => {
-    host.logEvent('the network is whole again');
+    host.logEvent('the network is healed');
     host.fabric.heal();
     return true;
   },

@@ -12,10 +12,10 @@ export const processFaults: Readonly<Record<string, Fault>> = {
   'crash in the middle': (host, random) => {
     const member = anyUp(host, random);
     if (member === undefined) return false;
-    const orders = 1 + random.below(random.percent(50) ? 20 : 300);
+    const operations = 1 + random.below(random.percent(50) ? 20 : 300);
     const how = random.percent(60) ? 'power' : 'kill';
-    host.logEvent(`${member.id} will die at its ${orders}th order, by ${how}`);
-    member.crashAfter(orders, how);
+    host.logEvent(`${member.id} will crash at I/O operation ${operations}, by ${how}`);
+    member.crashAfter(operations, how);
     return true;
   },
   'leader crash': (host, random) => {
@@ -35,7 +35,7 @@ export const processFaults: Readonly<Record<string, Fault>> = {
   'blackout in the middle': (host, random) => {
     const up = host.members.filter(({ isUp }) => isUp);
     if (up.length === 0) return false;
-    host.logEvent('everybody will die in the middle of something');
+    host.logEvent('all members will crash during an I/O operation');
     for (const member of up) member.crashAfter(1 + random.below(40), 'power');
     return true;
   },
@@ -49,8 +49,8 @@ export const processFaults: Readonly<Record<string, Fault>> = {
     const member = anyUp(host, random);
     if (member === undefined) return false;
     const ms = random.below(random.percent(50) ? 1000 : 10 * host.tickTimeMs);
-    host.logEvent(`${member.id} stands still for ${ms} ms`);
-    member.standStill(ms);
+    host.logEvent(`${member.id} is paused for ${ms} ms`);
+    member.pause(ms);
     return true;
   },
   'regular pauses': (host, random, isOver) => {
@@ -58,12 +58,12 @@ export const processFaults: Readonly<Record<string, Fault>> = {
     if (member === undefined) return false;
     const everyMs = 1000 + random.below(4000);
     const longestMs = 100 + random.below(900);
-    host.logEvent(`${member.id} stands still for up to ${longestMs} ms every ${everyMs} ms`);
+    host.logEvent(`${member.id} is paused for up to ${longestMs} ms every ${everyMs} ms`);
     let left = 2 + random.below(30);
     const pause = (): void => {
       left -= 1;
       if (isOver() || left === 0) return;
-      member.standStill(100 + random.below(longestMs));
+      member.pause(100 + random.below(longestMs));
       host.after(everyMs, pause);
     };
     pause();
@@ -72,8 +72,8 @@ export const processFaults: Readonly<Record<string, Fault>> = {
   'client pause': (host, random) => {
     const client = host.clients[random.below(host.clients.length)];
     const ms = random.below(8 * host.tickTimeMs);
-    host.logEvent(`${client?.name} stands still for ${ms} ms`);
-    client?.standStill(ms);
+    host.logEvent(`${client?.name} is paused for ${ms} ms`);
+    client?.pause(ms);
     return true;
   },
   'client crash': (host, random) => {
@@ -91,7 +91,7 @@ export const processFaults: Readonly<Record<string, Fault>> = {
     return true;
   },
   'clock drift': (host, random) => {
-    // From its next life on.
+    // Takes effect at its next start.
     const member = host.members[random.below(host.members.length)];
     if (member === undefined) return false;
     member.clockOptions = {

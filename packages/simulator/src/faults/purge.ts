@@ -3,8 +3,8 @@ import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { demand } from '../world/violation.ts';
 
 /**
- * Removes old snapshots and logs of a member, as the shell of a server does from time to time, and
- * looks at what is left. False: it is being done, or the member is down.
+ * Purges old snapshots and logs of a member, as a server does periodically, and checks the
+ * remaining files. Returns false if a purge is running or the member is down.
  */
 export function purgeFiles(
   member: EnsembleMember,
@@ -58,7 +58,7 @@ function dataFilesOf({ disk, snapshotDirectory, logDirectory }: EnsembleMember):
  * @throws Violation when a file is missing or was kept
  */
 function checkPurged(member: EnsembleMember, before: DataFiles, retainCount: number): void {
-  // Of damaged snapshots nothing is known: they do not count, and more are kept.
+  // Damaged snapshots do not count, so an unknown number of additional ones is kept.
   if (member.hasDamagedFiles || before.snapshots.length === 0) return;
   const snapshots = before.snapshots.slice(-retainCount);
   const from = zxidIn(snapshots[0] as string);

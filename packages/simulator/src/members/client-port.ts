@@ -20,9 +20,8 @@ export interface ClientPortEvents {
 }
 
 /**
- * The port that a simulated member's clients connect to: the engine's `Network` over the network
- * between hosts, so that what breaks between hosts breaks between clients and members too.
- * Connections have the numbers of their streams.
+ * The client port of a simulated member. Implements the engine's `Network` on the network between
+ * hosts, so that its faults affect clients too. Connection ids are stream ids.
  */
 export class ClientPort implements Network, PeerListenerEvents, PeerStreamEvents {
   readonly #peers: SimulatedPeerNetwork;
@@ -32,23 +31,20 @@ export class ClientPort implements Network, PeerListenerEvents, PeerStreamEvents
   #takesWrites: () => boolean = () => true;
   /** The first word of streams that began with `isro`, which the server's shell answers. */
   readonly #words = new Map<PeerStreamId, number>();
-  /** Streams of which nothing has come yet. */
+  /** Streams that have sent nothing yet. */
   readonly #silent = new Set<PeerStreamId>();
 
   constructor(peers: SimulatedPeerNetwork) {
     this.#peers = peers;
   }
 
-  /** Passes on what clients do, and tells those who ask whether writes are taken. */
+  /** Forwards client events, and answers `isro` queries. */
   open(events: ClientPortEvents, takesWrites: () => boolean): void {
     this.#events = events;
     this.#takesWrites = takesWrites;
   }
 
-  /**
-   * Awaits clients there from now on, and no more where it did before. Those who are connected
-   * stay.
-   */
+  /** Moves the listener to a new port. Existing connections stay open. */
   listen(address: NetworkAddress): void {
     if (address.port === this.#port) return;
     this.#peers.stopListening(this.#listener);
@@ -79,7 +75,7 @@ export class ClientPort implements Network, PeerListenerEvents, PeerStreamEvents
   onPeerListening(): void {}
 
   onPeerListenFailed(_listener: PeerListenerId, reason: string): void {
-    throw new Error(`Cannot await clients: ${reason}`);
+    throw new Error(`Cannot listen for clients: ${reason}`);
   }
 
   onPeerAccepted(
@@ -118,6 +114,6 @@ export class ClientPort implements Network, PeerListenerEvents, PeerStreamEvents
   }
 }
 
-/** No frame of a client is so long that it begins like that. */
+/** Read as a length, this word exceeds any valid frame. */
 const firstOfWord = 0x69;
 const wordBytes = 4;

@@ -13,11 +13,9 @@ import type { ManualClock } from '../world/manual-clock.ts';
 import { ProcessClock } from '../world/process-clock.ts';
 import type { PeerFabric, SimulatedPeerNetwork } from '../world/simulated-peer-network.ts';
 
-/**
- * Hears what passes over one connection of a client, in both directions, before the client does.
- */
+/** Observes the traffic of a client connection in both directions, before the client does. */
 export interface ConnectionTap {
-  /** The client's end of the stream has this number. */
+  /** The stream id at the client's end. */
   onDialled?(stream: PeerStreamId): void;
   onSent(bytes: Uint8Array): void;
   onReceived(bytes: Uint8Array): void;
@@ -46,7 +44,7 @@ export class SimulatedClientPorts implements ClientPorts, Clock, Transport {
       fabric: PeerFabric;
       random: Random;
       process?: ProcessClock;
-      /** Where a server of the list awaits clients now; there unless given. */
+      /** Resolves a listed server to its current client address. Default: the listed address. */
       locate?: (server: HostPort) => HostPort;
     },
     newTap: TapMaker,
@@ -59,7 +57,7 @@ export class SimulatedClientPorts implements ClientPorts, Clock, Transport {
     this.#newTap = newTap;
   }
 
-  /** The process is gone. */
+  /** Stops the process. */
   crash(): void {
     this.process.stop();
     this.network.crash();
@@ -84,7 +82,7 @@ export class SimulatedClientPorts implements ClientPorts, Clock, Transport {
     this.#endOfTurn.push(callback);
   }
 
-  /** Does something as the client's process would, and ends the turn. */
+  /** Runs an action in the client's process and ends the turn. */
   run(action: () => void): void {
     action();
     this.#runEndOfTurn();
@@ -165,5 +163,5 @@ class SimulatedStream implements Stream, PeerStreamEvents {
   }
 }
 
-/** The client's core gives an attempt up long before. */
+/** The client core times out much earlier. */
 const dialTimeoutMs = 120_000;

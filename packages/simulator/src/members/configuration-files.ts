@@ -10,7 +10,7 @@ export interface StoredMembers {
 }
 
 /**
- * A member's `zoo.cfg` and what lies beside it, as the server around the engine keeps them: first
+ * A member's `zoo.cfg` and its dynamic files, as the server around the engine keeps them: first
  * `zoo.cfg` holds the members, later it names the file that does. The engine writes
  * `zoo.cfg.dynamic.*`.
  */
@@ -24,7 +24,7 @@ export class ConfigurationFiles {
     this.#path = `${this.folder}/zoo.cfg`;
   }
 
-  /** The dynamic file without its version, as the engine is told it. */
+  /** The dynamic file without its version, as passed to the engine. */
   get dynamicFile(): string {
     return `${this.#path}.dynamic`;
   }
@@ -52,7 +52,7 @@ export class ConfigurationFiles {
     disk.replaceSmallFile(this.#path, utf8(pointer + target));
   }
 
-  /** Takes the files, as far as the power could not have taken them, to a new disk. */
+  /** Copies the durable content of the files to a new disk. */
   move(from: SimulatedDisk, to: SimulatedDisk): void {
     for (const [name, content] of from.durableFiles(this.folder)) {
       to.place(`${this.folder}/${name}`, content.slice());

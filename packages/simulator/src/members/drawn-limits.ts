@@ -6,11 +6,11 @@ import {
 } from '@meerkat/engine';
 import type { SeededRandom } from '../world/seeded-random.ts';
 
-/** The bounds of all members, as far as a seed draws them. */
+/** The limits of all members, drawn from a seed. */
 export interface DrawnLimits {
   /** Whether some are so small that clients reach them: requests may be refused for that alone. */
   readonly areTight: boolean;
-  /** Bounds of what clients may ask, and of what waits for them. */
+  /** Limits of client requests and of queued replies. */
   readonly limits: Partial<Limits>;
   /** Bounds between leaders and learners. */
   readonly ensembleLimits: Partial<EnsembleLimits>;
@@ -29,13 +29,13 @@ export const plainLimits: DrawnLimits = {
   requestsInProcessMax: 0,
 };
 
-/** Draws them. In a quarter of the ensembles requests wait in front of busy members. */
+/** Draws the limits. A quarter of the ensembles throttle requests. */
 export function drawLimits(random: SeededRandom): DrawnLimits {
   const bounds = random.percent(50) ? plainLimits : drawBounds(random);
   return { ...bounds, requestsInProcessMax: random.percent(25) ? 8 + random.below(25) : 0 };
 }
 
-/** Each bound is as it is by default or small, so that windows, rings and queues run over. */
+/** Each limit is either the default or small, so that windows, rings and queues overflow. */
 function drawBounds(random: SeededRandom): Omit<DrawnLimits, 'requestsInProcessMax'> {
   const small = <Bounds extends object>(least: Partial<Bounds>, all: Bounds): Partial<Bounds> => {
     const drawn: Partial<Bounds> = {};
@@ -55,7 +55,7 @@ function drawBounds(random: SeededRandom): Omit<DrawnLimits, 'requestsInProcessM
   };
 }
 
-/** The smallest of each with which everything that the usual clients ask can still be done. */
+/** The smallest values that still admit all requests of ordinary clients. */
 const leastLimits: Partial<Limits> = {
   // Five parts of a multi with two thousand bytes each.
   frameBytesMax: 12_000,
@@ -68,7 +68,7 @@ const leastLimits: Partial<Limits> = {
   deferredBytesMax: 100,
   multiOperationsMax: 10,
   aclEntriesMax: 2,
-  // The address, and what makes a client the administrator.
+  // The address and the administrator's identity.
   authIdsMax: 3,
   pendingBytesMax: 1000,
 };

@@ -6,7 +6,7 @@ export interface DrawnRoles {
   readonly observers: number;
   /** Whether observers follow followers, at `observerMasterPort`, and not the leader. */
   readonly observerMasters: boolean;
-  /** Whether new sessions are known to their member alone, `localSessionsEnabled`. */
+  /** Whether new sessions are local, `localSessionsEnabled`. */
   readonly localSessions: boolean;
   /**
    * Whether a local session becomes global with its first ephemeral znode. If not, clients create
@@ -14,11 +14,11 @@ export interface DrawnRoles {
    */
   readonly localSessionsUpgrading: boolean;
   /**
-   * Whether members without a leader serve reads, `readonlymode.enabled`; half of the clients take
-   * that.
+   * Whether members without a leader serve reads, `readonlymode.enabled`; half of the clients
+   * accept that.
    */
   readonly readOnly: boolean;
-  /** Whether observers that serve go on writing logs and snapshots, `syncEnabled`. */
+  /** Whether observers that serve keep writing logs and snapshots, `syncEnabled`. */
   readonly observerLogs: boolean;
 }
 
@@ -33,8 +33,8 @@ export const plainRoles: DrawnRoles = {
 };
 
 /**
- * Draws them. Owns a stream of its own, so that whatever is added here leaves the rest of a seed as
- * it was.
+ * Draws the roles from a separate random sequence, so that additions here do not change the rest of
+ * a seed.
  */
 export function drawRoles(random: SeededRandom): DrawnRoles {
   const observers = [0, 0, 0, 1, 1, 2][random.below(6)] ?? 0;

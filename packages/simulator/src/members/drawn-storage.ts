@@ -1,8 +1,8 @@
 import type { SeededRandom } from '../world/seeded-random.ts';
 
-/** How members keep their data, as far as a seed draws it. */
+/** The storage settings of members, drawn from a seed. */
 export interface DrawnStorage {
-  /** Whether logs lie in a directory of their own, `dataLogDir`. */
+  /** Whether logs are in a directory of their own, `dataLogDir`. */
   readonly separateLogs: boolean;
   /**
    * Bytes of a snapshot that are written in one turn: with few, the tree changes while it is
@@ -11,20 +11,14 @@ export interface DrawnStorage {
   readonly snapshotSliceBytes: number;
   /** A log file that is larger than this is followed by a new one, KB; -1 is no limit. */
   readonly logFileKb: number;
-  /**
-   * The epoch that all members have come to before anything happens: zxids grow with it, up to
-   * 2^53.
-   */
+  /** The epoch in which all members start: zxids grow with it, up to 2^53. */
   readonly firstEpoch: number;
   /**
-   * How much longer each order for a snapshot takes than one for a log, ms: the tree changes while
-   * the disk works.
+   * How much longer each disk operation for a snapshot takes than one for a log, ms: the tree
+   * changes while the disk works.
    */
   readonly snapshotDelayMs: number;
-  /**
-   * Whether a disk that gets slow is the one of the logs alone, where these have a directory of
-   * their own.
-   */
+  /** Whether a slow disk affects only the logs, if they have their own directory. */
   readonly onlyLogsGetSlow: boolean;
   /** Whether members compare digests of their trees, `digestEnabled`. */
   readonly digests: boolean;
@@ -42,8 +36,8 @@ export const plainStorage: DrawnStorage = {
 };
 
 /**
- * Draws it. Owns a stream of its own, so that whatever is added here leaves the rest of a seed as
- * it was.
+ * Draws the settings from a separate random sequence, so that additions here do not change the rest
+ * of a seed.
  */
 export function drawStorage(random: SeededRandom): DrawnStorage {
   const drawn = {
@@ -62,7 +56,7 @@ export function drawStorage(random: SeededRandom): DrawnStorage {
 }
 
 /**
- * Where a byte, two, and the exact part of a number end; the last one leaves room for the epochs of
- * a seed.
+ * The limits of one byte, two bytes and safe integers. The last leaves room for the epochs of a
+ * run.
  */
 const firstEpochs: readonly number[] = [120, 250, 32_760, 65_530, 2 ** 20 - 5, 2 ** 21 - 1000];

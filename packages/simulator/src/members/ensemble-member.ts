@@ -15,7 +15,7 @@ import { ProcessClock, type ProcessClockOptions } from '../world/process-clock.t
 import { SeededRandom } from '../world/seeded-random.ts';
 import { SimulatedAuthenticator } from '../world/simulated-authenticator.ts';
 import {
-  type DiskOrder,
+  type DiskOperation,
   SimulatedDisk,
   type SimulatedDiskOptions,
 } from '../world/simulated-disk.ts';
@@ -24,10 +24,10 @@ import { ClientPort } from './client-port.ts';
 import { ConfigurationFiles } from './configuration-files.ts';
 import { describeReason } from './describe-reason.ts';
 
-/** How a member's life ends: the power with what the disk had not got, or the process alone. */
+/** How a member crashes: a power failure, which loses unsynced data, or only its process. */
 export type EndOfLife = 'power' | 'kill';
 
-/** Thrown through the engine when its process dies in the middle of what it does. */
+/** Thrown through the engine when its process dies in the middle of an operation. */
 export class ProcessDied extends Error {
   override readonly name: string = 'ProcessDied';
   readonly member: EnsembleMember;
@@ -62,26 +62,27 @@ export interface EnsembleMemberEvents {
   ): void;
   onRole(member: EnsembleMember, role: MemberRole, detail: RoleDetail): void;
   onSessionExpired(member: EnsembleMember, session: string): void;
-  /** A snapshot is durable and has its name. */
+  /** A snapshot is durable and has its final name. */
   onSnapshotWritten?(member: EnsembleMember, elapsedMs: number): void;
-  /** It does not trust its disk, or cannot cut its log, and asks its leader for everything. */
+  /** It does not trust its disk, or cannot cut its log, and asks its leader foreverything. */
   onDistrusted?(member: EnsembleMember, why: string): void;
-  /** Another configuration is in force, it says. */
+  /** The member reports a new active configuration. */
   onMembersChanged?(member: EnsembleMember, text: string): void;
   /** A link to another member is closed by this one, or its role has ended. */
   onLinkLost?(member: EnsembleMember, why: string): void;
   /** A line for the trace. */
   onNotice(member: EnsembleMember, text: string): void;
   /**
-   * The process has ended itself and must be started again; `isDataLost` when its disk cannot be
+   * The process has stopped itself and must be started again; `isDataLost` when its disk cannot be
    * trusted.
    */
   onEnded(member: EnsembleMember, why: string, isDataLost: boolean): void;
 }
 
 /**
- * One member of a simulated ensemble, life after life: the replica of production on simulated
- * ports. Owns its disk, which survives a life, and plays the shell.
+ * A member of a simulated ensemble: runs the production replica on simulated ports, in place of the
+ * server. Owns the disk, which survives restarts. A life lasts from a start to the next crash or
+ * stop.
  */
 export class EnsembleMember {
   readonly id: number;
@@ -91,11 +92,11 @@ export class EnsembleMember {
   readonly files: ConfigurationFiles;
   disk: SimulatedDisk;
   role: MemberRole = 'looking';
-  /** Since when it has that role, in everybody's time. */
+  /** When it took that role, on the shared clock. */
   roleSinceMs = 0;
   /** The epoch of the present role. */
   epoch = 0;
-  /** The members by what it has in force. */
+  /** The members of its active configuration. */
   members: QuorumConfig | null;
   /**
    * The newest version that the member reported as active; -1 after an operator has replaced its
@@ -111,27 +112,26 @@ export class EnsembleMember {
   lives = 0;
   /**
    * Where its history ends: a transaction, or the beginning of an epoch when it was sent a snapshot
-   * that stood there. Not the beginning of an epoch that it leads itself.
+   * taken there. Not the beginning of an epoch that it leads itself.
    */
   historyZxid = 0;
-  /** Its disk lost what it had acknowledged, and it has not taken its state from a leader since. */
+  /** Its disk lost acknowledged data, and it has not taken its state from a leader since. */
   isDamaged = false;
   /** Files on its disk were damaged. Old ones may still be there once it serves again. */
   hasDamagedFiles = false;
   /** It has joined with an empty disk, and has not taken its state from a leader yet. */
   isEmpty = false;
   /**
-   * Digests that did not agree while it read a disk that was damaged; what it read is not what it
-   * serves.
+   * Digest mismatches during recovery from a damaged disk. The member does not serve that state.
    */
   mismatchesOnDamagedDisk = 0;
-  /** It reads what is on its disk. */
+  /** Whether it is recovering from its disk. */
   isStarting = false;
-  /** Which orders to the disk fail, and how. */
-  diskFault: (order: DiskOrder) => string | null = () => null;
+  /** Decides which disk operations fail, and how. */
+  diskFault: (operation: DiskOperation) => string | null = () => null;
   /**
-   * How much longer each order to the disk takes than usual, ms; to that of the logs alone when
-   * only they get slow.
+   * Additional latency of each disk operation, ms. Applies only to logs if only their disk gets
+   * slow.
    */
   diskDelayMs = 0;
   clockOptions: ProcessClockOptions = {};
@@ -144,14 +144,14 @@ export class EnsembleMember {
   readonly #events: EnsembleMemberEvents;
   readonly #random: SeededRandom;
   readonly #diskOptions: MemberDiskOptions;
-  #stillUntilMs = 0;
+  #pausedUntilMs = 0;
   /** Pauses of this life, the newest last. */
   #pauses: { readonly untilMs: number; readonly ms: number }[] = [];
   #process: ProcessClock | null = null;
   #peers: SimulatedPeerNetwork | null = null;
   #clients: ClientPort | null = null;
   #replica: Replica | null = null;
-  /** Orders to disk or network until it dies; 0 is never. */
+  /** Disk or network operations until it crashes; 0 for never. */
   #operationsUntilCrash = 0;
   #crashKind: EndOfLife = 'power';
 
@@ -184,17 +184,17 @@ export class EnsembleMember {
     }
   }
 
-  /** Whether it votes; a server that is alone does. */
+  /** Whether it votes; a standalone server does. */
   get isVoter(): boolean {
     return this.members === null || this.members.members.get(this.id)?.type === 'participant';
   }
 
-  /** Where its snapshots and epochs lie. */
+  /** The directory of its snapshots and epochs. */
   get snapshotDirectory(): string {
     return `${this.config.dataDir}/version-2`;
   }
 
-  /** Where its logs lie. */
+  /** The directory of its transaction logs. */
   get logDirectory(): string {
     return `${this.config.dataLogDir}/version-2`;
   }
@@ -208,7 +208,7 @@ export class EnsembleMember {
     return this.#replica;
   }
 
-  /** Where it awaits clients. */
+  /** Where it listens for clients. */
   get clientPort(): number {
     return this.members?.members.get(this.id)?.client?.port ?? clientPort;
   }
@@ -218,8 +218,8 @@ export class EnsembleMember {
     return this.#replica !== null && (this.config.ensemble === null || this.role !== 'looking');
   }
 
-  get isStandingStill(): boolean {
-    return this.#process?.isStandingStill ?? false;
+  get isPaused(): boolean {
+    return this.#process?.isPaused ?? false;
   }
 
   /** The last zxid in its tree; 0 while it is down. */
@@ -227,7 +227,7 @@ export class EnsembleMember {
     return this.#replica?.state.lastProcessedZxid ?? 0;
   }
 
-  /** Starts a process on what is on the disk. False: it cannot start, and ends in a moment. */
+  /** Starts a process from the disk. Returns false if it cannot start; it then exits shortly. */
   start(): boolean {
     assert(this.#replica === null, 'a member that is up is not started');
     this.lives += 1;
@@ -258,21 +258,21 @@ export class EnsembleMember {
     this.mismatchesOnDamagedDisk = this.isDamaged ? replica.applier.digestMismatches : 0;
     peers.onTurnEnd = () => {
       replica.onTurnEnd();
-      this.look();
+      this.recordZxid();
     };
     network.open(replica, () => this.isServing);
     network.listen({ host: this.host, port: this.clientPort });
-    this.look();
+    this.recordZxid();
     return true;
   }
 
-  /** To be called after everything that happens to it: notes where its tree stands. */
-  look(): void {
+  /** Records the zxid of its tree. Call it after every event of the member. */
+  recordZxid(): void {
     const zxid = this.lastProcessedZxid;
     if (this.role !== 'leading' || zxid % 2 ** 32 !== 0) this.historyZxid = zxid;
   }
 
-  /** It is gone, with all but what its disk holds. */
+  /** Crashes the member. Only its disk state remains. */
   crash(how: EndOfLife): void {
     this.#process?.stop();
     this.#peers?.crash();
@@ -283,37 +283,35 @@ export class EnsembleMember {
       how === 'power' ? this.disk.crash(this.#random) : this.disk.endProcess(this.#diskOptions);
   }
 
-  /** It will die at the `orders`-th order from now on that it gives to its disk or the network. */
-  crashAfter(orders: number, how: EndOfLife): void {
-    this.#operationsUntilCrash = orders;
+  /** Schedules a crash at the given number of disk or network operations from now. */
+  crashAfter(operations: number, how: EndOfLife): void {
+    this.#operationsUntilCrash = operations;
     this.#crashKind = how;
   }
 
-  /** It stands still for a while, as under SIGSTOP. */
-  standStill(ms: number): void {
-    this.#process?.standStill(ms);
+  /** Pauses the process, like SIGSTOP. */
+  pause(ms: number): void {
+    this.#process?.pause(ms);
     const untilMs = this.#shared.monotonicMs() + ms;
-    this.#stillUntilMs = Math.max(this.#stillUntilMs, untilMs);
+    this.#pausedUntilMs = Math.max(this.#pausedUntilMs, untilMs);
     this.#pauses.push({ untilMs, ms });
   }
 
-  /** It goes on before its time. */
+  /** It continues before its time. */
   resume(): void {
     this.#process?.resume();
   }
 
-  /**
-   * How long it has stood still since, ms; at least what it was, not more than all pauses together.
-   */
-  stoodStillMs(sinceMs: number): number {
+  /** An upper bound of the time paused since then, ms; at most the sum of all pauses. */
+  timePausedMs(sinceMs: number): number {
     let sum = 0;
     for (const { untilMs, ms } of this.#pauses) if (untilMs >= sinceMs) sum += ms;
     return sum;
   }
 
-  /** Whether it has stood still at any time since. */
-  stoodStillSince(ms: number): boolean {
-    return this.#stillUntilMs >= ms;
+  /** Whether it was paused at any time since then. */
+  wasPausedSince(ms: number): boolean {
+    return this.#pausedUntilMs >= ms;
   }
 
   /** Its wall clock jumps. */
@@ -327,17 +325,17 @@ export class EnsembleMember {
     return this.#process?.wallMs() ?? 0;
   }
 
-  /** Its disk is replaced by an empty one. */
+  /** Replaces its disk with an empty one. */
   wipe(): void {
-    assert(this.#replica === null, 'only what is down is wiped');
+    assert(this.#replica === null, 'a member is down when its disk is wiped');
     const disk = new SimulatedDisk(this.#shared, this.#diskOptions);
-    // Its configuration does not lie where its data does.
+    // The configuration is stored separately from the data.
     this.files.move(this.disk, disk);
     this.disk = disk;
     this.hasDamagedFiles = false;
   }
 
-  /** Stops in good order; `done` is called when it is down. */
+  /** Stops gracefully; `done` is called when it is down. */
   stop(done: () => void): void {
     const replica = this.#replica;
     if (replica === null) return done();
@@ -357,7 +355,7 @@ export class EnsembleMember {
         onRecovered: (report) => {
           this.#note(`recovered at ${formatZxid(Math.max(0, report.lastZxid))}`);
         },
-        onLogFailed: (error) => this.#end(`its log failed: ${error.message}`, false),
+        onLogFailed: (error) => this.#exit(`its log failed: ${error.message}`, false),
         onSlowSync: () => {},
         onSnapshotWritten: (snapshot) => {
           this.#note(`snapshot ${formatZxid(snapshot.zxid)}`);
@@ -374,7 +372,7 @@ export class EnsembleMember {
             this.role = role;
             this.roleSinceMs = this.#shared.monotonicMs();
             this.epoch = detail.epoch;
-            this.look();
+            this.recordZxid();
             this.#events.onRole(this, role, detail);
             if (detail.reason !== null && role === 'looking') {
               this.#events.onLinkLost?.(this, describeReason(detail.reason));
@@ -387,7 +385,7 @@ export class EnsembleMember {
           },
           onListenFailed: (failure) => this.#note(describeReason(failure)),
           onEnsembleFailed: (exitCode, failure) => {
-            this.#end(`exit ${exitCode}: ${describeReason(failure)}`, false);
+            this.#exit(`exit ${exitCode}: ${describeReason(failure)}`, false);
           },
           onMembersChanged: (text, version) => this.#membersChanged(text, version),
         },
@@ -419,11 +417,11 @@ export class EnsembleMember {
     this.#events.onMembersChanged?.(this, text);
     if (this.config.ensemble?.dynamicFile !== null) this.files.point(this.disk, version);
     this.toldVersion = version;
-    // As the server around the engine does: those who are connected stay.
+    // As in the real server, existing connections stay open.
     this.#clients?.listen({ host: this.host, port: this.clientPort });
   }
 
-  /** Listens to every transaction that reaches the tree, from wherever it comes. */
+  /** Observes every transaction applied to the tree, from any source. */
   #tap(replica: Replica): void {
     const { applier, state } = replica;
     const apply = applier.apply.bind(applier);
@@ -431,20 +429,20 @@ export class EnsembleMember {
       const before = state.lastProcessedZxid;
       const error = apply(bytes, start, end, reply, known ?? null);
       this.#events.onApplied(this, bytes, start, end, before);
-      this.look();
+      this.recordZxid();
       return error;
     };
   }
 
-  /** Counts its orders to disk and network, for the faults. */
+  /** Counts disk and network operations for fault injection. */
   #interceptOperations(process: ProcessClock, peers: SimulatedPeerNetwork): void {
     peers.beforeSend = () => this.#countDownToCrash();
     this.disk.process = process;
     this.disk.delayMs = (path) => this.#delayMs(path);
-    this.disk.onWait = (ms) => this.standStill(ms);
-    this.disk.fault = (order) => {
+    this.disk.onWait = (ms) => this.pause(ms);
+    this.disk.fault = (operation) => {
       this.#countDownToCrash();
-      return this.diskFault(order);
+      return this.diskFault(operation);
     };
   }
 
@@ -465,10 +463,10 @@ export class EnsembleMember {
   #failedToStart(error: unknown): void {
     if (error instanceof ProcessDied) throw error;
     if (!(error instanceof StorageError) && !(error instanceof DiskError)) throw error;
-    this.#end(`cannot start: ${error.message}`, error instanceof StorageError);
+    this.#exit(`cannot start: ${error.message}`, error instanceof StorageError);
   }
 
-  #end(why: string, isDataLost: boolean): void {
+  #exit(why: string, isDataLost: boolean): void {
     const replica = this.#replica;
     this.#shared.after(0, () => {
       if (this.#replica !== replica || replica === null) return;
@@ -484,11 +482,11 @@ export class EnsembleMember {
 /** Notices that say that a link was closed. */
 const linkLosses = new Set(['learner lost', 'learner refused', 'refused stream']);
 
-/** Where members await clients, learners and elections. */
+/** The ports for clients, learners and elections. */
 export const clientPort = 2181;
-/** A reconfiguration may give a member one of so many ports for clients, from the usual one on. */
+/** The number of client ports that a reconfiguration chooses from, starting at the usual one. */
 export const clientPortCount = 4;
 export const quorumPort = 2888;
 export const electionPort = 3888;
-/** Where followers await observers, when they do. */
+/** The port on which followers accept observers, if enabled. */
 export const observerMasterPort = 2191;

@@ -16,22 +16,22 @@ import { clientPort, electionPort, observerMasterPort, quorumPort } from './ense
 
 /** The settings that are drawn from a seed before the simulation starts. */
 export interface EnsembleSettings extends DrawnRoles, DrawnStorage, DrawnLimits {
-  /** Members that vote; 1 is a server that is alone. */
+  /** Members that vote; 1 is a standalone server. */
   readonly voters: number;
-  /** Members that may be added later; 0 where the members stay who they are. */
+  /** Members that may be added later; 0 for a fixed membership. */
   readonly spares: number;
   /** The id of the first member; the others follow. */
   readonly firstId: number;
   readonly clients: number;
   readonly tickTimeMs: number;
-  /** How long bytes are under way, from and to, ms. */
+  /** Minimum and maximum latency, ms. */
   readonly latencyMs: readonly [number, number];
   readonly systemBytesMax: number;
   readonly diskLatencyMs: number;
   readonly snapCount: number;
   readonly commitLogCount: number;
   readonly snapshotSizeFactor: number;
-  /** Whether members with even ids send snapshots where the others send what is in their logs. */
+  /** Whether members with even ids send snapshots where the others send logged transactions. */
   readonly evenSendSnapshots: boolean;
   readonly preAllocSizeKb: number;
   /** Transactions after which a leader begins a new epoch. */
@@ -40,25 +40,22 @@ export interface EnsembleSettings extends DrawnRoles, DrawnStorage, DrawnLimits 
   readonly closeSessionTxnEnabled: boolean;
   /** How often leaders look for unused containers and TTL znodes, ms. */
   readonly containerCheckMs: number;
-  /** How long a container may wait for its first child, ms; 0 for ever. */
+  /** How long a container may wait for its first child, ms; 0 for no limit. */
   readonly maxNeverUsedMs: number;
-  /** How long anything may break, ms. */
+  /** Duration of the period with faults, ms. */
   readonly stormMs: number;
   /** The longest pause between two faults, ms. */
   readonly faultGapMs: number;
-  /** The longest pause of a client between two things it does, ms. */
+  /** The longest pause of a client between two actions, ms. */
   readonly thinkMs: number;
 }
 
-/**
- * Draws how the members of an ensemble change, if they do; apart from the rest, which stays as it
- * was without.
- */
+/** Draws the reconfiguration settings separately, so that they do not affect the other draws. */
 export function drawSpares(random: SeededRandom, voters: number): number {
   return voters >= 3 && random.percent(35) ? 1 + random.below(3) : 0;
 }
 
-/** Draws what an ensemble is like. */
+/** Draws the settings of an ensemble. */
 export function drawSettings(
   random: SeededRandom,
 ): Omit<EnsembleSettings, keyof DrawnStorage | keyof DrawnLimits> {
@@ -70,8 +67,8 @@ export function drawSettings(
     firstId: random.percent(90) ? 1 : 250 - voters,
     clients: 3 + random.below(5),
     tickTimeMs: isQuick ? 500 : 2000,
-    // A client has its session timeout over the number of servers for each attempt: ten of these
-    // must fit in.
+    // Each connection attempt gets the session timeout divided by the number of servers. Ten
+    // latencies must fit in that.
     latencyMs: [random.below(3), 3 + random.below(isQuick ? 8 : 40)],
     systemBytesMax: random.percent(35) ? 500 : 100_000,
     // A sync takes ten times as long.
@@ -153,7 +150,7 @@ export function memberConfig(settings: EnsembleSettings, id: number): ReplicaCon
   };
 }
 
-/** Where a member's data lies: no two have the same, so that an error says whose it is. */
+/** A member's data directory. It is unique, so that an error identifies the member. */
 export function dataDirOf(id: number): string {
   return `/data-${id}`;
 }

@@ -45,13 +45,13 @@ export abstract class MemberWorld {
   /** Crashes a member. */
   crash(member: EnsembleMember, how: EndOfLife): void {
     if (!member.isUp) return;
-    this.logEvent(`${member.id} ends by ${how}`);
+    this.logEvent(`${member.id} crashes by ${how}`);
     member.crash(how);
     this.onDown(member);
   }
 
   /** Runs an action during which a member may crash. Only that member is affected. */
-  survive(action: () => void): void {
+  catchCrash(action: () => void): void {
     try {
       action();
     } catch (error) {

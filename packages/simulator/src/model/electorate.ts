@@ -1,6 +1,6 @@
 import type { ModelMembers } from './model-members.ts';
 
-/** Those who vote by one configuration, and which of them are enough to decide. */
+/** The voters of one configuration, and their quorums. */
 export class Electorate {
   /** Their ids. */
   readonly ids: ReadonlySet<number>;
@@ -23,8 +23,8 @@ export class Electorate {
   }
 
   /**
-   * Whether some are a quorum: more than half of the weight of more than half of the groups that
-   * have any.
+   * Whether these are a quorum: more than half of the weight of more than half of the groups with
+   * any weight.
    */
   isQuorum(ids: Iterable<number>): boolean {
     const won = new Map<number, number>();
@@ -37,10 +37,7 @@ export class Electorate {
     return agreeing * 2 > this.#weights.size;
   }
 
-  /**
-   * Whether all that was acknowledged is somewhere, and can be decided on, without the data of
-   * these.
-   */
+  /** Whether all acknowledged data and a quorum remain without the data of these members. */
   canMiss(ids: Iterable<number>): boolean {
     const missing = new Set(ids);
     return this.isQuorum([...this.ids].filter((id) => !missing.has(id)));

@@ -1,7 +1,6 @@
 /**
- * The members of an ensemble as anybody would write them down: what stands behind `server.N=`, by
- * id. Every line names its role and the port for clients, as in
- * `host4:2888:3888:participant;0.0.0.0:2181`.
+ * The members of an ensemble in the simplest form: the value of `server.N=`, by id. Every line
+ * names its role and the port for clients, as in `host4:2888:3888:participant;0.0.0.0:2181`.
  */
 export interface ModelMembers {
   readonly version: number;
@@ -32,9 +31,7 @@ export function readMembers(text: string): ModelMembers {
   return { version, lines, groups: groups.length === 0 ? null : new Map(groups) };
 }
 
-/**
- * The text, with the members in the order of their ids: that of the servers is their own matter.
- */
+/** Formats the members in id order. Servers may use another order. */
 export function formatMembers(members: ModelMembers): string {
   return [...linesOf(members), `version=${members.version.toString(16)}`].join('\n');
 }
@@ -53,7 +50,7 @@ export function linesOf({ lines, groups }: ModelMembers): readonly string[] {
   ];
 }
 
-/** Whether two texts name the same members and version, in whatever order. */
+/** Whether two texts name the same members and version, in any order. */
 export function isSameMembersText(a: string, b: string): boolean {
   return a === b || formatMembers(readMembers(a)) === formatMembers(readMembers(b));
 }

@@ -10,15 +10,13 @@ import {
   statOf,
 } from './model-tree.ts';
 
-/** A request to change who the members are. */
+/** A reconfiguration request. */
 export type ModelReconfig = ModelWrite & { readonly kind: 'reconfig' };
 
-/** Where the members stand in the tree. */
+/** The path of the configuration znode. */
 export const configPath = '/zookeeper/config';
 
-/**
- * The members that a request makes of those before, with the version of those before; or its error.
- */
+/** Returns the members after a request, still with the old version, or the request's error. */
 export function changedMembers(
   before: ModelMembers,
   request: ModelReconfig,
@@ -30,8 +28,8 @@ export function changedMembers(
   const after = { ...next, version: before.version };
   const voters = new Electorate(after).ids.size;
   const observers = after.lines.size - voters;
-  // A whole configuration that would be no ensemble surprises Java; a difference that leaves too
-  // little is refused.
+  // An invalid full configuration causes an unexpected error in Java. An incremental change that
+  // leaves too few members is refused.
   if (newMembers !== null && observers > 0 && voters < 2) return ErrorCode.marshallingError;
   return voters < 2 ? ErrorCode.badArguments : after;
 }
@@ -107,7 +105,7 @@ function isLine(line: string): boolean {
   return /^[a-z0-9.]+:\d+:\d+:(participant|observer);0\.0\.0\.0:\d+$/.test(line);
 }
 
-/** Where a member awaits learners, and where votes. */
+/** A member's quorum and election addresses. */
 function addressesOf(line: string): string[] {
   const [host, quorumPort, electionPort] = line.split(':');
   return [`${host}:${quorumPort}`, `${host}:${electionPort}`];

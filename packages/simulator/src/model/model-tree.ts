@@ -1,8 +1,8 @@
 import { type Acl, CreateFlag, ErrorCode, OpCode } from '@meerkat/protocol';
 
 /**
- * ZooKeeper's data as anybody would write it down: a map of paths to records that never change,
- * copied with every transaction. Slow and obvious, to be compared with the engine.
+ * ZooKeeper's data in the simplest form: a map of paths to immutable records, copied with every
+ * transaction. Slow and obvious, to be compared with the engine.
  */
 export interface ModelNode {
   readonly data: string | null;
@@ -19,7 +19,7 @@ export interface ModelNode {
   /** The session of an ephemeral, '' for others. */
   readonly owner: string;
   readonly isContainer: boolean;
-  /** How long it stays without a change once it has no children, ms; 0 for ever. */
+  /** How long it stays without a change once it has no children, ms; 0 for no limit. */
   readonly ttlMs: number;
 }
 
@@ -35,7 +35,7 @@ export type ModelWrite =
       readonly data: string | null;
       readonly acl: readonly Acl[];
       readonly flags: number;
-      /** Of a createTTL; `defaultTtlMs` unless given. */
+      /** Of a createTTL; `defaultTtlMs` by default. */
       readonly ttlMs?: number;
     }
   | { readonly kind: 'delete'; readonly path: string; readonly version: number }
@@ -59,9 +59,9 @@ export type ModelWrite =
       readonly joining: string | null;
       /** `4,5` */
       readonly leaving: string | null;
-      /** All members, in place of a difference. */
+      /** The full membership, for a non-incremental change. */
       readonly newMembers: string | null;
-      /** The version that it is meant for; -1 is any. */
+      /** The expected version; -1 for any. */
       readonly fromConfig: number;
     }
   | { readonly kind: 'closeSession' };
@@ -77,9 +77,9 @@ export interface ModelChange {
 /** The client of a write, and the time. */
 export interface ModelCaller {
   readonly session: string;
-  /** The digest id that it has proved, '' for none. */
+  /** Its authenticated digest id; '' for none. */
   readonly digestId: string;
-  /** More of them, in the order in which they were proved; none unless given. */
+  /** Further ids, in order of authentication; none by default. */
   readonly otherIds?: readonly string[];
 }
 
@@ -92,7 +92,7 @@ export interface ModelOutcome {
   readonly changes: readonly ModelChange[];
 }
 
-/** How long a TTL znode stays that says nothing about it, ms. */
+/** The TTL of a request that specifies none, ms. */
 export const defaultTtlMs = 1_000_000;
 const open: readonly Acl[] = [{ perms: 31, id: { scheme: 'world', id: 'anyone' } }];
 const readable: readonly Acl[] = [{ perms: 1, id: { scheme: 'world', id: 'anyone' } }];
@@ -152,7 +152,7 @@ export function applyWrite(
     case 'multi':
       return applyMulti(tree, write.parts, caller, zxid, timeMs);
     case 'reconfig':
-      // A server that is alone has no members to change; for an ensemble there is `applyReconfig`.
+      // A standalone server has no members to change; for an ensemble there is `applyReconfig`.
       return refuse(ErrorCode.unimplemented);
     case 'closeSession': {
       let after = tree;
@@ -314,10 +314,10 @@ function resultTypeOf(part: ModelWrite): number {
 /**
  * Deletes a container or TTL znode, as a leader does by itself at `timeMs`.
  *
- * @param maxNeverUsedMs how long a container may wait for its first child; 0 for ever
+ * @param maxNeverUsedMs how long a container may wait for its first child; 0 for no limit
  * @returns null when it may not do so
  */
-export function deleteUseless(
+export function deleteUnused(
   tree: ModelTree,
   path: string,
   zxid: number,

@@ -1,15 +1,11 @@
 import { type ModelCaller, type ModelChange, may } from './model-tree.ts';
 
-/**
- * How a path is watched: once for data or children, or for good, with or without all that is below.
- */
+/** The kind of a watch: one-shot for data or children, persistent, or persistent and recursive. */
 export type ModelWatchKind = 'data' | 'child' | 'persistent' | 'recursive';
 
-/** The watches of one connection, and what they fire. */
+/** The watches of one connection and their events. */
 export class ModelWatches {
-  /**
-   * Events that were not told because the caller may not read; the watches are spent all the same.
-   */
+  /** Events suppressed for lack of read permission. They still consume their watches. */
   withheld = 0;
   readonly #watches = new Set<string>();
 
@@ -45,23 +41,23 @@ export class ModelWatches {
     const { kind, path, acl, parentAcl } = change;
     const parent = path.slice(0, path.lastIndexOf('/')) || '/';
     const events: string[] = [];
-    const tell = (isWatched: boolean, of: typeof acl, event: string): void => {
+    const emit = (isWatched: boolean, of: typeof acl, event: string): void => {
       if (!isWatched) return;
       if (may(of, 1, caller)) events.push(event);
       else this.withheld += 1;
     };
     if (kind === 'data') {
-      tell(this.#takeData(path), acl, `3 ${path}`);
+      emit(this.#takeData(path), acl, `3 ${path}`);
       return events;
     }
     const data = this.#takeData(path);
     if (kind === 'create') {
-      tell(data, acl, `1 ${path}`);
+      emit(data, acl, `1 ${path}`);
     } else {
       const child = this.#takeChild(path);
-      tell(data || child, acl, `2 ${path}`);
+      emit(data || child, acl, `2 ${path}`);
     }
-    tell(this.#takeChild(parent), parentAcl, `4 ${parent}`);
+    emit(this.#takeChild(parent), parentAcl, `4 ${parent}`);
     return events;
   }
 

@@ -19,7 +19,7 @@ import type { Reply } from '../standalone/scripted-client.ts';
 
 /**
  * Requests as `ScriptedClient.send` and `call` take them, and as parts of a multi: the operation's
- * code and what writes its record.
+ * code and a function that writes its record.
  */
 export type Operation = readonly [type: number, write: (writer: JuteWriter) => void];
 
@@ -28,7 +28,7 @@ export interface CreateOptions {
   readonly data?: string | Uint8Array | null;
   readonly acl?: readonly Acl[] | null;
   readonly flags?: number;
-  /** create unless given: create2, createContainer, createTTL. */
+  /** create by default: create2, createContainer, createTTL. */
   readonly type?: number;
   readonly ttlMs?: number;
 }
@@ -223,7 +223,7 @@ export function readAcls(body: JuteReader): Acl[] {
   return Array.from({ length: count }, () => readAcl(body));
 }
 
-/** A change of the members; `fromConfig` is the version that it is meant for. */
+/** A reconfiguration; `fromConfig` is the expected version. */
 export function reconfig(request: {
   readonly joining: string | null;
   readonly leaving: string | null;

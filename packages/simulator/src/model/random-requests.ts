@@ -4,7 +4,7 @@ import type { ModelRead } from './model-reads.ts';
 import { defaultTtlMs, type ModelWrite } from './model-tree.ts';
 import * as operations from './operations.ts';
 
-/** A request drawn at random; few paths, so that they meet. */
+/** Draws a request. Uses few paths, so that requests conflict. */
 export function drawRequest(random: SeededRandom, lastZxid: number): ModelRead | ModelWrite {
   if (random.percent(45)) return drawRead(random, lastZxid);
   if (random.percent(12)) {
@@ -172,9 +172,9 @@ function pick<T>(random: SeededRandom, from: readonly T[]): T {
   return from[random.below(from.length)] as T;
 }
 
-/** The credentials of clients that prove who they are. */
+/** The credentials of clients that authenticate. */
 export const credentials = 'user:secret';
-/** The id that goes with them. */
+/** The identity of these credentials. */
 export const digestId = 'user:5w9W4eL3797Y4Wq8AcKUPPk8ha4=';
 
 const plainPaths = [

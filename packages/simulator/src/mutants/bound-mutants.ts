@@ -7,7 +7,7 @@ import type { Mutant } from './mutant.ts';
 export const boundMutants: readonly Mutant[] = [
   {
     name: 'ring-loses-its-newest',
-    fault: 'a ring of transactions that grows forgets who asked for the newest one',
+    fault: 'a growing ring of transactions loses the origin of the newest one',
     package: 'engine',
     file: 'requests/writes/pending-transactions.js',
     find: 'for (let i = this.#head; i < this.#tail; i++) {',

@@ -1,13 +1,13 @@
 import type { Mutant } from './mutant.ts';
 
 /**
- * Deliberate faults by which something never ends, is never answered, or is lost while nothing
- * breaks.
+ * Deliberate faults by which something never ends, is never answered, or is lost in a healthy
+ * ensemble.
  */
 export const deadlineMutants: readonly Mutant[] = [
   {
     name: 'sessions-of-learners-stay',
-    fault: 'a leader ends only the sessions whose clients it had itself',
+    fault: 'a leader expires only the sessions of its own clients',
     package: 'engine',
     file: 'sessions/session-expirer.js',
     find: 'this.#expire(session);',
@@ -40,7 +40,7 @@ export const deadlineMutants: readonly Mutant[] = [
   },
   {
     name: 'learners-let-go',
-    fault: 'a leader lets go of learners that were heard in time',
+    fault: 'a leader disconnects learners that responded in time',
     package: 'engine',
     file: 'replication/learner-master/learner-deadlines.js',
     find: 'this.extend(link);',
@@ -48,7 +48,7 @@ export const deadlineMutants: readonly Mutant[] = [
   },
   {
     name: 'moved-client-costs-the-link',
-    fault: 'a leader lets go of a learner that asks whether a session lives',
+    fault: 'a leader disconnects a learner that revalidates a session',
     package: 'engine',
     file: 'replication/learner-master/learner-handler.js',
     find: "if (reader.remaining < touchBytes)\n                    return this.#refuse(packet, 'a whole REVALIDATE');",

@@ -1,8 +1,8 @@
 import type { Mutant } from './mutant.ts';
 
 /**
- * Faults after which something goes on for ever that has to end, or ends without a reason:
- * sessions, useless znodes, requests that wait, and the links between members.
+ * Faults that make sessions, unused znodes, waiting requests or links between members last forever,
+ * or end without a reason.
  */
 export const endlessMutants: readonly Mutant[] = [
   {
@@ -15,7 +15,7 @@ export const endlessMutants: readonly Mutant[] = [
   },
   {
     name: 'touched-for-longer',
-    fault: 'a session that a learner has heard lives for ten times its timeout',
+    fault: 'a session that a learner has touched lives for ten times its timeout',
     package: 'engine',
     file: 'replication/leader/learner-requests.js',
     find: 'timeoutMs <= 0)\n            return;\n        state.sessions.expiry.touch(session, clock.monotonicMs(), this.#negotiatedTimeoutMs(timeoutMs));',
@@ -32,7 +32,7 @@ export const endlessMutants: readonly Mutant[] = [
   },
   {
     name: 'first-useless-stays',
-    fault: 'each check leaves out the first useless znode',
+    fault: 'each check skips the first unused znode',
     package: 'engine',
     file: 'requests/leader-duties.js',
     find: 'this.#uselessContainers.splice(0, containersPerBeat)',
@@ -40,7 +40,7 @@ export const endlessMutants: readonly Mutant[] = [
   },
   {
     name: 'ttl-never-over',
-    fault: 'TTL znodes stay whatever their time is',
+    fault: 'TTL znodes outlive their TTL',
     package: 'engine',
     file: 'tree/expiring-znodes.js',
     find: 'if (ttlMs !== 0 && nowMs - znodes.mtime(node) > ttlMs)',
@@ -48,7 +48,7 @@ export const endlessMutants: readonly Mutant[] = [
   },
   {
     name: 'paused-clients-stay-paused',
-    fault: 'a client whose requests had to wait for room is never read from again',
+    fault: 'the server never resumes reading from a throttled client',
     package: 'engine',
     file: 'connections/backpressure.js',
     find: 'this.#network.setReading(connection.id, true);',
@@ -56,7 +56,7 @@ export const endlessMutants: readonly Mutant[] = [
   },
   {
     name: 'follower-bytes-never-fall',
-    fault: 'what a follower has forwarded counts as pending for ever',
+    fault: 'requests that a follower has forwarded count as pending forever',
     package: 'engine',
     file: 'replication/learner/forwarded-writes.js',
     find: 'this.pendingBytes -= this.#sizes[this.#sizesHead++] ?? 0;',
@@ -64,7 +64,7 @@ export const endlessMutants: readonly Mutant[] = [
   },
   {
     name: 'searching-learner-is-late',
-    fault: 'a leader drops a learner while it looks for the place of that learner in its logs',
+    fault: 'a leader drops a learner while it searches its logs for that learner',
     package: 'engine',
     file: 'replication/learner-master/learner-master.js',
     find: 'learner.isPaused || this.#sync.isSearching(learner)',
@@ -80,7 +80,7 @@ export const endlessMutants: readonly Mutant[] = [
   },
   {
     name: 'committed-counts-as-outstanding',
-    fault: 'a learner counts what is committed as well, and leaves a leader that proposes much',
+    fault: 'a learner counts committed bytes as pending, and leaves a busy leader',
     package: 'engine',
     file: 'replication/state/recent-transactions.js',
     find: 'return this.#bytes - this.#committedBytes;',
@@ -88,7 +88,7 @@ export const endlessMutants: readonly Mutant[] = [
   },
   {
     name: 'heard-for-ever',
-    fault: 'a learner says with every ping that it has heard a client that it heard once',
+    fault: 'a learner reports a session as active in every ping after one packet',
     package: 'engine',
     file: 'connections/touched-sessions.js',
     find: 'if (!session.wasTouched)\n                continue;\n            session.wasTouched = false;',

@@ -21,7 +21,7 @@ export const historyMutants: readonly Mutant[] = [
   },
   {
     name: 'digests-not-compared',
-    fault: 'a learner whose zxids fit is brought on whatever its tree is',
+    fault: 'a learner with matching zxids is accepted regardless of its digest',
     package: 'engine',
     file: 'replication/wire/tree-digest.js',
     find: 'return a !== null && b !== null && (a.hi !== b.hi || a.lo !== b.lo);',

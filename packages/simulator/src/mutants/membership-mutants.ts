@@ -4,7 +4,7 @@ import type { Mutant } from './mutant.ts';
 export const membershipMutants: readonly Mutant[] = [
   {
     name: 'reconfig-counts-old-quorum-only',
-    fault: 'a reconfiguration is committed by a quorum of those before alone',
+    fault: 'a reconfiguration is committed by a quorum of the old voters alone',
     package: 'engine',
     file: 'replication/leader/commit-rule.js',
     find: 'const both = asZxid(newestOf(acked, view));',
@@ -12,7 +12,7 @@ export const membershipMutants: readonly Mutant[] = [
   },
   {
     name: 'reconfig-counts-new-quorum-only',
-    fault: 'a reconfiguration is committed by a quorum of those after alone',
+    fault: 'a reconfiguration is committed by a quorum of the new voters alone',
     package: 'engine',
     file: 'replication/leader/commit-rule.js',
     find: 'const both = asZxid(newestOf(acked, view));',
@@ -29,7 +29,7 @@ export const membershipMutants: readonly Mutant[] = [
   },
   {
     name: 'new-config-served-before-commit',
-    fault: 'a learner that comes while a change is under way serves by it',
+    fault: 'a learner that joins during a reconfiguration serves with the proposed configuration',
     package: 'engine',
     file: 'replication/leader/leader.js',
     find: "this.#phase === 'broadcast' ? current : lastSeen",
@@ -37,7 +37,7 @@ export const membershipMutants: readonly Mutant[] = [
   },
   {
     name: 'removed-leader-stays',
-    fault: 'a leader that was removed goes on leading',
+    fault: 'a removed leader keeps leading',
     package: 'engine',
     file: 'replication/leader/leader-membership.js',
     find: 'return leader;',
@@ -45,7 +45,7 @@ export const membershipMutants: readonly Mutant[] = [
   },
   {
     name: 'reconfig-version-not-checked',
-    fault: 'a reconfiguration is taken whatever version it is meant for',
+    fault: 'a reconfiguration is accepted regardless of its expected version',
     package: 'engine',
     file: 'quorum/reconfigure.js',
     find: 'if (curConfigId !== -1 && curConfigId !== lastSeen.version)',
@@ -53,7 +53,7 @@ export const membershipMutants: readonly Mutant[] = [
   },
   {
     name: 'observers-make-the-quorum',
-    fault: 'observers that are to vote count as connected voters',
+    fault: 'observers that are being promoted count as connected voters',
     package: 'engine',
     file: 'replication/leader/leader-broadcast.js',
     find: "stage >= LearnerStage.synced && type === 'participant'",
@@ -61,7 +61,7 @@ export const membershipMutants: readonly Mutant[] = [
   },
   {
     name: 'members-forgotten',
-    fault: 'what was proposed is forgotten before the next start finds what is in force',
+    fault: 'the proposed configuration is deleted before a restart can find the active one',
     package: 'engine',
     file: 'replication/state/membership.js',
     find: 'if (config.version >= this.#lastSeen.version)\n            this.#lastSeen = config;',
@@ -70,7 +70,7 @@ export const membershipMutants: readonly Mutant[] = [
   },
   {
     name: 'moved-member-does-not-answer',
-    fault: 'a member whose election address changes forgets who leads',
+    fault: 'a member whose election address changes forgets the leader',
     package: 'engine',
     file: 'replication/member.js',
     find: 'this.#elector.continueFrom(former);',
@@ -78,7 +78,7 @@ export const membershipMutants: readonly Mutant[] = [
   },
   {
     name: 'dead-proposal-kept',
-    fault: 'what one member alone had proposed counts for it for ever',
+    fault: 'a member never discards a configuration that only it has proposed',
     package: 'engine',
     file: 'replication/learner/learner-membership.js',
     find: 'membership.discardProposed();',
@@ -86,7 +86,7 @@ export const membershipMutants: readonly Mutant[] = [
   },
   {
     name: 'second-reconfig-taken',
-    fault: 'a reconfiguration is taken while another one is under way',
+    fault: 'a reconfiguration is accepted while another one is in progress',
     package: 'engine',
     file: 'replication/leader/leader-membership.js',
     find: 'if (membership.isChanging)',

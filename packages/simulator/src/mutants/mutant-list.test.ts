@@ -4,12 +4,12 @@ import { documentedFaults } from './documented-faults.ts';
 import { mutants } from './mutants.ts';
 import { MutationRun } from './mutation-run.ts';
 
-test('deliberate faults have names of their own, and are enough', () => {
+test('there are enough deliberate faults, and their names are unique', () => {
   assert.equal(new Set(mutants.map(({ name }) => name)).size, mutants.length);
   assert.ok(mutants.length >= 25);
 });
 
-test('every deliberate fault has its place in the compiled packages', () => {
+test('every deliberate fault applies to the compiled packages', () => {
   const run = new MutationRun();
   try {
     for (const mutant of mutants) {

@@ -2,33 +2,31 @@ import { availableParallelism } from 'node:os';
 import type { Mutant } from './mutant.ts';
 import { type MutantOutcome, MutationRun } from './mutation-run.ts';
 
-/** A deliberate fault, and how far to look for it. */
+/** A deliberate fault and the budget for detecting it. */
 export interface MutantTrial {
   readonly mutant: Mutant;
-  /** Seeds that may pass it by; 0: only the scripts are tried. */
+  /** Maximum number of seeds; 0 runs only the scripts. */
   readonly seedsMax: number;
   /** The file of the script that notices the fault; all scripts are tried by default. */
   readonly script?: string | null;
 }
 
-/** Which faults are tried, and how. */
+/** Options of a series of deliberate faults. */
 export interface MutantSeries {
   readonly trials: readonly MutantTrial[];
   /** The first seed; 1 by default. */
   readonly from?: number;
-  /**
-   * Processes, each with a copy of its own to do harm to; as many as there are cores by default.
-   */
+  /** Number of processes, each with its own copy of the packages; default: one per core. */
   readonly jobs?: number;
-  /** Called with what became of each, in the order in which they end. */
+  /** Called with each outcome, in order of completion. */
   readonly onOutcome?: (mutant: Mutant, outcome: MutantOutcome) => void;
 }
 
-/** Tries all of them. Returns what became of each, by name. */
+/** Runs all deliberate faults. Returns their outcomes by name. */
 export async function runMutants(series: MutantSeries): Promise<Map<string, MutantOutcome>> {
   const { trials, from = 1, jobs = availableParallelism() } = series;
   const outcomes = new Map<string, MutantOutcome>();
-  // Those that take longest begin, so that no core is left with one of them in the end.
+  // The slowest run first, so that all cores finish at about the same time.
   const waiting = trials.toSorted((a, b) => costOf(a) - costOf(b));
   const work = async (): Promise<void> => {
     const run = new MutationRun();

@@ -1,17 +1,14 @@
-/**
- * A deliberate fault: one place of what the compiler has made of a package, and what stands there
- * instead.
- */
+/** A deliberate fault: one text replacement in a compiled package. */
 export interface Mutant {
   readonly name: string;
-  /** Which promise it breaks, and how. */
+  /** Which guarantee it breaks, and how. */
   readonly fault: string;
   readonly package: 'engine' | 'client';
-  /** Below the package's `dist`. */
+  /** Relative to the package's `dist`. */
   readonly file: string;
-  /** Stands there exactly once. */
+  /** Must occur exactly once in the file. */
   readonly find: string;
   readonly replace: string;
-  /** The recipe whose simulation has to notice it; without one, that of ensembles. */
+  /** The recipe whose simulation must detect it; default: the ensemble simulation. */
   readonly recipe?: string;
 }

@@ -44,5 +44,5 @@ test(`the simulation notices ${wanted.length} deliberate faults about as soon as
   assert.deepEqual(missed, []);
 });
 
-/** A change of what seeds draw moves the seed that meets a fault. */
+/** A change to the random draws changes which seed detects a fault. */
 const seedsMore = 30;

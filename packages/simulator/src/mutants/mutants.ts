@@ -10,13 +10,13 @@ import { sessionMutants } from './session-mutants.ts';
 import { storageMutants } from './storage-mutants.ts';
 
 /**
- * Deliberate faults, each of which the simulation has to catch. They are done to a copy of the
- * compiled packages, so nothing of them is in what ships, not even a switch.
+ * Deliberate faults, each of which the simulation has to catch. They are applied to a copy of the
+ * compiled packages, so the shipped code has no trace of them, not even a switch.
  */
 export const mutants: readonly Mutant[] = [
   {
     name: 'ack-before-fsync',
-    fault: 'a follower acknowledges proposals that its log has not got yet',
+    fault: 'a follower acknowledges proposals before they are durable',
     package: 'engine',
     file: 'replication/learner/learner-broadcast.js',
     find: 'if (zxid > durable)\n                break;',
@@ -96,7 +96,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'truncated-suffix-kept',
-    fault: 'a learner that is ahead keeps what the leader does not have',
+    fault: 'a learner that is ahead keeps transactions that the leader does not have',
     package: 'engine',
     file: 'replication/learner-master/sync-plan.js',
     find: "return { kind: 'TRUNC', zxid: last, from: end, disk: false };",
@@ -104,7 +104,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'truncation-in-memory-only',
-    fault: 'TRUNC reads the database again without having cut the log',
+    fault: 'TRUNC reloads the database without truncating the log',
     package: 'engine',
     file: 'database/replica-storage.js',
     find: 'truncateLog(this.#ports.disk, snapshots, logs, zxid);',
@@ -112,7 +112,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'diff-one-short',
-    fault: 'a difference begins one transaction too late',
+    fault: 'a DIFF begins one transaction too late',
     package: 'engine',
     file: 'replication/learner-master/sync-plan.js',
     find: 'return diffFrom(next + 1, last);',
@@ -120,7 +120,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'snapshot-onto-old-tree',
-    fault: 'a snapshot from the leader is loaded onto what was there',
+    fault: 'a snapshot from the leader is loaded on top of the old state',
     package: 'engine',
     file: 'database/database.js',
     find: 'this.#state.tree.reset();\n        this.#state.sessions.clear();',
@@ -136,7 +136,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'stale-leader-serves',
-    fault: 'a leader that has lost its quorum goes on serving',
+    fault: 'a leader that has lost its quorum keeps serving',
     package: 'engine',
     file: 'replication/leader/leader.js',
     find: 'if (isWholeTick && !this.#hasQuorum())',
@@ -144,7 +144,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'stale-follower-serves',
-    fault: 'a follower that does not hear its leader goes on serving',
+    fault: 'a follower with a silent leader keeps serving',
     package: 'engine',
     file: 'replication/learner/learner.js',
     find: 'this.#silentHalfTicks > 2 * ticks',
@@ -160,8 +160,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'proposals-dropped',
-    fault:
-      'what was proposed and logged is not part of the history that a member stands for election with',
+    fault: 'logged proposals do not count in the vote of a member',
     package: 'engine',
     file: 'replication/settle-history.js',
     find: 'while (recent.outstandingCount > 0) {',
@@ -169,7 +168,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'replay-one-short',
-    fault: 'recovery leaves out the last transaction of a log that was closed well',
+    fault: 'recovery leaves out the last transaction of a log that was closed cleanly',
     package: 'engine',
     file: 'storage/log/log-replay.js',
     find: 'if (zxid <= this.lastZxid) {',
@@ -185,7 +184,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'multi-by-halves',
-    fault: 'a multi that fails leaves what came before its error',
+    fault: 'a failed multi keeps the operations before its error',
     package: 'engine',
     file: 'transactions/transaction-applier.js',
     find: 'failed = reader.readInt() === OpCode.error || failed;',
@@ -209,7 +208,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'learners-pings-unheard',
-    fault: 'the leader does not listen to whose clients its learners have heard',
+    fault: 'the leader ignores the active sessions that its learners report',
     package: 'engine',
     file: 'replication/leader/learner-requests.js',
     find: 'touch(sessionHi, sessionLo, timeoutMs) {',
@@ -217,7 +216,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'old-deadlines-count',
-    fault: 'a new leader does not give every session its whole time again',
+    fault: 'a new leader does not restart the session timeouts',
     package: 'engine',
     file: 'sessions/session-expirer.js',
     find: 'this.#sessions.expiry.touch(session, nowMs, session.timeoutMs);',
@@ -225,7 +224,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'useless-not-looked-at-again',
-    fault: 'containers and TTL znodes found useless are deleted whatever is on its way to them',
+    fault: 'unused containers and TTL znodes are deleted despite pending writes',
     package: 'engine',
     file: 'requests/writes/prepare-delete.js',
     find: 'if (!isUseless(record, context))',
@@ -233,7 +232,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'dead-session-revalidated',
-    fault: 'a session that has ended is let in again by a follower',
+    fault: 'a follower resumes a session that has ended',
     package: 'engine',
     file: 'replication/learner/forwarded-writes.js',
     find: 'isValid ? this.#sessions.track',
@@ -257,7 +256,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'watch-dropped-on-reconnect',
-    fault: 'a server does not set again the data watches of a client that comes back',
+    fault: 'a server does not restore the data watches of a reconnecting client',
     package: 'engine',
     file: 'requests/reads/watch-operations.js',
     find: 'writeNotification(events, event, bytes, start, end, -1);\n        else if (fits(start, end))\n            watches.addData(slot, bytes, start, end);',
@@ -265,7 +264,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'missed-events-not-made-up',
-    fault: 'a client that comes back is not told what it has missed',
+    fault: 'a reconnecting client does not receive the events that it missed',
     package: 'engine',
     file: 'requests/reads/watch-operations.js',
     find: 'if (exists)\n                writeNotification(events, EventType.nodeCreated, bytes, start, end, -1);\n            else if',
@@ -273,7 +272,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'parent-not-told',
-    fault: 'children watches do not hear of deletions',
+    fault: 'child watches do not fire on deletions',
     package: 'engine',
     file: 'watches/watch-table.js',
     find: 'this.#deliver(EventType.nodeDeleted, bytes, start, end, zxid, AclOf.node, sink);\n        this.#fireParent(bytes, start, end, zxid, sink);',

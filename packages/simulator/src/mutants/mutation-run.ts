@@ -24,8 +24,8 @@ export interface MutantOutcome {
 }
 
 /**
- * A copy of the compiled packages to do harm to. Owns a temporary folder; the packages themselves
- * are never touched.
+ * A temporary copy of the compiled packages, to which deliberate faults are applied. The originals
+ * are never changed.
  */
 export class MutationRun {
   readonly #folder: string;
@@ -40,7 +40,7 @@ export class MutationRun {
       const dist = join(packages, name, 'dist');
       cpSync(dist, join(target, 'dist'), { recursive: true, filter: isNeeded });
     }
-    // The scripts send what real clients sent.
+    // The scripts replay recordings of real clients.
     const captures = 'protocol/src/testdata';
     cpSync(join(packages, captures), this.#packageFolder(captures), { recursive: true });
   }
@@ -50,7 +50,7 @@ export class MutationRun {
    *
    * @param seedsMax 0: the scripts alone
    * @param script the file of the only script to run; all by default
-   * @throws Error when the place that it changes is not there, or more than once
+   * @throws Error when the text to replace does not occur exactly once
    */
   async run(
     mutant: Mutant,
@@ -78,7 +78,7 @@ export class MutationRun {
     }
   }
 
-  /** How often the place that a mutant changes is there. */
+  /** Counts the occurrences of the text that a mutant replaces. */
   placesOf(mutant: Mutant): number {
     return readFileSync(this.#pathOf(mutant), 'utf8').split(mutant.find).length - 1;
   }
@@ -146,7 +146,7 @@ export class MutationRun {
   }
 }
 
-/** Where the scripts are, those with every checker at work first. */
+/** The folders of the scripts, starting with those that run all checkers. */
 const scriptFolders: readonly string[] = ['regressions', 'cluster', 'requests'];
 
 /**
@@ -158,7 +158,7 @@ function isNeeded(path: string): boolean {
   return !path.endsWith('.test.js') || scriptFolders.includes(basename(dirname(path)));
 }
 
-/** Runs Node to its end. */
+/** Runs Node and waits for it to exit. */
 function runNode(args: readonly string[]): Promise<{ stdout: string; status: number | null }> {
   // Set in a test run, where the tests of another process would report to ours.
   const { NODE_TEST_CONTEXT: _, ...env } = process.env;

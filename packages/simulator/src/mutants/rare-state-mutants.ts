@@ -8,7 +8,7 @@ export const rareStateMutants: readonly Mutant[] = [
   {
     name: 'window-drops-proposals',
     fault:
-      'the window of recent transactions counts proposals too, and lets committed ones go early',
+      'the window of recent transactions counts proposals too, and evicts committed ones early',
     package: 'engine',
     file: 'replication/state/recent-transactions.js',
     find: 'while (this.#committed - this.#head > this.#countMax ||',
@@ -16,7 +16,7 @@ export const rareStateMutants: readonly Mutant[] = [
   },
   {
     name: 'piece-loses-rest',
-    fault: 'what a piece of a snapshot for a learner has no room for is left out',
+    fault: 'data that does not fit into a snapshot chunk for a learner is dropped',
     package: 'engine',
     file: 'replication/wire/snapshot-stream.js',
     find: 'this.#handedOut += count;',
@@ -32,8 +32,7 @@ export const rareStateMutants: readonly Mutant[] = [
   },
   {
     name: 'slot-reused-too-early',
-    fault:
-      'a new client takes the place of one whose watches are still there, and hears its events',
+    fault: 'a new client reuses a slot that still has watches, and receives their events',
     package: 'engine',
     file: 'connections/connection-table.js',
     find: 'this.#closedSlots.push(connection.slot);',
@@ -74,7 +73,7 @@ export const rareStateMutants: readonly Mutant[] = [
   },
   {
     name: 'stalled-not-resumed',
-    fault: 'a client that has to read first is not served again when it has',
+    fault: 'a client is not served again after it has read its backlog',
     package: 'engine',
     file: 'requests/waiting-requests.js',
     find: 'return this.stall(connection);',
@@ -90,7 +89,8 @@ export const rareStateMutants: readonly Mutant[] = [
   },
   {
     name: 'emptied-container-stays',
-    fault: 'a container that has lost its last child goes no sooner than one that never had any',
+    fault:
+      'a container that has lost its last child is deleted no sooner than one that never had any',
     package: 'engine',
     file: 'tree/expiring-znodes.js',
     find: 'const isUsed = znodes.createCounter(node) > 0;',

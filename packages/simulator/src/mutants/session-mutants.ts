@@ -56,7 +56,7 @@ export const sessionMutants: readonly Mutant[] = [
   },
   {
     name: 'half-a-throttle-queue',
-    fault: 'requests that wait because the server is busy lose one when their queue is cleared up',
+    fault: 'requests that wait because the server is busy lose one when their queue is compacted',
     package: 'engine',
     file: 'requests/request-throttle.js',
     find: 'this.#queue = this.#queue.slice(this.#head);',
@@ -64,7 +64,7 @@ export const sessionMutants: readonly Mutant[] = [
   },
   {
     name: 'snapshot-with-unagreed-sessions',
-    fault: 'a snapshot holds sessions that are not agreed on yet',
+    fault: 'a snapshot holds sessions that are not committed yet',
     package: 'engine',
     file: 'database/database.js',
     find: 'if (!session.committed)\n                continue;',
@@ -72,7 +72,7 @@ export const sessionMutants: readonly Mutant[] = [
   },
   {
     name: 'past-is-shown',
-    fault: 'a server takes clients that have seen more than it has',
+    fault: 'a server accepts clients that have seen more than it has',
     package: 'engine',
     file: 'requests/handshake.js',
     find: 'if (request.lastZxidSeen > state.lastProcessedZxid) {',
@@ -88,8 +88,7 @@ export const sessionMutants: readonly Mutant[] = [
   },
   {
     name: 'heard-and-gone-forgotten',
-    fault:
-      'a learner does not say that it has heard a client whose connection ended before the next ping',
+    fault: 'a learner does not report an active client that disconnected before the next ping',
     package: 'engine',
     file: 'requests/client-intake.js',
     find: 'this.connections.remove(connection);',

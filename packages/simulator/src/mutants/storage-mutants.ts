@@ -1,8 +1,8 @@
 import type { Mutant } from './mutant.ts';
 
 /**
- * Faults of what is on disk: snapshots of a tree that changes, replays over them, purges and cuts,
- * logs in a directory of their own.
+ * Storage faults: snapshots of a tree that changes, replays over them, purges and truncations, logs
+ * in a directory of their own.
  */
 export const storageMutants: readonly Mutant[] = [
   {
@@ -41,7 +41,7 @@ export const storageMutants: readonly Mutant[] = [
   },
   {
     name: 'truncation-forgets-log-folder',
-    fault: 'a history is cut only in logs that are where the snapshots are',
+    fault: 'logs are truncated only in the snapshot directory',
     package: 'engine',
     file: 'database/replica-storage.js',
     find: 'truncateLog(this.#ports.disk, snapshots, logs, zxid);',
@@ -49,7 +49,7 @@ export const storageMutants: readonly Mutant[] = [
   },
   {
     name: 'hole-is-sent',
-    fault: 'a difference is sent from logs with a hole before them',
+    fault: 'a DIFF is sent from logs with a hole before them',
     package: 'engine',
     file: 'replication/learner-master/learner-sync.js',
     find: 'if (peer < storage.unbrokenFrom)',

@@ -77,7 +77,7 @@ export class RecipeSimulation extends RecipeWorld implements ScenarioHost {
     const untilMs = this.nowMs() + stormMs;
     while (this.nowMs() < untilMs) {
       await this.runFor(1 + this.random.below(faultGapMs));
-      this.survive(() => this.#faults.breakSomething());
+      this.catchCrash(() => this.#faults.injectFault());
     }
     const healedAfterMs = await this.#heal();
     await this.#finish();
@@ -99,7 +99,7 @@ export class RecipeSimulation extends RecipeWorld implements ScenarioHost {
 
   async #heal(): Promise<number> {
     this.isCalm = true;
-    this.#faults.end();
+    this.#faults.stop();
     for (const member of this.members) {
       member.crashAfter(0, 'kill');
       this.startLater(member, 1000);

@@ -27,8 +27,8 @@ export interface ConnectionHost extends CheckerHost {
 }
 
 /**
- * One connection as it was recorded. Reads what its client asked for from its bytes, and passes
- * them on, frame by frame, to the checker that watches connections in the simulator.
+ * One connection as it was recorded. Decodes the client's requests, and passes them on, frame by
+ * frame, to the checker that watches connections in the simulator.
  */
 export class RecordedConnection {
   readonly name: string;
@@ -62,7 +62,7 @@ export class RecordedConnection {
     this.#checker?.onEnded();
   }
 
-  /** @throws Violation when something was not answered, or not told */
+  /** @throws Violation when a reply or event is missing */
   checkEnd(): void {
     if (this.#checker === null || this.#checker.session.isToldExpired) return;
     const { unanswered } = this.#checker;
@@ -93,7 +93,7 @@ export class RecordedConnection {
   #received(frame: Uint8Array): void {
     const checker = this.#checker;
     if (checker === null) {
-      throw new Violation('servers answer', `${this.name} was told something before it asked`);
+      throw new Violation('servers answer', `${this.name} received data before its handshake`);
     }
     if (checker.isEstablished) {
       const { zxid } = readReplyHeader(new JuteReader(frame));
@@ -114,7 +114,7 @@ export class RecordedConnection {
         return true;
       },
       onBadLength: (length) => {
-        throw new Violation('frames are whole', `${this.name}: current length is ${length}`);
+        throw new Violation('frames are whole', `${this.name}: invalid frame length ${length}`);
       },
     });
   }

@@ -1,6 +1,6 @@
 /** The fields of every line in a recorded history. */
 interface Stamp {
-  /** When, ms since 1970, by the one clock of the machine on which all of it happened. */
+  /** The time, ms since 1970. All processes share the clock of one machine. */
   readonly at: number;
 }
 
@@ -14,7 +14,7 @@ export type ConnectionEntry = Stamp & { readonly connection: number } & (
 
 /**
  * A transaction in a member's log: header, record and digest; `before` null when the log does not
- * say what it follows.
+ * show its predecessor.
  */
 export type TransactionEntry = Stamp & {
   readonly member: number;
@@ -26,17 +26,17 @@ export type TransactionEntry = Stamp & {
 /** A member serves everything up to a transaction. */
 export type ServesEntry = Stamp & { readonly member: number; readonly serves: number };
 
-/** A member leads or follows from now on, as it says itself. */
+/** A member reports that it leads or follows. */
 export type RoleEntry = Stamp & {
   readonly member: number;
   readonly role: 'leading' | 'following';
   readonly epoch: number;
 };
 
-/** Nothing is broken from now on, or something may be. */
+/** A period without faults starts or ends. */
 export type CalmEntry = Stamp & { readonly calm: boolean };
 
-/** Every client has been answered and told everything; nothing comes any more. */
+/** The end of the recording: all replies and events were delivered. */
 export type SilentEntry = Stamp & { readonly silent: true };
 
 /** A line of a recorded history. Lines with none of these keys are for people. */

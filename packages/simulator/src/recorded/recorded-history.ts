@@ -3,7 +3,7 @@ import { AgreedHistory, type KnownTransaction } from '../checkers/agreed-history
 import { ModelHistory } from '../checkers/model-history.ts';
 import { SessionChecker } from '../checkers/session-checker.ts';
 import { SessionRecord } from '../checkers/session-record.ts';
-import { HeardSessions } from '../checkers/touched-sessions.ts';
+import { TouchedSessions } from '../checkers/touched-sessions.ts';
 import { demand, Violation } from '../world/violation.ts';
 import { type ConnectionHost, RecordedConnection } from './recorded-connection.ts';
 import type {
@@ -17,7 +17,7 @@ import type {
 export interface RecordedHistoryOptions {
   /** The `tickTime` of the ensemble. */
   readonly tickTimeMs: number;
-  /** Hears what happens, line by line. */
+  /** Receives each line of the trace. */
   readonly logEvent?: (text: string) => void;
 }
 
@@ -30,14 +30,14 @@ export interface RecordedReport {
   readonly sessions: number;
   readonly connections: number;
   readonly epochs: number;
-  /** Whether the record goes to its end, so that nothing may be missing. */
+  /** Whether the recording is complete, so that nothing may be missing. */
   readonly isWhole: boolean;
 }
 
 /**
  * Passes the recorded events of an ensemble of processes to the simulator's checkers: call `gather`
- * with all events, then `follow` with all events in the same order, then `end`. The members' logs
- * show the committed transactions. Each counts as known from the first reply that contains it.
+ * with all events, then `follow` with all events in the same order, then `finish`. The members'
+ * logs show the committed transactions. Each counts as known from the first reply that contains it.
  */
 export class RecordedHistory implements ConnectionHost {
   readonly history: ModelHistory = new ModelHistory();
@@ -69,7 +69,7 @@ export class RecordedHistory implements ConnectionHost {
       this.history,
       { monotonicMs: () => this.#nowMs },
       // Packets from clients to members are not recorded, only the replies.
-      new HeardSessions([], tickTimeMs),
+      new TouchedSessions([], tickTimeMs),
       tickTimeMs,
     );
   }
@@ -84,7 +84,7 @@ export class RecordedHistory implements ConnectionHost {
   }
 
   /**
-   * First reading: what the members' logs say.
+   * First pass: reads the members' logs.
    *
    * @throws Violation when they do not agree
    */
@@ -96,13 +96,12 @@ export class RecordedHistory implements ConnectionHost {
   }
 
   /**
-   * Everything is gathered.
-   *
-   * @throws Violation when what was served is not one history
+   * Ends the first pass.
+   * @throws Violation when the served transactions are not one history
    */
   settle(): void {
     for (const { who, zxid } of this.#serves) {
-      // The beginning of an epoch is no transaction.
+      // The beginning of an epoch is not a transaction.
       if (zxid % 2 ** 32 !== 0) this.#agreed.served(who, zxid);
     }
     for (const { zxid, bytes } of this.#committed) {
@@ -117,9 +116,8 @@ export class RecordedHistory implements ConnectionHost {
   }
 
   /**
-   * Second reading: what clients were shown.
-   *
-   * @throws Violation of the first promise that was broken
+   * Second pass: checks the replies and events.
+   * @throws Violation of the first broken guarantee
    */
   follow(entry: RecordedEntry): void {
     this.#nowMs = entry.at;
@@ -135,7 +133,7 @@ export class RecordedHistory implements ConnectionHost {
    * @throws Violation when a transaction without a reply is wrong, or a client received a wrong
    *   answer about its session
    */
-  end(): RecordedReport {
+  finish(): RecordedReport {
     this.showZxid(Number.MAX_SAFE_INTEGER);
     if (this.#isSilent) this.#sessions.checkEnd();
     return {
@@ -240,7 +238,7 @@ export class RecordedHistory implements ConnectionHost {
 }
 
 /**
- * Members tell the time in whole milliseconds, and by a clock that was set at another moment than
+ * Members report times in whole milliseconds, and by a clock that was set at another moment than
  * the recorder's.
  */
 const clockSlackMs = 20;

@@ -17,10 +17,9 @@ import type { ModelRead } from '../model/model-reads.ts';
 import type { ModelWrite } from '../model/model-tree.ts';
 
 /**
- * A request as it passed over the wire, in the words of the model.
- *
- * @param type the operation of its header; `reader` stands behind the header
- * @throws Error for operations that the model does not know; JuteError for bytes that are none
+ * Decodes a request into the model's form.
+ * @param type the operation in its header; `reader` is positioned after the header
+ * @throws Error for operations that the model does not know; JuteError for malformed bytes
  */
 export function readSentRequest(type: number, reader: JuteReader): SentRequest {
   if (type === OpCode.closeSession) return { end: true };

@@ -6,8 +6,8 @@ import { configPath } from '../model/model-reconfig.ts';
 import { ScriptedEnsemble } from './scripted-ensemble.ts';
 import { joining, ScriptedMembership } from './scripted-membership.ts';
 
-test('ZOOKEEPER-3829: in a rolling restart with other files the files count, not what the database says', () => {
-  // A snapshot brings everything that the leader has, what it takes for the members as well.
+test('ZOOKEEPER-3829: in a rolling restart changed configuration files override the database', () => {
+  // A snapshot contains the leader's whole state, including its configuration.
   const ensemble = new ScriptedEnsemble({ snapshotSizeFactor: -1 }).begin();
   const client = ensemble.client(1);
   const moved = ensemble.theLeader();
@@ -16,7 +16,7 @@ test('ZOOKEEPER-3829: in a rolling restart with other files the files count, not
     (member) => `server.${member.id}=${memberLine(member.id, 'participant', shiftOf(member))}`,
   );
   const text = `${lines.join('\n')}\nversion=0`;
-  // The one that moves to other ports comes first: it joins those who do not know yet.
+  // The member with new ports restarts first, and joins members that still have the old files.
   for (const member of [moved, ...ensemble.theOthers(moved)]) {
     ensemble.write(client, `before-${member.id}-`, 3);
     ensemble.crash(member, 'power');
@@ -30,7 +30,7 @@ test('ZOOKEEPER-3829: in a rolling restart with other files the files count, not
     ensemble.untilConnected(client);
     assert.equal(membersInTree(member), text);
   }
-  // Everybody finds it where it is now, when it leads and when it follows.
+  // All members reach it at its new ports, as leader and as follower.
   for (const leader of [ensemble.theLeader(), ...ensemble.theFollowers()]) {
     ensemble.crash(leader, 'power');
     ensemble.untilServing(ensemble.theOthers(leader));
@@ -40,14 +40,14 @@ test('ZOOKEEPER-3829: in a rolling restart with other files the files count, not
   ensemble.finish();
 });
 
-test('ZOOKEEPER-4708: a leader whose line says the same host and ports goes on leading when others change', () => {
+test('ZOOKEEPER-4708: a leader with unchanged host and ports keeps leading when others change', () => {
   const ensemble = new ScriptedMembership({ voters: 3, spares: 1 }).begin();
   const leader = ensemble.theLeader();
   const { epoch } = leader;
   const joined = ensemble.join('observer');
   ensemble.change(joining(joined, 'participant'));
   ensemble.untilServing();
-  // Its own line, written once more: nothing about it is another.
+  // The leader's own line, unchanged.
   ensemble.change(joining(leader, 'participant'));
   ensemble.untilServing();
   assert.deepEqual([ensemble.theLeader().id, ensemble.theLeader().epoch], [leader.id, epoch]);

@@ -4,10 +4,7 @@ import { ProcessClock } from '../world/process-clock.ts';
 import type { SimulatedPeerNetwork } from '../world/simulated-peer-network.ts';
 import type { ScriptedEnsemble } from './scripted-ensemble.ts';
 
-/**
- * A process at the host of a member that does not run, which says what a script wants at election
- * ports.
- */
+/** A process on the host of a stopped member that sends scripted messages to election ports. */
 export class ElectionPeer implements PeerStreamEvents, PeerListenerEvents {
   /** The bytes that members have sent to it, one stream after the other. */
   heard: Buffer = Buffer.alloc(0);
@@ -15,7 +12,7 @@ export class ElectionPeer implements PeerStreamEvents, PeerListenerEvents {
   closed = 0;
   readonly #ensemble: ScriptedEnsemble;
   readonly #network: SimulatedPeerNetwork;
-  readonly #unsaid = new Map<number, readonly Uint8Array[]>();
+  readonly #unsent = new Map<number, readonly Uint8Array[]>();
 
   constructor(ensemble: ScriptedEnsemble, host: string) {
     this.#ensemble = ensemble;
@@ -24,21 +21,21 @@ export class ElectionPeer implements PeerStreamEvents, PeerListenerEvents {
     ensemble.runFor(100);
   }
 
-  /** Dials a member and says these, one after the other. */
-  send(host: string, ...said: readonly Uint8Array[]): void {
+  /** Dials a member and sends these messages in order. */
+  send(host: string, ...messages: readonly Uint8Array[]): void {
     const stream = this.#network.dial({ host, port: electionPort }, 1000, this);
-    this.#unsaid.set(stream, said);
+    this.#unsent.set(stream, messages);
     this.#ensemble.runFor(100);
   }
 
-  /** It is gone, and another process may take its place. */
-  end(): void {
+  /** Stops the peer, so that another process can use its host. */
+  close(): void {
     this.#network.crash();
     this.#ensemble.runFor(100);
   }
 
   onPeerOpened(stream: number): void {
-    for (const bytes of this.#unsaid.get(stream) ?? [])
+    for (const bytes of this.#unsent.get(stream) ?? [])
       this.#network.send(stream, bytes, 0, bytes.length);
   }
 
@@ -59,7 +56,7 @@ export class ElectionPeer implements PeerStreamEvents, PeerListenerEvents {
   onPeerListenFailed(): void {}
 }
 
-/** The first message of a stream: who dials, and where it can be dialled. */
+/** The first message of a stream: the sender's id and address. */
 export function greeting(version: number, sid: number, addresses: string): Uint8Array {
   const text = Buffer.from(addresses);
   const bytes = Buffer.alloc(20);
@@ -69,7 +66,7 @@ export function greeting(version: number, sid: number, addresses: string): Uint8
   return Buffer.concat([bytes, text]);
 }
 
-/** Fields of a notification; of `configBytes` may be more or fewer than there are of `config`. */
+/** Fields of a notification. `configBytes` may differ from the length of `config`. */
 export interface NotificationFields {
   readonly state?: number;
   readonly leader?: number;
@@ -77,7 +74,7 @@ export interface NotificationFields {
   readonly config?: Uint8Array;
 }
 
-/** A notification in its frame, with whatever is said of it. */
+/** Encodes a framed notification without validating its fields. */
 export function notification(fields: NotificationFields = {}): Uint8Array {
   const { state = 0, leader = 3, config = Buffer.alloc(0) } = fields;
   const bytes = Buffer.alloc(48);

@@ -14,8 +14,8 @@ test('ZOOKEEPER-2164: members with the address 0.0.0.0 find each other, whicheve
   for (const member of ensemble.members) {
     writeMembers(member, (id, line) => (id === member.id ? atAnyAddress(line) : line));
   }
-  // Each is refused by those that come after it, and is to dial them back when they have said where
-  // they are.
+  // Each fails to reach the members that start later, and must dial them back once they send their
+  // addresses.
   for (const member of ensemble.members.toReversed()) {
     ensemble.start(member);
     ensemble.runFor(2000);
@@ -34,7 +34,7 @@ test('ZOOKEEPER-2164: members with the address 0.0.0.0 find each other, whicheve
   ensemble.finish();
 });
 
-test('ZOOKEEPER-3720: without multiAddress a member greets as Java 3.5 does, and understands who greets otherwise', () => {
+test('ZOOKEEPER-3720: without multiAddress a member greets as Java 3.5 does, and understands other greetings', () => {
   const ensemble = new ScriptedEnsemble({ voters: 5 });
   const [first, second, third, ...java] = ensemble.members as Five;
   for (const member of ensemble.members) {
@@ -42,15 +42,16 @@ test('ZOOKEEPER-3720: without multiAddress a member greets as Java 3.5 does, and
       return id === first.id ? line.replace(':participant', '|backup:2888:3888:participant') : line;
     });
   }
-  // Java 3.5 closes a stream whose first number it does not know: neither of these two would hear
-  // the first one.
+  // Java 3.5 closes a stream whose protocol version it does not know: neither of these two would
+  // hear from the first one.
   const peers = java.map(({ host }) => new ElectionPeer(ensemble, host));
   ensemble.begin([first, second, third]);
   for (const [i, peer] of peers.entries()) {
     const greetings = [first, second, third].map(({ id, host }) => {
       return Buffer.from(greeting(oneAddress, id, `${host}:3888`)).toString('latin1');
     });
-    for (const said of greetings) assert.ok(peer.heard.toString('latin1').includes(said), said);
+    for (const expected of greetings)
+      assert.ok(peer.heard.toString('latin1').includes(expected), expected);
     const version = i === 0 ? oneAddress : severalAddresses;
     const addresses = i === 0 ? 'host4:3888' : 'host5:3888|backup:3888';
     const { length } = peer.heard;
@@ -59,7 +60,7 @@ test('ZOOKEEPER-3720: without multiAddress a member greets as Java 3.5 does, and
     // The answer to a looking member from one that is not looking: its state, and its leader.
     assert.equal(Number(answer.readBigInt64BE(8)), ensemble.theLeader().id, 'it is answered');
   }
-  for (const peer of peers) peer.end();
+  for (const peer of peers) peer.close();
   ensemble.finish();
 });
 
@@ -82,8 +83,8 @@ test('ZOOKEEPER-3769: malformed notifications are ignored, and later ones of the
   ];
   for (const bytes of bad) peer.send(first.host, greeting(oneAddress, 3, 'host3:3888'), bytes);
   assert.ok(first.isUp && first.role === 'looking');
-  peer.end();
-  // Two are enough only when both are heard; and then it is the one whose place was taken.
+  peer.close();
+  // A quorum needs the votes of both members, including the one that was impersonated.
   ensemble.begin([third]);
   assert.deepEqual([first.role, third.role], ['following', 'leading']);
   ensemble.begin([second]);
@@ -117,7 +118,7 @@ test('ZOOKEEPER-4787: names in notifications and greetings are UTF-8, counted in
   const text = peer.heard.toString('utf8', at, at + length);
   assert.match(text, /^server\.1=.*zürich-東京:2888:3888/, 'a notification');
   assert.match(text, /version=0$/);
-  peer.end();
+  peer.close();
   ensemble.begin([third]);
   const others = ensemble.trace.lines.filter((line) => line.includes('configuration'));
   assert.deepEqual(others, [], 'no member takes it for another configuration');
@@ -127,7 +128,7 @@ test('ZOOKEEPER-4787: names in notifications and greetings are UTF-8, counted in
 type Three = readonly [EnsembleMember, EnsembleMember, EnsembleMember];
 type Five = readonly [EnsembleMember, EnsembleMember, EnsembleMember, ...EnsembleMember[]];
 
-/** Writes the file of a member: all lines, each as `change` has it. */
+/** Writes a member's configuration file, with `change` applied to each line. */
 function writeMembers(member: EnsembleMember, change: (id: number, line: string) => string): void {
   const ids = [...(member.members?.members.keys() ?? [])];
   const lines = ids.map((id) => `server.${id}=${change(id, memberLine(id, 'participant'))}`);

@@ -7,7 +7,7 @@ import { create, ephemeral, exists } from '../model/operations.ts';
 import { InProcessServer } from '../standalone/in-process-server.ts';
 import { ScriptedClient } from '../standalone/scripted-client.ts';
 
-/** Lets time go by until another member leads than `old`. */
+/** Advances the clock until a member other than `old` leads. */
 function nextLeader(cluster: ScriptedCluster, old: EnsembleMember): EnsembleMember {
   const isNext = (member: EnsembleMember): boolean => member !== old && member.role === 'leading';
   cluster.until(() => cluster.members.some(isNext));
@@ -34,7 +34,7 @@ test('a leader that is cut off tells no client that its session has expired', ()
   assert.equal(other.call(...exists('/lock')).err, ErrorCode.ok);
 });
 
-test('a follower beside a leader that is cut off tells no client so either', () => {
+test('a follower of an isolated leader tells no client that its session has expired', () => {
   const cluster = new ScriptedCluster({ voters: 5 }).start();
   const old = cluster.leader;
   const beside = cluster.first('following');
@@ -71,7 +71,7 @@ test('a leader that is cut off does not deny a session that began under the next
   assert.equal(back.call(...create('/a')).err, ErrorCode.ok);
 });
 
-test('a client that comes back while its session ends hears of that when it is committed', () => {
+test('a client that reconnects while its session ends learns of the end only after the commit', () => {
   const cluster = new ScriptedCluster().start();
   const { leader } = cluster;
   const followers = cluster.members.filter(({ role }) => role === 'following');

@@ -41,16 +41,16 @@ test('a member with a later epoch of another ensemble cannot depose a leader tha
   assert.equal(leader.epoch, epoch);
   assert.equal(cluster.member(1).role, 'looking');
   assertKept(cluster, 2, 3);
-  const said = cluster.notices.filter((line) => line.includes('foreign history'));
+  const logged = cluster.notices.filter((line) => line.includes('foreign history'));
   assert.match(
-    said.join('\n'),
+    logged.join('\n'),
     /^1: .*disk of this member is in epoch 100, but a quorum runs the earlier/m,
   );
-  assert.match(said.join('\n'), /^2: .*server 1 contains the history of another ensemble/m);
-  assert.match(said.join('\n'), /^3: .*server 1 contains the history of another ensemble/m);
+  assert.match(logged.join('\n'), /^2: .*server 1 contains the history of another ensemble/m);
+  assert.match(logged.join('\n'), /^3: .*server 1 contains the history of another ensemble/m);
 });
 
-test('nor can it while the follower of that leader answers late', () => {
+test('a foreign member cannot depose a leader whose follower answers late', () => {
   // Until a quorum has answered, the leader does not know that the member's history is a foreign
   // one.
   for (const answerMs of [1000, 2000, 4000, 8000]) {
@@ -68,7 +68,7 @@ test('nor can it while the follower of that leader answers late', () => {
   }
 });
 
-test('nor does it win an election when that leader is gone, comes back, or everybody restarts', () => {
+test('a foreign member wins no election when the leader fails or returns, or all members restart', () => {
   for (const how of ['power', 'kill'] as const) {
     for (const afterMs of [100, 1000, 60_000]) {
       const cluster = living();
@@ -125,12 +125,13 @@ test('a foreign observer does not join, at the leader or at a follower, and says
   }
 });
 
-test('a voter that is honestly ahead of a follower cut off from its ensemble keeps its vote', () => {
+test('a voter that is legitimately ahead of a follower cut off from its ensemble keeps its vote', () => {
   const cluster = new ScriptedCluster({ voters: 5 }).start();
   const old = cluster.leader;
   const [stale, ahead, ...others] = cluster.members.filter((each) => each !== old);
   assert.ok(stale !== undefined && ahead !== undefined);
-  // The old leader and one follower hear nothing of the others, who begin a later epoch at once.
+  // The old leader and one follower are isolated from the others, which begin a later epoch at
+  // once.
   const rest = [ahead, ...others];
   for (const [one, other] of [
     ...rest.map((each) => [old, each] as const),
@@ -146,7 +147,7 @@ test('a voter that is honestly ahead of a follower cut off from its ensemble kee
   assert.notEqual(next, old);
   const client = ScriptedClient.open(cluster.server(next));
   assert.equal(client.call(...create('/kept')).err, ErrorCode.ok);
-  // One of them looks for a leader, and the stale follower hears that.
+  // One of them looks for a leader, and the stale follower receives its vote.
   next.crash('power');
   cluster.advance(500);
   assert.deepEqual([old.role, stale.role], ['leading', 'following']);
@@ -188,8 +189,8 @@ test('a disk of another ensemble is replaced where zxids and epochs do not tell 
       cluster.until(() => member.isServing);
       assertKept(cluster, 1, 2, 3);
       assert.ok(!has(cluster, member, '/foreign'), `after ${writes} writes`);
-      const said = cluster.notices.filter((line) => line.includes('different history'));
-      kinds.add(said.length > 0 ? 'found by the leader' : 'not found');
+      const logged = cluster.notices.filter((line) => line.includes('different history'));
+      kinds.add(logged.length > 0 ? 'found by the leader' : 'not found');
       if (cluster.notices.some((line) => line.includes('historyDifferent'))) {
         kinds.add('found after a cut');
       }

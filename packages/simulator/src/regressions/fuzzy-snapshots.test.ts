@@ -15,7 +15,7 @@ const acls: readonly (readonly Acl[])[] = [
 
 test('snapshots written while znodes are created, changed and deleted can be recovered', () => {
   const random = new SeededRandom(1);
-  // One znode in each slice: whatever changes, the walk over the tree is somewhere in between.
+  // One znode in each slice, so that every change happens during the walk over the tree.
   const ensemble = new ScriptedEnsemble({ snapshotSliceBytes: 1, snapshotDelayMs: 3 }).begin();
   const client = ensemble.client(1, ensemble.theLeader());
   const [follower] = ensemble.theFollowers();
@@ -87,7 +87,7 @@ function isWritingSnapshot({ disk, snapshotDirectory }: EnsembleMember): boolean
   return disk.list(snapshotDirectory).some((name) => name.startsWith('unfinished-'));
 }
 
-/** A znode goes, comes back with another ACL, or changes; some of that fails. */
+/** Deletes a znode, recreates it with another ACL, or changes it. Some of these writes fail. */
 function drawChanges(paths: readonly string[], random: SeededRandom): readonly ModelWrite[] {
   const path = paths[random.below(paths.length)] as string;
   const acl = acls[random.below(acls.length)] as readonly Acl[];

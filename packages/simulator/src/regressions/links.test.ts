@@ -42,7 +42,7 @@ test('a client that moves from an observer to its follower disconnects no other 
   const others = Array.from({ length: 5 }, () => ScriptedClient.open(cluster.server(observer)));
   const client = ScriptedClient.open(cluster.server(observer));
   assert.equal(client.call(...create('/a')).err, ErrorCode.ok);
-  // All kinds of requests are under way when it moves.
+  // All kinds of requests are in flight when it moves.
   cluster.fabric.setSlow(observer.host, follower.host, 300);
   client.send(...create('/late'));
   client.send(...sync);
@@ -66,7 +66,7 @@ test('a client that moves from an observer to its follower disconnects no other 
   }
 });
 
-test('more syncs, writes and returning clients than may be under way cost an observer nothing', () => {
+test('an observer stays connected when syncs, writes and reconnecting clients exceed its limits', () => {
   const { cluster, observer } = observed({ forwardedQuestionsMax: 5, forwardedBytesMax: 1000 });
   cluster.notices.length = 0;
   const other = ScriptedClient.open(cluster.server(observer));
@@ -90,7 +90,7 @@ test('more syncs, writes and returning clients than may be under way cost an obs
   assertNoLinkLost(cluster);
 });
 
-test('whatever clients send, and wherever their sessions move, no member loses its link', () => {
+test('no client request or session move makes a member lose its link', () => {
   const { requests } = requestCorpus();
   for (let seed = 1; seed <= seedCount; seed++) {
     const random = new SeededRandom(seed);

@@ -29,21 +29,21 @@ test('ZOOKEEPER-3574, 3575, 3774: a paused member delays no other member', () =>
   const client = ensemble.client(1, other);
   const waiting = ensemble.client(2, leader);
   ensemble.ask(client, create('/x'));
-  still.standStill(30_000);
+  still.pause(30_000);
   const { epoch } = leader;
   for (let i = 0; i < 100; i++) {
-    // More than the system takes for the one that does not read.
+    // More than the socket buffers hold for the paused member.
     const tookMs = ensemble.ask(client, setData('/x', 'long '.repeat(200)));
     assert.ok(tookMs < 200, `write ${i} took ${tookMs} ms`);
     ensemble.runFor(100);
   }
-  assert.ok(waiting.isConnected, 'clients of the leader are heard all the time');
+  assert.ok(waiting.isConnected, 'clients of the leader stay active throughout');
   assert.equal(ensemble.theLeader().epoch, epoch, 'there is no further election');
   ensemble.runFor(30_000);
   ensemble.finish();
 });
 
-test('ZOOKEEPER-4712, 5012: what is on its way to the disk when a role ends is there before the next begins', () => {
+test('ZOOKEEPER-4712, 5012: pending disk writes of a role complete before the next role begins', () => {
   for (let i = 0; i < 25; i++) {
     const ensemble = new ScriptedEnsemble({ diskLatencyMs: 3, latencyMs: [0, 2] }, 1 + i).begin();
     const leader = ensemble.theLeader();
@@ -57,7 +57,7 @@ test('ZOOKEEPER-4712, 5012: what is on its way to the disk when a role ends is t
     ensemble.crash(leader, i % 2 === 0 ? 'power' : 'kill');
     ensemble.untilServing(ensemble.theOthers(leader));
     ensemble.write(ensemble.client(1, ensemble.theLeader()), 'next', 2);
-    // Stopping twice is stopping once.
+    // Stopping is idempotent.
     const [follower] = ensemble.theFollowers().filter(({ isUp }) => isUp);
     assert.ok(follower !== undefined);
     ensemble.stop(follower);
@@ -67,7 +67,7 @@ test('ZOOKEEPER-4712, 5012: what is on its way to the disk when a role ends is t
   }
 });
 
-test('a leader that is cut off stops serving, and what it took alone is gone', () => {
+test('an isolated leader stops serving, and its uncommitted writes are discarded', () => {
   const ensemble = new ScriptedEnsemble().begin();
   const old = ensemble.theLeader();
   const client = ensemble.client(1, old);
@@ -82,7 +82,7 @@ test('a leader that is cut off stops serving, and what it took alone is gone', (
   assert.ok(!ensemble.history.last.tree.has('/alone') || client.isConnected);
 });
 
-test('clients find their sessions on the next leader, with everything that is theirs', () => {
+test('clients resume their sessions on the next leader with all their state', () => {
   const ensemble = new ScriptedEnsemble().begin();
   const client = ensemble.client(1, undefined, 30_000);
   ensemble.ask(client, create('/w'), { kind: 'getData', path: '/w', watch: true });

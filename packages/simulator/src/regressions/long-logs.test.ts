@@ -14,7 +14,7 @@ test('a leader answers its clients while it looks for a returning follower in a 
     for (let i = 0; i < count; i++) client.send(...create(`/${name}${i}`));
     cluster.advance(1000);
   };
-  // Its place is far behind what memory holds, and far from the beginning of the log.
+  // Its zxid is far older than the transactions in memory, and far from the start of the log.
   write('a', 2000);
   const follower = cluster.first('following');
   follower.crash('kill');

@@ -5,11 +5,11 @@ import { memberLine } from '../members/ensemble-settings.ts';
 import { getData, sync } from './scripted-ensemble.ts';
 import { joining, leaving, reconfig, ScriptedMembership } from './scripted-membership.ts';
 
-test('a member that has joined answers who looks for the leader', () => {
+test('a member that has joined answers members that look for the leader', () => {
   const ensemble = new ScriptedMembership({ spares: 1 }).begin();
   const [first, other] = ensemble.theFollowers();
   ensemble.join('participant');
-  // With the joiner it is two of three that say who leads.
+  // With the new member, two of three report the leader.
   ensemble.change(leaving(first));
   ensemble.crash(first, 'kill');
   ensemble.change(joining(other, 'observer'));
@@ -18,7 +18,7 @@ test('a member that has joined answers who looks for the leader', () => {
   ensemble.finish();
 });
 
-test('a member that learns in an election that its own address is another one goes on looking for a leader', () => {
+test('a member that learns in an election that its own address has changed keeps looking for a leader', () => {
   const ensemble = new ScriptedMembership({ voters: 5 }).begin();
   const leader = ensemble.theLeader();
   // The others connect to the member with the higher id.
@@ -47,7 +47,7 @@ test('a member that learns in an election that it votes is counted in that elect
   ensemble.finish();
 });
 
-test('observers do not make a quorum of the configuration in which they are to vote', () => {
+test('observers do not make a quorum of the configuration that promotes them', () => {
   const ensemble = new ScriptedMembership({ voters: 3, observers: 2 }).begin();
   const observers = ensemble.members.filter((member) => member.role === 'observing');
   assert.equal(observers.length, 2);
@@ -69,19 +69,19 @@ test('an observer that becomes a voter votes for the leader that can commit the 
   const [first, second] = ensemble.theFollowers();
   const observer = ensemble.members.find(({ role }) => role === 'observing') as EnsembleMember;
   const admin = ensemble.adminAt(leader);
-  // The proposal reaches the followers, and what they say of it does not come back.
+  // The proposal reaches the followers, but their acknowledgements are blocked.
   for (const { host } of [first, second]) ensemble.fabric.setBlocked(host, leader.host, true);
   ensemble.propose(admin, joining(observer, 'participant'));
   ensemble.runFor(100);
   ensemble.crashAll(ensemble.members);
   ensemble.fabric.heal();
-  // Of four voters there must be three: one of them does not know of it.
+  // Three of the four voters are needed, and one of them does not know of the change.
   ensemble.begin([first, second, observer]);
   assert.ok(ensemble.configurations.isVoter(observer.id), 'it is in force now');
   ensemble.finish();
 });
 
-test('the leader that is removed commits that, and another one leads', () => {
+test('a leader commits its own removal, and another member takes over', () => {
   const ensemble = new ScriptedMembership({ voters: 5 }).begin();
   for (let i = 0; i < 2; i++) {
     const leader = ensemble.theLeader();
@@ -94,7 +94,7 @@ test('the leader that is removed commits that, and another one leads', () => {
   ensemble.finish();
 });
 
-test('a learner that comes while a change is under way serves by what is in force, through a follower too', () => {
+test('a learner that joins during a change serves with the active configuration, also via a follower', () => {
   for (const observerMasters of [false, true]) {
     const settings = { voters: 3, observers: 1, observerMasters };
     const ensemble = new ScriptedMembership(settings).begin();
@@ -103,7 +103,7 @@ test('a learner that comes while a change is under way serves by what is in forc
     const observer = ensemble.members.find(({ role }) => role === 'observing') as EnsembleMember;
     ensemble.crash(observer, 'kill');
     const admin = ensemble.adminAt(leader);
-    // Both have the proposal, and what they say of it does not come back; the other way is free.
+    // Both have the proposal, but their acknowledgements are blocked. The other direction is open.
     for (const { host } of [first, second]) ensemble.fabric.setBlocked(host, leader.host, true);
     ensemble.propose(admin, leaving(second));
     ensemble.runFor(20);
@@ -118,13 +118,13 @@ test('a learner that comes while a change is under way serves by what is in forc
   }
 });
 
-test('a member that had a configuration in force knows it, wherever its process dies', () => {
-  for (let orders = 1; orders <= 12; orders++) {
+test('a member remembers its active configuration at every crash point', () => {
+  for (let operations = 1; operations <= 12; operations++) {
     const ensemble = new ScriptedMembership().begin();
     const [first, second] = ensemble.theFollowers();
     const { admin } = ensemble;
-    // All die while they put it in force, and have nothing but their disks.
-    for (const member of ensemble.belonging) member.crashAfter(orders, 'kill');
+    // All crash while they activate it, and keep only their disks.
+    for (const member of ensemble.belonging) member.crashAfter(operations, 'kill');
     ensemble.propose(admin, joining(first, 'participant', 10));
     ensemble.runFor(300);
     ensemble.crashAll([first, second]);
@@ -157,7 +157,7 @@ test('a member that proposed a change alone joins the others, which continued wi
   // The other members of that configuration are gone forever.
   ensemble.begin([leader]);
   assert.equal(leader.role, 'following');
-  // Nor does it wait for them when it is to lead.
+  // Nor does it wait for them when it becomes the leader.
   ensemble.write(ensemble.client(1, leader), 'all-three', 2);
   ensemble.crashAll(ensemble.belonging);
   ensemble.begin();
@@ -165,14 +165,14 @@ test('a member that proposed a change alone joins the others, which continued wi
   ensemble.finish();
 });
 
-test('a follower that becomes a member awaits observers', () => {
+test('a follower that becomes a member listens for observers', () => {
   const settings = { voters: 3, observers: 1, observerMasters: true };
   const ensemble = new ScriptedMembership(settings).begin();
   const observer = ensemble.members.find(({ role }) => role === 'observing') as EnsembleMember;
   const others = ensemble.theFollowers();
   ensemble.join('participant');
   ensemble.crash(observer, 'power');
-  // The one that has joined is the only one to be followed.
+  // The new member is the only follower available to observers.
   for (const other of others) ensemble.change(leaving(other));
   ensemble.crashAll(others);
   ensemble.begin([observer]);
@@ -180,7 +180,7 @@ test('a follower that becomes a member awaits observers', () => {
   ensemble.finish();
 });
 
-test('a new version of the same members is told to who looks for a leader', () => {
+test('a new version of the same members is sent to looking members', () => {
   const ensemble = new ScriptedMembership().begin();
   const [away] = ensemble.theFollowers();
   const leader = ensemble.theLeader();
@@ -192,7 +192,7 @@ test('a new version of the same members is told to who looks for a leader', () =
   ensemble.runUntil(
     () => away.members?.version === ensemble.configurations.inForce.version,
     120_000,
-    'a member hears of the version in force',
+    'a member learns the active version',
     () => ensemble.describeMembers(),
   );
   ensemble.finish();

@@ -6,7 +6,7 @@ import { create, getData, remove, ScriptedEnsemble, setData, sync } from './scri
 
 const readable = [{ perms: 31, id: { scheme: 'world', id: 'anyone' } }];
 
-test('ZOOKEEPER-4537: a commit that is there before its request was queued is still its answer', () => {
+test('ZOOKEEPER-4537: a commit that arrives before its request is queued still answers it', () => {
   const ensemble = new ScriptedEnsemble({ latencyMs: [0, 40] }).begin();
   const [one, other] = ensemble.theFollowers();
   const [a, b] = [ensemble.client(1, one), ensemble.client(2, other)];
@@ -39,7 +39,7 @@ test('a read behind a sync and a write waits for both, wherever its client is', 
   ensemble.finish();
 });
 
-test('ZOOKEEPER-2623, 3472: a check has its place among the writes', () => {
+test('ZOOKEEPER-2623, 3472: a check is ordered with the writes', () => {
   const ensemble = new ScriptedEnsemble().begin();
   const client = ensemble.client(1, ensemble.theFollowers()[0]);
   const check = { kind: 'check', path: '/v', version: 1 } as const;
@@ -54,7 +54,7 @@ test('ZOOKEEPER-2623, 3472: a check has its place among the writes', () => {
   ensemble.finish();
 });
 
-test('ZOOKEEPER-1624, 3150, 3512: an aborted multi leaves nothing behind, in what is pending too', () => {
+test('ZOOKEEPER-1624, 3150, 3512: an aborted multi leaves no changes, not even pending ones', () => {
   const ensemble = new ScriptedEnsemble({ latencyMs: [5, 30] }).begin();
   const client = ensemble.client(1, ensemble.theFollowers()[0]);
   const sequential = { ...create('/p/n-'), flags: 2 } as const;
@@ -114,7 +114,7 @@ test('ZOOKEEPER-3125, 3145, 3249: replaying over a fuzzy snapshot moves no pzxid
     if (i % 10 === 0) for (const member of ensemble.members) member.replica?.beginSnapshot();
     ensemble.runFor(3);
   }
-  // The sessions end, and with them what they own; then everything is replayed.
+  // The sessions end, which deletes their ephemerals; then everything is replayed.
   other.close();
   ensemble.runFor(500);
   ensemble.crashAll(ensemble.members);
@@ -135,12 +135,12 @@ test('ZOOKEEPER-1622: ids of members above 127 make sessions like any other', ()
   ensemble.finish();
 });
 
-test('a leader of the past does not serve a client that has seen more', () => {
+test('a stale leader does not serve a client that has seen more', () => {
   const ensemble = new ScriptedEnsemble();
   const [first, , slow] = ensemble.members;
   const [client] = ensemble.clients;
   assert.ok(first !== undefined && slow !== undefined && client !== undefined);
-  // It takes it longer than the others to notice that it hears nothing.
+  // The leader notices the partition later than the others.
   slow.clockOptions = { rate: 0.6 };
   ensemble.begin();
   assert.equal(ensemble.theLeader(), slow);
@@ -150,8 +150,7 @@ test('a leader of the past does not serve a client that has seen more', () => {
   ensemble.untilConnected(client);
   ensemble.cutOff(slow);
   for (let i = 0; i < 200 && ensemble.theLeader() === slow; i++) ensemble.runFor(100);
-  // Of the two the client goes to the one and to the other, until it has been where the new leader
-  // is known.
+  // The client alternates between the two until it has reached the one that knows the new leader.
   const hasSeenMore = (): boolean => client.record.seenZxid > slow.lastProcessedZxid + 2 ** 31;
   for (let i = 0; i < 4 && !hasSeenMore(); i++) {
     ensemble.fabric.cutAllOf(client.host);
@@ -167,7 +166,7 @@ test('a leader of the past does not serve a client that has seen more', () => {
   for (let i = 0; i < 10; i++) {
     ensemble.runFor(100);
     assert.ok(slow.isServing);
-    assert.ok(!client.isConnected, 'it is not let in');
+    assert.ok(!client.isConnected, 'the client is refused');
   }
   ensemble.finish();
 });

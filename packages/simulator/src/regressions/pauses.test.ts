@@ -14,12 +14,12 @@ test('the locks of a dead client are freed on a server that pauses a little ever
   for (let i = 0; i < 5; i++) {
     server.advance(1550);
     other.send(OpCode.ping, () => {}, SpecialXid.ping);
-    server.standStill(450);
+    server.pause(450);
   }
   assert.equal(other.call(...exists('/lock')).err, ErrorCode.noNode);
 });
 
-test('an ensemble whose members all pause at once goes on with the same leader and sessions', () => {
+test('an ensemble whose members all pause at once continues with the same leader and sessions', () => {
   const cluster = new ScriptedCluster({ observers: 1 }).start();
   const { leader } = cluster;
   const { epoch } = leader;
@@ -27,7 +27,7 @@ test('an ensemble whose members all pause at once goes on with the same leader a
     ScriptedClient.open(cluster.server(member), { timeOut: 4000 }),
   );
   // As long as a laptop sleeps.
-  for (const member of cluster.members) member.standStill(3_600_000);
+  for (const member of cluster.members) member.pause(3_600_000);
   cluster.advance(3_600_000);
   for (const client of clients) client.send(OpCode.ping, () => {}, SpecialXid.ping);
   cluster.advance(2000);

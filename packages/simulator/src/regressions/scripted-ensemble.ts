@@ -11,7 +11,7 @@ import type { ModelWrite } from '../model/model-tree.ts';
 import { SeededRandom } from '../world/seeded-random.ts';
 import { demand } from '../world/violation.ts';
 
-/** A quiet ensemble of three: what is not said stays as it is. */
+/** Settings of a quiet ensemble of three, with optional overrides. */
 const quiet: EnsembleSettings = {
   voters: 3,
   ...plainRoles,
@@ -40,16 +40,15 @@ const quiet: EnsembleSettings = {
 };
 
 /**
- * An ensemble that does what a script says, and nothing by itself, with all checkers at work:
- * whatever a script does, an acknowledged write stays, histories agree, and clients see them in
- * order.
+ * An ensemble that is driven only by a script, with all checkers enabled: acknowledged writes must
+ * survive, histories must agree, and clients must see them in order.
  */
 export class ScriptedEnsemble extends EnsembleWorld {
   constructor(settings: Partial<EnsembleSettings> = {}, seed = 1) {
     super({ ...quiet, ...settings }, new SeededRandom(seed));
   }
 
-  /** Starts these members, all of them unless said otherwise, and waits until they serve. */
+  /** Starts these members, by default all, and waits until they serve. */
   begin(members: readonly EnsembleMember[] = this.members): this {
     for (const member of members) if (!member.isUp) this.start(member);
     this.untilServing(members);
@@ -125,7 +124,7 @@ export class ScriptedEnsemble extends EnsembleWorld {
     }
   }
 
-  /** Nothing goes between a member and the other members any more. */
+  /** Isolates a member from the other members. */
   cutOff(member: EnsembleMember): void {
     for (const other of this.members) {
       this.fabric.setBlocked(member.host, other.host, true);
@@ -133,7 +132,7 @@ export class ScriptedEnsemble extends EnsembleWorld {
     }
   }
 
-  /** Ends these members at the same moment. */
+  /** Crashes these members at the same moment. */
   crashAll(members: readonly EnsembleMember[], how: EndOfLife = 'power'): void {
     for (const member of members) this.crash(member, how);
   }
@@ -143,7 +142,7 @@ export class ScriptedEnsemble extends EnsembleWorld {
     this.loseDisk(member, () => member.wipe());
   }
 
-  /** All is well again: everybody comes up, and all members must be the same in the end. */
+  /** Heals all faults, starts all members, and checks that they reach the same state. */
   finish(): void {
     this.fabric.heal();
     for (const member of this.members) {
@@ -156,7 +155,7 @@ export class ScriptedEnsemble extends EnsembleWorld {
   }
 }
 
-/** A create of a persistent znode that anybody may change. */
+/** A create of a persistent znode that any client may change. */
 export function create(path: string, data = 'x'): ModelWrite & { readonly kind: 'create' } {
   return { kind: 'create', type: 1, path, data, acl: openAclUnsafe, flags: 0 };
 }
@@ -177,5 +176,5 @@ export function sync(path = '/'): ModelRead {
   return { kind: 'sync', path };
 }
 
-/** How long a script waits for what has to come, ms. */
+/** Timeout of each wait in a script, ms. */
 const waitMsMax = 120_000;

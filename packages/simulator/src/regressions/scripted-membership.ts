@@ -10,18 +10,18 @@ import {
 import { demand } from '../world/violation.ts';
 import { ScriptedEnsemble } from './scripted-ensemble.ts';
 
-/** An ensemble that does what a script says, whose members change. */
+/** A scripted ensemble with reconfiguration enabled. */
 export class ScriptedMembership extends ScriptedEnsemble {
   constructor(settings: Partial<EnsembleSettings> = {}, seed = 1) {
     super({ clients: 4, spares: 1, ...settings }, seed);
   }
 
-  /** Starts those that belong to it, unless said otherwise, and waits until they serve. */
+  /** Starts these members, by default those of the configuration, and waits until they serve. */
   override begin(members: readonly EnsembleMember[] = this.belonging): this {
     return super.begin(members);
   }
 
-  /** Those who belong to it, by what is committed. */
+  /** The members of the committed configuration. */
   get belonging(): readonly EnsembleMember[] {
     return this.members.filter(({ id }) => this.configurations.has(id));
   }
@@ -31,7 +31,7 @@ export class ScriptedMembership extends ScriptedEnsemble {
     return this.adminAt(null);
   }
 
-  /** The same client; with a new session, at this member, unless any will do. */
+  /** The admin client, with a new session on this member if one is given. */
   adminAt(member: EnsembleMember | null): SimulatedClient {
     const client = this.clients.at(-1) as SimulatedClient;
     if (client.isIdle || member !== null) {
@@ -60,10 +60,10 @@ export class ScriptedMembership extends ScriptedEnsemble {
     demand(isSo, 'a change of a script succeeds', () => JSON.stringify(request));
   }
 
-  /** Starts a new member, and adds it to those that belong to it. */
+  /** Starts a new member and adds it to the configuration. */
   join(type: 'participant' | 'observer'): EnsembleMember {
     const member = this.members.find(({ id, isUp }) => !isUp && !this.configurations.has(id));
-    if (member === undefined) throw new Error('all members belong to it');
+    if (member === undefined) throw new Error('all members are in the configuration');
     const lines = new Map(this.configurations.inForce.lines).set(
       member.id,
       memberLine(member.id, type),
@@ -97,7 +97,7 @@ export function leaving({ id }: EnsembleMember): ModelReconfig {
   return reconfig({ leaving: String(id) });
 }
 
-/** All members, in place of a difference. */
+/** The full membership, for a non-incremental change. */
 export function reconfig(parts: Partial<ModelReconfig>): ModelReconfig {
   const nothing = { joining: null, leaving: null, newMembers: null, fromConfig: -1 };
   return { kind: 'reconfig', ...nothing, ...parts };

@@ -8,7 +8,7 @@ import { create, exists } from '../model/operations.ts';
 import { ScriptedClient } from '../standalone/scripted-client.ts';
 import { ScriptedEnsemble } from './scripted-ensemble.ts';
 
-test('a session that was never agreed on does not come back from a snapshot', () => {
+test('an uncommitted session is not restored from a snapshot', () => {
   const ensemble = new ScriptedEnsemble().begin();
   const old = ensemble.theLeader();
   ensemble.write(ensemble.client(1, ensemble.theFollowers()[0]), 'before', 3);
@@ -41,7 +41,7 @@ test('a request that waits in the throttle keeps its session alive', () => {
   writer.send(...create('/a'));
   cluster.advance(3500);
   const xid = client.send(...exists('/a'));
-  // Since its session began more than its timeout has passed, and not since its request came.
+  // The timeout has passed since the session began, but not since its request arrived.
   cluster.advance(3400);
   for (const { host } of followers) cluster.fabric.setBlocked(host, leader.host, false);
   cluster.advance(100);

@@ -4,14 +4,11 @@ import type { ReplicaConfig } from '@meerkat/engine';
 import { ackEpoch, HostileEnsemble, hello, zxidOf } from '../testing/hostile-ensemble.ts';
 import { create, ScriptedEnsemble } from './scripted-ensemble.ts';
 
-/**
- * The places at which a member is made to die: its first orders to disk and network, and some later
- * ones.
- */
-const everyOrder = [...Array.from({ length: 30 }, (_, i) => i + 1), 35, 40, 50, 70, 100];
+/** Crash points: a member's first disk and network operations, and some later ones. */
+const crashPoints = [...Array.from({ length: 30 }, (_, i) => i + 1), 35, 40, 50, 70, 100];
 
 test('ZOOKEEPER-3023, 3911, 4643, 4646, 4785: a follower may die anywhere while it is synchronised', () => {
-  for (const order of everyOrder) {
+  for (const operation of crashPoints) {
     const ensemble = new ScriptedEnsemble().begin();
     const old = ensemble.theLeader();
     const [late, other] = ensemble.theFollowers();
@@ -19,34 +16,33 @@ test('ZOOKEEPER-3023, 3911, 4643, 4646, 4785: a follower may die anywhere while 
     // none of them.
     ensemble.crash(late, 'power');
     ensemble.write(ensemble.client(1, old), 'kept', 5);
-    // The two that have it part: one leads the late one through a new epoch, in the middle of which
-    // that dies.
+    // The two up-to-date members are separated. One leads the late member into a new epoch, and
+    // that member crashes meanwhile.
     ensemble.crash(old, 'power');
     ensemble.start(late);
-    late.crashAfter(order, 'power');
+    late.crashAfter(operation, 'power');
     ensemble.runFor(3000);
     ensemble.crashAll([late, other]);
-    // An epoch on its disk without the history that goes with it would make the late one win now,
-    // and the writes go.
+    // With the epoch but not its history on disk, the late member would win now and the writes
+    // would be lost.
     ensemble.begin([late, old]);
     ensemble.finish();
-    assert.ok(ensemble.agreed.length >= 5, `order ${order}`);
+    assert.ok(ensemble.agreed.length >= 5, `operation ${operation}`);
   }
 });
 
-test('ZOOKEEPER-4646: what is acknowledged with NEWLEADER is on disk', () => {
-  for (const order of everyOrder) {
+test('ZOOKEEPER-4646: the history acknowledged with NEWLEADER is on disk', () => {
+  for (const operation of crashPoints) {
     const ensemble = new ScriptedEnsemble({ diskLatencyMs: 1 }).begin();
     const old = ensemble.theLeader();
     const [late, other] = ensemble.theFollowers();
     ensemble.crash(late, 'power');
     ensemble.write(ensemble.client(1, old), 'kept', 3);
     ensemble.crash(other, 'power');
-    // The late one makes the quorum of the writes that come now, as soon as it has said that it is
-    // in sync.
+    // The late member completes the quorum for new writes as soon as it reports being in sync.
     ensemble.start(late);
     ensemble.clients[0]?.submit([create('/more')]);
-    ensemble.runFor(200 + 10 * order);
+    ensemble.runFor(200 + 10 * operation);
     ensemble.crashAll([old, late]);
     ensemble.begin([late, other]);
     ensemble.finish();
@@ -61,7 +57,7 @@ test('ZOOKEEPER-4394, 4685, 4925: proposals and commits that come before UPTODAT
     const client = ensemble.client(1, leader);
     ensemble.crashAll([joining]);
     ensemble.start(joining);
-    // Writes go on all the time while it is brought up to date.
+    // Writes continue all the time while it is brought up to date.
     for (let i = 0; ensemble.nowMs() % 1000 < 990 && i < 30; i++) {
       client.submit([create(`/a${i}`), create(`/b${i}`)]);
       ensemble.runFor(waitMs / 10 + 1);
@@ -69,7 +65,7 @@ test('ZOOKEEPER-4394, 4685, 4925: proposals and commits that come before UPTODAT
     ensemble.untilServing([leader, joining]);
     ensemble.crash(behind, 'power');
     ensemble.write(client, 'last', 3);
-    // It leads now, and sends what it has to the one that is behind: without a hole.
+    // It leads now, and must send its history to the lagging member without a gap.
     ensemble.crash(leader, 'power');
     ensemble.begin([joining, behind]);
     ensemble.finish();
@@ -77,15 +73,16 @@ test('ZOOKEEPER-4394, 4685, 4925: proposals and commits that come before UPTODAT
 });
 
 test('ZOOKEEPER-3642: half a snapshot is never built upon', () => {
-  for (const order of everyOrder) {
+  for (const operation of crashPoints) {
     const ensemble = new ScriptedEnsemble({ commitLogCount: 2, snapshotSizeFactor: -1 }).begin();
     const [late, other] = ensemble.theFollowers();
     const client = ensemble.client(1, ensemble.theLeader());
     ensemble.crash(late, 'power');
     ensemble.write(client, 'many', 20);
-    // A snapshot it must be, for memory holds two transactions only; it dies with part of it.
+    // Memory holds only two transactions, which forces a snapshot. The member crashes partway
+    // through it.
     ensemble.start(late);
-    late.crashAfter(order, order % 2 === 0 ? 'power' : 'kill');
+    late.crashAfter(operation, operation % 2 === 0 ? 'power' : 'kill');
     ensemble.runFor(2000);
     if (late.isUp) ensemble.crash(late, 'kill');
     ensemble.write(client, 'more', 1);
@@ -155,7 +152,7 @@ test('ZOOKEEPER-3701: a member that cannot cut its log does not come back with i
   const leader = ensemble.theLeader();
   const client = ensemble.client(1, leader);
   ensemble.write(client, 'agreed', 2);
-  // The leader goes on alone with what will never be committed.
+  // The isolated leader logs proposals that will never be committed.
   ensemble.cutOff(leader);
   client.submit([create('/never1'), create('/never2')]);
   ensemble.runFor(200);
@@ -170,13 +167,13 @@ test('ZOOKEEPER-3701: a member that cannot cut its log does not come back with i
 });
 
 test('ZOOKEEPER-2307, 4269: the next leader may crash at any point of its election', () => {
-  for (const order of everyOrder) {
-    const ensemble = new ScriptedEnsemble({}, order);
+  for (const operation of crashPoints) {
+    const ensemble = new ScriptedEnsemble({}, operation);
     // The last of them wins the first election.
     const [first, second, winner] = ensemble.members;
     assert.ok(first !== undefined && second !== undefined && winner !== undefined);
     for (const member of ensemble.members) ensemble.start(member);
-    winner.crashAfter(order, order % 2 === 0 ? 'power' : 'kill');
+    winner.crashAfter(operation, operation % 2 === 0 ? 'power' : 'kill');
     ensemble.runFor(3000);
     ensemble.crash(winner, 'power');
     ensemble.runFor(500);
@@ -188,7 +185,7 @@ test('ZOOKEEPER-2307, 4269: the next leader may crash at any point of its electi
   }
 });
 
-test('ZOOKEEPER-3644, 3781: who has only been sent a difference finds it again after a power cut', () => {
+test('ZOOKEEPER-3644, 3781: a member that received only a DIFF recovers it after a power cut', () => {
   const ensemble = new ScriptedEnsemble().begin();
   const leader = ensemble.theLeader();
   const [lost, other] = ensemble.theFollowers();
@@ -219,9 +216,9 @@ test('members whose whole state came as a snapshot may vote with it', () => {
   ensemble.finish();
 });
 
-test('a disk that was lost is no vote for an older history, wherever the leader that brings it back goes', () => {
+test('a lost disk never lets an older history win, at any crash point of the leader that restores it', () => {
   let takenOver = 0;
-  for (const order of everyOrder) {
+  for (const operation of crashPoints) {
     const ensemble = new ScriptedEnsemble().begin();
     const old = ensemble.theLeader();
     const [late, other] = ensemble.theFollowers();
@@ -232,18 +229,18 @@ test('a disk that was lost is no vote for an older history, wherever the leader 
     ensemble.crashAll([old, other]);
     ensemble.wipe(other);
     for (const member of ensemble.members) ensemble.start(member);
-    old.crashAfter(order, 'power');
+    old.crashAfter(operation, 'power');
     ensemble.runFor(5000);
-    // Were it to count for less than the late one, that one would lead the two without the writes.
+    // If its vote ranked below the late member's, that member would lead without the writes.
     const isBack = other.isUp && other.historyZxid >= ensemble.agreed.lastZxid;
     if (!old.isUp && isBack) {
       ensemble.untilServing([late, other]);
       takenOver++;
     }
     ensemble.finish();
-    assert.ok(ensemble.agreed.length >= 5, `order ${order}`);
+    assert.ok(ensemble.agreed.length >= 5, `operation ${operation}`);
   }
-  assert.ok(takenOver > 0, 'the leader never went when its snapshot had been taken over');
+  assert.ok(takenOver > 0, 'the leader never crashed after its snapshot was adopted');
 });
 
 test('a snapshot that becomes durable after its leader has failed counts in the next election', () => {
@@ -280,9 +277,9 @@ test('a snapshot that becomes durable after its leader has failed counts in the 
   ensemble.finish();
 });
 
-test('a leader may go while a learner lets go of its log for a cut or a snapshot', () => {
+test('a leader may fail while a learner closes its log for a truncation or a snapshot', () => {
   for (let seed = 1; seed <= 24; seed++) {
-    // The disk takes its time, so that the end of the leader is heard of before the log is closed.
+    // The disk is slow, so the learner notices the leader's crash before the log is closed.
     const settings = seed % 2 === 0 ? { commitLogCount: 2, snapshotSizeFactor: -1 } : {};
     const ensemble = new ScriptedEnsemble({ ...settings, diskLatencyMs: 100 }, seed).begin();
     const old = ensemble.theLeader();
@@ -298,8 +295,7 @@ test('a leader may go while a learner lets go of its log for a cut or a snapshot
     ensemble.write(ensemble.client(2, next), 'later', 5);
     ensemble.trace.onLine = (line) => {
       if (!line.includes(`follower ${old.id} at 0x`) || !/ gets a (TRUNC|SNAP)/.test(line)) return;
-      // Its end is heard of within a second; in the time of these seeds often before the log is
-      // closed.
+      // The crash is noticed within a second; with these seeds often before the log is closed.
       ensemble.clock.after(5, () => next.isUp && ensemble.crash(next, 'kill'));
     };
     ensemble.fabric.heal();

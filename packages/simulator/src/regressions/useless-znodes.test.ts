@@ -8,7 +8,7 @@ import { ScriptedClient } from '../standalone/scripted-client.ts';
 const ttl = { type: OpCode.createTTL, flags: CreateFlag.persistentWithTtl, ttlMs: 5000 };
 const container = { type: OpCode.createContainer, flags: CreateFlag.container };
 
-/** A cluster that looks for useless znodes every second, with a client of its leader. */
+/** A cluster that looks for unused znodes every second, with a client of its leader. */
 function running() {
   const cluster = new ScriptedCluster({
     config: {
@@ -43,7 +43,7 @@ test('a TTL znode that is being changed is not deleted for its age', () => {
   assert.equal(client.call(...exists('/t')).err, ErrorCode.noNode);
 });
 
-test('a container that is being made anew is not deleted for what the old one was', () => {
+test('a container that is being recreated is not deleted because the old one was unused', () => {
   const { cluster, client } = running();
   slowDown(cluster, 3000);
   // All of this is committed at once, and the last two only later.

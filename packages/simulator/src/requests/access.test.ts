@@ -75,7 +75,7 @@ test('each operation needs its permission', () => {
   assert.equal(server.replica.applier.digestMismatches, 0);
 });
 
-test('auth stands for what the creator has proved', () => {
+test('the auth scheme expands to the identities of the creator', () => {
   const server = new InProcessServer().start();
   const client = ScriptedClient.open(server);
   assert.equal(client.call(...create('/a', { acl: acl('auth', '') })).err, ErrorCode.invalidAcl);
@@ -88,7 +88,7 @@ test('auth stands for what the creator has proved', () => {
   assert.equal(ScriptedClient.open(server).call(...getData('/a')).err, ErrorCode.noAuth);
 });
 
-test('digests are masked for who may not administer', () => {
+test('digests are masked for clients without the admin permission', () => {
   const server = new InProcessServer().start();
   const owner = known(server, 'owner:pw');
   const acls = [...acl('auth', ''), ...acl('world', 'anyone', Perms.read), ...acl('ip', '1.2.3.4')];
@@ -107,7 +107,7 @@ test('digests are masked for who may not administer', () => {
   ]);
 });
 
-test('addresses count, in both families, with and without a prefix', () => {
+test('ip ACLs match both address families, with and without a prefix', () => {
   const server = new InProcessServer().start();
   const from = (address: string): ScriptedClient => ScriptedClient.open(server, {}, address);
   const local = from('127.0.0.1');
@@ -137,7 +137,7 @@ test('super may do everything', () => {
   assert.equal(admin.call(...setData('/zookeeper/config', '')).err, 0);
 });
 
-test('without permission a multi fails as its operations do; skipACL lets all in', () => {
+test('without permission a multi fails as its operations do; skipACL permits everything', () => {
   const server = new InProcessServer().start();
   const owner = known(server, 'owner:pw');
   owner.call(...create('/a', { acl: acl('auth', '') }));

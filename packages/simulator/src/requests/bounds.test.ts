@@ -59,7 +59,7 @@ test('an answer over maxResponseBytes is an error that names the path, and the c
   );
 });
 
-test('whatever can be written can be read', () => {
+test('the largest znode that can be written can be read', () => {
   const server = new InProcessServer().start();
   // A frame of a create of jute.maxbuffer bytes: all but header, path, ACL and flags are data.
   const overhead = 8 + (4 + 6) + 4 + (4 + 4 + 4 + 5 + 4 + 6) + 4;
@@ -67,7 +67,7 @@ test('whatever can be written can be read', () => {
   assert.equal(client.call(...getData('/large')).err, ErrorCode.ok);
 });
 
-test('an applied multi is told so, however long the answer', () => {
+test('an applied multi gets its reply, however long that is', () => {
   const server = new InProcessServer().start();
   const client = ScriptedClient.open(server);
   client.call(...create('/a'));
@@ -124,7 +124,7 @@ test('a client that reads its replies at once delays no other client', () => {
   assert.ok(mostAtOnce < 50, String(mostAtOnce));
 });
 
-test('a client that never reads is cut, without a reply too many in memory', () => {
+test('a client that never reads is disconnected, and its buffered replies stay bounded', () => {
   const limits = { unsentBytesMax: 16 * megabyte };
   const server = new InProcessServer({ limits }).start();
   const other = largeZnode(server, 1_000_000);
@@ -135,7 +135,7 @@ test('a client that never reads is cut, without a reply too many in memory', () 
   for (let i = 0; i < 1000; i++) client.send(...getData('/large'));
   server.settle();
   assert.ok(process.memoryUsage().arrayBuffers - memory < 64 * megabyte);
-  // Watch events cannot wait, so they are what cuts it in the end.
+  // Watch events cannot be deferred, so they eventually cause the disconnect.
   for (let i = 0; i < 40 && !client.isClosed; i++) {
     client.send(...getData('/large'));
     server.advance(1000);
@@ -146,7 +146,7 @@ test('a client that never reads is cut, without a reply too many in memory', () 
   assert.ok(client.isClosed);
 });
 
-test('a client that never reads its events is cut at the bound', () => {
+test('a client that never reads its events is disconnected at the bound', () => {
   const server = new InProcessServer({ limits: { unsentBytesMax: megabyte } }).start();
   const client = ScriptedClient.open(server, { timeOut: 60_000 });
   const path = `/${'p'.repeat(1000)}`;
@@ -170,7 +170,7 @@ class BusyClock extends ManualClock {
   }
 }
 
-test('requests that take long have their turns, and keep their order', () => {
+test('slow requests take turns and keep their order', () => {
   const server = new InProcessServer({ clock: new BusyClock() }).start();
   const client = ScriptedClient.open(server);
   client.call(...create('/a'));
@@ -192,7 +192,7 @@ test('requests that take long have their turns, and keep their order', () => {
   assert.ok(mostAtOnce < 50, String(mostAtOnce));
 });
 
-test('clients that never read are cut when all together let too much wait', () => {
+test('clients that never read are disconnected when their total backlog exceeds the limit', () => {
   const limits = { unsentTotalBytesMax: 16 * megabyte, collectedBytesMax: megabyte };
   const server = new InProcessServer({ limits }).start();
   const connect = (): ScriptedClient => {
@@ -218,7 +218,7 @@ test('clients that never read are cut when all together let too much wait', () =
   assert.equal(writer.call(...exists('/')).err, ErrorCode.ok);
 });
 
-test('too many requests under way pause their connections, and nothing is lost', () => {
+test('too many requests in flight pause their connections, and nothing is lost', () => {
   const limits = { outstandingRequestsMax: 10, deferredBytesMax: 1000 };
   const server = new InProcessServer({ limits, disk: { latencyMs: 1 } }).start();
   const client = ScriptedClient.open(server);
@@ -262,7 +262,7 @@ test('the identities of a connection are bounded, in number and in bytes', () =>
   }
 });
 
-test('an ACL of auth entries stands for what the caller has proved, once each', () => {
+test('auth entries of an ACL expand to each identity of the caller once', () => {
   const server = new InProcessServer().start();
   const client = ScriptedClient.open(server);
   for (let i = 0; i < 99; i++) client.send(...auth('digest', `user${i}:pw`), -4);
@@ -276,7 +276,7 @@ test('an ACL of auth entries stands for what the caller has proved, once each', 
   assert.ok(server.replica.state.tree.approximateDataBytes - before < 100);
 });
 
-test('a multi becomes no transaction that no log reader takes', () => {
+test('a multi never produces a transaction too long for log readers', () => {
   const server = new InProcessServer().start();
   const client = ScriptedClient.open(server);
   for (let i = 0; i < 15; i++) {
@@ -291,7 +291,7 @@ test('a multi becomes no transaction that no log reader takes', () => {
   assert.equal(server.replica.applier.digestMismatches, 0);
 });
 
-test('lengths that no frame has close the connection', () => {
+test('invalid frame lengths close the connection', () => {
   for (const length of [-1, -(2 ** 31), 0x100000, 2 ** 31 - 1]) {
     const server = new InProcessServer().start();
     const client = ScriptedClient.open(server);

@@ -15,7 +15,7 @@ import {
 import { InProcessServer } from '../standalone/in-process-server.ts';
 import { ScriptedClient } from '../standalone/scripted-client.ts';
 
-test('after a failed sync nothing is acknowledged, and what was before is there', () => {
+test('after a failed sync nothing is acknowledged, and earlier writes survive', () => {
   const server = new InProcessServer().start();
   const client = ScriptedClient.open(server);
   client.call(...create('/kept'));
@@ -35,7 +35,7 @@ test('after a failed sync nothing is acknowledged, and what was before is there'
   assert.equal(back.call(...exists('/kept')).err, ErrorCode.ok);
 });
 
-test('a full disk ends the log, and not the reads', () => {
+test('a full disk stops the log, but not reads', () => {
   const server = new InProcessServer({ disk: { capacityBytes: 200_000 } }).start();
   const client = ScriptedClient.open(server, { timeOut: 60_000 });
   let made = 0;
@@ -71,7 +71,7 @@ test('a snapshot that fails leaves the server serving', () => {
   assert.ok(server.notices.some(({ kind }) => kind === 'snapshot'));
 });
 
-test('a server that is stopped has answered what it took, and goes on from there', () => {
+test('a stopping server answers all accepted requests and restarts with their results', () => {
   const server = new InProcessServer({ disk: { latencyMs: 3 } }).start();
   const client = ScriptedClient.open(server);
   server.advance(1000);
@@ -100,7 +100,7 @@ test('many sessions that expire together do so in slices', () => {
   assert.equal(server.replica.applier.digestMismatches, 0);
 });
 
-test('the request throttle lets so many into the pipeline, in order, and drops none', () => {
+test('the request throttle admits requests up to its limit, in order, and drops none', () => {
   const requestThrottle = { ...defaultReplicaConfig.requestThrottle, maxRequests: 3 };
   const server = new InProcessServer({ disk: { latencyMs: 1 }, config: { requestThrottle } });
   server.start();
@@ -140,7 +140,7 @@ test('a request that waited too long in the throttle is refused in its turn', ()
   assert.ok(client.isClosed);
 });
 
-test('a large request beyond what they may take together closes its connection', () => {
+test('a large request above the shared budget closes its connection', () => {
   const server = new InProcessServer({
     disk: { latencyMs: 1 },
     config: { largeRequestThresholdBytes: 1000, largeRequestBytesMax: 5000 },

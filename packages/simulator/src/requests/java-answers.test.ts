@@ -5,9 +5,9 @@ import { create, exists, getData, multi, onPath, readMultiResults } from '../mod
 import { InProcessServer } from '../standalone/in-process-server.ts';
 import { ScriptedClient } from '../standalone/scripted-client.ts';
 
-/* What the comparison with a Java server found, one small case each. */
+/* Differences found by comparison with a Java server, one small case each. */
 
-test('in a multi the flags of a create decide what it makes', () => {
+test('in a multi the flags of a create decide the kind of znode', () => {
   const server = new InProcessServer({ config: { extendedTypesEnabled: true } }).start();
   const client = ScriptedClient.open(server);
   const reply = client.call(
@@ -17,7 +17,7 @@ test('in a multi the flags of a create decide what it makes', () => {
       create('/ttl', { type: OpCode.createTTL, flags: CreateFlag.persistentWithTtl, ttlMs: 1000 }),
     ]),
   );
-  // A create with a Stat in its result calls itself create2, whatever it was asked as.
+  // A create result with a Stat has the type create2, regardless of the request's type.
   const types = readMultiResults(reply).map(({ type }) => type);
   assert.deepEqual(types, [OpCode.create2, OpCode.create, OpCode.create2]);
   assert.equal(readStat(client.call(...exists('/plain')).body).ephemeralOwnerLo, 0);

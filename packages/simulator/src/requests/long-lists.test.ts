@@ -53,7 +53,7 @@ test('others are answered while a long list is collected, and its client gets it
   assert.ok(answersOfOther > 0, 'another client was answered in between');
 });
 
-test('a long list is as the tree is when it is answered, and its watch sees what comes then', () => {
+test('a long list reflects the tree at the time of the reply, and its watch sees later changes', () => {
   const { server, client } = serverWithFolder();
   const other = ScriptedClient.open(server, { timeOut: 60_000 });
   client.send(...getChildren('/queue', true));
@@ -68,7 +68,7 @@ test('a long list is as the tree is when it is answered, and its watch sees what
   const names = new Set(readStrings(answer.reply.body));
   assert.equal(names.size, childCount);
   const isNow = [...Array(5).keys()].every((i) => names.has(`later${i}`) && !names.has(`n${i}`));
-  assert.ok(isNow || events.length === 1, 'the watch tells what the list does not have');
+  assert.ok(isNow || events.length === 1, 'the watch reports the change that the list lacks');
   if (isNow) assert.equal(other.call(...create('/queue/last')).err, ErrorCode.ok);
   const told = isNow
     ? client.takeEvents().map(({ type }) => type)

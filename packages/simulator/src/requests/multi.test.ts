@@ -28,7 +28,7 @@ function start(): [InProcessServer, ScriptedClient] {
 
 function run(client: ScriptedClient, operations: readonly Operation[]): number[] {
   const reply = client.call(...multi(operations));
-  assert.equal(reply.err, ErrorCode.ok, 'a failed one is told in its results');
+  assert.equal(reply.err, ErrorCode.ok, 'a multi reports failure in its results');
   return readMultiResults(reply).map(({ err }) => err);
 }
 
@@ -63,7 +63,7 @@ test('all operations happen at one zxid, each seeing those before it', () => {
   assert.equal(server.replica.applier.digestMismatches, 0);
 });
 
-test('one that fails undoes all, and the results say which it was', () => {
+test('a failed operation undoes the whole multi, and the results identify it', () => {
   const [server, client] = start();
   client.call(...create('/a'));
   assert.deepEqual(
@@ -75,7 +75,7 @@ test('one that fails undoes all, and the results say which it was', () => {
   assert.equal(server.replica.applier.digestMismatches, 0);
 });
 
-test('a failed multi leaves no trace in what is pending (ZOOKEEPER-1624)', () => {
+test('a failed multi leaves no pending changes (ZOOKEEPER-1624)', () => {
   const server = new InProcessServer({ disk: { latencyMs: 1 } }).start();
   const client = ScriptedClient.open(server);
   server.advance(1000);
@@ -99,14 +99,14 @@ test('a failed multi leaves no trace in what is pending (ZOOKEEPER-1624)', () =>
   assert.equal(server.replica.applier.digestMismatches, 0);
 });
 
-test('an empty one succeeds and takes a zxid', () => {
+test('an empty multi succeeds and takes a zxid', () => {
   const [, client] = start();
   const reply = client.call(...multi([]));
   assert.deepEqual([reply.err, reply.zxid], [0, 2]);
   assert.deepEqual(readMultiResults(reply), []);
 });
 
-test('reads among writes, kinds that a multi has not, and one in another are malformed', () => {
+test('a multi with reads among writes, unsupported operations or a nested multi is malformed', () => {
   const [, client] = start();
   const wrong: readonly (readonly Operation[])[] = [
     [create('/a'), getData('/a')],
@@ -140,7 +140,7 @@ test('a multi cut anywhere is malformed and changes nothing', () => {
   assert.equal(server.replica.applier.digestMismatches, 0);
 });
 
-test('permissions are those at each step', () => {
+test('each operation of a multi is checked against the ACLs at that step', () => {
   const [, client] = start();
   client.call(...create('/closed', { acl: acl('world', 'anyone', 1) }));
   assert.deepEqual(run(client, [check('/closed'), setData('/closed', '')]), [0, -102]);
@@ -148,7 +148,7 @@ test('permissions are those at each step', () => {
   assert.deepEqual(run(client, [create('/x', { acl: sealed }), create('/x/y')]), [0, -102]);
 });
 
-test('multiRead answers each by itself and sets no watch', () => {
+test('multiRead answers each read independently and sets no watch', () => {
   const [, client] = start();
   client.call(...create('/a', { data: 'of a' }));
   client.call(...create('/a/b', { acl: acl('world', 'anyone', 2) }));

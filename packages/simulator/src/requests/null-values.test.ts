@@ -108,7 +108,7 @@ test('a write with a null path fails and costs a zxid', () => {
   assert.deepEqual([changed.err, changed.zxid], [ErrorCode.badArguments, zxid + 2]);
 });
 
-test('setWatches ends at a list that is null, and what stood before it has taken effect', () => {
+test('setWatches stops at a null list, and the lists before it take effect', () => {
   const client = authenticated();
   const reply = client.call(OpCode.setWatches, (writer) => {
     writer.writeLongFromDouble(0);

@@ -83,7 +83,7 @@ class BusyClient {
     }
   }
 
-  end(): void {
+  finish(): void {
     this.#expect([OpCode.closeSession, (): void => {}], { err: 0 });
   }
 
@@ -138,7 +138,7 @@ function run(seed: number): number {
   }
   for (const each of clients) {
     each.client.connection.setReading(true);
-    each.end();
+    each.finish();
   }
   server.advance(60_000);
   for (const each of clients) {
@@ -152,7 +152,7 @@ function run(seed: number): number {
   return clients.reduce((sum, each) => sum + each.answered, 0);
 }
 
-test('each client is answered in the order of its requests, whatever they wait for', () => {
+test('each client is answered in the order of its requests, even when they have to wait', () => {
   for (let seed = range[0] ?? 1; seed <= (range[1] ?? 1); seed++) {
     try {
       assert.ok(run(seed) > 0);

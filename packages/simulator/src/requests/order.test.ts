@@ -16,7 +16,7 @@ import {
 import { InProcessServer } from '../standalone/in-process-server.ts';
 import { ScriptedClient } from '../standalone/scripted-client.ts';
 
-/** A disk that takes its time, so that requests meet writes that are not durable. */
+/** A slow disk, so that requests arrive while writes are not yet durable. */
 function slowServer(): InProcessServer {
   return new InProcessServer({ disk: { latencyMs: 2 } }).start();
 }
@@ -70,7 +70,7 @@ test('a read sees no write that was sent after it', () => {
   assert.equal(readText((replies[1] as (typeof replies)[0]).body), '0');
 });
 
-test('malformed requests keep their place, and so does what is behind them', () => {
+test('malformed requests and those after them are answered in order', () => {
   const server = slowServer();
   const client = open(server);
   client.send(...malformedCreate);
@@ -98,7 +98,7 @@ test('all that was sent before a closeSession is answered', () => {
   assert.ok(client.isClosed);
 });
 
-test('a session that ends right behind its handshake ends in order', () => {
+test('a session that ends right after its handshake ends in order', () => {
   const server = slowServer();
   const client = new ScriptedClient(server);
   client.sendHandshake();
@@ -128,7 +128,7 @@ test('auth packets between pipelined requests count for those behind them', () =
   assert.deepEqual(client.takeSummary(), ['session 10000', '#1!-102', '#-4', '#2']);
 });
 
-test('an unknown operation behind writes is answered in its place, then the connection closed', () => {
+test('an unknown operation behind writes is answered in order, then the connection closed', () => {
   const server = slowServer();
   const client = open(server);
   client.send(...create('/a'));
@@ -159,7 +159,7 @@ test('replies that need no transaction carry the newest zxid that is applied', (
   );
 });
 
-test('what a session had under way when it lost its connection is seen by the next one', () => {
+test('the next connection of a session sees the writes that were pending on the lost one', () => {
   const server = slowServer();
   const client = open(server);
   client.send(...create('/a'));
@@ -172,7 +172,7 @@ test('what a session had under way when it lost its connection is seen by the ne
   assert.deepEqual(back.takeSummary(), ['session 10000', '#1']);
 });
 
-test('one frame in many pieces, and many frames in one', () => {
+test('a frame may arrive in many chunks, and many frames in one chunk', () => {
   const server = slowServer();
   const client = open(server);
   const frames = new ScriptedClient(server);

@@ -71,11 +71,11 @@ test('a session on two sockets stays with the newer one', () => {
   const second = ScriptedClient.open(server, { session: first.session });
   assert.ok(first.isClosed);
   second.call(...create('/a'));
-  assert.deepEqual(second.takeEvents(), [], 'watches go with their connection');
+  assert.deepEqual(second.takeEvents(), [], 'watches are removed with their connection');
   assert.equal(second.call(...exists('/a')).err, ErrorCode.ok);
 });
 
-test('a session that says nothing expires, its ephemerals and its connection with it', () => {
+test('a silent session expires and loses its ephemerals and its connection', () => {
   const server = new InProcessServer().start();
   const other = ScriptedClient.open(server, { timeOut: 60_000 });
   const client = ScriptedClient.open(server, { timeOut: 6000 });
@@ -85,7 +85,7 @@ test('a session that says nothing expires, its ephemerals and its connection wit
   assert.ok(!client.isClosed);
   client.call(...ping);
   server.advance(5900);
-  assert.ok(!client.isClosed, 'a ping gives it its whole time again');
+  assert.ok(!client.isClosed, 'a ping restarts the timeout');
   server.advance(3400);
   assert.ok(client.isClosed);
   assert.deepEqual(
@@ -117,12 +117,12 @@ test('sessions expire in whole buckets of a tick', () => {
 test('a pause of the server is not held against its clients', () => {
   const server = new InProcessServer().start();
   const client = ScriptedClient.open(server, { timeOut: 6000 });
-  server.standStill(20_000);
+  server.pause(20_000);
   server.advance(3000);
   assert.ok(!client.isClosed);
   assert.equal(client.call(...ping).err, 0);
   server.advance(20_000);
-  assert.ok(client.isClosed, 'its own silence is');
+  assert.ok(client.isClosed, 'the silence of the client counts');
 });
 
 test('closeSession is answered, then the connection closed, and the ephemerals are gone', () => {
@@ -182,7 +182,7 @@ test('a closeSession keeps a znode that another client has created in its place'
   assert.equal(server.replica.applier.digestMismatches, 0);
 });
 
-test('requests pipelined right behind the ConnectRequest wait for the session', () => {
+test('requests pipelined right after the ConnectRequest wait for the session', () => {
   const server = new InProcessServer({ disk: { latencyMs: 5 } }).start();
   const client = new ScriptedClient(server);
   client.sendHandshake();
@@ -227,7 +227,7 @@ test('getEphemerals names those of the caller below a prefix', () => {
   assert.deepEqual(ephemerals('/c'), []);
 });
 
-test('sessions and their ephemerals survive a crash, and are given their whole time again', () => {
+test('sessions and their ephemerals survive a crash, and their timeouts restart', () => {
   const server = new InProcessServer().start();
   const client = ScriptedClient.open(server, { timeOut: 6000 });
   client.call(...ephemeral('/e'));

@@ -17,7 +17,7 @@ import { ScriptedClient } from '../standalone/scripted-client.ts';
 
 const megabyte = 1024 * 1024;
 
-test('a watch beyond the bound is SYSTEMERROR for its request, and what is set stays', () => {
+test('a watch beyond the bound is SYSTEMERROR for its request, and existing watches stay', () => {
   const server = new InProcessServer({ limits: { watchesMax: 10 } }).start();
   const client = ScriptedClient.open(server);
   client.call(...create('/a', { data: 'x' }));
@@ -35,7 +35,7 @@ test('a watch beyond the bound is SYSTEMERROR for its request, and what is set s
   assert.equal(server.replica.state.watches.watchCount, 9);
   assert.equal(server.replica.state.watches.refusedCount, 7);
   assert.ok(server.notices.some(({ kind }) => kind === 'watches-full'));
-  // Reads without a watch, and the watches that are there, know nothing of it.
+  // Reads without a watch and existing watches are not affected.
   assert.equal(client.call(...getData('/a')).err, ErrorCode.ok);
   assert.equal(client.call(...create('/w0')).err, ErrorCode.ok);
   assert.deepEqual(client.takeEvents(), [
@@ -62,7 +62,7 @@ test('one client cannot fill the memory with long paths that it watches', () => 
   assert.ok(server.replica.state.watches.pathBytes < watchBytesMax);
 });
 
-test('bytes that wait for the disk are bounded: who writes more is not read from', () => {
+test('the server stops reading from writers when too many bytes wait for the disk', () => {
   const limits = { pendingBytesMax: megabyte };
   const server = new InProcessServer({ limits, disk: { latencyMs: 50 } }).start();
   const clients = [1, 2, 3, 4].map(() => ScriptedClient.open(server));
@@ -78,7 +78,7 @@ test('bytes that wait for the disk are bounded: who writes more is not read from
     mostPending = Math.max(mostPending, server.replica.log?.pendingBytes ?? 0);
   }
   assert.ok(mostPending > megabyte, String(mostPending));
-  // Each may have a chunk more under way than is allowed, and was read from until then.
+  // Each client may exceed the limit by one chunk before the server stops reading.
   assert.ok(mostPending < 4 * megabyte, String(mostPending));
   server.advance(60_000);
   for (const client of clients) {

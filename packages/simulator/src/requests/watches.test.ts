@@ -52,7 +52,7 @@ test('a one-shot watch fires once, and carries the zxid of the change', () => {
   assert.deepEqual(eventsOf(client), [[nodeDataChanged, '/a']]);
 });
 
-test('reads of what is not there leave no watch, but exists does', () => {
+test('only exists sets a watch on a missing znode', () => {
   const [server, client] = start();
   client.call(...getData('/a', true));
   client.call(...getChildren('/a', true));
@@ -61,7 +61,7 @@ test('reads of what is not there leave no watch, but exists does', () => {
   assert.equal(server.replica.state.watches.watchCount, 1);
 });
 
-test('a deletion is one event for who watches data and children, then one for the parent', () => {
+test('a deletion is one event for a client that watches data and children, then one for the parent', () => {
   const [, client, other] = start();
   other.call(...create('/a'));
   other.call(...create('/a/b'));
@@ -126,7 +126,7 @@ test('a persistent watch stays, a recursive one sees all below and no children e
   ]);
 });
 
-test('modes on one path stand beside each other, and are one event', () => {
+test('watch modes on one path coexist and produce one event', () => {
   const [, client, other] = start();
   other.call(...create('/a'));
   client.call(...getData('/a', true));
@@ -137,7 +137,7 @@ test('modes on one path stand beside each other, and are one event', () => {
   assert.equal(eventsOf(client).length, 2);
 });
 
-test('setACL and quota sums are no changes', () => {
+test('setACL and quota updates fire no watches', () => {
   const [, client, other] = start();
   other.call(...create('/a'));
   client.call(...addWatch('/a', AddWatchMode.persistent));
@@ -145,7 +145,7 @@ test('setACL and quota sums are no changes', () => {
   assert.deepEqual(eventsOf(client), []);
 });
 
-test('who may not read is not told, and the watch is used up', () => {
+test('a client without read permission gets no event, and its watch is consumed', () => {
   const [, client, other] = start();
   other.call(...auth('digest', 'owner:pw'), -4);
   client.call(...exists('/secret', true));
@@ -157,7 +157,7 @@ test('who may not read is not told, and the watch is used up', () => {
   assert.deepEqual(eventsOf(client), []);
 });
 
-test('an ephemeral that goes with its session is told like a deletion', () => {
+test('an ephemeral that ends with its session fires a deletion event', () => {
   const [server, client, other] = start();
   other.call(...create('/p'));
   other.call(...ephemeral('/p/e'));
@@ -196,7 +196,7 @@ test('removeWatches and checkWatches name kinds of watches', () => {
   assert.deepEqual(eventsOf(client), []);
 });
 
-test('setWatches tells what was missed before its reply, and sets the rest', () => {
+test('setWatches sends missed events before its reply, and sets the rest', () => {
   const [server, client, other] = start();
   for (const path of ['/same', '/changed', '/gone', '/parent', '/quiet']) {
     other.call(...create(path));
@@ -236,7 +236,7 @@ test('setWatches tells what was missed before its reply, and sets the rest', () 
   ]);
 });
 
-test('setWatches2 sets persistent watches again without looking back', () => {
+test('setWatches2 restores persistent watches without sending missed events', () => {
   const [, client, other] = start();
   other.call(...create('/a'));
   client.call(...setWatches(0, { persistent: ['/a'], recursive: ['/r'] }));
@@ -251,7 +251,7 @@ test('setWatches2 sets persistent watches again without looking back', () => {
   ]);
 });
 
-test('a setWatches with thousands of paths is done in many turns, and answered in its place', () => {
+test('a setWatches with thousands of paths is done in many turns, and answered in order', () => {
   const [server, client, other] = start();
   other.call(...create('/changed'));
   const paths = Array.from({ length: 20_000 }, (_, i) => `/a/watched/znode-${i}`);
@@ -269,13 +269,13 @@ test('a setWatches with thousands of paths is done in many turns, and answered i
   assert.deepEqual(client.takeSummary(), expected);
   // A persistent watch is one for data and one for children.
   assert.equal(server.replica.state.watches.watchCount, paths.length + 2);
-  // A part is no request that a client can send.
+  // A part is not a request that a client can send.
   client.send(-7001, (writer) => writer.writeLong(0, 0));
   server.advance(10);
   assert.ok(client.isClosed);
 });
 
-test('so is one that is sent before the answer to the handshake', () => {
+test('a long setWatches sent before the handshake reply is answered in order', () => {
   const [server, , other] = start();
   const client = new ScriptedClient(server);
   client.sendHandshake();
@@ -303,7 +303,7 @@ test('a malformed setWatches sets nothing', () => {
   assert.equal(server.replica.state.watches.watchCount, 0);
 });
 
-test('watches go with their connection', () => {
+test('watches are removed with their connection', () => {
   const [server, client, other] = start();
   for (let i = 0; i < 12_000; i++) client.send(...exists(`/n${i}`, true));
   server.settle();

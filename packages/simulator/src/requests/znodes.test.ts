@@ -190,7 +190,7 @@ test('sequential names count the children ever created, pending ones too', () =>
   assert.equal(last.body.readString(), '/s/n-0000000006');
 });
 
-test('an ephemeral tells its owner, containers and TTL znodes do not', () => {
+test('the Stat shows the owner of an ephemeral, but none for containers and TTL znodes', () => {
   const [, client] = start({ config: { extendedTypesEnabled: true } });
   client.call(...ephemeral('/e'));
   const owner = statOf(client, '/e');
@@ -205,7 +205,7 @@ test('an ephemeral tells its owner, containers and TTL znodes do not', () => {
   }
 });
 
-test('a container goes once it has lost its last child, or was never used for long', () => {
+test('a container is deleted once it has lost its last child, or has stayed unused too long', () => {
   const config = {
     container: { checkIntervalMs: 10_000, maxPerMinute: 10_000, maxNeverUsedIntervalMs: 35_000 },
   };
@@ -230,7 +230,7 @@ test('a container goes once it has lost its last child, or was never used for lo
   assert.deepEqual(errors(client, [exists('/unused'), exists('/full')]), [-101, 0]);
 });
 
-test('a TTL znode goes when it has no children and was not changed for its time', () => {
+test('a TTL znode is deleted when it has no children and was not changed for its TTL', () => {
   const config = {
     extendedTypesEnabled: true,
     container: { checkIntervalMs: 1000, maxPerMinute: 10_000, maxNeverUsedIntervalMs: 0 },
@@ -281,7 +281,7 @@ test('TTL znodes need extended types, a mode with a TTL and a TTL', () => {
   );
 });
 
-test('children, their number at all depths, and what a new server has', () => {
+test('a server lists children, counts descendants, and starts with the system znodes', () => {
   const [, client] = start();
   for (const path of ['/a', '/a/b', '/a/b/c', '/a/d', '/ab']) client.call(...create(path));
   const reply = client.call(...getChildren2('/a'));
@@ -305,7 +305,7 @@ test('a failed write takes a zxid, a read takes none', () => {
   assert.equal(server.replica.state.lastProcessedZxid, 5);
 });
 
-test('sync gives the path back, reconfig is not for one server alone', () => {
+test('sync returns its path, and a standalone server refuses reconfig', () => {
   const [, client] = start();
   assert.equal(client.call(...onPath(OpCode.sync, '/none')).body.readString(), '/none');
   const reconfig: Operation = [
@@ -357,7 +357,7 @@ test('a hard quota refuses, a soft one only counts', () => {
   assert.equal(server.replica.applier.digestMismatches, 0);
 });
 
-test('without enforceQuota a hard quota is not looked at', () => {
+test('without enforceQuota a hard quota is ignored', () => {
   const [, client] = start();
   const hard = 'count=-1,bytes=-1=;byteHardLimit=1;countHardLimit=1';
   client.call(...create('/q'));

@@ -23,9 +23,9 @@ import {
 
 /** Options of a server in this process. All have defaults. */
 export interface InProcessServerOptions {
-  /** Draws all that is random. */
+  /** Seeds all random choices. */
   readonly seed?: number;
-  /** Time, when several servers share it. */
+  /** A clock to share between several servers. */
   readonly clock?: ManualClock;
   readonly config?: Partial<ReplicaConfig>;
   readonly limits?: Partial<Limits>;
@@ -33,18 +33,16 @@ export interface InProcessServerOptions {
   readonly network?: SimulatedNetworkOptions;
 }
 
-/** Something that the replica told its shell. */
+/** A notice from the replica. */
 export interface ServerNotice {
   readonly kind: string;
   readonly detail: string;
 }
 
 /**
- * A whole server in this process: the replica of production on a clock, a network, a disk and
- * random numbers that are simulated. Nothing happens but what is told to: time stands still until
- * `advance`, and the same calls with the same seed do the same again.
- *
- * Plays the shell, life after life: `start`, `crash`, `start` again.
+ * An in-process server: the production replica with a simulated clock, network, disk and random
+ * source. Time passes only in `advance`, and the same calls with the same seed give the same
+ * results. It can be restarted: `start`, `crash`, `start` again.
  */
 export class InProcessServer {
   readonly clock: ManualClock;
@@ -55,7 +53,7 @@ export class InProcessServer {
   readonly notices: ServerNotice[] = [];
   /** Restarts that found anything to recover. */
   lastRecovery: RecoveryReport | null = null;
-  /** Whether log and disk are at one; once false nothing is acknowledged. */
+  /** False after a log failure; nothing is acknowledged from then on. */
   logFailed = false;
   readonly #options: InProcessServerOptions;
   #processClock: ProcessClock | null = null;
@@ -78,7 +76,7 @@ export class InProcessServer {
     };
   }
 
-  /** The replica of this life. */
+  /** The running replica. */
   get replica(): Replica {
     if (this.#replica === null) throw new Error('Cannot use the server: it is not running');
     return this.#replica;
@@ -93,7 +91,7 @@ export class InProcessServer {
     return this.#replica !== null;
   }
 
-  /** Starts a process on what is on the disk. */
+  /** Starts a process from the disk. */
   start(): this {
     const clock = new ProcessClock(this.clock);
     const network = new SimulatedNetwork(
@@ -146,19 +144,19 @@ export class InProcessServer {
     return this.network.connect(address);
   }
 
-  /** Lets happen what is due now, and what follows from it without time going on. */
+  /** Runs all due actions, and those that they cause, without advancing the clock. */
   settle(): void {
     this.clock.advance(0);
   }
 
-  /** Lets `ms` go by, and all that is due in that time happen. */
+  /** Advances the clock by `ms` and runs the actions that become due. */
   advance(ms: number): void {
     this.clock.advance(ms);
   }
 
-  /** The process stands still for `ms` while time goes on for everybody else. */
-  standStill(ms: number): void {
-    this.#processClock?.standStill(ms);
+  /** Pauses the process for `ms` while the clock advances. */
+  pause(ms: number): void {
+    this.#processClock?.pause(ms);
     this.clock.advance(ms);
   }
 
@@ -174,7 +172,7 @@ export class InProcessServer {
     this.disk = this.disk.endProcess();
   }
 
-  /** Stops in good order; the log is durable then. */
+  /** Stops gracefully; the log is durable then. */
   stop(): void {
     let isDone = false;
     this.replica.close(() => {

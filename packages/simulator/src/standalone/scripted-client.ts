@@ -20,12 +20,12 @@ export type Received =
   | { readonly kind: 'reply'; readonly reply: Reply }
   | { readonly kind: 'event'; readonly zxid: number; readonly event: WatcherEvent };
 
-/** An answer as it came. */
+/** A raw reply. */
 export interface Reply {
   readonly xid: number;
   readonly zxid: number;
   readonly err: number;
-  /** Stands at the body; nothing remains when there is none. */
+  /** Positioned at the body; empty if there is none. */
   readonly body: JuteReader;
 }
 
@@ -36,7 +36,7 @@ export interface ScriptedConnection {
   onClosed: () => void;
   send(bytes: Uint8Array): void;
   /** The client closes it. */
-  end(): void;
+  close(): void;
 }
 
 /**
@@ -45,16 +45,16 @@ export interface ScriptedConnection {
  */
 export interface ScriptedServer<Connection extends ScriptedConnection = ScriptedConnection> {
   connect(address?: string): Connection;
-  /** Lets happen what is due, until an answer that needs no time is there. */
+  /** Runs due actions until an immediate reply has arrived. */
   settle(): void;
   advance(ms: number): void;
 }
 
-/** How a client shakes hands. */
+/** Options of the handshake. */
 export interface HandshakeOptions {
   readonly timeOut?: number;
   readonly lastZxidSeen?: number;
-  /** The session to come back to: another client's `session`. */
+  /** The session to resume: another client's `session`. */
   readonly session?: ConnectResponse | null;
   readonly passwd?: Uint8Array;
   /** Null leaves the field out, as clients before 3.4. */
@@ -62,8 +62,8 @@ export interface HandshakeOptions {
 }
 
 /**
- * A client without any cleverness: sends what it is told and keeps all that it gets, in order.
- * Nothing is sent again, nothing is pinged, no order is checked.
+ * A minimal client that sends the given requests and records all packets in order. It does not
+ * retry, ping, or check the order.
  */
 export class ScriptedClient<Connection extends ScriptedConnection = SimulatedConnection>
   implements FrameReceiver
@@ -79,7 +79,7 @@ export class ScriptedClient<Connection extends ScriptedConnection = SimulatedCon
   readonly #server: ScriptedServer<Connection>;
   readonly #frames = new FrameDecoder(2 ** 31 - 1);
   #nextXid = 1;
-  #isShaken = false;
+  #hasHandshake = false;
 
   constructor(server: ScriptedServer<Connection>, address?: string) {
     this.#server = server;
@@ -92,7 +92,7 @@ export class ScriptedClient<Connection extends ScriptedConnection = SimulatedCon
     };
   }
 
-  /** Connects and shakes hands, and waits for the answer. */
+  /** Connects, sends the handshake and waits for the reply. */
   static open<Connection extends ScriptedConnection>(
     server: ScriptedServer<Connection>,
     options: HandshakeOptions = {},
@@ -140,8 +140,8 @@ export class ScriptedClient<Connection extends ScriptedConnection = SimulatedCon
   }
 
   /**
-   * Sends a request and waits for its answer, which it takes out of `received`. Time goes on only
-   * when the answer takes time.
+   * Sends a request and waits for its answer, which it takes out of `received`. The clock advances
+   * only when the answer takes time.
    */
   call(type: number, write?: (writer: JuteWriter) => void, xid?: number): Reply {
     const number = this.send(type, write, xid);
@@ -188,18 +188,18 @@ export class ScriptedClient<Connection extends ScriptedConnection = SimulatedCon
     });
   }
 
-  /** Closes the connection without a word. */
+  /** Closes the connection without closing the session. */
   disconnect(): void {
-    this.connection.end();
+    this.connection.close();
   }
 
   onFrame(bytes: Uint8Array, start: number, end: number): boolean {
     const reader = new JuteReader(bytes.slice(start, end));
-    if (this.#isShaken) {
+    if (this.#hasHandshake) {
       this.#onReply(reader);
       return true;
     }
-    this.#isShaken = true;
+    this.#hasHandshake = true;
     const response = readConnectResponse(reader);
     const passwd = response.passwd?.slice() ?? null;
     this.session = { ...response, passwd };
@@ -208,7 +208,7 @@ export class ScriptedClient<Connection extends ScriptedConnection = SimulatedCon
   }
 
   onBadLength(length: number): void {
-    throw new Error(`Cannot read a frame: current length is ${length}`);
+    throw new Error(`Cannot read a frame: invalid length ${length}`);
   }
 
   #onReply(body: JuteReader): void {

@@ -26,8 +26,8 @@ export interface StoreOptions {
 }
 
 /**
- * The storage of one replica, through any number of crashes, with a record beside it of what was
- * appended and what was reported durable. Everything that it does is drawn from the random numbers.
+ * Runs random operations on the storage of one replica, across any number of crashes. Records which
+ * transactions were appended and which were reported durable.
  */
 export class CrashingStore implements TransactionLogListener {
   readonly clock: ManualClock = new ManualClock();
@@ -59,7 +59,7 @@ export class CrashingStore implements TransactionLogListener {
     });
   }
 
-  /** Starts a replica on what is on the disk, and checks that it is what it may be. */
+  /** Starts a replica from the disk and checks the recovered state. */
   start(): void {
     const random = this.#random;
     const { sync, preAllocBytes, groupBytesMax, sizeLimitBytes } = this.#options;
@@ -103,7 +103,7 @@ export class CrashingStore implements TransactionLogListener {
       this.clock,
       {
         directory,
-        packing: random.percent(30) ? 'gzip' : 'none',
+        compression: random.percent(30) ? 'gzip' : 'none',
         withLastZxid: random.percent(80),
         sliceMs: 2,
         sliceBytes: 100 + random.below(3000),
@@ -120,7 +120,7 @@ export class CrashingStore implements TransactionLogListener {
     });
   }
 
-  /** Does one thing at random. */
+  /** Runs one random operation. */
   act(): void {
     const random = this.#random;
     const log = this.#log as TransactionLog;
@@ -141,7 +141,7 @@ export class CrashingStore implements TransactionLogListener {
     }
   }
 
-  /** Lets everything that is under way end well. */
+  /** Completes all pending operations. */
   settle(): void {
     (this.#log as TransactionLog).flush();
     this.clock.runToEnd();

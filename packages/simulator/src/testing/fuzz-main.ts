@@ -16,6 +16,6 @@ console.log(
 );
 const growthBytes = result.memoryEndBytes - result.memoryEarlyBytes;
 if (growthBytes > 8 * 1024 * 1024) {
-  console.error(`Cannot call that flat: memory grew by ${megabytes(growthBytes)} MB`);
+  console.error(`Possible leak: memory grew by ${megabytes(growthBytes)} MB`);
   process.exitCode = 1;
 }

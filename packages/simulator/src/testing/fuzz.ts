@@ -23,8 +23,8 @@ export interface FuzzResult {
 
 /**
  * Sends `frameCount` frames, most of them damaged, through connections that come and go, to one
- * server. Throws when anything leaves the replica, or when something is left in it after everybody
- * is gone.
+ * server. Throws when an exception escapes the replica, or when it retains state after all clients
+ * have left.
  */
 export class FuzzRun {
   readonly #random: SeededRandom;
@@ -122,7 +122,7 @@ export class FuzzRun {
     }
   }
 
-  /** Everybody leaves, every session expires, every znode goes, old files too. */
+  /** Disconnects all clients, expires all sessions, and deletes all znodes and old files. */
   #tidyUp(): void {
     for (const client of this.#clients) client.disconnect();
     this.#clients = [];

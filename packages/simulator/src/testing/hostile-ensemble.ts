@@ -18,7 +18,7 @@ import { PeerFabric, type SimulatedPeerNetwork } from '../world/simulated-peer-n
 
 /** Options of an ensemble for these tests. */
 export interface HostileOptions {
-  /** Members that are real; the others of the configuration are not there. */
+  /** The members that run; the others in the configuration are absent. */
   readonly real?: readonly number[];
   readonly voters?: number;
   readonly observers?: number;
@@ -29,8 +29,8 @@ export interface HostileOptions {
 }
 
 /**
- * Members of an ensemble with the replica of production in each, and room for peers that say what
- * they like. Keeps every line that the members would log.
+ * An ensemble of production replicas to which hostile peers can send arbitrary bytes. Records the
+ * members' log lines.
  */
 export class HostileEnsemble {
   readonly clock = new ManualClock();
@@ -38,7 +38,7 @@ export class HostileEnsemble {
   readonly members: readonly EnsembleMember[];
   /** `id: line`, oldest first. */
   readonly lines: string[] = [];
-  /** Members that have ended themselves, and why. */
+  /** Members that have stopped themselves, and why. */
   readonly ended: string[] = [];
   /** Roles that members took, `id role`. */
   readonly roles: string[] = [];
@@ -104,7 +104,7 @@ export class HostileEnsemble {
     return leader;
   }
 
-  /** Runs until as many serve, and one of them leads. */
+  /** Runs until this many members serve, and one of them leads. */
   untilServing(count: number): this {
     for (let waitedMs = 0; waitedMs < 60_000; waitedMs += 50) {
       const serving = this.members.filter(({ isServing }) => isServing);
@@ -153,7 +153,7 @@ export interface HostileStream {
   isOpen: boolean;
 }
 
-/** A host that speaks as it is told, and notes what it hears. */
+/** A host that sends scripted bytes and records the responses. */
 export class HostilePeer implements PeerStreamEvents, PeerListenerEvents {
   readonly network: SimulatedPeerNetwork;
   readonly streams: HostileStream[] = [];
@@ -177,16 +177,16 @@ export class HostilePeer implements PeerStreamEvents, PeerListenerEvents {
     return this.stream.isClosed;
   }
 
-  /** Opens a stream to a member's quorum port, and says something. */
-  dial(host: string, ...said: readonly Uint8Array[]): HostileStream {
-    return this.dialPort({ host, port: quorumPort }, ...said);
+  /** Opens a stream to a member's quorum port, and sends bytes. */
+  dial(host: string, ...messages: readonly Uint8Array[]): HostileStream {
+    return this.dialPort({ host, port: quorumPort }, ...messages);
   }
 
-  /** Opens a stream to any port, and says something. */
-  dialPort(address: NetworkAddress, ...said: readonly Uint8Array[]): HostileStream {
+  /** Opens a stream to any port, and sends bytes. */
+  dialPort(address: NetworkAddress, ...messages: readonly Uint8Array[]): HostileStream {
     this.dialLater(address);
     this.#ensemble.run(20);
-    this.send(...said);
+    this.send(...messages);
     return this.stream;
   }
 
@@ -195,20 +195,20 @@ export class HostilePeer implements PeerStreamEvents, PeerListenerEvents {
     this.streams.push({ id, heard: [], isClosed: false, isOpen: false });
   }
 
-  /** Says more, and waits until it has arrived. */
-  send(...said: readonly Uint8Array[]): void {
-    for (const bytes of said) {
+  /** Sends more bytes and waits until they have arrived. */
+  send(...messages: readonly Uint8Array[]): void {
+    for (const bytes of messages) {
       if (bytes.length > 0) this.network.send(this.stream.id, bytes, 0, bytes.length);
     }
     this.#ensemble.run(50);
   }
 
-  /** Awaits learners in the place of a leader. */
+  /** Listens for learners in place of a leader. */
   listen(port: number = quorumPort): number {
     return this.network.listen({ host: this.network.host, port }, this);
   }
 
-  /** The packets heard on the last stream, `TYPE zxid`. */
+  /** The packets received on the last stream, `TYPE zxid`. */
   packets(stream: HostileStream = this.stream): string[] {
     return packetsIn(Buffer.concat(stream.heard));
   }
@@ -330,7 +330,7 @@ export function zxidOf(epoch: number, counter: number): number {
   return epoch * 2 ** 32 + counter;
 }
 
-/** The whole packets in what was heard; ends where something else begins. */
+/** Decodes the complete packets in the received bytes, up to the first other data. */
 export function packetsIn(bytes: Uint8Array): string[] {
   const names: string[] = [];
   const reader = new JuteReader(bytes);

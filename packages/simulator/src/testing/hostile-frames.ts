@@ -15,7 +15,7 @@ export class HostileFrames {
     this.#corpus = corpus;
   }
 
-  /** A sound first frame for a connection, so that what follows is read as requests. */
+  /** A valid handshake, so that later frames are read as requests. */
   nextHandshake(): Uint8Array {
     return pick(this.#random, this.#corpus.handshakes);
   }
@@ -133,7 +133,7 @@ const changeXid: BodyMutation = (random, body) => {
   return body;
 };
 
-/** Puts bytes that are no UTF-8, or characters that no path has, over what looks like text. */
+/** Overwrites apparent text with invalid UTF-8, or with characters that paths may not contain. */
 const spoilText: BodyMutation = (random, body) => {
   const start = random.below(Math.max(1, body.length));
   const at = body.findIndex((byte, index) => index >= start && byte >= 0x20 && byte < 0x7f);

@@ -12,7 +12,7 @@ import {
   zxidOf,
 } from './hostile-ensemble.ts';
 
-/** Three members, of which 3 leads; 1 or 2 may be replaced by a peer that says what it likes. */
+/** Three members, of which 3 leads; 1 or 2 may be replaced by a hostile peer. */
 export function ensembleOf(real: readonly number[] = [1, 2, 3]): HostileEnsemble {
   const ensemble = new HostileEnsemble({ real }).untilServing(real.length);
   assert.equal(ensemble.leader.id, 3);
@@ -34,7 +34,11 @@ export function servingAs1(ensemble: HostileEnsemble, host = 'host1'): HostilePe
  * Checks that a leader, or a follower with observers, has closed the stream with one log line, and
  * that no other member was affected.
  */
-export function assertTurnedAway(ensemble: HostileEnsemble, peer: HostilePeer, why: RegExp): void {
+export function assertDisconnected(
+  ensemble: HostileEnsemble,
+  peer: HostilePeer,
+  why: RegExp,
+): void {
   assert.equal(peer.isClosed, true, `not closed: ${why}`);
   const lines = ensemble.takeLines();
   assert.equal(lines.length, 1, lines.join('\n'));

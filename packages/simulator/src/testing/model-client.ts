@@ -5,7 +5,7 @@ import type { ModelCaller, ModelChange, ModelTree, ModelWrite } from '../model/m
 import { ModelWatches } from '../model/model-watches.ts';
 import type { Received, Reply, ScriptedClient } from '../standalone/scripted-client.ts';
 
-/** All transactions, in their order: what the trees were and what changed. */
+/** All transactions in order, with their trees and changes. */
 export interface ModelHistory {
   readonly lastZxid: number;
   treeAt(zxid: number): ModelTree;
@@ -14,7 +14,7 @@ export interface ModelHistory {
   isUnordered(zxid: number): boolean;
 }
 
-/** A request on its way, and what is known of its answer. */
+/** A pending request and the expectations for its reply. */
 export type Expected =
   | { readonly xid: number; readonly read: ModelRead; readonly zxidMin: number }
   | {
@@ -26,16 +26,16 @@ export type Expected =
     };
 
 /**
- * One connection, checked as its client sees it: replies in the order of the requests, each as the
- * model has it at the zxid that it carries, no zxid before one that was seen, and in between
- * exactly the events of its watches, each before the first reply that shows the change.
+ * Checks one connection from the client's side. Replies come in request order and match the model
+ * at their zxid. Zxids never decrease. The connection receives exactly the events of its watches,
+ * each before the first reply that shows the change.
  */
 export class ModelClient {
   readonly client: ScriptedClient;
   readonly caller: ModelCaller;
   /** Requests without an answer yet. */
   readonly expected: Expected[] = [];
-  /** When the server heard of it last, monotonic ms. */
+  /** When the server last heard from it, monotonic ms. */
   heardMs = 0;
   /** The newest zxid seen in a reply. */
   seenZxid: number;
@@ -55,12 +55,12 @@ export class ModelClient {
     this.#firedZxid = zxid;
   }
 
-  /** Checks what has arrived. */
+  /** Checks the received packets. */
   check(): void {
     for (const each of this.client.take()) this.#checkOne(each);
   }
 
-  /** Nothing is under way any more: every event must have come. */
+  /** Checks that every event has arrived. Call it when nothing is in flight. */
   checkAllEvents(): void {
     this.#fireUpTo(this.#history.lastZxid);
     assert.deepEqual(this.#due.events, [], `events of ${this.#due.zxid} that never came`);
@@ -121,10 +121,7 @@ export class ModelClient {
     this.#caughtUp = [];
   }
 
-  /**
-   * Lets the transactions after the last one fire, and stops behind the first that has something to
-   * tell.
-   */
+  /** Fires watches for the next transactions, up to the first one that produces an event. */
   #fireUpTo(zxid: number): void {
     while (this.#due.events.length === 0 && this.#firedZxid < zxid) {
       this.#firedZxid++;

@@ -28,9 +28,9 @@ interface Version {
 }
 
 /**
- * Random clients against a server and the model of it, through crashes. Transactions are numbered
- * by the model as they are sent; all that the server answers has to fit to that, and after a crash
- * it has to stand at one of them, none before what anybody was told.
+ * Runs random clients against a server and its model, across crashes. The model numbers
+ * transactions as they are sent, and all replies must match it. After a crash the server must be at
+ * one of these transactions, and not before any that a client has seen.
  */
 export class ModelRun implements ModelHistory {
   readonly server: InProcessServer;
@@ -41,7 +41,7 @@ export class ModelRun implements ModelHistory {
   #clients: ModelClient[] = [];
   /** Clients whose session has expired, until they are told. */
   #leaving: ModelClient[] = [];
-  /** Newest transaction that anybody was told of. */
+  /** The newest transaction that any client has seen. */
   #toldZxid = 0;
 
   constructor(seed: number) {
@@ -84,7 +84,7 @@ export class ModelRun implements ModelHistory {
     return this.#at(zxid).isUnordered;
   }
 
-  /** Does `steps` things at random. */
+  /** Runs `steps` random actions. */
   run(steps: number): void {
     const random = this.#random;
     for (let step = 0; step < steps; step++) {
@@ -103,7 +103,7 @@ export class ModelRun implements ModelHistory {
     this.#crash();
   }
 
-  /** Lets time go by, and takes down which sessions expire meanwhile. */
+  /** Advances the clock and records which sessions expire. */
   #advance(ms: number): void {
     for (let i = 0; i < ms; i++) {
       this.server.advance(1);
@@ -124,7 +124,7 @@ export class ModelRun implements ModelHistory {
     const client = this.#clients.find((each) => each.caller.session === session);
     if (client === undefined) return;
     assert.ok(this.server.clock.monotonicMs() - client.heardMs >= 6000, 'it was silent for long');
-    // Nothing that it sends from now on is heard, so all it has to see is the end.
+    // The server ignores its further requests, so it only has to see the connection close.
     this.#leaving.push(client);
     this.#clients = this.#clients.filter((each) => each !== client);
   }
@@ -161,7 +161,7 @@ export class ModelRun implements ModelHistory {
     this.server.settle();
     const caller: ModelCaller = { session: name, digestId: isKnown ? digestId : '' };
     for (const each of this.#clients) this.#checkClient(each);
-    // A new connection has no watches, so what came before it does not concern it.
+    // A new connection has no watches, so earlier changes do not concern it.
     const applied = this.server.replica.state.lastProcessedZxid;
     const model = new ModelClient(client, caller, this, applied);
     model.heardMs = heardMs;
@@ -260,7 +260,7 @@ export class ModelRun implements ModelHistory {
     this.#advance(random.below(1000));
     this.server.start();
     const zxid = this.server.replica.state.lastProcessedZxid;
-    assert.ok(zxid >= this.#toldZxid, `lost: at ${zxid}, ${this.#toldZxid} was told`);
+    assert.ok(zxid >= this.#toldZxid, `lost: at ${zxid}, ${this.#toldZxid} was acknowledged`);
     assert.ok(
       zxid <= this.lastZxid,
       `invented: at ${zxid}, the last one sent was ${this.lastZxid}`,

@@ -12,10 +12,10 @@ const pathCount = 40;
 
 /**
  * The smallest state that shows whether storage is right: each transaction sets one znode to its
- * own zxid. Two states are equal when they went through the same transactions, in whatever way.
+ * own zxid. Two states are equal when they went through the same transactions, by any route.
  */
 export class ModelState implements RecoveryState, SnapshotSource {
-  /** Path to data, as it stands. */
+  /** The current data by path. */
   readonly nodes = new Map<string, string>();
   readonly sessions = new Map<string, number>();
   /** Transactions that were applied since the last reset. */

@@ -29,11 +29,13 @@ import {
   writeSyncRequest,
 } from '@meerkat/protocol';
 
-/** Frames to start from, as they stand on a wire: the length in four bytes, then the body. */
+/** Frames to start from, in wire format: the length in four bytes, then the body. */
 export interface RequestCorpus {
   /** First frames of a connection. */
   readonly handshakes: readonly Uint8Array[];
-  /** Requests: what clients were seen to send, and every operation once on each of a few paths. */
+  /**
+   * Requests: those recorded from real clients, and every operation once on each of a few paths.
+   */
   readonly requests: readonly Uint8Array[];
 }
 

@@ -1,7 +1,6 @@
 /**
- * Keeps copies of small pieces of bytes, one behind the other in big arrays. A copy of its own for
- * each piece would cost the engine, which looks at bytes through views, an allocation outside of
- * its heap as soon as it does.
+ * Stores copies of small byte ranges consecutively in large arrays. With one array per copy, each
+ * view that the engine creates would cost an allocation outside the heap.
  */
 export class ByteArena {
   #block: Uint8Array = new Uint8Array(blockBytes);

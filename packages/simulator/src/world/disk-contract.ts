@@ -1,20 +1,20 @@
 import assert from 'node:assert/strict';
 import {
+  type Compression,
   type Disk,
   type DiskDone,
   DiskError,
-  type Packing,
   type WritableFile,
 } from '@meerkat/engine';
 
-/** A disk under test, and how to let its orders end. */
+/** A disk under test, and a way to complete its operations. */
 export interface DiskUnderTest {
   readonly disk: Disk;
   /** An empty directory that exists. */
   readonly directory: string;
-  /** Whether it packs with snappy. */
+  /** Whether it supports snappy compression. */
   readonly snappy: boolean;
-  /** Lets everything end that was ordered. */
+  /** Completes all pending operations. */
   settle(): Promise<void>;
 }
 
@@ -29,9 +29,9 @@ export interface DiskRule {
  * Rules about crashes are not here, because a real disk cannot be tested for them.
  */
 export const diskContract: readonly DiskRule[] = [
-  { name: 'what was written can be read', check: readsWhatWasWritten },
+  { name: 'written data can be read', check: readsWhatWasWritten },
   { name: 'a hole reads as zeros', check: readsHolesAsZeros },
-  { name: 'no order ends before it was given', check: endsLater },
+  { name: 'no operation completes before its call returns', check: endsLater },
   { name: 'a file is created once, unless it may be replaced', check: createsOnce },
   { name: 'names are listed in order', check: listsNames },
   { name: 'small files are replaced as a whole', check: replacesSmallFiles },
@@ -39,17 +39,20 @@ export const diskContract: readonly DiskRule[] = [
   { name: 'a rename replaces', check: renames },
   { name: 'parts are read from anywhere', check: readsRanges },
   { name: 'failures carry the code of the system', check: failsWithCodes },
-  { name: 'gzip packs and unpacks', check: (subject) => packs(subject, 'gzip', [0x1f, 0x8b]) },
   {
-    name: 'snappy packs and unpacks',
-    check: (subject) => packs(subject, 'snappy', [0x82, 0x53, 0x4e]),
+    name: 'gzip compresses and decompresses',
+    check: (subject) => compresses(subject, 'gzip', [0x1f, 0x8b]),
+  },
+  {
+    name: 'snappy compresses and decompresses',
+    check: (subject) => compresses(subject, 'snappy', [0x82, 0x53, 0x4e]),
   },
 ];
 
 async function readsWhatWasWritten(subject: DiskUnderTest): Promise<void> {
   const { disk, directory } = subject;
   const path = `${directory}/file`;
-  const file = disk.create(path, { packing: 'none', replace: false });
+  const file = disk.create(path, { compression: 'none', replace: false });
   const bytes = pattern(300_000);
   await ended(subject, (done) => file.write(bytes, 10, 200_000, 0, true, done));
   assert.deepEqual(readAll(disk, path, 'none'), bytes.slice(10, 200_000));
@@ -67,7 +70,7 @@ async function readsWhatWasWritten(subject: DiskUnderTest): Promise<void> {
 async function readsHolesAsZeros(subject: DiskUnderTest): Promise<void> {
   const { disk, directory } = subject;
   const path = `${directory}/file`;
-  const file = disk.create(path, { packing: 'none', replace: false });
+  const file = disk.create(path, { compression: 'none', replace: false });
   await ended(subject, (done) => file.write(new Uint8Array([7]), 0, 1, 9999, false, done));
   await ended(subject, (done) => file.write(new Uint8Array([8]), 0, 1, 0, true, done));
   const expected = new Uint8Array(10_000);
@@ -80,8 +83,8 @@ async function readsHolesAsZeros(subject: DiskUnderTest): Promise<void> {
 async function endsLater(subject: DiskUnderTest): Promise<void> {
   const { disk, directory } = subject;
   const path = `${directory}/file`;
-  const file = disk.create(path, { packing: 'none', replace: false });
-  const order = async (give: (done: DiskDone) => void): Promise<void> => {
+  const file = disk.create(path, { compression: 'none', replace: false });
+  const operation = async (give: (done: DiskDone) => void): Promise<void> => {
     let returned = false;
     let early = false;
     await ended(subject, (done) => {
@@ -93,21 +96,21 @@ async function endsLater(subject: DiskUnderTest): Promise<void> {
     });
     assert.equal(early, false);
   };
-  await order((done) => file.write(pattern(10), 0, 10, 0, false, done));
-  await order((done) => file.write(pattern(10), 0, 10, 10, true, done));
-  await order((done) => file.sync(done));
-  await order((done) => file.close(done));
-  await order((done) => disk.renameLater(path, `${directory}/other`, done));
-  await order((done) => disk.removeLater(`${directory}/other`, done));
+  await operation((done) => file.write(pattern(10), 0, 10, 0, false, done));
+  await operation((done) => file.write(pattern(10), 0, 10, 10, true, done));
+  await operation((done) => file.sync(done));
+  await operation((done) => file.close(done));
+  await operation((done) => disk.renameLater(path, `${directory}/other`, done));
+  await operation((done) => disk.removeLater(`${directory}/other`, done));
 }
 
 async function createsOnce(subject: DiskUnderTest): Promise<void> {
   const { disk, directory } = subject;
   const path = `${directory}/file`;
   await write(subject, path, pattern(100), 'none');
-  throwsCode('EEXIST', () => disk.create(path, { packing: 'none', replace: false }));
+  throwsCode('EEXIST', () => disk.create(path, { compression: 'none', replace: false }));
   assert.deepEqual(readAll(disk, path, 'none'), pattern(100));
-  const file = disk.create(path, { packing: 'none', replace: true });
+  const file = disk.create(path, { compression: 'none', replace: true });
   assert.equal(disk.sizeBytes(path), 0);
   await ended(subject, (done) => file.close(done));
 }
@@ -180,7 +183,7 @@ async function failsWithCodes(subject: DiskUnderTest): Promise<void> {
   throwsCode('ENOENT', () => disk.syncFile(missing));
   throwsCode('ENOENT', () => disk.readRange(missing, 0, 1));
   throwsCode('ENOENT', () => {
-    disk.create(`${missing}/file`, { packing: 'none', replace: false });
+    disk.create(`${missing}/file`, { compression: 'none', replace: false });
   });
   assert.equal((await failure(subject, (done) => disk.removeLater(missing, done))).code, 'ENOENT');
   const renamed = await failure(subject, (done) => disk.renameLater(missing, `${missing}2`, done));
@@ -189,12 +192,16 @@ async function failsWithCodes(subject: DiskUnderTest): Promise<void> {
   assert.throws(() => readAll(disk, `${directory}/plain`, 'gzip'), DiskError);
 }
 
-async function packs(subject: DiskUnderTest, packing: Packing, mark: number[]): Promise<void> {
-  if (packing === 'snappy' && !subject.snappy) return;
+async function compresses(
+  subject: DiskUnderTest,
+  compression: Compression,
+  mark: number[],
+): Promise<void> {
+  if (compression === 'snappy' && !subject.snappy) return;
   const { disk, directory } = subject;
   const path = `${directory}/file`;
   const bytes = pattern(700_000);
-  const file = disk.create(path, { packing, replace: false });
+  const file = disk.create(path, { compression, replace: false });
   for (let at = 0; at < bytes.length; at += 100_000) {
     const sync = at === 300_000;
     await ended(subject, (done) => file.write(bytes, at, at + 100_000, 0, sync, done));
@@ -203,24 +210,24 @@ async function packs(subject: DiskUnderTest, packing: Packing, mark: number[]): 
   await ended(subject, (done) => file.close(done));
   assert.deepEqual([...disk.readRange(path, 0, mark.length)], mark);
   assert.ok(disk.sizeBytes(path) < bytes.length);
-  assert.deepEqual(readAll(disk, path, packing), bytes);
+  assert.deepEqual(readAll(disk, path, compression), bytes);
   disk.truncate(path, disk.sizeBytes(path) - 100);
-  assert.throws(() => readAll(disk, path, packing), DiskError);
+  assert.throws(() => readAll(disk, path, compression), DiskError);
 }
 
 async function write(
   subject: DiskUnderTest,
   path: string,
   bytes: Uint8Array,
-  packing: Packing,
+  compression: Compression,
 ): Promise<void> {
-  const file: WritableFile = subject.disk.create(path, { packing, replace: false });
+  const file: WritableFile = subject.disk.create(path, { compression, replace: false });
   await ended(subject, (done) => file.write(bytes, 0, bytes.length, 0, true, done));
   await ended(subject, (done) => file.close(done));
 }
 
-function readAll(disk: Disk, path: string, packing: Packing): Uint8Array {
-  const file = disk.openForReading(path, packing);
+function readAll(disk: Disk, path: string, compression: Compression): Uint8Array {
+  const file = disk.openForReading(path, compression);
   try {
     const target = new Uint8Array(2_000_000);
     let length = 0;
@@ -234,34 +241,34 @@ function readAll(disk: Disk, path: string, packing: Packing): Uint8Array {
   }
 }
 
-async function ended(subject: DiskUnderTest, order: (done: DiskDone) => void): Promise<void> {
-  const error = await outcome(subject, order);
+async function ended(subject: DiskUnderTest, operation: (done: DiskDone) => void): Promise<void> {
+  const error = await outcome(subject, operation);
   if (error !== null) throw error;
 }
 
 async function failure(
   subject: DiskUnderTest,
-  order: (done: DiskDone) => void,
+  operation: (done: DiskDone) => void,
 ): Promise<DiskError> {
-  const error = await outcome(subject, order);
+  const error = await outcome(subject, operation);
   assert.ok(error instanceof DiskError);
   return error;
 }
 
 async function outcome(
   subject: DiskUnderTest,
-  order: (done: DiskDone) => void,
+  operation: (done: DiskDone) => void,
 ): Promise<DiskError | null> {
   let count = 0;
   const result = new Promise<DiskError | null>((resolve) => {
-    order((error) => {
+    operation((error) => {
       count++;
       resolve(error);
     });
   });
   await subject.settle();
   const error = await result;
-  assert.equal(count, 1, 'an order ends once');
+  assert.equal(count, 1, 'an operation completes once');
   return error;
 }
 
@@ -269,7 +276,7 @@ function throwsCode(code: string, run: () => void): void {
   assert.throws(run, (error) => error instanceof DiskError && error.code === code);
 }
 
-/** Bytes that repeat enough to be packed, and not so much that a shift would go unnoticed. */
+/** Bytes that repeat enough to compress, and not so much that a shift would go unnoticed. */
 function pattern(length: number): Uint8Array {
   return Uint8Array.from({ length }, (_, i) => (i * 7 + Math.floor(i / 1000)) & 0xff);
 }

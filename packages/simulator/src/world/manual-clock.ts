@@ -12,7 +12,7 @@ export class ManualClock implements Clock {
   readonly #due: DueAction[] = [];
   #nextHandle = 1;
 
-  /** @param wallMs what `wallMs` shows at the beginning */
+  /** @param wallMs the initial wall time */
   constructor(wallMs = 1_600_000_000_000) {
     this.#nowMs = 1000;
     this.#wallOffsetMs = wallMs - this.#nowMs;
@@ -44,7 +44,7 @@ export class ManualClock implements Clock {
     const added = { handle, dueMs, action };
     let index = due.length;
     due.push(added);
-    // Most of what is added is due soon, so few have to make way.
+    // Most new actions are due soon, so few elements have to move.
     for (; index > 0; index--) {
       const sooner = due[index - 1] as DueAction;
       if (sooner.dueMs > dueMs) break;
@@ -54,22 +54,22 @@ export class ManualClock implements Clock {
     return handle;
   }
 
-  /** Forgets everything that was to happen: the power was cut. */
+  /** Drops all scheduled actions, as a power failure does. */
   forgetAll(): void {
     this.#due.length = 0;
   }
 
-  /** Things that are still to happen. */
+  /** The number of scheduled actions. */
   get pendingCount(): number {
     return this.#due.length;
   }
 
-  /** When the next thing is due, by `monotonicMs`; null: nothing is to happen. */
+  /** When the next action is due, by `monotonicMs`; null if there is none. */
   get nextDueMs(): number | null {
     return this.#due.at(-1)?.dueMs ?? null;
   }
 
-  /** Moves to the next thing that is due and lets it happen. False: there is none. */
+  /** Advances to the next action and runs it. Returns false if there is none. */
   step(): boolean {
     const next = this.#due.pop();
     if (next === undefined) return false;
@@ -78,7 +78,7 @@ export class ManualClock implements Clock {
     return true;
   }
 
-  /** Moves by `ms`, letting everything happen that is due on the way. */
+  /** Advances by `ms` and runs the actions that become due. */
   advance(ms: number): void {
     const untilMs = this.#nowMs + ms;
     while ((this.#due.at(-1)?.dueMs ?? Number.POSITIVE_INFINITY) <= untilMs) this.step();
@@ -86,9 +86,8 @@ export class ManualClock implements Clock {
   }
 
   /**
-   * Goes on until nothing is left to happen.
-   *
-   * @throws InvariantError after `stepsMax` things: they follow from each other without end
+   * Runs until no action is left.
+   * @throws InvariantError after `stepsMax` actions, which indicates an endless loop
    */
   runToEnd(stepsMax = 1_000_000): void {
     let steps = 0;

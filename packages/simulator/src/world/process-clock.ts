@@ -1,7 +1,7 @@
 import type { Clock, TimerListener } from '@meerkat/engine';
 import type { ManualClock } from './manual-clock.ts';
 
-/** How the clock of a process differs from the time that all share. */
+/** How the clock of a process differs from the shared clock. */
 export interface ProcessClockOptions {
   /** How fast it runs: 1.01 counts a second in 990 ms. */
   readonly rate?: number;
@@ -10,8 +10,8 @@ export interface ProcessClockOptions {
 }
 
 /**
- * Virtual time as one simulated process sees it. Owns what the process is still waiting for: once
- * it is stopped nothing calls back any more, while the time that all processes share goes on.
+ * Virtual time as one simulated process sees it. Owns the process's pending timers: none fires
+ * after it is stopped, while the shared clock keeps running.
  */
 export class ProcessClock implements Clock {
   /** How far the wall clock is ahead, ms; it may jump. */
@@ -20,8 +20,8 @@ export class ProcessClock implements Clock {
   readonly #rate: number;
   readonly #startedMs: number;
   #isStopped = false;
-  #stillUntilMs = 0;
-  /** The handle of what runs the postponed. */
+  #pausedUntilMs = 0;
+  /** The timer that runs the postponed actions. */
   #wake = 0;
   /** Actions that became due during a pause, in order. */
   readonly #postponed: Postponed[] = [];
@@ -38,9 +38,9 @@ export class ProcessClock implements Clock {
     return this.#isStopped;
   }
 
-  /** Whether the process stands still at the moment. */
-  get isStandingStill(): boolean {
-    return this.#postponed.length > 0 || this.#stillMs > 0;
+  /** Whether the process is paused at the moment. */
+  get isPaused(): boolean {
+    return this.#postponed.length > 0 || this.#pausedMs > 0;
   }
 
   monotonicMs(): number {
@@ -62,10 +62,7 @@ export class ProcessClock implements Clock {
     if (index >= 0) this.#postponed.splice(index, 1);
   }
 
-  /**
-   * Runs `action` in `delayMs` of everybody's time, later while the process stands still, never
-   * once it is stopped.
-   */
+  /** Runs `action` after `delayMs` on the shared clock. A pause postpones it; a stop cancels it. */
   after(delayMs: number, action: () => void): number {
     const handle = this.#clock.after(delayMs, () => this.#run(handle, action));
     return handle;
@@ -75,39 +72,40 @@ export class ProcessClock implements Clock {
    * Pauses the process for `ms`, like SIGSTOP. Actions that are due run after the pause. `Infinity`
    * lasts until `resume`.
    */
-  standStill(ms: number): void {
-    this.#stillUntilMs = Math.max(this.#stillUntilMs, this.#clock.monotonicMs() + ms);
+  pause(ms: number): void {
+    this.#pausedUntilMs = Math.max(this.#pausedUntilMs, this.#clock.monotonicMs() + ms);
   }
 
-  /** The process goes on before its time, as after SIGCONT. */
+  /** Ends a pause early, like SIGCONT. */
   resume(): void {
-    if (this.#stillMs === 0) return;
-    this.#stillUntilMs = 0;
+    if (this.#pausedMs === 0) return;
+    this.#pausedUntilMs = 0;
     if (this.#postponed.length > 0) this.#wakeIn(0);
   }
 
-  /** The process is gone. */
+  /** Stops the process. */
   stop(): void {
     this.#isStopped = true;
   }
 
   #run(handle: number, action: () => void): void {
     if (this.#isStopped) return;
-    if (this.#postponed.length > 0 || this.#stillMs > 0) {
+    if (this.#postponed.length > 0 || this.#pausedMs > 0) {
       this.#postponed.push({ handle, action });
-      if (this.#postponed.length === 1) this.#wakeIn(this.#stillMs);
+      if (this.#postponed.length === 1) this.#wakeIn(this.#pausedMs);
     } else {
       action();
     }
   }
 
   /**
-   * The process may go on: what waited happens one by one, and what falls due meanwhile behind it.
+   * Runs the postponed actions one by one after a pause. Actions that become due meanwhile queue
+   * after them.
    */
   #runPostponed(): void {
     if (this.#isStopped) return;
-    if (this.#stillMs === 0) this.#postponed.shift()?.action();
-    if (this.#postponed.length > 0) this.#wakeIn(this.#stillMs);
+    if (this.#pausedMs === 0) this.#postponed.shift()?.action();
+    if (this.#postponed.length > 0) this.#wakeIn(this.#pausedMs);
   }
 
   #wakeIn(ms: number): void {
@@ -116,8 +114,8 @@ export class ProcessClock implements Clock {
       this.#wake = this.#clock.after(ms, () => this.#runPostponed());
   }
 
-  get #stillMs(): number {
-    return Math.max(0, this.#stillUntilMs - this.#clock.monotonicMs());
+  get #pausedMs(): number {
+    return Math.max(0, this.#pausedUntilMs - this.#clock.monotonicMs());
   }
 }
 

@@ -1,7 +1,7 @@
 import type { Random } from '@meerkat/engine';
 import { assert } from '@meerkat/protocol';
 
-/** Random numbers that a seed repeats (sfc32). */
+/** A seeded random number generator (sfc32). */
 export class SeededRandom implements Random {
   #a: number;
   #b: number;
@@ -20,7 +20,7 @@ export class SeededRandom implements Random {
     return Math.floor((this.#next() / 4294967296) * bound);
   }
 
-  /** Whether something that happens `percent` times in a hundred happens now. */
+  /** Returns true with a probability of `percent` in a hundred. */
   percent(percent: number): boolean {
     return this.below(100) < percent;
   }

@@ -16,12 +16,12 @@ for (const { name, check } of diskContract) {
   });
 }
 
-/** Writes `synced` and then, without a sync, `unsynced`; returns what a crash leaves. */
+/** Writes `synced` and then, without a sync, `unsynced`; returns the content after a crash. */
 function afterCrash(seed: number, synced: number, unsynced: number): Uint8Array {
   const clock = new ManualClock();
   const disk = new SimulatedDisk(clock);
   disk.makeDirectory('/data');
-  const file = disk.create('/data/file', { packing: 'none', replace: false });
+  const file = disk.create('/data/file', { compression: 'none', replace: false });
   const bytes = new Uint8Array(synced + unsynced).fill(1);
   const fine = (error: DiskError | null): void => assert.equal(error, null);
   file.write(bytes, 0, synced, 0, true, fine);
@@ -31,7 +31,7 @@ function afterCrash(seed: number, synced: number, unsynced: number): Uint8Array 
   return disk.crash(new SeededRandom(seed)).contentOf('/data/file');
 }
 
-test('a power cut leaves what was synced, and any sectors of the rest', () => {
+test('a power cut keeps synced data, and any sectors of the rest', () => {
   const lengths = new Set<number>();
   let holes = 0;
   for (let seed = 1; seed <= 200; seed++) {
@@ -51,7 +51,7 @@ test('a name that was not synced may be gone, one that was is there', () => {
   for (let seed = 1; seed <= 50; seed++) {
     const disk = new SimulatedDisk(new ManualClock());
     disk.place('/data/old', new Uint8Array(3));
-    disk.create('/data/new', { packing: 'none', replace: false });
+    disk.create('/data/new', { compression: 'none', replace: false });
     const after = disk.crash(new SeededRandom(seed));
     assert.equal(after.sizeBytes('/data/old'), 3);
     if (after.sizeBytes('/data/new') < 0) gone++;
@@ -59,12 +59,12 @@ test('a name that was not synced may be gone, one that was is there', () => {
   assert.ok(gone > 5 && gone < 45);
 });
 
-test('what a failed sync lost stays lost, though it can be read until the power is cut', () => {
+test('data dropped by a failed sync stays lost, though it can be read until the power is cut', () => {
   const clock = new ManualClock();
   const disk = new SimulatedDisk(clock);
   disk.place('/data/file', new Uint8Array(10));
-  disk.fault = (order) => (order.kind === 'sync' ? 'EIO' : null);
-  const file = disk.create('/data/other', { packing: 'none', replace: false });
+  disk.fault = (operation) => (operation.kind === 'sync' ? 'EIO' : null);
+  const file = disk.create('/data/other', { compression: 'none', replace: false });
   let code = '';
   file.write(new Uint8Array([1, 2, 3]), 0, 3, 0, true, (error) => {
     code = error?.code ?? '';

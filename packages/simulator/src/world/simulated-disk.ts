@@ -1,10 +1,10 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import {
+  type Compression,
   type CreateOptions,
   type Disk,
   type DiskDone,
   DiskError,
-  type Packing,
   type Random,
   type ReadableFile,
   type WritableFile,
@@ -15,7 +15,7 @@ import type { ProcessClock } from './process-clock.ts';
 import { SimulatedFile } from './simulated-file.ts';
 
 /** A disk operation, as the faults see it. */
-export interface DiskOrder {
+export interface DiskOperation {
   readonly kind:
     | 'create'
     | 'write'
@@ -26,7 +26,7 @@ export interface DiskOrder {
     | 'read'
     | 'replace';
   readonly path: string;
-  /** Counts the orders of this disk, from 0. */
+  /** The index of the operation on this disk, from 0. */
   readonly number: number;
 }
 
@@ -39,32 +39,32 @@ export interface SimulatedDiskOptions {
 }
 
 /**
- * A disk in memory that loses what was not synced. Owns files, names, and what a crash makes of
- * both: `crash` gives the disk as it is after the power was cut, `endProcess` as the next process
- * finds it. A name is durable once its directory was synced, content once its file was. Faults come
- * from one predicate, `fault`. Packs with gzip; snappy is refused, it needs a library that
+ * A disk in memory that loses unsynced data. Owns files, names, and their state after a crash:
+ * `crash` gives the disk as it is after the power was cut, `endProcess` as the next process finds
+ * it. A name is durable once its directory was synced, content once its file was. Faults come from
+ * one predicate, `fault`. Compresses with gzip; snappy is refused, it needs a library that
  * `server/` has.
  */
 export class SimulatedDisk implements Disk {
-  /** Says with which code an order fails, null for well. */
-  fault: (order: DiskOrder) => string | null = () => null;
-  /** The process that gives the orders, when it may stand still or end. */
+  /** Returns the error code of an operation; null for success. */
+  fault: (operation: DiskOperation) => string | null = () => null;
+  /** The process that uses the disk, if it can be paused or stopped. */
   process: ProcessClock | null = null;
-  /** How much longer an order takes that is given now for a file, ms. */
+  /** Additional latency of an operation on a file that starts now, ms. */
   delayMs: (path: string) => number = () => 0;
   /** Called when the process has to wait for the disk, ms. */
   onWait: (ms: number) => void = () => {};
 
   readonly #clock: ManualClock;
   readonly #options: SimulatedDiskOptions;
-  /** Names as the system shows them. */
+  /** The names visible to the process. */
   readonly #names = new Map<string, SimulatedFile>();
   readonly #directories = new Set<string>();
   /** Names as they are on the disk. */
   readonly #durableNames = new Map<string, SimulatedFile>();
   /** Changes of names since their directories were synced. */
   #unsyncedNames: NameChange[] = [];
-  #orderCount = 0;
+  #operationCount = 0;
   #dead = false;
 
   constructor(clock: ManualClock, options: SimulatedDiskOptions = {}) {
@@ -72,12 +72,12 @@ export class SimulatedDisk implements Disk {
     this.#options = options;
   }
 
-  /** Orders given so far. */
-  get orderCount(): number {
-    return this.#orderCount;
+  /** The number of operations so far. */
+  get operationCount(): number {
+    return this.#operationCount;
   }
 
-  /** Cuts the power: orders under way never end. Returns the disk as it is afterwards. */
+  /** Cuts the power: pending operations never complete. Returns the disk as it is afterwards. */
   crash(random: Random, options: SimulatedDiskOptions = this.#options): SimulatedDisk {
     this.#dead = true;
     const after = new SimulatedDisk(this.#clock, options);
@@ -124,7 +124,7 @@ export class SimulatedDisk implements Disk {
     return after;
   }
 
-  /** Puts a file there, durable, as if it had always been. */
+  /** Creates a file that is durable at once. */
   place(path: string, bytes: Uint8Array): void {
     this.makeDirectory(directoryOf(path));
     const file = new SimulatedFile();
@@ -134,12 +134,12 @@ export class SimulatedDisk implements Disk {
     this.#durableNames.set(path, file);
   }
 
-  /** Overwrites one byte of a file behind everyone's back. */
+  /** Silently corrupts one byte of a file. */
   corrupt(path: string, position: number, value: number): void {
     this.#file(path, 'corrupt').corrupt(position, value);
   }
 
-  /** The content of a file as it shows, a copy. */
+  /** Returns a copy of the visible content of a file. */
   contentOf(path: string): Uint8Array {
     return this.#file(path, 'look at').content().slice();
   }
@@ -189,12 +189,12 @@ export class SimulatedDisk implements Disk {
   }
 
   readSmallFile(path: string): Uint8Array | null {
-    this.#order('read', path);
+    this.#beginOperation('read', path);
     return this.#names.get(path)?.content().slice() ?? null;
   }
 
   replaceSmallFile(path: string, bytes: Uint8Array): void {
-    this.#order('replace', path);
+    this.#beginOperation('replace', path);
     const file = new SimulatedFile();
     this.#allocate(file, path, 0, bytes.length);
     file.write(bytes, 0);
@@ -207,7 +207,7 @@ export class SimulatedDisk implements Disk {
   }
 
   remove(path: string): void {
-    this.#order('remove', path);
+    this.#beginOperation('remove', path);
     this.#file(path, 'remove');
     this.#change({ kind: 'remove', path, file: null });
     this.syncDirectory(directoryOf(path));
@@ -215,26 +215,26 @@ export class SimulatedDisk implements Disk {
 
   removeLater(path: string, done: DiskDone): void {
     this.#later(path, done, 1, () => {
-      this.#order('remove', path);
+      this.#beginOperation('remove', path);
       this.#file(path, 'remove');
       this.#change({ kind: 'remove', path, file: null });
     });
   }
 
   truncate(path: string, sizeBytes: number): void {
-    this.#order('truncate', path);
+    this.#beginOperation('truncate', path);
     this.#file(path, 'truncate').truncate(sizeBytes);
   }
 
   syncFile(path: string): void {
-    this.#order('sync', path);
+    this.#beginOperation('sync', path);
     this.#file(path, 'sync').sync();
     this.syncDirectory(directoryOf(path));
   }
 
   renameLater(from: string, to: string, done: DiskDone): void {
     this.#later(from, done, 10, () => {
-      this.#order('rename', from);
+      this.#beginOperation('rename', from);
       const file = this.#file(from, 'rename');
       this.#change({ kind: 'rename', path: to, from, file });
       this.syncDirectory(directoryOf(to));
@@ -242,25 +242,25 @@ export class SimulatedDisk implements Disk {
   }
 
   readRange(path: string, position: number, length: number): Uint8Array {
-    this.#order('read', path);
+    this.#beginOperation('read', path);
     return this.#file(path, 'read')
       .content()
       .slice(position, position + length);
   }
 
-  openForReading(path: string, packing: Packing): ReadableFile {
-    this.#order('read', path);
-    return new SimulatedReader(unpack(this.#file(path, 'open').content(), path, packing));
+  openForReading(path: string, compression: Compression): ReadableFile {
+    this.#beginOperation('read', path);
+    return new SimulatedReader(decompress(this.#file(path, 'open').content(), path, compression));
   }
 
   create(path: string, options: CreateOptions): WritableFile {
-    this.#order('create', path);
-    if (options.packing === 'snappy') throw new DiskError('ENOTSUP', path, 'create');
+    this.#beginOperation('create', path);
+    if (options.compression === 'snappy') throw new DiskError('ENOTSUP', path, 'create');
     if (!options.replace && this.#names.has(path)) throw new DiskError('EEXIST', path, 'create');
     if (!this.#directories.has(directoryOf(path))) throw new DiskError('ENOENT', path, 'create');
     const file = new SimulatedFile();
     this.#change({ kind: 'set', path, file });
-    return new SimulatedWriter(this, file, path, options.packing);
+    return new SimulatedWriter(this, file, path, options.compression);
   }
 
   freeBytes(): number {
@@ -292,7 +292,7 @@ export class SimulatedDisk implements Disk {
   ): void {
     let failure: DiskError | null = null;
     try {
-      this.#order('write', path);
+      this.#beginOperation('write', path);
       this.#allocate(file, path, position, bytes.length);
       file.write(bytes, position);
       file.modifiedMs = this.#clock.wallMs();
@@ -312,7 +312,7 @@ export class SimulatedDisk implements Disk {
   syncInto(file: SimulatedFile, path: string, done: DiskDone): void {
     this.#later(path, done, 10, () => {
       try {
-        this.#order('sync', path);
+        this.#beginOperation('sync', path);
       } catch (error) {
         const failure = asDiskError(error);
         file.forgetUnsynced();
@@ -323,10 +323,10 @@ export class SimulatedDisk implements Disk {
     });
   }
 
-  /** Ends an order in a later event, unless the power is cut before. */
+  /** Completes an operation in a later event, unless the power fails first. */
   #finish(path: string, done: DiskDone, error: DiskError | null): void {
     this.#clock.after(this.#latencyMs(path, 1), () => {
-      if (!this.#dead) this.#tell(done, error);
+      if (!this.#dead) this.#complete(done, error);
     });
   }
 
@@ -339,7 +339,7 @@ export class SimulatedDisk implements Disk {
       } catch (error) {
         failure = asDiskError(error);
       }
-      this.#tell(done, failure);
+      this.#complete(done, failure);
     });
   }
 
@@ -347,15 +347,15 @@ export class SimulatedDisk implements Disk {
     return (this.#options.latencyMs ?? 0) * factor + this.delayMs(path);
   }
 
-  /** A process that stands still learns later that an order has ended. */
-  #tell(done: DiskDone, error: DiskError | null): void {
+  /** A paused process sees the completion later. */
+  #complete(done: DiskDone, error: DiskError | null): void {
     if (this.process === null) done(error);
     else this.process.after(0, () => done(error));
   }
 
-  #order(kind: DiskOrder['kind'], path: string): void {
+  #beginOperation(kind: DiskOperation['kind'], path: string): void {
     assert(!this.#dead, 'a disk used after its end');
-    const code = this.fault({ kind, path, number: this.#orderCount++ });
+    const code = this.fault({ kind, path, number: this.#operationCount++ });
     if (code !== null) throw new DiskError(code, path, kind);
   }
 
@@ -403,15 +403,15 @@ class SimulatedWriter implements WritableFile {
   readonly #disk: SimulatedDisk;
   readonly #file: SimulatedFile;
   readonly #path: string;
-  readonly #packing: Packing;
-  readonly #unpacked: Uint8Array[] = [];
+  readonly #compression: Compression;
+  readonly #uncompressed: Uint8Array[] = [];
   #busy = false;
 
-  constructor(disk: SimulatedDisk, file: SimulatedFile, path: string, packing: Packing) {
+  constructor(disk: SimulatedDisk, file: SimulatedFile, path: string, compression: Compression) {
     this.#disk = disk;
     this.#file = file;
     this.#path = path;
-    this.#packing = packing;
+    this.#compression = compression;
   }
 
   write(
@@ -423,11 +423,11 @@ class SimulatedWriter implements WritableFile {
     done: DiskDone,
   ): void {
     const content = bytes.subarray(start, end);
-    if (this.#packing === 'none') {
+    if (this.#compression === 'none') {
       this.#disk.writeInto(this.#file, this.#path, content, position, sync, this.#once(done));
       return;
     }
-    this.#unpacked.push(content.slice());
+    this.#uncompressed.push(content.slice());
     this.#disk.writeInto(this.#file, this.#path, nothing, 0, sync, this.#once(done));
   }
 
@@ -436,13 +436,14 @@ class SimulatedWriter implements WritableFile {
   }
 
   close(done: DiskDone): void {
-    const packed = this.#packing === 'none' ? nothing : gzipSync(Buffer.concat(this.#unpacked));
-    this.#disk.writeInto(this.#file, this.#path, packed, 0, false, this.#once(done));
+    const compressed =
+      this.#compression === 'none' ? nothing : gzipSync(Buffer.concat(this.#uncompressed));
+    this.#disk.writeInto(this.#file, this.#path, compressed, 0, false, this.#once(done));
   }
 
-  /** Holds the port's rule: one order at a time. */
+  /** Enforces the port's rule: one operation at a time. */
   #once(done: DiskDone): DiskDone {
-    assert(!this.#busy, 'a disk order while the last one is under way');
+    assert(!this.#busy, 'a writer has one pending disk operation at a time');
     this.#busy = true;
     return (error) => {
       this.#busy = false;
@@ -471,9 +472,9 @@ class SimulatedReader implements ReadableFile {
   }
 }
 
-function unpack(content: Uint8Array, path: string, packing: Packing): Uint8Array {
-  if (packing === 'none') return content.slice();
-  if (packing === 'snappy') throw new DiskError('ENOTSUP', path, 'open');
+function decompress(content: Uint8Array, path: string, compression: Compression): Uint8Array {
+  if (compression === 'none') return content.slice();
+  if (compression === 'snappy') throw new DiskError('ENOTSUP', path, 'open');
   try {
     return gunzipSync(content);
   } catch {

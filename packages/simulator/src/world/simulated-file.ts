@@ -7,8 +7,8 @@ const sectorBytes = 512;
 const blockBytes = 4096;
 
 /**
- * The content of one simulated file, whatever its name: what the system shows, what is on the disk,
- * and the writes that lie between. Owns what a crash makes of them.
+ * The content of a simulated file, independent of its name: the visible bytes, the durable bytes,
+ * and the unsynced writes. Computes the content after a crash.
  */
 export class SimulatedFile {
   /** When it was changed last, virtual wall ms. */
@@ -21,7 +21,7 @@ export class SimulatedFile {
   #unsynced: UnsyncedWrite[] = [];
   readonly #blocks = new Set<number>();
 
-  /** The size that the system shows. */
+  /** The size visible to the process. */
   get sizeBytes(): number {
     return this.#seenBytes;
   }
@@ -41,12 +41,12 @@ export class SimulatedFile {
     return count * blockBytes;
   }
 
-  /** The content as the system shows it, a view. */
+  /** A view of the visible content. */
   content(): Uint8Array {
     return this.#seen.subarray(0, this.#seenBytes);
   }
 
-  /** The content that is on the disk whatever happens, a view. */
+  /** A view of the durable content. */
   durableContent(): Uint8Array {
     return this.#durable.subarray(0, this.#durableBytes);
   }
@@ -66,7 +66,7 @@ export class SimulatedFile {
     this.#unsynced.push({ position, bytes: own });
   }
 
-  /** Makes what the system shows durable. */
+  /** Makes the visible content durable. */
   sync(): void {
     for (const write of this.#unsynced) this.#keep(write.position, write.bytes);
     this.#unsynced = [];
@@ -82,7 +82,7 @@ export class SimulatedFile {
     this.#unsynced = [];
   }
 
-  /** Cuts the file, durably. */
+  /** Truncates the file, durably. */
   truncate(sizeBytes: number): void {
     this.sync();
     this.#seen = this.#seen.slice(0, sizeBytes);
@@ -100,8 +100,8 @@ export class SimulatedFile {
   }
 
   /**
-   * The file as it is after a power cut: of each sector any of its versions since the last sync was
-   * written, the sectors independently of each other.
+   * Returns the file after a power failure. Each sector independently has any of its versions since
+   * the last sync.
    */
   afterPowerCut(random: Random): SimulatedFile {
     const after = this.#durableCopy();

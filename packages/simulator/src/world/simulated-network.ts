@@ -11,15 +11,15 @@ export interface NetworkEvents {
   /** `bytes[start, end)` arrived, valid during the call. */
   onClientBytes(connection: ConnectionId, bytes: Uint8Array, start: number, end: number): void;
   onClientClosed(connection: ConnectionId): void;
-  /** All that is due now has been passed on. */
+  /** All due events have been delivered. */
   onTurnEnd(): void;
 }
 
 /** How a simulated network behaves. */
 export interface SimulatedNetworkOptions {
-  /** How long bytes are under way, in each direction. */
+  /** The latency in each direction. */
   readonly latencyMs?: number;
-  /** Bytes that the system takes over from the server before the client has read them. */
+  /** Size of the server's socket send buffer, bytes. */
   readonly systemBytesMax?: number;
   /** How long a closed connection waits for its client to read the rest, ms. */
   readonly closingMs?: number;
@@ -44,7 +44,7 @@ export class SimulatedNetwork implements Network {
     this.#options = options;
   }
 
-  /** Connections that the server has not been told the end of. */
+  /** Connections that the server still considers open. */
   get connectionCount(): number {
     return this.#connections.size;
   }
@@ -157,12 +157,12 @@ export class SimulatedConnection {
     return this.#isCut;
   }
 
-  /** Whether the client takes what arrives. */
+  /** Whether the client is reading. */
   get isClientReading(): boolean {
     return this.#isClientReading;
   }
 
-  /** Bytes that the system has not taken over from the server. */
+  /** Bytes of the server that do not fit into the socket buffer yet. */
   get unsentBytes(): number {
     return Math.max(0, this.#toClientBytes - this.#host.systemBytesMax);
   }
@@ -172,32 +172,32 @@ export class SimulatedConnection {
     return this.#toServer.reduce((sum, { length }) => sum + length, 0);
   }
 
-  /** Sends bytes to the server; what is sent before the server looks arrives in one chunk. */
+  /** Sends bytes to the server. All bytes sent before its next read arrive in one chunk. */
   send(bytes: Uint8Array): void {
     if (this.#isCut) return;
     this.#toServer.push(bytes.slice());
     if (this.#toServer.length === 1) this.#host.later(this.#host.latencyMs, () => this.#arrive());
   }
 
-  /** The client stops, or goes on with, reading. */
+  /** Pauses or resumes reading by the client. */
   setReading(reading: boolean): void {
     this.#isClientReading = reading;
     if (reading) this.#deliver();
   }
 
   /** Closes the client's side. Bytes that were sent before still arrive. */
-  end(): void {
+  close(): void {
     if (this.#isCut) return;
     this.#host.later(this.#host.latencyMs, () => this.cut());
   }
 
-  /** The server stops, or goes on with, reading. */
+  /** Pauses or resumes reading by the server. */
   setServerReading(reading: boolean): void {
     this.#isServerReading = reading;
     if (reading && this.#toServer.length > 0) this.#host.later(0, () => this.#arrive());
   }
 
-  /** Takes bytes from the server, which may not change any more. */
+  /** Queues bytes from the server. They must not be changed afterwards. */
   fromServer(bytes: Uint8Array): void {
     if (this.#isCut || this.#isClosing) return;
     this.#toClient.push(bytes);
@@ -205,7 +205,7 @@ export class SimulatedConnection {
     this.#deliver();
   }
 
-  /** The server closes behind what it has sent. */
+  /** Closes the server's side after the queued bytes. */
   closeAfterSending(): void {
     this.#isClosing = true;
     if (this.#toClientBytes === 0) this.#host.later(this.#host.latencyMs, () => this.cut());

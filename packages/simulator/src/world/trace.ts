@@ -17,7 +17,7 @@ export class Trace {
     this.#clock = clock;
   }
 
-  /** The number, with how many lines there were. */
+  /** The hash and the number of lines. */
   get hash(): string {
     return `${this.#count}-${(this.#hash >>> 0).toString(16).padStart(8, '0')}`;
   }

@@ -1,7 +1,7 @@
-/** A promise of ZooKeeper was broken; found from outside, by a checker. */
+/** A checker has found that a guarantee of ZooKeeper was broken. */
 export class Violation extends Error {
   override readonly name: string = 'Violation';
-  /** Which promise: the same fault has the same rule, whatever the numbers. */
+  /** The broken guarantee. It contains no values, so the same fault always has the same rule. */
   readonly rule: string;
   constructor(rule: string, detail: string) {
     super(`${rule}: ${detail}`);

@@ -254,7 +254,7 @@ export class LeaderBroadcast implements ProposalListener {
     return acked;
   }
 
-  /** Puts a committed reconfiguration in force, and tells the learners who leads. */
+  /** Puts a committed reconfiguration in force, and announces the leader to the learners. */
   #announceReconfig(block: Uint8Array, start: number, end: number, zxid: Zxid): void {
     const leader = this.#membership.activate(this.#ackedZxids(), zxid);
     this.#hasResigned = leader !== this.#context.ensemble.myId || this.#membership.hasMoved;

@@ -112,7 +112,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     this.#master.close();
   }
 
-  /** Sends what was written in this turn. */
+  /** Sends the packets written in this turn. */
   flush(): void {
     if (this.#phase === 'ended') return;
     if (this.#broadcast.isExhausted) {
@@ -124,8 +124,8 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
   }
 
   /**
-   * Closes after the learners and clients were told. The next leader needs this member's vote. Java
-   * waits for the next tick.
+   * Closes after the learners and clients were notified. The next leader needs this member's vote.
+   * Java waits for the next tick.
    */
   #resignSoon(): void {
     const { clock } = this.#context;
@@ -150,7 +150,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
    * @param sinceMs monotonic time at which this member was elected, ms
    */
   onVoterLooking(sid: number, candidate: Candidate, sinceMs: number): void {
-    // Only a vote for itself tells what history a voter has.
+    // Only a voter's vote for itself shows its history.
     if (candidate.leader === sid) this.#laterEpochs.onVoterLooking(sid, isAhead(candidate, this));
     if (this.#isDesignated && this.#phase === 'epoch') {
       // The voter does not know of the designation, or gave up. The two could wait for each other.
@@ -184,7 +184,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     if (refusal !== null) return refusal;
     if (this.#context.foreignVoters.isForeignLearner(link.sid, link.acceptedEpoch)) {
       if (this.#phase !== 'broadcast') return 'its disk holds the history of another ensemble';
-      // Like ZooKeeper's leader, tells the epoch: the voter learns that a quorum runs without it,
+      // Like ZooKeeper's leader, sends the epoch: the voter learns that a quorum runs without it,
       // and disconnects.
       link.sendEpoch(this.epoch);
       return null;

@@ -1,5 +1,5 @@
 /**
- * Handles what the clients of learners ask the leader for (`LearnerHandler.run`,
+ * Handles the clients of learners on the leader (`LearnerHandler.run`,
  * `LeaderZooKeeperServer.java`): their requests become transactions, their sessions are touched,
  * moved and revalidated, and their syncs are answered after earlier proposals.
  */
@@ -153,14 +153,14 @@ export class LearnerRequests {
   }
 
   /**
-   * Answers what waits for a round, before `zxid` is committed: the quorum that acknowledged it
-   * confirms the round as well.
+   * Answers the requests that wait for a round, before `zxid` is committed: the quorum that
+   * acknowledged it confirms the round as well.
    */
   beforeCommit(zxid: Zxid): void {
     if (this.#waiting.length > 0) this.#answerWaiting(zxid - 1, Number.POSITIVE_INFINITY);
   }
 
-  /** Answers what waits for `zxid`, or for the last confirmed round. */
+  /** Answers the requests that wait for `zxid`, or for the last confirmed round. */
   onCommitted(zxid: number): void {
     if (this.#waiting.length > 0) this.#answerWaiting(zxid, this.#rounds.confirmed);
   }

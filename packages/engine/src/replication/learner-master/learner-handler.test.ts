@@ -12,7 +12,7 @@ class Network {
   isDestroyed = false;
   readonly peers = {
     send: (_stream: number, bytes: Uint8Array, start: number, end: number) => {
-      assert.equal(this.isDestroyed, false, 'nothing is sent on what was destroyed');
+      assert.equal(this.isDestroyed, false, 'nothing is sent on a destroyed stream');
       this.sent.push(bytes.slice(start, end));
       return true;
     },

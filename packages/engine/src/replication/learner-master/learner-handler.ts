@@ -56,7 +56,7 @@ export const LearnerStage = {
 } as const;
 export type LearnerStage = (typeof LearnerStage)[keyof typeof LearnerStage];
 
-/** Handles what a learner sends. */
+/** Handles the packets of a learner. */
 export interface LearnerHandlerEvents {
   /** The first zxid of the epoch. */
   readonly epochZxid: Zxid;
@@ -185,7 +185,7 @@ export class LearnerHandler implements PacketReceiver {
     this.#peers.setReading(this.stream, false);
   }
 
-  /** Resumes reading, starting with what had arrived before the pause. */
+  /** Resumes reading, starting with the bytes that arrived before the pause. */
   resume(): void {
     if (!this.isPaused || this.stage === LearnerStage.closed) return;
     this.isPaused = false;

@@ -73,7 +73,7 @@ export class LearnerMaster implements PeerStreamEvents {
     for (const learner of this.learners.all()) learner.close();
   }
 
-  /** Sends what was written in this turn. */
+  /** Sends the packets written in this turn. */
   flush(): void {
     for (const learner of this.learners.flush()) this.disconnect(learner, 'it reads too slowly');
   }
@@ -102,7 +102,7 @@ export class LearnerMaster implements PeerStreamEvents {
   onPeerDrained(stream: PeerStreamId): void {
     const learner = this.learners.get(stream);
     if (learner === undefined || this.#isClosed) return;
-    // A long snapshot takes its time: the learner has taken what it was sent.
+    // A long snapshot may take time, as long as the learner keeps reading.
     if (learner.isStreaming) this.deadlines.extend(learner);
     learner.onDrained();
   }
@@ -168,7 +168,7 @@ export class LearnerMaster implements PeerStreamEvents {
   }
 
   /**
-   * Disconnects learners that were not heard of in time, or leave proposals unanswered. Call it
+   * Disconnects learners that were silent for too long, or leave proposals unanswered. Call it
    * twice a tick.
    *
    * @param newestZxid the last transaction that was sent to learners

@@ -1,6 +1,6 @@
 /**
  * Brings learners to the leader's history: chooses DIFF, TRUNC or SNAP for each, and starts the
- * stream of what it lacks. Owns the searches in the logs on disk, and the number of observers that
+ * stream of missing data. Owns the searches in the logs on disk, and the number of observers that
  * are synchronised at a time (`LearnerSyncThrottler.java`).
  */
 import { asZxid, formatZxid, type Zxid } from '@meerkat/protocol';
@@ -223,7 +223,7 @@ export class LearnerSync {
       if (durableZxid >= through) {
         range = found.reopened(through);
         const isShort = range.isJoined && range.sizeBytes <= this.#bytesMax(directories.snapshots);
-        // Records before a gap do not tell the digest behind it.
+        // Records before a gap do not determine the digest after it.
         const isKnown = range.digestZxid >= storage.unbrokenFrom;
         const digest = isKnown ? range.afterDigest : 'unknown';
         if (isShort && this.#mayKeepHistory(link, 'DIFF', digest)) return range;

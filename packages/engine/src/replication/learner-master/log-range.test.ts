@@ -231,7 +231,7 @@ test('the newest file ends at its last complete record', () => {
   }
 });
 
-test('the search runs in steps and ignores what was written meanwhile', () => {
+test('the search runs in steps and ignores records written meanwhile', () => {
   const files = new Files().add(numbers(1, 1000));
   const range = rangeOf(files, 900, 950);
   let steps = 1;

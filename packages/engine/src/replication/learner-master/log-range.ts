@@ -65,7 +65,7 @@ export class LogRange {
   }
 
   /**
-   * Opens the same range with another end, including what was written since the search. Closes this
+   * Opens the same range with another end, including records written since the search. Closes this
    * one.
    *
    * @param throughZxid the last transaction of the new range
@@ -268,8 +268,8 @@ export class LogRange {
 }
 
 /**
- * Whether `error` was thrown by a `LogRange` because of damaged or missing logs. The server can go
- * on.
+ * Whether `error` was thrown by a `LogRange` because of damaged or missing logs. The server can
+ * continue.
  */
 export function isUnreadableLog(error: unknown): error is StorageError | DiskError {
   return error instanceof StorageError || error instanceof DiskError;
@@ -285,7 +285,7 @@ function gapError(place: StorageErrorPlace, before: Zxid, next: Zxid): StorageEr
   );
 }
 
-/** Size of the step in which records are told from the zeros behind them, bytes. */
+/** Size of the step in which records are distinguished from the zeros after them, bytes. */
 const probeBytes = 4096;
 
 /**

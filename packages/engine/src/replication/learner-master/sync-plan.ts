@@ -2,7 +2,7 @@
 import { counterOf, epochOf, type Zxid } from '@meerkat/protocol';
 import type { RecentTransactions } from '../state/recent-transactions.ts';
 
-/** The first packet to a learner, and what follows it. */
+/** The first packet to a learner, and the data that follows it. */
 export type SyncPlan =
   /**
    * The learner keeps its history. It gets transactions from disk if `disk`, then those in memory

@@ -162,13 +162,13 @@ export class Learner
     this.#forwardedWrites.sync(onConfirmed);
   }
 
-  /** Sends what was written in this turn. */
+  /** Sends the packets written in this turn. */
   flush(): void {
     this.#broadcast.countCommitted();
     this.#broadcast.observerMaster?.flush();
     if (this.#outbox.length === 0 || this.#stream === 0 || this.#phase === 'ended') return;
     const { peers } = this.#context;
-    // The buffer is shared with `ForwardedWrites`, and the network keeps what it is given.
+    // The buffer is shared with `ForwardedWrites`, and the network keeps the bytes passed to it.
     const bytes = this.#outbox.toBytes();
     this.#outbox.clear();
     peers.send(this.#stream, bytes, 0, bytes.length);

@@ -87,7 +87,7 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener, Observe
     this.#master.close();
   }
 
-  /** Sends what was written in this turn. */
+  /** Sends the packets written in this turn. */
   flush(): void {
     if (this.#isOver) return;
     for (const link of this.#observers.all()) {
@@ -238,7 +238,8 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener, Observe
     this.#timer = clock.startTimer(config.tickTimeMs / 2, this, 0);
     this.#deadlines.onHalfTick();
     for (const [link, untilTick] of this.#ahead) {
-      // The leader has not committed what the observer has beyond this follower: it is cut.
+      // The observer's transactions beyond this follower's were not committed, so they are
+      // truncated.
       if (this.#deadlines.tick > untilTick) this.#synchronise(link);
     }
     this.#master.disconnectOverdue(this.newestZxid);

@@ -46,7 +46,7 @@ export class LongRequest {
     return at;
   }
 
-  /** Fills `packet` with what was kept. */
+  /** Fills `packet` with the retained start of the request. */
   fill(packet: ReceivedPacket): void {
     packet.bytes = this.#bytes;
     packet.dataStart = headBytes;

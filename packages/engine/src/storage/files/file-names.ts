@@ -3,7 +3,7 @@
  * As in ZooKeeper, other suffixes are allowed.
  */
 import { asZxid, formatZxid, type Zxid } from '@meerkat/protocol';
-import type { Disk, Packing } from '../../base/ports.ts';
+import type { Compression, Disk } from '../../base/ports.ts';
 import { StorageError } from './storage-error.ts';
 
 /**
@@ -26,8 +26,8 @@ export function logFileName(zxid: Zxid): string {
 }
 
 /** Returns `snapshot.<hex zxid>` with the suffix of its compression. */
-export function snapshotFileName(zxid: Zxid, packing: Packing): string {
-  const ending = packing === 'gzip' ? '.gz' : packing === 'snappy' ? '.snappy' : '';
+export function snapshotFileName(zxid: Zxid, compression: Compression): string {
+  const ending = compression === 'gzip' ? '.gz' : compression === 'snappy' ? '.snappy' : '';
   return `snapshot.${formatZxid(zxid).slice(2)}${ending}`;
 }
 
@@ -35,8 +35,8 @@ export function snapshotFileName(zxid: Zxid, packing: Packing): string {
  * Returns the name of a snapshot while it is being written. ZooKeeper ignores names that do not
  * start with `snapshot.`.
  */
-export function unfinishedSnapshotFileName(zxid: Zxid, packing: Packing): string {
-  return `unfinished-${snapshotFileName(zxid, packing)}`;
+export function unfinishedSnapshotFileName(zxid: Zxid, compression: Compression): string {
+  return `unfinished-${snapshotFileName(zxid, compression)}`;
 }
 
 /**
@@ -48,7 +48,7 @@ export function isUnfinishedSnapshot(name: string): boolean {
 }
 
 /** Returns the compression of a snapshot, by its suffix (`SnapStream.getStreamMode`). */
-export function packingOf(name: string): Packing {
+export function compressionOf(name: string): Compression {
   const ending = name.slice(name.lastIndexOf('.') + 1).toLowerCase();
   return ending === 'gz' ? 'gzip' : ending === 'snappy' ? 'snappy' : 'none';
 }

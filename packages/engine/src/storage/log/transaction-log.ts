@@ -234,7 +234,7 @@ export class TransactionLog {
     this.#paddedBytes = 0;
     this.#filledBytes = 0;
     try {
-      this.#file = this.#disk.create(this.#path, { packing: 'none', replace: false });
+      this.#file = this.#disk.create(this.#path, { compression: 'none', replace: false });
       return true;
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;

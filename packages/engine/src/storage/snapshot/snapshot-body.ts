@@ -4,7 +4,7 @@ import { nodeTailBytes, type SnapshotTarget, sessionBytes } from './snapshot-for
 
 /**
  * Reads the part that a snapshot file and a stream to a learner have in common: sessions, ACLs and
- * znodes, up to the final string "/". Owns no bytes: `take` gets whatever is available.
+ * znodes, up to the final string "/". Owns no bytes: `take` gets the available ones.
  */
 export class SnapshotBody {
   /** Offset after the last byte that `take` has read, also after an error. */
@@ -39,7 +39,7 @@ export class SnapshotBody {
    * Loads all complete items of `bytes[start, end)` and sets `position` after them. Ignores bytes
    * after the end of the body.
    *
-   * @throws JuteError when the bytes are no snapshot; what was loaded stays in the target
+   * @throws JuteError when the bytes are not a snapshot; loaded items stay in the target
    */
   take(bytes: Uint8Array, start: number, end: number): void {
     this.position = start;

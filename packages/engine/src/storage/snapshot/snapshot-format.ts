@@ -13,10 +13,10 @@
  * DataNode = buffer data, long aclId, StatPersisted (60 bytes)
  * ```
  *
- * The last two sections depend on settings of the writer, and Java's reader looks for what its own
- * settings say; ours looks at what is there. The zxid in the file name is the last transaction that
- * was applied before the walk over the tree began; what was applied during the walk is partly in
- * the file, and the log from that zxid on makes it consistent.
+ * The last two sections depend on settings of the writer, and Java's reader expects them according
+ * to its own settings; this one detects them. The zxid in the file name is the last transaction
+ * that was applied before the walk over the tree began; transactions applied during the walk are
+ * partly in the file, and the log from that zxid on makes it consistent.
  */
 import type { JuteReader, JuteWriter, Zxid } from '@meerkat/protocol';
 

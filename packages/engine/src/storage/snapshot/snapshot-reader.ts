@@ -1,7 +1,7 @@
 import { asZxid, JuteError, type Zxid } from '@meerkat/protocol';
 import type { Disk } from '../../base/ports.ts';
 import { DiskError } from '../../base/ports.ts';
-import { type DataFile, packingOf } from '../files/file-names.ts';
+import { compressionOf, type DataFile } from '../files/file-names.ts';
 import { fileVersion } from '../log/log-format.ts';
 import { SnapshotBody } from './snapshot-body.ts';
 import {
@@ -25,7 +25,7 @@ export interface LoadedSnapshot {
   readonly digest: SnapshotDigest | null;
   /**
    * The last transaction that may be in the file in part, because it was applied during the walk
-   * over the tree. The zxid of the file when the file does not tell.
+   * over the tree. The zxid of the file when the file does not record it.
    */
   readonly coveredZxid: Zxid;
 }
@@ -52,7 +52,7 @@ export function readSnapshot(
 ): LoadedSnapshot | SnapshotDamage {
   let input: SnapshotInput | null = null;
   try {
-    const readable = disk.openForReading(file.path, packingOf(file.name));
+    const readable = disk.openForReading(file.path, compressionOf(file.name));
     try {
       input = new SnapshotInput(readable, itemBytesMax);
       return new SnapshotReader(input, target).read(file.zxid);
@@ -71,11 +71,11 @@ export function readSnapshot(
  */
 export function looksWhole(disk: Disk, file: DataFile): boolean {
   const size = disk.sizeBytes(file.path);
-  const packing = packingOf(file.name);
-  if (packing === 'none') {
+  const compression = compressionOf(file.name);
+  if (compression === 'none') {
     return size >= 10 && startsWith(disk.readRange(file.path, size - 5, 5), snapshotEnd);
   }
-  const mark = packing === 'gzip' ? gzipMark : snappyMark;
+  const mark = compression === 'gzip' ? gzipMark : snappyMark;
   return startsWith(disk.readRange(file.path, 0, mark.length), mark);
 }
 
@@ -149,7 +149,7 @@ class SnapshotReader {
     return true;
   }
 
-  /** Reads what follows the first seal: digest, zxid, both or nothing. */
+  /** Reads the sections after the first seal: digest, zxid, both or nothing. */
   #readTail(): { digest: SnapshotDigest | null; last: number | null } {
     const input = this.#input;
     if (!input.has(1)) return { digest: null, last: null };

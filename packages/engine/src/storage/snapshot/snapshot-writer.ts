@@ -2,9 +2,9 @@ import { assert, JuteWriter, type Zxid } from '@meerkat/protocol';
 import { adler32, adler32Seed } from '../../base/checksums.ts';
 import type {
   Clock,
+  Compression,
   Disk,
   DiskDone,
-  Packing,
   TimerListener,
   WritableFile,
 } from '../../base/ports.ts';
@@ -71,15 +71,15 @@ export class SnapshotWriter implements TimerListener {
   start(source: SnapshotSource): boolean {
     if (this.#run !== null) return false;
     const zxid = source.lastZxid();
-    const { directory, packing } = this.#options;
-    const path = `${directory}/${unfinishedSnapshotFileName(zxid, packing)}`;
+    const { directory, compression } = this.#options;
+    const path = `${directory}/${unfinishedSnapshotFileName(zxid, compression)}`;
     let file: WritableFile;
     try {
       // A snapshot that does not fit would fill the disk, and make the log fail as well.
       if (this.#disk.freeBytes(directory) < this.#lastBytes) {
         throw new DiskError('ENOSPC', path, 'write');
       }
-      file = this.#disk.create(path, { packing, replace: true });
+      file = this.#disk.create(path, { compression, replace: true });
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
       this.#listener.onSnapshotFailed(zxid, error);
@@ -144,9 +144,9 @@ export class SnapshotWriter implements TimerListener {
   /** A compressed file gets its last bytes on closing, so it needs another sync. */
   #rename(error: DiskError | null): void {
     const run = this.#current();
-    const path = `${this.#options.directory}/${snapshotFileName(run.zxid, this.#options.packing)}`;
+    const path = `${this.#options.directory}/${snapshotFileName(run.zxid, this.#options.compression)}`;
     let failure = error;
-    if (failure === null && this.#options.packing !== 'none') {
+    if (failure === null && this.#options.compression !== 'none') {
       try {
         this.#disk.syncFile(run.path);
       } catch (cause) {
@@ -211,7 +211,7 @@ export interface SnapshotWriterOptions {
   /** The existing `version-2` directory of `dataDir`. */
   readonly directory: string;
   /** `snapshot.compression.method`. */
-  readonly packing: Packing;
+  readonly compression: Compression;
   /**
    * Adds the section that ZooKeeper 3.9 reads by default and 3.8 ignores.
    * `serializeLastProcessedZxid.enabled`.

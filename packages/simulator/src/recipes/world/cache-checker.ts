@@ -42,12 +42,12 @@ export class CacheChecker {
     this.#alias = checked.process.alias;
   }
 
-  /** The cache tells a change. */
+  /** The cache reports a change. */
   onChange(change: CacheChange): void {
     if (change.type === 'inStep') return;
     if (change.type === 'missed') {
       // The difference follows. After dropped changes it starts from the current state of the
-      // cache. 7: The cache reports a change.
+      // cache.
       if (!this.#checked.isSlow) return;
       this.#hasMissed = true;
       this.#copy = new Map([...this.#checked.cache.nodes()].map((node) => [node.path, node]));

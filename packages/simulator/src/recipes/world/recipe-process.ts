@@ -116,8 +116,8 @@ export class RecipeProcess implements FaultyClient {
     this.#host.clock.after(delayMs, () => this.start());
   }
 
-  standStill(ms: number): void {
-    this.#ports?.process.standStill(ms);
+  pause(ms: number): void {
+    this.#ports?.process.pause(ms);
   }
 
   resume(): void {

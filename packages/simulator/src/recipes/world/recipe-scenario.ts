@@ -61,7 +61,7 @@ export abstract class RecipeScenario {
   /** Compares the results with the final state of the server. */
   abstract checkEnd(): void;
 
-  /** A process has been served: its recipe did what it is for. */
+  /** Records that a process has used its recipe successfully. */
   serve(process: RecipeProcess): void {
     this.#served.add(process);
   }

@@ -56,7 +56,7 @@ export class RecipeWorld extends MemberWorld implements FaultHost, RecipeProcess
     this.after(this.#random.below(withinMs), () => {
       if (member.isUp) return;
       this.logEvent(`${member.id} starts, life ${member.lives + 1}`);
-      this.survive(() => member.start());
+      this.catchCrash(() => member.start());
     });
   }
 
@@ -101,7 +101,7 @@ export class RecipeWorld extends MemberWorld implements FaultHost, RecipeProcess
   }
 
   #step(): void {
-    this.survive(() => {
+    this.catchCrash(() => {
       if (!this.clock.step()) throw new Error('no event is left');
     });
   }

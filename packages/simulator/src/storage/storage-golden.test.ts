@@ -3,13 +3,13 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { recover, StorageError } from '@meerkat/engine';
 import { formatLong, formatZxid, JuteReader, readTxnHeader } from '@meerkat/protocol';
-import { ModelState } from './testing/model-state.ts';
-import { ManualClock } from './world/manual-clock.ts';
-import { SimulatedDisk } from './world/simulated-disk.ts';
+import { ModelState } from '../testing/model-state.ts';
+import { ManualClock } from '../world/manual-clock.ts';
+import { SimulatedDisk } from '../world/simulated-disk.ts';
 
-const golden = new URL('../../engine/src/storage/testdata/java-3.8.0/', import.meta.url);
+const golden = new URL('../../../engine/src/storage/testdata/java-3.8.0/', import.meta.url);
 
-/** Reads what Java wrote; keeps the headers of its transactions as `expected.txt` prints them. */
+/** Reads Java's files; keeps the headers of its transactions as `expected.txt` prints them. */
 class JavaState extends ModelState {
   readonly txns: string[] = [];
   nodeCount = 0;
@@ -48,9 +48,9 @@ const options = {
 };
 
 for (const name of readdirSync(golden)) {
-  // Unpacking snappy takes a library that the server has; its tests read that directory.
+  // Decompressing snappy needs a library that the server has; its tests read that directory.
   if (name === 'README.md' || name === 'snappy') continue;
-  test(`reads what Java 3.8.0 wrote: ${name}`, () => {
+  test(`files written by Java 3.8.0 are read: ${name}`, () => {
     const expected = readFileSync(new URL(`${name}/expected.txt`, golden), 'utf8').split('\n');
     const disk = load(name);
     const state = new JavaState();

@@ -11,15 +11,15 @@ import {
   packet,
   tickTimeMs,
   zxidOf,
-} from './testing/hostile-ensemble.ts';
-import { assertTurnedAway } from './testing/hostile-peers.ts';
+} from '../testing/hostile-ensemble.ts';
+import { assertDisconnected } from '../testing/hostile-peers.ts';
 
 const Type = { request: 1, ack: 3, ping: 5, revalidate: 6, sync: 7 } as const;
 const observerMasterPort = 2191;
-/** Where observers of the first follower come to. */
+/** The observer port of the first follower. */
 const port1 = { host: 'host1', port: observerMasterPort };
 
-/** Three members, of which 3 leads and the others await observers. */
+/** Three members, of which 3 leads and the others listen for observers. */
 function ensembleOf(
   options: { systemBytesMax?: number; observerMasterBytesMax?: number } = {},
 ): HostileEnsemble {
@@ -59,7 +59,7 @@ function request(type: number, body: Uint8Array = new Uint8Array(0), session = 0
   return writer.toBytes();
 }
 
-test('what the leader would hang up on costs an observer its link, not its follower its own', () => {
+test('a packet that the leader would refuse disconnects the observer, not its follower', () => {
   const ensemble = ensembleOf();
   const cases: readonly (readonly [Uint8Array, RegExp])[] = [
     [packet(Type.request, -1, request(99)), /operation code 99/],
@@ -77,7 +77,7 @@ test('what the leader would hang up on costs an observer its link, not its follo
   for (const [bytes, why] of cases) {
     const peer = observing(ensemble);
     peer.send(bytes);
-    assertTurnedAway(ensemble, peer, why);
+    assertDisconnected(ensemble, peer, why);
   }
 });
 
@@ -112,7 +112,7 @@ test('endless syncs and revalidations have to wait, and disconnect no other memb
   }
 });
 
-test('a thousand streams that say nothing crowd no observer out', () => {
+test('a thousand silent streams do not displace an observer', () => {
   const ensemble = ensembleOf();
   const crowd = ensemble.peer('crowd');
   for (let i = 0; i < 1200; i++) crowd.dialLater(port1);
@@ -145,7 +145,7 @@ test('observers that have taken their snapshot leave room for the next ones', ()
   }
 });
 
-test('no more of them than may take a snapshot at once are let in, until one has it', () => {
+test('observers above the limit of concurrent snapshots are admitted only after one finishes', () => {
   const ensemble = ensembleOf();
   const taking = Array.from({ length: 10 }, (_, i) => {
     const peer = ensemble.peer(`taking-${i}`);
@@ -179,7 +179,7 @@ test('two observers with one id are told which of them must change, and the firs
   assert.match(ensemble.takeLines().join('\n'), /it has the id of this server, 1/);
 });
 
-test('an observer that comes again takes its own place', () => {
+test('an observer that reconnects replaces its old connection', () => {
   const ensemble = ensembleOf();
   const first = observing(ensemble, 8, 'here');
   const again = observing(ensemble, 8, 'here');

@@ -13,13 +13,13 @@ import {
   type WrittenSnapshot,
 } from '@meerkat/engine';
 import { asZxid, type JuteReader, JuteWriter, type Zxid } from '@meerkat/protocol';
-import { ManualClock } from './world/manual-clock.ts';
-import { SimulatedDisk } from './world/simulated-disk.ts';
+import { ManualClock } from '../world/manual-clock.ts';
+import { SimulatedDisk } from '../world/simulated-disk.ts';
 
 const directory = '/data';
-const golden = new URL('../../engine/src/storage/testdata/java-3.8.0/', import.meta.url);
+const golden = new URL('../../../engine/src/storage/testdata/java-3.8.0/', import.meta.url);
 
-/** Keeps the parts of a snapshot as they are, and gives them back. */
+/** Stores the parts of a snapshot and replays them unchanged. */
 class Parts implements SnapshotTarget, SnapshotSource {
   zxid: Zxid = asZxid(0);
   readonly sessions = new JuteWriter();
@@ -112,7 +112,7 @@ function setUp(options: Partial<SnapshotWriterOptions> = {}) {
     clock,
     {
       directory,
-      packing: 'none',
+      compression: 'none',
       withLastZxid: false,
       sliceMs: 2,
       sliceBytes: 4096,
@@ -152,7 +152,7 @@ for (const name of ['restarted', 'rolled', 'no-digest', 'log-only']) {
   });
 }
 
-test('slices rest as long as they took, and wait for the disk', () => {
+test('the writer rests as long as each slice took, and waits for the disk', () => {
   const { clock, disk, written, writer } = setUp({ sliceBytes: 1_000_000 });
   const parts = manyNodes(1000);
   // Serializing takes virtual time: each slice is over when its 2 ms are.
@@ -174,7 +174,7 @@ test('slices rest as long as they took, and wait for the disk', () => {
   assert.deepEqual(disk.list(directory), ['snapshot.3e8']);
 });
 
-test('the name comes last, when the log is durable', () => {
+test('a snapshot is renamed last, once the log is durable', () => {
   let release: () => void = () => undefined;
   const { clock, disk, written, writer } = setUp({
     beforeNaming: (done) => {
@@ -191,15 +191,16 @@ test('the name comes last, when the log is durable', () => {
   assert.equal(writer.busy, false);
 });
 
-test('a failure at any order is reported, leaves nothing behind, and does not prevent the next', () => {
+test('a failure of any disk operation is reported, leaves nothing behind, and does not prevent the next', () => {
   for (let number = 0; number < 12; number++) {
     const { clock, disk, written, failed, writer } = setUp();
     disk.place(`${directory}/snapshot.5`, new Uint8Array(20));
-    disk.fault = (order) => (order.number === number && order.kind !== 'remove' ? 'ENOSPC' : null);
+    disk.fault = (operation) =>
+      operation.number === number && operation.kind !== 'remove' ? 'ENOSPC' : null;
     const parts = manyNodes(100);
     assert.ok(writer.start(parts));
     clock.runToEnd();
-    assert.equal(failed.length + written.length, 1, `order ${number}`);
+    assert.equal(failed.length + written.length, 1, `operation ${number}`);
     if (failed.length > 0) assert.deepEqual(disk.list(directory), ['snapshot.5']);
     disk.fault = () => null;
     assert.ok(writer.start(parts));
@@ -209,7 +210,7 @@ test('a failure at any order is reported, leaves nothing behind, and does not pr
   }
 });
 
-test('a snapshot is given up when the replica stops', () => {
+test('a snapshot is aborted when the replica stops', () => {
   const { clock, disk, written, failed, writer } = setUp();
   const parts = manyNodes(2000);
   writer.start(parts);

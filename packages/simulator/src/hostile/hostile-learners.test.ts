@@ -10,8 +10,8 @@ import {
   packet,
   tickTimeMs,
   zxidOf,
-} from './testing/hostile-ensemble.ts';
-import { assertTurnedAway, ensembleOf, servingAs1 } from './testing/hostile-peers.ts';
+} from '../testing/hostile-ensemble.ts';
+import { assertDisconnected, ensembleOf, servingAs1 } from '../testing/hostile-peers.ts';
 
 const Type = { request: 1, ack: 3, ping: 5, revalidate: 6 } as const;
 
@@ -34,7 +34,7 @@ test('a follower that came back to an idle leader stays', () => {
   assert.deepEqual(ensemble.takeLines(), []);
 });
 
-test('garbage is turned away', () => {
+test('a peer that sends garbage is disconnected', () => {
   const ensemble = ensembleOf();
   const garbage = [
     Buffer.from('GET / HTTP/1.1\r\nHost: zoo\r\n\r\n'),
@@ -46,7 +46,7 @@ test('garbage is turned away', () => {
   for (const bytes of garbage) {
     const peer = ensemble.peer('intruder');
     peer.dial('host3', bytes);
-    assertTurnedAway(
+    assertDisconnected(
       ensemble,
       peer,
       /^3: learner lost of -1: a learner from intruder is disconnected/,
@@ -62,7 +62,7 @@ test('a peer that sends nothing, or half a packet, is disconnected in time', () 
     ensemble.ticks(8);
     assert.equal(peer.isClosed, false);
     ensemble.ticks(5);
-    assertTurnedAway(ensemble, peer, /it has sent nothing within its time limit/);
+    assertDisconnected(ensemble, peer, /it has sent nothing within its time limit/);
   }
 });
 
@@ -73,17 +73,17 @@ test('a peer with an endless first packet is disconnected before it needs much m
   peer.dial('host3', endless.subarray(0, 3000));
   assert.equal(peer.isClosed, false);
   peer.send(endless.subarray(3000, 6000));
-  assertTurnedAway(ensemble, peer, /it sent a packet of more than \d+ bytes too early/);
+  assertDisconnected(ensemble, peer, /it sent a packet of more than \d+ bytes too early/);
   const slow = ensemble.peer('intruder');
   slow.dial('host3', endless.subarray(0, 16));
   for (let i = 0; i < 12; i++) {
     ensemble.ticks(1);
     slow.send(Uint8Array.of(1));
   }
-  assertTurnedAway(ensemble, slow, /it has sent nothing within its time limit/);
+  assertDisconnected(ensemble, slow, /it has sent nothing within its time limit/);
 });
 
-test('a first packet that is no hello, or one of another protocol, is turned away', () => {
+test('a first packet of the wrong type or protocol is refused', () => {
   const ensemble = ensembleOf();
   const cases: readonly (readonly [Uint8Array, RegExp])[] = [
     [packet(Type.request, -1, longs(0, 0)), /instead of FOLLOWERINFO or OBSERVERINFO/],
@@ -97,7 +97,7 @@ test('a first packet that is no hello, or one of another protocol, is turned awa
   for (const [bytes, why] of cases) {
     const peer = ensemble.peer('intruder');
     peer.dial('host3', bytes);
-    assertTurnedAway(ensemble, peer, why);
+    assertDisconnected(ensemble, peer, why);
   }
 });
 
@@ -105,19 +105,19 @@ test('a server with the id of the leader is told which of the two must change', 
   const ensemble = ensembleOf();
   const peer = ensemble.peer('intruder');
   peer.dial('host3', hello(3));
-  assertTurnedAway(
+  assertDisconnected(
     ensemble,
     peer,
     /it has the id of this server, 3. Give the server on intruder another/,
   );
 });
 
-test('a server with the id of another does not take its place while that one is heard', () => {
+test('a server with a duplicate id does not replace the active one', () => {
   const ensemble = ensembleOf();
   for (let i = 0; i < 3; i++) {
     const peer = ensemble.peer('intruder');
     peer.dial('host3', hello(1, { acceptedEpoch: 1 + i }));
-    assertTurnedAway(
+    assertDisconnected(
       ensemble,
       peer,
       /server 1 is connected from host1 already. Give that server or the one on intruder another id/,
@@ -155,7 +155,7 @@ test('a learner that has promised a later epoch cannot join an earlier one', () 
     peer.dial('host3', hello(77, { acceptedEpoch: 5, isObserver }));
     assert.deepEqual(peer.packets(), ['17 0x100000000']);
     peer.send(ackEpoch(0, 0));
-    assertTurnedAway(ensemble, peer, /it has accepted epoch 5 and cannot join epoch 1/);
+    assertDisconnected(ensemble, peer, /it has accepted epoch 5 and cannot join epoch 1/);
   }
 });
 
@@ -163,19 +163,19 @@ test('a server of another ensemble, with a later configuration or a far epoch, c
   const ensemble = ensembleOf();
   const other = ensemble.peer('intruder');
   other.dial('host3', hello(9, { configVersion: zxidOf(50, 3) }));
-  assertTurnedAway(ensemble, other, /a newer configuration, version 3200000003/);
+  assertDisconnected(ensemble, other, /a newer configuration, version 3200000003/);
   const future = ensemble.peer('intruder');
   future.dial('host3', hello(9, { acceptedEpoch: 2 ** 21 - 2 }));
-  assertTurnedAway(ensemble, future, /its accepted epoch 2097150 is out of range/);
+  assertDisconnected(ensemble, future, /its accepted epoch 2097150 is out of range/);
   // The accepted epoch of an unknown server does not change the epoch. The server cannot join.
   const intruder = ensemble.peer('intruder');
   intruder.dial('host3', hello(9, { acceptedEpoch: 1000 }));
   assert.deepEqual(intruder.packets(), ['17 0x100000000']);
   ensemble.ticks(12);
-  assertTurnedAway(ensemble, intruder, /has sent nothing within its time limit/);
+  assertDisconnected(ensemble, intruder, /has sent nothing within its time limit/);
 });
 
-test('a voter of a far epoch is not followed into it while the epoch is looked for', () => {
+test('a voter with a far higher epoch does not determine the new epoch during discovery', () => {
   const ensemble = new HostileEnsemble({ real: [2, 3] });
   const peer = ensemble.peer('host1');
   const far = defaultEnsembleLimits.epochsAheadMax + 2;
@@ -188,7 +188,7 @@ test('a voter of a far epoch is not followed into it while the epoch is looked f
   assert.equal(ensemble.leader.epoch, 1);
 });
 
-test('a later promise in the name of a voter that does not look for a leader ends no epoch', () => {
+test('a later accepted epoch claimed for a voter that is not looking does not end the epoch', () => {
   for (const real of [
     [1, 2, 3],
     [2, 3],
@@ -207,7 +207,7 @@ test('a later promise in the name of a voter that does not look for a leader end
   }
 });
 
-test('nor does it while that voter comes back', () => {
+test('a later accepted epoch claimed for a rejoining voter does not end the epoch', () => {
   const ensemble = ensembleOf();
   const voter = ensemble.member(1);
   const peer = ensemble.peer('intruder');
@@ -215,7 +215,7 @@ test('nor does it while that voter comes back', () => {
     voter.crash('power');
     ensemble.run(100);
     voter.start();
-    // All the time until it is there.
+    // Repeats until the voter has joined.
     for (let ms = 0; ms < 60_000 && !voter.isServing; ms += 20) {
       peer.dialLater({ host: 'host3', port: 2888 });
       ensemble.run(20);
@@ -227,7 +227,7 @@ test('nor does it while that voter comes back', () => {
   assert.deepEqual([...new Set(ensemble.roles)], ['1 following']);
 });
 
-test('a voter that has promised a later epoch is brought back by one', () => {
+test('a voter that has accepted a later epoch rejoins through a new epoch', () => {
   const ensemble = ensembleOf();
   ensemble.write('a');
   const voter = ensemble.member(1);
@@ -245,8 +245,7 @@ test('a voter that has promised a later epoch is brought back by one', () => {
 test('a refused learner does not disturb the quorum that is connecting', () => {
   const ensemble = new HostileEnsemble({ real: [2, 3] });
   until(ensemble, () => /^3: listening for learners/m.test(ensemble.lines.join('\n')));
-  // Its answers take long: while it is brought to the history, others say that they are it, or the
-  // leader.
+  // Its replies are slow. While it is synchronised, other peers claim its id or the leader's.
   ensemble.fabric.setSlow('host2', 'host3', 300);
   until(ensemble, () => /follower 2 at/.test(ensemble.lines.join('\n')));
   for (const sid of [2, 3]) ensemble.peer('intruder').dial('host3', hello(sid));
@@ -257,7 +256,7 @@ test('a refused learner does not disturb the quorum that is connecting', () => {
   assert.equal(ensemble.leader.lastProcessedZxid, zxidOf(1, 1));
 });
 
-test('who does not vote promises an epoch only when a quorum has', () => {
+test('a non-voter accepts an epoch only after a quorum has', () => {
   const ensemble = new HostileEnsemble({ real: [2, 3] });
   until(ensemble, () => /^3: listening for learners/m.test(ensemble.lines.join('\n')));
   ensemble.fabric.setSlow('host2', 'host3', 300);
@@ -271,7 +270,7 @@ test('who does not vote promises an epoch only when a quorum has', () => {
   assert.deepEqual(observer.packets(), ['17 0x100000000']);
 });
 
-test('what is no ACKEPOCH, or ACK of this NEWLEADER, is turned away', () => {
+test('a packet other than the expected ACKEPOCH or ACK of NEWLEADER is refused', () => {
   const cases: readonly (readonly [readonly Uint8Array[], RegExp])[] = [
     [[packet(Type.ack, 0)], /instead of ACKEPOCH/],
     [[packet(18, 0)], /instead of ACKEPOCH with an epoch/],
@@ -281,13 +280,13 @@ test('what is no ACKEPOCH, or ACK of this NEWLEADER, is turned away', () => {
     [[ackEpoch(0, 0), packet(Type.ack, zxidOf(2, 0))], /instead of an ACK of NEWLEADER/],
     [[ackEpoch(0, 0), packet(Type.ack, zxidOf(1, 1))], /instead of an ACK of NEWLEADER/],
   ];
-  for (const [said, why] of cases) {
+  for (const [messages, why] of cases) {
     const ensemble = ensembleOf([2, 3]);
     const peer = ensemble.peer('host1');
-    peer.dial('host3', hello(1), ...said);
+    peer.dial('host3', hello(1), ...messages);
     const lines = ensemble.takeLines().filter((line) => !line.includes('syncing'));
     ensemble.lines.push(...lines);
-    assertTurnedAway(ensemble, peer, why);
+    assertDisconnected(ensemble, peer, why);
   }
 });
 
@@ -299,10 +298,10 @@ test('a peer that acknowledges an unknown proposal is disconnected, and nothing 
   peer.send(packet(Type.ack, lastProcessedZxid));
   assert.equal(peer.isClosed, false);
   peer.send(packet(Type.ack, lastProcessedZxid + 1));
-  assertTurnedAway(ensemble, peer, /acknowledges 0x100000002, which was never proposed/);
+  assertDisconnected(ensemble, peer, /acknowledges 0x100000002, which was never proposed/);
 });
 
-test('a REQUEST that is malformed fails or ends its learner, and the next ones are served', () => {
+test('a REQUEST that is malformed fails or disconnects its learner, and the next ones are served', () => {
   const head = (type: number): Uint8Array => {
     const writer = new JuteWriter(16);
     writer.writeLong(0, 0);
@@ -310,7 +309,7 @@ test('a REQUEST that is malformed fails or ends its learner, and the next ones a
     writer.writeInt(type);
     return writer.toBytes();
   };
-  // Writes: each a transaction that fails. Anything else: no learner sends it.
+  // Each write becomes a failed transaction. Learners never forward other operations.
   const writes = [1, 2, 5, 7, 13, 14, 15, 16, 19, 20, 21, -10];
   const bodies = [
     new Uint8Array(0),
@@ -334,7 +333,7 @@ test('a REQUEST that is malformed fails or ends its learner, and the next ones a
   for (const type of [0, 3, 4, 8, 11, 12, 100, 101, 106, -1, 2 ** 31 - 1]) {
     const other = type === 0 ? peer : servingAs1(ensemble);
     other.send(packet(Type.request, -1, head(type)));
-    assertTurnedAway(
+    assertDisconnected(
       ensemble,
       other,
       new RegExp(`forwarded a request with operation code ${type}$`),
@@ -342,7 +341,7 @@ test('a REQUEST that is malformed fails or ends its learner, and the next ones a
   }
 });
 
-test('a session that would make znodes of another kind is not begun', () => {
+test('a session whose id would denote another kind of znode is not created', () => {
   const ensemble = ensembleOf([2, 3]);
   const peer = servingAs1(ensemble);
   const writer = new JuteWriter(32);
@@ -351,10 +350,10 @@ test('a session that would make znodes of another kind is not begun', () => {
   writer.writeInt(-10);
   writer.writeInt(30_000);
   peer.send(packet(Type.request, -1, writer.toBytes()));
-  assertTurnedAway(ensemble, peer, /session whose id marks an extended type/);
+  assertDisconnected(ensemble, peer, /session whose id marks an extended type/);
 });
 
-test('what is too short, or has ids that are none, ends its learner', () => {
+test('a packet that is too short or has invalid ids disconnects its learner', () => {
   const cases: readonly (readonly [Uint8Array, RegExp])[] = [
     [packet(Type.request, -1), /instead of a whole REQUEST/],
     [packet(Type.request, -1, new Uint8Array(15)), /instead of a whole REQUEST/],
@@ -371,14 +370,14 @@ test('what is too short, or has ids that are none, ends its learner', () => {
     const ensemble = ensembleOf([2, 3]);
     const peer = servingAs1(ensemble);
     peer.send(bytes);
-    assertTurnedAway(ensemble, peer, why);
+    assertDisconnected(ensemble, peer, why);
   }
 });
 
 test('pings and revalidations of unknown sessions are answered and change nothing', () => {
   const ensemble = ensembleOf([2, 3]);
   const peer = servingAs1(ensemble);
-  // A snapshot was in what it heard.
+  // The received bytes included a snapshot.
   peer.stream.heard.length = 0;
   const flood: Uint8Array[] = [];
   for (let i = 0; i < 5000; i++) {
@@ -413,7 +412,7 @@ test('a thousand silent streams do not displace other learners', () => {
   assert.equal(crowd.streams.filter(({ isClosed }) => !isClosed).length, 0);
 });
 
-test('streams that end in the middle of a word, and come again, leave nothing behind', () => {
+test('streams that close in the middle of a packet and reconnect leak nothing', () => {
   const ensemble = ensembleOf([2, 3]);
   const whole = Buffer.concat([
     hello(1),

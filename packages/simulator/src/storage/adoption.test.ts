@@ -10,10 +10,10 @@ import {
   truncateLog,
 } from '@meerkat/engine';
 import { asZxid } from '@meerkat/protocol';
-import { ModelState } from './testing/model-state.ts';
-import { ManualClock } from './world/manual-clock.ts';
-import { SeededRandom } from './world/seeded-random.ts';
-import { SimulatedDisk } from './world/simulated-disk.ts';
+import { ModelState } from '../testing/model-state.ts';
+import { ManualClock } from '../world/manual-clock.ts';
+import { SeededRandom } from '../world/seeded-random.ts';
+import { SimulatedDisk } from '../world/simulated-disk.ts';
 
 const directories = {
   dataDir: '/data',
@@ -24,7 +24,7 @@ const directories = {
 /** Thrown where the power is cut. */
 class PowerCut extends Error {}
 
-test('a snapshot of a leader takes the place of the whole history, or of nothing, wherever a crash comes', () => {
+test('a snapshot from the leader replaces the history atomically, at every crash point', () => {
   // The member has snapshot 3, transactions 4 to 20 in three logs, and snapshot 15. The leader
   // sends snapshot 10.
   let crashes = 0;
@@ -38,8 +38,8 @@ test('a snapshot of a leader takes the place of the whole history, or of nothing
       const state = new ModelState();
       const { lastZxid } = recover(after, recoveryOptions, state);
       const isNew = state.nodes.has('/n39');
-      assert.equal(lastZxid, isNew ? 10 : lastZxid, `a mixture after order ${at}`);
-      if (!isNew) assert.ok(lastZxid >= 10, `neither after order ${at}`);
+      assert.equal(lastZxid, isNew ? 10 : lastZxid, `a mixture after operation ${at}`);
+      if (!isNew) assert.ok(lastZxid >= 10, `neither after operation ${at}`);
       if (isOver) {
         assert.ok(isNew);
         break;
@@ -60,7 +60,8 @@ test('a program that does not know the marker recovers no mixture either', () =>
       const state = new ModelState();
       const { lastZxid } = recover(after, recoveryOptions, state);
       const isNew = state.nodes.has('/n39');
-      if (isNew) assert.equal(lastZxid, 10, `a mixture of ${snapshots.join()} after order ${at}`);
+      if (isNew)
+        assert.equal(lastZxid, 10, `a mixture of ${snapshots.join()} after operation ${at}`);
       if (isOver) {
         assert.ok(isNew);
         break;
@@ -71,7 +72,7 @@ test('a program that does not know the marker recovers no mixture either', () =>
   assert.ok(crashes > 30, `${crashes}`);
 });
 
-test('a marker without its snapshot leaves the history that was there, up to where the leader said', () => {
+test('a marker without its snapshot keeps the old history up to the zxid from the leader', () => {
   const { disk } = oldHistory([3]);
   announceAdoption(disk, directories, asZxid(12), false);
   finishAdoption(disk, '/data', '/logs');
@@ -92,7 +93,7 @@ test('a history that ends before the snapshot of a leader stays beside it', () =
   assert.equal(recover(disk, recoveryOptions, new ModelState()).lastZxid, 30);
 });
 
-test('a history that begins with a snapshot can be cut right behind it', () => {
+test('a history that begins with a snapshot can be truncated right after it', () => {
   const { disk } = oldHistory([3]);
   const { removed } = truncateLog(disk, directories.snapshots, directories.logs, asZxid(3));
   assert.equal(removed.length, 3);
@@ -155,11 +156,11 @@ function writeLog(clock: ManualClock, disk: SimulatedDisk, from: number, to: num
   clock.advance(10);
 }
 
-/** Adopts until that many orders were given to the disk. Returns whether it came to its end. */
-function adoptUntil(clock: ManualClock, disk: SimulatedDisk, orders: number): boolean {
-  const first = disk.orderCount;
+/** Adopts a snapshot for at most that many disk operations. Returns whether it finished. */
+function adoptUntil(clock: ManualClock, disk: SimulatedDisk, operations: number): boolean {
+  const first = disk.operationCount;
   disk.fault = ({ number }) => {
-    if (number - first >= orders) throw new PowerCut();
+    if (number - first >= operations) throw new PowerCut();
     return null;
   };
   try {
@@ -173,7 +174,7 @@ function adoptUntil(clock: ManualClock, disk: SimulatedDisk, orders: number): bo
   }
 }
 
-/** A snapshot gets its name, as the writer of snapshots gives it. */
+/** Renames a snapshot to its final name, as the snapshot writer does. */
 function place(clock: ManualClock, disk: SimulatedDisk, zxid: number): void {
   const state = new ModelState();
   state.last = asZxid(zxid);
@@ -188,7 +189,7 @@ function nameOf(zxid: number): string {
   return snapshotFileName(asZxid(zxid), 'none');
 }
 
-test('of a history that is not trusted nothing stays, however old', () => {
+test('an untrusted history is removed completely, including its oldest files', () => {
   const { clock, disk } = oldHistory([3]);
   announceAdoption(disk, directories, asZxid(30), true);
   place(clock, disk, 30);

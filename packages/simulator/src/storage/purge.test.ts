@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type DiskError, filesToPurge, Purge, recover, truncateLog } from '@meerkat/engine';
 import { asZxid } from '@meerkat/protocol';
-import { CrashingStore } from './testing/crashing-store.ts';
-import { ModelState } from './testing/model-state.ts';
-import { ManualClock } from './world/manual-clock.ts';
-import { SeededRandom } from './world/seeded-random.ts';
-import { SimulatedDisk } from './world/simulated-disk.ts';
+import { CrashingStore } from '../testing/crashing-store.ts';
+import { ModelState } from '../testing/model-state.ts';
+import { ManualClock } from '../world/manual-clock.ts';
+import { SeededRandom } from '../world/seeded-random.ts';
+import { SimulatedDisk } from '../world/simulated-disk.ts';
 
 const whole = new Uint8Array([0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0x2f]);
 const partial = new Uint8Array(20);
@@ -22,7 +22,7 @@ function purged(disk: SimulatedDisk, retainCount: number): string[] {
   return filesToPurge(disk, '/data', '/data', retainCount).map((path) => path.slice(6));
 }
 
-test('the newest whole snapshots stay, and the logs that they need', () => {
+test('a purge keeps the newest complete snapshots and the logs that they need', () => {
   const disk = diskWith({
     'snapshot.0': whole,
     'snapshot.10': whole,
@@ -42,7 +42,7 @@ test('the newest whole snapshots stay, and the logs that they need', () => {
   assert.deepEqual(purged(disk, 9), []);
 });
 
-test('snapshots that are not whole do not count', () => {
+test('incomplete snapshots do not count', () => {
   const disk = diskWith({
     'snapshot.10': whole,
     'snapshot.20': whole,
@@ -57,11 +57,12 @@ test('snapshots that are not whole do not count', () => {
   assert.deepEqual(purged(diskWith({ 'snapshot.5': partial, 'log.1': partial }), 3), []);
 });
 
-test('a purge removes file by file and reports what it could not remove', () => {
+test('a purge removes file by file and reports those that it could not remove', () => {
   const clock = new ManualClock();
   const disk = new SimulatedDisk(clock, { latencyMs: 1 });
   for (let i = 0; i < 6; i++) disk.place(`/data/snapshot.${i}`, whole);
-  disk.fault = (order) => (order.path.endsWith('.1') && order.kind === 'remove' ? 'EIO' : null);
+  disk.fault = (operation) =>
+    operation.path.endsWith('.1') && operation.kind === 'remove' ? 'EIO' : null;
   const events: string[] = [];
   const purge = new Purge(disk, {
     onPurged: (count) => events.push(`removed ${count}`),

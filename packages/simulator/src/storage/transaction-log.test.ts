@@ -9,9 +9,9 @@ import {
   type TransactionLogOptions,
 } from '@meerkat/engine';
 import { asZxid, type Zxid } from '@meerkat/protocol';
-import { ModelState } from './testing/model-state.ts';
-import { ManualClock } from './world/manual-clock.ts';
-import { SimulatedDisk } from './world/simulated-disk.ts';
+import { ModelState } from '../testing/model-state.ts';
+import { ManualClock } from '../world/manual-clock.ts';
+import { SimulatedDisk } from '../world/simulated-disk.ts';
 
 const directory = '/data/version-2';
 
@@ -78,23 +78,23 @@ function zxidsOf(disk: SimulatedDisk, name: string): number[] {
   return zxids;
 }
 
-/** How many groups had been reported when each write was ordered. */
-function ordersOf(disk: SimulatedDisk, groups: Groups): number[] {
-  const orders: number[] = [];
+/** How many groups had been reported when each write was issued. */
+function operationsOf(disk: SimulatedDisk, groups: Groups): number[] {
+  const operations: number[] = [];
   const create = disk.create.bind(disk);
   disk.create = (path, options) => {
     const file = create(path, options);
     const write = file.write.bind(file);
     file.write = (bytes, start, ...rest) => {
-      orders.push(groups.groups.length);
+      operations.push(groups.groups.length);
       write(bytes, start, ...rest);
     };
     return file;
   };
-  return orders;
+  return operations;
 }
 
-test('what forms while the disk works goes to disk as the next group, at once', () => {
+test('records appended while the disk is busy are written immediately as the next group', () => {
   const { clock, groups, log, append } = setUp();
   append(1, 1);
   log.flush();
@@ -113,7 +113,7 @@ test('what forms while the disk works goes to disk as the next group, at once', 
 
 test('the disk works on the next group while one is reported', () => {
   const { clock, disk, groups, log, append } = setUp();
-  const orders = ordersOf(disk, groups);
+  const operations = operationsOf(disk, groups);
   let barriers = 0;
   groups.onGroup = () => {
     assert.equal(barriers, 0);
@@ -129,14 +129,14 @@ test('the disk works on the next group while one is reported', () => {
   // Once for each time it was asked for, and after both were reported.
   assert.equal(barriers, 2);
   // The second was on its way before the first was reported.
-  assert.deepEqual(orders, [0, 0]);
+  assert.deepEqual(operations, [0, 0]);
 });
 
 test('a long group goes to an idle disk before its turn ends', () => {
   const { clock, groups, append } = setUp({ groupBytesMax: 1024 * 1024 });
   append(1, 40, 2000);
   clock.runToEnd();
-  // The rest formed meanwhile.
+  // The rest was appended meanwhile.
   assert.deepEqual(groups.groups, ['24 to 24', '16 to 40']);
 });
 
@@ -245,12 +245,12 @@ test('files are extended in the steps of FilePadding.java', () => {
   assert.deepEqual(zxidsOf(disk, 'log.1'), [1, 2, 3, 4, 5]);
 });
 
-test('a failed sync is final: it is said once, and nothing is durable afterwards', () => {
+test('a failed sync is final: it is reported once, and nothing is durable afterwards', () => {
   const { clock, disk, groups, log, append } = setUp();
   append(1, 1);
   log.flush();
   clock.runToEnd();
-  disk.fault = (order) => (order.kind === 'sync' ? 'EIO' : null);
+  disk.fault = (operation) => (operation.kind === 'sync' ? 'EIO' : null);
   append(2, 2);
   log.flush();
   append(3, 3);
@@ -294,7 +294,7 @@ test('without forceSync groups are reported before they are durable, and a barri
   assert.equal(passedMs, 11);
 });
 
-test('closing makes durable what is pending', () => {
+test('closing makes pending records durable', () => {
   for (const sync of [true, false]) {
     const { clock, disk, groups, log, append } = setUp({ sync });
     append(1, 3);
@@ -322,7 +322,7 @@ test('a slow sync is reported', () => {
 
 test("the records of Java's log, appended again, make the same file", () => {
   const url = new URL(
-    '../../engine/src/storage/testdata/java-3.8.0/padded-log/version-2/log.1',
+    '../../../engine/src/storage/testdata/java-3.8.0/padded-log/version-2/log.1',
     import.meta.url,
   );
   const expected = readFileSync(url);

@@ -1,5 +1,5 @@
 import { test } from 'node:test';
-import { ModelRun } from './testing/model-run.ts';
+import { ModelRun } from '../testing/model-run.ts';
 
 /** `MODEL_SEEDS=first..last` runs others: `MODEL_SEEDS=17..17` one that failed. */
 const range = (process.env.MODEL_SEEDS ?? '1..25').split('..').map(Number);

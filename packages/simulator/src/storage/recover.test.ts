@@ -13,9 +13,9 @@ import {
   writeCurrentEpoch,
 } from '@meerkat/engine';
 import { asZxid, JuteWriter, type Zxid } from '@meerkat/protocol';
-import { expectedNodes, ModelState } from './testing/model-state.ts';
-import { ManualClock } from './world/manual-clock.ts';
-import { SimulatedDisk } from './world/simulated-disk.ts';
+import { expectedNodes, ModelState } from '../testing/model-state.ts';
+import { ManualClock } from '../world/manual-clock.ts';
+import { SimulatedDisk } from '../world/simulated-disk.ts';
 
 const directory = '/data/version-2';
 const defaults: RecoveryOptions = {
@@ -100,7 +100,7 @@ function range(from: number, to: number): number[] {
   return Array.from({ length: to - from + 1 }, (_, i) => from + i);
 }
 
-test('data directories are made, or complained about', () => {
+test('data directories are created, or reported as an error', () => {
   const data = new Directory();
   const error = data.refuses('directoryMissing', { datadirAutocreate: false });
   assert.equal(error.file, directory);
@@ -118,7 +118,7 @@ test('snapshots and logs in each other’s directory are refused', () => {
   snapshots.refuses('misplacedFiles', swapped);
 });
 
-test('logs and snapshots may lie in two directories', () => {
+test('logs and snapshots may be in two directories', () => {
   const data = new Directory();
   data.snapshot(3, 3, '/snapshots/version-2');
   data.log([4, 5], '/logs/version-2');
@@ -146,7 +146,7 @@ test('logs without a snapshot are refused unless they are to be trusted', () => 
   assert.equal(data.recover({ trustEmpty: true }).lastZxid, 9);
 });
 
-test('a partial snapshot is passed over and named when the logs lead on from an older one', () => {
+test('a partial snapshot is skipped and reported when the logs continue an older one', () => {
   const data = new Directory();
   data.snapshot(0);
   data.log(range(1, 20));
@@ -172,7 +172,7 @@ test('a partial snapshot that nothing replaces is refused', () => {
   const newer = data.snapshot(20);
   data.cut(newer, 30);
   assert.equal(data.refuses('snapshotDamaged').file, newer);
-  // The logs go on after it, but not from the older one.
+  // The logs continue after it, but not from the older one.
   data.log(range(21, 25));
   data.refuses('logGap');
   const alone = new Directory();
@@ -180,7 +180,7 @@ test('a partial snapshot that nothing replaces is refused', () => {
   alone.refuses('snapshotDamaged');
 });
 
-test('a first snapshot that never was whole is a new database', () => {
+test('an incomplete first snapshot counts as a new database', () => {
   const data = new Directory();
   data.cut(data.snapshot(0), 10);
   assert.equal(data.recover().fresh, true);
@@ -202,7 +202,7 @@ test('a snapshot with parts of transactions that no log has is not used', () => 
   );
 });
 
-test('newest logs without a record are removed, whatever a crash left in them', () => {
+test('newest logs without a record are removed, regardless of their content', () => {
   for (const content of ['', 'ZK', 'ZKLG\0\0\0\x02\0\0\0\0\0\0\0\0', '\0\0\0\0\0\0\0\0']) {
     const data = new Directory();
     data.snapshot(0);
@@ -218,7 +218,7 @@ test('newest logs without a record are removed, whatever a crash left in them', 
   }
 });
 
-test('a file that is no log is refused', () => {
+test('a file that is not a log is refused', () => {
   const data = new Directory();
   data.snapshot(0);
   data.disk.place(`${directory}/log.1`, Buffer.from('this was never a log of anything'));
@@ -241,7 +241,7 @@ test('a torn end is cut, at any length', () => {
   }
 });
 
-test('a file with a torn end may be followed by one that goes on without a gap', () => {
+test('a file with a torn end may be followed by one that continues without a gap', () => {
   const data = new Directory();
   data.snapshot(0);
   data.cut(data.log(range(1, 5)), 7);
@@ -278,7 +278,7 @@ test('gaps within an epoch are refused, a new epoch begins at 1', () => {
   }
 });
 
-test('a record in the place of another one is not taken for the end of its epoch', () => {
+test('a record that overwrote another one is not mistaken for the end of its epoch', () => {
   const [one, two] = [2 ** 32, 2 * 2 ** 32];
   const data = new Directory();
   data.snapshot(0);
@@ -287,7 +287,7 @@ test('a record in the place of another one is not taken for the end of its epoch
   const content = data.disk.contentOf(path);
   const headerBytes = 16;
   const recordBytes = (content.length - headerBytes) / 7;
-  // The sixth record comes to stand for the third, checksum and all.
+  // The sixth record overwrites the third, including its checksum.
   for (let i = 0; i < recordBytes; i++) {
     const value = content[headerBytes + 5 * recordBytes + i] as number;
     data.disk.corrupt(path, headerBytes + 2 * recordBytes + i, value);
@@ -295,7 +295,7 @@ test('a record in the place of another one is not taken for the end of its epoch
   assert.throws(() => data.recover(), { kind: 'logGap' });
 });
 
-test('a record that never came to its place is not taken for the end of its epoch', () => {
+test('a record that was never written is not mistaken for the end of its epoch', () => {
   const [one, two] = [2 ** 32, 2 * 2 ** 32];
   const data = new Directory();
   data.snapshot(0);
@@ -311,7 +311,7 @@ test('a record that never came to its place is not taken for the end of its epoc
   assert.throws(() => data.recover(), { kind: 'logGap' });
 });
 
-test('a record that is gone from the newest log with more behind it than a crash leaves is damage', () => {
+test('a missing record in the newest log is damage if more data follows than a crash can leave', () => {
   const data = new Directory();
   data.snapshot(9);
   const path = data.log(range(10, 49));
@@ -322,7 +322,7 @@ test('a record that is gone from the newest log with more behind it than a crash
   assert.equal(data.recover({ groupBytesMax: 100 * recordBytes(19) }).lastZxid, 18);
 });
 
-test('the first record of the next epoch in the place of another one is not taken for what follows it', () => {
+test('a misplaced first record of the next epoch is not mistaken for the start of that epoch', () => {
   const [one, two] = [2 ** 32, 2 * 2 ** 32];
   const data = new Directory();
   data.snapshot(0);
@@ -339,7 +339,7 @@ test('the first record of the next epoch in the place of another one is not take
   assert.throws(() => data.recover(), { kind: 'logRecordDamaged' });
 });
 
-test('what a snapshot holds already is skipped in the logs, holes and all', () => {
+test('log records that a snapshot already contains are skipped, including gaps', () => {
   const data = new Directory();
   data.snapshot(20);
   data.log([3, 4]);
@@ -369,7 +369,7 @@ test('a zxid beyond 2^53 in a file name is refused', () => {
   assert.equal(untrusted.recover().fresh, true);
 });
 
-test('what is left of unfinished snapshots is removed', () => {
+test('the remains of unfinished snapshots are removed', () => {
   const data = new Directory();
   data.snapshot(0);
   data.disk.place(`${directory}/unfinished-snapshot.9.gz`, new Uint8Array(5));
@@ -378,7 +378,7 @@ test('what is left of unfinished snapshots is removed', () => {
   assert.deepEqual(data.disk.list(directory), ['snapshot.0']);
 });
 
-test('a snapshot that a leader sent is not passed over for logs with a hole before it', () => {
+test('a snapshot that a leader sent is not skipped for logs with a hole before it', () => {
   const data = new Directory();
   const epoch = 2 ** 32;
   data.snapshot(3);
@@ -390,7 +390,7 @@ test('a snapshot that a leader sent is not passed over for logs with a hole befo
   assert.equal(data.refuses('snapshotDamaged').file, sent);
 });
 
-test('a damaged record is not passed over because an epoch begins behind it', () => {
+test('a damaged record is not skipped because an epoch begins after it', () => {
   const data = new Directory();
   data.snapshot(0);
   const older = data.log([1, 2, 3]);

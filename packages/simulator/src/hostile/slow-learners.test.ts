@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { JuteWriter } from '@meerkat/protocol';
-import { ackEpoch, HostileEnsemble, hello, packet, zxidOf } from './testing/hostile-ensemble.ts';
-import { assertTurnedAway, ensembleOf, servingAs1 } from './testing/hostile-peers.ts';
+import { ackEpoch, HostileEnsemble, hello, packet, zxidOf } from '../testing/hostile-ensemble.ts';
+import { assertDisconnected, ensembleOf, servingAs1 } from '../testing/hostile-peers.ts';
 
 const Type = { request: 1, ping: 5 } as const;
 
@@ -15,7 +15,7 @@ test('a learner that never reads is disconnected, and the others are served mean
   ensemble.ticks(8);
   peer.network.setReading(peer.stream.id, true);
   ensemble.run(100);
-  assertTurnedAway(
+  assertDisconnected(
     ensemble,
     peer,
     /it has sent nothing within its time limit|does not acknowledge proposals/,
@@ -30,7 +30,7 @@ test('a learner that answers pings but no proposals is disconnected', () => {
     ensemble.ticks(1);
     if (!peer.isClosed) peer.send(packet(Type.ping, 0, new Uint8Array(0)));
   }
-  assertTurnedAway(ensemble, peer, /does not acknowledge proposals/);
+  assertDisconnected(ensemble, peer, /does not acknowledge proposals/);
 });
 
 test('a learner that does not read its snapshot is disconnected', () => {
@@ -46,7 +46,7 @@ test('a learner that does not read its snapshot is disconnected', () => {
   ensemble.run(100);
   const lines = ensemble.takeLines().filter((line) => !/syncing|stream ended/.test(line));
   ensemble.lines.push(...lines);
-  assertTurnedAway(ensemble, peer, /it has sent nothing within its time limit/);
+  assertDisconnected(ensemble, peer, /it has sent nothing within its time limit/);
 });
 
 test('a learner that reads a long snapshot slowly stays connected', () => {

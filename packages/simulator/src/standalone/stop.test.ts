@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { defaultReplicaConfig } from '@meerkat/engine';
-import { create, exists } from './model/operations.ts';
-import { InProcessServer } from './standalone/in-process-server.ts';
-import { ScriptedClient } from './standalone/scripted-client.ts';
+import { create, exists } from '../model/operations.ts';
+import { InProcessServer } from './in-process-server.ts';
+import { ScriptedClient } from './scripted-client.ts';
 
-test('a server that stops under load keeps its word, and leaves no snapshot half written', () => {
+test('a server that stops under load keeps acknowledged writes, and leaves no snapshot half written', () => {
   const txnLog = { ...defaultReplicaConfig.txnLog, preAllocSizeKb: 64, snapCount: 4 };
   for (let beforeStop = 0; beforeStop < 20; beforeStop++) {
     const server = new InProcessServer({ config: { txnLog }, disk: { latencyMs: 1 } }).start();

@@ -10,9 +10,9 @@ import {
   type WrittenSnapshot,
 } from '@meerkat/engine';
 import { asZxid, type Zxid } from '@meerkat/protocol';
-import { expectedNodes, ModelState } from './testing/model-state.ts';
-import { ManualClock } from './world/manual-clock.ts';
-import { SimulatedDisk } from './world/simulated-disk.ts';
+import { expectedNodes, ModelState } from '../testing/model-state.ts';
+import { ManualClock } from '../world/manual-clock.ts';
+import { SimulatedDisk } from '../world/simulated-disk.ts';
 
 const options: RecoveryOptions = {
   dataDir: '/data',
@@ -78,7 +78,7 @@ test('a new database has its first snapshot before its first transaction', () =>
   assert.equal(again.lastZxid, 0);
 });
 
-test('what was logged comes back, with snapshots or without', () => {
+test('logged transactions are recovered, with or without snapshots', () => {
   const clock = new ManualClock();
   const disk = new SimulatedDisk(clock);
   const state = new ModelState();
@@ -102,15 +102,15 @@ test('what was logged comes back, with snapshots or without', () => {
   assert.deepEqual(loaded.nodes, expectedNodes(100, dataBytes));
   assert.deepEqual(report.repairs, []);
 
-  for (const packing of ['none', 'gzip'] as const) {
+  for (const compression of ['none', 'gzip'] as const) {
     const written: WrittenSnapshot[] = [];
     const writer = new SnapshotWriter(
       disk,
       clock,
       {
         directory: '/data/version-2',
-        packing,
-        withLastZxid: packing === 'none',
+        compression,
+        withLastZxid: compression === 'none',
         sliceMs: 2,
         sliceBytes: 300,
         beforeNaming: (done) => log.barrier(done),
@@ -120,7 +120,7 @@ test('what was logged comes back, with snapshots or without', () => {
         onSnapshotFailed: (_zxid, error) => assert.fail(error),
       },
     );
-    loaded.withDigest = packing === 'none';
+    loaded.withDigest = compression === 'none';
     assert.ok(writer.start(loaded));
     assert.equal(writer.start(loaded), false);
     clock.runToEnd();
@@ -131,6 +131,6 @@ test('what was logged comes back, with snapshots or without', () => {
     assert.equal(fromSnapshot.snapshot.nodeCount, 41);
     assert.equal(fromSnapshot.replay?.recordCount, 0);
     assert.deepEqual(third.nodes, expectedNodes(100, dataBytes));
-    disk.remove(`/data/version-2/snapshot.64${packing === 'gzip' ? '.gz' : ''}`);
+    disk.remove(`/data/version-2/snapshot.64${compression === 'gzip' ? '.gz' : ''}`);
   }
 });

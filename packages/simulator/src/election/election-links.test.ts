@@ -11,10 +11,10 @@ import {
   QuorumView,
   quorumVerifierOf,
 } from '@meerkat/engine';
-import { ManualClock } from './world/manual-clock.ts';
-import { ProcessClock } from './world/process-clock.ts';
-import { SeededRandom } from './world/seeded-random.ts';
-import { PeerFabric, type SimulatedPeerNetwork } from './world/simulated-peer-network.ts';
+import { ManualClock } from '../world/manual-clock.ts';
+import { ProcessClock } from '../world/process-clock.ts';
+import { SeededRandom } from '../world/seeded-random.ts';
+import { PeerFabric, type SimulatedPeerNetwork } from '../world/simulated-peer-network.ts';
 
 const view = new QuorumView(
   quorumVerifierOf(
@@ -24,14 +24,14 @@ const view = new QuorumView(
   ),
 );
 
-/** The links of servers on a simulated network, and hosts that say what they like. */
+/** The links of servers on a simulated network, and hosts that send arbitrary bytes. */
 class World {
   readonly clock = new ManualClock();
   readonly fabric: PeerFabric = new PeerFabric(this.clock, new SeededRandom(1), {
     latencyMs: [1, 5],
     systemBytesMax: 100_000,
   });
-  /** `server: what it got`, in order. */
+  /** `server: message`, in order. */
   readonly heard: string[] = [];
   readonly notices: string[] = [];
 
@@ -69,10 +69,10 @@ class World {
     return { links, network };
   }
 
-  /** A host that opens a stream to server `sid`, says something, and notes what it hears. */
-  intruder(sid: number, ...said: readonly Uint8Array[]): Intruder {
+  /** A host that opens a stream to server `sid`, sends bytes, and records the response. */
+  intruder(sid: number, ...greeting: readonly Uint8Array[]): Intruder {
     const network = this.fabric.networkOf('intruder', new ProcessClock(this.clock));
-    const intruder = new Intruder(network, { host: `host${sid}`, port: 3888 }, said);
+    const intruder = new Intruder(network, { host: `host${sid}`, port: 3888 }, greeting);
     this.clock.advance(100);
     return intruder;
   }
@@ -86,24 +86,24 @@ class World {
   }
 }
 
-/** A host that is no server. */
+/** A host that is not a server. */
 class Intruder implements PeerStreamEvents, PeerListenerEvents {
   readonly network: SimulatedPeerNetwork;
   readonly stream: number;
-  readonly #said: readonly Uint8Array[];
+  readonly #greeting: readonly Uint8Array[];
   isClosed = false;
   dialledBack = 0;
   heard = '';
 
-  constructor(network: SimulatedPeerNetwork, to: NetworkAddress, said: readonly Uint8Array[]) {
+  constructor(network: SimulatedPeerNetwork, to: NetworkAddress, greeting: readonly Uint8Array[]) {
     this.network = network;
-    this.#said = said;
+    this.#greeting = greeting;
     network.listen({ host: 'intruder', port: 1 }, this);
     this.stream = network.dial(to, 1000, this);
   }
 
   onPeerOpened(stream: number): void {
-    for (const bytes of this.#said) this.network.send(stream, bytes, 0, bytes.length);
+    for (const bytes of this.#greeting) this.network.send(stream, bytes, 0, bytes.length);
   }
 
   onPeerBytes(_stream: number, bytes: Uint8Array, start: number, end: number): void {
@@ -196,7 +196,7 @@ test('a server has several addresses, and the next is tried when one does not an
   assert.ok(world.take().includes('3 from 1: hello'));
 });
 
-test('garbage, half a message and a message too long get a closed stream and a word in the log', () => {
+test('garbage, half a message and a message too long close the stream and are logged', () => {
   const world = new World();
   world.server(1);
   const garbage = world.intruder(1, Buffer.from('GET / HTTP/1.1\r\n\r\n'));
@@ -218,7 +218,7 @@ test('garbage, half a message and a message too long get a closed stream and a w
   }
 });
 
-test('who has our own id is told apart, and not listened to', () => {
+test('a peer with the id of this server is detected and ignored', () => {
   const world = new World();
   world.server(2);
   const twin = world.intruder(2, hello(2), frame('me'));
@@ -246,7 +246,7 @@ test('an intruder with the id of a member does not break the link with that memb
   );
 });
 
-test('servers outside the configuration are dialled back where they say, or heard when their id is larger', () => {
+test('servers outside the configuration are dialled back at their address, or accepted when their id is larger', () => {
   const world = new World();
   const two = world.server(2);
   const smaller = world.intruder(2, hello(0));

@@ -10,7 +10,7 @@ import {
   packet,
   tickTimeMs,
   zxidOf,
-} from './testing/hostile-ensemble.ts';
+} from '../testing/hostile-ensemble.ts';
 
 const Type = {
   proposal: 2,
@@ -56,9 +56,9 @@ function assertLeft(
   { ensemble, peer, listener }: ReturnType<typeof replacedLeader>,
   why: RegExp,
 ): void {
-  const said = ensemble.takeLines().filter((line) => /^[12]: looking/.test(line));
-  assert.ok(said.length > 0, 'no member has logged anything');
-  for (const line of said) assert.match(line, why);
+  const logged = ensemble.takeLines().filter((line) => /^[12]: looking/.test(line));
+  assert.ok(logged.length > 0, 'no member has logged anything');
+  for (const line of logged) assert.match(line, why);
   const first = peer.streams[0];
   assert.equal(first?.isClosed, true);
   assert.deepEqual(ensemble.ended, []);
@@ -81,7 +81,7 @@ function proposal(zxid: number, inside = zxid, path = `/n${zxid}`): Uint8Array {
   return packet(Type.proposal, zxid, createTxn(inside, path));
 }
 
-test('a leader that sends garbage is left', () => {
+test('a learner disconnects from a leader that sends garbage', () => {
   const cases: readonly (readonly [Uint8Array, RegExp])[] = [
     [Buffer.from('SSH-2.0-OpenSSH_9.2p1 Debian\r\n\r\n'), /packetUnexpected|packetMalformed/],
     [Buffer.alloc(64, 0xff), /packetMalformed|packetUnexpected -1/],
@@ -92,7 +92,7 @@ test('a leader that sends garbage is left', () => {
   for (const [bytes, why] of cases) assertLeft(replacedLeader(bytes), why);
 });
 
-test('a leader that says nothing, or half of it, is left in time', () => {
+test('a learner disconnects in time from a leader that sends nothing or half a packet', () => {
   for (const greeting of [new Uint8Array(0), leaderInfo(1).subarray(0, 13), leaderInfo(1)]) {
     const world = replacedLeader(greeting);
     world.ensemble.ticks(11);
@@ -100,10 +100,10 @@ test('a leader that says nothing, or half of it, is left in time', () => {
   }
 });
 
-test('a leader of an epoch before the one that was promised is left, one of an epoch beyond all is too', () => {
+test('a learner refuses an epoch that is older than its accepted one or out of range', () => {
   const world = replacedLeader(leaderInfo(7), packet(Type.ping, 0));
   world.ensemble.takeLines();
-  // Both have promised 7 and come back: it is an older one now.
+  // Both have accepted epoch 7. They reconnect and are offered an older one.
   world.peer.greeting = leaderInfo(6);
   world.ensemble.run(3 * tickTimeMs);
   assertLeft(world, /epochOutdated 6 7$|packetUnexpected 5 /);
@@ -125,23 +125,23 @@ test('an epoch that was promised once is not promised to the next leader of it',
   assert.deepEqual(peer.packets(again), ['11 0x700000000', '18 0x0']);
   // Its currentEpoch is -1: a leader does not count that.
   const heard = Buffer.concat(again.heard);
-  // Behind it come the digest of its tree, twelve bytes, and no ids.
+  // It is followed by the digest of its tree, twelve bytes, and no ids.
   assert.equal(heard.readInt32BE(heard.length - 8 - 12), -1);
   for (const { id } of peer.streams) peer.network.close(id);
   ensemble.run(100);
   assertLeft(world, /closed by the peer/);
 });
 
-test('what a leader must not say is not taken, whatever came before', () => {
+test('a learner refuses packets that violate the protocol, in every phase', () => {
   const cases: readonly (readonly [readonly Uint8Array[], RegExp])[] = [
-    // COMMIT of what was never proposed, before it serves and after.
+    // COMMIT of an unknown proposal, before it serves and after.
     [[...begun, packet(Type.commit, zxidOf(1, 1))], /commitUnexpected 4294967297 -1$/],
     [[...serving, packet(Type.commit, zxidOf(1, 1))], /commitUnexpected 4294967297 -1$/],
     [
       [...serving, proposal(zxidOf(1, 1)), packet(Type.commit, zxidOf(1, 2))],
       /commitUnexpected 4294967298 4294967297$/,
     ],
-    // Holes, steps back, and two transactions with one number.
+    // Gaps, decreasing zxids, and two transactions with one zxid.
     [[...begun, proposal(zxidOf(1, 2))], /proposalsMissing 0 4294967298$/],
     [
       [...serving, proposal(zxidOf(1, 1)), proposal(zxidOf(1, 3))],
@@ -155,12 +155,12 @@ test('what a leader must not say is not taken, whatever came before', () => {
       [...serving, packet(Type.inform, zxidOf(1, 5), createTxn(zxidOf(1, 5), '/a'))],
       /proposalsMissing/,
     ],
-    // A transaction that says another number than its packet; one that is none.
+    // A transaction whose zxid differs from its packet's, and a malformed one.
     [[...begun, proposal(zxidOf(1, 1), zxidOf(1, 2))], /packetUnexpected 2 syncing$/],
     [[...serving, proposal(zxidOf(1, 1), zxidOf(1, 2))], /packetUnexpected 2 serving$/],
     [[...serving, packet(Type.proposal, zxidOf(1, 1))], /packetUnexpected 2 serving$/],
     [[...serving, packet(Type.proposal, 0, new Uint8Array(31))], /packetUnexpected 2 /],
-    // Out of turn.
+    // Packets in the wrong phase.
     [[leaderInfo(1), newLeader], /packetUnexpected 10 promised$/],
     [[leaderInfo(1), leaderInfo(2)], /packetUnexpected 17 promised$/],
     [[...begun, packet(Type.upToDate, -1)], /packetUnexpected 12 syncing$/],
@@ -173,7 +173,7 @@ test('what a leader must not say is not taken, whatever came before', () => {
     [[...serving, packet(Type.commitAndActivate, zxidOf(1, 1))], /packetUnexpected 9 /],
     [[...serving, packet(Type.revalidate, -1, new Uint8Array(8))], /packetUnexpected 6 /],
     [[...serving, packet(77, 0)], /packetUnexpected 77 /],
-    // Cuts and snapshots that cannot be.
+    // Impossible truncations and snapshots.
     [[leaderInfo(1), packet(Type.trunc, zxidOf(1, 9))], /syncInvalid TRUNC 4294967305$/],
     [[leaderInfo(1), packet(Type.trunc, -5)], /syncInvalid TRUNC -5$/],
     [[leaderInfo(1), packet(Type.snap, -2)], /syncInvalid SNAP -2$/],
@@ -185,7 +185,7 @@ test('what a leader must not say is not taken, whatever came before', () => {
   }
 });
 
-test('a transaction that cannot be read ends the learner before it is in its log', () => {
+test('a transaction that cannot be read disconnects the learner before it is in its log', () => {
   const txn = createTxn(zxidOf(1, 1), '/a');
   for (const length of [32, 36, 40, 60]) {
     const zxid = zxidOf(1, 1);
@@ -195,7 +195,7 @@ test('a transaction that cannot be read ends the learner before it is in its log
       packet(Type.commit, zxid),
     );
     world.ensemble.run(1000);
-    // Nothing of it is in a log, so nothing of it comes back.
+    // It was not logged, so it is not recovered.
     for (const id of [1, 2]) {
       world.ensemble.member(id).crash('kill');
       world.ensemble.member(id).start();
@@ -206,11 +206,11 @@ test('a transaction that cannot be read ends the learner before it is in its log
 
 test('a member that cannot listen for learners reports the address and the system error code', () => {
   const { ensemble } = replacedLeader(leaderInfo(1));
-  const said = ensemble.takeLines().filter((line) => line.startsWith('3: looking, '));
-  assert.match(said[0] ?? '', /listenFailed learners host3 2888 EADDRINUSE$/);
+  const logged = ensemble.takeLines().filter((line) => line.startsWith('3: looking, '));
+  assert.match(logged[0] ?? '', /listenFailed learners host3 2888 EADDRINUSE$/);
 });
 
-test('a snapshot that is none leaves the member with what it had', () => {
+test('an invalid snapshot leaves the member with its previous state', () => {
   const snapshots = [Buffer.alloc(100, 0xff), Buffer.alloc(1000), Buffer.from('x'.repeat(500))];
   for (const bytes of snapshots) {
     const world = replacedLeader(leaderInfo(1), packet(Type.snap, zxidOf(1, 0)), bytes);
@@ -219,25 +219,25 @@ test('a snapshot that is none leaves the member with what it had', () => {
   }
 });
 
-test('a snapshot that never ends is given up after a time', () => {
+test('an endless snapshot times out', () => {
   const world = replacedLeader(leaderInfo(1), packet(Type.snap, zxidOf(1, 0)), snapshotHead());
   const { ensemble, peer } = world;
   const first = peer.streams[0];
   assert.ok(first !== undefined);
   for (let i = 0; !first.isClosed; i++) {
-    assert.ok(i < 1000, 'it goes on for ever');
+    assert.ok(i < 1000, 'it continues forever');
     const node = snapshotNode(`/n${i}`);
     peer.network.send(first.id, node, 0, node.length);
     ensemble.run(10_000);
   }
-  const said = ensemble.takeLines().filter((line) => /^[12]: looking/.test(line));
+  const logged = ensemble.takeLines().filter((line) => /^[12]: looking/.test(line));
   assert.ok(
-    said.some((line) => line.includes('snapshotTooLarge')),
-    said.join('\n'),
+    logged.some((line) => line.includes('snapshotTooLarge')),
+    logged.join('\n'),
   );
 });
 
-test('a leader that proposes and never commits, or pings for ever, has members that go on waiting', () => {
+test('learners keep waiting for a leader that proposes without committing, or only pings', () => {
   const world = replacedLeader(...serving);
   const { ensemble, peer } = world;
   const first = peer.streams[0];
@@ -254,7 +254,7 @@ test('a leader that proposes and never commits, or pings for ever, has members t
   assert.equal(heard.filter((each) => each.startsWith('3 ')).length, 102);
 });
 
-/** Sessions, and a table of ACLs with one that all may do everything. */
+/** Sessions, and a table of ACLs with the open ACL. */
 function snapshotHead(): Uint8Array {
   const writer = new JuteWriter(64);
   writer.writeInt(0);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { CrashingStore, type StoreOptions } from './testing/crashing-store.ts';
-import { SeededRandom } from './world/seeded-random.ts';
+import { CrashingStore, type StoreOptions } from '../testing/crashing-store.ts';
+import { SeededRandom } from '../world/seeded-random.ts';
 
 /** `STORAGE_SEEDS=first..last` runs others: `STORAGE_SEEDS=17..17` one that failed. */
 const range = (process.env.STORAGE_SEEDS ?? '1..100').split('..').map(Number);
@@ -39,13 +39,13 @@ function liveThroughCrashes(random: SeededRandom, options: StoreOptions): Crashi
   return store;
 }
 
-test('whatever was reported durable survives a crash at any point, and nothing is invented', () => {
+test('every transaction reported durable survives a crash at any point, and nothing is invented', () => {
   forEachSeed((random) => {
     liveThroughCrashes(random, drawOptions(random, true));
   });
 });
 
-test('without forceSync a crash leaves a state that once was', () => {
+test('without forceSync a crash leaves a valid earlier state', () => {
   forEachSeed((random) => {
     liveThroughCrashes(random, drawOptions(random, false));
   });
@@ -58,8 +58,9 @@ test('a failed sync or write is final, and loses nothing that was acknowledged',
     store.start();
     const faultAt = random.below(200);
     const kind = random.percent(50) ? 'sync' : 'write';
-    store.disk.fault = (order) => {
-      const hit = order.number >= faultAt && order.kind === kind && order.path.includes('/log.');
+    store.disk.fault = (operation) => {
+      const hit =
+        operation.number >= faultAt && operation.kind === kind && operation.path.includes('/log.');
       return hit ? 'EIO' : null;
     };
     for (let acts = 150; acts > 0; acts--) store.act();
@@ -75,7 +76,7 @@ test('a failed sync or write is final, and loses nothing that was acknowledged',
   assert.ok(failures > 0);
 });
 
-test('a full disk refuses, says so, and keeps what was acknowledged', () => {
+test('a full disk refuses writes, reports the error, and keeps acknowledged data', () => {
   let failures = 0;
   let snapshotFailures = 0;
   forEachSeed((random) => {
