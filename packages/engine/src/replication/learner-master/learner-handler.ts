@@ -32,6 +32,7 @@ import {
   type ReceivedPacket,
   requestHeadBytes,
 } from '../wire/quorum-packet.ts';
+import { readSchemeList } from '../wire/scheme-list.ts';
 import { readDigest, type TreeDigest } from '../wire/tree-digest.ts';
 
 /**
@@ -111,6 +112,8 @@ export class LearnerHandler implements PacketReceiver {
   acceptedEpoch = 0;
   /** The version of its configuration. */
   configVersion = 0;
+  /** Its authentication schemes; null when it sends none, like ZooKeeper's learners. */
+  schemes: string | null = null;
   /** The last zxid in its log. */
   peerLastZxid: Zxid = 0 as Zxid;
   /** The digest of its tree at that zxid; null when it sends none, like ZooKeeper's learners. */
@@ -352,6 +355,7 @@ export class LearnerHandler implements PacketReceiver {
       return this.#events.onBroken(this, `its protocol version ${version} is not supported`);
     }
     this.configVersion = reader.remaining >= 8 ? reader.readLongAsDouble() : 0;
+    this.schemes = readSchemeList(reader);
     this.type = type === PacketType.observerInfo ? 'observer' : 'participant';
     this.acceptedEpoch = Math.floor(packet.zxid / two32);
     this.stage = LearnerStage.epoch;

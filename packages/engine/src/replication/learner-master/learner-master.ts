@@ -10,6 +10,7 @@ import type { ListenFailure } from '../../base/role-end-reason.ts';
 import { formatQuorumConfig, type QuorumConfig } from '../../quorum/quorum-config.ts';
 import type { MemberContext } from '../state/member-context.ts';
 import { beginPacket, endPacket, PacketType } from '../wire/quorum-packet.ts';
+import { schemeList } from '../wire/scheme-list.ts';
 import { LearnerAcceptor } from './learner-acceptor.ts';
 import { LearnerDeadlines } from './learner-deadlines.ts';
 import { type LearnerHandler, type LearnerHandlerEvents, LearnerStage } from './learner-handler.ts';
@@ -159,6 +160,14 @@ export class LearnerMaster implements PeerStreamEvents {
     this.#sync.ended(learner);
     this.deadlines.extend(learner);
     this.#context.notice('synced', learner.sid, `${nameOf(learner)} is in sync`);
+    this.#compareSchemes(learner);
+  }
+
+  #compareSchemes(learner: LearnerHandler): void {
+    const own = schemeList(this.#context.state);
+    if (learner.schemes === null || learner.schemes === own) return;
+    const text = `${nameOf(learner)} has the authentication schemes ${learner.schemes}, but this server has ${own}, so permissions differ between them: give all members the same authProvider, digestAlg, TLS and JAAS settings`;
+    this.#context.notice('schemes differ', learner.sid, text);
   }
 
   /** The logs on disk cannot be sent: the next connection of this server gets a snapshot. */

@@ -32,6 +32,7 @@ import {
   type ReceivedPacket,
   writeBarePacket,
 } from '../wire/quorum-packet.ts';
+import { schemeList, writeSchemeList } from '../wire/scheme-list.ts';
 import { writeDigest } from '../wire/tree-digest.ts';
 import { ForwardedWrites } from './forwarded-writes.ts';
 import { HistoryTakeover, type TakeoverEvents } from './history-takeover.ts';
@@ -300,6 +301,7 @@ export class Learner
     this.#outbox.writeLongFromDouble(ensemble.myId);
     this.#outbox.writeInt(zabVersion);
     this.#outbox.writeLongFromDouble(view.current.config.version);
+    writeSchemeList(this.#outbox, schemeList(this.#context.state));
     endPacket(this.#outbox, packet, null);
   }
 
