@@ -71,6 +71,10 @@ export const knownDifferences: readonly KnownDifference[] = [
     translate: translateMulti,
   },
   {
+    name: 'setWatches on an unchanged znode without READ',
+    reason: 'not sent: Meerkat reports a change, so that the time of the last one stays hidden',
+  },
+  {
     name: 'several watch modes on one path',
     reason:
       'not sent: ZOOKEEPER-4466 (3.9.0) keeps them side by side; before, the last one replaced the others',

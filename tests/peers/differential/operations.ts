@@ -253,7 +253,9 @@ export function setWatches({ random, model, zxid }: OperationSource): Operation 
     const paths: string[] = [];
     for (let i = random.below(4); i > 0; i--) {
       const path = model.pathOfKind(kind);
-      if (watchKind(path) === kind) paths.push(path);
+      // For Meerkat, a znode without READ has always changed; for Java only since zxid 0.
+      const mayDiffer = kind === 'standard' && isAclPath(path) && relativeZxid > 0;
+      if (watchKind(path) === kind && !mayDiffer) paths.push(path);
     }
     return paths;
   });

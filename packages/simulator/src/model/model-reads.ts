@@ -92,7 +92,7 @@ export function answerRead(
     case 'checkWatches':
       return { err: watches.has(read.path, read.type) ? 0 : ErrorCode.noWatcher };
     case 'setWatches':
-      return answerSetWatches(tree, read, watches);
+      return answerSetWatches(tree, read, watches, caller);
     case 'malformed':
       return { err: ErrorCode.marshallingError };
   }
@@ -154,13 +154,14 @@ function answerSetWatches(
   tree: ModelTree,
   lists: ModelRead & { kind: 'setWatches' },
   watches: ModelWatches,
+  caller: ModelCaller,
 ): ModelAnswer {
   const events: string[] = [];
   const { relativeZxid } = lists;
   for (const path of lists.data) {
     const node = tree.get(named(path));
     if (node === undefined) events.push(`2 ${path}`);
-    else if (node.mzxid > relativeZxid) events.push(`3 ${path}`);
+    else if (node.mzxid > relativeZxid || !may(node.acl, 1, caller)) events.push(`3 ${path}`);
     else watches.add('data', path);
   }
   for (const path of lists.exist) {
@@ -170,7 +171,7 @@ function answerSetWatches(
   for (const path of lists.child) {
     const node = tree.get(named(path));
     if (node === undefined) events.push(`2 ${path}`);
-    else if (node.pzxid > relativeZxid) events.push(`4 ${path}`);
+    else if (node.pzxid > relativeZxid || !may(node.acl, 1, caller)) events.push(`4 ${path}`);
     else watches.add('child', path);
   }
   for (const path of lists.persistent) watches.add('persistent', path);

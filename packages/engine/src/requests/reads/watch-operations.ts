@@ -15,8 +15,9 @@ import type { ClientConnection } from '../../connections/client-connection.ts';
 import { writeNotification } from '../../connections/notification.ts';
 import type { ReplicaState } from '../../transactions/replica-state.ts';
 import { findZnode, readPath } from '../../transactions/request-path.ts';
-import { noNode } from '../../tree/tree.ts';
+import { type NodeId, noNode } from '../../tree/tree.ts';
 import type { WatchTable } from '../../watches/watch-table.ts';
+import { mayRead } from './read-operations.ts';
 
 /** addWatch: sets a persistent watch on a path, with or without a znode. */
 export function addWatch(
@@ -70,6 +71,10 @@ export function checkWatches(
  * setWatches and setWatches2: sets the watches of a client that has reconnected, and sends the
  * events that it has missed (`DataTree.setWatches`).
  *
+ * A znode that the client may not read always counts as changed. Otherwise the choice of
+ * `relativeZxid` would reveal when it was changed. Sending no event would hide that too, but a
+ * client that proves its identity only afterwards would wait forever.
+ *
  * Events are written to `events`, which is sent before the reply. Watches beyond the limits are
  * left out, and the reply is SYSTEMERROR. A null list, or a null path in the first three lists,
  * ends the request with MARSHALLINGERROR. Everything before it has taken effect, as in ZooKeeper.
@@ -94,7 +99,7 @@ export function setWatches(
   };
   const isComplete =
     forEachPath(reader, (bytes, start, end) => {
-      const event = dataEvent(state, bytes, start, end, relativeZxid);
+      const event = dataEvent(state, connection, find(state, bytes, start, end), relativeZxid);
       if (event !== EventType.none) writeNotification(events, event, bytes, start, end, -1);
       else if (fits(start, end)) watches.addData(slot, bytes, start, end);
     }) &&
@@ -104,7 +109,7 @@ export function setWatches(
       else if (fits(start, end)) watches.addData(slot, bytes, start, end);
     }) &&
     forEachPath(reader, (bytes, start, end) => {
-      const event = childEvent(state, bytes, start, end, relativeZxid);
+      const event = childEvent(state, connection, find(state, bytes, start, end), relativeZxid);
       if (event !== EventType.none) writeNotification(events, event, bytes, start, end, -1);
       else if (fits(start, end)) watches.addChild(slot, bytes, start, end);
     }) &&
@@ -181,25 +186,23 @@ function find(state: ReplicaState, bytes: Uint8Array, start: number, end: number
 
 function dataEvent(
   state: ReplicaState,
-  bytes: Uint8Array,
-  start: number,
-  end: number,
+  connection: ClientConnection,
+  node: NodeId,
   relativeZxid: number,
 ): EventType {
-  const node = find(state, bytes, start, end);
   if (node === noNode) return EventType.nodeDeleted;
+  if (!mayRead(state, connection, node)) return EventType.nodeDataChanged;
   return state.tree.znodes.mzxid(node) > relativeZxid ? EventType.nodeDataChanged : EventType.none;
 }
 
 function childEvent(
   state: ReplicaState,
-  bytes: Uint8Array,
-  start: number,
-  end: number,
+  connection: ClientConnection,
+  node: NodeId,
   relativeZxid: number,
 ): EventType {
-  const node = find(state, bytes, start, end);
   if (node === noNode) return EventType.nodeDeleted;
+  if (!mayRead(state, connection, node)) return EventType.nodeChildrenChanged;
   return state.tree.znodes.pzxid(node) > relativeZxid
     ? EventType.nodeChildrenChanged
     : EventType.none;
