@@ -1,3 +1,4 @@
+export { readAclVector } from './access/acl-wire.ts';
 export { addressMatches, isValidAddressExpression } from './access/addresses.ts';
 export type { AuthClient, AuthProvider } from './access/auth-provider.ts';
 export type { DigestHash } from './access/digest-scheme.ts';
@@ -5,6 +6,7 @@ export { isDistinguishedName } from './access/distinguished-name.ts';
 export { maskedEntry, userName } from './access/masking.ts';
 export { builtInSchemes, type SchemeHost } from './access/scheme-table.ts';
 export type { SessionClient, SignInEvents } from './access/sign-in-events.ts';
+export * from './audit/audit-records.ts';
 export type * from './authentication/authenticator.ts';
 export * from './base/access-config.ts';
 export * from './base/ensemble-config.ts';

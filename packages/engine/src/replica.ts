@@ -2,6 +2,8 @@ import { assert } from '@meerkat/protocol';
 import { Permissions } from './access/permissions.ts';
 import { createSchemes, type SchemeHost } from './access/scheme-table.ts';
 import { ignoredSignIns } from './access/sign-in-events.ts';
+import type { AuditSink } from './audit/audit-records.ts';
+import { AuditTrail } from './audit/audit-trail.ts';
 import type { Authenticator } from './authentication/authenticator.ts';
 import type { ConnectionId, DiskError, Ports, TimerListener } from './base/ports.ts';
 import type { ReplicaConfig } from './base/replica-config.ts';
@@ -26,6 +28,8 @@ import { WatchTable } from './watches/watch-table.ts';
 export interface ReplicaHost extends SchemeHost {
   /** The SASL mechanisms for clients. Default: none. */
   readonly authenticator?: Authenticator | null;
+  /** Receives the writes of this replica's clients. Default: they are not recorded. */
+  readonly audit?: AuditSink | undefined;
   /** Returns whether another session may be created or renewed now (`connection_throttle_…`). */
   admitSession(isRenewal: boolean): boolean;
 }
@@ -70,6 +74,7 @@ export class Replica implements TimerListener {
       schemes,
       permissions: new Permissions(schemes, config),
       signIns: events.signIns ?? ignoredSignIns,
+      audit: host.audit === undefined ? null : new AuditTrail(host.audit, ports.clock),
       tree,
       watches: new WatchTable(config.limits, tree.hashSeed),
       sessions: new SessionTable(config.tickTimeMs),

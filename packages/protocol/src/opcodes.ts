@@ -52,6 +52,15 @@ export const CreateFlag = {
   persistentSequentialWithTtl: 6,
 } as const;
 
+/** Whether the flags of a create make the server append a counter to the path. */
+export function hasSequentialFlag(flags: number): boolean {
+  return (
+    flags === CreateFlag.persistentSequential ||
+    flags === CreateFlag.ephemeralSequential ||
+    flags === CreateFlag.persistentSequentialWithTtl
+  );
+}
+
 /** Types of watch events (`Watcher.Event.EventType`). Only clients create the last three. */
 export const EventType = {
   none: -1,

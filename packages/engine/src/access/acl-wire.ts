@@ -19,10 +19,7 @@ export interface RequestedAcl {
  * @returns `openAcl` itself for the open ACL; null when the count is -1
  */
 export function readAclVector(reader: JuteReader): readonly RequestedAcl[] | null {
-  if (startsWithOpenAcl(reader)) {
-    reader.position += openAclBytes.length;
-    return openAcl;
-  }
+  if (skipOpenAcl(reader)) return openAcl;
   const count = reader.readVectorCount(12);
   if (count === -1) return null;
   const acl: RequestedAcl[] = [];
@@ -36,10 +33,7 @@ export function readAclVector(reader: JuteReader): readonly RequestedAcl[] | nul
 
 /** Skips an ACL vector. */
 export function skipAclVector(reader: JuteReader): void {
-  if (startsWithOpenAcl(reader)) {
-    reader.position += openAclBytes.length;
-    return;
-  }
+  if (skipOpenAcl(reader)) return;
   const count = reader.readVectorCount(12);
   for (let i = 0; i < count; i++) {
     reader.readInt();
@@ -58,11 +52,13 @@ export function writeAclVector(writer: JuteWriter, acl: readonly Acl[]): void {
   for (const entry of acl) writeAcl(writer, entry);
 }
 
-function startsWithOpenAcl(reader: JuteReader): boolean {
+/** Skips an ACL vector and returns true, if it is the open ACL. */
+export function skipOpenAcl(reader: JuteReader): boolean {
   const count = openAclBytes.length;
   if (reader.remaining < count) return false;
   const bytes = reader.bytes;
   const at = reader.position;
   for (let i = 0; i < count; i++) if (bytes[at + i] !== openAclBytes[i]) return false;
+  reader.position += count;
   return true;
 }

@@ -9,6 +9,8 @@ export interface SignInEvents {
    * A connection has failed to gain an identity. `scheme` is null if the server has no such one.
    */
   onSignInFailed(client: SessionClient, scheme: string | null, reason: string): void;
+  /** A connection is closed because of a limit, a missing identity or a malformed packet. */
+  onRefused(client: SessionClient, reason: string): void;
 }
 
 /** A client with its session, which is null before the handshake. */
@@ -17,4 +19,4 @@ export interface SessionClient extends AuthClient {
 }
 
 /** Discards the events. */
-export const ignoredSignIns: SignInEvents = { onSignIn() {}, onSignInFailed() {} };
+export const ignoredSignIns: SignInEvents = { onSignIn() {}, onSignInFailed() {}, onRefused() {} };

@@ -8,6 +8,8 @@ export interface Load {
   readonly inProcess: number;
   /** Size of the transactions that are not durable yet, bytes. */
   readonly pendingBytes: number;
+  /** Whether nothing more may be read from any connection (`audit.overflow=pause`). */
+  readonly isBlocked: boolean;
 }
 
 /**
@@ -30,6 +32,7 @@ export class Backpressure {
 
   /** Pauses a connection that has sent something, if it is over a limit. */
   check(connection: ClientConnection): void {
+    if (this.#load.isBlocked) return this.pause(connection);
     const outstanding = connection.pendingWrites + connection.deferredCount;
     if (outstanding === 0) return;
     if (!this.#hasRoom() || this.#isOverfull(connection)) this.pause(connection);
@@ -45,7 +48,7 @@ export class Backpressure {
 
   /** Resumes the connections that have caught up, at the end of a turn. */
   resume(): void {
-    if (this.#paused.size === 0) return;
+    if (this.#paused.size === 0 || this.#load.isBlocked) return;
     const hasRoom = this.#hasRoom();
     for (const connection of this.#paused) {
       this.#noteSlow(connection, this.#network.unsentBytes(connection.id));

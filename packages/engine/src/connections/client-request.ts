@@ -32,6 +32,12 @@ export class ClientRequest {
     return this;
   }
 
+  /** Returns the reader, positioned at the record again. */
+  rewind(): JuteReader {
+    this.reader.position = this.start + requestHeaderBytes;
+    return this.reader;
+  }
+
   /** Whether the request is long enough for a header. */
   get hasHeader(): boolean {
     return this.end - this.start >= requestHeaderBytes;

@@ -104,6 +104,7 @@ export class ClientIntake implements ReplySink, EventSink, FlowHost, OpeningHost
   usePipeline(pipeline: WriteRoute): void {
     this.#isReadOnly = pipeline.isReadOnly;
     this.#dispatcher.usePipeline(pipeline);
+    this.#state.audit?.start();
   }
 
   /**
@@ -112,6 +113,7 @@ export class ClientIntake implements ReplySink, EventSink, FlowHost, OpeningHost
    */
   stopServing(): void {
     this.isServing = false;
+    this.#state.audit?.stop();
     this.touchedSessions.clear();
     for (const connection of Array.from(this.connections.all())) this.close(connection);
     const { sessions } = this.#state;
@@ -127,6 +129,9 @@ export class ClientIntake implements ReplySink, EventSink, FlowHost, OpeningHost
     const openedMs = this.#host.clock.monotonicMs();
     const connection = this.connections.add({ id, address, port, secure, openedMs });
     this.requiredIdentity.add(connection);
+    if (this.#state.audit?.isBlocking === true) {
+      return this.refuse(connection, 'audit-overflow', 'the audit log does not keep up');
+    }
     for (const identity of identities) {
       const refusal = signIn(this.#state, connection, identity);
       if (refusal !== null) return this.refuse(connection, 'auth-failed', refusal);
@@ -166,6 +171,7 @@ export class ClientIntake implements ReplySink, EventSink, FlowHost, OpeningHost
 
   /** Ends a turn: sends replies, and resumes connections that have caught up. */
   flush(): void {
+    this.#state.audit?.flush();
     this.#flow.endTurn();
     if (this.#state.longLists.size > 0) this.#state.longLists.prune(this.clock.nowMs);
     if (this.connections.hasWatchesOfClosed) this.connections.removeWatchesOfClosed();
@@ -224,6 +230,7 @@ export class ClientIntake implements ReplySink, EventSink, FlowHost, OpeningHost
     body: JuteWriter,
     receivedMs: number,
   ): void {
+    this.#state.audit?.onApplied(type, error, this.#state.lastProcessedZxid, body);
     if (connection.phase === ConnectionPhase.closed) {
       return this.#opening.onAppliedAfterLoss(connection);
     }
@@ -291,6 +298,7 @@ export class ClientIntake implements ReplySink, EventSink, FlowHost, OpeningHost
   /** Closes a connection without an answer, counts it, and reports the reason once. */
   refuse(connection: ClientConnection, kind: string, detail: string): void {
     this.counters.connectionsRefused++;
+    this.#state.signIns.onRefused(connection, `${kind}: ${detail}`);
     this.#host.notice(kind, connection, detail);
     this.close(connection);
   }

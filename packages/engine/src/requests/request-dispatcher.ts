@@ -84,7 +84,12 @@ export class RequestDispatcher implements WaitingHost, RequestOrder {
 
   /** Size of the transactions that are not durable yet, bytes. */
   get pendingBytes(): number {
-    return this.#pipeline?.pendingBytes ?? 0;
+    return Math.max(this.#pipeline?.pendingBytes ?? 0, this.#state.audit?.pendingBytes ?? 0);
+  }
+
+  /** See `Load`. */
+  get isBlocked(): boolean {
+    return this.#state.audit?.isBlocking === true;
   }
 
   /** Number of unanswered requests. */

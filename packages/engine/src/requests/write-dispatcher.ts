@@ -54,6 +54,7 @@ export class WriteDispatcher {
     if (connection.pendingWrites > 0 || connection.deferredCount > 0) return false;
     const error = eagerRefusal(this.#state, connection, request.type, request.reader);
     if (error === ErrorCode.ok) return false;
+    this.#state.audit?.onRefused(connection, request.type, request.rewind(), error);
     this.#host.replies.header(connection, request.xid, 0, error);
     this.#host.replies.answered(connection, request);
     return true;
@@ -110,6 +111,7 @@ export class WriteDispatcher {
 
   /** Answers a write with an error, in order with the connection's other writes. */
   #fail(connection: ClientConnection, request: ClientRequest, error: ErrorCode): void {
+    this.#state.audit?.onRefused(connection, request.type, request.rewind(), error);
     if (request.wasDeferred) this.#host.replies.answerError(connection, request, error);
     else this.#order.waiting.answerErrorInOrder(connection, request, error);
   }
@@ -118,6 +120,7 @@ export class WriteDispatcher {
     const { xid, type, reader, receivedMs } = request;
     try {
       this.submit(connection, session, xid, type, reader, receivedMs);
+      this.#state.audit?.onSubmitted(connection, type, request.rewind());
     } catch (error) {
       if (!(error instanceof JuteError)) throw error;
       this.#host.counters.malformed++;

@@ -2,6 +2,7 @@ import type { ErrorCode, Id, JuteReader, JuteWriter } from '@meerkat/protocol';
 import type { Permissions } from '../access/permissions.ts';
 import type { Schemes } from '../access/scheme.ts';
 import type { SignInEvents } from '../access/sign-in-events.ts';
+import type { AuditTrail } from '../audit/audit-trail.ts';
 import type { Limits } from '../base/limits.ts';
 import type { ReplicaConfig } from '../base/replica-config.ts';
 import type { SessionTable } from '../sessions/session-table.ts';
@@ -17,6 +18,8 @@ export interface ReplicaState {
   readonly schemes: Schemes;
   readonly permissions: Permissions;
   readonly signIns: SignInEvents;
+  /** Null unless writes are recorded in an audit log. */
+  readonly audit: AuditTrail | null;
   readonly tree: Tree;
   readonly watches: WatchTable;
   readonly sessions: SessionTable;

@@ -248,7 +248,7 @@ export class TransactionApplier {
     for (const node of owned) {
       const path = this.#scratch.clear();
       tree.encoder.writePath(path, node);
-      this.#delete(path.bytes, 4, path.length);
+      this.#deleteEphemeral(path.bytes, 4, path.length);
     }
     // The session has no ephemeral znodes left, but the tree keeps an entry for each session that
     // had one.
@@ -259,7 +259,18 @@ export class TransactionApplier {
 
   #deleteListed(): void {
     const count = this.#reader.readVectorCount(4);
-    for (let i = 0; i < count; i++) this.#readAndDelete();
+    const { path } = this.#change;
+    for (let i = 0; i < count; i++) {
+      readPath(this.#reader, path);
+      this.#deleteEphemeral(this.#reader.bytes, path.start, path.end);
+    }
+  }
+
+  #deleteEphemeral(bytes: Uint8Array, start: number, end: number): void {
+    if (this.#delete(bytes, start, end) !== ErrorCode.ok) return;
+    const { audit } = this.#state;
+    const { zxid } = this.#change;
+    audit?.onEphemeralDeleted(this.#sessionHi, this.#sessionLo, zxid, bytes.subarray(start, end));
   }
 
   /** Applies all operations at one zxid. When one has failed, only the results are written. */

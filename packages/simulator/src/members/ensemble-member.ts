@@ -23,6 +23,7 @@ import type { PeerFabric, SimulatedPeerNetwork } from '../world/simulated-peer-n
 import { ClientPort } from './client-port.ts';
 import { ConfigurationFiles } from './configuration-files.ts';
 import { describeReason } from './describe-reason.ts';
+import { discardedAudit } from './discarded-audit.ts';
 
 /** How a member crashes: a power failure, which loses unsynced data, or only its process. */
 export type EndOfLife = 'power' | 'kill';
@@ -391,6 +392,7 @@ export class EnsembleMember {
         },
       },
       {
+        audit: discardedAudit,
         digestHash: (bytes) => createHash('sha1').update(bytes).digest(),
         authenticator: this.config.access.saslEnabled ? new SimulatedAuthenticator(process) : null,
         admitSession: () => true,

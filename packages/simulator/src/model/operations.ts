@@ -182,7 +182,7 @@ export interface MultiResult {
 }
 
 /** The results of a multi or a multiRead. */
-export function readMultiResults({ body }: Reply): MultiResult[] {
+export function readMultiResults({ body }: Pick<Reply, 'body'>): MultiResult[] {
   const results: MultiResult[] = [];
   for (;;) {
     const { type, done, err } = readMultiHeader(body);

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import {
+  type AuditSink,
   type Disk,
   defaultLimits,
   defaultReplicaConfig,
@@ -29,6 +30,7 @@ export interface InProcessServerOptions {
   readonly clock?: ManualClock;
   readonly config?: Partial<ReplicaConfig>;
   readonly limits?: Partial<Limits>;
+  readonly audit?: AuditSink;
   readonly disk?: SimulatedDiskOptions;
   readonly network?: SimulatedNetworkOptions;
 }
@@ -130,6 +132,7 @@ export class InProcessServer {
         onWriteRefused: (reason) => this.#note('write-refused', reason),
       },
       {
+        audit: this.#options.audit,
         digestHash: (bytes) => createHash('sha1').update(bytes).digest(),
         authenticator: this.config.access.saslEnabled ? new SimulatedAuthenticator(clock) : null,
         admitSession: () => true,

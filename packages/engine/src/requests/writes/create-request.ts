@@ -1,6 +1,6 @@
 import {
   type Acl,
-  CreateFlag,
+  hasSequentialFlag,
   type JuteReader,
   OpCode,
   sequentialSuffixBytesMax,
@@ -47,11 +47,7 @@ export class CreateRequest {
   /** Sets `name`. A sequential znode gets ten digits of the parent's counter (`%010d`). */
   setName(bytes: Uint8Array, counter: number): void {
     const { path, name, flags } = this;
-    const isSequential =
-      flags === CreateFlag.persistentSequential ||
-      flags === CreateFlag.ephemeralSequential ||
-      flags === CreateFlag.persistentSequentialWithTtl;
-    if (!isSequential) {
+    if (!hasSequentialFlag(flags)) {
       name.bytes = bytes;
       name.start = path.start;
       name.end = path.end;

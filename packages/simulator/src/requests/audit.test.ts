@@ -1,0 +1,90 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { AuditField, type AuditSink, AuditType, unknownOutcome, userName } from '@meerkat/engine';
+import { errorName, JuteReader, JuteWriter, readId } from '@meerkat/protocol';
+import { auth, create, ephemeral, remove } from '../model/operations.ts';
+import { InProcessServer } from '../standalone/in-process-server.ts';
+import { ScriptedClient } from '../standalone/scripted-client.ts';
+
+/** Keeps each change as its newest user, path and result. */
+class TextSink implements AuditSink {
+  readonly records = new JuteWriter();
+  readonly changes: string[] = [];
+  isBlocking = false;
+
+  onRecorded(): void {
+    const { view, bytes, length } = this.records;
+    let user = 'server';
+    for (let at = 0; at < length; at += view.getInt32(at + AuditField.size)) {
+      if (view.getInt32(at + AuditField.type) === AuditType.origin) {
+        const ids = new JuteReader(bytes, at + AuditField.content + 16);
+        for (let left = ids.readInt(); left > 0; left--) user = userName(readId(ids));
+      } else {
+        const path = new JuteReader(bytes, at + AuditField.pathLength).readString();
+        const error = view.getInt32(at + AuditField.error);
+        this.changes.push(`${user} ${path} ${error === unknownOutcome ? '?' : errorName(error)}`);
+      }
+    }
+    this.records.clear();
+  }
+}
+
+function start() {
+  const audit = new TextSink();
+  const server = new InProcessServer({ audit, disk: { latencyMs: 1 } }).start();
+  const client = ScriptedClient.open(server, {}, '::1');
+  const other = ScriptedClient.open(server, {}, '::2');
+  server.advance(100);
+  return { audit, server, client, other };
+}
+
+test('a write is recorded with the identities that it was checked with', () => {
+  const { audit, server, client, other } = start();
+  client.send(...create('/a'));
+  client.send(...auth('digest', 'ann:a'), -4);
+  client.send(...create('/bc'));
+  other.send(...create('/a'));
+  server.advance(100);
+  assert.deepEqual(audit.changes, ['::1 /a OK', 'ann /bc OK', '::2 /a NODEEXISTS']);
+});
+
+test('a write is recorded although its connection is closed before the answer', () => {
+  const { audit, server, client } = start();
+  client.send(...create('/a'));
+  client.send(...auth('unknown', ''), -4);
+  server.advance(100);
+  assert.deepEqual(client.takeSummary().slice(1), ['#-4!-115']);
+  assert.deepEqual(audit.changes, ['::1 /a OK']);
+});
+
+test('writes that are pending when the server stops serving have an unknown outcome', () => {
+  const { audit, server, client } = start();
+  client.send(...create('/a'));
+  server.advance(1);
+  server.replica.intake.stopServing();
+  server.advance(100);
+  assert.deepEqual(audit.changes, ['::1 /a ?']);
+});
+
+test('the expiry of a session is recorded once, and not again at a restart', () => {
+  const { audit, server, client } = start();
+  client.call(...ephemeral('/e'));
+  server.advance(60_000);
+  server.crash();
+  server.start().settle();
+  assert.deepEqual(audit.changes, ['::1 /e OK', 'server /e OK']);
+});
+
+test('while the audit log blocks, clients are not read from and new ones are refused', () => {
+  const { audit, server, client } = start();
+  audit.isBlocking = true;
+  client.call(...create('/a'));
+  client.send(...remove('/a'));
+  const late = new ScriptedClient(server);
+  server.advance(1000);
+  assert.ok(late.isClosed);
+  assert.equal(audit.changes.length, 1);
+  audit.isBlocking = false;
+  server.advance(1000);
+  assert.equal(audit.changes.length, 2);
+});
