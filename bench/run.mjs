@@ -26,6 +26,7 @@ Scenarios (default: throughput):
   sessions    many sessions: bytes each, watches, all reconnecting, all expiring
   client      the client library beside the C client and npm's, locks, a tree cache
   ensemble    three members beside three Java members: operations per second, failover
+  audit       pipelined writes with and without an audit log, in alternating rounds
   startup     from the start of node to the first answer
   all         all of these
 
@@ -76,13 +77,14 @@ if (values.help) {
 async function runScenarios(names) {
   // Imported after the build, which they depend on.
   const { throughput } = await import('./throughput.mjs');
+  const { audit } = await import('./audit.mjs');
   const { memory } = await import('./memory.mjs');
   const { sessions } = await import('./sessions.mjs');
   const { startup } = await import('./startup.mjs');
   const { ensemble } = await import('./ensemble.mjs');
   const { client } = await import('./client.mjs');
   /** @type {Record<string, (settings: BenchSettings) => Promise<void>>} */
-  const scenarios = { startup, throughput, memory, sessions, ensemble, client };
+  const scenarios = { startup, throughput, audit, memory, sessions, ensemble, client };
   const settings = readSettings();
   for (const name of names.includes('all') ? Object.keys(scenarios) : names) {
     const scenario = scenarios[name];

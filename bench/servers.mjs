@@ -91,9 +91,13 @@ export class ServerProcess {
     );
   }
 
-  /** Processor time used so far, ms. */
-  cpuMs() {
-    const fields = readFileSync(`/proc/${this.pid}/stat`, 'utf8').split(') ')[1]?.split(' ') ?? [];
+  /**
+   * Processor time used so far, ms.
+   * @param {'process' | 'main thread'} [of]
+   */
+  cpuMs(of = 'process') {
+    const file = `/proc/${this.pid}${of === 'process' ? '' : `/task/${this.pid}`}/stat`;
+    const fields = readFileSync(file, 'utf8').split(') ')[1]?.split(' ') ?? [];
     return ((Number(fields[11]) + Number(fields[12])) * 1000) / ticksPerSecond;
   }
 

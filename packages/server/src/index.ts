@@ -1,3 +1,4 @@
+export type { AuthClient, AuthProvider } from '@meerkat/engine';
 export { ConfigurationError } from './configuration/configuration-error.ts';
 export { renderConfigurationPage } from './configuration/configuration-page.ts';
 export {

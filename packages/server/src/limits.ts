@@ -46,6 +46,18 @@ export interface ServerLimits {
   readonly logBufferBytesMax: number;
   /** Time limit for writing the remaining log lines before the process exits, ms. */
   readonly logFlushTimeoutMs: number;
+  /** Size at which a batch of audit records or lines is passed on, bytes. */
+  readonly auditBatchBytes: number;
+  /** Time after which a smaller batch is passed on, ms. */
+  readonly auditBatchMs: number;
+  /** Size of the unwritten audit records at which `audit.overflow` applies, bytes. */
+  readonly auditWaitingBytesMax: number;
+  /** Number of audit events per second and kind that clients without admission can cause. */
+  readonly auditRefusalsPerSecond: number;
+  /** Pause between attempts to write the audit log, ms. */
+  readonly auditRetryMs: number;
+  /** Time limit for writing the remaining audit events at a shutdown, ms. */
+  readonly auditCloseTimeoutMs: number;
   /** Time limit for a server to answer whether it holds the lock of a data directory, ms. */
   readonly lockReplyTimeoutMs: number;
   /** Interval at which a lock is touched on a file system that machines share, ms. */
@@ -79,6 +91,12 @@ export const serverLimits: ServerLimits = {
   stopTimeoutMs: 10_000,
   logBufferBytesMax: 4 * 1024 * 1024,
   logFlushTimeoutMs: 500,
+  auditBatchBytes: 256 * 1024,
+  auditBatchMs: 50,
+  auditWaitingBytesMax: 8 * 1024 * 1024,
+  auditRefusalsPerSecond: 100,
+  auditRetryMs: 500,
+  auditCloseTimeoutMs: 5000,
   lockReplyTimeoutMs: 5000,
   lockHeartbeatMs: 2000,
   lockStaleMs: 10_000,

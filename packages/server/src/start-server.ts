@@ -1,15 +1,15 @@
-import { type DigestHash, type DiskError, Replica, type ReplicaEvents } from '@meerkat/engine';
-import { ConfigurationError } from './configuration/configuration-error.ts';
+import { type DiskError, Replica, type ReplicaEvents } from '@meerkat/engine';
+import type { AuditLog } from './audit/audit-log.ts';
+import { createAuditLog } from './audit/create-audit-log.ts';
 import type { ServerConfig } from './configuration/server-config.ts';
 import { ConnectionThrottle } from './connection-throttle.ts';
-import { findDigestHash } from './digest-hash.ts';
 import type { DataDirectoryLock } from './directory-lock/data-directory-lock.ts';
 import { lockDataDirectories } from './directory-lock/lock-directories.ts';
 import { ExitCode } from './exit-codes.ts';
 import { FourLetterWords } from './four-letter-words/four-letter-words.ts';
 import { ReplicaView } from './four-letter-words/replica-view.ts';
 import { ClientListener } from './listener/client-listener.ts';
-import type { Log } from './logging/log.ts';
+import { type Log, withAudit } from './logging/log.ts';
 import { withDiskAdvice } from './messages/disk-advice.ts';
 import { logEnsemble } from './messages/ensemble-log.ts';
 import { logReplica } from './messages/replica-log.ts';
@@ -46,8 +46,9 @@ export interface RunningServer {
  * @throws ConfigurationError, DirectoryLockedError, StorageError, DiskError, or the system's error
  *   when the client port cannot be opened
  */
-export async function startServer(config: ServerConfig, log: Log): Promise<RunningServer> {
-  const digestHash = requireDigestHash(config);
+export async function startServer(config: ServerConfig, serverLog: Log): Promise<RunningServer> {
+  const audit = createAuditLog(config, serverLog);
+  const log = audit === null ? serverLog : withAudit(serverLog, audit);
   let server: Server | null = null;
   const locks = await lockDataDirectories(config.replica, {
     onWait(waitMs) {
@@ -60,12 +61,14 @@ export async function startServer(config: ServerConfig, log: Log): Promise<Runni
   let security: Security | null = null;
   try {
     security = await loadSecurity(config, log);
-    server = new Server(config, log, security, digestHash, locks);
+    server = new Server(config, log, security, audit, locks);
     checkRequiredSchemes(config, server.replica.state.schemes.keys(), security.clientSasl !== null);
+    await audit?.open();
     await server.start();
     return server;
   } catch (error) {
     security?.close();
+    await audit?.close();
     for (const lock of locks) lock.release();
     throw error;
   }
@@ -76,6 +79,7 @@ class Server implements RunningServer {
   readonly #config: ServerConfig;
   readonly #log: Log;
   readonly #security: Security;
+  readonly #audit: AuditLog | null;
   readonly #locks: readonly DataDirectoryLock[];
   readonly #clock = new NodeClock();
   readonly #disk = new NodeDisk();
@@ -98,12 +102,13 @@ class Server implements RunningServer {
     config: ServerConfig,
     log: Log,
     security: Security,
-    digestHash: DigestHash,
+    audit: AuditLog | null,
     locks: readonly DataDirectoryLock[],
   ) {
     this.#config = config;
     this.#log = log;
     this.#security = security;
+    this.#audit = audit;
     this.#locks = locks;
     this.failed = new Promise((resolve) => {
       this.#resolveFailed = resolve;
@@ -120,7 +125,7 @@ class Server implements RunningServer {
       this.#tls,
     );
     this.#peers = new NodePeerNetwork(config.peers.keepAlive, () => this.#turn.scheduleEnd());
-    this.replica = this.#createReplica(digestHash);
+    this.replica = this.#createReplica();
     this.#view = new ReplicaView(this.replica, this.#clock);
     this.#words = this.#createWords();
   }
@@ -156,11 +161,7 @@ class Server implements RunningServer {
       this.#view.isUp = false;
       this.#listener.close();
       this.#purge?.close();
-      this.replica.close(() => {
-        this.#closePorts();
-        this.#releaseLocks();
-        resolve();
-      });
+      this.replica.close(() => resolve(this.#release()));
     });
     return this.#closed;
   }
@@ -208,7 +209,7 @@ class Server implements RunningServer {
     });
   }
 
-  #createReplica(digestHash: DigestHash): Replica {
+  #createReplica(): Replica {
     const { replica: config } = this.#config;
     const newSessionKind = config.ensemble?.localSessionsEnabled === true ? 'local' : 'global';
     return new Replica(
@@ -222,8 +223,9 @@ class Server implements RunningServer {
       config,
       this.#createEvents(),
       {
-        digestHash,
         authenticator: this.#security.clientSasl?.authenticator ?? null,
+        ...this.#security.schemes,
+        audit: this.#audit?.writes,
         admitSession: (isRenewal) => this.#throttle.admit(isRenewal ? 'renew' : newSessionKind),
       },
     );
@@ -238,6 +240,7 @@ class Server implements RunningServer {
         securityMetrics: () => [
           ...tlsMetrics(this.#tls, this.#security.tlsEndpoints),
           ...(this.#security.clientSasl?.metrics ?? []),
+          ...(this.#audit?.metrics() ?? []),
         ],
         connections: () => this.#network.connections,
         listenerCounters: () => this.#listener.counters,
@@ -271,9 +274,7 @@ class Server implements RunningServer {
 
   #failWith(code: ExitCode): void {
     this.#view.isUp = false;
-    this.#closePorts();
-    this.#releaseLocks();
-    this.#resolveFailed(code);
+    void this.#release().then(() => this.#resolveFailed(code));
   }
 
   #closePorts(): void {
@@ -284,20 +285,14 @@ class Server implements RunningServer {
     this.#clock.cancelAll();
   }
 
-  #releaseLocks(): void {
+  /** Closes the ports at once, then the audit log, and releases the data directories. */
+  async #release(): Promise<void> {
+    this.#closePorts();
+    this.replica.state.audit?.stop();
+    await this.#audit?.close();
     for (const lock of this.#locks) lock.release();
   }
 }
 
 /** `ZooTrace.java`: client requests, sessions and warnings. It is only reported, never used. */
 const defaultTraceMask = 306n;
-
-function requireDigestHash(config: ServerConfig): DigestHash {
-  const { algorithm } = config.replica.digestAuth;
-  const hash = findDigestHash(algorithm);
-  if (hash !== null) return hash;
-  throw new ConfigurationError(
-    { file: config.file ?? 'arguments', line: 0 },
-    `Cannot start: DigestAuthenticationProvider.digestAlg is "${algorithm}", expected a hash function that Node supports, such as SHA1 or SHA-256`,
-  );
-}

@@ -5,6 +5,7 @@ import {
   type LearnerType,
 } from '@meerkat/engine';
 import type { Secret } from '@meerkat/protocol';
+import { defaultAuditConfig } from './security/audit-config.ts';
 import { defaultSaslSettings, type EnforcementKeys } from './security/sasl-settings.ts';
 import type { ServerConfig } from './server-config.ts';
 import { defaultTlsSettings } from './tls-defaults.ts';
@@ -81,6 +82,8 @@ export function emptyDraft(): ConfigurationDraft {
       peers: { keepAlive: false },
       replica,
       sasl: { ...defaultSaslSettings },
+      authProviderModules: [],
+      audit: { ...defaultAuditConfig } as Draft<ServerConfig['audit']>,
     },
     dataDir: null,
     dataLogDir: null,

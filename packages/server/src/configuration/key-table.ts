@@ -1,4 +1,5 @@
 import type { ConfigurationKey } from './configuration-key.ts';
+import { auditKeys } from './keys/audit-keys.ts';
 import { basicKeys } from './keys/basic-keys.ts';
 import { clientTlsKeys } from './keys/client-tls-keys.ts';
 import { ensembleKeys } from './keys/ensemble-keys.ts';
@@ -23,6 +24,7 @@ export const keyGroups: readonly KeyGroup[] = [
   { title: 'Authentication and encryption', keys: securityKeys },
   { title: 'SASL and mandatory authentication', keys: saslKeys },
   { title: 'Ensembles', keys: ensembleKeys },
+  { title: 'Audit log', keys: auditKeys },
   { title: 'Connections and monitoring', keys: otherKeys },
 ];
 

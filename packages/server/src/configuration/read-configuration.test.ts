@@ -226,8 +226,6 @@ test('security keys that are not supported yet stop the start, unless they disab
     'sslQuorum=true',
     'client.portUnification=true',
     'quorum.auth.enableSasl=true',
-    'ensembleAuthName=one',
-    'authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider',
     'authProvider.sasl=com.example.Own',
   ]) {
     assert.match(errorOf(t, required + line), /emove the key if/, line);

@@ -1,5 +1,6 @@
 import type { ReplicaConfig } from '@meerkat/engine';
 import type { TlsSettings } from '@meerkat/tls';
+import type { AuditConfig } from './security/audit-config.ts';
 import type { SaslSettings } from './security/sasl-settings.ts';
 
 /** The validated settings of zoo.cfg or the command line. */
@@ -14,6 +15,9 @@ export interface ServerConfig {
   readonly peers: PeerPortsConfig;
   readonly replica: ReplicaConfig;
   readonly sasl: SaslSettings;
+  /** The ES modules of `authProvider.N`. Relative paths start in the directory of `file`. */
+  readonly authProviderModules: readonly string[];
+  readonly audit: AuditConfig;
 }
 
 /** The client ports and their limits. */

@@ -29,6 +29,9 @@ const wordsByName: Readonly<Record<string, Word>> = {
   wchs,
 };
 
+/** The words that change something. */
+const adminWords: readonly string[] = ['crst', 'srst', 'stmk'];
+
 /** The bytes that telnet sends when it is closed. They get no answer. */
 const telnetClose = 0xfff4fffd | 0;
 const telnetCloseName = 'telnet close';
@@ -61,6 +64,14 @@ export class FourLetterWords implements WordListener {
   onWord(connection: ClientConnection, code: number, argument: bigint): WordAnswer | null {
     const name = names.get(code) ?? '';
     this.#context.view.onWordReceived();
+    if (adminWords.includes(name)) {
+      this.#log.audit?.record('admin', {
+        operation: 'fourLetterWord',
+        result: this.#isAllowed(name) ? 'success' : 'failure',
+        client: connection.address,
+        details: { word: name },
+      });
+    }
     if (!this.#isAllowed(name)) {
       return `${name} is not executed because it is not in the whitelist.\n`;
     }

@@ -4,6 +4,7 @@ import { assert } from '@meerkat/protocol';
 import type { ListeningAddress, PortKind, ServerConfig } from '../configuration/server-config.ts';
 import { serverLimits } from '../limits.ts';
 import type { Log } from '../logging/log.ts';
+import { logRefusal } from '../logging/security-events.ts';
 import type { NodeNetwork } from '../ports/node-network.ts';
 import type { TlsAcceptor } from '../security/tls/tls-acceptor.ts';
 import type { ClientConnection } from './client-connection.ts';
@@ -106,7 +107,8 @@ export class ClientListener {
   /** Counts and logs a connection that was closed because its connect request was late. */
   onHandshakeTimeout(connection: ClientConnection): void {
     this.counters.handshakeTimeouts += 1;
-    this.#log.warnRateLimited(
+    logRefusal(
+      this.#log,
       'handshake-missed',
       'connection closed: the connect request did not arrive in time',
       {
@@ -118,7 +120,8 @@ export class ClientListener {
 
   /** Logs a connection that was closed because it started TLS on a plain port. */
   onUnexpectedTls({ address }: ClientConnection): void {
-    this.#log.warnRateLimited(
+    logRefusal(
+      this.#log,
       'unexpected-tls',
       'client refused: it uses TLS on clientPort; connect to secureClientPort, or set client.portUnification=true',
       { address },
@@ -156,7 +159,8 @@ export class ClientListener {
     const total = this.#network.connections.size;
     if (maxClientCnxns > 0 && count >= maxClientCnxns) {
       this.counters.addressLimitReached += 1;
-      this.#log.warnRateLimited(
+      logRefusal(
+        this.#log,
         'max-client-cnxns',
         'connection rejected: maxClientCnxns is reached for this address',
         {
@@ -168,7 +172,7 @@ export class ClientListener {
     }
     if (maxCnxns > 0 && total >= maxCnxns) {
       this.counters.totalLimitReached += 1;
-      this.#log.warnRateLimited('max-cnxns', 'connection rejected: maxCnxns is reached', {
+      logRefusal(this.#log, 'max-cnxns', 'connection rejected: maxCnxns is reached', {
         address,
         maxCnxns,
       });
@@ -176,7 +180,8 @@ export class ClientListener {
     }
     if (total >= this.#connectionsMax) {
       this.counters.outOfDescriptors += 1;
-      this.#log.warnRateLimited(
+      logRefusal(
+        this.#log,
         'descriptors',
         'connection rejected: too many open files; raise the limit (ulimit -n)',
         { address, connections: total },

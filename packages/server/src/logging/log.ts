@@ -1,3 +1,5 @@
+import type { Auditor } from './auditor.ts';
+
 /** Additional fields of a log line. */
 export type LogFields = Readonly<Record<string, unknown>>;
 
@@ -15,6 +17,22 @@ export interface Log {
   warnRateLimited(kind: string, message: string, fields?: LogFields): void;
   /** Writes all buffered lines. */
   flush(): void;
+  /** The audit log, if it is enabled. */
+  readonly audit?: Auditor;
+}
+
+/** Returns a log that writes to `log` and has an audit log. */
+export function withAudit(log: Log, audit: Auditor): Log {
+  return {
+    debug: log.debug.bind(log),
+    info: log.info.bind(log),
+    warn: log.warn.bind(log),
+    error: log.error.bind(log),
+    fatal: log.fatal.bind(log),
+    warnRateLimited: log.warnRateLimited.bind(log),
+    flush: log.flush.bind(log),
+    audit,
+  };
 }
 
 /** A log that discards all lines. */

@@ -1,6 +1,7 @@
 import type { DiskError, EnsembleEvents, ReplicaEvents } from '@meerkat/engine';
 import { formatLong, formatZxid } from '@meerkat/protocol';
 import type { Log } from '../logging/log.ts';
+import { logSignIns } from '../security/access/sign-in-log.ts';
 import { withDiskAdvice } from './disk-advice.ts';
 
 /** Receives the events that need more than a log line. */
@@ -58,6 +59,7 @@ export function logReplica(log: Log, listener: ReplicaListener): ReplicaEvents {
     onWriteRefused(reason) {
       log.warnRateLimited('write-refused', 'write rejected', { reason });
     },
+    signIns: logSignIns(log),
     ensemble: listener.ensemble,
   };
 }

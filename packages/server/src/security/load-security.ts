@@ -1,6 +1,8 @@
+import type { SchemeHost } from '@meerkat/engine';
 import type { ServerConfig } from '../configuration/server-config.ts';
 import type { Log } from '../logging/log.ts';
 import { NodeClock } from '../ports/node-clock.ts';
+import { loadSchemes } from './access/load-schemes.ts';
 import { FilePoller } from './file-poller.ts';
 import { ClientSasl } from './sasl/client-sasl.ts';
 import type { SecurityEnvironment } from './security-environment.ts';
@@ -9,6 +11,7 @@ import type { TlsEndpoint } from './tls/tls-endpoint.ts';
 
 /** The security features of a server. Those that are not configured are null. */
 export interface Security {
+  readonly schemes: SchemeHost;
   /** TLS for clients. */
   readonly clientTls: TlsEndpoint | null;
   /** SASL for clients. */
@@ -37,6 +40,7 @@ export async function loadSecurity(config: ServerConfig, log: Log): Promise<Secu
     const clientTls = await loadClientTls(config, environment);
     const clientSasl = await ClientSasl.load(config.sasl, [], environment);
     return {
+      schemes: await loadSchemes(config, log),
       clientTls,
       clientSasl,
       tlsEndpoints: [clientTls].filter((endpoint) => endpoint !== null),

@@ -1,11 +1,7 @@
 import { type ConfigurationKey, ignored, notYet } from '../configuration-key.ts';
 
-/** Sockets, metrics, audit log, JVM and clients. */
+/** Sockets, metrics, JVM and clients. */
 export const otherKeys: readonly ConfigurationKey[] = [
-  ...notYet('the audit log', {
-    'audit.enable': 'false',
-    'audit.impl.class': 'org.apache.zookeeper.audit.Log4jAuditLogger',
-  }),
   ...ignored('one event loop serves all client connections', {
     serverCnxnFactory: 'org.apache.zookeeper.server.NIOServerCnxnFactory',
     'nio.numSelectorThreads': null,

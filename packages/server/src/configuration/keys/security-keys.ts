@@ -1,4 +1,5 @@
-import { quoteValue, ValueError } from '../configuration-error.ts';
+import { isDistinguishedName } from '@meerkat/engine';
+import { invalidValue } from '../configuration-error.ts';
 import {
   type ConfigurationKey,
   ignored,
@@ -6,13 +7,11 @@ import {
   refused,
   supported,
 } from '../configuration-key.ts';
-import { lenientBoolean, text } from '../readers.ts';
+import type { ConfigurationDraft } from '../draft.ts';
+import { lenientBoolean, type Reader, text } from '../readers.ts';
 
-/** Java's classes for the schemes that are always available. */
-const builtInProviders: readonly string[] = [
-  'org.apache.zookeeper.server.auth.DigestAuthenticationProvider',
-  'org.apache.zookeeper.server.auth.IPAuthenticationProvider',
-];
+/** An empty value means none. It must not match a client with an empty name or subject. */
+const name: Reader<string> = { type: 'text', read: (value) => (value === '' ? undefined : value) };
 
 /** Authentication and encryption. */
 export const securityKeys: readonly ConfigurationKey[] = [
@@ -43,7 +42,47 @@ export const securityKeys: readonly ConfigurationKey[] = [
       draft.server.replica.digestAuth.superDigest = value;
     },
   ),
-  authProviderKey(),
+  ...['superUser', 'superUser.*'].map((key) =>
+    supported(key, name, null, 'SASL id of a superuser', (draft, value) => {
+      draft.server.replica.access.saslSuperusers.push(value);
+    }),
+  ),
+  supported(
+    'X509AuthenticationProvider.superUser',
+    name,
+    null,
+    "subject of the superuser's certificate, as `whoami` shows it",
+    (draft, value, warn) => {
+      if (!isDistinguishedName(value))
+        warn('matches no certificate; write it like CN=admin,O=Example, and double each backslash');
+      draft.server.replica.access.x509Superuser = value;
+    },
+  ),
+  supported(
+    'letAnySaslUserDoX',
+    name,
+    null,
+    'the id in `sasl` entries of ACLs that stands for every SASL user',
+    (draft, value) => {
+      draft.server.replica.access.anySaslUserId = value;
+    },
+  ),
+  supported(
+    'ensembleAuthName',
+    name,
+    null,
+    'names of this ensemble, separated by commas; a client that asks for another one is disconnected',
+    (draft, value) => {
+      draft.server.replica.access.ensembleNames = value.split(',').map((each) => each.trim());
+    },
+  ),
+  supported(
+    'authProvider.*',
+    name,
+    null,
+    "one of ZooKeeper's own classes, or the path of an [ES module](access-control.md#your-own-scheme)",
+    addProvider,
+  ),
   refused('sslQuorum', 'TLS between servers', ['false']),
   refused('ssl.quorum.*', 'TLS between servers', ['']),
   refused('portUnification', 'TLS between servers', ['false']),
@@ -51,7 +90,6 @@ export const securityKeys: readonly ConfigurationKey[] = [
   refused('quorum.auth.enableSasl', 'SASL between servers', ['false']),
   refused('quorum.auth.serverRequireSasl', 'SASL between servers', ['false']),
   refused('quorum.auth.learnerRequireSasl', 'SASL between servers', ['false']),
-  refused('ensembleAuthName', 'the check of the ensemble name', ['']),
   ...notYet('SASL between servers', {
     'quorum.auth.server.saslLoginContext': 'QuorumServer',
     'quorum.auth.learner.saslLoginContext': 'QuorumLearner',
@@ -59,10 +97,6 @@ export const securityKeys: readonly ConfigurationKey[] = [
     'quorum.cnxn.threads.size': '20',
   }),
   ...notYet('SASL and X.509 authentication', {
-    superUser: null,
-    'superUser.*': null,
-    'X509AuthenticationProvider.superUser': null,
-    letAnySaslUserDoX: null,
     'kerberos.canonicalizeHostNames': 'false',
     'com.sun.net.ssl.checkRevocation': 'false',
   }),
@@ -79,19 +113,19 @@ export const securityKeys: readonly ConfigurationKey[] = [
   }),
 ];
 
-/** Accepts the built-in providers and refuses all others. */
-function authProviderKey(): ConfigurationKey {
-  return {
-    name: 'authProvider.*',
-    support: 'refused',
-    type: 'class',
-    default: null,
-    description: 'providers other than digest and ip',
-    apply(_draft, value) {
-      if (value === '' || builtInProviders.includes(value)) return;
-      throw new ValueError(
-        `is ${quoteValue(value)}, an authentication provider that is not supported: clients could not access znodes with ACLs of its scheme. Remove the key if there are none`,
-      );
-    },
-  };
+function addProvider({ server }: ConfigurationDraft, value: string): void {
+  const { access } = server.replica;
+  const builtIn = /^org\.apache\.zookeeper\.server\.auth\.(\w+)AuthenticationProvider$/.exec(
+    value,
+  )?.[1];
+  if (/\.m?js$/.test(value)) server.authProviderModules.push(value);
+  else if (builtIn === 'SASL') access.saslEnabled = true;
+  else if (builtIn === 'X509') access.x509Enabled = true;
+  else if (builtIn === 'Ensemble') access.ensembleNames ??= [];
+  else if (builtIn !== 'Digest' && builtIn !== 'IP') {
+    throw invalidValue(
+      value,
+      "the path of an ES module (.js or .mjs), or ZooKeeper's class for digest, ip, sasl, x509 or ensemble; see docs/access-control.md",
+    );
+  }
 }

@@ -6,6 +6,7 @@ import { ConfigurationError } from '../../configuration/configuration-error.ts';
 import type { SaslSettings } from '../../configuration/security/sasl-settings.ts';
 import { serverLimits } from '../../limits.ts';
 import type { Log } from '../../logging/log.ts';
+import { recordReload } from '../../logging/security-events.ts';
 import { isLoopback } from '../loopback.ts';
 import type { SecurityEnvironment } from '../security-environment.ts';
 import { KerberosExchange } from './kerberos-exchange.ts';
@@ -78,8 +79,10 @@ export class ClientSasl {
     try {
       this.#createMechanism = this.#read(new this.#sasl.JaasFile(location));
       this.hasReloadFailed = false;
+      recordReload(this.#log, [location], 'success');
     } catch (error) {
       this.hasReloadFailed = true;
+      recordReload(this.#log, [location], 'failure');
       this.#log.error('the JAAS file could not be reloaded; its previous content stays in use', {
         error: (error as Error).message,
       });

@@ -5,6 +5,7 @@ import type { ClientPortConfig } from '../../configuration/server-config.ts';
 import type { ClientStream } from '../../listener/client-stream.ts';
 import { DeadlineQueue } from '../../listener/deadline-queue.ts';
 import type { Log } from '../../logging/log.ts';
+import { logRefusal } from '../../logging/security-events.ts';
 import { ClientHandshake, type HandshakeHost } from './client-handshake.ts';
 import { HandshakeQueue } from './handshake-queue.ts';
 import { NegotiatingStream } from './negotiating-stream.ts';
@@ -46,7 +47,7 @@ export class TlsAcceptor implements HandshakeHost {
 
   onRefused(address: string, refusal: Refusal, subject: string | undefined): void {
     this.counters[refusal === refusals.queueFull ? 'queueFull' : 'failed'] += 1;
-    this.#options.log.warnRateLimited(`tls-${refusal.code}`, `client refused: ${refusal.reason}`, {
+    logRefusal(this.#options.log, `tls-${refusal.code}`, `client refused: ${refusal.reason}`, {
       address,
       subject,
     });

@@ -4,6 +4,7 @@ import type { TimerListener } from '@meerkat/engine';
 import type { PeerVerification, Revocation, TlsContext, TlsSettings } from '@meerkat/tls';
 import { ConfigurationError } from '../../configuration/configuration-error.ts';
 import { serverLimits } from '../../limits.ts';
+import { recordReload } from '../../logging/security-events.ts';
 import type { SecurityEnvironment } from '../security-environment.ts';
 import { ExpiryWarnings } from './expiry-warnings.ts';
 
@@ -31,9 +32,8 @@ export class TlsEndpoint implements TimerListener {
     const revocation = new tls.Revocation(settings, () => clock.wallMs());
     let endpoint: TlsEndpoint | null = null;
     for (const group of fileGroups) {
-      await files.watch(
-        pathsOf(group, settings),
-        () => (endpoint === null ? false : endpoint.#reload(group)),
+      await files.watch(pathsOf(group, settings), () =>
+        endpoint === null ? false : endpoint.#reload(group),
       );
     }
     try {
@@ -114,9 +114,11 @@ export class TlsEndpoint implements TimerListener {
       await (group === 'certificates' ? this.#replaceContext() : this.#revocation.loadFile());
       this.#failed.delete(group);
       log.info(`reloaded the ${group}; new connections use them`, { files });
+      recordReload(log, files, 'success');
       return true;
     } catch (error) {
       this.#failed.add(group);
+      recordReload(log, files, 'failure');
       log.error(
         `Cannot reload the ${group}, the previous ones stay in use: ${(error as Error).message}`,
         { files },

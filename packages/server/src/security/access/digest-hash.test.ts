@@ -12,6 +12,8 @@ test('findDigestHash() finds hash functions by their Java names', () => {
   assert.equal(hashed('SHA-1'), hashed('SHA1'));
   assert.equal(findDigestHash('SHA-256')?.(Buffer.from('')).length, 32);
   assert.equal(findDigestHash('SHA3-512')?.(Buffer.from('')).length, 64);
+  assert.equal(hashed('SHA'), hashed('SHA1'));
+  assert.equal(findDigestHash('SHA-512/224')?.(Buffer.from('')).length, 28);
   assert.equal(findDigestHash('MD5')?.(Buffer.from('')).length, 16);
   assert.equal(findDigestHash('CRC32'), null);
 });

@@ -1,0 +1,95 @@
+import { once } from 'node:events';
+import type { Worker } from 'node:worker_threads';
+import { ConfigurationError, type SettingPlace } from '../configuration/configuration-error.ts';
+import type { AuditConfig } from '../configuration/security/audit-config.ts';
+import { serverLimits } from '../limits.ts';
+import type { Log } from '../logging/log.ts';
+import { systemErrorText } from '../messages/system-error-text.ts';
+import type { RecordOutput } from './audit-queue.ts';
+import type { RotationOptions } from './rotating-file.ts';
+
+/** The settings of the thread. */
+export interface AuditThreadOptions extends RotationOptions {
+  readonly format: AuditConfig['format'];
+  /** The account that runs the server. */
+  readonly serverUser: string;
+  /** The configuration file, for errors. */
+  readonly place: SettingPlace;
+}
+
+/** A message of the thread. It receives records, and null at the end. */
+export type WorkerReport =
+  | { readonly kind: 'opened' }
+  | { readonly kind: 'written'; readonly bytes: number }
+  | { readonly kind: 'failed'; readonly reason: string };
+
+/**
+ * Passes records to the thread of `audit-worker.ts`. An exception in that thread is not caught, and
+ * stops the server like any other internal error.
+ */
+export class AuditThread implements RecordOutput {
+  waitingBytes = 0;
+  readonly #options: AuditThreadOptions;
+  readonly #log: Log;
+  #worker: Worker | null = null;
+  #isFailing = false;
+
+  constructor(options: AuditThreadOptions, log: Log) {
+    this.#options = options;
+    this.#log = log;
+  }
+
+  async open(): Promise<void> {
+    const { path, format, serverUser, place } = this.#options;
+    const threads = await import('node:worker_threads');
+    // The path is also right in the bundle, whose folder is beside this one.
+    const program = new URL('../audit/audit-worker.js', import.meta.url);
+    const worker = new threads.Worker(program, { workerData: this.#options, execArgv: [] });
+    try {
+      await once(worker, 'message');
+    } catch (error) {
+      throw new ConfigurationError(
+        place,
+        `Cannot open the audit log ${path}: ${systemErrorText(error)}; set audit.file to a file that ${serverUser} can write`,
+      );
+    }
+    this.#worker = worker.on('message', (report: WorkerReport) => this.#onReport(report));
+    this.#log.info('audit log opened', { file: path, format });
+  }
+
+  write(records: Uint8Array): void {
+    this.waitingBytes += records.length;
+    // Copied, not transferred: after the first transfer, V8 checks for detached buffers in all
+    // accesses to typed arrays, which slows down the whole engine.
+    this.#worker?.postMessage(records.slice());
+  }
+
+  async close(): Promise<void> {
+    if (this.#worker === null) return;
+    this.#worker.postMessage(null);
+    const { auditRetryMs, auditCloseTimeoutMs } = serverLimits;
+    const signal = AbortSignal.timeout(this.#isFailing ? 2 * auditRetryMs : auditCloseTimeoutMs);
+    try {
+      await once(this.#worker, 'exit', { signal });
+    } catch {
+      this.#log.error('the last events could not be written to the audit log, and are lost', {
+        file: this.#options.path,
+      });
+      void this.#worker.terminate();
+    }
+  }
+
+  #onReport(report: WorkerReport): void {
+    const file = this.#options.path;
+    if (report.kind === 'written') {
+      this.waitingBytes -= report.bytes;
+      if (this.#isFailing) this.#log.info('the audit log is written again', { file });
+    } else if (report.kind === 'failed' && !this.#isFailing) {
+      this.#log.error(
+        'the audit log cannot be written; events wait in memory. Check the free space and the permissions of its directory',
+        { file, error: report.reason },
+      );
+    }
+    this.#isFailing = report.kind === 'failed';
+  }
+}

@@ -1,0 +1,166 @@
+import { AuditField, AuditType, maskedEntry, readAclVector, unknownOutcome } from '@meerkat/engine';
+import {
+  decodeUtf8,
+  ErrorCode,
+  formatAcl,
+  formatLong,
+  hasSequentialFlag,
+  JuteReader,
+  OpCode,
+  readId,
+  sequentialSuffixBytesMax,
+  writeSequentialSuffix,
+} from '@meerkat/protocol';
+import { serverLimits } from '../limits.ts';
+import { type ChangeTemplate, changeTemplate } from './change-template.ts';
+import { LineBuffer } from './line-buffer.ts';
+import type { LineFormat } from './line-format.ts';
+
+/** Turns the records of the engine into lines. */
+export class RecordPrinter {
+  readonly #format: LineFormat;
+  readonly #serverUser: string;
+  readonly #write: (lines: Uint8Array) => void;
+  readonly #lines = new LineBuffer();
+  readonly #reader = new JuteReader();
+  /** The last template of each type. */
+  readonly #templates = new Map<number, ChangeTemplate>();
+  #bytes: Uint8Array = new Uint8Array(0);
+  #view: DataView = new DataView(this.#bytes.buffer);
+  /** The start of the lines of the current origin. */
+  #origin: Uint8Array = Buffer.alloc(0);
+  #lastAcl = { bytes: Buffer.alloc(0), entries: [] as readonly string[] };
+
+  /**
+   * @param serverUser the account that runs the server
+   * @param write receives whole lines, which are valid during the call
+   */
+  constructor(format: LineFormat, serverUser: string, write: (lines: Uint8Array) => void) {
+    this.#format = format;
+    this.#serverUser = serverUser;
+    this.#write = write;
+  }
+
+  /** Writes the lines of whole records. */
+  print(records: Uint8Array): void {
+    const view = new DataView(records.buffer, records.byteOffset, records.length);
+    this.#bytes = records;
+    this.#view = view;
+    for (let at = 0; at < records.length; ) {
+      const type = view.getInt32(at + AuditField.type);
+      let end = this.#endOf(at);
+      if (type === AuditType.origin) this.#readOrigin(at, end);
+      else if (type === AuditType.line)
+        this.#lines.writeBytes(records, at + AuditField.content, end);
+      else if (type === OpCode.multi) end = this.#printMulti(at);
+      else this.#printChange(at);
+      at = end;
+    }
+    this.#flush();
+  }
+
+  #readOrigin(at: number, end: number): void {
+    const reader = this.#reader.reset(this.#bytes, at + AuditField.content, end);
+    const timeMs = reader.readLongAsDouble();
+    const session = formatLong(reader.readInt(), reader.readInt());
+    const ids = Array.from({ length: reader.readInt() }, () => readId(reader));
+    const user = ids.length === 0 ? this.#serverUser : ids;
+    this.#origin = Buffer.from(this.#format.begin({ timeMs, session, user }));
+  }
+
+  /**
+   * A multi has a line for each change, or one line if it has failed. The detailed format adds the
+   * operation that made it fail.
+   *
+   * @returns the offset after its records
+   */
+  #printMulti(multi: number): number {
+    const view = this.#view;
+    const error = view.getInt32(multi + AuditField.error);
+    const count = view.getInt32(multi + AuditField.detail);
+    const hasFailed = error !== ErrorCode.ok && error !== unknownOutcome;
+    if (hasFailed || count < 0) this.#printChange(multi);
+    let at = this.#endOf(multi);
+    for (let i = 0; i < count; i++, at = this.#endOf(at)) {
+      const isPrinted = hasFailed
+        ? this.#format.isDetailed && view.getInt32(at + AuditField.error) === error
+        : view.getInt32(at + AuditField.type) !== OpCode.check;
+      if (isPrinted) this.#printChange(at);
+    }
+    return at;
+  }
+
+  #printChange(at: number): void {
+    const lines = this.#lines;
+    const template = this.#templateOf(at);
+    lines.append(this.#origin);
+    lines.append(template.beforePath);
+    if (template.hasPath) this.#printPath(at, template);
+    lines.append(template.afterPath);
+    if (template.afterZxid !== null) {
+      lines.appendZxid(this.#view.getFloat64(at + AuditField.zxid));
+      lines.append(template.afterZxid);
+    }
+    if (template.afterVersion !== null) {
+      lines.appendDecimal(this.#view.getInt32(at + AuditField.number));
+      lines.append(template.afterVersion);
+    }
+    if (lines.length >= serverLimits.auditBatchBytes) this.#flush();
+  }
+
+  #printPath(at: number, { error, flags }: ChangeTemplate): void {
+    const lines = this.#lines;
+    const start = at + AuditField.path;
+    const end = start + this.#view.getInt32(at + AuditField.pathLength);
+    if (!lines.appendPlain(this.#bytes, start, end)) {
+      lines.appendText(this.#format.escape(decodeUtf8(this.#bytes, start, end)));
+    }
+    if (error !== ErrorCode.ok || !hasSequentialFlag(flags)) return;
+    const counter = this.#view.getInt32(at + AuditField.number);
+    const suffixAt = lines.reserve(sequentialSuffixBytesMax);
+    lines.length = writeSequentialSuffix(counter, lines.bytes, suffixAt);
+  }
+
+  #templateOf(at: number): ChangeTemplate {
+    const view = this.#view;
+    const type = view.getInt32(at + AuditField.type);
+    const error = view.getInt32(at + AuditField.error);
+    const flags = view.getInt32(at + AuditField.detail);
+    const pathLength = view.getInt32(at + AuditField.pathLength);
+    const hasPath = pathLength >= 0;
+    const hasZxid = view.getFloat64(at + AuditField.zxid) > 0;
+    const showsAcl = this.#format.isDetailed || type === OpCode.setACL;
+    const aclAt = at + AuditField.path + ((pathLength + 3) & ~3);
+    const acl = showsAcl ? this.#readAcl(aclAt, this.#endOf(at)) : null;
+    const last = this.#templates.get(type);
+    if (last?.error === error && last.flags === flags && last.acl === acl) {
+      if (last.hasPath === hasPath && last.hasZxid === hasZxid) return last;
+    }
+    const template = changeTemplate(this.#format, { type, error, flags, hasPath, hasZxid, acl });
+    this.#templates.set(type, template);
+    return template;
+  }
+
+  /** Returns the same list as before for the same ACL, so that its template is used again. */
+  #readAcl(start: number, end: number): readonly string[] | null {
+    if (start === end) return null;
+    if (this.#lastAcl.bytes.compare(this.#bytes, start, end) === 0) return this.#lastAcl.entries;
+    const acl = readAclVector(this.#reader.reset(this.#bytes, start, end)) ?? [];
+    const entries = acl.map(({ perms, id: { scheme, id } }) => {
+      // The id of `auth` has no meaning, but users often put their password there.
+      const shown = { scheme: scheme ?? '', id: scheme === 'auth' ? '' : (id ?? '') };
+      return formatAcl(maskedEntry({ perms, id: shown }));
+    });
+    this.#lastAcl = { bytes: Buffer.from(this.#bytes.subarray(start, end)), entries };
+    return entries;
+  }
+
+  #endOf(at: number): number {
+    return at + this.#view.getInt32(at + AuditField.size);
+  }
+
+  #flush(): void {
+    if (this.#lines.length > 0) this.#write(this.#lines.written());
+    this.#lines.clear();
+  }
+}

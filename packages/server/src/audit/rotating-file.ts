@@ -1,0 +1,133 @@
+import {
+  closeSync,
+  existsSync,
+  fchmodSync,
+  fstatSync,
+  fsyncSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readSync,
+  renameSync,
+  rmSync,
+  writeSync,
+} from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+
+/** The place and the limits of a rotating file. */
+export interface RotationOptions {
+  readonly path: string;
+  readonly fileBytesMax: number;
+  /** Number of files that are kept, including the current one. */
+  readonly filesMax: number;
+}
+
+/**
+ * A file of lines that only its owner can read. When it is full or a day (UTC) has ended, it is
+ * renamed to `<path>.<day>.<number>`. Numbers increase, and the lowest ones are deleted. A line is
+ * never split between files. A device or a pipe is not rotated.
+ *
+ * All methods block, and throw the errors of the system. They can be called again after an error.
+ */
+export class RotatingFile {
+  readonly #options: RotationOptions;
+  readonly #wallMs: () => number;
+  #fd: number | null = null;
+  #isRegular = false;
+  #sizeBytes = 0;
+  /** The day of the last write, since 1970. */
+  #day = 0;
+  #isInLine = false;
+
+  constructor(options: RotationOptions, wallMs: () => number = Date.now) {
+    this.#options = options;
+    this.#wallMs = wallMs;
+    this.#open();
+  }
+
+  /** Appends the start of `lines`, and returns its length. Call it again with the rest. */
+  write(lines: Uint8Array): number {
+    const today = dayOf(this.#wallMs());
+    const firstLineBytes = lines.indexOf(lineFeed) + 1;
+    if (!this.#isInLine && this.#isRegular && this.#fd !== null) {
+      const isDue = today !== this.#day || firstLineBytes > this.#roomBytes;
+      // Lines in a file that was deleted would be lost unnoticed.
+      if (!existsSync(this.#options.path)) this.#closeDescriptor();
+      else if (isDue && this.#sizeBytes > 0) this.#rotate();
+    }
+    const fd = this.#fd ?? this.#open();
+    const fittingBytes = lines.subarray(0, this.#roomBytes).lastIndexOf(lineFeed) + 1;
+    const count = writeSync(fd, lines, 0, Math.max(firstLineBytes, fittingBytes));
+    if (this.#isRegular) this.#sizeBytes += count;
+    this.#day = today;
+    this.#isInLine = lines[count - 1] !== lineFeed;
+    return count;
+  }
+
+  /** Makes the current file durable and closes it. */
+  close(): void {
+    if (this.#fd !== null && this.#isRegular) fsyncSync(this.#fd);
+    this.#closeDescriptor();
+  }
+
+  get #roomBytes(): number {
+    return Math.max(0, this.#options.fileBytesMax - this.#sizeBytes);
+  }
+
+  #open(): number {
+    const { path } = this.#options;
+    mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+    const fd = openSync(path, 'a+', 0o600);
+    this.#fd = fd;
+    const stats = fstatSync(fd);
+    this.#isRegular = stats.isFile();
+    this.#sizeBytes = this.#isRegular ? stats.size : 0;
+    this.#day = dayOf(stats.mtimeMs);
+    if (this.#isRegular && (stats.mode & 0o007) !== 0) fchmodSync(fd, 0o600);
+    // A crash or a full disk can leave a part of a line.
+    if (this.#sizeBytes > 0 && byteAt(fd, this.#sizeBytes - 1) !== lineFeed) {
+      this.#sizeBytes += writeSync(fd, '\n');
+    }
+    return fd;
+  }
+
+  #rotate(): void {
+    const { path, filesMax } = this.#options;
+    const older = rotatedFiles(path);
+    const day = new Date(this.#day * dayMs).toISOString().slice(0, 10);
+    const rotated = `${path}.${day}.${(older[0]?.number ?? 0) + 1}`;
+    renameSync(path, rotated);
+    this.#closeDescriptor();
+    const paths = [rotated, ...older.map((file) => file.path)];
+    for (const old of paths.slice(filesMax - 1)) rmSync(old, { force: true });
+  }
+
+  #closeDescriptor(): void {
+    const fd = this.#fd;
+    this.#fd = null;
+    if (fd !== null) closeSync(fd);
+  }
+}
+
+/** Returns the rotated files, the newest first. */
+function rotatedFiles(path: string): { readonly path: string; readonly number: number }[] {
+  const files = readdirSync(dirname(path)).flatMap((name) => {
+    const [, base, number] = /^(.*)\.\d{4}-\d\d-\d\d\.(\d+)$/.exec(name) ?? [];
+    if (base !== basename(path)) return [];
+    return [{ path: join(dirname(path), name), number: Number(number) }];
+  });
+  return files.sort((a, b) => b.number - a.number);
+}
+
+function byteAt(fd: number, position: number): number | undefined {
+  const bytes = new Uint8Array(1);
+  readSync(fd, bytes, 0, 1, position);
+  return bytes[0];
+}
+
+function dayOf(timeMs: number): number {
+  return Math.floor(timeMs / dayMs);
+}
+
+const dayMs = 86_400_000;
+const lineFeed = 0x0a;

@@ -1,0 +1,25 @@
+import type { Log, LogFields } from './log.ts';
+
+/** Logs a refused connection like `warnRateLimited`, and records it in the audit log. */
+export function logRefusal(log: Log, kind: string, message: string, fields: RefusalFields): void {
+  log.warnRateLimited(kind, message, fields);
+  const { address, subject } = fields;
+  log.audit?.record('refused-connections', {
+    operation: 'connect',
+    result: 'failure',
+    client: address,
+    details: typeof subject === 'string' ? { reason: message, subject } : { reason: message },
+  });
+}
+
+/** The fields of the log line. `subject` is that of a certificate, if there is one. */
+export type RefusalFields = LogFields & { readonly address: string };
+
+/** Records in the audit log that certificates, revocation lists or users were read again. */
+export function recordReload(
+  log: Log,
+  files: readonly string[],
+  result: 'success' | 'failure',
+): void {
+  log.audit?.record('reloads', { operation: 'reload', result, details: { files: files.join() } });
+}
