@@ -1,4 +1,5 @@
 import { connect, type Socket } from 'node:net';
+import { type ConnectionOptions, connect as connectTls } from 'node:tls';
 import {
   type ConnectResponse,
   JuteReader,
@@ -77,9 +78,10 @@ export class RawConnection {
   }
 
   /** Opens a socket without a connect request. */
-  static open(port: number): Promise<RawConnection> {
+  static open(port: number, tls?: ConnectionOptions): Promise<RawConnection> {
     return new Promise((resolve, reject) => {
-      const socket = connect(port, '127.0.0.1');
+      const socket =
+        tls === undefined ? connect(port, '127.0.0.1') : connectTls(port, '127.0.0.1', tls);
       socket.once('error', reject);
       socket.once('connect', () => resolve(new RawConnection(socket)));
     });
