@@ -1,3 +1,5 @@
+import type { ServerClaim } from '../quorum/quorum-view.ts';
+
 /**
  * All services that a replica uses: four ports, and a fifth in an ensemble. They are implemented on
  * Node (`packages/server`) and in the simulator, and the same contract tests run on both.
@@ -77,18 +79,32 @@ export type PeerListenerId = number;
 
 /**
  * Streams between the members of an ensemble, for elections and learners. Each stream and listener
- * reports to its own `events`.
+ * reports to its own `events`. With TLS or SASL, a stream is reported as accepted or open only after
+ * the peer is authenticated.
  */
 export interface PeerNetwork {
   /**
    * Listens for other members. `onPeerListening` or `onPeerListenFailed` follows. Port 0 is any
    * free port.
+   *
+   * @param protocol default `quorum`
    */
-  listen(address: NetworkAddress, events: PeerListenerEvents): PeerListenerId;
+  listen(
+    address: NetworkAddress,
+    events: PeerListenerEvents,
+    protocol?: PeerProtocol,
+  ): PeerListenerId;
   /** Closes a listener. Accepted streams stay open. */
   stopListening(listener: PeerListenerId): void;
   /** Opens a stream. `onPeerOpened`, or `onPeerClosed` within `timeoutMs`, follows. */
-  dial(address: NetworkAddress, timeoutMs: number, events: PeerStreamEvents): PeerStreamId;
+  dial(target: DialTarget, timeoutMs: number, events: PeerStreamEvents): PeerStreamId;
+  /**
+   * Checks that the peer of an accepted stream has proved to be the server that it claims to be.
+   * Call it before the claim has any effect.
+   *
+   * @returns why the stream has to be closed; null when the peer is admitted
+   */
+  checkClaim(stream: PeerStreamId, claim: ServerClaim): string | null;
   /**
    * Sends `bytes[start, end)` with one write, so that the peer can receive all of it with one read.
    * Returns true when the bytes can be reused at once. Otherwise the port keeps the array until
@@ -103,6 +119,17 @@ export interface PeerNetwork {
   destroy(stream: PeerStreamId): void;
   /** Pauses or resumes reading from a stream. */
   setReading(stream: PeerStreamId, reading: boolean): void;
+}
+
+/** The protocol of a port. Observer master ports have that of the quorum port. */
+export type PeerProtocol = 'election' | 'quorum';
+
+/** The other end of a stream that is dialled. */
+export interface DialTarget extends NetworkAddress {
+  /** The stream opens only if the peer proves this claim. Default: the dialled host. */
+  readonly claim?: ServerClaim;
+  /** The first message to an election port. The network sends it, because it precedes SASL. */
+  readonly hello?: Uint8Array;
 }
 
 /** Receives the events of a listener. Never called during a call to the port. */

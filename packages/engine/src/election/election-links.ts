@@ -6,8 +6,8 @@
  * Of two members, the one with the larger id dials. A stream in the other direction only asks for
  * that.
  */
-import { assert, FrameDecoder } from '@meerkat/protocol';
-import { type ElectionLimits, electionMessageLimits } from '../base/limits.ts';
+import { assert } from '@meerkat/protocol';
+import type { ElectionLimits } from '../base/limits.ts';
 import type {
   Clock,
   NetworkAddress,
@@ -19,11 +19,8 @@ import type {
 import type { MemberAddress } from '../quorum/member.ts';
 import type { QuorumView } from '../quorum/quorum-view.ts';
 import type { ElectionNotice } from './election-notice.ts';
-import {
-  encodeInitialMessage,
-  type InitialMessage,
-  InitialMessageReader,
-} from './initial-message.ts';
+import { encodeInitialMessage, type InitialMessage } from './initial-message.ts';
+import { Peer, redialMsMax, redialMsMin, Stream } from './link-state.ts';
 
 /** Options of the links. */
 export interface ElectionLinkOptions {
@@ -164,16 +161,11 @@ export class ElectionLinks implements PeerStreamEvents, TimerListener {
     const { peer } = stream;
     peer.dialling = null;
     peer.dialledAddress = stream.address;
-    const { myId, multiAddressEnabled } = this.#options;
-    const known = electionAddresses(this.#view.addressesOf(myId));
-    // A removed server is not in the configuration any more, but keeps its addresses.
-    const mine = known.length > 0 ? known : this.#options.ownAddresses;
-    const hello = encodeInitialMessage(myId, mine, multiAddressEnabled);
-    this.#network.send(id, hello, 0, hello.length);
-    if (peer.sid > myId) {
+    if (peer.sid > this.#options.myId) {
       stream.phase = 'over';
       this.#network.close(id);
     } else {
+      peer.unansweredLinks++;
       this.#establish(stream, peer);
     }
   }
@@ -219,7 +211,9 @@ export class ElectionLinks implements PeerStreamEvents, TimerListener {
     } else if (peer.link === stream) {
       peer.link = null;
       if (this.#isUnknown(peer.sid) && peer.dialling === null) this.#peers.delete(peer.sid);
-      this.#events.onLinkLost(peer.sid);
+      if (!peer.isRefusing) return this.#events.onLinkLost(peer.sid);
+      peer.pendingMessage ??= peer.sentMessage;
+      this.#dialLater(peer);
     }
   }
 
@@ -241,6 +235,11 @@ export class ElectionLinks implements PeerStreamEvents, TimerListener {
    */
   #onIdentified(stream: Stream, message: InitialMessage): void {
     this.#clock.cancelTimer(stream.timer);
+    const claim = this.#view.claimOf(message.sid);
+    const refusal = this.#network.checkClaim(stream.id, claim);
+    if (refusal !== null) {
+      return this.#refuse(stream, refusal, claim.hosts.length > 0 ? claim.id : null);
+    }
     const { myId } = this.#options;
     if (message.sid === myId) {
       const text = `the server at ${stream.from} has the id of this server, ${myId}. Give each server its own id in the file myid`;
@@ -317,10 +316,20 @@ export class ElectionLinks implements PeerStreamEvents, TimerListener {
     const { connectTimeoutMs } = this.#options;
     const isLast = peer.remainingAddresses.length === 0;
     const timeoutMs = isLast ? connectTimeoutMs : Math.min(connectTimeoutMs, otherAddressMs);
-    const id = this.#network.dial(address, timeoutMs, this);
+    // The peer proves the configured hosts, also at an address that was only announced.
+    const target = { ...address, claim: this.#view.claimOf(peer.sid), hello: this.#hello() };
+    const id = this.#network.dial(target, timeoutMs, this);
     peer.dialling = new Stream(id, 'dialled', peer, `${address.host}:${address.port}`);
     peer.dialling.address = address;
     this.#streams.set(id, peer.dialling);
+  }
+
+  #hello(): Uint8Array {
+    const { myId, multiAddressEnabled } = this.#options;
+    const known = electionAddresses(this.#view.addressesOf(myId));
+    // A removed server is not in the configuration any more, but keeps its addresses.
+    const mine = known.length > 0 ? known : this.#options.ownAddresses;
+    return encodeInitialMessage(myId, mine, multiAddressEnabled);
   }
 
   #framesOf(stream: Stream): { onFrame: FrameHandler; onBadLength(length: number): void } {
@@ -340,9 +349,9 @@ export class ElectionLinks implements PeerStreamEvents, TimerListener {
     };
   }
 
-  #refuse(stream: Stream, why: string): void {
+  #refuse(stream: Stream, why: string, sid = stream.peer?.sid ?? null): void {
     const text = `the stream from ${stream.from} is closed: ${why}`;
-    this.#events.onNotice({ kind: 'refused stream', sid: stream.peer?.sid ?? null, text });
+    this.#events.onNotice({ kind: 'refused stream', sid, text });
     const { peer } = stream;
     this.#drop(stream);
     if (peer === null) return;
@@ -397,16 +406,9 @@ export class ElectionLinks implements PeerStreamEvents, TimerListener {
  * `multiAddress.reachabilityCheckTimeoutMs`.
  */
 const otherAddressMs = 1000;
-/** Time until a server is dialled again after a failure, ms. Doubles with each failure. */
-const redialMsMin = 1000;
-const redialMsMax = 60_000;
 
 function electionAddresses(addresses: readonly MemberAddress[]): NetworkAddress[] {
   return addresses.map(({ host, electionPort }) => ({ host, port: electionPort }));
-}
-
-function isSameAddress(one: NetworkAddress, other: NetworkAddress | null): boolean {
-  return one.host === other?.host && one.port === other.port;
 }
 
 function withoutRepeats(addresses: readonly NetworkAddress[]): NetworkAddress[] {
@@ -415,71 +417,3 @@ function withoutRepeats(addresses: readonly NetworkAddress[]): NetworkAddress[] 
 }
 
 type FrameHandler = (bytes: Uint8Array, start: number, end: number) => boolean;
-
-/** Another server, with its link and messages. */
-class Peer {
-  readonly sid: number;
-  link: Stream | null = null;
-  dialling: Stream | null = null;
-  /** The address where it last answered. */
-  lastGoodAddress: NetworkAddress | null = null;
-  /** The address of the last opened stream, until the server answers on it. */
-  dialledAddress: NetworkAddress | null = null;
-  /** The addresses that the current attempt has not tried yet. */
-  remainingAddresses: NetworkAddress[] = [];
-  /** The addresses that it has announced. Tried after the configured ones. */
-  announcedAddresses: readonly NetworkAddress[] = [];
-  /** The newest message that was not sent yet. */
-  pendingMessage: Uint8Array | null = null;
-  /** The last sent message, which may have been lost. */
-  sentMessage: Uint8Array | null = null;
-  /** The timer of the next attempt, and its delay. */
-  timer = 0;
-  redialMs = redialMsMin;
-  /** Whether there is no link and the last attempt has failed. */
-  isUnreachable = false;
-
-  constructor(sid: number) {
-    this.sid = sid;
-  }
-
-  /** Handles a message that arrived from `address`. */
-  onAnswered(address: NetworkAddress): void {
-    this.lastGoodAddress = address;
-    this.dialledAddress = null;
-  }
-
-  /**
-   * Sorts addresses: the one that answered last comes first, one that accepted a stream without an
-   * answer comes last.
-   */
-  inOrder(addresses: readonly NetworkAddress[]): NetworkAddress[] {
-    const rankOf = (address: NetworkAddress): number => {
-      if (isSameAddress(address, this.lastGoodAddress)) return 0;
-      return isSameAddress(address, this.dialledAddress) ? 2 : 1;
-    };
-    return [...addresses].sort((one, other) => rankOf(one) - rankOf(other));
-  }
-}
-
-/** A stream, dialled or accepted. It becomes a link after its first message. */
-class Stream {
-  readonly id: PeerStreamId;
-  readonly from: string;
-  /** Reads the first message of an accepted stream. */
-  readonly reader: InitialMessageReader | null;
-  readonly decoder = new FrameDecoder(electionMessageLimits.notificationBytesMax);
-  phase: 'dialled' | 'unnamed' | 'link' | 'over';
-  peer: Peer | null;
-  /** The dialled address; null for an accepted stream. */
-  address: NetworkAddress | null = null;
-  timer = 0;
-
-  constructor(id: PeerStreamId, phase: 'dialled' | 'unnamed', peer: Peer | null, from: string) {
-    this.id = id;
-    this.phase = phase;
-    this.peer = peer;
-    this.from = from;
-    this.reader = phase === 'unnamed' ? new InitialMessageReader() : null;
-  }
-}

@@ -125,7 +125,7 @@ export class ElectionPort implements PeerListenerEvents, TimerListener {
   }
 
   #open(place: Place): void {
-    place.listener = this.#network.listen(place.address, this);
+    place.listener = this.#network.listen(place.address, this, 'election');
   }
 
   #placeOf(listener: PeerListenerId): Place | undefined {

@@ -44,6 +44,11 @@ export class InitialMessageReader {
   /** Why the bytes are no such message. */
   malformed: string | null = null;
 
+  /** Number of further bytes that certainly belong to the message. */
+  get missingBytes(): number {
+    return this.#needed - this.#length;
+  }
+
   /**
    * Reads the next bytes, up to the end of the message.
    *

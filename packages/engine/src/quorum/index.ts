@@ -27,7 +27,7 @@ export {
   quorumVerifierOf,
   TwoNodeOracle,
 } from './quorum-verifier.ts';
-export { QuorumTracker, QuorumView } from './quorum-view.ts';
+export { QuorumTracker, QuorumView, type ServerClaim } from './quorum-view.ts';
 export {
   designatedLeader,
   hasConnectedQuorum,

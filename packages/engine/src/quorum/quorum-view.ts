@@ -59,12 +59,46 @@ export class QuorumView {
     return this.#former?.members.get(id)?.addresses ?? [];
   }
 
+  /**
+   * Returns what a peer has to prove if it is to count as this server.
+   *
+   * @param id null or negative for an observer without an id
+   */
+  claimOf(id: number | null): ServerClaim {
+    const members = [
+      ...this.current.config.members.values(),
+      ...(this.lastSeen?.config.members.values() ?? []),
+    ];
+    return {
+      id: id !== null && id >= 0 && Number.isSafeInteger(id) ? id : null,
+      hosts: hostsOf(members.filter((member) => member.id === id)),
+      memberHosts: hostsOf(members),
+    };
+  }
+
   /** Returns an empty count for both configurations. */
   newTracker(): QuorumTracker {
     const { current, lastSeen } = this;
     const isPending = lastSeen !== null && lastSeen.config.version > current.config.version;
     return new QuorumTracker(isPending ? [current, lastSeen] : [current]);
   }
+}
+
+/**
+ * The server that a peer is taken for. The hosts come from the current and the proposed
+ * configuration, never from the peer or from DNS.
+ */
+export interface ServerClaim {
+  /** Null for an observer without an id. */
+  readonly id: number | null;
+  /** The hosts of this server; none if it is in no configuration. */
+  readonly hosts: readonly string[];
+  /** The hosts of all members. */
+  readonly memberHosts: readonly string[];
+}
+
+function hostsOf(members: readonly QuorumMember[]): string[] {
+  return [...new Set(members.flatMap(({ addresses }) => addresses.map(({ host }) => host)))];
 }
 
 /** Counts votes or acknowledgements in all configurations that matter (`SyncedLearnerTracker`). */

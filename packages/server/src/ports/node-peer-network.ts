@@ -1,40 +1,67 @@
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import type {
+  DialTarget,
   NetworkAddress,
   PeerListenerEvents,
   PeerListenerId,
   PeerNetwork,
+  PeerProtocol,
   PeerStreamEvents,
   PeerStreamId,
+  ServerClaim,
 } from '@meerkat/engine';
 import { serverLimits } from '../limits.ts';
 import { HostNames } from './host-names.ts';
+import type { AuthenticatedPeer, PeerSecurity } from './peer-security.ts';
 
-/** Streams between members over TCP. */
+/** Streams between members over TCP, with TLS and SASL if they are configured. */
 export class NodePeerNetwork implements PeerNetwork {
   readonly #streams = new Map<PeerStreamId, PeerStream>();
   readonly #listeners = new Map<PeerListenerId, Server>();
   readonly #keepAlive: boolean;
   readonly #onEvent: () => void;
+  readonly #security: PeerSecurity | null;
   readonly #names = new HostNames();
   #lastId = 0;
 
   /**
    * @param keepAlive enables TCP keep-alive: `tcpKeepAlive`
    * @param onEvent called before each event, to schedule the end of the turn
+   * @param security null for plain streams that admit every peer
    */
-  constructor(keepAlive = false, onEvent: () => void = () => {}) {
+  constructor(
+    keepAlive = false,
+    onEvent: () => void = () => {},
+    security: PeerSecurity | null = null,
+  ) {
     this.#keepAlive = keepAlive;
     this.#onEvent = onEvent;
+    this.#security = security;
   }
 
-  listen(address: NetworkAddress, events: PeerListenerEvents): PeerListenerId {
+  /** Number of links to other servers without TLS, dialled or accepted. */
+  get plainLinkCount(): number {
+    const links = [...this.#streams.values()].filter((stream) => stream.isLink && !stream.isClosed);
+    return links.filter(({ peer }) => peer?.isTls !== true).length;
+  }
+
+  listen(
+    address: NetworkAddress,
+    events: PeerListenerEvents,
+    protocol: PeerProtocol = 'quorum',
+  ): PeerListenerId {
     const id = ++this.#lastId;
     const server = createServer({ noDelay: true, keepAlive: this.#keepAlive }, (socket) => {
       const from = { host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0 };
-      const stream = this.#add(socket);
-      this.#onEvent();
-      stream.events = events.onPeerAccepted(id, stream.id, from);
+      const accept = (peer: AuthenticatedPeer | null): void => {
+        const stream = this.#add(peer?.socket ?? socket);
+        if (!this.#listeners.has(id)) this.destroy(stream.id);
+        this.#open(stream, peer, () => {
+          stream.events = events.onPeerAccepted(id, stream.id, from);
+        });
+      };
+      if (this.#security === null) accept(null);
+      else this.#security.accept(socket, protocol, accept);
     });
     this.#listeners.set(id, server);
     server.on('listening', () => {
@@ -58,37 +85,48 @@ export class NodePeerNetwork implements PeerNetwork {
     this.#listeners.delete(id);
   }
 
-  dial(address: NetworkAddress, timeoutMs: number, events: PeerStreamEvents): PeerStreamId {
-    const { host, port } = address;
+  dial(target: DialTarget, timeoutMs: number, events: PeerStreamEvents): PeerStreamId {
+    const { host, port, hello } = target;
     const { lookup } = this.#names;
     const socket = connect({ host, port, lookup, noDelay: true, keepAlive: this.#keepAlive });
     const stream = this.#add(socket);
     stream.events = events;
-    const timer = setTimeout(() => {
-      stream.reason = 'ETIMEDOUT';
-      socket.destroy();
-    }, timeoutMs);
+    const timer = setTimeout(() => socket.destroy(new Error('ETIMEDOUT')), timeoutMs);
     socket.once('close', () => clearTimeout(timer));
-    socket.once('connect', () => {
+    const open = (peer: AuthenticatedPeer | null): void => {
       clearTimeout(timer);
-      if (stream.isClosed) return;
-      this.#onEvent();
-      events.onPeerOpened(stream.id);
+      stream.isLink = true;
+      this.#open(stream, peer, () => events.onPeerOpened(stream.id));
+    };
+    socket.once('connect', () => {
+      if (this.#security !== null) return this.#security.dial(socket, target, open);
+      if (hello !== undefined) this.send(stream.id, hello, 0, hello.length);
+      open(null);
     });
     return stream.id;
+  }
+
+  checkClaim(id: PeerStreamId, claim: ServerClaim): string | null {
+    const stream = this.#streams.get(id);
+    if (stream === undefined) return 'its connection is closed';
+    const refusal = stream.peer?.checkClaim(claim) ?? null;
+    stream.isLink = refusal === null;
+    return refusal;
   }
 
   send(id: PeerStreamId, bytes: Uint8Array, start: number, end: number): boolean {
     const stream = this.#streams.get(id);
     if (stream === undefined || stream.isClosed || stream.socket.destroyed) return true;
     const { socket } = stream;
+    // OpenSSL copies the first write at once, but Node counts it as unsent until the next turn.
+    const isCopied = stream.peer?.isTls === true && socket.writableLength === 0;
     socket.write(
       Buffer.from(bytes.buffer, bytes.byteOffset + start, end - start),
       stream.onWritten,
     );
     // Node writes immediately and buffers only the bytes that the kernel does not accept.
     stream.isDrainAwaited = socket.writableLength > 0;
-    return !stream.isDrainAwaited;
+    return isCopied || !stream.isDrainAwaited;
   }
 
   unsentBytes(id: PeerStreamId): number {
@@ -123,6 +161,7 @@ export class NodePeerNetwork implements PeerNetwork {
 
   /** Closes all listeners and streams immediately. */
   destroyAll(): void {
+    this.#security?.close();
     for (const id of this.#listeners.keys()) this.stopListening(id);
     for (const id of this.#streams.keys()) this.destroy(id);
   }
@@ -130,32 +169,57 @@ export class NodePeerNetwork implements PeerNetwork {
   #add(socket: Socket): PeerStream {
     const stream = new PeerStream(++this.#lastId, socket, this.#onEvent);
     this.#streams.set(stream.id, stream);
-    socket.on('data', (bytes: Buffer) => {
-      if (stream.isClosed) return;
+    this.#watch(stream, socket);
+    return stream;
+  }
+
+  /** Makes `socket` that of the stream, which ends with it. */
+  #watch(stream: PeerStream, socket: Socket): void {
+    stream.socket = socket;
+    const onClose = (): void => {
+      if (!this.#streams.delete(stream.id)) return;
+      stream.isClosed = true;
       this.#onEvent();
-      stream.events?.onPeerBytes(stream.id, bytes, 0, bytes.length);
-    });
+      stream.events?.onPeerClosed(stream.id, stream.reason);
+    };
     socket.on('error', (error) => {
       stream.reason = errorCodeOf(error);
     });
-    socket.on('close', () => {
-      this.#streams.delete(stream.id);
+    // A member with a smaller id closes right after its hello, which still has to be delivered.
+    if (socket.destroyed) setImmediate(onClose);
+    else socket.on('close', onClose);
+  }
+
+  /** Announces a stream to the engine, and delivers its bytes from now on. */
+  #open(stream: PeerStream, peer: AuthenticatedPeer | null, announce: () => void): void {
+    if (stream.isClosed) return;
+    stream.peer = peer;
+    if (peer !== null && peer.socket !== stream.socket) this.#watch(stream, peer.socket);
+    const deliver = (bytes: Uint8Array): void => {
+      if (stream.isClosed) return;
       this.#onEvent();
-      stream.events?.onPeerClosed(stream.id, stream.reason);
-    });
-    return stream;
+      stream.events?.onPeerBytes(stream.id, bytes, 0, bytes.length);
+    };
+    stream.socket.on('data', deliver).resume();
+    this.#onEvent();
+    announce();
+    if (peer !== null && peer.received.length > 0) deliver(peer.received);
   }
 }
 
 /** A stream and the receiver of its events. */
 class PeerStream {
   readonly id: PeerStreamId;
-  readonly socket: Socket;
+  socket: Socket;
   readonly #onEvent: () => void;
   events: PeerStreamEvents | null = null;
+  /** The result of TLS and SASL; null without them. */
+  peer: AuthenticatedPeer | null = null;
+  /** Whether the peer is admitted as a server. */
+  isLink = false;
   /** The reason for `onPeerClosed`. */
   reason = 'closed by the peer';
-  /** Whether this side has closed the stream. */
+  /** Whether the stream has ended, or this side has closed it. */
   isClosed = false;
   isDrainAwaited = false;
 

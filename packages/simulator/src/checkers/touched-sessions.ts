@@ -18,7 +18,7 @@ import {
   observerMasterPort,
   quorumPort,
 } from '../members/ensemble-member.ts';
-import type { Arrival } from '../world/simulated-peer-network.ts';
+import type { Arrival } from '../world/peer-pipe.ts';
 import type { Hearing, SessionRecord } from './session-record.ts';
 
 export class TouchedSessions {

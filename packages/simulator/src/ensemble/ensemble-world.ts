@@ -25,8 +25,8 @@ import { describeReason } from '../members/describe-reason.ts';
 import { clientPort, EnsembleMember } from '../members/ensemble-member.ts';
 import { type EnsembleSettings, memberConfig, membersText } from '../members/ensemble-settings.ts';
 import { MemberWorld } from '../members/member-world.ts';
+import type { Arrival } from '../world/peer-pipe.ts';
 import { SeededRandom } from '../world/seeded-random.ts';
-import type { Arrival } from '../world/simulated-peer-network.ts';
 import { demand } from '../world/violation.ts';
 import { RecoveryChecker } from './recovery-checker.ts';
 

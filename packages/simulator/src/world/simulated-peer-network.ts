@@ -1,4 +1,5 @@
 import type {
+  DialTarget,
   NetworkAddress,
   PeerListenerEvents,
   PeerListenerId,
@@ -6,10 +7,12 @@ import type {
   PeerStreamEvents,
   PeerStreamId,
   Random,
+  ServerClaim,
 } from '@meerkat/engine';
 import { assert } from '@meerkat/protocol';
 import { ByteArena } from './byte-arena.ts';
 import type { ManualClock } from './manual-clock.ts';
+import { type Arrival, Pipe } from './peer-pipe.ts';
 import type { ProcessClock } from './process-clock.ts';
 
 /** How the network between members behaves. */
@@ -18,17 +21,6 @@ export interface PeerFabricOptions {
   readonly latencyMs: readonly [number, number];
   /** Bytes that the system takes over from a sender before they arrive. */
   readonly systemBytesMax: number;
-}
-
-/** Something that one process has sent and another one has. */
-export interface Arrival {
-  /** The sender's end of the stream. */
-  readonly stream: PeerStreamId;
-  readonly from: string;
-  readonly to: string;
-  /** Where the stream was awaited, by whichever end. */
-  readonly port: number;
-  readonly sentMs: number;
 }
 
 /**
@@ -46,6 +38,8 @@ export class PeerFabric {
   readonly arena: ByteArena = new ByteArena();
   /** Called when a direction is free again. */
   onFreed: () => void = () => {};
+  /** Whether the process on a host can prove a claim. Without TLS and SASL, every process can. */
+  canProve: (host: string, claim: ServerClaim) => boolean = () => true;
   readonly #listeners = new Map<string, Listener>();
   readonly #blocked = new Set<string>();
   readonly #slow = new Map<string, number>();
@@ -166,7 +160,7 @@ export class PeerFabric {
   /** A host has any number of names: `host1.a` is one of `host1`. Addresses of clients are none. */
   connect(
     from: SimulatedPeerNetwork,
-    address: NetworkAddress,
+    address: DialTarget,
     timeoutMs: number,
     end: StreamEnd,
   ): void {
@@ -184,7 +178,9 @@ export class PeerFabric {
         );
         return;
       }
-      this.#open(end, listener);
+      const { claim } = address;
+      if (claim === undefined || this.canProve(to.host, claim)) this.#open(end, listener);
+      else end.ended(unprovedText);
     });
   }
 
@@ -253,11 +249,17 @@ export class SimulatedPeerNetwork implements PeerNetwork {
     this.#listeners.delete(id);
   }
 
-  dial(address: NetworkAddress, timeoutMs: number, events: PeerStreamEvents): PeerStreamId {
+  dial(target: DialTarget, timeoutMs: number, events: PeerStreamEvents): PeerStreamId {
     const end = this.newEnd();
     end.events = events;
-    this.#fabric.connect(this, address, timeoutMs, end);
+    end.hello = target.hello ?? null;
+    this.#fabric.connect(this, target, timeoutMs, end);
     return end.id;
+  }
+
+  checkClaim(id: PeerStreamId, claim: ServerClaim): string | null {
+    const host = this.#ends.get(id)?.acceptedFrom ?? '';
+    return this.#fabric.canProve(host, claim) ? null : unprovedText;
   }
 
   send(id: PeerStreamId, bytes: Uint8Array, start: number, end: number): boolean {
@@ -294,6 +296,7 @@ export class SimulatedPeerNetwork implements PeerNetwork {
       if (!this.#ends.has(end.id)) return;
       // The system resets what a port has not accepted when it is closed.
       if (!this.#listeners.has(listener.id)) return stream.cut();
+      end.acceptedFrom = from.host;
       end.events = listener.events.onPeerAccepted(listener.id, end.id, from);
       end.opened(stream);
     });
@@ -336,6 +339,8 @@ export class SimulatedPeerNetwork implements PeerNetwork {
   }
 }
 
+const unprovedText = 'it has not proved its name';
+
 interface Listener {
   readonly id: PeerListenerId;
   readonly network: SimulatedPeerNetwork;
@@ -348,6 +353,10 @@ class StreamEnd {
   readonly id: PeerStreamId;
   readonly network: SimulatedPeerNetwork;
   events: PeerStreamEvents | null = null;
+  /** The first message of a dialled stream. */
+  hello: Uint8Array | null = null;
+  /** The host at the other end of an accepted stream. */
+  acceptedFrom = '';
   isReading = true;
   isOver = false;
   #stream: Stream | null = null;
@@ -374,7 +383,10 @@ class StreamEnd {
       return;
     }
     this.#stream = stream;
-    this.network.tell(this, (events) => events.onPeerOpened(this.id));
+    this.network.tell(this, (events) => {
+      if (this.hello !== null) this.network.send(this.id, this.hello, 0, this.hello.length);
+      events.onPeerOpened(this.id);
+    });
     stream.deliver();
   }
 
@@ -488,99 +500,5 @@ class Stream {
 
   #pipeFrom(end: StreamEnd): Pipe {
     return end === this.#ends[0] ? this.#pipes[0] : this.#pipes[1];
-  }
-}
-
-/** One direction of a stream. Owns what is under way in it, in order. */
-class Pipe {
-  readonly #fabric: PeerFabric;
-  readonly #from: StreamEnd;
-  readonly #to: StreamEnd;
-  readonly #port: number;
-  #items: (Uint8Array | 'end')[] = [];
-  /** For each item what arrives with it; null for the first part of something. */
-  #arrivals: (Arrival | null)[] = [];
-  /** How many of the items have arrived and wait only to be taken. */
-  #arrived = 0;
-  #lastArrivalMs = 0;
-  #bytes = 0;
-  #isCut = false;
-
-  constructor(fabric: PeerFabric, from: StreamEnd, to: StreamEnd, port: number) {
-    this.#fabric = fabric;
-    this.#from = from;
-    this.#to = to;
-    this.#port = port;
-  }
-
-  /** Bytes under way. */
-  get bytes(): number {
-    return this.#bytes;
-  }
-
-  push(item: Uint8Array | 'end'): void {
-    if (this.#isCut) return;
-    // A piece may be torn anywhere on the way.
-    if (item !== 'end' && item.length > 1 && this.#fabric.random.below(4) === 0) {
-      const at = 1 + this.#fabric.random.below(item.length - 1);
-      this.#launch(item.subarray(0, at), false);
-      this.#launch(item.subarray(at), true);
-    } else {
-      this.#launch(item, true);
-    }
-  }
-
-  /** Passes on what has arrived, while the way is free. */
-  deliver(): void {
-    while (this.#arrived > 0 && this.#isFree()) {
-      this.#arrived -= 1;
-      const item = this.#items.shift();
-      const arrival = this.#arrivals.shift() ?? null;
-      if (item === undefined) return;
-      if (item !== 'end') this.#bytes -= item.length;
-      if (item === 'end') this.#to.ended('closed by the peer');
-      else this.#to.received(item, arrival);
-      this.#from.drained();
-    }
-  }
-
-  cut(): void {
-    const kept = this.#isFree() ? this.#fabric.random.below(this.#items.length + 1) : 0;
-    this.#isCut = true;
-    const torn = kept > 0 ? this.#items[kept] : undefined;
-    this.#items = this.#items.slice(0, kept);
-    this.#arrivals = this.#arrivals.slice(0, kept);
-    if (torn !== undefined && torn !== 'end' && torn.length > 1) {
-      this.#items.push(torn.subarray(0, 1 + this.#fabric.random.below(torn.length - 1)));
-    }
-    this.#arrived = this.#items.length;
-    this.#bytes = 0;
-    for (const item of this.#items) if (item !== 'end') this.#bytes += item.length;
-    this.deliver();
-    this.#fabric.clock.after(this.#fabric.random.below(1000), () => {
-      this.#to.ended('reset by the peer');
-    });
-  }
-
-  #launch(item: Uint8Array | 'end', isWhole: boolean): void {
-    const nowMs = this.#fabric.clock.monotonicMs();
-    const { host: from } = this.#from.network;
-    const latencyMs = this.#fabric.drawLatencyMs(from, this.#to.network.host);
-    this.#lastArrivalMs = Math.max(this.#lastArrivalMs, nowMs + latencyMs);
-    this.#items.push(item);
-    const to = this.#to.network.host;
-    const stream = this.#from.id;
-    this.#arrivals.push(isWhole ? { stream, from, to, port: this.#port, sentMs: nowMs } : null);
-    if (item !== 'end') this.#bytes += item.length;
-    this.#fabric.clock.after(this.#lastArrivalMs - nowMs, () => {
-      if (this.#isCut) return;
-      this.#arrived += 1;
-      this.deliver();
-    });
-  }
-
-  #isFree(): boolean {
-    const isBlocked = !this.#fabric.reaches(this.#from.network.host, this.#to.network.host);
-    return this.#isCut || (!isBlocked && this.#to.isListening);
   }
 }

@@ -16,7 +16,9 @@ export function learnerRefusal(
   rival: LearnerHandler | null,
   isEpochOpen: boolean,
 ): string | null {
-  const { view, ensemble, epochs } = context;
+  const { view, ensemble, epochs, peers } = context;
+  const unproved = peers.checkClaim(link.stream, view.claimOf(link.sid));
+  if (unproved !== null) return unproved;
   if (link.sid === ensemble.myId) {
     return (
       `it has the id of this server, ${link.sid}. ` +

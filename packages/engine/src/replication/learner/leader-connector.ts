@@ -76,8 +76,8 @@ export class LeaderConnector implements TimerListener {
     const { view, peers } = this.#context;
     this.#attempts++;
     for (const { host, quorumPort } of view.member(this.#leader)?.addresses ?? []) {
-      const address = { host, port: this.#port ?? quorumPort };
-      this.#open.add(peers.dial(address, Math.max(1, this.#leftMs()), this.#dialler));
+      const target = { host, port: this.#port ?? quorumPort, claim: view.claimOf(this.#leader) };
+      this.#open.add(peers.dial(target, Math.max(1, this.#leftMs()), this.#dialler));
     }
     if (this.#open.size === 0) this.#dialler.onUnreachable('it is not in the configuration');
   }

@@ -1,0 +1,95 @@
+/** The state that `ElectionLinks` keeps for each server and each stream. */
+import { FrameDecoder } from '@meerkat/protocol';
+import { electionMessageLimits } from '../base/limits.ts';
+import type { NetworkAddress, PeerStreamId } from '../base/ports.ts';
+import { InitialMessageReader } from './initial-message.ts';
+
+/** Another server, with its link and messages. */
+export class Peer {
+  readonly sid: number;
+  link: Stream | null = null;
+  dialling: Stream | null = null;
+  /** The address where it last answered. */
+  lastGoodAddress: NetworkAddress | null = null;
+  /** The address of the last opened stream, until the server answers on it. */
+  dialledAddress: NetworkAddress | null = null;
+  /** The addresses that the current attempt has not tried yet. */
+  remainingAddresses: NetworkAddress[] = [];
+  /** The addresses that it has announced. Tried after the configured ones. */
+  announcedAddresses: readonly NetworkAddress[] = [];
+  /** The newest message that was not sent yet. */
+  pendingMessage: Uint8Array | null = null;
+  /** The last sent message, which may have been lost. */
+  sentMessage: Uint8Array | null = null;
+  /** The timer of the next attempt, and its delay. */
+  timer = 0;
+  redialMs: number = redialMsMin;
+  /** Whether there is no link and the last attempt has failed. */
+  isUnreachable = false;
+  /** Number of links that were dialled since its last answer. */
+  unansweredLinks = 0;
+
+  constructor(sid: number) {
+    this.sid = sid;
+  }
+
+  /**
+   * Whether it closes each link without an answer. A server that does not accept this member's
+   * certificate does so after the handshake.
+   */
+  get isRefusing(): boolean {
+    return this.unansweredLinks > unansweredLinksMax;
+  }
+
+  /** Handles a message that arrived from `address`. */
+  onAnswered(address: NetworkAddress): void {
+    this.lastGoodAddress = address;
+    this.dialledAddress = null;
+    this.unansweredLinks = 0;
+  }
+
+  /**
+   * Sorts addresses: the one that answered last comes first, one that accepted a stream without an
+   * answer comes last.
+   */
+  inOrder(addresses: readonly NetworkAddress[]): NetworkAddress[] {
+    const rankOf = (address: NetworkAddress): number => {
+      if (isSameAddress(address, this.lastGoodAddress)) return 0;
+      return isSameAddress(address, this.dialledAddress) ? 2 : 1;
+    };
+    return [...addresses].sort((one, other) => rankOf(one) - rankOf(other));
+  }
+}
+
+/** A stream, dialled or accepted. It becomes a link after its first message. */
+export class Stream {
+  readonly id: PeerStreamId;
+  readonly from: string;
+  /** Reads the first message of an accepted stream. */
+  readonly reader: InitialMessageReader | null;
+  readonly decoder: FrameDecoder = new FrameDecoder(electionMessageLimits.notificationBytesMax);
+  phase: 'dialled' | 'unnamed' | 'link' | 'over';
+  peer: Peer | null;
+  /** The dialled address; null for an accepted stream. */
+  address: NetworkAddress | null = null;
+  timer = 0;
+
+  constructor(id: PeerStreamId, phase: 'dialled' | 'unnamed', peer: Peer | null, from: string) {
+    this.id = id;
+    this.phase = phase;
+    this.peer = peer;
+    this.from = from;
+    this.reader = phase === 'unnamed' ? new InitialMessageReader() : null;
+  }
+}
+
+/** Time until a server is dialled again after a failure, ms. Doubles with each failure. */
+export const redialMsMin = 1000;
+/** The longest such time, ms. */
+export const redialMsMax = 60_000;
+/** Number of consecutive links without an answer that a restart or the network can explain. */
+const unansweredLinksMax = 3;
+
+function isSameAddress(one: NetworkAddress, other: NetworkAddress | null): boolean {
+  return one.host === other?.host && one.port === other.port;
+}

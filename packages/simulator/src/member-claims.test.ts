@@ -1,0 +1,106 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import {
+  encodeInitialMessage,
+  parseQuorumConfig,
+  QuorumView,
+  quorumVerifierOf,
+  type ServerClaim,
+} from '@meerkat/engine';
+import { electionPort, quorumPort } from './members/ensemble-member.ts';
+import { HostileEnsemble, hello } from './testing/hostile-ensemble.ts';
+import { assertDisconnected } from './testing/hostile-peers.ts';
+
+const observerMasterPort = 2191;
+
+/** An ensemble in which each process can prove its own host only, and `joiner` may join. */
+function ensembleOf(real: readonly number[] = [1, 2, 3]): HostileEnsemble {
+  const ensemble = new HostileEnsemble({
+    real,
+    change: (_id, config) => ({
+      ...config,
+      ensemble: config.ensemble && { ...config.ensemble, observerMasterPort },
+    }),
+  });
+  ensemble.fabric.canProve = (host, { hosts }) =>
+    hosts.length === 0 ? host === 'joiner' : hosts.includes(host);
+  ensemble.untilServing(real.length).takeLines();
+  ensemble.roles.length = 0;
+  return ensemble;
+}
+
+function electionHello(sid: number, host: string): Uint8Array {
+  return encodeInitialMessage(sid, [{ host, port: electionPort }], false);
+}
+
+test('a peer that cannot prove its claim gets no byte from any port and replaces no link', () => {
+  const ensemble = ensembleOf();
+  const attempts = [
+    ['host1', electionPort, electionHello(2, 'host2')],
+    ['host1', electionPort, electionHello(2, 'intruder')],
+    ['host3', electionPort, electionHello(2, 'intruder')],
+    ['host1', electionPort, electionHello(9, 'joiner')],
+    ['host1', electionPort, Buffer.from('7fffffffffffffff', 'hex')],
+    ['host3', quorumPort, hello(1)],
+    ['host3', quorumPort, hello(9, { isObserver: true })],
+    ['host1', observerMasterPort, hello(-1, { isObserver: true })],
+  ] as const;
+  for (const [host, port, bytes] of attempts) {
+    const peer = ensemble.peer('intruder');
+    assert.deepEqual(peer.dialPort({ host, port }, bytes).heard, []);
+    assertDisconnected(ensemble, peer, /has not proved its name/);
+  }
+});
+
+test('a joiner is admitted with a new id, but not with the id of an absent member', () => {
+  const ensemble = ensembleOf([2, 3]);
+  const joiner = ensemble.peer('joiner');
+  joiner.dial('host3', hello(1));
+  assertDisconnected(ensemble, joiner, /has not proved its name/);
+  joiner.dial('host3', hello(9));
+  assert.deepEqual(joiner.packets(), ['17 0x100000000']);
+});
+
+test('a peer at an announced address has to prove the configured host', () => {
+  const ensemble = ensembleOf([2, 3]);
+  const intruder = ensemble.peer('intruder');
+  intruder.listen(electionPort);
+  const asked: ServerClaim['hosts'][] = [];
+  const { canProve } = ensemble.fabric;
+  ensemble.fabric.canProve = (host, claim) => {
+    if (host === 'intruder') asked.push(claim.hosts);
+    return canProve(host, claim);
+  };
+  ensemble
+    .peer('host1')
+    .dialPort({ host: 'host3', port: electionPort }, electionHello(1, 'intruder'));
+  assert.deepEqual(asked, [['host1']]);
+  assert.deepEqual(intruder.streams, []);
+});
+
+test('a member whose links are refused dials less and less often, and joins once it is admitted', () => {
+  const ensemble = ensembleOf([1, 2]);
+  let refusals = 0;
+  ensemble.fabric.canProve = (host) => {
+    if (host === 'host3') refusals++;
+    return host !== 'host3';
+  };
+  ensemble.member(3).start();
+  ensemble.run(60_000);
+  assert.ok(refusals > 0 && refusals < 100, `${refusals} refusals`);
+  ensemble.fabric.canProve = () => true;
+  ensemble.untilServing(3);
+});
+
+test('a claim has all hosts of the current and the proposed configuration, but no former one', () => {
+  const view = new QuorumView(
+    quorumVerifierOf(parseQuorumConfig('server.1=a:1:2|b:1:2\nserver.2=c:1:2')),
+    quorumVerifierOf(parseQuorumConfig('server.1=d:1:2\nserver.3=e:1:2')),
+    parseQuorumConfig('server.1=f:1:2\nserver.4=g:1:2'),
+  );
+  const memberHosts = ['a', 'b', 'c', 'd', 'e'];
+  assert.deepEqual(view.claimOf(1), { id: 1, hosts: ['a', 'b', 'd'], memberHosts });
+  assert.deepEqual(view.claimOf(3).hosts, ['e']);
+  assert.deepEqual(view.claimOf(4).hosts, []);
+  assert.deepEqual(view.claimOf(-1), { id: null, hosts: [], memberHosts });
+});

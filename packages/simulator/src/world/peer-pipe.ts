@@ -1,0 +1,125 @@
+import type { PeerStreamId, Random } from '@meerkat/engine';
+import type { ManualClock } from './manual-clock.ts';
+
+/** One direction of a stream. Owns what is under way in it, in order. */
+export class Pipe {
+  readonly #fabric: PipeFabric;
+  readonly #from: PipeEnd;
+  readonly #to: PipeEnd;
+  readonly #port: number;
+  #items: (Uint8Array | 'end')[] = [];
+  /** For each item what arrives with it; null for the first part of something. */
+  #arrivals: (Arrival | null)[] = [];
+  /** How many of the items have arrived and wait only to be taken. */
+  #arrived = 0;
+  #lastArrivalMs = 0;
+  #bytes = 0;
+  #isCut = false;
+
+  constructor(fabric: PipeFabric, from: PipeEnd, to: PipeEnd, port: number) {
+    this.#fabric = fabric;
+    this.#from = from;
+    this.#to = to;
+    this.#port = port;
+  }
+
+  /** Bytes under way. */
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  push(item: Uint8Array | 'end'): void {
+    if (this.#isCut) return;
+    // A piece may be torn anywhere on the way.
+    if (item !== 'end' && item.length > 1 && this.#fabric.random.below(4) === 0) {
+      const at = 1 + this.#fabric.random.below(item.length - 1);
+      this.#launch(item.subarray(0, at), false);
+      this.#launch(item.subarray(at), true);
+    } else {
+      this.#launch(item, true);
+    }
+  }
+
+  /** Passes on what has arrived, while the way is free. */
+  deliver(): void {
+    while (this.#arrived > 0 && this.#isFree()) {
+      this.#arrived -= 1;
+      const item = this.#items.shift();
+      const arrival = this.#arrivals.shift() ?? null;
+      if (item === undefined) return;
+      if (item !== 'end') this.#bytes -= item.length;
+      if (item === 'end') this.#to.ended('closed by the peer');
+      else this.#to.received(item, arrival);
+      this.#from.drained();
+    }
+  }
+
+  cut(): void {
+    const kept = this.#isFree() ? this.#fabric.random.below(this.#items.length + 1) : 0;
+    this.#isCut = true;
+    const torn = kept > 0 ? this.#items[kept] : undefined;
+    this.#items = this.#items.slice(0, kept);
+    this.#arrivals = this.#arrivals.slice(0, kept);
+    if (torn !== undefined && torn !== 'end' && torn.length > 1) {
+      this.#items.push(torn.subarray(0, 1 + this.#fabric.random.below(torn.length - 1)));
+    }
+    this.#arrived = this.#items.length;
+    this.#bytes = 0;
+    for (const item of this.#items) if (item !== 'end') this.#bytes += item.length;
+    this.deliver();
+    this.#fabric.clock.after(this.#fabric.random.below(1000), () => {
+      this.#to.ended('reset by the peer');
+    });
+  }
+
+  #launch(item: Uint8Array | 'end', isWhole: boolean): void {
+    const nowMs = this.#fabric.clock.monotonicMs();
+    const { host: from } = this.#from.network;
+    const latencyMs = this.#fabric.drawLatencyMs(from, this.#to.network.host);
+    this.#lastArrivalMs = Math.max(this.#lastArrivalMs, nowMs + latencyMs);
+    this.#items.push(item);
+    const to = this.#to.network.host;
+    const stream = this.#from.id;
+    this.#arrivals.push(isWhole ? { stream, from, to, port: this.#port, sentMs: nowMs } : null);
+    if (item !== 'end') this.#bytes += item.length;
+    this.#fabric.clock.after(this.#lastArrivalMs - nowMs, () => {
+      if (this.#isCut) return;
+      this.#arrived += 1;
+      this.deliver();
+    });
+  }
+
+  #isFree(): boolean {
+    const isBlocked = !this.#fabric.reaches(this.#from.network.host, this.#to.network.host);
+    return this.#isCut || (!isBlocked && this.#to.isListening);
+  }
+}
+
+/** Something that one process has sent and another one has. */
+export interface Arrival {
+  /** The sender's end of the stream. */
+  readonly stream: PeerStreamId;
+  readonly from: string;
+  readonly to: string;
+  /** Where the stream was awaited, by whichever end. */
+  readonly port: number;
+  readonly sentMs: number;
+}
+
+/** The network that a pipe belongs to. */
+interface PipeFabric {
+  readonly clock: ManualClock;
+  readonly random: Random;
+  drawLatencyMs(sender: string, receiver: string): number;
+  reaches(from: string, to: string): boolean;
+}
+
+/** The sender or the receiver of a pipe. */
+interface PipeEnd {
+  readonly id: PeerStreamId;
+  readonly network: { readonly host: string };
+  readonly isListening: boolean;
+  received(bytes: Uint8Array, arrival: Arrival | null): void;
+  drained(): void;
+  ended(reason: string): void;
+}
