@@ -18,5 +18,6 @@ export * from './sasl/digest-md5-client.ts';
 export * from './sasl/digest-md5-server.ts';
 export * from './sasl/kerberos-name.ts';
 export * from './sasl/principal-mapping.ts';
+export * from './sasl/quorum-auth-packet.ts';
 export * from './sasl/steps.ts';
 export { Secret } from './secret.ts';
