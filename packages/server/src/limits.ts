@@ -30,6 +30,16 @@ export interface ServerLimits {
   readonly saslAddressesMax: number;
   /** Kerberos exchanges with clients that are in progress. Further ones wait. */
   readonly kerberosExchangesMax: number;
+  /** Number of unauthenticated connections to the ports between members. */
+  readonly pendingPeersMax: number;
+  /** Number of those up to which the known address of a member is preferred. */
+  readonly preferredPeersMax: number;
+  /** Number of known addresses of members. */
+  readonly knownPeerAddressesMax: number;
+  /** Minimum time between the starts of two handshakes on those ports, ms. */
+  readonly peerHandshakeIntervalMs: number;
+  /** Size of a member's SASL token, and of unread data at which its handshake stops reading. */
+  readonly peerTokenBytesMax: number;
   /** Pause between attempts to listen on the client port of a reconfiguration, ms. */
   readonly listenRetryMs: number;
   /** Minimum time between two rate-limited warnings of one kind, ms. */
@@ -83,6 +93,11 @@ export const serverLimits: ServerLimits = {
   saslDelayMs: 1000,
   saslAddressesMax: 10_000,
   kerberosExchangesMax: 100,
+  pendingPeersMax: 100,
+  preferredPeersMax: 8,
+  knownPeerAddressesMax: 1000,
+  peerHandshakeIntervalMs: 10,
+  peerTokenBytesMax: 64 * 1024,
   listenRetryMs: 5000,
   warningIntervalMs: 60_000,
   turnMs: 2,

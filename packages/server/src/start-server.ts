@@ -21,6 +21,7 @@ import { NodeRandom } from './ports/node-random.ts';
 import { PurgeTask } from './purge-task.ts';
 import { Reconfiguration } from './reconfiguration.ts';
 import { loadSecurity, type Security } from './security/load-security.ts';
+import { memberMetrics } from './security/members/member-metrics.ts';
 import { checkRequiredSchemes } from './security/sasl/required-schemes.ts';
 import { TlsAcceptor } from './security/tls/tls-acceptor.ts';
 import { tlsMetrics } from './security/tls/tls-metrics.ts';
@@ -124,7 +125,11 @@ class Server implements RunningServer {
       log,
       this.#tls,
     );
-    this.#peers = new NodePeerNetwork(config.peers.keepAlive, () => this.#turn.scheduleEnd());
+    this.#peers = new NodePeerNetwork(
+      config.peers.keepAlive,
+      () => this.#turn.scheduleEnd(),
+      security.members,
+    );
     this.replica = this.#createReplica();
     this.#view = new ReplicaView(this.replica, this.#clock);
     this.#words = this.#createWords();
@@ -241,6 +246,7 @@ class Server implements RunningServer {
           ...tlsMetrics(this.#tls, this.#security.tlsEndpoints),
           ...(this.#security.clientSasl?.metrics ?? []),
           ...(this.#audit?.metrics() ?? []),
+          ...memberMetrics(this.#config, this.#peers, this.#security.members),
         ],
         connections: () => this.#network.connections,
         listenerCounters: () => this.#listener.counters,

@@ -1,4 +1,3 @@
-import { ValueError } from './configuration-error.ts';
 import type { ConfigurationDraft } from './draft.ts';
 import type { Reader, Warn } from './readers.ts';
 
@@ -83,29 +82,4 @@ function unsupportedKeys(
     description,
     apply() {},
   }));
-}
-
-/**
- * Declares a key of a security feature that is not implemented yet.
- *
- * @param allowedValues values that do not enable the feature, in lower case
- */
-export function refused(
-  name: string,
-  feature: string,
-  allowedValues: readonly string[] = [],
-): ConfigurationKey {
-  return {
-    name,
-    support: 'refused',
-    type: '',
-    default: allowedValues[0] ?? null,
-    description: feature,
-    apply(_draft, value) {
-      if (allowedValues.includes(value.toLowerCase())) return;
-      throw new ValueError(
-        `requires ${feature}, which is not supported yet; remove the key if you do not need it`,
-      );
-    },
-  };
 }

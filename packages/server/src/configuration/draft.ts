@@ -6,6 +6,10 @@ import {
 } from '@meerkat/engine';
 import type { Secret } from '@meerkat/protocol';
 import { defaultAuditConfig } from './security/audit-config.ts';
+import {
+  defaultMemberSecurity,
+  type MemberSecurityConfig,
+} from './security/member-security-config.ts';
 import { defaultSaslSettings, type EnforcementKeys } from './security/sasl-settings.ts';
 import type { ServerConfig } from './server-config.ts';
 import { defaultTlsSettings } from './tls-defaults.ts';
@@ -79,6 +83,7 @@ export function emptyDraft(): ConfigurationDraft {
       clientTls: defaultTlsSettings('ssl.'),
       reloadIntervalMs: 10_000,
       words: { whitelist: 'srvr' },
+      memberSecurity: defaultMemberSecurity() as Draft<MemberSecurityConfig>,
       peers: { keepAlive: false },
       replica,
       sasl: { ...defaultSaslSettings },

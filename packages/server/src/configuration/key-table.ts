@@ -3,6 +3,7 @@ import { auditKeys } from './keys/audit-keys.ts';
 import { basicKeys } from './keys/basic-keys.ts';
 import { clientTlsKeys } from './keys/client-tls-keys.ts';
 import { ensembleKeys } from './keys/ensemble-keys.ts';
+import { memberSecurityKeys } from './keys/member-security-keys.ts';
 import { otherKeys } from './keys/other-keys.ts';
 import { requestKeys } from './keys/request-keys.ts';
 import { saslKeys } from './keys/sasl-keys.ts';
@@ -25,6 +26,7 @@ export const keyGroups: readonly KeyGroup[] = [
   { title: 'SASL and mandatory authentication', keys: saslKeys },
   { title: 'Ensembles', keys: ensembleKeys },
   { title: 'Audit log', keys: auditKeys },
+  { title: 'TLS and SASL between members', keys: memberSecurityKeys },
   { title: 'Connections and monitoring', keys: otherKeys },
 ];
 

@@ -220,15 +220,9 @@ test('a byte order mark makes the first key unknown, as in Java, with a warning'
   );
 });
 
-test('security keys that are not supported yet stop the start, unless they disable the feature', (t) => {
-  for (const line of [
-    'zookeeper.ssl.quorum.keyStore.location=/k.jks',
-    'sslQuorum=true',
-    'client.portUnification=true',
-    'quorum.auth.enableSasl=true',
-    'authProvider.sasl=com.example.Own',
-  ]) {
-    assert.match(errorOf(t, required + line), /emove the key if/, line);
+test('security keys that cannot take effect stop the start, unless they disable the feature', (t) => {
+  for (const line of ['kerberos.canonicalizeHostNames=true', 'authProvider.sasl=com.example.Own']) {
+    assert.match(errorOf(t, required + line), /:3: Cannot start: /, line);
   }
   const harmless = `sslQuorum=false\nportUnification=FALSE\nquorum.auth.enableSasl=false
 authProvider.1=org.apache.zookeeper.server.auth.DigestAuthenticationProvider
@@ -306,7 +300,7 @@ test('arguments are port, directory, tick time and maxClientCnxns, which has no 
 
 test('findKey() accepts a key with or without its prefix, and finds the longest match', () => {
   assert.equal(findKey('zookeeper.snapCount')?.name, 'snapCount');
-  assert.equal(findKey('ssl.quorum.crl')?.name, 'ssl.quorum.*');
+  assert.equal(findKey('ssl.quorum.crl')?.name, 'ssl.quorum.crl');
   assert.equal(findKey('metricsProvider.httpPort')?.name, 'metricsProvider.*');
   assert.equal(findKey('ssl.'), null);
   assert.equal(findKey('toString'), null);

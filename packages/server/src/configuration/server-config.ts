@@ -1,6 +1,7 @@
 import type { ReplicaConfig } from '@meerkat/engine';
 import type { TlsSettings } from '@meerkat/tls';
 import type { AuditConfig } from './security/audit-config.ts';
+import type { MemberSecurityConfig } from './security/member-security-config.ts';
 import type { SaslSettings } from './security/sasl-settings.ts';
 
 /** The validated settings of zoo.cfg or the command line. */
@@ -13,6 +14,7 @@ export interface ServerConfig {
   readonly reloadIntervalMs: number;
   readonly words: FourLetterWordsConfig;
   readonly peers: PeerPortsConfig;
+  readonly memberSecurity: MemberSecurityConfig;
   readonly replica: ReplicaConfig;
   readonly sasl: SaslSettings;
   /** The ES modules of `authProvider.N`. Relative paths start in the directory of `file`. */

@@ -4,6 +4,8 @@ import type { Log } from '../logging/log.ts';
 import { NodeClock } from '../ports/node-clock.ts';
 import { loadSchemes } from './access/load-schemes.ts';
 import { FilePoller } from './file-poller.ts';
+import { loadMemberSecurity } from './members/load-member-security.ts';
+import type { MemberSecurity } from './members/member-security.ts';
 import { ClientSasl } from './sasl/client-sasl.ts';
 import type { SecurityEnvironment } from './security-environment.ts';
 import { loadClientTls } from './tls/load-client-tls.ts';
@@ -16,6 +18,8 @@ export interface Security {
   readonly clientTls: TlsEndpoint | null;
   /** SASL for clients. */
   readonly clientSasl: ClientSasl | null;
+  /** TLS and SASL between members. */
+  readonly members: MemberSecurity | null;
   /** All users of certificates, for metrics. */
   readonly tlsEndpoints: readonly TlsEndpoint[];
   /** Stops reloading files. Idempotent. */
@@ -38,12 +42,17 @@ export async function loadSecurity(config: ServerConfig, log: Log): Promise<Secu
   };
   try {
     const clientTls = await loadClientTls(config, environment);
-    const clientSasl = await ClientSasl.load(config.sasl, [], environment);
+    const { enableSasl, serverSection, learnerSection } = config.memberSecurity;
+    const memberSections = enableSasl ? [serverSection, learnerSection] : [];
+    // This also selects the Kerberos configuration, which the members need.
+    const clientSasl = await ClientSasl.load(config.sasl, memberSections, environment);
+    const members = await loadMemberSecurity(config, environment);
     return {
       schemes: await loadSchemes(config, log),
       clientTls,
       clientSasl,
-      tlsEndpoints: [clientTls].filter((endpoint) => endpoint !== null),
+      members,
+      tlsEndpoints: [clientTls, members?.tls ?? null].filter((endpoint) => endpoint !== null),
       close,
     };
   } catch (error) {

@@ -1,12 +1,6 @@
 import { isDistinguishedName } from '@meerkat/engine';
 import { invalidValue } from '../configuration-error.ts';
-import {
-  type ConfigurationKey,
-  ignored,
-  notYet,
-  refused,
-  supported,
-} from '../configuration-key.ts';
+import { type ConfigurationKey, ignored, notYet, supported } from '../configuration-key.ts';
 import type { ConfigurationDraft } from '../draft.ts';
 import { lenientBoolean, type Reader, text } from '../readers.ts';
 
@@ -83,21 +77,7 @@ export const securityKeys: readonly ConfigurationKey[] = [
     "one of ZooKeeper's own classes, or the path of an [ES module](access-control.md#your-own-scheme)",
     addProvider,
   ),
-  refused('sslQuorum', 'TLS between servers', ['false']),
-  refused('ssl.quorum.*', 'TLS between servers', ['']),
-  refused('portUnification', 'TLS between servers', ['false']),
-  refused('sslQuorumReloadCertFiles', 'TLS between servers', ['false']),
-  refused('quorum.auth.enableSasl', 'SASL between servers', ['false']),
-  refused('quorum.auth.serverRequireSasl', 'SASL between servers', ['false']),
-  refused('quorum.auth.learnerRequireSasl', 'SASL between servers', ['false']),
-  ...notYet('SASL between servers', {
-    'quorum.auth.server.saslLoginContext': 'QuorumServer',
-    'quorum.auth.learner.saslLoginContext': 'QuorumLearner',
-    'quorum.auth.kerberos.servicePrincipal': 'zkquorum/localhost',
-    'quorum.cnxn.threads.size': '20',
-  }),
   ...notYet('SASL and X.509 authentication', {
-    'kerberos.canonicalizeHostNames': 'false',
     'com.sun.net.ssl.checkRevocation': 'false',
   }),
   ...notYet('the admin server', {

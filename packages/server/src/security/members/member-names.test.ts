@@ -1,0 +1,23 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { principalRefusal } from './member-names.ts';
+
+const claim = { id: 1, hosts: ['zk1'], memberHosts: ['zk1', 'ZK2'] };
+
+test('a principal with the host of any member is admitted', () => {
+  for (const name of ['zk/zk1@R', 'zk/zk2@R']) assert.equal(principalRefusal(name, claim), null);
+});
+
+test('a principal with another host, or without exactly three parts, is refused', () => {
+  const names = [
+    'zk/zk3@R',
+    'eve@R',
+    'eve@zk1',
+    'zk1@R',
+    'zk/@R',
+    'zk/zk1',
+    'zk/zk1/x@R',
+    'zk\\/zk1@R',
+  ];
+  for (const name of names) assert.match(principalRefusal(name, claim) ?? name, /has no host/);
+});

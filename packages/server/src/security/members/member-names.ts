@@ -1,0 +1,60 @@
+/** The rules that compare the names in certificates and principals with the configuration. */
+import type { ServerClaim } from '@meerkat/engine';
+import { parseKerberosName } from '@meerkat/protocol';
+import type { PeerCertificate } from '@meerkat/tls';
+
+/** How the names of a certificate are checked. */
+export interface NameRules {
+  /** False if host name verification is disabled for this direction. */
+  readonly verifiesHosts: boolean;
+  /** `ssl.quorum.allowedNames`, in lower case. */
+  readonly allowedNames: readonly string[];
+}
+
+/**
+ * Checks the names of a trusted certificate. A member needs one of its configured hosts. Any other
+ * server needs one of the allowed names or, if there are none, the address of its socket.
+ *
+ * @returns why the peer is refused; null when it is admitted
+ */
+export function certificateRefusal(
+  peer: { readonly certificate: PeerCertificate | null; readonly address: string },
+  claim: ServerClaim,
+  { verifiesHosts, allowedNames }: NameRules,
+): string | null {
+  const { certificate, address } = peer;
+  if (!verifiesHosts && allowedNames.length === 0) return null;
+  if (certificate === null) return 'it has presented no certificate';
+  const { subject, x509 } = certificate;
+  const lacks = `its certificate ${subject} (${x509.subjectAltName ?? 'no alternative names'}) lacks`;
+  if (verifiesHosts && claim.hosts.length > 0) {
+    if (claim.hosts.some((host) => certificate.hasHost(host))) return null;
+    return `${lacks} ${claim.hosts.join(' or ')}, the host of server.${claim.id}; issue one with that name, or correct its id`;
+  }
+  if (allowedNames.length > 0) {
+    if (allowedNames.some((name) => hasAllowedName(certificate, name))) return null;
+    return `${lacks} a name of ssl.quorum.allowedNames, ${allowedNames.join(' or ')}`;
+  }
+  if (certificate.hasHost(address)) return null;
+  return `it is in no configuration, and ${lacks} its address ${address}; to admit it, set ssl.quorum.allowedNames`;
+}
+
+/**
+ * Checks a Kerberos principal. The host of any member is enough, as in Java, because members may
+ * share one principal.
+ *
+ * @returns why the peer is refused; null when it is admitted
+ */
+export function principalRefusal(principal: string, claim: ServerClaim): string | null {
+  const host = parseKerberosName(principal)?.host;
+  if (claim.memberHosts.some((known) => host === known || host === known.toLowerCase()))
+    return null;
+  return `its principal ${principal} has no host of a member; use <service>/<host>@<realm> with the host of its server.N line`;
+}
+
+function hasAllowedName(certificate: PeerCertificate, allowed: string): boolean {
+  if (!allowed.startsWith('*.')) return certificate.hasHost(allowed);
+  // Node escapes commas within names, so a name cannot look like two.
+  const names = certificate.x509.subjectAltName?.toLowerCase().split(', ') ?? [];
+  return names.some((name) => /^dns:(?:[\w-]+|\*)\.(.+)$/.exec(name)?.[1] === allowed.slice(2));
+}

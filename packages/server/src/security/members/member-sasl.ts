@@ -1,0 +1,96 @@
+import type { DigestService } from '@meerkat/protocol';
+import type { ClientLogin, ServerLogin } from '@meerkat/sasl';
+import { ConfigurationError } from '../../configuration/configuration-error.ts';
+import type { ServerConfig } from '../../configuration/server-config.ts';
+import type { SecurityEnvironment } from '../security-environment.ts';
+import type { PeerHandshake } from './peer-handshake.ts';
+import { acceptSasl, initiateSasl } from './sasl-exchange.ts';
+
+/** SASL with the current credentials of the JAAS file. Failures are thrown with their reason. */
+export interface MemberSasl {
+  /** Whether the file has changed and cannot be used. */
+  hasReloadFailed(): boolean;
+  /** Authenticates a peer that has dialled. Returns its Kerberos principal; null for DIGEST-MD5. */
+  accept(handshake: PeerHandshake): Promise<string | null>;
+  /** Authenticates this server to the member on `host`. */
+  initiate(handshake: PeerHandshake, host: string): Promise<void>;
+}
+
+/**
+ * Reads the members' sections of the JAAS file, now and after each change.
+ *
+ * @throws ConfigurationError when the file, a section or a keytab is unusable
+ */
+export async function loadMemberSasl(
+  config: ServerConfig,
+  { files, log, place }: SecurityEnvironment,
+): Promise<MemberSasl> {
+  const { jaasFile } = config.sasl;
+  if (jaasFile === null) {
+    throw new ConfigurationError(
+      place,
+      'Cannot start: quorum.auth.enableSasl needs a JAAS file; set java.security.auth.login.config',
+    );
+  }
+  const sasl = await import('@meerkat/sasl');
+  let logins: Logins;
+  let hasReloadFailed = false;
+  await files.watch([sasl.JaasFile.pathOf(jaasFile)], () => {
+    try {
+      logins = readLogins(sasl, jaasFile, config);
+      hasReloadFailed = false;
+      log.info('reloaded the credentials of members', { file: jaasFile });
+    } catch (error) {
+      hasReloadFailed = true;
+      log.error(`the former credentials of members stay in use: ${(error as Error).message}`);
+    }
+  });
+  try {
+    logins = readLogins(sasl, jaasFile, config);
+  } catch (error) {
+    throw new ConfigurationError(
+      place,
+      `Cannot start with quorum.auth.enableSasl: ${(error as Error).message}`,
+    );
+  }
+  return {
+    hasReloadFailed: () => hasReloadFailed,
+    async accept(handshake) {
+      const { server } = logins;
+      const user = await acceptSasl(handshake, sasl.createSaslServer(server, service));
+      return server.mechanism === 'GSSAPI' ? user : null;
+    },
+    initiate(handshake, host) {
+      const { servicePrincipal } = config.memberSecurity;
+      const principal = servicePrincipal.replace(/\/_HOST(?=@|$)/, () => `/${host.toLowerCase()}`);
+      return initiateSasl(handshake, sasl.createSaslClient(logins.learner, service, { principal }));
+    },
+  };
+}
+
+interface Logins {
+  readonly server: ServerLogin;
+  readonly learner: ClientLogin;
+}
+
+function readLogins(
+  sasl: typeof import('@meerkat/sasl'),
+  path: string,
+  config: ServerConfig,
+): Logins {
+  const file = new sasl.JaasFile(path);
+  const server = file.serverLogin(config.memberSecurity.serverSection);
+  const learner = file.clientLogin(config.memberSecurity.learnerSection);
+  if (server.mechanism === 'GSSAPI') sasl.checkKerberosServer(server);
+  if (learner.mechanism === 'GSSAPI') sasl.checkKerberosClient(learner);
+  if (config.sasl.fipsMode && [server.mechanism, learner.mechanism].includes('DIGEST-MD5')) {
+    throw new Error('fips-mode forbids DIGEST-MD5; use Kerberos, or set fips-mode=false');
+  }
+  return { server, learner };
+}
+
+/** The fixed names of `QuorumAuth.java`. */
+const service: DigestService = {
+  realm: 'zk-quorum-sasl-md5',
+  uri: 'zookeeper-quorum/zk-quorum-sasl-md5',
+};

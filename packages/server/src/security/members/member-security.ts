@@ -1,0 +1,270 @@
+import type { Socket } from 'node:net';
+import {
+  bracketed,
+  type DialTarget,
+  InitialMessageReader,
+  type PeerProtocol,
+  type ServerClaim,
+} from '@meerkat/engine';
+import { quorumAuthFirstByte } from '@meerkat/protocol';
+import type { PeerCertificate } from '@meerkat/tls';
+import type { MemberSecurityConfig } from '../../configuration/security/member-security-config.ts';
+import { DeadlineQueue } from '../../listener/deadline-queue.ts';
+import type { Log } from '../../logging/log.ts';
+import type { AuthenticatedPeer, PeerSecurity } from '../../ports/peer-security.ts';
+import type { SecurityEnvironment } from '../security-environment.ts';
+import type { TlsEndpoint } from '../tls/tls-endpoint.ts';
+import { certificateRefusal, principalRefusal } from './member-names.ts';
+import type { MemberSasl } from './member-sasl.ts';
+import { PeerHandshake } from './peer-handshake.ts';
+import { PendingPeers } from './pending-peers.ts';
+
+/** The settings and credentials of `MemberSecurity`. */
+export interface MemberSecurityOptions {
+  readonly config: MemberSecurityConfig;
+  /** Null without `sslQuorum` and `portUnification`. */
+  readonly tls: TlsEndpoint | null;
+  /** Null without `quorum.auth.enableSasl`. */
+  readonly sasl: MemberSasl | null;
+  /** Time limit for all steps of an accepted connection, ms. */
+  readonly timeoutMs: number;
+}
+
+/**
+ * Authenticates the connections between members. The steps, as far as they are configured: TLS, the
+ * hello of an election, SASL. The engine learns of a connection only after the last one.
+ */
+export class MemberSecurity implements PeerSecurity {
+  readonly tls: TlsEndpoint | null;
+  readonly sasl: MemberSasl | null;
+  readonly #config: MemberSecurityConfig;
+  readonly #log: Log;
+  readonly #pending: PendingPeers;
+  readonly #tlsDeadlines: DeadlineQueue<PeerHandshake>;
+
+  constructor(
+    { config, tls, sasl, timeoutMs }: MemberSecurityOptions,
+    { clock, log }: SecurityEnvironment,
+  ) {
+    this.tls = tls;
+    this.#config = config;
+    this.sasl = sasl;
+    this.#log = log;
+    this.#pending = new PendingPeers(clock, timeoutMs);
+    this.#tlsDeadlines = new DeadlineQueue(clock, config.tls.handshakeTimeoutMs, (handshake) => {
+      handshake.abort(
+        'it has not completed a handshake within ssl.quorum.handshakeDetectionTimeoutMillis',
+      );
+    });
+  }
+
+  accept(socket: Socket, protocol: PeerProtocol, onDone: (peer: AuthenticatedPeer) => void): void {
+    const handshake = new PeerHandshake(socket);
+    const link = new Link(handshake.address, protocol, 'accepted');
+    this.#pending.add(handshake);
+    const steps = this.#acceptSteps(handshake, link).finally(() => {
+      this.#pending.remove(handshake);
+      this.#tlsDeadlines.remove(handshake);
+    });
+    steps.then(
+      (isAuthenticated) =>
+        isAuthenticated ? onDone(this.#release(handshake, link)) : socket.destroy(),
+      ({ message }: Error) => {
+        handshake.abort(message);
+        const { address } = link;
+        // Others must not be able to hide the line about a member behind their own.
+        const source = this.#pending.isKnown(address) ? address : 'others';
+        this.#log.warnRateLimited(
+          `peer refused ${protocol} ${source} ${link.stage}`,
+          `refused a connection from ${address} to the ${protocol} port: ${message}`,
+        );
+      },
+    );
+  }
+
+  dial(socket: Socket, target: DialTarget, onDone: (peer: AuthenticatedPeer) => void): void {
+    const { host, port, hello, claim = { id: null, hosts: [host], memberHosts: [host] } } = target;
+    const handshake = new PeerHandshake(socket);
+    const link = new Link(
+      handshake.address,
+      hello === undefined ? 'quorum' : 'election',
+      'dialled',
+    );
+    if (claim.hosts.includes(host)) this.#pending.addKnown(link.address);
+    this.#dialSteps(handshake, link, target, claim).then(
+      () => {
+        this.#logLink(link, claim);
+        onDone(this.#release(handshake, link));
+      },
+      ({ message }: Error) => {
+        handshake.abort(message);
+        if (handshake.isCancelled) return;
+        const member = claim.hosts.length > 0 ? claim.id : 'others';
+        this.#log.warnRateLimited(
+          `peer not connected ${member} ${link.stage}`,
+          `cannot connect to ${nameOf(claim)} at ${bracketed(host)}:${port}: ${message}`,
+        );
+      },
+    );
+  }
+
+  close(): void {
+    this.#pending.close();
+    this.#tlsDeadlines.clear();
+  }
+
+  /** Returns false if the peer closes without a byte, as health checks do. */
+  async #acceptSteps(handshake: PeerHandshake, link: Link): Promise<boolean> {
+    const { tls } = this;
+    if (tls !== null) this.#tlsDeadlines.add(handshake);
+    const firstByte = await handshake.peek();
+    this.#tlsDeadlines.remove(handshake);
+    if (firstByte === null) return false;
+    link.isTls = firstByte === tlsFirstByte;
+    if (!link.isTls && this.#config.sslQuorum && !this.#config.portUnification) {
+      throw new Error(
+        'it does not use TLS; set sslQuorum=true there, or portUnification=true here during a rolling change',
+      );
+    }
+    await handshake.wait(new Promise<void>((start) => this.#pending.schedule(handshake, start)));
+    if (link.isTls) {
+      if (tls === null)
+        throw new Error('it uses TLS; set portUnification=true or sslQuorum=true here');
+      this.#tlsDeadlines.add(handshake);
+      await this.#startTls(handshake, link, tls);
+    }
+    link.stage = 'hello';
+    const hello = link.protocol === 'election' ? await readHello(handshake) : null;
+    // Silent peers stay here, where they cannot displace a member.
+    if (hello === null && (await handshake.peek()) === null) return false;
+    if (this.sasl !== null) await this.#acceptSasl(handshake, link, this.sasl);
+    if (hello !== null) handshake.unread(hello);
+    return true;
+  }
+
+  async #acceptSasl(handshake: PeerHandshake, link: Link, sasl: MemberSasl): Promise<void> {
+    const isRequired = this.#config.serverRequireSasl;
+    // A member without SASL may have nothing to say after its hello.
+    const next = await (isRequired ? handshake.peek() : handshake.peekUntilDeadline());
+    if (next === quorumAuthFirstByte) {
+      link.stage = 'sasl';
+      link.principal = await sasl.accept(handshake);
+      link.hasSasl = true;
+    } else if (isRequired) {
+      throw new Error('it does not use SASL; set quorum.auth.learnerRequireSasl=true there');
+    }
+  }
+
+  async #dialSteps(
+    handshake: PeerHandshake,
+    link: Link,
+    { host, hello }: DialTarget,
+    claim: ServerClaim,
+  ): Promise<void> {
+    if (this.tls !== null && this.#config.sslQuorum) {
+      link.isTls = true;
+      await this.#startTls(handshake, link, this.tls);
+      const refusal = this.#refusalOf(link, claim);
+      if (refusal !== null) throw new Error(refusal);
+    }
+    if (hello !== undefined) handshake.write(hello);
+    if (this.sasl === null || !this.#config.learnerRequireSasl) return;
+    link.stage = 'sasl';
+    // The host may come from a hello, and then must not choose the principal of a member.
+    await this.sasl.initiate(
+      handshake,
+      claim.hosts.includes(host) ? host : (claim.hosts[0] ?? host),
+    );
+    link.hasSasl = true;
+  }
+
+  async #startTls(handshake: PeerHandshake, link: Link, tls: TlsEndpoint): Promise<void> {
+    link.stage = 'tls';
+    const { certificate, refusal } = await handshake.startTls(
+      (socket, received) =>
+        link.direction === 'accepted' ? tls.accept(socket, received) : tls.connect({ socket }),
+      (socket) => {
+        this.#tlsDeadlines.remove(handshake);
+        return tls.verify(socket);
+      },
+    );
+    link.stage = 'certificate';
+    link.certificate = certificate;
+    if (refusal === null) return;
+    throw new Error(
+      certificate === null ? refusal.reason : `${certificate.subject}: ${refusal.reason}`,
+    );
+  }
+
+  #release(handshake: PeerHandshake, link: Link): AuthenticatedPeer {
+    const checkClaim = (claim: ServerClaim): string | null => {
+      const refusal = this.#refusalOf(link, claim);
+      if (refusal !== null) return refusal;
+      if (link.certificate !== null || link.hasSasl) this.#pending.addKnown(link.address);
+      this.#logLink(link, claim);
+      return null;
+    };
+    return { ...handshake.release(), isTls: link.isTls, checkClaim };
+  }
+
+  #refusalOf(link: Link, claim: ServerClaim): string | null {
+    const { tls, allowedNames } = this.#config;
+    const verifiesHosts =
+      tls.hostnameVerification && (link.direction === 'dialled' || tls.clientHostnameVerification);
+    const refusal = link.isTls
+      ? certificateRefusal(link, claim, { verifiesHosts, allowedNames })
+      : null;
+    return refusal ?? (link.principal === null ? null : principalRefusal(link.principal, claim));
+  }
+
+  #logLink(link: Link, claim: ServerClaim): void {
+    const { address, direction, certificate, principal } = link;
+    const kind = `${link.isTls ? 'TLS' : 'plain'}${link.hasSasl ? ' with SASL' : ''}`;
+    this.#log.info(`${link.protocol} link with ${nameOf(claim)}: ${kind}`, {
+      direction,
+      address,
+      certificate: certificate?.subject,
+      principal: principal ?? undefined,
+    });
+  }
+}
+
+/** A connection, and what its peer has proved so far. */
+class Link {
+  readonly address: string;
+  readonly protocol: PeerProtocol;
+  readonly direction: 'accepted' | 'dialled';
+  /** Failures are logged once a minute for each stage. */
+  stage: 'new' | 'tls' | 'certificate' | 'hello' | 'sasl' = 'new';
+  isTls = false;
+  hasSasl = false;
+  certificate: PeerCertificate | null = null;
+  principal: string | null = null;
+
+  constructor(address: string, protocol: PeerProtocol, direction: Link['direction']) {
+    this.address = address;
+    this.protocol = protocol;
+    this.direction = direction;
+  }
+}
+
+/** Reads the bytes of an election's hello, and none after it. */
+async function readHello(handshake: PeerHandshake): Promise<Uint8Array> {
+  const reader = new InitialMessageReader();
+  const parts: Uint8Array[] = [];
+  while (reader.message === null) {
+    const part = await handshake.read(reader.missingBytes);
+    parts.push(part);
+    reader.push(part, 0, part.length);
+    if (reader.malformed !== null)
+      throw new Error(`its first message is malformed: ${reader.malformed}`);
+  }
+  return Buffer.concat(parts);
+}
+
+function nameOf({ id }: ServerClaim): string {
+  return id === null ? 'a server without an id' : `server ${id}`;
+}
+
+/** The type of a handshake record. A hello begins with 0xff or 0, a learner's packet with 0. */
+const tlsFirstByte = 0x16;
