@@ -60,6 +60,10 @@ const slowTests = {
   'tests/peers/security/acl-table': ['packages/engine/src/access/'],
   'tests/peers/security/audit': ['packages/engine/src/audit/', 'packages/server/src/audit/'],
   'tests/peers/security/auth-providers': ['packages/server/src/security/access/'],
+  'tests/peers/security/member-': [
+    'packages/server/src/security/members/',
+    'packages/server/src/ports/node-peer-network',
+  ],
   'tests/peers/shell': ['packages/cli/src/shell/'],
   'tests/peers/recipes-curator': ['packages/client/src/recipes/'],
   'tests/peers/': [],
