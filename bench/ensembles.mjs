@@ -21,12 +21,13 @@ export class EnsembleProcesses {
    * Starts three members and waits until all of them serve clients.
    * @param {import('./servers.mjs').Target} target
    * @param {string} directory
+   * @param {Record<string, string | number>} [settings] further lines of zoo.cfg
    */
-  static async start(target, directory) {
+  static async start(target, directory, settings = {}) {
     const ensemble = new EnsembleProcesses();
     const ports = await freePorts(9);
     /** @type {Record<string, string | number>} */
-    const config = { initLimit: 10, syncLimit: 5 };
+    const config = { initLimit: 10, syncLimit: 5, ...settings };
     for (const index of [0, 1, 2]) {
       const address = `127.0.0.1:${ports[3 + index]}:${ports[6 + index]}`;
       config[`server.${index + 1}`] = `${address}:participant`;
@@ -52,6 +53,11 @@ export class EnsembleProcesses {
   startMember(index) {
     const options = /** @type {import('./servers.mjs').ServerOptions} */ (this.#options[index]);
     this.#members[index] = new ServerProcess(options, this.#clientPorts[index] ?? 0);
+  }
+
+  /** The process of a member. @param {number} index from 0 */
+  member(index) {
+    return /** @type {ServerProcess} */ (this.#members[index]);
   }
 
   /** Kills a member (SIGKILL). @param {number} index from 0 */

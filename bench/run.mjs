@@ -14,6 +14,8 @@ import { buildCommandWhenNeeded, installWhenNeeded } from '../tools/set-up.mjs';
  * @property {number} ephemerals of each session that expires
  * @property {number} znodes
  * @property {number} failovers
+ * @property {string[] | undefined} floods
+ * @property {string | undefined} quota
  * @property {string | undefined} generator
  * @property {'java' | 'meerkat' | undefined} only
  */
@@ -27,6 +29,7 @@ Scenarios (default: throughput):
   client      the client library beside the C client and npm's, locks, a tree cache
   ensemble    three members beside three Java members: operations per second, failover
   audit       pipelined writes with and without an audit log, in alternating rounds
+  flood       latency of 20 clients while another one floods a server, or a follower
   startup     from the start of node to the first answer
   all         all of these
 
@@ -41,6 +44,8 @@ Options:
   --znodes <n>         of memory (1100000)
   --sessions <n>       of sessions (10000); each takes a descriptor in two processes: see ulimit -n
   --failovers <n>      how often the leader of an ensemble is killed (10)
+  --floods <a,b>       large-writes, long-lists, reads, writes, multis, watches, connections (all)
+  --quota <n>          fairServiceQuota during floods; 0 turns fair service off
   --ephemerals <n>     of each session that expires (1)
 
 The load runs on the same machine, so leave it alone meanwhile. The Java server is Debian's (apt
@@ -61,6 +66,8 @@ const { values, positionals } = parseArgs({
     sessions: { type: 'string', default: '10000' },
     ephemerals: { type: 'string', default: '1' },
     failovers: { type: 'string', default: '10' },
+    floods: { type: 'string' },
+    quota: { type: 'string' },
     help: { type: 'boolean', short: 'h', default: false },
   },
 });
@@ -82,9 +89,10 @@ async function runScenarios(names) {
   const { sessions } = await import('./sessions.mjs');
   const { startup } = await import('./startup.mjs');
   const { ensemble } = await import('./ensemble.mjs');
+  const { flood } = await import('./flood.mjs');
   const { client } = await import('./client.mjs');
   /** @type {Record<string, (settings: BenchSettings) => Promise<void>>} */
-  const scenarios = { startup, throughput, audit, memory, sessions, ensemble, client };
+  const scenarios = { startup, throughput, audit, memory, sessions, flood, ensemble, client };
   const settings = readSettings();
   for (const name of names.includes('all') ? Object.keys(scenarios) : names) {
     const scenario = scenarios[name];
@@ -110,6 +118,8 @@ function readSettings() {
     ephemerals: Number(values.ephemerals),
     failovers: Number(values.failovers),
     znodes: Number(values.znodes),
+    floods: values.floods?.split(','),
+    quota: values.quota,
     generator: values.generator,
     only,
   };

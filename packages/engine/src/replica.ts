@@ -92,6 +92,7 @@ export class Replica implements TimerListener {
       admitSession: (isRenewal) => host.admitSession(isRenewal),
       notice: (kind, connection, detail) =>
         events.onClientRefused(kind, connection.id, connection.address, detail),
+      onHeld: ({ id, address }) => events.onClientHeld?.(id, address),
     });
     this.applier = new TransactionApplier(this.state, this.intake);
     this.#database = new Database(this.state, this.applier, ports.clock);

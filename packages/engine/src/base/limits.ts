@@ -85,6 +85,20 @@ export interface Limits {
   /** Length of the paths that a connection watches, bytes. Not in ZooKeeper. */
   readonly connectionWatchBytesMax: number;
   /**
+   * Cost units (`operations.ts`) that a heavy connection may use per millisecond while light ones
+   * send requests; 0 for no limit. `fairServiceQuota`. Not in ZooKeeper.
+   */
+  readonly quotaUnits: number;
+  /** Cost above which a request is long: all clients notice it. Not in ZooKeeper. */
+  readonly longRequestUnits: number;
+  /** Time for which an address can save its budget for long requests, ms. Not in ZooKeeper. */
+  readonly longRequestCreditMs: number;
+  /**
+   * Memory for the unfinished frames of all connections, bytes; at least two frames. Above it, a
+   * connection is closed. Not in ZooKeeper.
+   */
+  readonly unfinishedBytesMax: number;
+  /**
    * Duration of a slice of background work, ms: snapshots, purges, mass expiry. Not in ZooKeeper.
    */
   readonly sliceMs: number;
@@ -115,9 +129,27 @@ export const defaultLimits: Limits = {
   watchBytesMax: 2 * 1024 * 1024 * 1024,
   connectionWatchesMax: 5_000_000,
   connectionWatchBytesMax: 256 * 1024 * 1024,
+  quotaUnits: 256,
+  longRequestUnits: 1024,
+  longRequestCreditMs: 10_000,
+  unfinishedBytesMax: 256 * 1024 * 1024,
   sliceMs: 2,
   snapshotSliceBytes: 256 * 1024,
 };
+
+/** The proportions of fair service. Its rates follow from `Limits.quotaUnits`. */
+export const fairServiceLimits = {
+  /** Number of quotas that the heavy connections of an address share. */
+  addressQuotas: 4,
+  /** A light connection, and the long requests of an address, may use a quota divided by this. */
+  lightDivisor: 16,
+  /** Time for which a connection counts as active, or as heavy, ms. */
+  activeMs: 1000,
+  /** Time for which unused quotas are saved, ms. */
+  burstMs: 4,
+  /** The largest debt, as the time that it takes to pay, ms. */
+  debtMsMax: 30_000,
+} as const;
 
 /** The limits of the election port, `ElectionConfig.limits`. They have no configuration keys. */
 export interface ElectionLimits {

@@ -60,6 +60,16 @@ export class ClientConnection {
   isStalled = false;
   /** Cuts received bytes into frames. */
   readonly frames: FrameDecoder;
+  /** Memory of `frames`, as last counted, bytes. */
+  unfinishedBytes = 0;
+  /** Cost of its latest requests, which `FairService` has not taken from its quota yet. */
+  unsettledUnits = 0;
+  /** Monotonic time until which it counts as heavy, ms. */
+  heavyUntilMs: number = Number.NEGATIVE_INFINITY;
+  /** Whether it has used up its quota, so that its next request has to wait. */
+  isHeld = false;
+  /** Bytes that were read while it was held. Reading is paused until they are decoded. */
+  backlog: Uint8Array | null = null;
   /** Replies of this turn; null while there are none. */
   outbox: JuteWriter | null = null;
   /** Whether a part of its setWatches exceeded the limits. */

@@ -19,6 +19,7 @@ import {
   type OpenedClient,
 } from '../connections/client-connection.ts';
 import { ConnectionTable } from '../connections/connection-table.ts';
+import { FairService } from '../connections/fair-service.ts';
 import { writeNotification } from '../connections/notification.ts';
 import type { ReplySink } from '../connections/reply-sink.ts';
 import { TouchedSessions } from '../connections/touched-sessions.ts';
@@ -43,6 +44,8 @@ export interface IntakeHost {
   admitSession(isRenewal: boolean): boolean;
   /** Reports a client's behaviour that deserves a log line, once per kind. */
   notice(kind: string, connection: ClientConnection, detail: string): void;
+  /** Reports that a connection has used up its quota. */
+  onHeld(connection: ClientConnection): void;
 }
 
 /**
@@ -57,6 +60,7 @@ export class ClientIntake implements ReplySink, EventSink, FlowHost, OpeningHost
   readonly replies: ReplyWriter;
   readonly counters: ServerCounters = new ServerCounters();
   readonly clock: TurnClock;
+  readonly fairService: FairService;
   /** Sessions that were active since the last PING of the leader. */
   readonly touchedSessions: TouchedSessions;
   readonly sasl: SaslRequests;
@@ -80,6 +84,10 @@ export class ClientIntake implements ReplySink, EventSink, FlowHost, OpeningHost
     this.touchedSessions = new TouchedSessions(state.sessions);
     this.replies = new ReplyWriter(state, host.network, this);
     this.clock = new TurnClock(host.clock);
+    this.fairService = new FairService(state.limits, this.clock, (held) => {
+      this.counters.fairServiceWaits++;
+      host.onHeld(held);
+    });
     this.#dispatcher = new RequestDispatcher(state, this);
     this.#opening = new SessionOpening(state, this, this.#dispatcher);
     this.#flow = new RequestFlow(state, host.network, this, this.#dispatcher, this.#opening);

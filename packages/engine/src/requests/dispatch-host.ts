@@ -2,6 +2,7 @@ import type { RequiredIdentity } from '../authentication/required-identity.ts';
 import type { SaslRequests } from '../authentication/sasl-requests.ts';
 import type { TurnClock } from '../base/turn-clock.ts';
 import type { ClientConnection } from '../connections/client-connection.ts';
+import type { FairService } from '../connections/fair-service.ts';
 import type { TouchedSessions } from '../connections/touched-sessions.ts';
 import type { ReplyWriter } from './reply-writer.ts';
 import type { ServerCounters } from './server-counters.ts';
@@ -15,6 +16,7 @@ export interface DispatchHost {
   readonly replies: ReplyWriter;
   readonly counters: ServerCounters;
   readonly clock: TurnClock;
+  readonly fairService: FairService;
   /** Sessions to report to the leader. */
   readonly touchedSessions: TouchedSessions;
   /** Reports a client's behaviour that deserves a log line, once per kind. */

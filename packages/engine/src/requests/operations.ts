@@ -1,12 +1,14 @@
 /**
  * The table of operations: one row for each operation code. The dispatcher, the throttle, the
- * counters and the four-letter words read from it what kind of request they have.
+ * counters and the four-letter words read from it what kind of request they have, and fair
+ * service what it costs.
  *
  * A new code in `OpCode` does not compile without a row here. A new write needs a `TransactionCode`
  * as well, and then a case wherever transactions are prepared, checked and applied. See "Add a
  * write" in CONTRIBUTING.md.
  */
 import { OpCode } from '@meerkat/protocol';
+import type { ClientRequest } from '../connections/client-request.ts';
 import type { TransactionCode } from '../transactions/transaction-codes.ts';
 import { multiRead } from './reads/multi-read.ts';
 import {
@@ -22,10 +24,16 @@ import {
   whoAmI,
 } from './reads/read-operations.ts';
 import { addWatch, checkWatches, removeWatches } from './reads/watch-operations.ts';
+import { multiLength } from './writes/multi-length.ts';
 
 interface Operation {
   /** The name in `cons` (`Request.op2String`); `NA` for codes that no connection sends last. */
   readonly name: string;
+  /**
+   * Cost of a request without its bytes; for a multi, of each operation. The unit is the work for a
+   * short read, about half a microsecond.
+   */
+  readonly cost: number;
   /** Runs although the server is busy (`RequestThrottler`). */
   readonly isUnthrottled?: true;
   /**
@@ -63,42 +71,42 @@ type OperationOf<Code> = Code extends TransactionCode ? Write | Internal : Read 
 const operations: {
   readonly [Name in keyof typeof OpCode]: OperationOf<(typeof OpCode)[Name]>;
 } = {
-  create: { kind: 'write', name: 'CREA' },
-  create2: { kind: 'write', name: 'CREA' },
-  createContainer: { kind: 'write', name: 'CREA' },
-  createTTL: { kind: 'write', name: 'CREA' },
-  delete: { kind: 'write', name: 'DELE' },
-  setData: { kind: 'write', name: 'SETD' },
-  setACL: { kind: 'write', name: 'SETA' },
-  multi: { kind: 'write', name: 'MULT' },
-  reconfig: { kind: 'write', name: 'RECO' },
-  closeSession: { kind: 'write', name: 'CLOS', isUnthrottled: true },
+  create: { kind: 'write', name: 'CREA', cost: 4 },
+  create2: { kind: 'write', name: 'CREA', cost: 4 },
+  createContainer: { kind: 'write', name: 'CREA', cost: 4 },
+  createTTL: { kind: 'write', name: 'CREA', cost: 4 },
+  delete: { kind: 'write', name: 'DELE', cost: 4 },
+  setData: { kind: 'write', name: 'SETD', cost: 4 },
+  setACL: { kind: 'write', name: 'SETA', cost: 4 },
+  multi: { kind: 'write', name: 'MULT', cost: 4 },
+  reconfig: { kind: 'write', name: 'RECO', cost: 256 },
+  closeSession: { kind: 'write', name: 'CLOS', cost: 4, isUnthrottled: true },
 
-  createSession: { kind: 'internal', name: 'SESS' },
-  deleteContainer: { kind: 'internal', name: 'DELE' },
-  check: { kind: 'internal', name: 'CHEC' },
-  error: { kind: 'internal', name: 'NA' },
+  createSession: { kind: 'internal', name: 'SESS', cost: 4 },
+  deleteContainer: { kind: 'internal', name: 'DELE', cost: 4 },
+  check: { kind: 'internal', name: 'CHEC', cost: 4 },
+  error: { kind: 'internal', name: 'NA', cost: 4 },
 
-  exists: { kind: 'read', name: 'EXIS', run: exists },
-  getData: { kind: 'read', name: 'GETD', run: getData },
-  getACL: { kind: 'read', name: 'GETA', run: getAcl },
-  getChildren: { kind: 'read', name: 'GETC', run: getChildren, isLong: true },
-  getChildren2: { kind: 'read', name: 'GETC', run: getChildren2, isLong: true },
-  getAllChildrenNumber: { kind: 'read', name: 'GETACN', run: getAllChildrenNumber, isLong: true },
-  getEphemerals: { kind: 'read', name: 'GETE', run: getEphemerals, isLong: true },
-  multiRead: { kind: 'read', name: 'MLTR', run: multiRead, isLong: true },
-  sync: { kind: 'read', name: 'SYNC', run: sync },
-  whoAmI: { kind: 'read', name: 'HOMI', run: whoAmI },
-  addWatch: { kind: 'read', name: 'ADDW', run: addWatch },
-  checkWatches: { kind: 'read', name: 'CHKW', run: checkWatches },
-  removeWatches: { kind: 'read', name: 'REMW', run: removeWatches },
+  exists: { kind: 'read', name: 'EXIS', cost: 1, run: exists },
+  getData: { kind: 'read', name: 'GETD', cost: 1, run: getData },
+  getACL: { kind: 'read', name: 'GETA', cost: 2, run: getAcl },
+  getChildren: { kind: 'read', name: 'GETC', cost: 2, run: getChildren, isLong: true },
+  getChildren2: { kind: 'read', name: 'GETC', cost: 2, run: getChildren2, isLong: true },
+  getAllChildrenNumber: { kind: 'read', name: 'GETACN', cost: 1, run: getAllChildrenNumber },
+  getEphemerals: { kind: 'read', name: 'GETE', cost: 1, run: getEphemerals, isLong: true },
+  multiRead: { kind: 'read', name: 'MLTR', cost: 1, run: multiRead, isLong: true },
+  sync: { kind: 'read', name: 'SYNC', cost: 4, run: sync },
+  whoAmI: { kind: 'read', name: 'HOMI', cost: 2, run: whoAmI },
+  addWatch: { kind: 'read', name: 'ADDW', cost: 1, run: addWatch },
+  checkWatches: { kind: 'read', name: 'CHKW', cost: 1, run: checkWatches },
+  removeWatches: { kind: 'read', name: 'REMW', cost: 1, run: removeWatches },
 
-  ping: { kind: 'special', name: 'PING', isUnthrottled: true },
-  auth: { kind: 'special', name: 'NA', isUnthrottled: true },
-  sasl: { kind: 'special', name: 'NA' },
-  setWatches: { kind: 'special', name: 'SETW', isLong: true },
-  setWatches2: { kind: 'special', name: 'STW2', isLong: true },
-  notification: { kind: 'special', name: 'NA' },
+  ping: { kind: 'special', name: 'PING', cost: 1, isUnthrottled: true },
+  auth: { kind: 'special', name: 'NA', cost: 16, isUnthrottled: true },
+  sasl: { kind: 'special', name: 'NA', cost: 64 },
+  setWatches: { kind: 'special', name: 'SETW', cost: 1, isLong: true },
+  setWatches2: { kind: 'special', name: 'STW2', cost: 1, isLong: true },
+  notification: { kind: 'special', name: 'NA', cost: 1 },
 };
 
 const codeMin = OpCode.closeSession;
@@ -108,6 +116,7 @@ const longFlag = 2;
 const unthrottledFlag = 4;
 /** The table by code, for the path of every request. */
 const flags = new Uint8Array(codeEnd - codeMin);
+const costs = new Uint16Array(codeEnd - codeMin);
 const reads = new Array<ReadOperation | undefined>(codeEnd).fill(undefined);
 const names = new Map<number, string>();
 
@@ -118,6 +127,7 @@ for (const name of Object.keys(operations) as (keyof typeof OpCode)[]) {
     (operation.kind === 'write' ? writeFlag : 0) |
     (operation.isLong === true ? longFlag : 0) |
     (operation.isUnthrottled === true ? unthrottledFlag : 0);
+  costs[code - codeMin] = operation.cost;
   if (operation.kind === 'read') reads[code] = operation.run;
   names.set(code, operation.name);
 }
@@ -135,6 +145,36 @@ export function isLong(code: OpCode): boolean {
 /** Whether a request runs although the server is busy. */
 export function isUnthrottled(code: OpCode): boolean {
   return ((flags[code - codeMin] as number) & unthrottledFlag) !== 0;
+}
+
+/**
+ * Returns the cost of a request without its answer: that of its row, and one unit per 256 bytes.
+ */
+export function requestCost({ type, reader }: ClientRequest): number {
+  const count = type === OpCode.multi || type === OpCode.multiRead ? 1 + multiLength(reader) : 1;
+  const bytesCost = isWrite(type) ? writtenCost(reader.remaining) : reader.remaining >> 8;
+  return count * (costs[type - codeMin] ?? 1) + bytesCost;
+}
+
+/** Returns the cost of the bytes of a write. They count twice: they are logged and replicated. */
+export function writtenCost(bytes: number): number {
+  return bytes >> 7;
+}
+
+/**
+ * Returns the cost of the answer to a read: one unit per 256 bytes. The bytes of a list count
+ * twice, because they are collected from many znodes.
+ */
+export function answerCost(code: OpCode, bytes: number): number {
+  return bytes >> (isLong(code) ? 7 : 8);
+}
+
+/** Cost of adding, removing or refusing a watch. */
+export const watchCost = 4;
+
+/** Returns the cost of setting the watches in `bytes` of a setWatches. */
+export function watchListCost(bytes: number): number {
+  return bytes >> 5;
 }
 
 /** The function that answers a read; undefined for all other codes. */

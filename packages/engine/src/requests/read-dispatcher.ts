@@ -3,7 +3,7 @@ import type { ClientConnection } from '../connections/client-connection.ts';
 import { type ClientRequest, requestHeaderBytes } from '../connections/client-request.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
 import type { DispatchHost, RequestOrder } from './dispatch-host.ts';
-import { findReadOperation, isLong } from './operations.ts';
+import { answerCost, findReadOperation, isLong, watchCost, watchListCost } from './operations.ts';
 import { isAnswerReady } from './reads/read-operations.ts';
 import { describeRequest } from './reads/request-text.ts';
 import { setWatches } from './reads/watch-operations.ts';
@@ -88,20 +88,23 @@ export class ReadDispatcher {
     const writer = this.#host.replies.outbox(connection);
     const zxid = this.#state.lastProcessedZxid;
     const before = writer.length;
-    const startMs = isLong(type) ? this.#host.clock.monotonicMs() : -1;
     let frame = before;
     let error: ErrorCode;
     try {
       if (operation === undefined) {
         const lists = type === OpCode.setWatches ? 3 : 5;
-        this.#order.waiting.spend(reader.remaining, 0);
+        this.#chargeWatches(connection, reader.remaining);
         error = setWatches(this.#state, connection, reader, writer, lists);
         if (connection.hasRefusedWatches) error = ErrorCode.systemError;
         connection.hasRefusedWatches = false;
         frame = this.#host.replies.begin(writer, xid, zxid);
       } else {
         frame = this.#host.replies.begin(writer, xid, zxid);
+        const { watchCount } = this.#state.watches;
         error = operation(this.#state, connection, reader, writer);
+        if (this.#state.watches.watchCount !== watchCount || error === ErrorCode.systemError) {
+          this.#host.fairService.charge(connection, watchCost);
+        }
       }
     } catch (cause) {
       if (!(cause instanceof JuteError)) throw cause;
@@ -111,13 +114,7 @@ export class ReadDispatcher {
       frame = this.#host.replies.begin(writer, xid, zxid);
       error = ErrorCode.marshallingError;
     }
-    if (error === ErrorCode.systemError) {
-      const { watches } = this.#state;
-      const detail =
-        `the client has ${watches.watchCountOf(connection.slot)} of ${watches.watchCount} watches, ` +
-        `whose paths take ${watches.pathBytes} bytes`;
-      this.#host.notice('watches-full', connection, detail);
-    }
+    if (error === ErrorCode.systemError) this.#reportWatchesFull(connection);
     const length = writer.length - frame;
     const sent = this.#host.replies.end(writer, frame, error);
     if (sent !== error) {
@@ -125,13 +122,38 @@ export class ReadDispatcher {
       const detail = `the answer to ${description} has ${length} bytes, more than maxResponseBytes`;
       this.#host.notice('long-response', connection, detail);
     }
-    if (startMs >= 0) this.#order.waiting.spend(0, this.#host.clock.monotonicMs() - startMs);
+    this.#chargeAnswer(connection, type, length);
     this.#host.replies.answered(connection, request);
+  }
+
+  #reportWatchesFull(connection: ClientConnection): void {
+    const { watches } = this.#state;
+    const detail =
+      `the client has ${watches.watchCountOf(connection.slot)} of ${watches.watchCount} watches, ` +
+      `whose paths take ${watches.pathBytes} bytes`;
+    this.#host.notice('watches-full', connection, detail);
+  }
+
+  #chargeAnswer(connection: ClientConnection, type: OpCode, bytes: number): void {
+    let units = answerCost(type, bytes);
+    const { session } = connection;
+    if (type === OpCode.getEphemerals && session !== null) {
+      // It sorts all ephemeral znodes of the session, however few of them match.
+      units += this.#state.tree.ephemerals.countOf(session.idHi, session.idLo);
+    }
+    if (units === 0) return;
+    if (isLong(type)) this.#order.waiting.spend(0, units);
+    this.#host.fairService.charge(connection, units);
+  }
+
+  #chargeWatches(connection: ClientConnection, bytes: number): void {
+    this.#order.waiting.spend(bytes, 0);
+    this.#host.fairService.charge(connection, watchListCost(bytes));
   }
 
   /** Runs one part of a long setWatches, which has no reply of its own. */
   #setWatchPart(connection: ClientConnection, reader: JuteReader): void {
-    this.#order.waiting.spend(reader.remaining, 0);
+    this.#chargeWatches(connection, reader.remaining);
     const events = this.#host.replies.outbox(connection);
     const error = setWatches(this.#state, connection, reader, events, 5);
     if (error !== ErrorCode.ok) connection.hasRefusedWatches = true;

@@ -1,10 +1,12 @@
-import { assert, type FrameReceiver } from '@meerkat/protocol';
+import { assert, type FrameReceiver, OpCode } from '@meerkat/protocol';
 import type { ConnectionId, Network } from '../base/ports.ts';
 import { Backpressure } from '../connections/backpressure.ts';
 import { type ClientConnection, ConnectionPhase } from '../connections/client-connection.ts';
 import { ClientRequest } from '../connections/client-request.ts';
+import { UnfinishedFrames } from '../connections/unfinished-frames.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
 import type { DispatchHost } from './dispatch-host.ts';
+import { requestCost } from './operations.ts';
 import type { RequestDispatcher } from './request-dispatcher.ts';
 import { RequestThrottle } from './request-throttle.ts';
 import type { SessionOpening } from './session-opening.ts';
@@ -27,10 +29,15 @@ export class RequestFlow implements FrameReceiver {
   readonly #opening: SessionOpening;
   readonly #backpressure: Backpressure;
   readonly #throttle: RequestThrottle;
+  readonly #unfinished: UnfinishedFrames;
+  /** Connections with a `backlog`. */
+  readonly #backlogged = new Set<ClientConnection>();
   readonly #request = new ClientRequest();
   #current: ClientConnection | null = null;
-  /** Whether stalled connections could continue, but this turn had no time left. */
-  #hasMoreStalled = false;
+  /** Whether the current bytes had a request other than a ping. */
+  #hasRequests = false;
+  /** Whether the end of this turn has left requests to run, or transactions to write. */
+  #needsTurn = false;
 
   constructor(
     state: ReplicaState,
@@ -45,13 +52,15 @@ export class RequestFlow implements FrameReceiver {
     this.#dispatcher = dispatcher;
     this.#opening = opening;
     this.#backpressure = new Backpressure(network, state.limits, dispatcher);
+    this.#unfinished = new UnfinishedFrames(state.limits);
     this.#throttle = new RequestThrottle(state.config.requestThrottle);
   }
 
   /** Whether work is left for another turn, which should follow at once. */
   get hasMoreWork(): boolean {
     const { waiting, reads } = this.#dispatcher;
-    return waiting.isTurnSpent || this.#hasMoreStalled || reads.isPreparing;
+    if (this.#host.fairService.heldCount > 0) return true;
+    return waiting.isTurnSpent || this.#needsTurn || reads.isPreparing;
   }
 
   /** Whether a connection waits until its client has read more. */
@@ -61,10 +70,18 @@ export class RequestFlow implements FrameReceiver {
 
   /** Handles bytes of a client, which are valid during the call. */
   receive(connection: ClientConnection, bytes: Uint8Array, start: number, end: number): void {
-    this.#current = connection;
     this.#host.clock.refresh();
-    connection.frames.push(bytes, start, end, this);
-    this.#backpressure.check(connection);
+    const { backlog } = connection;
+    const at =
+      backlog !== null || connection.isHeld ? start : this.#decode(connection, bytes, start, end);
+    if (at === end) return;
+    // A port may deliver what it had read before the pause.
+    const keptBytes = backlog?.length ?? 0;
+    connection.backlog = new Uint8Array(keptBytes + end - at);
+    if (backlog !== null) connection.backlog.set(backlog);
+    connection.backlog.set(bytes.subarray(at, end), keptBytes);
+    this.#backlogged.add(connection);
+    this.#backpressure.pause(connection);
   }
 
   /** Sends the replies of this turn, and resumes connections that have caught up. */
@@ -73,15 +90,24 @@ export class RequestFlow implements FrameReceiver {
     if (this.#throttle.size > 0) this.#runThrottled();
     this.#host.replies.flush();
     waiting.beginTurn();
-    this.#hasMoreStalled = false;
+    this.#needsTurn = false;
     reads.isPreparing = false;
+    if (this.#host.fairService.heldCount > 0) {
+      this.#host.clock.refresh();
+      this.#host.fairService.releaseDue();
+      this.#needsTurn = true;
+    }
     if (waiting.stalled.size > 0) this.#resumeStalled();
+    if (this.#backlogged.size > 0) this.#resumeBacklogs();
     this.#backpressure.resume();
   }
 
   /** Removes a closed connection. */
   forget(connection: ClientConnection): void {
     this.#backpressure.forget(connection);
+    this.#host.fairService.forget(connection);
+    this.#unfinished.set(connection, 0);
+    this.#backlogged.delete(connection);
   }
 
   onFrame(bytes: Uint8Array, start: number, end: number): boolean {
@@ -92,8 +118,18 @@ export class RequestFlow implements FrameReceiver {
     this.#host.counters.receivedBytes += end - start + frameLengthBytes;
     if (connection.phase === ConnectionPhase.handshake) {
       this.#opening.begin(connection, bytes, start, end);
-    } else if (connection.phase === ConnectionPhase.establishing) {
-      this.#dispatcher.keep(connection, this.#request.reset(bytes, start, end, nowMs));
+    } else {
+      this.#onRequest(connection, this.#request.reset(bytes, start, end, nowMs));
+    }
+    return connection.phase !== ConnectionPhase.closed && !connection.isHeld;
+  }
+
+  #onRequest(connection: ClientConnection, request: ClientRequest): void {
+    const { start, end } = request;
+    this.#host.fairService.charge(connection, requestCost(request));
+    if (request.type !== OpCode.ping) this.#hasRequests = true;
+    if (connection.phase === ConnectionPhase.establishing) {
+      this.#dispatcher.keep(connection, request);
     } else if (this.#isTooLarge(end - start)) {
       this.#host.counters.largeRequestsRejected++;
       this.#host.refuse(connection, 'large-request', `a request of ${end - start} bytes`);
@@ -102,12 +138,11 @@ export class RequestFlow implements FrameReceiver {
       // The request can wait for longer than the session timeout.
       const { session } = connection;
       if (session?.closing === false) this.#dispatcher.touchSession(connection, session);
-      this.#throttle.push(connection, bytes.slice(start, end), nowMs);
+      this.#throttle.push(connection, request.reader.bytes.slice(start, end), request.receivedMs);
       this.#backpressure.pause(connection);
     } else {
-      this.#dispatcher.dispatch(connection, this.#request.reset(bytes, start, end, nowMs));
+      this.#dispatcher.dispatch(connection, request);
     }
-    return connection.phase !== ConnectionPhase.closed;
   }
 
   onBadLength(length: number): void {
@@ -116,6 +151,39 @@ export class RequestFlow implements FrameReceiver {
       'frame-length',
       `a frame of ${length} bytes was announced`,
     );
+  }
+
+  /** Runs frames until the connection is held. Returns the offset of the bytes that must wait. */
+  #decode(connection: ClientConnection, bytes: Uint8Array, start: number, end: number): number {
+    this.#current = connection;
+    this.#hasRequests = false;
+    const at = connection.frames.push(bytes, start, end, this);
+    if (connection.phase === ConnectionPhase.closed) return end;
+    if (this.#hasRequests) this.#host.fairService.noteActive(connection);
+    this.#backpressure.check(connection);
+    this.#limitUnfinished(connection);
+    return at;
+  }
+
+  #limitUnfinished(connection: ClientConnection): void {
+    const unfinished = this.#unfinished;
+    unfinished.set(connection, connection.frames.heldBytes);
+    for (let excess = unfinished.findExcess(); excess !== null; excess = unfinished.findExcess()) {
+      const detail = `unfinished requests take ${unfinished.bytes} bytes, and this address has the most`;
+      this.#host.refuse(excess, 'unfinished-frames', detail);
+    }
+  }
+
+  /** Decodes the backlogs of released connections. */
+  #resumeBacklogs(): void {
+    for (const connection of this.#backlogged) {
+      const { backlog } = connection;
+      if (connection.isHeld || backlog === null) continue;
+      const at = this.#decode(connection, backlog, 0, backlog.length);
+      connection.backlog = at < backlog.length ? backlog.subarray(at) : null;
+      if (connection.backlog === null) this.#backlogged.delete(connection);
+    }
+    this.#host.replies.flush();
   }
 
   /**
@@ -161,12 +229,13 @@ export class RequestFlow implements FrameReceiver {
     for (const connection of stalled) {
       if (left-- === 0 || this.#dispatcher.waiting.isTurnSpent) return;
       for (let rounds = 0; rounds < roundsPerTurn; rounds++) {
-        if (!connection.isStalled || this.#backpressure.isSlow(connection)) break;
+        if (!connection.isStalled || connection.isHeld || this.#backpressure.isSlow(connection))
+          break;
         if (this.#dispatcher.waiting.isTurnSpent) return;
         this.#dispatcher.waiting.resume(connection);
         this.#host.replies.sendNow(connection);
         if (this.#host.clock.monotonicMs() < endMs) continue;
-        this.#hasMoreStalled = true;
+        this.#needsTurn = true;
         return;
       }
     }

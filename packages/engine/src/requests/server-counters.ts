@@ -34,6 +34,8 @@ export class ServerCounters {
   throttledOperations = 0;
   /** Requests held back by `request_throttle_max_requests`. */
   throttleWaits = 0;
+  /** Times that a connection had used up its quota. */
+  fairServiceWaits = 0;
   snapshotFailures = 0;
   /** Duration of snapshots, ms. */
   readonly snapshotTime: Summary = new Summary();
@@ -81,6 +83,7 @@ export class ServerCounters {
     this.staleRequestsDropped = 0;
     this.throttledOperations = 0;
     this.throttleWaits = 0;
+    this.fairServiceWaits = 0;
     this.snapshotFailures = 0;
     for (const summary of this.#summaries()) summary.reset();
   }

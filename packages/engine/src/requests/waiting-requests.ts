@@ -1,7 +1,8 @@
 /**
  * Requests that cannot be answered yet (`CommitProcessor.java`, `NIOServerCnxn.enableRecv`). They
- * wait for an earlier write of the same connection, until the client has read earlier answers, or
- * because this turn has spent its time on long requests.
+ * wait for an earlier write of the same connection, until the client has read earlier answers,
+ * because the connection has used up its quota, or because this turn has spent its time on long
+ * requests.
  *
  * Decides when they continue. `deferred-requests.ts` stores those of one connection.
  */
@@ -38,8 +39,8 @@ export class WaitingRequests {
   readonly #request = new ClientRequest();
   /** Bytes of long requests in this turn. */
   #longBytes = 0;
-  /** Time spent on them, ms. */
-  #longMs = 0;
+  /** Cost of their answers. */
+  #longUnits = 0;
   readonly #isFirstReady = (bytes: Uint8Array, start: number, end: number): boolean => {
     const connection = this.#draining;
     assert(connection !== null, 'a connection is being drained');
@@ -63,19 +64,19 @@ export class WaitingRequests {
    * a huge znode a thousand times.
    */
   get isTurnSpent(): boolean {
-    return this.#longBytes >= longBytesPerTurn || this.#longMs >= longMsPerTurn;
+    return this.#longBytes >= longBytesPerTurn || this.#longUnits >= longUnitsPerTurn;
   }
 
   /** Starts a turn. */
   beginTurn(): void {
     this.#longBytes = 0;
-    this.#longMs = 0;
+    this.#longUnits = 0;
   }
 
-  /** Counts a long request of `bytes` length that took `ms`. */
-  spend(bytes: number, ms: number): void {
+  /** Counts a long request of `bytes` length whose answer costs `units`. */
+  spend(bytes: number, units: number): void {
     this.#longBytes += bytes;
-    this.#longMs += ms;
+    this.#longUnits += units;
   }
 
   /**
@@ -150,7 +151,7 @@ export class WaitingRequests {
       const isAnswered = this.mustReadFirst(connection);
       if (
         connection.pendingWrites === 0 &&
-        (isAnswered || this.isTurnSpent || !deferred.peek(this.#isFirstReady))
+        (isAnswered || connection.isHeld || this.isTurnSpent || !deferred.peek(this.#isFirstReady))
       ) {
         return this.stall(connection);
       }
@@ -176,5 +177,5 @@ export class WaitingRequests {
 
 /** Bytes of long requests per turn: about a thousand watches, one or two milliseconds. */
 const longBytesPerTurn = 32 * 1024;
-/** Time for long requests per turn, ms. */
-const longMsPerTurn = 5;
+/** Cost of the answers to long requests per turn: up to five milliseconds. */
+const longUnitsPerTurn = 10_000;

@@ -4,6 +4,7 @@ import type { ClientRequest } from '../connections/client-request.ts';
 import type { Session } from '../sessions/session.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
 import type { DispatchHost, RequestOrder } from './dispatch-host.ts';
+import { writtenCost } from './operations.ts';
 import { eagerRefusal } from './writes/eager-refusal.ts';
 import { createsEphemeral } from './writes/local-session-rules.ts';
 import type { WriteRequest } from './writes/write-route.ts';
@@ -118,9 +119,14 @@ export class WriteDispatcher {
 
   #submitRequest(connection: ClientConnection, session: Session, request: ClientRequest): void {
     const { xid, type, reader, receivedMs } = request;
+    const { pipeline } = this.#order;
+    const expectedBytes = pipeline.pendingBytes + reader.remaining;
     try {
       this.submit(connection, session, xid, type, reader, receivedMs);
       this.#state.audit?.onSubmitted(connection, type, request.rewind());
+      // Identities are added to a forwarded request, and to an ACL with the scheme `auth`.
+      const addedBytes = pipeline.pendingBytes - expectedBytes;
+      if (addedBytes > 0) this.#host.fairService.charge(connection, writtenCost(addedBytes));
     } catch (error) {
       if (!(error instanceof JuteError)) throw error;
       this.#host.counters.malformed++;

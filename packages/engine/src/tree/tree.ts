@@ -59,7 +59,7 @@ export class Tree {
   }
 
   /** The ephemeral znodes by session. */
-  get ephemerals(): Pick<Ephemerals, 'count' | 'sessionCount' | 'sessions' | 'of'> {
+  get ephemerals(): Pick<Ephemerals, 'countOf' | 'count' | 'sessionCount' | 'sessions' | 'of'> {
     return this.#store.ephemerals;
   }
 

@@ -188,6 +188,7 @@ export class ReplicaView implements ServerView {
       ['stale_sessions_expired', counters.sessionsExpired],
       ['throttled_ops', counters.throttledOperations],
       ['request_throttle_wait_count', counters.throttleWaits],
+      ['meerkat_fair_service_waits', counters.fairServiceWaits],
       ['snapshot_error_count', counters.snapshotFailures],
       // Java counts threads that ended with an error; here such an error stops the process.
       ['unrecoverable_error_count', 0],

@@ -50,6 +50,13 @@ export function logReplica(log: Log, listener: ReplicaListener): ReplicaEvents {
         detail,
       });
     },
+    onClientHeld(connection, address) {
+      log.warnRateLimited(
+        'client-held',
+        'a busy client is slowed down in favour of others; raise fairServiceQuota to give it more',
+        { connection, address },
+      );
+    },
     onSessionExpired(idHi, idLo, timeoutMs) {
       log.debug('session expired', { session: formatLong(idHi, idLo), timeoutMs });
     },

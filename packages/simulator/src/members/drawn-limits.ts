@@ -4,7 +4,7 @@ import {
   type EnsembleLimits,
   type Limits,
 } from '@meerkat/engine';
-import type { SeededRandom } from '../world/seeded-random.ts';
+import { SeededRandom } from '../world/seeded-random.ts';
 
 /** The limits of all members, drawn from a seed. */
 export interface DrawnLimits {
@@ -48,10 +48,24 @@ function drawBounds(random: SeededRandom): Omit<DrawnLimits, 'requestsInProcessM
     }
     return drawn;
   };
+  const limits = small(leastLimits, defaultLimits);
+  // A generator of their own, so that the quotas do not shift the other draws of a seed.
+  const quotaSeed = Object.values(limits).reduce((sum, limit) => sum + limit);
   return {
     areTight: true,
-    limits: small(leastLimits, defaultLimits),
+    limits: { ...limits, ...drawQuotas(new SeededRandom(quotaSeed)) },
     ensembleLimits: small(leastEnsembleLimits, defaultEnsembleLimits),
+  };
+}
+
+/** Quotas that ordinary clients use up, and room for as few unfinished frames as is allowed. */
+function drawQuotas(random: SeededRandom): Partial<Limits> {
+  if (random.percent(40)) return {};
+  return {
+    quotaUnits: 1 + random.below(8),
+    longRequestUnits: 20 + random.below(200),
+    longRequestCreditMs: random.below(1000),
+    unfinishedBytesMax: 0,
   };
 }
 

@@ -16,7 +16,6 @@ import {
 } from '../model/operations.ts';
 import { InProcessServer } from '../standalone/in-process-server.ts';
 import { ScriptedClient } from '../standalone/scripted-client.ts';
-import { ManualClock } from '../world/manual-clock.ts';
 
 const megabyte = 1024 * 1024;
 
@@ -161,19 +160,11 @@ test('a client that never reads its events is disconnected at the bound', () => 
   assert.ok(server.notices.some(({ kind }) => kind === 'slow-client'));
 });
 
-/** A clock that advances with every read, so that every measured action takes a millisecond. */
-class BusyClock extends ManualClock {
-  #looks = 0;
-
-  override monotonicMs(): number {
-    return super.monotonicMs() + this.#looks++;
-  }
-}
-
 test('slow requests take turns and keep their order', () => {
-  const server = new InProcessServer({ clock: new BusyClock() }).start();
+  const server = new InProcessServer({ limits: { unreadBytesMax: 100 * megabyte } }).start();
   const client = ScriptedClient.open(server);
   client.call(...create('/a'));
+  client.call(...create(`/a/${'n'.repeat(300_000)}`));
   client.take();
   const expected: string[] = [];
   for (let i = 0; i < 200; i++) {
@@ -193,7 +184,7 @@ test('slow requests take turns and keep their order', () => {
 });
 
 test('clients that never read are disconnected when their total backlog exceeds the limit', () => {
-  const limits = { unsentTotalBytesMax: 16 * megabyte, collectedBytesMax: megabyte };
+  const limits = { unsentTotalBytesMax: 16 * megabyte, collectedBytesMax: megabyte, quotaUnits: 0 };
   const server = new InProcessServer({ limits }).start();
   const connect = (): ScriptedClient => {
     const client = ScriptedClient.open(server);

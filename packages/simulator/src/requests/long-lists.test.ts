@@ -21,9 +21,9 @@ import { ScriptedClient } from '../standalone/scripted-client.ts';
 
 const childCount = 30_000;
 
-/** A server with a folder of so many children. */
+/** A server with a folder of so many children, and no quotas for its clients. */
 function serverWithFolder(): { server: InProcessServer; client: ScriptedClient } {
-  const server = new InProcessServer().start();
+  const server = new InProcessServer({ limits: { quotaUnits: 0 } }).start();
   const client = ScriptedClient.open(server, { timeOut: 60_000 });
   client.call(...create('/queue'));
   for (let first = 0; first < childCount; first += 5000) {
@@ -85,7 +85,7 @@ test('many clients that ask for one long list share it, and it is forgotten afte
     each.take();
     each.send(...getChildren2('/queue'));
   }
-  server.settle();
+  server.advance(20);
   for (const each of clients) {
     const [answer] = each.take();
     assert.ok(answer?.kind === 'reply' && answer.reply.err === ErrorCode.ok);

@@ -133,6 +133,11 @@ export class Ephemerals {
     return this.#sessions.get(sessionLo)?.find((session) => session.hi === sessionHi);
   }
 
+  /** Returns the number of ephemeral znodes of a session. */
+  countOf(sessionHi: number, sessionLo: number): number {
+    return this.get(sessionHi, sessionLo)?.nodes.count ?? 0;
+  }
+
   /** Returns the ephemeral znodes of a session, oldest first. */
   of(sessionHi: number, sessionLo: number): NodeId[] {
     return this.get(sessionHi, sessionLo)?.nodes.toArray() ?? [];

@@ -1,0 +1,134 @@
+// Measures how much one flooding client delays 20 others, on a single server and on a follower.
+import { fork } from 'node:child_process';
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { performance } from 'node:perf_hooks';
+import { setTimeout as delay } from 'node:timers/promises';
+import { connect } from '@meerkat/client';
+import { EnsembleProcesses } from './ensembles.mjs';
+import { floods } from './floods.mjs';
+import { ServerProcess, withDirectory } from './servers.mjs';
+import { megabytes, milliseconds, printTable, targetResult, whole } from './table.mjs';
+
+/** @typedef {import('@meerkat/client').ZooKeeper} ZooKeeper */
+/** @typedef {import('./run.mjs').BenchSettings} BenchSettings */
+
+/** @param {BenchSettings} settings */
+export async function flood(settings) {
+  const config = settings.quota === undefined ? {} : { fairServiceQuota: settings.quota };
+  await withDirectory(settings.data, async (directory) => {
+    const dataDirectory = join(directory, 'single');
+    const server = await ServerProcess.start({ target: 'meerkat', dataDirectory, config });
+    await measureAll('a single server', server, settings).finally(() => server.stop());
+    const ensemble = await EnsembleProcesses.start('meerkat', directory, config);
+    const follower = ensemble.member(((await ensemble.leader()) + 1) % 3);
+    await measureAll('a follower', follower, settings).finally(() => ensemble.stop());
+  });
+}
+
+/**
+ * @param {string} title
+ * @param {ServerProcess} server
+ * @param {BenchSettings} settings
+ */
+async function measureAll(title, server, settings) {
+  await createZnodes(server);
+  const clients = await Promise.all(Array.from({ length: 20 }, () => connect(server.address)));
+  await measureLatency(clients, settings.warmUpSeconds);
+  const quiet = await measureLatency(clients, settings.seconds);
+  const rows = [
+    ['none', '', milliseconds(quiet.readUs), '', milliseconds(quiet.writeUs), '', '', ''],
+  ];
+  for (const name of settings.floods ?? floods.map((each) => each.name)) {
+    const { readUs, writeUs, perSecond, resident } = await measureFlood(
+      name,
+      server,
+      clients,
+      settings,
+    );
+    const [reads, writes] = [readUs / quiet.readUs, writeUs / quiet.writeUs];
+    rows.push([
+      name,
+      perSecond < 100 ? perSecond.toFixed(1) : whole(perSecond),
+      milliseconds(readUs),
+      `${reads.toFixed(1)} x`,
+      milliseconds(writeUs),
+      `${writes.toFixed(1)} x`,
+      targetResult(reads <= 2 && writes <= 2),
+      resident.map(megabytes).join(' to '),
+    ]);
+  }
+  await Promise.all(clients.map((client) => client.close()));
+  printTable(
+    `Latency of 20 clients of ${title} during ${settings.seconds} s of a flood`,
+    ['flood', 'its requests/s', 'p99 reads', '', 'p99 writes', '', 'under 2 x', 'resident memory'],
+    rows,
+  );
+}
+
+/**
+ * @param {string} name
+ * @param {ServerProcess} server
+ * @param {readonly ZooKeeper[]} clients
+ * @param {BenchSettings} settings
+ */
+async function measureFlood(name, server, clients, { seconds, warmUpSeconds }) {
+  const flooder = fork(new URL('./flooder.mjs', import.meta.url), [`${server.port}`, name]);
+  const countAnswers = async () => {
+    flooder.send('count');
+    return Number((await once(flooder, 'message'))[0]);
+  };
+  await measureLatency(clients, warmUpSeconds);
+  const bytesBefore = server.residentBytes();
+  const answersBefore = await countAnswers();
+  const latency = await measureLatency(clients, seconds);
+  const perSecond = ((await countAnswers()) - answersBefore) / seconds;
+  const resident = [bytesBefore, server.residentBytes()];
+  flooder.disconnect();
+  await once(flooder, 'exit');
+  return { ...latency, perSecond, resident };
+}
+
+/**
+ * Returns the p99 of reads and writes. Five clients write and the others read, each every 10 ms.
+ * They do not wait for answers, so a pause of the server counts for all requests that it delays.
+ *
+ * @param {readonly ZooKeeper[]} clients
+ * @param {number} seconds
+ */
+async function measureLatency(clients, seconds) {
+  const endMs = performance.now() + seconds * 1000;
+  const data = new Uint8Array(100);
+  /** @param {() => Promise<unknown>} call */
+  const repeat = async (call) => {
+    const latencies = [];
+    while (performance.now() < endMs) {
+      await delay(5 + Math.random() * 10);
+      const startMs = performance.now();
+      latencies.push(call().then(() => (performance.now() - startMs) * 1000));
+    }
+    return Promise.all(latencies);
+  };
+  const [writes, reads] = await Promise.all([
+    Promise.all(clients.slice(0, 5).map((zk) => repeat(() => zk.setData('/normal', data)))),
+    Promise.all(clients.slice(5).map((zk) => repeat(() => zk.getData('/normal')))),
+  ]);
+  return { readUs: p99(reads.flat()), writeUs: p99(writes.flat()) };
+}
+
+/** @param {number[]} values */
+function p99(values) {
+  return values.sort((a, b) => a - b)[Math.floor(values.length * 0.99)] ?? Number.NaN;
+}
+
+/** `/list` gets 50,000 children. @param {ServerProcess} server */
+async function createZnodes(server) {
+  const zk = await connect(server.address);
+  for (const path of ['/normal', '/flood', '/list']) await zk.create(path);
+  for (let first = 0; first < 50_000; first += 1000) {
+    await zk.multi(
+      Array.from({ length: 1000 }, (_, i) => ({ op: 'create', path: `/list/child-${first + i}` })),
+    );
+  }
+  await zk.close();
+}

@@ -1,0 +1,50 @@
+import type { Limits } from '../base/limits.ts';
+import type { ClientConnection } from './client-connection.ts';
+
+/**
+ * Limits the memory for frames that have arrived in part. Pausing would not free any, so above the
+ * limit a connection has to be closed.
+ */
+export class UnfinishedFrames {
+  /** Memory for the unfinished frames of all connections, bytes. */
+  bytes = 0;
+  readonly #bytesMax: number;
+  readonly #holders = new Set<ClientConnection>();
+
+  constructor({ unfinishedBytesMax, frameBytesMax }: Limits) {
+    this.#bytesMax = Math.max(unfinishedBytesMax, 2 * frameBytesMax);
+  }
+
+  /** Sets the memory that a connection holds; 0 when it is closed. */
+  set(connection: ClientConnection, bytes: number): void {
+    if (bytes === connection.unfinishedBytes) return;
+    this.bytes += bytes - connection.unfinishedBytes;
+    connection.unfinishedBytes = bytes;
+    if (bytes === 0) this.#holders.delete(connection);
+    else this.#holders.add(connection);
+  }
+
+  /**
+   * Returns the connection to close: the one with the largest frame, of the address that holds the
+   * most. Null within the limit.
+   */
+  findExcess(): ClientConnection | null {
+    if (this.bytes <= this.#bytesMax) return null;
+    const shares = new Map<string, Share>();
+    let most: Share | null = null;
+    for (const connection of this.#holders) {
+      const share = shares.get(connection.address) ?? { bytes: 0, largest: connection };
+      shares.set(connection.address, share);
+      share.bytes += connection.unfinishedBytes;
+      if (connection.unfinishedBytes > share.largest.unfinishedBytes) share.largest = connection;
+      if (most === null || share.bytes > most.bytes) most = share;
+    }
+    return most?.largest ?? null;
+  }
+}
+
+/** The unfinished frames of one address. */
+interface Share {
+  bytes: number;
+  largest: ClientConnection;
+}
