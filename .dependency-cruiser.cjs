@@ -37,7 +37,7 @@ const folders = {
     'tree/walks': ['tree/memory', 'tree/znodes'],
     tree: ['base', 'tree/memory', 'tree/quotas', 'tree/walks', 'tree/znodes'],
     watches: ['base'],
-    sessions: [],
+    sessions: ['base'],
     'storage/files': ['base'],
     'storage/log': ['base', 'storage/files'],
     'storage/snapshot': ['base', 'storage/files', 'storage/log'],

@@ -8,6 +8,8 @@ import { measure } from './load.mjs';
 import { ServerProcess, withDirectory } from './servers.mjs';
 import { milliseconds, printTable, targetResult, whole } from './table.mjs';
 
+/** All sessions come from one address. */
+const config = { maxSessionsPerAddress: 0 };
 /** @typedef {{ ready?: boolean, error?: string, result?: unknown }} HerdMessage */
 
 const timeoutMs = 30_000;
@@ -31,7 +33,7 @@ export function sessions(settings) {
  */
 async function idleAndWatching(dataDirectory, settings) {
   const { sessions: count } = settings;
-  const server = await ServerProcess.start({ target: 'meerkat', dataDirectory });
+  const server = await ServerProcess.start({ target: 'meerkat', dataDirectory, config });
   const herd = new Herd();
   try {
     const empty = server.residentBytes();
@@ -107,7 +109,7 @@ async function reconnectingTogether(server, herd, settings) {
  * @param {import('./run.mjs').BenchSettings} settings
  */
 async function expiringTogether(dataDirectory, settings) {
-  const server = await ServerProcess.start({ target: 'meerkat', dataDirectory });
+  const server = await ServerProcess.start({ target: 'meerkat', dataDirectory, config });
   const herd = new Herd();
   try {
     const { sessions: count, ephemerals } = settings;

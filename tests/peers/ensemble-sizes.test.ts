@@ -45,7 +45,7 @@ peerTest(
     await ensemble.start(3);
     const leader = ensemble.member(3);
     const zk = await connect(ensemble.member(1).connectString);
-    for (let i = 0; i < 50; i++) await zk.addAuth('digest', `${'u'.repeat(200)}${i}:secret`);
+    for (let i = 0; i < 5; i++) await zk.addAuth('digest', `${'u'.repeat(100)}${i}:secret`);
     await zk.multi(creates('a', 1));
     const one = await lastProposalBytes(leader);
     await zk.multi(creates('b', 2));

@@ -56,8 +56,8 @@ const withoutCounterpart = new Set(
   revalidate_count skip_learner_request_to_next_processor_count snap_count stale_replies stale_requests
   sync_processor_request_queued tls_handshake_exceeded unsuccessful_handshake`.split(/\s+/),
 );
-/** Metrics of Java 3.9. */
-const newer = ['zk_snapshot_error_count'];
+/** Metrics of Java 3.9, and Meerkat's own. */
+const newer = ['zk_snapshot_error_count', 'zk_meerkat_fair_service_waits'];
 /** Summaries that a standalone Meerkat also has. */
 const summaries = new Set(
   `latency client_response_size file_descriptor_count dbinittime fsynctime node_changed_watch_count

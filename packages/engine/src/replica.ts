@@ -1,4 +1,5 @@
 import { assert } from '@meerkat/protocol';
+import { IdentityConnections } from './access/identity-connections.ts';
 import { Permissions } from './access/permissions.ts';
 import { createSchemes, type SchemeHost } from './access/scheme-table.ts';
 import { ignoredSignIns } from './access/sign-in-events.ts';
@@ -74,6 +75,7 @@ export class Replica implements TimerListener {
       schemes,
       permissions: new Permissions(schemes, config),
       signIns: events.signIns ?? ignoredSignIns,
+      identityConnections: new IdentityConnections(config.limits.identityConnectionsMax),
       audit: host.audit === undefined ? null : new AuditTrail(host.audit, ports.clock),
       tree,
       watches: new WatchTable(config.limits, tree.hashSeed),

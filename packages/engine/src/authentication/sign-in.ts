@@ -1,4 +1,4 @@
-import type { Id } from '@meerkat/protocol';
+import { type Id, utf8Bytes } from '@meerkat/protocol';
 import type { Limits } from '../base/limits.ts';
 import type { ClientConnection } from '../connections/client-connection.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
@@ -21,6 +21,7 @@ export function signIn(state: ReplicaState, connection: ClientConnection, id: Id
     return refusal;
   }
   connection.authIds = authIds;
+  if (!isSuperuser) state.identityConnections.add(connection.id, id);
   state.signIns.onSignIn(connection, id, isSuperuser);
   return null;
 }
@@ -32,11 +33,13 @@ function has({ authIds }: ClientConnection, { scheme, id }: Id): boolean {
 }
 
 function checkLimits(ids: readonly Id[], limits: Limits): string | null {
-  const { authIdsMax, authIdCharactersMax } = limits;
-  const characters = ids.reduce((sum, { id }) => sum + id.length, 0);
-  if (ids.length <= authIdsMax && characters <= authIdCharactersMax) return null;
+  const { authIdsMax, authIdBytesMax } = limits;
+  // The first identity is the address.
+  const count = ids.length - 1;
+  const bytes = ids.reduce((sum, { id }) => sum + utf8Bytes(id), 0);
+  if (count <= authIdsMax && bytes <= authIdBytesMax) return null;
   return (
-    `it would have ${ids.length} identities with ${characters} characters. ` +
-    `The limits are ${authIdsMax} identities and ${authIdCharactersMax} characters`
+    `it would have ${count} identities with ${bytes} bytes. ` +
+    `The limits are ${authIdsMax} identities and ${authIdBytesMax} bytes`
   );
 }

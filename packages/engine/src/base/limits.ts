@@ -57,12 +57,22 @@ export interface Limits {
   /** Time for gaining a required identity, and for a SASL exchange, ms. Not in ZooKeeper. */
   readonly signInTimeoutMs: number;
   /**
-   * Number of identities of a connection. Not in ZooKeeper, where a follower sends all of them to
-   * the leader with each write.
+   * Number of identities of a connection besides its address. `maxIdentitiesPerCnxn`. Not in
+   * ZooKeeper, where a follower sends all of them to the leader with each write.
    */
   readonly authIdsMax: number;
-  /** Total length of these ids, characters. Not in ZooKeeper. */
-  readonly authIdCharactersMax: number;
+  /** Total length of its ids, bytes. Not in ZooKeeper. */
+  readonly authIdBytesMax: number;
+  /**
+   * Number of connections with the same identity; 0 for no limit. `maxClientCnxnsPerId`. Not in
+   * ZooKeeper.
+   */
+  readonly identityConnectionsMax: number;
+  /**
+   * Number of live sessions that one address has created at this server; 0 for no limit.
+   * `maxSessionsPerAddress`. Not in ZooKeeper.
+   */
+  readonly addressSessionsMax: number;
   /** Size of a log group, bytes. Not in ZooKeeper. */
   readonly logGroupBytesMax: number;
   /**
@@ -121,13 +131,15 @@ export const defaultLimits: Limits = {
   signInTimeoutMs: 10_000,
   aclEntriesMax: 100_000,
   aclCharactersMax: 1024 * 1024,
-  authIdsMax: 100,
-  authIdCharactersMax: 16 * 1024,
+  authIdsMax: 64,
+  authIdBytesMax: 8 * 1024,
+  identityConnectionsMax: 0,
+  addressSessionsMax: 10_000,
   logGroupBytesMax: 4 * 1024 * 1024,
   pendingBytesMax: 64 * 1024 * 1024,
   watchesMax: 50_000_000,
   watchBytesMax: 2 * 1024 * 1024 * 1024,
-  connectionWatchesMax: 5_000_000,
+  connectionWatchesMax: 1_000_000,
   connectionWatchBytesMax: 256 * 1024 * 1024,
   quotaUnits: 256,
   longRequestUnits: 1024,

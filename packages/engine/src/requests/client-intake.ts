@@ -144,6 +144,7 @@ export class ClientIntake implements ReplySink, EventSink, FlowHost, OpeningHost
       const refusal = signIn(this.#state, connection, identity);
       if (refusal !== null) return this.refuse(connection, 'auth-failed', refusal);
     }
+    this.#closeExcess();
   }
 
   /** Handles bytes of a client, which are valid during the call. */
@@ -162,6 +163,7 @@ export class ClientIntake implements ReplySink, EventSink, FlowHost, OpeningHost
     this.#dispatcher.waiting.remove(connection);
     this.sasl.forget(connection);
     this.requiredIdentity.forget(connection);
+    this.#state.identityConnections.remove(id, connection.authIds);
     this.replies.forget(connection);
     this.connections.remove(connection);
   }
@@ -179,6 +181,7 @@ export class ClientIntake implements ReplySink, EventSink, FlowHost, OpeningHost
 
   /** Ends a turn: sends replies, and resumes connections that have caught up. */
   flush(): void {
+    if (this.#state.identityConnections.excess.size > 0) this.#closeExcess();
     this.#state.audit?.flush();
     this.#flow.endTurn();
     if (this.#state.longLists.size > 0) this.#state.longLists.prune(this.clock.nowMs);
@@ -322,6 +325,14 @@ export class ClientIntake implements ReplySink, EventSink, FlowHost, OpeningHost
   /** See `ReplyHost`. */
   onSlowClient(connection: ClientConnection): void {
     this.#flow.onSlowClient(connection);
+  }
+
+  #closeExcess(): void {
+    for (const [id, scheme] of this.#state.identityConnections.excess) {
+      const connection = this.connections.get(id);
+      const detail = `its ${scheme} identity has more connections than maxClientCnxnsPerId`;
+      if (connection !== undefined) this.refuse(connection, 'identity-connections', detail);
+    }
   }
 }
 

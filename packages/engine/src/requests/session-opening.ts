@@ -79,29 +79,28 @@ export class SessionOpening {
   }
 
   #createSession(connection: ClientConnection): void {
-    if (this.#state.config.ensemble?.localSessionsEnabled === true) {
-      return this.#createLocalSession(connection);
+    const { sessions, limits, config } = this.#state;
+    const { address, sessionTimeoutMs } = connection;
+    const count = sessions.countCreatedBy(address);
+    if (limits.addressSessionsMax > 0 && count >= limits.addressSessionsMax) {
+      const detail = `its address has ${count} sessions, the limit of maxSessionsPerAddress`;
+      return this.#host.refuse(connection, 'address-sessions', detail);
     }
-    const session = this.#state.sessions.create(
-      connection.sessionTimeoutMs,
-      this.#host.clock.nowMs,
-    );
+    const { nowMs } = this.#host.clock;
+    const session =
+      config.ensemble?.localSessionsEnabled === true
+        ? sessions.createLocal(sessionTimeoutMs, nowMs)
+        : sessions.create(sessionTimeoutMs, nowMs);
+    sessions.setCreator(session, address);
     this.#host.connections.attach(connection, session);
     session.owner = this.#dispatcher.pipeline;
+    // A local session is known to this member only.
+    if (session.isLocal) return this.establish(connection);
     connection.phase = ConnectionPhase.establishing;
     const body = this.#body.clear();
     body.writeInt(connection.sessionTimeoutMs);
     const reader = this.#reader.reset(body.bytes, 0, body.length);
     this.#dispatcher.writes.submit(connection, session, 0, OpCode.createSession, reader);
-  }
-
-  /** A local session is known to this member only. */
-  #createLocalSession(connection: ClientConnection): void {
-    const { sessions } = this.#state;
-    const session = sessions.createLocal(connection.sessionTimeoutMs, this.#host.clock.nowMs);
-    this.#host.connections.attach(connection, session);
-    session.owner = this.#dispatcher.pipeline;
-    this.establish(connection);
   }
 
   /**

@@ -1,4 +1,5 @@
 import { assert } from '@meerkat/protocol';
+import { Tally } from '../base/tally.ts';
 import { ExpiryQueue } from './expiry-queue.ts';
 import { Session } from './session.ts';
 
@@ -10,6 +11,7 @@ export class SessionTable {
   readonly expiry: ExpiryQueue;
   // The ids of one server share their upper half for minutes, so two levels avoid 64-bit keys.
   readonly #byHi = new Map<number, Map<number, Session>>();
+  readonly #byCreator = new Tally();
   #count = 0;
   #localCount = 0;
   #nextHi = 0;
@@ -60,6 +62,17 @@ export class SessionTable {
     return session;
   }
 
+  /** Counts a new session for the address of its client, until the session ends. */
+  setCreator(session: Session, address: string): void {
+    session.creator = address;
+    this.#byCreator.add(address, 1);
+  }
+
+  /** Returns the number of sessions that an address has created here. */
+  countCreatedBy(address: string): number {
+    return this.#byCreator.get(address);
+  }
+
   /** Makes a local session global. */
   upgrade(session: Session): void {
     assert(session.isLocal, 'a local session is upgraded', session.idHi, session.idLo);
@@ -106,6 +119,7 @@ export class SessionTable {
     half.delete(idLo);
     if (half.size === 0) this.#byHi.delete(idHi);
     this.#count--;
+    if (session.creator !== null) this.#byCreator.add(session.creator, -1);
     if (session.isLocal) this.#localCount--;
   }
 

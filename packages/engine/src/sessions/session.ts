@@ -22,6 +22,8 @@ export class Session {
    * when unknown.
    */
   owner: object | null = null;
+  /** The address that created it; null unless that happened at this replica. */
+  creator: string | null = null;
   /** Its expiry bucket, monotonic ms; 0 for none. */
   bucketMs = 0;
 

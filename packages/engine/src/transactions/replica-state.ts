@@ -1,4 +1,5 @@
 import type { ErrorCode, Id, JuteReader, JuteWriter } from '@meerkat/protocol';
+import type { IdentityConnections } from '../access/identity-connections.ts';
 import type { Permissions } from '../access/permissions.ts';
 import type { Schemes } from '../access/scheme.ts';
 import type { SignInEvents } from '../access/sign-in-events.ts';
@@ -18,6 +19,7 @@ export interface ReplicaState {
   readonly schemes: Schemes;
   readonly permissions: Permissions;
   readonly signIns: SignInEvents;
+  readonly identityConnections: IdentityConnections;
   /** Null unless writes are recorded in an audit log. */
   readonly audit: AuditTrail | null;
   readonly tree: Tree;

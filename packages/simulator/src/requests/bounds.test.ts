@@ -230,8 +230,9 @@ test('too many requests in flight pause their connections, and nothing is lost',
 
 test('the identities of a connection are bounded, in number and in bytes', () => {
   for (const [name, countMax] of [
-    ['u', 99],
-    ['u'.repeat(1000), 15],
+    ['u', 64],
+    ['u'.repeat(1000), 7],
+    ['é'.repeat(500), 7],
   ] as const) {
     const server = new InProcessServer().start();
     const client = ScriptedClient.open(server);
@@ -245,10 +246,7 @@ test('the identities of a connection are bounded, in number and in bytes', () =>
     }
     assert.equal(proved - 1, countMax);
     assert.deepEqual(client.takeSummary().at(-1), `#-4!${ErrorCode.authFailed}`);
-    assert.match(
-      server.notices[0]?.detail ?? '',
-      /The limits are 100 identities and 16384 characters/,
-    );
+    assert.match(server.notices[0]?.detail ?? '', /The limits are 64 identities and 8192 bytes/);
     assert.equal(other.call(...exists('/')).err, ErrorCode.ok);
   }
 });
@@ -256,7 +254,7 @@ test('the identities of a connection are bounded, in number and in bytes', () =>
 test('auth entries of an ACL expand to each identity of the caller once', () => {
   const server = new InProcessServer().start();
   const client = ScriptedClient.open(server);
-  for (let i = 0; i < 99; i++) client.send(...auth('digest', `user${i}:pw`), -4);
+  for (let i = 0; i < 32; i++) client.send(...auth('digest', `user${i}:pw`), -4);
   server.settle();
   const acl = Array.from({ length: 32 }, (_, i) => ({
     perms: i,
@@ -270,7 +268,7 @@ test('auth entries of an ACL expand to each identity of the caller once', () => 
 test('a multi never produces a transaction too long for log readers', () => {
   const server = new InProcessServer().start();
   const client = ScriptedClient.open(server);
-  for (let i = 0; i < 15; i++) {
+  for (let i = 0; i < 7; i++) {
     client.send(...auth('digest', `${'u'.repeat(1000)}${i}:pw`), -4);
   }
   const acl = [{ perms: 31, id: { scheme: 'auth', id: '' } }];

@@ -1,13 +1,40 @@
 import { type ConfigurationKey, supported } from '../configuration-key.ts';
 import { integer } from '../readers.ts';
 
-/** Limits on the memory that clients use. ZooKeeper has no such keys. */
+/** Limits on the memory and time that clients use. ZooKeeper has no such keys. */
 export const clientLimitKeys: readonly ConfigurationKey[] = [
+  supported(
+    'fairServiceQuota',
+    integer({ min: 0, unit: 'cost units' }),
+    '256',
+    'work per millisecond that a busy connection may cause while others send requests, counted in short reads; 0 for no limit. Only in Meerkat',
+    (draft, value) => {
+      draft.server.replica.limits.quotaUnits = value;
+    },
+  ),
+  supported(
+    'maxClientCnxnsPerId',
+    integer({ min: 0, unit: 'connections' }),
+    '0',
+    'maximum number of connections with the same identity, except for superusers; 0 for no limit. Only in Meerkat',
+    (draft, value) => {
+      draft.server.replica.limits.identityConnectionsMax = value;
+    },
+  ),
+  supported(
+    'maxSessionsPerAddress',
+    integer({ min: 0, unit: 'sessions' }),
+    '10000',
+    'maximum number of live sessions that one address has created at this server; 0 for no limit. Only in Meerkat',
+    (draft, value) => {
+      draft.server.replica.limits.addressSessionsMax = value;
+    },
+  ),
   supported(
     'maxIdentitiesPerCnxn',
     integer({ min: 1, unit: 'identities' }),
-    '100',
-    'maximum number of identities per connection; further ones fail with AUTHFAILED. Only in Meerkat',
+    '64',
+    'maximum number of identities per connection, besides its address; further ones fail with AUTHFAILED. Only in Meerkat',
     (draft, value) => {
       draft.server.replica.limits.authIdsMax = value;
     },
@@ -24,7 +51,7 @@ export const clientLimitKeys: readonly ConfigurationKey[] = [
   supported(
     'maxWatchesPerCnxn',
     integer({ min: 2, unit: 'watches' }),
-    '5000000',
+    '1000000',
     'maximum number of watches per connection; further ones fail with SYSTEMERROR. Only in Meerkat',
     (draft, value) => {
       draft.server.replica.limits.connectionWatchesMax = value;

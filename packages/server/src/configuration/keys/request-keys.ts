@@ -36,15 +36,6 @@ export const requestKeys: readonly ConfigurationKey[] = [
     },
   ),
   supported(
-    'fairServiceQuota',
-    orDefault(decodedInteger({ min: 0, unit: 'cost units' })),
-    '256',
-    'work per millisecond that a busy connection may cause while others send requests, counted in short reads; 0 for no limit. Only in Meerkat',
-    (draft, value) => {
-      draft.server.replica.limits.quotaUnits = value;
-    },
-  ),
-  supported(
     'globalOutstandingLimit',
     orDefault(decodedInteger({ unit: 'requests' })),
     '1000',
