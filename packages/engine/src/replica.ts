@@ -96,7 +96,7 @@ export class Replica implements TimerListener {
         events.onClientRefused(kind, connection.id, connection.address, detail),
       onHeld: ({ id, address }) => events.onClientHeld?.(id, address),
     });
-    this.applier = new TransactionApplier(this.state, this.intake);
+    this.applier = new TransactionApplier(this.state, this.intake.watchEvents);
     this.#database = new Database(this.state, this.applier, ports.clock);
     this.#storage = this.#newStorage();
     this.#beatMs = Math.min(beatMsMax, Math.ceil(config.tickTimeMs / 2));

@@ -109,6 +109,16 @@ export interface Limits {
    */
   readonly unfinishedBytesMax: number;
   /**
+   * Number of watch events of a transaction after which repeated changes of a znode's data fire no
+   * more. Not in ZooKeeper.
+   */
+  readonly repeatedEventsMax: number;
+  /**
+   * Number of watch events of a transaction after which connections that get many more are closed.
+   * Not in ZooKeeper.
+   */
+  readonly transactionEventsMax: number;
+  /**
    * Duration of a slice of background work, ms: snapshots, purges, mass expiry. Not in ZooKeeper.
    */
   readonly sliceMs: number;
@@ -145,6 +155,8 @@ export const defaultLimits: Limits = {
   longRequestUnits: 1024,
   longRequestCreditMs: 10_000,
   unfinishedBytesMax: 256 * 1024 * 1024,
+  repeatedEventsMax: 10_000,
+  transactionEventsMax: 1_000_000,
   sliceMs: 2,
   snapshotSliceBytes: 256 * 1024,
 };

@@ -51,3 +51,5 @@ export class ClientRequest {
 
 /** xid and type. */
 export const requestHeaderBytes = 8;
+/** Size of the length in front of each frame. */
+export const frameLengthBytes = 4;

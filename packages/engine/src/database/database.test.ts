@@ -9,7 +9,10 @@ import { Database } from './database.ts';
 test('a tree that a leader sent while it changed is saved without a digest until it is complete', () => {
   const tree = { beginLoad: () => ({ finish: () => {} }), digest: { hi: 1, lo: 2 } };
   const state = { tree, config: { digestEnabled: true }, lastProcessedZxid: 0 };
-  const applier = new TransactionApplier(state as unknown as ReplicaState, { deliver: () => {} });
+  const applier = new TransactionApplier(state as unknown as ReplicaState, {
+    deliver: () => {},
+    disconnect: () => {},
+  });
   const database = new Database(state as unknown as ReplicaState, applier, {
     monotonicMs: () => 0,
   } as unknown as Clock);

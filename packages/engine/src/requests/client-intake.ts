@@ -1,12 +1,4 @@
-import {
-  type Acl,
-  ErrorCode,
-  type EventType,
-  JuteReader,
-  JuteWriter,
-  OpCode,
-  Perms,
-} from '@meerkat/protocol';
+import { ErrorCode, JuteReader, JuteWriter, OpCode } from '@meerkat/protocol';
 import type { Authenticator } from '../authentication/authenticator.ts';
 import { RequiredIdentity } from '../authentication/required-identity.ts';
 import { SaslRequests } from '../authentication/sasl-requests.ts';
@@ -20,12 +12,11 @@ import {
 } from '../connections/client-connection.ts';
 import { ConnectionTable } from '../connections/connection-table.ts';
 import { FairService } from '../connections/fair-service.ts';
-import { writeNotification } from '../connections/notification.ts';
 import type { ReplySink } from '../connections/reply-sink.ts';
 import { TouchedSessions } from '../connections/touched-sessions.ts';
 import type { Session } from '../sessions/session.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
-import type { EventSink } from '../transactions/watch-trigger.ts';
+import { EventDelivery } from './event-delivery.ts';
 import { type ReplyHost, ReplyWriter } from './reply-writer.ts';
 import { RequestDispatcher } from './request-dispatcher.ts';
 import { type FlowHost, RequestFlow } from './request-flow.ts';
@@ -49,15 +40,16 @@ export interface IntakeHost {
 }
 
 /**
- * Handles client connections (`NIOServerCnxn`). Owns them, and delivers watch events and the
- * answers to applied transactions.
+ * Handles client connections (`NIOServerCnxn`). Owns them, and delivers the answers to applied
+ * transactions.
  *
  * `request-flow.ts` cuts their bytes into frames and decides when these run. `session-opening.ts`
  * opens a session with the first frame; `request-dispatcher.ts` handles the others.
  */
-export class ClientIntake implements ReplySink, EventSink, FlowHost, OpeningHost, ReplyHost {
+export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost {
   readonly connections: ConnectionTable;
   readonly replies: ReplyWriter;
+  readonly watchEvents: EventDelivery;
   readonly counters: ServerCounters = new ServerCounters();
   readonly clock: TurnClock;
   readonly fairService: FairService;
@@ -88,6 +80,7 @@ export class ClientIntake implements ReplySink, EventSink, FlowHost, OpeningHost
       this.counters.fairServiceWaits++;
       host.onHeld(held);
     });
+    this.watchEvents = new EventDelivery(state, this, this.connections);
     this.#dispatcher = new RequestDispatcher(state, this);
     this.#opening = new SessionOpening(state, this, this.#dispatcher);
     this.#flow = new RequestFlow(state, host.network, this, this.#dispatcher, this.#opening);
@@ -257,31 +250,10 @@ export class ClientIntake implements ReplySink, EventSink, FlowHost, OpeningHost
       this.replies.end(writer, frame, error, isApplied);
       this.replies.countAnswer(connection, xid, type, receivedMs);
       this.replies.collected(body.length);
+      if (type !== OpCode.sync) this.watchEvents.chargeWriter(connection);
     }
     if (type === OpCode.closeSession) this.close(connection);
     else if (connection.deferredCount > 0) this.#dispatcher.waiting.drain(connection);
-  }
-
-  /** See `EventSink`: sends a watch event, if the client may read the znode. */
-  deliver(
-    watcher: number,
-    type: EventType,
-    bytes: Uint8Array,
-    start: number,
-    end: number,
-    zxid: number,
-    acl: readonly Acl[],
-  ): void {
-    const connection = this.connections.bySlot(watcher);
-    if (connection === null || connection.phase !== ConnectionPhase.open) return;
-    if (!this.#state.permissions.isPermitted(acl, Perms.read, connection.authIds)) return;
-    const writer = this.replies.outbox(connection);
-    const before = writer.length;
-    writeNotification(writer, type, bytes, start, end, zxid);
-    this.counters.watchBytes += writer.length - before - frameLengthBytes;
-    this.replies.framesSent++;
-    connection.stats.sent++;
-    this.replies.collected(end - start);
   }
 
   /** Receives the answer to `WriteRoute.revalidate`: the session, or null when it has ended. */
@@ -336,6 +308,4 @@ export class ClientIntake implements ReplySink, EventSink, FlowHost, OpeningHost
   }
 }
 
-/** Size of the length in front of each frame. */
-const frameLengthBytes = 4;
 const none = new Uint8Array(0);

@@ -2,7 +2,7 @@ import { assert, type FrameReceiver, OpCode } from '@meerkat/protocol';
 import type { ConnectionId, Network } from '../base/ports.ts';
 import { Backpressure } from '../connections/backpressure.ts';
 import { type ClientConnection, ConnectionPhase } from '../connections/client-connection.ts';
-import { ClientRequest } from '../connections/client-request.ts';
+import { ClientRequest, frameLengthBytes } from '../connections/client-request.ts';
 import { UnfinishedFrames } from '../connections/unfinished-frames.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
 import type { DispatchHost } from './dispatch-host.ts';
@@ -262,5 +262,3 @@ export class RequestFlow implements FrameReceiver {
 
 /** Limit for the answers to one connection in a turn, as a multiple of `unreadBytesMax`. */
 const roundsPerTurn = 16;
-/** Size of the length in front of each frame. */
-const frameLengthBytes = 4;

@@ -69,6 +69,7 @@ export class TransactionApplier {
     change.zxid = zxid;
     change.timeMs = reader.readSafeLong();
     const type = reader.readInt() as TransactionCode;
+    this.#watches.beginTransaction();
     const error = this.#applyRecord(type, reply);
     const state = this.#state;
     // Set last: a snapshot that starts meanwhile must not be named after an incomplete transaction.

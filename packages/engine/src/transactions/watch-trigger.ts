@@ -7,16 +7,33 @@ import type { ReplicaState } from './replica-state.ts';
 /**
  * Fires the watches of applied changes. Each event gets the ACL that decides which clients may see
  * it: that of the znode, or that of its parent.
+ *
+ * A transaction is applied in one turn, and its events are the product of its operations and their
+ * watchers, so they are limited (`repeatedEventsMax`, `transactionEventsMax`).
  */
 export class WatchTrigger implements WatchSink {
   readonly #state: ReplicaState;
   readonly #events: EventSink;
   #nodeAcl = openAcl;
   #parentAcl = openAcl;
+  /** Number of events of the current transaction. */
+  #count = 0;
+  /** Znodes whose new data it has reported after `repeatedEventsMax`. */
+  readonly #reported = new Set<NodeId>();
+  /** Number of its events after `transactionEventsMax`, by watcher. */
+  readonly #excess = new Map<WatcherId, number>();
 
   constructor(state: ReplicaState, events: EventSink) {
     this.#state = state;
     this.#events = events;
+  }
+
+  /** Starts to count the events of another transaction. */
+  beginTransaction(): void {
+    if (this.#count === 0) return;
+    this.#count = 0;
+    if (this.#reported.size > 0) this.#reported.clear();
+    if (this.#excess.size > 0) this.#excess.clear();
   }
 
   /** Fires the watches of a created znode and its parent. */
@@ -31,6 +48,11 @@ export class WatchTrigger implements WatchSink {
   dataChanged(node: NodeId, { bytes, path, zxid }: ZnodeChange): void {
     const { watches } = this.#state;
     if (watches.watchCount === 0) return;
+    if (this.#count >= this.#state.limits.repeatedEventsMax) {
+      // Its watchers have an event with this zxid, and can read only the final data.
+      if (this.#reported.has(node)) return;
+      this.#reported.add(node);
+    }
     this.#nodeAcl = this.#aclOf(node);
     watches.nodeDataChanged(bytes, path.start, path.end, zxid, this);
   }
@@ -59,8 +81,20 @@ export class WatchTrigger implements WatchSink {
     zxid: number,
     aclOf: AclOf,
   ): void {
+    if (++this.#count > this.#state.limits.transactionEventsMax && !this.#admit(watcher)) return;
     const acl = aclOf === 0 ? this.#nodeAcl : this.#parentAcl;
     this.#events.deliver(watcher, type, bytes, start, end, zxid, acl);
+  }
+
+  /** Disconnects a watcher with too many events. Clients expect to miss events only then. */
+  #admit(watcher: WatcherId): boolean {
+    const count = (this.#excess.get(watcher) ?? 0) + 1;
+    this.#excess.set(watcher, count);
+    if (count <= excessEventsMax) return true;
+    this.#events.disconnect(watcher);
+    // At once, or the remaining operations would still visit them.
+    this.#state.watches.removeWatcher(watcher);
+    return false;
   }
 
   #keepAcls(node: NodeId): void {
@@ -74,8 +108,13 @@ export class WatchTrigger implements WatchSink {
   }
 }
 
+/** Number of events that a watcher still gets after `transactionEventsMax`. */
+const excessEventsMax = 16;
+
 /** Sends a watch event to a connection, if the ACLs allow it. */
 export interface EventSink {
+  /** Closes the connection of a watcher that cannot get all events of a transaction. */
+  disconnect(watcher: WatcherId): void;
   deliver(
     watcher: WatcherId,
     type: EventType,

@@ -14,6 +14,7 @@ import {
   multi,
   type Operation,
   onPath,
+  onPathWith,
   setData,
   setWatches,
 } from '../model/operations.ts';
@@ -220,6 +221,15 @@ test('reads that have waited for a write are held too', () => {
   flooder.send(...setData('/', new Uint8Array(25_600)));
   flood(flooder, 100, getData('/'));
   assertAbout(answersIn100Ms(server, flooder)[0], 16);
+});
+
+test('a client pays for the watch events of its writes', () => {
+  const server = single();
+  for (let i = 0; i < 28; i++) open(server).call(...onPathWith(OpCode.addWatch, '/', 0));
+  const flooder = open(server);
+  for (let i = 0; i < 40; i++) flooder.call(...setData('/', 'x'));
+  flood(flooder, 200, setData('/', 'x'));
+  assertAbout(answersIn100Ms(server, flooder)[0], 50);
 });
 
 test('a client pays for the identities that a follower forwards with its writes', () => {
