@@ -64,6 +64,7 @@ const slowTests = {
     'packages/server/src/security/members/',
     'packages/server/src/ports/node-peer-network',
   ],
+  'tests/peers/security/limits': ['packages/engine/src/connections/'],
   'tests/peers/shell': ['packages/cli/src/shell/'],
   'tests/peers/recipes-curator': ['packages/client/src/recipes/'],
   'tests/peers/': [],

@@ -161,6 +161,9 @@ export const defaultLimits: Limits = {
   snapshotSliceBytes: 256 * 1024,
 };
 
+/** The size of a transaction is at most that of its request times `factor`, plus `extraBytes`. */
+export const amplificationLimits = { factor: 16, extraBytes: 65_536 } as const;
+
 /** The proportions of fair service. Its rates follow from `Limits.quotaUnits`. */
 export const fairServiceLimits = {
   /** Number of quotas that the heavy connections of an address share. */

@@ -1,5 +1,5 @@
-import type { Id } from '@meerkat/protocol';
-import type { Limits } from '../base/limits.ts';
+import { type Id, OpCode } from '@meerkat/protocol';
+import { amplificationLimits, type Limits } from '../base/limits.ts';
 
 /**
  * Returns the size limit for transactions. Every server must be able to read them, from the log and
@@ -14,6 +14,17 @@ export function transactionBytesMax({
   extraBytesMax,
 }: Pick<Limits, 'frameBytesMax' | 'extraBytesMax'>): number {
   return frameBytesMax + extraBytesMax - newLeaderBytes;
+}
+
+/**
+ * Returns the size limit for the transaction of one request, so that a short request cannot cause a
+ * long transaction. A closeSession and a reconfig repeat data that was stored before.
+ */
+export function causedBytesMax(limits: Limits, type: OpCode, requestBytes: number): number {
+  const readableBytes = transactionBytesMax(limits);
+  if (type === OpCode.closeSession || type === OpCode.reconfig) return readableBytes;
+  const { factor, extraBytes } = amplificationLimits;
+  return Math.min(readableBytes, factor * requestBytes + extraBytes);
 }
 
 /**

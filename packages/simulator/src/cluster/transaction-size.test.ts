@@ -51,7 +51,7 @@ test('a multi that would be too long for a packet fails alone, on every member',
     const creates = Array.from({ length: 3000 }, (_, i) => create(`/n-${i}`, { acl: authAcl }));
     assert.equal(client.call(...multi(creates)).err, ErrorCode.marshallingError);
     assert.equal(client.call(...exists('/n-0')).err, ErrorCode.noNode);
-    assert.equal(client.call(...multi(creates.slice(0, 100))).err, ErrorCode.ok);
+    assert.equal(client.call(...multi(creates.slice(0, 50))).err, ErrorCode.ok);
     assert.ok(cluster.notices.some((each) => /is too long for a transaction/.test(each)));
     assertUndisturbed(cluster, roles);
   }

@@ -1,4 +1,11 @@
-import { CreateFlag, ErrorCode, JuteError, type JuteReader, OpCode } from '@meerkat/protocol';
+import {
+  CreateFlag,
+  ErrorCode,
+  JuteError,
+  type JuteReader,
+  type JuteWriter,
+  OpCode,
+} from '@meerkat/protocol';
 import { readAclVector } from '../../access/acl-wire.ts';
 import type { WriteContext } from '../../transactions/replica-state.ts';
 import type { TransactionCode } from '../../transactions/transaction-codes.ts';
@@ -10,9 +17,9 @@ import { prepareCheck, prepareSetAcl, prepareSetData } from './prepare-set.ts';
  * Prepares multi: several operations that take effect at one zxid, or not at all
  * (`PrepRequestProcessor`, case multi; encoding ZB 1.5).
  *
- * A failed multi is a transaction, too. The operation that failed has its error code, later ones
- * RUNTIMEINCONSISTENCY, and applying it changes nothing. A malformed operation fails the whole
- * multi. The caller calls `begin` and `commit` of `outstanding`.
+ * A failed multi is a transaction, too, of error codes only: ok before the operation that failed,
+ * then its error, then RUNTIMEINCONSISTENCY, and applying it changes nothing. A malformed operation
+ * fails the whole multi. The caller calls `begin` and `commit` of `outstanding`.
  *
  * @returns ok; another code is the result of the whole multi
  * @throws JuteError when the request does not decode, or mixes reads and writes
@@ -21,7 +28,7 @@ export function prepareMulti(context: WriteContext): ErrorCode {
   const { reader, writer, state } = context;
   const count = countOperations(reader, state.limits.multiOperationsMax);
   writer.writeInt(count);
-  let failed = false;
+  const first = writer.length;
   for (let i = 0; i < count; i++) {
     const named = reader.readInt() as OpCode;
     reader.position += headerRestBytes;
@@ -30,24 +37,17 @@ export function prepareMulti(context: WriteContext): ErrorCode {
     const after = reader.position;
     reader.position = before;
     state.outstanding.beginOperation();
-    const start = writer.length;
     writer.writeInt(type);
     const lengthAt = writer.reserve(4);
-    const error = failed ? ErrorCode.runtimeInconsistency : prepareOperation(context, type);
-    if (error === ErrorCode.marshallingError) {
-      state.outstanding.rollBack();
-      return error;
-    }
+    const error = prepareOperation(context, type);
     if (error !== ErrorCode.ok) {
-      writer.length = start;
-      writeErrorTransaction(context, error);
-      if (!failed) {
-        failed = true;
-        state.outstanding.rollBack();
-      }
-    } else {
-      writer.view.setInt32(lengthAt, writer.length - lengthAt - 4);
+      state.outstanding.rollBack();
+      if (error === ErrorCode.marshallingError) return error;
+      writer.length = first;
+      writeFailure(writer, count, i, error);
+      return ErrorCode.ok;
     }
+    writer.view.setInt32(lengthAt, writer.length - lengthAt - 4);
     reader.position = after;
     // The caller refuses it for its length.
     if (writer.length > context.lengthMax) return ErrorCode.ok;
@@ -95,10 +95,19 @@ type CreateCode =
 /** `done` and `err` of a MultiHeader, after its type. */
 const headerRestBytes = 5;
 
-function writeErrorTransaction(context: WriteContext, error: ErrorCode): void {
-  context.writer.writeInt(OpCode.error);
-  context.writer.writeInt(4);
-  context.writer.writeInt(error);
+/** Writes `count` error transactions, of 12 bytes each. */
+function writeFailure(
+  writer: JuteWriter,
+  count: number,
+  failedIndex: number,
+  error: ErrorCode,
+): void {
+  for (let i = 0; i < count; i++) {
+    writer.writeInt(OpCode.error);
+    writer.writeInt(4);
+    if (i === failedIndex) writer.writeInt(error);
+    else writer.writeInt(i < failedIndex ? ErrorCode.ok : ErrorCode.runtimeInconsistency);
+  }
 }
 
 /** Reads the whole request first, so that no operation can fail to decode half-way. */

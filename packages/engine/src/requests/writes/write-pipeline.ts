@@ -17,7 +17,7 @@ import { EndedSessions } from '../../sessions/ended-sessions.ts';
 import type { ReplicaState, WriteContext } from '../../transactions/replica-state.ts';
 import type { TransactionApplier } from '../../transactions/transaction-applier.ts';
 import type { TransactionCode } from '../../transactions/transaction-codes.ts';
-import { mayBeTooLong, transactionBytesMax } from '../../transactions/transaction-size.ts';
+import { causedBytesMax, mayBeTooLong } from '../../transactions/transaction-size.ts';
 import { noNode } from '../../tree/tree.ts';
 import { digestVersion } from '../../tree/znodes/digest.ts';
 import { PendingSyncs } from './pending-syncs.ts';
@@ -78,7 +78,8 @@ export class WritePipeline implements WriteRoute {
   readonly #replies: ReplySink;
   readonly #ended: EndedSessions;
   readonly #context: WriteContext;
-  readonly #transactionBytesMax: number;
+  /** Limit for the transaction that is being prepared. */
+  #transactionBytesMax = 0;
   readonly #outstandingBytesMax: number;
   readonly #body = new JuteWriter(4096);
   readonly #proposals: ProposalListener | null;
@@ -109,7 +110,6 @@ export class WritePipeline implements WriteRoute {
     this.#replies = replies;
     this.#syncs = new PendingSyncs(this.pending, state.sessions, replies);
     this.lastZxid = state.lastProcessedZxid as Zxid;
-    this.#transactionBytesMax = transactionBytesMax(state.limits);
     this.#context = {
       state,
       reader: new JuteReader(),
@@ -153,6 +153,7 @@ export class WritePipeline implements WriteRoute {
     const context = this.#context;
     context.reader = reader;
     context.writer = writer;
+    this.#transactionBytesMax = causedBytesMax(this.#state.limits, request.type, reader.remaining);
     context.lengthMax = writer.length + this.#transactionBytesMax - digestBytes;
     context.zxid = zxid;
     context.timeMs = wallMs;
@@ -365,7 +366,7 @@ export class WritePipeline implements WriteRoute {
     const session = formatLong(sessionHi, sessionLo);
     state.onWriteRefused(
       `a request of session ${session} (operation code ${type}) is too long for a transaction. The limit is ` +
-        `${this.#transactionBytesMax} bytes: jute.maxbuffer plus jute.maxbuffer.extrasize`,
+        `${this.#transactionBytesMax} bytes: jute.maxbuffer plus jute.maxbuffer.extrasize, and at most 16 times the request plus 64 KB`,
     );
   }
 
