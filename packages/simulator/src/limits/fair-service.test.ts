@@ -199,7 +199,7 @@ test('after a slow turn, an address gets four quotas and does not catch up at on
   server.advance(5);
   const { counters } = server.replica.intake;
   const before = counters.received;
-  server.standStill(20);
+  server.pause(20);
   assert.equal(counters.received - before, 4 * quotaUnits);
 });
 

@@ -171,7 +171,9 @@ export class PacketReader {
       return this.#beginLong(bytes, start, end, length);
     }
     if (length < -1 || length > this.#limits.dataBytesMax) {
-      throw new JuteError(`A packet has ${length} bytes of data, the limit is ${this.#limits.dataBytesMax}`);
+      throw new JuteError(
+        `A packet has ${length} bytes of data, the limit is ${this.#limits.dataBytesMax}`,
+      );
     }
     packet.dataStart = length === -1 ? -1 : start + headBytes;
     const authStart = start + headBytes + Math.max(0, length);
