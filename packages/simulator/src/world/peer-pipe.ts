@@ -1,14 +1,14 @@
 import type { PeerStreamId, Random } from '@meerkat/engine';
 import type { ManualClock } from './manual-clock.ts';
 
-/** One direction of a stream. Owns what is under way in it, in order. */
+/** One direction of a stream. Owns its bytes in flight, in order. */
 export class Pipe {
   readonly #fabric: PipeFabric;
   readonly #from: PipeEnd;
   readonly #to: PipeEnd;
   readonly #port: number;
   #items: (Uint8Array | 'end')[] = [];
-  /** For each item what arrives with it; null for the first part of something. */
+  /** For each item, the message that it completes; null for the first part of a message. */
   #arrivals: (Arrival | null)[] = [];
   /** How many of the items have arrived and wait only to be taken. */
   #arrived = 0;
@@ -23,14 +23,14 @@ export class Pipe {
     this.#port = port;
   }
 
-  /** Bytes under way. */
+  /** Bytes in flight. */
   get bytes(): number {
     return this.#bytes;
   }
 
   push(item: Uint8Array | 'end'): void {
     if (this.#isCut) return;
-    // A piece may be torn anywhere on the way.
+    // A chunk may be split at any byte.
     if (item !== 'end' && item.length > 1 && this.#fabric.random.below(4) === 0) {
       const at = 1 + this.#fabric.random.below(item.length - 1);
       this.#launch(item.subarray(0, at), false);
@@ -40,7 +40,7 @@ export class Pipe {
     }
   }
 
-  /** Passes on what has arrived, while the way is free. */
+  /** Delivers the arrived bytes unless the direction is blocked. */
   deliver(): void {
     while (this.#arrived > 0 && this.#isFree()) {
       this.#arrived -= 1;
@@ -95,13 +95,13 @@ export class Pipe {
   }
 }
 
-/** Something that one process has sent and another one has. */
+/** A message that has arrived at its receiver. */
 export interface Arrival {
   /** The sender's end of the stream. */
   readonly stream: PeerStreamId;
   readonly from: string;
   readonly to: string;
-  /** Where the stream was awaited, by whichever end. */
+  /** The listening port of the stream, at either end. */
   readonly port: number;
   readonly sentMs: number;
 }

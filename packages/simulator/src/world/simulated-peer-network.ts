@@ -17,9 +17,9 @@ import type { ProcessClock } from './process-clock.ts';
 
 /** How the network between members behaves. */
 export interface PeerFabricOptions {
-  /** How long bytes are under way, from and to, ms. */
+  /** Minimum and maximum latency, ms. */
   readonly latencyMs: readonly [number, number];
-  /** Bytes that the system takes over from a sender before they arrive. */
+  /** Size of a sender's socket buffer, bytes. */
   readonly systemBytesMax: number;
 }
 
@@ -29,14 +29,14 @@ export interface PeerFabricOptions {
  * wait, because TCP sends them again. A broken stream loses its bytes from any position on.
  */
 export class PeerFabric {
-  /** Told of everything that was sent, once a process has all of it. */
+  /** Called for each message once it has arrived completely. */
   onArrived: ((arrival: Arrival) => void) | null = null;
   readonly clock: ManualClock;
   readonly random: Random;
   readonly options: PeerFabricOptions;
-  /** Where bytes are kept that are under way. */
+  /** Stores the bytes in flight. */
   readonly arena: ByteArena = new ByteArena();
-  /** Called when a direction is free again. */
+  /** Called when a direction is unblocked. */
   onFreed: () => void = () => {};
   /** Whether the process on a host can prove a claim. Without TLS and SASL, every process can. */
   canProve: (host: string, claim: ServerClaim) => boolean = () => true;
@@ -52,12 +52,12 @@ export class PeerFabric {
     this.options = options;
   }
 
-  /** The network as the process sees it that runs on `host`, by this clock, from now on. */
+  /** Returns the network of a new process on `host` with this clock. */
   networkOf(host: string, clock: ProcessClock): SimulatedPeerNetwork {
     return new SimulatedPeerNetwork(this, host, clock);
   }
 
-  /** Blocks, or frees, one direction between two hosts. */
+  /** Blocks or unblocks one direction between two hosts. */
   setBlocked(from: string, to: string, isBlocked: boolean): void {
     if (isBlocked) this.#blocked.add(`${from}>${to}`);
     else this.#blocked.delete(`${from}>${to}`);
@@ -65,15 +65,13 @@ export class PeerFabric {
     for (const stream of this.#streams) stream.deliver();
   }
 
-  /**
-   * Makes everything that goes one way between two hosts take so much longer, ms; 0 is as usual.
-   */
+  /** Sets the additional latency of one direction between two hosts, ms; 0 for none. */
   setSlow(from: string, to: string, ms: number): void {
     if (ms > 0) this.#slow.set(`${from}>${to}`, ms);
     else this.#slow.delete(`${from}>${to}`);
   }
 
-  /** Frees every direction, and slows none down. */
+  /** Removes all blocks and additional latencies. */
   heal(): void {
     this.#blocked.clear();
     this.#slow.clear();
@@ -96,7 +94,7 @@ export class PeerFabric {
       : Number.POSITIVE_INFINITY;
   }
 
-  /** Cuts one of the open streams, in each direction at any byte that is under way. */
+  /** Cuts one of the open streams, in each direction at any byte that is in flight. */
   cutAny(): void {
     const open = this.#streams.filter((stream) => !stream.isCut);
     if (open.length > 0) open[this.random.below(open.length)]?.cut();
@@ -110,8 +108,8 @@ export class PeerFabric {
   }
 
   /**
-   * Ends the streams between two hosts for one of them alone: the other one hears of it once they
-   * reach each other again. To be called while they do not.
+   * Closes the streams between two hosts on one side only. The other side notices once they reach
+   * each other again. Call it while they are partitioned.
    */
   endFor(host: string, other: string): void {
     for (const stream of this.#streams) {
@@ -119,12 +117,12 @@ export class PeerFabric {
     }
   }
 
-  /** Streams that are not over for both ends. */
+  /** Streams with at least one open end. */
   get streamCount(): number {
     return this.#streams.length;
   }
 
-  /** A latency of its own for whatever is sent now. */
+  /** Draws the latency of one message. */
   drawLatencyMs(sender: string, receiver: string): number {
     const [from, to] = this.options.latencyMs;
     const drawn = from + this.random.below(to - from + 1);
@@ -147,7 +145,7 @@ export class PeerFabric {
     if (this.#listeners.get(key) === listener) this.#listeners.delete(key);
   }
 
-  /** The host is gone: its listeners with it, and its streams, of which some peers hear nothing. */
+  /** Removes a host with its listeners and streams. Some peers are not notified. */
   removeHost(network: SimulatedPeerNetwork): void {
     for (const [key, listener] of this.#listeners) {
       if (listener.network === network) this.#listeners.delete(key);
@@ -157,7 +155,10 @@ export class PeerFabric {
     }
   }
 
-  /** A host has any number of names: `host1.a` is one of `host1`. Addresses of clients are none. */
+  /**
+   * A host has any number of names: `host1.a` is one of `host1`. Addresses of clients are not such
+   * names.
+   */
   connect(
     from: SimulatedPeerNetwork,
     address: DialTarget,
@@ -204,9 +205,12 @@ export class PeerFabric {
 /** One host's end of the network: the port that its process is given. */
 export class SimulatedPeerNetwork implements PeerNetwork {
   readonly host: string;
-  /** Called before bytes leave; what it throws ends the process in the middle of what it does. */
+  /**
+   * Called before bytes are sent. Throwing from it crashes the process in the middle of an
+   * operation.
+   */
   beforeSend: () => void = () => {};
-  /** Called once all that is due now was told: the end of a turn. */
+  /** Called at the end of a turn, after all due events were delivered. */
   onTurnEnd: (() => void) | null = null;
   readonly #fabric: PeerFabric;
   readonly #clock: ProcessClock;
@@ -221,12 +225,12 @@ export class SimulatedPeerNetwork implements PeerNetwork {
     this.host = host;
   }
 
-  /** Whether the process is gone; then it is told nothing more. */
+  /** Whether the process has stopped and receives no more events. */
   get isDown(): boolean {
     return this.#isDown;
   }
 
-  /** The process is gone. */
+  /** Stops the process. */
   crash(): void {
     this.#isDown = true;
     this.#fabric.removeHost(this);
@@ -290,11 +294,11 @@ export class SimulatedPeerNetwork implements PeerNetwork {
     return end;
   }
 
-  /** The system has taken a stream for the process, which learns it in its own time. */
+  /** The operating system has accepted a stream. The process is notified later. */
   accept(listener: Listener, end: StreamEnd, stream: Stream, from: NetworkAddress): void {
     this.#later(() => {
       if (!this.#ends.has(end.id)) return;
-      // The system resets what a port has not accepted when it is closed.
+      // Closing a port resets the streams that it has not accepted yet.
       if (!this.#listeners.has(listener.id)) return stream.cut();
       end.acceptedFrom = from.host;
       end.events = listener.events.onPeerAccepted(listener.id, end.id, from);
@@ -302,8 +306,8 @@ export class SimulatedPeerNetwork implements PeerNetwork {
     });
   }
 
-  /** Tells the process about something in an event of its own, if it is still there. */
-  tell(
+  /** Notifies the process in a separate event, if it still runs. */
+  notify(
     end: StreamEnd,
     action: (events: PeerStreamEvents) => void,
     arrival: Arrival | null = null,
@@ -371,7 +375,7 @@ class StreamEnd {
     return this.#stream?.unsentBytes(this) ?? 0;
   }
 
-  /** The process has the stream from now on. */
+  /** Hands the stream to the process. */
   opened(stream: Stream): void {
     this.#stream = stream;
     stream.deliver();
@@ -379,18 +383,18 @@ class StreamEnd {
 
   connected(stream: Stream): void {
     if (this.isOver) {
-      stream.end(this);
+      stream.closeEnd(this);
       return;
     }
     this.#stream = stream;
-    this.network.tell(this, (events) => {
+    this.network.notify(this, (events) => {
       if (this.hello !== null) this.network.send(this.id, this.hello, 0, this.hello.length);
       events.onPeerOpened(this.id);
     });
     stream.deliver();
   }
 
-  /** Whether the end knows that it is connected and takes what arrives. */
+  /** Whether the end knows that it is connected and is reading. */
   get isListening(): boolean {
     return this.#stream !== null && this.isReading && !this.isOver;
   }
@@ -402,16 +406,16 @@ class StreamEnd {
     return !this.#isDrainAwaited;
   }
 
-  /** @param arrival what has arrived with these bytes, null while some of it is under way */
+  /** @param arrival the message that these bytes complete; null while part of it is in flight */
   received(bytes: Uint8Array, arrival: Arrival | null): void {
     const { id } = this;
-    this.network.tell(this, (events) => events.onPeerBytes(id, bytes, 0, bytes.length), arrival);
+    this.network.notify(this, (events) => events.onPeerBytes(id, bytes, 0, bytes.length), arrival);
   }
 
   drained(): void {
     if (!this.#isDrainAwaited || this.unsentBytes > 0) return;
     this.#isDrainAwaited = false;
-    this.network.tell(this, (events) => events.onPeerDrained(this.id));
+    this.network.notify(this, (events) => events.onPeerDrained(this.id));
   }
 
   setReading(reading: boolean): void {
@@ -422,7 +426,7 @@ class StreamEnd {
   close(): void {
     const stream = this.#stream;
     this.ended('closed');
-    stream?.end(this);
+    stream?.closeEnd(this);
   }
 
   destroy(): void {
@@ -469,15 +473,15 @@ class Stream {
     this.#pipeFrom(from).push(bytes);
   }
 
-  /** One end is over: the other learns it behind what was sent. */
-  end(from: StreamEnd): void {
+  /** Closes one end. The other end notices after the bytes already sent. */
+  closeEnd(from: StreamEnd): void {
     this.#pipeFrom(from).push('end');
     if (this.#ends.every(({ isOver }) => isOver)) this.#fabric.forget(this);
   }
 
   /**
-   * The stream breaks: what is under way is lost from any byte on, and each end learns it in its
-   * own time.
+   * Breaks the stream. Bytes in flight are lost from a random position, and each end notices after
+   * its own delay.
    */
   cut(): void {
     if (this.isCut) return;
@@ -486,7 +490,7 @@ class Stream {
     this.#fabric.clock.after(2000, () => this.#fabric.forget(this));
   }
 
-  /** One end is over, and the other one has not heard of it. */
+  /** Closes one end without notifying the other. */
   endFor(host: string): void {
     this.#isHalfOver = true;
     this.#ends.find((end) => end.network.host === host)?.ended('reset by the peer');

@@ -7,9 +7,9 @@ import {
   quorumVerifierOf,
   type ServerClaim,
 } from '@meerkat/engine';
-import { electionPort, quorumPort } from './members/ensemble-member.ts';
-import { HostileEnsemble, hello } from './testing/hostile-ensemble.ts';
-import { assertDisconnected } from './testing/hostile-peers.ts';
+import { electionPort, quorumPort } from '../members/ensemble-member.ts';
+import { HostileEnsemble, hello } from '../testing/hostile-ensemble.ts';
+import { assertDisconnected } from '../testing/hostile-peers.ts';
 
 const observerMasterPort = 2191;
 
