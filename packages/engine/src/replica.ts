@@ -202,6 +202,7 @@ export class Replica implements TimerListener {
     if (this.#isClosed) return;
     if (token === TimerToken.turn) {
       this.#isNextTurnDue = false;
+      this.intake.releaseHeld();
       return this.onTurnEnd();
     }
     const nowMs = this.#ports.clock.monotonicMs();

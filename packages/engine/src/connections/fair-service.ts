@@ -118,7 +118,7 @@ export class FairService {
     this.#hold(account, waitMs);
   }
 
-  /** Holds a connection until the end of the turn, and for `waitMs` if that is positive. */
+  /** Holds a connection until the next `releaseDue`, and for `waitMs` if that is positive. */
   #hold(account: Account, waitMs: number): void {
     const { connection } = account;
     const { nowMs } = this.#clock;

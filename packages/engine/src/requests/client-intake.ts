@@ -172,6 +172,14 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
     this.clock.refresh();
   }
 
+  /**
+   * Lets held connections continue. Call it from a timer, which fires once after all sockets were
+   * read. If every end of a turn did it, each request of another client would wait for a quota.
+   */
+  releaseHeld(): void {
+    this.#flow.releaseHeld();
+  }
+
   /** Ends a turn: sends replies, and resumes connections that have caught up. */
   flush(): void {
     if (this.#state.identityConnections.excess.size > 0) this.#closeExcess();

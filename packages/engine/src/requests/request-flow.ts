@@ -38,6 +38,8 @@ export class RequestFlow implements FrameReceiver {
   #hasRequests = false;
   /** Whether the end of this turn has left requests to run, or transactions to write. */
   #needsTurn = false;
+  /** Whether held connections may continue at the end of this turn. */
+  #hasReleased = false;
 
   constructor(
     state: ReplicaState,
@@ -84,19 +86,23 @@ export class RequestFlow implements FrameReceiver {
     this.#backpressure.pause(connection);
   }
 
+  /** Gives the next quota to held connections that have paid. They continue in `endTurn`. */
+  releaseHeld(): void {
+    if (this.#host.fairService.heldCount === 0) return;
+    this.#host.clock.refresh();
+    this.#host.fairService.releaseDue();
+    this.#hasReleased = true;
+  }
+
   /** Sends the replies of this turn, and resumes connections that have caught up. */
   endTurn(): void {
     const { waiting, reads } = this.#dispatcher;
     if (this.#throttle.size > 0) this.#runThrottled();
     this.#host.replies.flush();
     waiting.beginTurn();
-    this.#needsTurn = false;
+    this.#needsTurn = this.#hasReleased;
+    this.#hasReleased = false;
     reads.isPreparing = false;
-    if (this.#host.fairService.heldCount > 0) {
-      this.#host.clock.refresh();
-      this.#host.fairService.releaseDue();
-      this.#needsTurn = true;
-    }
     if (waiting.stalled.size > 0) this.#resumeStalled();
     if (this.#backlogged.size > 0) this.#resumeBacklogs();
     this.#backpressure.resume();

@@ -203,6 +203,18 @@ test('after a slow turn, an address gets four quotas and does not catch up at on
   assert.equal(counters.received - before, 4 * quotaUnits);
 });
 
+test('the requests of other clients give a flood no further quotas', () => {
+  const server = single();
+  const [flooder, light] = [open(server), openLight(server)];
+  flood(flooder, 1200, exists('/'));
+  server.settle();
+  flooder.take();
+  for (let i = 0; i < 10; i++) light.call(...exists('/'));
+  assert.equal(flooder.received.length, 0);
+  server.advance(1);
+  assert.equal(flooder.received.length, quotaUnits);
+});
+
 test('long requests get a sixteenth of a quota when the savings of their address are spent', () => {
   const server = single({ longRequestUnits: 4, longRequestCreditMs: 1000 });
   const [flooder, light] = [open(server), openLight(server)];
