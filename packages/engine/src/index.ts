@@ -15,6 +15,7 @@ export * from './base/limits.ts';
 export * from './base/ports.ts';
 export * from './base/replica-config.ts';
 export type * from './base/role-end-reason.ts';
+export { ServerCounters } from './base/server-counters.ts';
 export { LatencySummary, Summary } from './base/summary.ts';
 export {
   type ClientConnection,
@@ -30,7 +31,6 @@ export type { LearnerState, Member } from './replication/member.ts';
 export { MemberCounters } from './replication/state/member-counters.ts';
 export { ClientIntake } from './requests/client-intake.ts';
 export { operationName } from './requests/operations.ts';
-export { ServerCounters } from './requests/server-counters.ts';
 export { Session } from './sessions/session.ts';
 export { SessionTable } from './sessions/session-table.ts';
 export * from './storage/index.ts';

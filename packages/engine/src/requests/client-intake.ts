@@ -4,6 +4,7 @@ import { RequiredIdentity } from '../authentication/required-identity.ts';
 import { SaslRequests } from '../authentication/sasl-requests.ts';
 import { signIn } from '../authentication/sign-in.ts';
 import type { Clock, ConnectionId, Network } from '../base/ports.ts';
+import { ServerCounters } from '../base/server-counters.ts';
 import { TurnClock } from '../base/turn-clock.ts';
 import {
   type ClientConnection,
@@ -20,7 +21,6 @@ import { EventDelivery } from './event-delivery.ts';
 import { type ReplyHost, ReplyWriter } from './reply-writer.ts';
 import { RequestDispatcher } from './request-dispatcher.ts';
 import { type FlowHost, RequestFlow } from './request-flow.ts';
-import { ServerCounters } from './server-counters.ts';
 import { type OpeningHost, SessionOpening } from './session-opening.ts';
 import type { WriteRoute } from './writes/write-route.ts';
 

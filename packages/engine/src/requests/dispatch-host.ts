@@ -1,11 +1,11 @@
 import type { RequiredIdentity } from '../authentication/required-identity.ts';
 import type { SaslRequests } from '../authentication/sasl-requests.ts';
+import type { ServerCounters } from '../base/server-counters.ts';
 import type { TurnClock } from '../base/turn-clock.ts';
 import type { ClientConnection } from '../connections/client-connection.ts';
 import type { FairService } from '../connections/fair-service.ts';
 import type { TouchedSessions } from '../connections/touched-sessions.ts';
 import type { ReplyWriter } from './reply-writer.ts';
-import type { ServerCounters } from './server-counters.ts';
 import type { WaitingRequests } from './waiting-requests.ts';
 import type { WriteRoute } from './writes/write-route.ts';
 

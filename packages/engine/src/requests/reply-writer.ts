@@ -1,12 +1,12 @@
 import { ErrorCode, type JuteWriter, OpCode } from '@meerkat/protocol';
 import type { Network } from '../base/ports.ts';
+import type { ServerCounters } from '../base/server-counters.ts';
 import type { TurnClock } from '../base/turn-clock.ts';
 import type { ClientConnection } from '../connections/client-connection.ts';
 import type { ClientRequest } from '../connections/client-request.ts';
 import { OutboxPool } from '../connections/outbox.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
 import { isWrite } from './operations.ts';
-import type { ServerCounters } from './server-counters.ts';
 
 /** Services of `ClientIntake` that `ReplyWriter` uses. */
 export interface ReplyHost {

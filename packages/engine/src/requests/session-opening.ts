@@ -7,6 +7,7 @@
  * rules for the first frame.
  */
 import { assert, JuteError, JuteReader, JuteWriter, OpCode } from '@meerkat/protocol';
+import type { ServerCounters } from '../base/server-counters.ts';
 import type { TurnClock } from '../base/turn-clock.ts';
 import { type ClientConnection, ConnectionPhase } from '../connections/client-connection.ts';
 import type { ConnectionTable } from '../connections/connection-table.ts';
@@ -15,7 +16,6 @@ import type { ReplicaState } from '../transactions/replica-state.ts';
 import { checkHandshake, writeHandshakeAnswer } from './handshake.ts';
 import type { ReplyWriter } from './reply-writer.ts';
 import type { RequestDispatcher } from './request-dispatcher.ts';
-import type { ServerCounters } from './server-counters.ts';
 
 /** Services of `ClientIntake` that `SessionOpening` uses. */
 export interface OpeningHost {

@@ -1,4 +1,4 @@
-import { LatencySummary, Summary } from '../base/summary.ts';
+import { LatencySummary, Summary } from './summary.ts';
 
 /** Counters for the four-letter words. */
 export class ServerCounters {
