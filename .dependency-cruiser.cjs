@@ -123,6 +123,7 @@ const folders = {
       'transactions',
     ],
   },
+  tls: { base: [], x509: [], stores: ['base'], revocation: ['base', 'stores', 'x509'] },
   client: {
     base: [],
     servers: ['base'],

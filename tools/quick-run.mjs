@@ -39,6 +39,11 @@ const slowTests = {
   'tests/examples.': ['packages/client/', 'packages/testing/', 'docs/', 'README'],
   'tests/example-folders': ['examples/'],
   'tests/package-size': ['packages/client/package.json', 'tools/slim-package.mjs'],
+  'tests/peers/security/tls-': [
+    'packages/tls/',
+    'packages/server/src/security/tls/',
+    'packages/server/src/listener/',
+  ],
   'tests/peers/differential': [
     'packages/protocol/',
     'packages/engine/',

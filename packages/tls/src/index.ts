@@ -1,10 +1,10 @@
-export { Revocation } from './revocation/revocation.ts';
-export { TlsContext } from './tls-context.ts';
 export {
   type StoreSettings,
   TlsSettingError,
   type TlsSettings,
   type TlsVersion,
-} from './tls-settings.ts';
+} from './base/tls-settings.ts';
+export { Revocation } from './revocation/revocation.ts';
+export { TlsContext } from './tls-context.ts';
 export type { PeerVerification, Refusal } from './verify-peer.ts';
 export type { PeerCertificate } from './x509/peer-certificate.ts';

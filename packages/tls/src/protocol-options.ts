@@ -1,7 +1,7 @@
 import { constants } from 'node:crypto';
 import type { SecureContextOptions } from 'node:tls';
+import { TlsSettingError, type TlsSettings, type TlsVersion } from './base/tls-settings.ts';
 import { opensslNames } from './cipher-names.ts';
-import { TlsSettingError, type TlsSettings, type TlsVersion } from './tls-settings.ts';
 
 /**
  * Translates versions and cipher suites to options of Node. As in Java, a version is disabled if

@@ -10,11 +10,11 @@ import {
   type Server,
   TLSSocket,
 } from 'node:tls';
+import { TlsSettingError, type TlsSettings } from './base/tls-settings.ts';
 import { protocolOptions } from './protocol-options.ts';
 import type { Revocation } from './revocation/revocation.ts';
-import { isReadableByAll, loadStore } from './store-files.ts';
 import { type KeyAndChain, readKeyStore, readTrustStore } from './stores/index.ts';
-import { TlsSettingError, type TlsSettings } from './tls-settings.ts';
+import { isReadableByAll, loadStore } from './stores/store-files.ts';
 import { type PeerVerification, verifyPeer } from './verify-peer.ts';
 import { isValidAt } from './x509/certificate-fields.ts';
 

@@ -1,8 +1,8 @@
 import { X509Certificate } from 'node:crypto';
 import type { DetailedPeerCertificate, TLSSocket } from 'node:tls';
-import { tlsLimits } from './limits.ts';
+import { tlsLimits } from './base/limits.ts';
+import type { TlsSettings } from './base/tls-settings.ts';
 import type { Revocation } from './revocation/revocation.ts';
-import type { TlsSettings } from './tls-settings.ts';
 import { PeerCertificate } from './x509/peer-certificate.ts';
 
 /** The result of checking the other end of a connection. */

@@ -42,6 +42,10 @@ test('dataDir and clientPort are enough, with the defaults of ZooKeeper for all 
   assert.deepEqual(config.listener, {
     host: null,
     port: 2181,
+    secure: null,
+    portUnification: false,
+    tlsHandshakesMax: 8,
+    dropsTlsWhenNotServing: false,
     backlog: -1,
     maxClientCnxns: 60,
     maxCnxns: 0,

@@ -6,7 +6,6 @@ import { serverLimits } from '../limits.ts';
 import type { Log } from '../logging/log.ts';
 import { logRefusal } from '../logging/security-events.ts';
 import type { NodeNetwork } from '../ports/node-network.ts';
-import type { TlsAcceptor } from '../security/tls/tls-acceptor.ts';
 import type { ClientConnection } from './client-connection.ts';
 import type { ClientStream } from './client-stream.ts';
 import { descriptorsMax } from './descriptors.ts';
@@ -18,12 +17,24 @@ import { adoptSocket } from './static-buffer-socket.ts';
 /** The configuration of the client port. */
 export type ListenerConfig = ServerConfig['listener'];
 
+/** Adds TLS to accepted sockets. */
+export interface TlsLayer {
+  /** Whether new connections to the secure port are to be closed without a handshake. */
+  readonly isDropping: boolean;
+  /**
+   * Takes over a socket that has not been read from.
+   *
+   * @param allowsPlain whether the client may do without TLS
+   */
+  accept(socket: Socket, address: string, allowsPlain: boolean): ClientStream;
+}
+
 /** Accepts clients on both ports, within common limits, and passes their streams to the network. */
 export class ClientListener {
   readonly #config: ListenerConfig;
   readonly #network: NodeNetwork;
   readonly #log: Log;
-  readonly #tls: TlsAcceptor | null;
+  readonly #tls: TlsLayer | null;
   readonly #sockets: Readonly<Record<PortKind, ListeningSocket>>;
   readonly #countByAddress = new Map<string, number>();
   readonly #connectionsMax: number;
@@ -43,7 +54,7 @@ export class ClientListener {
     network: NodeNetwork,
     clock: Clock,
     log: Log,
-    tls: TlsAcceptor | null,
+    tls: TlsLayer | null,
   ) {
     this.#tls = tls;
     this.#config = config;

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import * as http from 'node:http';
 import * as https from 'node:https';
-import { tlsLimits } from '../limits.ts';
+import { tlsLimits } from '../base/limits.ts';
 import { RevocationError } from './status.ts';
 
 /** Requests revocation lists and OCSP responses, within limits of time, size and sockets. */

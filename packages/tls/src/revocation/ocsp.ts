@@ -8,7 +8,7 @@ import {
   OCSPResponse,
   Request,
 } from 'pkijs';
-import { tlsLimits } from '../limits.ts';
+import { tlsLimits } from '../base/limits.ts';
 import { isValidAt } from '../x509/certificate-fields.ts';
 import { DerValue, Tag } from '../x509/der.ts';
 import { isIssuedBy, isSignedBy } from '../x509/signature.ts';

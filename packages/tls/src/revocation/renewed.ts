@@ -1,4 +1,4 @@
-import { tlsLimits } from '../limits.ts';
+import { tlsLimits } from '../base/limits.ts';
 import { isCurrent, type Period } from './status.ts';
 
 /**

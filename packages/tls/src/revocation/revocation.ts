@@ -1,8 +1,8 @@
 import type { X509Certificate } from 'node:crypto';
-import { tlsLimits } from '../limits.ts';
-import { readSettingFile } from '../store-files.ts';
+import { tlsLimits } from '../base/limits.ts';
+import { TlsSettingError, type TlsSettings } from '../base/tls-settings.ts';
 import type { KeyAndChain } from '../stores/index.ts';
-import { TlsSettingError, type TlsSettings } from '../tls-settings.ts';
+import { readSettingFile } from '../stores/store-files.ts';
 import {
   isValidAt,
   listAddressesOf,

@@ -1,4 +1,4 @@
-import { tlsLimits } from '../limits.ts';
+import { tlsLimits } from '../base/limits.ts';
 
 /** The answer to whether a certificate is revoked. */
 export type Status =

@@ -2,6 +2,7 @@ import type { Socket } from 'node:net';
 import type { Clock } from '@meerkat/engine';
 import type { Refusal } from '@meerkat/tls';
 import type { ClientPortConfig } from '../../configuration/server-config.ts';
+import type { TlsLayer } from '../../listener/client-listener.ts';
 import type { ClientStream } from '../../listener/client-stream.ts';
 import { DeadlineQueue } from '../../listener/deadline-queue.ts';
 import type { Log } from '../../logging/log.ts';
@@ -13,7 +14,7 @@ import { refusals } from './refusals.ts';
 import type { TlsEndpoint } from './tls-endpoint.ts';
 
 /** Turns the sockets of clients into streams with TLS. */
-export class TlsAcceptor implements HandshakeHost {
+export class TlsAcceptor implements TlsLayer, HandshakeHost {
   readonly endpoint: TlsEndpoint;
   readonly queue: HandshakeQueue;
   readonly deadlines: DeadlineQueue<ClientHandshake>;
@@ -31,16 +32,10 @@ export class TlsAcceptor implements HandshakeHost {
     });
   }
 
-  /** Whether new connections to the secure port are to be closed without a handshake. */
   get isDropping(): boolean {
     return this.#options.config.dropsTlsWhenNotServing && !this.#options.isServing();
   }
 
-  /**
-   * Takes over a socket that has not been read from.
-   *
-   * @param allowsPlain whether the client may do without TLS
-   */
   accept(socket: Socket, address: string, allowsPlain: boolean): ClientStream {
     return new NegotiatingStream(new ClientHandshake(this, socket, address, allowsPlain));
   }

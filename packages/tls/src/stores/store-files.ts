@@ -1,6 +1,6 @@
 import { readFile, stat } from 'node:fs/promises';
-import { StoreError } from './stores/index.ts';
-import { TlsSettingError, type TlsSettings } from './tls-settings.ts';
+import { TlsSettingError, type TlsSettings } from '../base/tls-settings.ts';
+import { StoreError } from './store-content.ts';
 
 /**
  * Reads a configured store with its password.
