@@ -4,6 +4,7 @@ export {
   type TlsSettings,
   type TlsVersion,
 } from './base/tls-settings.ts';
+export { opensslNames } from './cipher-names.ts';
 export { Revocation } from './revocation/revocation.ts';
 export { TlsContext } from './tls-context.ts';
 export type { PeerVerification, Refusal } from './verify-peer.ts';
