@@ -1,17 +1,22 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { join } from 'node:path';
 import { runProgram, track } from '../support/child-processes.ts';
+import { temporaryDirectory } from '../support/paths.ts';
 import { peerTest, zooKeeperClassPath } from '../support/peers.ts';
 import { quietPort } from '../support/quiet-port.ts';
 import { withServer } from '../support/server-under-test.ts';
 import { until } from '../support/until.ts';
 import { expired, TestAuthority } from './support/pki.ts';
-import { ask, pki, TlsServer } from './support/tls-server.ts';
+import { ask, pki, putFile, TlsServer } from './support/tls-server.ts';
 
 /* Which clients the secure port admits, and with which identity. */
 
 const versions = ['TLSv1.2', 'TLSv1.3'] as const;
+
+const connectRequest = Buffer.alloc(33);
+connectRequest.writeInt32BE(29);
 
 function sClientArguments(server: TlsServer, ...flags: string[]): string[] {
   const { alice, authority } = pki();
@@ -103,8 +108,6 @@ peerTest(
     ] as const;
     const server = await TlsServer.start(t, { 'ssl.crlFile': authority.revocationList() });
     const frames = t.mock.method(server.running.replica, 'onClientBytes');
-    const connectRequest = Buffer.alloc(33);
-    connectRequest.writeInt32BE(29);
     for (const maxVersion of versions) {
       for (const [options, reason] of cases) {
         assert.equal(await ask(server.dial({ ...options, maxVersion }), connectRequest), '');
@@ -229,4 +232,30 @@ peerTest('a request for renegotiation causes no second handshake', ['openssl'], 
   assert.equal(output.match(/ClientHello$/gm)?.length, 2);
   assert.equal(output.match(/ServerHello$/gm)?.length, 1);
   assert.match(output, /no_renegotiation/);
+});
+
+peerTest(
+  'the module of ssl.authProvider maps subjects to ids, or refuses them',
+  ['openssl'],
+  async (t) => {
+    const source = `export default {
+    scheme: 'team',
+    authenticate: (_, { authIds }) =>
+      authIds.some(({ scheme, id }) => scheme === 'x509' && id === 'CN=alice') ? ['admins'] : null,
+    matches: (id, aclId) => id === aclId,
+    isValid: () => true,
+  };`;
+    const module = putFile(source, join(temporaryDirectory('provider'), 'team.mjs'));
+    const server = await TlsServer.start(t, {
+      'authProvider.1': module,
+      'ssl.authProvider': 'team',
+    });
+    assert.match(JSON.stringify(await (await server.session()).whoAmI()), /team.*admins/);
+    assert.equal(await ask(server.dial(pki().server.tls), connectRequest), '');
+  },
+);
+
+peerTest("the JVM's property for revocation enables ssl.crl", ['openssl'], async (t) => {
+  const server = await TlsServer.start(t, { 'com.sun.net.ssl.checkRevocation': true });
+  await server.refuses(pki().alice.tls, /names no revocation list/);
 });

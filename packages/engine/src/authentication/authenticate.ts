@@ -1,4 +1,4 @@
-import type { JuteReader } from '@meerkat/protocol';
+import type { Id, JuteReader } from '@meerkat/protocol';
 import type { AuthRefusal } from '../access/scheme.ts';
 import type { ClientConnection } from '../connections/client-connection.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
@@ -18,7 +18,32 @@ export function authenticate(
 ): AuthRefusal | null {
   reader.readInt();
   const name = reader.readNullableString() ?? '';
-  const credentials = reader.readBuffer();
+  return askScheme(state, connection, name, reader.readBuffer());
+}
+
+/**
+ * Adds the identity of a client's certificate, and those that the provider of `ssl.authProvider`
+ * derives from it. The provider gets no credentials: an auth request could contain the same bytes.
+ *
+ * @returns null; or why the connection has to be closed
+ */
+export function signInByCertificate(
+  state: ReplicaState,
+  connection: ClientConnection,
+  id: Id,
+): string | null {
+  const { certificateScheme } = state.config.access;
+  const refusal = signIn(state, connection, id);
+  if (refusal !== null || certificateScheme === 'x509') return refusal;
+  return askScheme(state, connection, certificateScheme, new Uint8Array(0))?.reason ?? null;
+}
+
+function askScheme(
+  state: ReplicaState,
+  connection: ClientConnection,
+  name: string,
+  credentials: Uint8Array | null,
+): AuthRefusal | null {
   const scheme = state.schemes.get(name);
   // An unknown name is not reported: it is the password of a client that swaps its arguments.
   const result = scheme?.authenticate(credentials, connection) ?? {

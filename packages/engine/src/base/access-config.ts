@@ -4,6 +4,8 @@ export interface AccessConfig {
   readonly x509Enabled: boolean;
   /** The subject that passes every ACL; null for none. `X509AuthenticationProvider.superUser`. */
   readonly x509Superuser: string | null;
+  /** The scheme whose provider has to accept each client with a certificate. `ssl.authProvider`. */
+  readonly certificateScheme: string;
   /** Whether the scheme sasl exists: JAAS is set up, or `authProvider.N` names it. */
   readonly saslEnabled: boolean;
   /** The SASL ids that pass every ACL. `superUser`, `superUser.N`. */
@@ -25,6 +27,7 @@ export interface AccessConfig {
 export const defaultAccessConfig: AccessConfig = {
   x509Enabled: false,
   x509Superuser: null,
+  certificateScheme: 'x509',
   saslEnabled: false,
   saslSuperusers: [],
   anySaslUserId: null,

@@ -1,8 +1,8 @@
 import { ErrorCode, JuteReader, JuteWriter, OpCode } from '@meerkat/protocol';
+import { signInByCertificate } from '../authentication/authenticate.ts';
 import type { Authenticator } from '../authentication/authenticator.ts';
 import { RequiredIdentity } from '../authentication/required-identity.ts';
 import { SaslRequests } from '../authentication/sasl-requests.ts';
-import { signIn } from '../authentication/sign-in.ts';
 import type { Clock, ConnectionId, Network } from '../base/ports.ts';
 import { ServerCounters } from '../base/server-counters.ts';
 import { TurnClock } from '../base/turn-clock.ts';
@@ -134,7 +134,7 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
       return this.refuse(connection, 'audit-overflow', 'the audit log does not keep up');
     }
     for (const identity of identities) {
-      const refusal = signIn(this.#state, connection, identity);
+      const refusal = signInByCertificate(this.#state, connection, identity);
       if (refusal !== null) return this.refuse(connection, 'auth-failed', refusal);
     }
     this.#closeExcess();

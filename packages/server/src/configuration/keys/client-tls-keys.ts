@@ -1,7 +1,14 @@
 import { type ConfigurationKey, supported } from '../configuration-key.ts';
-import { decodedInteger, integer, lenientBoolean, orDefault, strictBoolean } from '../readers.ts';
+import {
+  decodedInteger,
+  integer,
+  lenientBoolean,
+  orDefault,
+  strictBoolean,
+  text,
+} from '../readers.ts';
 import { listeningHost, port } from './basic-keys.ts';
-import { fixedKey, tlsKeys, unlessEmpty } from './tls-keys.ts';
+import { tlsKeys, unlessEmpty } from './tls-keys.ts';
 
 /** TLS for clients. */
 export const clientTlsKeys: readonly ConfigurationKey[] = [
@@ -27,7 +34,25 @@ export const clientTlsKeys: readonly ConfigurationKey[] = [
     },
   ),
   ...tlsKeys('ssl.', (draft) => draft.server.clientTls),
-  fixedKey('ssl.authProvider', 'x509', 'certificates always prove identities of the scheme x509'),
+  supported(
+    'ssl.authProvider',
+    unlessEmpty(text),
+    'x509',
+    'scheme of an `authProvider.N` module that has to accept each client with a certificate',
+    (draft, value) => {
+      draft.server.replica.access.certificateScheme = value;
+    },
+  ),
+  supported(
+    'com.sun.net.ssl.checkRevocation',
+    unlessEmpty(strictBoolean),
+    'false',
+    'true sets `ssl.crl` and `ssl.quorum.crl`, unless a later line changes them',
+    ({ server }, value) => {
+      server.clientTls.crl ||= value;
+      server.memberSecurity.tls.crl ||= value;
+    },
+  ),
   supported(
     'client.certReload',
     unlessEmpty(strictBoolean),

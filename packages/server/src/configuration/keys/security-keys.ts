@@ -77,9 +77,6 @@ export const securityKeys: readonly ConfigurationKey[] = [
     "one of ZooKeeper's own classes, or the path of an [ES module](access-control.md#your-own-scheme)",
     addProvider,
   ),
-  ...notYet('SASL and X.509 authentication', {
-    'com.sun.net.ssl.checkRevocation': 'false',
-  }),
   ...notYet('the admin server', {
     'IPAuthenticationProvider.usexforwardedfor': 'false',
   }),

@@ -38,6 +38,13 @@ export async function loadSchemes(config: ServerConfig, log: Log): Promise<Schem
       );
     }
   }
+  const { certificateScheme } = config.replica.access;
+  if (!['x509', ...authProviders.map(({ scheme }) => scheme)].includes(certificateScheme)) {
+    throw new ConfigurationError(
+      place,
+      `Cannot start: ssl.authProvider is "${certificateScheme}", expected x509 or the scheme of a module in authProvider.N`,
+    );
+  }
   return { digestHash, authProviders };
 }
 
