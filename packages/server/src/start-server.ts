@@ -66,9 +66,11 @@ export async function startServer(config: ServerConfig, serverLog: Log): Promise
     checkRequiredSchemes(config, server.replica.state.schemes.keys(), security.clientSasl !== null);
     await audit?.open();
     await server.start();
+    audit?.recordStart('success');
     return server;
   } catch (error) {
     security?.close();
+    audit?.recordStart('failure');
     await audit?.close();
     for (const lock of locks) lock.release();
     throw error;

@@ -1,12 +1,14 @@
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
+import { createReadStream, existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { CreateFlag, ErrorCode, OpCode } from '@meerkat/protocol';
 import { operations as op } from '@meerkat/simulator';
 import { Ensemble } from '../support/ensemble-of.ts';
 import { fourLetterWord } from '../support/four-letter-words.ts';
-import { repositoryRoot } from '../support/paths.ts';
+import { repositoryRoot, temporaryDirectory } from '../support/paths.ts';
 import { peerTest } from '../support/peers.ts';
 import { quietPort } from '../support/quiet-port.ts';
 import { ServerUnderTest, withServer } from '../support/server-under-test.ts';
@@ -238,5 +240,27 @@ test('a server with a full audit disk serves, counts the loss, and can be stoppe
     );
     await server.stop();
     assert.match(server.log, /--- ended: 0/);
+  });
+});
+
+test('with audit.overflow=pause, clients wait for a blocked log and no write is missing', {
+  skip: process.platform === 'win32',
+}, async () => {
+  const pipe = join(temporaryDirectory('audit'), 'pipe');
+  execFileSync('mkfifo', [pipe]);
+  const config = { ...enabled, 'audit.file': pipe, 'audit.overflow': 'pause' };
+  await withServer({ target: 'meerkat', config }, async (server) => {
+    const client = await WireClient.open(server.port);
+    const long = op.remove(`/${'x'.repeat(900_000)}`);
+    for (let i = 0; i < 10; i++) await client.call(long);
+    const waiting = client.pipeline([long, long]);
+    await assert.rejects(WireClient.open(server.port));
+    let log = '';
+    const reader = createReadStream(pipe).on('data', (chunk) => {
+      log += chunk.toString();
+    });
+    await waiting;
+    await Promise.all([once(reader, 'end'), server.stop()]);
+    assert.equal(log.match(/operation=delete\tznode=\/x{900000}\tresult=failure\n/g)?.length, 12);
   });
 });

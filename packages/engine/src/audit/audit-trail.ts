@@ -47,6 +47,8 @@ export class AuditTrail {
   /** The identities of the newest run. A list belongs to one connection, and never changes. */
   #newestIds: readonly Id[] | null = null;
   readonly #encodedClients = new WeakMap<readonly Id[], Uint8Array>();
+  /** A session id and an empty vector of ids. */
+  readonly #endedSession = new JuteWriter(12);
   #isServing = false;
 
   constructor(sink: AuditSink, clock: Clock) {
@@ -103,7 +105,8 @@ export class AuditTrail {
   onEphemeralDeleted(sessionHi: number, sessionLo: number, zxid: number, path: Uint8Array): void {
     if (!this.#isServing) return;
     this.#passOn();
-    const start = this.#writeOrigin(encodeClient(sessionHi, sessionLo, []));
+    this.#endedSession.clear().writeLong(sessionHi, sessionLo);
+    const start = this.#writeOrigin(this.#endedSession.bytes);
     const { records } = this.#sink;
     const at = beginChange(records, AuditType.ephemeralDeleted);
     records.view.setInt32(at + AuditField.error, ErrorCode.ok);
@@ -171,7 +174,11 @@ export class AuditTrail {
     const known = this.#encodedClients.get(authIds);
     if (known !== undefined) return known;
     assert(session !== null, 'a client that writes has a session');
-    const encoded = encodeClient(session.idHi, session.idLo, authIds);
+    const writer = new JuteWriter(64);
+    writer.writeLong(session.idHi, session.idLo);
+    writer.writeInt(authIds.length);
+    for (const id of authIds) writeId(writer, id);
+    const encoded = writer.written();
     this.#encodedClients.set(authIds, encoded);
     return encoded;
   }
@@ -181,12 +188,3 @@ export class AuditTrail {
 function isAudited(type: OpCode): boolean {
   return type !== OpCode.createSession && type !== OpCode.closeSession && type !== OpCode.sync;
 }
-
-function encodeClient(sessionHi: number, sessionLo: number, ids: readonly Id[]): Uint8Array {
-  scratch.clear().writeLong(sessionHi, sessionLo);
-  scratch.writeInt(ids.length);
-  for (const id of ids) writeId(scratch, id);
-  return scratch.toBytes();
-}
-
-const scratch = new JuteWriter();

@@ -25,6 +25,7 @@ async function open(config: Partial<AuditConfig>) {
     { output, clock, log: silentLog, serverUser: 'zk' },
   );
   await audit.open();
+  audit.recordStart('success');
   /** Returns the operations that were written since the last call. */
   const take = (): string[] => {
     clock.advance(serverLimits.auditBatchMs);

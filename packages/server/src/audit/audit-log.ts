@@ -54,14 +54,18 @@ export class AuditLog implements Auditor {
   }
 
   /**
-   * Opens the file, and records the start. The server has to hold the lock of its data directory.
+   * Opens the file. The server has to hold the lock of its data directory.
    *
    * @throws ConfigurationError
    */
   async open(): Promise<void> {
     await this.#host.output.open();
     this.#isOpen = true;
-    this.#queue.addLine(this.#line({ operation: 'serverStart', result: 'success' }));
+  }
+
+  /** Records whether the server has started. */
+  recordStart(result: 'success' | 'failure'): void {
+    if (this.#isOpen) this.#queue.addLine(this.#line({ operation: 'serverStart', result }));
   }
 
   record(kind: Exclude<AuditEventKind, 'writes'>, event: AuditEvent): void {

@@ -9,6 +9,7 @@ import { RotatingFile } from './rotating-file.ts';
 
 const port = parentPort as MessagePort;
 const options = workerData as AuditThreadOptions;
+const neverNotified = new Int32Array(new SharedArrayBuffer(4));
 const file = new RotatingFile(options);
 const printer = new RecordPrinter(lineFormats[options.format], options.serverUser, writeAll);
 
@@ -25,8 +26,9 @@ function writeAll(lines: Uint8Array): void {
     try {
       at += file.write(lines.subarray(at));
     } catch (error) {
-      report({ kind: 'failed', reason: systemErrorText(error) });
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, serverLimits.auditRetryMs);
+      const isPipeFull = (error as NodeJS.ErrnoException).code === 'EAGAIN';
+      if (!isPipeFull) report({ kind: 'failed', reason: systemErrorText(error) });
+      Atomics.wait(neverNotified, 0, 0, isPipeFull ? 1 : serverLimits.auditRetryMs);
     }
   }
 }

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { temporaryDirectory } from '../testing/temporary-directory.ts';
@@ -60,4 +60,12 @@ test('a deleted file is created again, also after a failed attempt', (t) => {
   rmSync(directory);
   write('a\n');
   assert.deepEqual(files(), { log: 'a\n' });
+});
+
+test('a symbolic link, such as /dev/stdout, is never renamed', (t) => {
+  const path = join(temporaryDirectory(t), 'link');
+  symlinkSync('target', path);
+  const { write, files } = open(t, path);
+  write('longer than a file\nb\n');
+  assert.deepEqual(Object.keys(files()).sort(), ['link', 'target']);
 });

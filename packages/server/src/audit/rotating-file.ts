@@ -1,9 +1,11 @@
 import {
   closeSync,
+  constants,
   existsSync,
   fchmodSync,
   fstatSync,
   fsyncSync,
+  lstatSync,
   mkdirSync,
   openSync,
   readdirSync,
@@ -25,7 +27,7 @@ export interface RotationOptions {
 /**
  * A file of lines that only its owner can read. When it is full or a day (UTC) has ended, it is
  * renamed to `<path>.<day>.<number>`. Numbers increase, and the lowest ones are deleted. A line is
- * never split between files. A device or a pipe is not rotated.
+ * never split between files. A device, a pipe or a symbolic link is not rotated.
  *
  * All methods block, and throw the errors of the system. They can be called again after an error.
  */
@@ -77,10 +79,12 @@ export class RotatingFile {
   #open(): number {
     const { path } = this.#options;
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
-    const fd = openSync(path, 'a+', 0o600);
+    // A thread that waits for a pipe would keep the process from exiting.
+    const { O_APPEND, O_CREAT, O_NONBLOCK, O_RDWR } = constants;
+    const fd = openSync(path, O_RDWR | O_APPEND | O_CREAT | O_NONBLOCK, 0o600);
     this.#fd = fd;
     const stats = fstatSync(fd);
-    this.#isRegular = stats.isFile();
+    this.#isRegular = lstatSync(path).isFile();
     this.#sizeBytes = this.#isRegular ? stats.size : 0;
     this.#day = dayOf(stats.mtimeMs);
     if (this.#isRegular && (stats.mode & 0o007) !== 0) fchmodSync(fd, 0o600);
