@@ -13,6 +13,7 @@ import { peerTest } from '../support/peers.ts';
 import { quietPort } from '../support/quiet-port.ts';
 import { ServerUnderTest, withServer } from '../support/server-under-test.ts';
 import { until } from '../support/until.ts';
+import { RawConnection } from '../support/wire.ts';
 import { digestOf, WireClient } from './access/wire-client.ts';
 import { expired, TestAuthority } from './support/pki.ts';
 
@@ -211,6 +212,36 @@ peerTest('JSON has sign-ins, refusals, admin actions and reloads', ['openssl'], 
   assert.match(log, /"fourLetterWord","word":"srst","result":"success"/);
   assert.doesNotMatch(log, /ann:password/);
 });
+
+peerTest(
+  'JSON has servers that were refused on the ports between members',
+  ['openssl'],
+  async (t) => {
+    const authority = new TestAuthority();
+    const config = {
+      ...json,
+      sslQuorum: 'true',
+      ...authority.issue('member').settings('ssl.quorum.'),
+    };
+    const member = (await Ensemble.of(t, { voters: ['meerkat', 'meerkat'], config })).member(1);
+    member.start();
+    await member.untilUp();
+    const port = Number(/server\.1=[^:]+:\d+:(\d+)/.exec(member.place.lines.join())?.[1]);
+    await member.until('records a plain connection', async () => {
+      await fourLetterWord(port, 'ruok').catch(() => '');
+      return /"connect","reason":".*to the election port/.test(auditText(member));
+    });
+    const other = await RawConnection.open(
+      port,
+      authority.issue('other', { hosts: ['other.example'] }).tls,
+    );
+    // The oldest form of a hello: only the server id.
+    other.sendBytes(Uint8Array.of(0, 0, 0, 0, 0, 0, 0, 2));
+    await member.until('records a false claim', async () =>
+      /"connect","reason":"refused \w+ 2: /.test(auditText(member)),
+    );
+  },
+);
 
 test('a server whose audit log cannot be opened does not start', async () => {
   await assert.rejects(

@@ -3,12 +3,16 @@ import type { Log, LogFields } from './log.ts';
 /** Logs a refused connection like `warnRateLimited`, and records it in the audit log. */
 export function logRefusal(log: Log, kind: string, message: string, fields: RefusalFields): void {
   log.warnRateLimited(kind, message, fields);
-  const { address, subject } = fields;
+  recordRefusal(log, message, fields);
+}
+
+/** Records a refused connection in the audit log. */
+export function recordRefusal(log: Log, reason: string, { address, subject }: RefusalFields): void {
   log.audit?.record('refused-connections', {
     operation: 'connect',
     result: 'failure',
     client: address,
-    details: typeof subject === 'string' ? { reason: message, subject } : { reason: message },
+    details: typeof subject === 'string' ? { reason, subject } : { reason },
   });
 }
 

@@ -9,10 +9,9 @@ export function logSignIns(log: Log): SignInEvents {
     onSignIn(client, id, isSuperuser) {
       const { address } = client;
       const details = { scheme: id.scheme, id: userName(id) };
-      if (isSuperuser) log.info('superuser signed in', { ...details, address });
       // Every client can make up digest ids, at any rate.
-      else
-        log[id.scheme === 'digest' ? 'debug' : 'info']('client signed in', { ...details, address });
+      const level = id.scheme === 'digest' && !isSuperuser ? 'debug' : 'info';
+      log[level](isSuperuser ? 'superuser signed in' : 'client signed in', { ...details, address });
       if (
         id.scheme === 'digest' &&
         !client.secure &&

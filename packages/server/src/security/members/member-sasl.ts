@@ -2,6 +2,7 @@ import type { DigestService } from '@meerkat/protocol';
 import type { ClientLogin, ServerLogin } from '@meerkat/sasl';
 import { ConfigurationError } from '../../configuration/configuration-error.ts';
 import type { ServerConfig } from '../../configuration/server-config.ts';
+import { recordReload } from '../../logging/security-events.ts';
 import type { SecurityEnvironment } from '../security-environment.ts';
 import type { PeerHandshake } from './peer-handshake.ts';
 import { acceptSasl, initiateSasl } from './sasl-exchange.ts';
@@ -39,9 +40,11 @@ export async function loadMemberSasl(
     try {
       logins = readLogins(sasl, jaasFile, config);
       hasReloadFailed = false;
+      recordReload(log, [jaasFile], 'success');
       log.info('reloaded the credentials of members', { file: jaasFile });
     } catch (error) {
       hasReloadFailed = true;
+      recordReload(log, [jaasFile], 'failure');
       log.error(`the former credentials of members stay in use: ${(error as Error).message}`);
     }
   });

@@ -11,6 +11,7 @@ import type { PeerCertificate } from '@meerkat/tls';
 import type { MemberSecurityConfig } from '../../configuration/security/member-security-config.ts';
 import { DeadlineQueue } from '../../listener/deadline-queue.ts';
 import type { Log } from '../../logging/log.ts';
+import { logRefusal, recordRefusal } from '../../logging/security-events.ts';
 import type { AuthenticatedPeer, PeerSecurity } from '../../ports/peer-security.ts';
 import type { SecurityEnvironment } from '../security-environment.ts';
 import type { TlsEndpoint } from '../tls/tls-endpoint.ts';
@@ -74,9 +75,11 @@ export class MemberSecurity implements PeerSecurity {
         const { address } = link;
         // Others must not be able to hide the line about a member behind their own.
         const source = this.#pending.isKnown(address) ? address : 'others';
-        this.#log.warnRateLimited(
+        logRefusal(
+          this.#log,
           `peer refused ${protocol} ${source} ${link.stage}`,
           `refused a connection from ${address} to the ${protocol} port: ${message}`,
+          { address },
         );
       },
     );
@@ -199,7 +202,10 @@ export class MemberSecurity implements PeerSecurity {
   #release(handshake: PeerHandshake, link: Link): AuthenticatedPeer {
     const checkClaim = (claim: ServerClaim): string | null => {
       const refusal = this.#refusalOf(link, claim);
-      if (refusal !== null) return refusal;
+      if (refusal !== null) {
+        recordRefusal(this.#log, `refused ${nameOf(claim)}: ${refusal}`, { address: link.address });
+        return refusal;
+      }
       if (link.certificate !== null || link.hasSasl) this.#pending.addKnown(link.address);
       this.#logLink(link, claim);
       return null;
