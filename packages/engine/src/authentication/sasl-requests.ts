@@ -40,7 +40,7 @@ export class SaslRequests {
     const running = this.#running.get(connection);
     if (running === undefined) return this.#fail(connection, xid, 'the exchange has ended');
     running.xid = xid;
-    connection.awaitsSasl = true;
+    this.#host.onSaslToken(connection);
     running.exchange.step(token);
   }
 
@@ -79,7 +79,6 @@ export class SaslRequests {
   #onResult(connection: ClientConnection, result: SaslResult): void {
     const xid = this.#running.get(connection)?.xid;
     assert(xid !== undefined && connection.awaitsSasl, 'a result answers a token');
-    connection.awaitsSasl = false;
     this.#host.clock.refresh();
     if ('reason' in result) this.#fail(connection, xid, result.reason);
     else if (result.user === null || this.#complete(connection, xid, result.user)) {

@@ -162,8 +162,13 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
   }
 
   /** See `AuthenticationHost`. */
+  onSaslToken(connection: ClientConnection): void {
+    this.#dispatcher.waiting.holdForSasl(connection);
+  }
+
+  /** See `AuthenticationHost`. */
   onSaslAnswered(connection: ClientConnection): void {
-    if (connection.deferredCount > 0) this.#dispatcher.waiting.drainApplied(connection);
+    this.#dispatcher.waiting.resumeAfterSasl(connection);
     this.#host.endTurn();
   }
 

@@ -93,7 +93,7 @@ export class WaitingRequests {
     const after = connection.newestPendingSequence;
     connection.deferredRequests().push(request, after, mayBeWrite, error);
     connection.deferredCount++;
-    this.count++;
+    if (!connection.awaitsSasl) this.count++;
     if (mayBeWrite) connection.deferredWrites++;
   }
 
@@ -123,9 +123,25 @@ export class WaitingRequests {
     this.drainApplied(connection);
   }
 
+  /**
+   * Holds back the requests behind a SASL token. They leave `count`: a client whose answers are
+   * delayed must not use up `globalOutstandingLimit`.
+   */
+  holdForSasl(connection: ClientConnection): void {
+    connection.awaitsSasl = true;
+    this.count -= connection.deferredCount;
+  }
+
+  /** Runs the requests behind a SASL token that is answered. */
+  resumeAfterSasl(connection: ClientConnection): void {
+    connection.awaitsSasl = false;
+    this.count += connection.deferredCount;
+    if (connection.deferredCount > 0) this.drainApplied(connection);
+  }
+
   /** Removes the requests of a closed connection. */
   remove(connection: ClientConnection): void {
-    this.count -= connection.deferredCount;
+    if (!connection.awaitsSasl) this.count -= connection.deferredCount;
     connection.deferred = null;
     connection.deferredCount = 0;
     connection.isStalled = false;

@@ -179,3 +179,19 @@ test('an exchange has ten seconds to end, even if no identity is required', () =
   server.advance(400);
   assert.deepEqual([slow.isClosed, anonymous.isClosed], [true, false]);
 });
+
+test('requests behind a token do not count as outstanding', () => {
+  const { server, run } = setUp();
+  for (const token of ['user=bob', 'wrong']) {
+    const client = new ScriptedClient(server);
+    client.sendHandshake();
+    client.send(...sasl(token));
+    for (let i = 0; i < 2; i++) {
+      client.send(...exists('/'));
+      server.advance(100);
+      assert.equal(server.replica.intake.inProcess, 0);
+    }
+    run(client);
+    assert.equal(server.replica.intake.inProcess, 0);
+  }
+});
