@@ -5,20 +5,15 @@ import type { SaslMechanism, Slots } from '@meerkat/sasl';
 export class KerberosExchange implements SaslMechanism<SaslServerStep> {
   readonly #mechanism: SaslMechanism<SaslServerStep>;
   readonly #mapping: PrincipalMapping;
+  readonly #slots: Slots;
   readonly #closed = new AbortController();
   readonly #admitted: Promise<void>;
 
   constructor(mechanism: SaslMechanism<SaslServerStep>, mapping: PrincipalMapping, slots: Slots) {
     this.#mechanism = mechanism;
     this.#mapping = mapping;
-    const { signal } = this.#closed;
-    this.#admitted = slots.acquire(signal);
-    const release = (): void =>
-      void this.#admitted.then(
-        () => slots.release(),
-        () => {},
-      );
-    signal.addEventListener('abort', release);
+    this.#slots = slots;
+    this.#admitted = slots.acquire(this.#closed.signal);
   }
 
   async step(received: Uint8Array): Promise<SaslServerStep> {
@@ -29,7 +24,13 @@ export class KerberosExchange implements SaslMechanism<SaslServerStep> {
   }
 
   close(): void {
+    if (this.#closed.signal.aborted) return;
     this.#closed.abort();
+    // An exchange that was still waiting has no slot to release.
+    this.#admitted.then(
+      () => this.#slots.release(),
+      () => {},
+    );
     this.#mechanism.close();
   }
 }
