@@ -127,3 +127,14 @@ for (const [mistake, config, message] of [
     );
   });
 }
+
+test('the shell says why it cannot sign in', () =>
+  withServer(options(), async ({ connectString }) => {
+    const wrong = jaasProperty(`Client { ${module} username="bob" password="wrong"; };`);
+    await assert.rejects(signInWithShell(connectString, wrong), /AuthFailed \(the server rejected/);
+    const misspelt = { ...jaas, 'zookeeper.sasl.clientconfig': 'Clint' };
+    await assert.rejects(
+      signInWithShell(connectString, misspelt),
+      /exit code 2.*no section Clint/s,
+    );
+  }));

@@ -1,4 +1,4 @@
-import { ErrorCode, errorName } from '@meerkat/protocol';
+import { ErrorCode, errorName, SaslError } from '@meerkat/protocol';
 
 /** A failed command: the message is printed to stderr, the code becomes the shell's exit status. */
 export class CliError extends Error {
@@ -35,6 +35,7 @@ export function describeError(error: unknown): string {
   if (withPath !== undefined) return error.path === null ? error.message : withPath + error.path;
   const message = wholeMessages.get(error.code) ?? keeperMessage(error.code, error.path);
   const { cause } = error;
+  if (cause instanceof SaslError) return `${message} (${cause.message})`;
   const isLoss = error.code === ErrorCode.connectionLoss;
   return isLoss && cause instanceof Error ? `${message} (${reasonOf(cause)})` : message;
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
-import { ErrorCode, OpCode, SaslError } from '@meerkat/protocol';
+import { ErrorCode, OpCode, type SaslClientStep, SaslError } from '@meerkat/protocol';
 import { AuthFailedError, BadArgumentsError } from '../base/errors.ts';
 import { type FakeClient, fakeClient, outcome } from '../testing/fake-client.ts';
 import { turn, writeTestStat } from '../testing/fake-ports.ts';
@@ -147,5 +147,46 @@ test('invalid SASL options are rejected without the password in the message', ()
       () => fakeClient({ sasl: wrong as typeof sasl }),
       (error) => error instanceof BadArgumentsError && !error.message.includes('hidden'),
     );
+  }
+});
+
+/** A client in its first Kerberos step, which the test ends. */
+async function inKerberosStep() {
+  const client = fakeClient({ sasl: { mechanism: 'GSSAPI' } });
+  const mechanism = {
+    isClosed: false,
+    resolve(_step: SaslClientStep) {},
+    reject(_error: Error) {},
+    step: () =>
+      new Promise((resolve, reject) => void Object.assign(mechanism, { resolve, reject })),
+    close() {
+      mechanism.isClosed = true;
+    },
+  };
+  Object.assign(client.ports, { kerberos: () => mechanism });
+  await client.ports.pass(0);
+  await client.ports.stream.acceptHandshake();
+  return { client, mechanism };
+}
+
+test('the last Kerberos token has to be accepted before the client is connected', async () => {
+  const { client, mechanism } = await inKerberosStep();
+  mechanism.resolve({ token: Buffer.from('choice'), isComplete: true });
+  await turn();
+  await answer(client, nextToken(client).xid, null, ErrorCode.authFailed);
+  assert.deepEqual(client.states, ['authFailed']);
+  assert.ok(mechanism.isClosed);
+});
+
+test('a lost connection, an early reply or a silent KDC ends only the Kerberos exchange', async () => {
+  for (const event of ['loss', 'reply', 'kdc']) {
+    const { client, mechanism } = await inKerberosStep();
+    if (event === 'loss') await client.ports.stream.fail();
+    else if (event === 'reply') await answer(client, 0, 'early');
+    else mechanism.reject(new Error('no KDC has answered'));
+    mechanism.resolve({ token: null, isComplete: true });
+    await turn();
+    assert.deepEqual([mechanism.isClosed, client.zk.state.status], [true, 'connecting'], event);
+    await client.zk.close();
   }
 });
