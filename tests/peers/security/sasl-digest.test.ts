@@ -88,9 +88,9 @@ for (const config of [
     withServer(options(config), async ({ connectString, port }) => {
       await replay(port, 'required-no-sasl');
       const zk = await connect(connectString);
-      await assert
-        .rejects(zk.exists('/'), SessionClosedRequireSaslAuthError)
-        .finally(() => zk.close());
+      const error = await zk.exists('/').catch((cause: unknown) => cause);
+      await zk.close();
+      assert.ok(error instanceof SessionClosedRequireSaslAuthError);
       assert.equal(await signInWithClient(connectString, bob), 'bob');
     }));
 }
