@@ -282,7 +282,11 @@ module.exports = {
       comment: "A package's production code imports only what its package.json lists",
       severity: 'error',
       from: { path: productionSource, pathNot: testSource },
-      to: { dependencyTypes: ['npm-dev', 'npm-no-pkg', 'npm-unknown'] },
+      // An optional peer dependency is also reported as npm-no-pkg.
+      to: {
+        dependencyTypes: ['npm-dev', 'npm-no-pkg', 'npm-unknown'],
+        dependencyTypesNot: ['npm-peer'],
+      },
     },
     {
       name: 'no-test-code-in-production',

@@ -112,7 +112,8 @@ function isForeign(folder: string): boolean {
 }
 
 function linksIn(file: string): string[] {
-  const links = [...textOf(file).matchAll(/\]\(([^()\s]+)\)/g)].map(([, target]) => target ?? '');
+  const prose = textOf(file).replace(/`[^`\n]+`/g, 'code');
+  const links = [...prose.matchAll(/\]\(([^()\s]+)\)/g)].map(([, target]) => target ?? '');
   return links.filter((target) => !/^[a-z]+:/.test(target));
 }
 
