@@ -1,6 +1,7 @@
 /**
  * The cipher suites that can be configured: OpenSSL's names by those of IANA, which Java uses. A
- * test compares the table with `openssl ciphers -stdname 'AES:CHACHA20:!aNULL:!PSK:!SRP:!DSS:!AESCCM'`.
+ * test compares the table with the output of
+ * `openssl ciphers -stdname 'AES:CHACHA20:!aNULL:!PSK:!SRP:!DSS:!AESCCM'`.
  */
 export const opensslNames: ReadonlyMap<string, string> = new Map([
   ['TLS_AES_128_GCM_SHA256', 'TLS_AES_128_GCM_SHA256'],

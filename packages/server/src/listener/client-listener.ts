@@ -38,7 +38,7 @@ export class ClientListener {
   readonly #sockets: Readonly<Record<PortKind, ListeningSocket>>;
   readonly #countByAddress = new Map<string, number>();
   readonly #connectionsMax: number;
-  /** False while one port is open and the host of the other is resolved: the replica starts later. */
+  /** False until both ports are open, because the replica starts only then. */
   #isListening = false;
   readonly counters: ListenerCounters = {
     addressLimitReached: 0,

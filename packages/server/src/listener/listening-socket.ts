@@ -48,9 +48,9 @@ export class ListeningSocket implements TimerListener {
   }
 
   /**
-   * Listens on another address, or on none. The old socket is closed first, as in ZooKeeper, because the two
-   * addresses can overlap. If listening fails, it is repeated until it succeeds or the address
-   * changes again.
+   * Listens on another address, or on none. The old socket is closed first, as in ZooKeeper,
+   * because the two addresses can overlap. If listening fails, it is repeated until it succeeds or
+   * the address changes again.
    */
   moveTo(address: ListeningAddress | null): void {
     if (

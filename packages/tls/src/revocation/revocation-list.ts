@@ -66,7 +66,7 @@ export class RevocationList implements Period {
     return true;
   }
 
-  /** Looks up a certificate of the list's issuer. A revocation counts after the list has expired. */
+  /** Looks up a certificate of the list's issuer. A revocation counts in an expired list too. */
   statusOf(certificate: X509Certificate, nowMs: number): Status {
     if (this.#serials.has(serialOf(certificate))) return { kind: 'revoked' };
     if (!this.#covers(certificate))

@@ -2,7 +2,7 @@ import type { Id } from '@meerkat/protocol';
 import type { ClientStream, StreamReceiver } from '../../listener/client-stream.ts';
 import type { ClientHandshake } from './client-handshake.ts';
 
-/** The stream of a port that accepts TLS: first the plain socket, then the result of a handshake. */
+/** The stream of a port that accepts TLS: the plain socket, then the result of a handshake. */
 export class NegotiatingStream implements ClientStream {
   readonly #handshake: ClientHandshake;
 
