@@ -19,10 +19,18 @@ export async function flood(settings) {
   await withDirectory(settings.data, async (directory) => {
     const dataDirectory = join(directory, 'single');
     const server = await ServerProcess.start({ target: 'meerkat', dataDirectory, config });
-    await measureAll('a single server', server, settings).finally(() => server.stop());
+    try {
+      await measureAll('a single server', server, settings);
+    } finally {
+      await server.stop();
+    }
     const ensemble = await EnsembleProcesses.start('meerkat', directory, config);
     const follower = ensemble.member(((await ensemble.leader()) + 1) % 3);
-    await measureAll('a follower', follower, settings).finally(() => ensemble.stop());
+    try {
+      await measureAll('a follower', follower, settings);
+    } finally {
+      await ensemble.stop();
+    }
   });
 }
 
