@@ -101,3 +101,9 @@ test('the identities that auth stands for are limited', () => {
   assert.equal(fixupAcl(acl.slice(0, 10), many, schemes).error, ErrorCode.ok);
   assert.equal(fixupAcl(acl, many, schemes).error, ErrorCode.invalidAcl);
 });
+
+test('an address with a malformed number of bits matches no client', () => {
+  for (const bits of ['', ' ', '0x0', '0e0']) {
+    assert.equal(addressMatches('192.0.2.1', `10.0.0.0/${bits}`), false, bits);
+  }
+});

@@ -3,23 +3,24 @@
  * (`IPAuthenticationProvider.isValid`, ZOOKEEPER-4240).
  */
 export function isValidAddressExpression(expression: string): boolean {
-  const [address = '', bits, rest] = expression.split('/');
-  if (rest !== undefined) return false;
-  const bytes = parseAddress(address);
-  if (bytes === null) return false;
-  return bits === undefined || (/^\d{1,3}$/.test(bits) && Number(bits) <= bytes.length * 8);
+  return parseExpression(expression) !== null;
 }
 
 /** Whether a client at `address` matches `expression`. A malformed expression matches no client. */
 export function addressMatches(address: string, expression: string): boolean {
-  const [network = '', bitsText, rest] = expression.split('/');
-  if (rest !== undefined) return false;
   const own = parseAddress(address);
-  const wanted = parseAddress(network);
-  if (own === null || wanted === null || own.length !== wanted.length) return false;
-  const bits = bitsText === undefined ? own.length * 8 : Number(bitsText);
-  if (!Number.isInteger(bits) || bits < 0 || bits > own.length * 8) return false;
-  return samePrefix(own, wanted, bits);
+  const wanted = parseExpression(expression);
+  if (own === null || wanted === null || own.length !== wanted.bytes.length) return false;
+  return samePrefix(own, wanted.bytes, wanted.bits);
+}
+
+function parseExpression(expression: string): { bytes: readonly number[]; bits: number } | null {
+  const [address = '', bitsText, rest] = expression.split('/');
+  const bytes = parseAddress(address);
+  if (bytes === null || rest !== undefined) return null;
+  if (bitsText === undefined) return { bytes, bits: bytes.length * 8 };
+  const bits = Number(bitsText);
+  return /^\+?\d+$/.test(bitsText) && bits <= bytes.length * 8 ? { bytes, bits } : null;
 }
 
 function samePrefix(a: readonly number[], b: readonly number[], bits: number): boolean {
