@@ -38,6 +38,7 @@ const slowTests = {
   'tests/recipes-document': ['packages/client/', 'docs/recipes.md'],
   'tests/examples.': ['packages/client/', 'packages/testing/', 'docs/', 'README'],
   'tests/example-folders': ['examples/'],
+  'tests/fuzz/fuzz': ['tests/fuzz/'],
   'tests/package-size': ['packages/client/package.json', 'tools/slim-package.mjs'],
   'tests/peers/security/tls-': [
     'packages/tls/',

@@ -1,0 +1,74 @@
+/** Module hooks (`module.register`) that make the packages report their branches to coverage.ts. */
+import { createHash } from 'node:crypto';
+import type { InitializeHook, LoadHook } from 'node:module';
+import { type AnyNode, parse } from 'acorn';
+
+/** A change to a compiled file, with which a test checks that the fuzzer finds faults. */
+export interface PlantedFault {
+  /** The end of the file's path. */
+  readonly file: string;
+  readonly find: string;
+  readonly replace: string;
+}
+
+let faults: readonly PlantedFault[] = [];
+
+export const initialize: InitializeHook<readonly PlantedFault[]> = (planted) => {
+  faults = planted;
+};
+
+export const load: LoadHook = async (url, context, next) => {
+  const loaded = await next(url, context);
+  const path = /\/packages\/((?!simulator)[\w-]+\/dist\/.*)/.exec(url)?.[1];
+  if (path === undefined || loaded.format !== 'module') return loaded;
+  let source = Buffer.from(loaded.source as Uint8Array).toString();
+  for (const { find, replace } of faults.filter(({ file }) => path.endsWith(file))) {
+    if (!source.includes(find)) throw new Error(`Cannot plant a fault: ${path} lacks "${find}"`);
+    source = source.replace(find, replace);
+  }
+  // Numbers that come from the path do not depend on the order in which modules are loaded.
+  const firstBranch = createHash('sha1').update(path).digest().readUIntBE(0, 3);
+  const coverage = JSON.stringify(new URL('coverage.js', import.meta.url));
+  const header = `import { onBranch as $branch } from ${coverage};`;
+  return { ...loaded, source: header + instrument(source, firstBranch) };
+};
+
+/**
+ * Passes every condition through `$branch`, and calls it at the start of every block and case.
+ * Line numbers stay the same.
+ */
+function instrument(source: string, firstBranch: number): string {
+  const insertions: [offset: number, text: string][] = [];
+  const call = (): string => ` $branch(${firstBranch + 2 * insertions.length},`;
+  const visit = (node: AnyNode): void => {
+    const first = firstStatementOf(node);
+    if (first) insertions.push([first.start, `${call()} true);`]);
+    const condition = conditionOf(node);
+    if (condition) insertions.push([condition.start, `${call()} (`], [condition.end, '))']);
+    for (const child of Object.values(node).flat()) if (isNode(child)) visit(child);
+  };
+  visit(parse(source, { ecmaVersion: 'latest', sourceType: 'module' }));
+  // The sort is stable: at the same offset, an outer node comes before an inner one.
+  insertions.sort(([a], [b]) => a - b);
+  let result = '';
+  let copied = 0;
+  for (const [offset, text] of insertions) {
+    result += source.slice(copied, offset) + text;
+    copied = offset;
+  }
+  return result + source.slice(copied);
+}
+
+function firstStatementOf(node: AnyNode): AnyNode | undefined {
+  if (node.type === 'SwitchCase') return node.consequent[0];
+  return node.type === 'BlockStatement' ? node.body[0] : undefined;
+}
+
+function conditionOf(node: AnyNode): AnyNode | null | undefined {
+  if (node.type === 'LogicalExpression') return node.left;
+  return node.type !== 'SwitchCase' && 'test' in node ? node.test : null;
+}
+
+function isNode(value: unknown): value is AnyNode {
+  return typeof value === 'object' && value !== null && 'type' in value;
+}

@@ -1,0 +1,27 @@
+import assert from 'node:assert/strict';
+import { JuteError, JuteWriter } from '@meerkat/protocol';
+import { TransactionShape } from '#packages/engine/dist/transactions/transaction-shape.js';
+import { InProcessServer } from '#packages/simulator/dist/standalone/in-process-server.js';
+import type { Target } from '../target.ts';
+import { javaTransactions } from './data-files.ts';
+
+/**
+ * A proposal. If a learner accepts it, it must be able to apply it: by then it is in the log, and
+ * an error would repeat at every start. All inputs of a run change the same tree.
+ */
+export function transaction(): Target {
+  const server = new InProcessServer({ config: { extendedTypesEnabled: true } }).start();
+  const shape = new TransactionShape(server.config);
+  const reply = new JuteWriter();
+  return {
+    seeds: javaTransactions(),
+    refusals: [JuteError],
+    run(input) {
+      shape.check(input, 0, input.length);
+      assert.doesNotThrow(() =>
+        server.replica.applier.apply(input, 0, input.length, reply.clear()),
+      );
+      return true;
+    },
+  };
+}
