@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { temporaryDirectory } from '../testing/temporary-directory.ts';
@@ -50,4 +50,11 @@ tickTime=500
 dynamicConfigFile=/etc/zoo.cfg.dynamic.200000001
 `,
   );
+});
+
+test('a private zoo.cfg stays private, and so does its backup', (t) => {
+  const path = join(temporaryDirectory(t), 'zoo.cfg');
+  writeFileSync(path, before, { mode: 0o600 });
+  moveMembersToDynamicFile(path, '/etc/zoo.cfg.dynamic.100000003', false);
+  for (const file of [path, `${path}.bak`]) assert.equal(statSync(file).mode & 0o777, 0o600);
 });

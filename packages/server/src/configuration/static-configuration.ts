@@ -1,4 +1,4 @@
-import { copyFileSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { copyFileSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { readProperties } from '@meerkat/engine';
 import { syncDirectory } from '../ports/node-disk.ts';
@@ -37,7 +37,9 @@ export function moveMembersToDynamicFile(
   // Java reads properties as ISO 8859-1, in which a backslash is an escape.
   kept.push(`dynamicConfigFile=${dynamicFile.replaceAll('\\', '\\\\')}`, '');
   const temporary = `${path}.tmp`;
-  writeFileSync(temporary, kept.join('\n'), { encoding: 'latin1', flush: true });
+  // The file may contain passwords, so its replacement must not have more readers.
+  const { mode } = statSync(path);
+  writeFileSync(temporary, kept.join('\n'), { encoding: 'latin1', flush: true, mode });
   renameSync(temporary, path);
   // After this call the engine deletes the proposed configuration, so the change must be durable.
   syncDirectory(dirname(path));

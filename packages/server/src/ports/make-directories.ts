@@ -1,5 +1,6 @@
 import { mkdirSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { fileModes } from './file-modes.ts';
 
 /**
  * Creates a directory and its missing parents. Node's option `recursive` never returns on file
@@ -10,7 +11,7 @@ import { dirname } from 'node:path';
  */
 export function createDirectories(path: string): string | null {
   try {
-    mkdirSync(path);
+    mkdirSync(path, fileModes.directory);
     return path;
   } catch (error) {
     const code = error instanceof Error && 'code' in error ? error.code : null;
@@ -18,7 +19,7 @@ export function createDirectories(path: string): string | null {
     const parent = dirname(path);
     if (code !== 'ENOENT' || parent === path) throw error;
     const first = createDirectories(parent);
-    mkdirSync(path);
+    mkdirSync(path, fileModes.directory);
     return first ?? path;
   }
 }

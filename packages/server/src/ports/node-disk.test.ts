@@ -129,3 +129,13 @@ test('a gzip file with two members is read as a whole', (t) => {
   writeFileSync(path, Buffer.concat([gzipSync('one'), gzipSync('two')]));
   assert.equal(readAll(disk, path, 'gzip').toString(), 'onetwo');
 });
+
+test('only the owner can access new files and directories', async (t) => {
+  const { disk, directory } = setUp(t);
+  disk.makeDirectory(join(directory, 'a/b'));
+  disk.replaceSmallFile(join(directory, 'small'), Uint8Array.of(1));
+  const log = disk.create(join(directory, 'log'), { replace: false, compression: 'none' });
+  await ended((done) => log.close(done));
+  const modeOf = (name: string): number => statSync(join(directory, name)).mode & 0o777;
+  assert.deepEqual(['a', 'a/b', 'small', 'log'].map(modeOf), [0o700, 0o700, 0o600, 0o600]);
+});

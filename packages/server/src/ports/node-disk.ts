@@ -11,6 +11,7 @@ import {
 } from '@meerkat/engine';
 import { CompressedWritableFile } from './compressed-writable-file.ts';
 import { toDiskError } from './disk-error.ts';
+import { fileModes } from './file-modes.ts';
 import { createDirectories } from './make-directories.ts';
 import { PlainWritableFile } from './plain-writable-file.ts';
 import { openReadableFile } from './readable-files.ts';
@@ -55,7 +56,7 @@ export class NodeDisk implements Disk {
   replaceSmallFile(path: string, bytes: Uint8Array): void {
     attempt(path, 'replace', () => {
       const temporary = `${path}.tmp`;
-      const file = fs.openSync(temporary, 'w');
+      const file = fs.openSync(temporary, 'w', fileModes.file);
       try {
         fs.writeFileSync(file, bytes);
         fs.fsyncSync(file);
@@ -140,7 +141,8 @@ export class NodeDisk implements Disk {
   }
 
   create(path: string, options: CreateOptions): WritableFile {
-    const file = attempt(path, 'create', () => fs.openSync(path, options.replace ? 'w' : 'wx'));
+    const flags = options.replace ? 'w' : 'wx';
+    const file = attempt(path, 'create', () => fs.openSync(path, flags, fileModes.file));
     const plain = new PlainWritableFile(path, file);
     if (options.compression === 'none') return plain;
     return new CompressedWritableFile(path, plain, options.compression);
