@@ -32,7 +32,9 @@ export const creatorAllAcl: Acl = [{ perms: Perms.all, scheme: 'auth', id: '' }]
 export function validateAcl(acl: Acl, action: string, path: string): void {
   const expected = findBrokenRule(acl);
   if (expected === null) return;
-  const message = `Cannot ${action} ${path}: acl is ${JSON.stringify(acl)}, expected ${expected}`;
+  // The hash of a digest id allows guessing the password offline.
+  const shown = JSON.stringify(acl)?.replace(/:[A-Za-z\d+/]{22,}=*/g, ':***');
+  const message = `Cannot ${action} ${path}: acl is ${shown}, expected ${expected}`;
   throw new InvalidAclError({ path, message });
 }
 

@@ -158,6 +158,10 @@ async function readAuthority(file: TlsFile): Promise<Buffer> {
 async function readTlsFile(name: string, file: TlsFile): Promise<Buffer> {
   if (file instanceof Uint8Array) return Buffer.from(file);
   if (typeof file === 'string' && isPem(file)) return Buffer.from(file);
+  if (typeof file === 'string' && /\n.|^[A-Za-z\d+/]{160,}=*\s*$/.test(file)) {
+    // Probably a damaged or encoded key, which the error of the file system would quote.
+    throw badTls(`tls.${name}`, 'a text without -----BEGIN', 'a path or PEM text');
+  }
   try {
     return await readFile(file);
   } catch (error) {

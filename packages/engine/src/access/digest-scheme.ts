@@ -8,7 +8,7 @@ import type { Scheme } from './scheme.ts';
 export function digestScheme({ superDigest }: DigestAuthConfig, hash: DigestHash): Scheme {
   return {
     isProved: true,
-    superusers: superDigest === null ? [] : [superDigest],
+    superusers: superDigest === null ? [] : [superDigest.reveal()],
     authenticate(credentials) {
       if (credentials === null) return { reason: 'it has no credentials' };
       const colon = credentials.indexOf(0x3a);

@@ -1,6 +1,7 @@
 /**
  * All settings of a replica, validated and with units. `packages/server` reads them from zoo.cfg.
  */
+import type { Secret } from '@meerkat/protocol';
 import { type AccessConfig, defaultAccessConfig } from './access-config.ts';
 import type { EnsembleConfig } from './ensemble-config.ts';
 import { defaultLimits, type Limits } from './limits.ts';
@@ -88,7 +89,7 @@ export interface DigestAuthConfig {
    * `super:<base64 of the hash>`; null for no superuser.
    * `DigestAuthenticationProvider.superDigest`.
    */
-  readonly superDigest: string | null;
+  readonly superDigest: Secret | null;
 }
 
 /** The transaction log (`FileTxnLog.java`, `SyncRequestProcessor.java`). */

@@ -147,8 +147,10 @@ export class RecordPrinter {
     if (this.#lastAcl.bytes.compare(this.#bytes, start, end) === 0) return this.#lastAcl.entries;
     const acl = readAclVector(this.#reader.reset(this.#bytes, start, end)) ?? [];
     const entries = acl.map(({ perms, id: { scheme, id } }) => {
+      // A hash is masked under any scheme, because `digest` may be misspelled.
+      const text = (id ?? '').replace(/:[A-Za-z\d+/]{22,86}==?$/, ':x');
       // The id of `auth` has no meaning, but users often put their password there.
-      const shown = { scheme: scheme ?? '', id: scheme === 'auth' ? '' : (id ?? '') };
+      const shown = { scheme: scheme ?? '', id: scheme === 'auth' ? '' : text };
       return formatAcl(maskedEntry({ perms, id: shown }));
     });
     this.#lastAcl = { bytes: Buffer.from(this.#bytes.subarray(start, end)), entries };

@@ -165,7 +165,8 @@ class ConfigurationReader {
     const value = javaTrim(property.value);
     const key = findKey(name);
     if (key === null) {
-      this.#unknown.push(name);
+      // A word without a value may be a password that has slipped into a line of its own.
+      this.#unknown.push(/^=*$/.test(value) ? `the word in line ${property.line}` : name);
       if (name.startsWith(byteOrderMark)) {
         this.#warnings.push(
           `${this.#file}:${property.line}: the first key, ${name.slice(byteOrderMark.length)}, is ignored because the file begins with a byte order mark; save the file without it`,

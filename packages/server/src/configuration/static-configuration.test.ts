@@ -55,6 +55,6 @@ dynamicConfigFile=/etc/zoo.cfg.dynamic.200000001
 test('a private zoo.cfg stays private, and so does its backup', (t) => {
   const path = join(temporaryDirectory(t), 'zoo.cfg');
   writeFileSync(path, before, { mode: 0o600 });
-  moveMembersToDynamicFile(path, '/etc/zoo.cfg.dynamic.100000003', false);
+  moveMembersToDynamicFile(path, '/etc/zoo.cfg.dynamic.100000003', []);
   for (const file of [path, `${path}.bak`]) assert.equal(statSync(file).mode & 0o777, 0o600);
 });

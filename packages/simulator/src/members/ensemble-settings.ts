@@ -6,6 +6,7 @@ import {
   parseQuorumConfig,
   type ReplicaConfig,
 } from '@meerkat/engine';
+import { Secret } from '@meerkat/protocol';
 import { superDigest } from '../model/model-reconfig.ts';
 import { SeededRandom } from '../world/seeded-random.ts';
 import { ConfigurationFiles } from './configuration-files.ts';
@@ -121,7 +122,7 @@ export function memberConfig(settings: EnsembleSettings, id: number): ReplicaCon
       maxNeverUsedIntervalMs: settings.maxNeverUsedMs,
     },
     reconfigEnabled: settings.spares > 0,
-    digestAuth: { ...base.digestAuth, superDigest },
+    digestAuth: { ...base.digestAuth, superDigest: new Secret(superDigest) },
     ensemble:
       voters === 1
         ? null

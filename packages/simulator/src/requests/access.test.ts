@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
-import { ErrorCode, OpCode, Perms } from '@meerkat/protocol';
+import { ErrorCode, OpCode, Perms, Secret } from '@meerkat/protocol';
 import {
   acl,
   auth,
@@ -124,7 +124,11 @@ test('ip ACLs match both address families, with and without a prefix', () => {
 });
 
 test('super may do everything', () => {
-  const digestAuth = { enabled: true, algorithm: 'SHA1', superDigest: idOf('super', 'admin') };
+  const digestAuth = {
+    enabled: true,
+    algorithm: 'SHA1',
+    superDigest: new Secret(idOf('super', 'admin')),
+  };
   const server = new InProcessServer({ config: { digestAuth } }).start();
   const owner = known(server, 'owner:pw');
   owner.call(...create('/a', { acl: acl('auth', '') }));

@@ -1,4 +1,5 @@
 import { isDistinguishedName } from '@meerkat/engine';
+import { Secret } from '@meerkat/protocol';
 import { invalidValue } from '../configuration-error.ts';
 import { type ConfigurationKey, ignored, notYet, supported } from '../configuration-key.ts';
 import type { ConfigurationDraft } from '../draft.ts';
@@ -33,7 +34,7 @@ export const securityKeys: readonly ConfigurationKey[] = [
     null,
     'digest of the superuser, who has all permissions: `super:<base64 of the hash>`',
     (draft, value) => {
-      draft.server.replica.digestAuth.superDigest = value;
+      draft.server.replica.digestAuth.superDigest = new Secret(value);
     },
   ),
   ...['superUser', 'superUser.*'].map((key) =>
