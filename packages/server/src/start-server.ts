@@ -23,6 +23,7 @@ import { Reconfiguration } from './reconfiguration.ts';
 import { loadSecurity, type Security } from './security/load-security.ts';
 import { memberMetrics } from './security/members/member-metrics.ts';
 import { checkRequiredSchemes } from './security/sasl/required-schemes.ts';
+import { loadedCertificates } from './security/tls/loaded-certificates.ts';
 import { TlsAcceptor } from './security/tls/tls-acceptor.ts';
 import { tlsMetrics } from './security/tls/tls-metrics.ts';
 import { Turn } from './turn.ts';
@@ -250,6 +251,7 @@ class Server implements RunningServer {
           ...(this.#audit?.metrics() ?? []),
           ...memberMetrics(this.#config, this.#peers, this.#security.members),
         ],
+        securitySettings: () => loadedCertificates(this.#security.tlsEndpoints),
         connections: () => this.#network.connections,
         listenerCounters: () => this.#listener.counters,
         dropProbability: () => this.#throttle.dropProbability,

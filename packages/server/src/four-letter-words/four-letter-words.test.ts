@@ -163,6 +163,7 @@ function setUp(options: {
       config: server satisfies ServerConfig,
       portOf: (kind) => (kind === 'client' ? 23817 : null),
       securityMetrics: () => tlsMetrics(null, []),
+      securitySettings: () => [],
       connections: () => connections,
       listenerCounters: () => ({
         addressLimitReached: 1,

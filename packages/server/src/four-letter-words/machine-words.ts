@@ -37,7 +37,7 @@ export const dirs: Word = whenServing(({ config }) => {
 });
 
 /** `conf`: the configuration. */
-export const conf: Word = whenServing(({ view, config, portOf }) => {
+export const conf: Word = whenServing(({ view, config, portOf, securitySettings }) => {
   const { replica, listener } = config;
   const dataDir = versionDirectory(replica.dataDir);
   const dataLogDir = versionDirectory(replica.dataLogDir);
@@ -53,6 +53,7 @@ export const conf: Word = whenServing(({ view, config, portOf }) => {
     `minSessionTimeout=${replica.minSessionTimeoutMs}`,
     `maxSessionTimeout=${replica.maxSessionTimeoutMs}`,
     `clientPortListenBacklog=${listener.backlog}`,
+    ...securitySettings(),
     // Always 0 for a standalone server, even if its session ids contain another number.
     view.member?.configuration() ?? 'serverId=0\n',
   ].join('\n');

@@ -11,6 +11,8 @@ export interface WordContext {
   readonly portOf: (kind: PortKind) => number | null;
   /** Names and values for `mntr`. */
   readonly securityMetrics: () => readonly (readonly [string, number])[];
+  /** Lines for `conf`. */
+  readonly securitySettings: () => readonly string[];
   readonly connections: () => ReadonlyMap<number, ClientConnection>;
   readonly listenerCounters: () => Readonly<ListenerCounters>;
   /** `ConnectionThrottle.dropProbability`. */

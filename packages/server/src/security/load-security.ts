@@ -6,7 +6,9 @@ import { loadSchemes } from './access/load-schemes.ts';
 import { FilePoller } from './file-poller.ts';
 import { loadMemberSecurity } from './members/load-member-security.ts';
 import type { MemberSecurity } from './members/member-security.ts';
+import { warnOfOpenPort } from './open-port-warning.ts';
 import { ClientSasl } from './sasl/client-sasl.ts';
+
 import type { SecurityEnvironment } from './security-environment.ts';
 import { loadClientTls } from './tls/load-client-tls.ts';
 import type { TlsEndpoint } from './tls/tls-endpoint.ts';
@@ -32,6 +34,7 @@ export interface Security {
  * @throws ConfigurationError when a setting cannot take effect
  */
 export async function loadSecurity(config: ServerConfig, log: Log): Promise<Security> {
+  warnOfOpenPort(config.listener, log);
   const clock = new NodeClock();
   const files = new FilePoller(clock, config.reloadIntervalMs);
   const place = { file: config.file ?? 'arguments', line: 0 };
