@@ -2,6 +2,7 @@ import type { RunServerOptions } from '@meerkat/server';
 import { Command, Option } from 'commander';
 import { benchCommand } from './bench/bench-command.ts';
 import { ensembleCommand } from './ensemble/ensemble-command.ts';
+import { initCommand } from './init/init-command.ts';
 import { packageVersion } from './package-version.ts';
 import { importServer } from './server-module.ts';
 import { testServerCommand } from './test-server/test-server-command.ts';
@@ -10,6 +11,7 @@ const examples = `
 Examples:
   meerkat server conf/standalone.cfg       run a server with a zoo.cfg
   meerkat ensemble                         run three servers on this machine
+  meerkat init --user orders               create a secure ensemble with certificates
   meerkat shell                            open a shell on localhost:2181
   meerkat shell -server zoo1:2181 ls /     run one command
   meerkat bench --mix set --depth 50       measure durable writes per second
@@ -43,6 +45,7 @@ export async function runProgram(argv: readonly string[]): Promise<void> {
     .enablePositionalOptions()
     .addCommand(serverCommand())
     .addCommand(ensembleCommand())
+    .addCommand(initCommand())
     .addCommand(shellCommand())
     .addCommand(benchCommand())
     .addCommand(testServerCommand());

@@ -52,7 +52,12 @@ export { ZooKeeper } from './client/zookeeper.ts';
 export { type ConnectOptions, connect, open } from './connect.ts';
 export { type AtomicFile, fileStore } from './node/atomic-file.ts';
 export { nodePorts } from './node/node-ports.ts';
-export type { TlsFile, TlsOptions, TlsStore } from './node/tls-options.ts';
+export {
+  secureContextOf,
+  type TlsFile,
+  type TlsOptions,
+  type TlsStore,
+} from './node/tls-options.ts';
 export { tlsTransport } from './node/tls-transport.ts';
 export type { AclAndStat, ClientIdentity } from './operations/acls.ts';
 export type { Reconfiguration } from './operations/admin.ts';

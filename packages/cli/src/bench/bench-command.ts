@@ -1,6 +1,8 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
+import { asArgument, wholeNumber } from '../argument-parsers.ts';
 import { type BenchOptions, parseHosts, parseMix } from './bench-options.ts';
 import { runLoad } from './load.ts';
+import { dialOf, dialPlain } from './load-socket.ts';
 import { formatProgress, formatResult } from './report.ts';
 
 const examples = `
@@ -14,6 +16,7 @@ Examples:
   meerkat bench                                  50 connections, one read in flight on each
   meerkat bench --mix set --depth 50             pipelined durable writes
   meerkat bench --server a:2181,b:2181 --mix mix90 --json
+  meerkat bench --server a:2281 --client-configuration client.properties
 `;
 
 /** The options as parsed by commander. */
@@ -29,6 +32,7 @@ interface ParsedOptions {
   readonly root: string;
   readonly multiSize: number;
   readonly sessionTimeout: number;
+  readonly clientConfiguration?: string;
   readonly keep?: boolean;
   readonly json?: boolean;
 }
@@ -50,22 +54,28 @@ export function benchCommand(): Command {
     .option(
       '-c, --connections <count>',
       'number of connections, each with its own session',
-      integer(1, 100_000),
+      wholeNumber(1, 100_000),
       50,
     )
-    .option('-d, --depth <count>', 'requests in flight per connection', integer(1, 100_000), 1)
-    .option('-b, --size <bytes>', 'size of the data of a znode', integer(0, 1_000_000), 100)
+    .option('-d, --depth <count>', 'requests in flight per connection', wholeNumber(1, 100_000), 1)
+    .option('-b, --size <bytes>', 'size of the data of a znode', wholeNumber(0, 1_000_000), 100)
     .option(
       '-k, --keys <count>',
       'number of znodes to read and write',
-      integer(1, 100_000_000),
+      wholeNumber(1, 100_000_000),
       1000,
     )
     .option('-t, --duration <seconds>', 'duration of the measurement', seconds, 10)
     .option('-w, --warm-up <seconds>', 'duration of the load before the measurement', seconds, 2)
     .option('--root <path>', 'parent of the znodes that are created', znodePath, '/meerkat-bench')
-    .option('--multi-size <count>', 'number of writes in one multi', integer(1, 10_000), 10)
-    .option('--session-timeout <ms>', 'session timeout to request', integer(1, 2 ** 31 - 1), 30_000)
+    .option('--multi-size <count>', 'number of writes in one multi', wholeNumber(1, 10_000), 10)
+    .option(
+      '--session-timeout <ms>',
+      'session timeout to request',
+      wholeNumber(1, 2 ** 31 - 1),
+      30_000,
+    )
+    .option('--client-configuration <file>', "properties of Java's client, for TLS")
     .option('--keep', 'do not delete the znodes afterwards')
     .option('--json', 'print the result as JSON')
     .addHelpText('after', examples)
@@ -79,7 +89,9 @@ async function runBench(parsed: ParsedOptions): Promise<void> {
   const isTerminal = process.stderr.isTTY === true;
   const eraseLine = '\r\u001b[K';
   try {
+    const file = parsed.clientConfiguration;
     const result = await runLoad(benchOptions(parsed), {
+      dial: file === undefined ? dialPlain : await dialOf(file),
       signal: stop.signal,
       onProgress: (progress) => {
         if (isTerminal) process.stderr.write(`${eraseLine}${formatProgress(progress)}`);
@@ -111,27 +123,6 @@ function benchOptions(parsed: ParsedOptions): BenchOptions {
     multiOperations: parsed.multiSize,
     sessionTimeoutMs: parsed.sessionTimeout,
     keep: parsed.keep === true,
-  };
-}
-
-/** Makes commander report errors of `parse` as invalid arguments. */
-function asArgument<T>(parse: (text: string) => T): (text: string) => T {
-  return (text) => {
-    try {
-      return parse(text);
-    } catch (error) {
-      throw new InvalidArgumentError(error instanceof Error ? error.message : String(error));
-    }
-  };
-}
-
-function integer(least: number, most: number): (text: string) => number {
-  return (text) => {
-    const value = Number(text);
-    if (!/^\d+$/.test(text) || value < least || value > most) {
-      throw new InvalidArgumentError(`Expected a whole number from ${least} to ${most}.`);
-    }
-    return value;
   };
 }
 

@@ -1,4 +1,4 @@
-import { connect, type Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import {
   JuteReader,
   JuteWriter,
@@ -7,6 +7,7 @@ import {
   writeConnectRequest,
 } from '@meerkat/protocol';
 import type { HostAndPort } from './bench-options.ts';
+import { type Dial, dialPlain } from './load-socket.ts';
 import type { Recorder } from './recorder.ts';
 import type { RequestSource } from './request-source.ts';
 import { closeSessionTemplate } from './request-template.ts';
@@ -42,6 +43,7 @@ export interface ConnectionLoad {
 export class LoadConnection {
   readonly #host: HostAndPort;
   readonly #sessionTimeoutMs: number;
+  readonly #dial: Dial;
   #socket: Socket | undefined;
   #load: ConnectionLoad | undefined;
   #finish: ((failure?: Error) => void) | undefined;
@@ -58,8 +60,9 @@ export class LoadConnection {
   #partialBytes = 0;
   #failure: Error | undefined;
 
-  constructor(host: HostAndPort, sessionTimeoutMs: number) {
+  constructor(host: HostAndPort, sessionTimeoutMs: number, dial: Dial = dialPlain) {
     this.#host = host;
+    this.#dial = dial;
     this.#sessionTimeoutMs = sessionTimeoutMs;
   }
 
@@ -123,16 +126,11 @@ export class LoadConnection {
   }
 
   #open(): void {
-    const socket = connect({
-      host: this.#host.host,
-      port: this.#host.port,
-      noDelay: true,
-      onread: {
-        buffer: readBuffer,
-        callback: (bytes) => {
-          this.#onBytes(bytes);
-          return true;
-        },
+    const socket = this.#dial(this.#host, {
+      buffer: readBuffer,
+      callback: (bytes) => {
+        this.#onBytes(bytes);
+        return true;
       },
     });
     this.#socket = socket;
@@ -140,8 +138,8 @@ export class LoadConnection {
     this.#expectedXid = 1;
     this.#partialBytes = 0;
     this.#failure = undefined;
-    socket.once('connect', () => socket.write(this.#connectRequest()));
-    socket.once('error', (error) => {
+    socket.write(this.#connectRequest());
+    socket.on('error', (error) => {
       this.#failure ??= new Error(`Connection to ${this.#name()} failed: ${reasonOf(error)}`);
     });
     socket.once('close', () => this.#onClosed());

@@ -1,5 +1,6 @@
 import { type BenchOptions, formatMix, type HostAndPort } from './bench-options.ts';
 import { LoadConnection } from './load-connection.ts';
+import type { Dial } from './load-socket.ts';
 import { Recorder } from './recorder.ts';
 import { MixSource, type Names, SequenceSource } from './request-source.ts';
 import {
@@ -59,8 +60,10 @@ export interface LoadProgress {
   readonly connectionsLost: number;
 }
 
-/** Observes and stops a run. */
+/** Connects, observes and stops a run. */
 export interface LoadControl {
+  /** Default: without TLS. */
+  readonly dial?: Dial;
   readonly onProgress?: (progress: LoadProgress) => void;
   /** Stops the load early. The result has the measurements up to then. */
   readonly signal?: AbortSignal;
@@ -114,7 +117,11 @@ class LoadRun {
   /** Opens the first connection and creates the root and the keys. */
   async prepare(): Promise<void> {
     const { hosts, sessionTimeoutMs, root, keys, payloadBytes, mix } = this.#options;
-    const connection = new LoadConnection(hosts[0] as HostAndPort, sessionTimeoutMs);
+    const connection = new LoadConnection(
+      hosts[0] as HostAndPort,
+      sessionTimeoutMs,
+      this.#control.dial,
+    );
     await connection.connect();
     this.#connections.push(connection);
     for (const path of ancestorsAndSelf(root)) {
@@ -135,7 +142,7 @@ class LoadRun {
       const count = Math.min(concurrentConnects, connections - first);
       const dialled = Array.from({ length: count }, (_, i) => {
         const host = hosts[(first + i) % hosts.length] as HostAndPort;
-        return new LoadConnection(host, sessionTimeoutMs);
+        return new LoadConnection(host, sessionTimeoutMs, this.#control.dial);
       });
       this.#connections.push(...dialled);
       await Promise.all(dialled.map((connection) => connection.connect()));

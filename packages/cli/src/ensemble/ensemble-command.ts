@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
-import { Command, InvalidArgumentError } from 'commander';
+import { Command } from 'commander';
+import { wholeNumber } from '../argument-parsers.ts';
 
 const help = `
 Each member is a separate process with its own directory for zoo.cfg and data. Their logs are
@@ -9,6 +10,9 @@ when it failed to start three times in a row or cannot use its configuration or 
 
 The data is kept, and the same command uses it again. For an ensemble on several machines,
 see docs/running-an-ensemble.md.
+
+A folder of meerkat init runs with its certificates, users and number of members; --members and
+--observers do not apply. Its data is kept in the subdirectory local.
 
 Each member uses three ports, counted from --port; the client ports are first (2181, 2182, 2183).
 Exit status: 0 stopped by a signal, 1 all members failed, 2 the ensemble could not be started.
@@ -40,14 +44,4 @@ export function ensembleCommand(): Command {
       const { runEnsemble } = await import('./run-ensemble.ts');
       process.exit(await runEnsemble({ members, observers, folder: resolve(folder), port }));
     });
-}
-
-function wholeNumber(least: number, most: number): (text: string) => number {
-  return (text) => {
-    const value = Number(text);
-    if (!/^\d+$/.test(text) || value < least || value > most) {
-      throw new InvalidArgumentError(`Expected a whole number from ${least} to ${most}.`);
-    }
-    return value;
-  };
 }

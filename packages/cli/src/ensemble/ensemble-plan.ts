@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { escapeValue, securitySettings } from '../init/member-files.ts';
 
 /** The size and place of a local ensemble. */
 export interface EnsembleOptions {
@@ -8,6 +9,8 @@ export interface EnsembleOptions {
   readonly observers: number;
   /** Directory with one subdirectory per member, for configuration and data. */
   readonly folder: string;
+  /** For each member, the directory with its certificates. Default: no TLS. */
+  readonly storeDirectories?: readonly string[];
 }
 
 /** The files, ports and configuration of one member. */
@@ -54,6 +57,14 @@ export function planEnsemble(options: EnsembleOptions, ports: readonly number[])
     const directory = join(options.folder, String(id));
     const dataDirectory = join(directory, 'data');
     const clientPort = portOf(0, id);
+    const stores = options.storeDirectories?.[id - 1];
+    const portKey = stores === undefined ? 'clientPort' : 'secureClientPort';
+    const settings = [
+      `${portKey}=${clientPort}`,
+      `${portKey}Address=${host}`,
+      ...servers,
+      ...(stores === undefined ? [] : securitySettings(stores)),
+    ];
     return {
       id,
       role: roleOf(id),
@@ -61,7 +72,7 @@ export function planEnsemble(options: EnsembleOptions, ports: readonly number[])
       dataDirectory,
       configurationPath: join(directory, 'zoo.cfg'),
       clientPort,
-      configuration: configurationOf(dataDirectory, clientPort, servers),
+      configuration: configurationOf(dataDirectory, settings),
     };
   });
   const connectString = members.map(({ clientPort }) => `${host}:${clientPort}`).join(',');
@@ -69,22 +80,16 @@ export function planEnsemble(options: EnsembleOptions, ports: readonly number[])
 }
 
 /** `standaloneEnabled=false` makes an ensemble of a single voting member, too. */
-function configurationOf(
-  dataDirectory: string,
-  clientPort: number,
-  servers: readonly string[],
-): string {
+function configurationOf(dataDirectory: string, settings: readonly string[]): string {
   const lines = [
     '# Written by meerkat ensemble at each start: changes to this file are overwritten.',
-    `dataDir=${dataDirectory.replaceAll('\\', '\\\\')}`,
-    `clientPort=${clientPort}`,
-    `clientPortAddress=${host}`,
+    `dataDir=${escapeValue(dataDirectory)}`,
     'tickTime=2000',
     'initLimit=10',
     'syncLimit=5',
     'standaloneEnabled=false',
     '4lw.commands.whitelist=*',
-    ...servers,
+    ...settings,
   ];
   return `${lines.join('\n')}\n`;
 }

@@ -1,13 +1,10 @@
 import { connect, ZooKeeperError } from '@meerkat/client';
-import { checkEnsembleFolder, EnsembleFolderError, writeEnsemble } from './ensemble-folder.ts';
-import {
-  type EnsembleOptions,
-  type EnsemblePlan,
-  planEnsemble,
-  portsPerMember,
-} from './ensemble-plan.ts';
+import { InitError } from '../init/init-error.ts';
+import { EnsembleFolderError } from './ensemble-folder.ts';
+import type { EnsembleOptions } from './ensemble-plan.ts';
 import { MemberProcess } from './member-process.ts';
-import { findPorts, PortInUseError } from './ports.ts';
+import { PortInUseError } from './ports.ts';
+import { type PreparedEnsemble, prepareEnsemble } from './prepare-ensemble.ts';
 
 /** The options of `meerkat ensemble`. */
 export interface RunEnsembleOptions extends EnsembleOptions {
@@ -27,32 +24,27 @@ const stopTimeoutMs = 10_000;
  * started
  */
 export async function runEnsemble(options: RunEnsembleOptions): Promise<number> {
-  let plan: EnsemblePlan;
+  let ensemble: PreparedEnsemble;
   try {
-    checkEnsembleFolder(options);
-    const count = options.members + options.observers;
-    plan = planEnsemble(options, await findPorts(options.port, count * portsPerMember));
-    writeEnsemble(plan);
+    ensemble = await prepareEnsemble(options, options.port);
   } catch (error) {
     process.stderr.write(`${messageOf(error, options)}\n`);
     return 2;
   }
-  return new RunningEnsemble(plan, options).run();
+  return new RunningEnsemble(ensemble).run();
 }
 
 /** Supervises the processes and prints their logs. */
 class RunningEnsemble {
-  readonly #plan: EnsemblePlan;
-  readonly #options: RunEnsembleOptions;
+  readonly #ensemble: PreparedEnsemble;
   readonly #members: readonly MemberProcess[];
   readonly #stoppedForGood = new Set<number>();
   #isAnnounced = false;
   #exit: (code: number) => void = () => {};
 
-  constructor(plan: EnsemblePlan, options: RunEnsembleOptions) {
-    this.#plan = plan;
-    this.#options = options;
-    this.#members = plan.members.map((member) => {
+  constructor(ensemble: PreparedEnsemble) {
+    this.#ensemble = ensemble;
+    this.#members = ensemble.plan.members.map((member) => {
       return new MemberProcess(member, {
         onLine: (id, line) => {
           write(prefixOf(id), line);
@@ -68,7 +60,7 @@ class RunningEnsemble {
       this.#exit = resolve;
     });
     this.#stopOnSignal();
-    const { members, observers, folder } = this.#options;
+    const { members, observers, folder } = this.#ensemble.options;
     const others = observers === 0 ? '' : ` and ${observers} observers`;
     print(`starting ${members} members${others}, data in ${folder}; Ctrl-C stops the ensemble`);
     for (const member of this.#members) member.start();
@@ -95,9 +87,11 @@ class RunningEnsemble {
   /** Prints the connect string once a client can use the ensemble. */
   async #announce(): Promise<void> {
     this.#isAnnounced = true;
-    const { connectString } = this.#plan;
+    const { plan, client, shellCommand } = this.#ensemble;
+    const { connectString } = plan;
     try {
       const zk = await connect(connectString, {
+        ...client,
         sessionTimeoutMs: 4000,
         connectTimeoutMs: 600_000,
       });
@@ -110,7 +104,7 @@ class RunningEnsemble {
     }
     const pids = this.#members.map(({ id, pid }) => `${id}=${pid ?? 'none'}`).join(', ');
     print(`the ensemble is ready at ${connectString} (process ids: ${pids})`);
-    print(`to connect, run: npx meerkat shell -server ${connectString}`);
+    print(`to connect, run: ${shellCommand}`);
   }
 
   #onMemberExited(id: number, ending: string, restartMs: number | null): void {
@@ -138,6 +132,7 @@ function prefixOf(id: number): string {
 
 function messageOf(error: unknown, { folder }: RunEnsembleOptions): string {
   if (error instanceof PortInUseError || error instanceof EnsembleFolderError) return error.message;
+  if (error instanceof InitError) return error.message;
   if (error instanceof Error && 'code' in error) {
     return `Cannot write the files of the ensemble to ${folder}: ${error.message}. Use another --folder`;
   }

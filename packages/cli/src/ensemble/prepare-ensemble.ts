@@ -1,0 +1,66 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import type { ConnectOptions } from '@meerkat/client';
+import { InitFolder } from '../init/init-folder.ts';
+import { superuser } from '../init/manifest.ts';
+import { writeFirstDatabase } from '../init/root-acl.ts';
+import { checkEnsembleFolder, writeEnsemble } from './ensemble-folder.ts';
+import {
+  type EnsembleOptions,
+  type EnsemblePlan,
+  planEnsemble,
+  portsPerMember,
+} from './ensemble-plan.ts';
+import { findPorts } from './ports.ts';
+
+/** A local ensemble whose files are written. */
+export interface PreparedEnsemble {
+  readonly options: EnsembleOptions;
+  readonly plan: EnsemblePlan;
+  /** The options with which a client can connect. */
+  readonly client: ConnectOptions;
+  readonly shellCommand: string;
+}
+
+/**
+ * Chooses the ports of a local ensemble and writes its files.
+ *
+ * A folder of `meerkat init` determines the members and their certificates. The data is then kept
+ * in its directory `local`, so that the members' directories can still be copied to their machines.
+ *
+ * @param port the first port; 0 chooses free ports
+ * @throws PortInUseError, EnsembleFolderError, InitError, or the error of the file system
+ */
+export async function prepareEnsemble(
+  options: EnsembleOptions,
+  port: number,
+): Promise<PreparedEnsemble> {
+  const folder = new InitFolder(options.folder);
+  if (!folder.hasManifest) return writeMembers(options, port);
+  const manifest = await folder.readManifest();
+  const storeDirectories = manifest.members.map(({ id }) => folder.member(id));
+  const local = join(folder.path, 'local');
+  const prepared = await writeMembers(
+    { members: storeDirectories.length, observers: 0, folder: local, storeDirectories },
+    port,
+  );
+  const dataDirectories = prepared.plan.members.map(({ dataDirectory }) => dataDirectory);
+  if (!dataDirectories.some((directory) => existsSync(join(directory, 'version-2')))) {
+    await writeFirstDatabase(folder, manifest, dataDirectories);
+  }
+  const user = folder.user(manifest.users[0] ?? superuser);
+  return {
+    ...prepared,
+    client: { tls: folder.superuserTls },
+    shellCommand: `cd "${user}" && ${prepared.shellCommand} -client-configuration client.properties`,
+  };
+}
+
+async function writeMembers(options: EnsembleOptions, port: number): Promise<PreparedEnsemble> {
+  checkEnsembleFolder(options);
+  const count = options.members + options.observers;
+  const plan = planEnsemble(options, await findPorts(port, count * portsPerMember));
+  writeEnsemble(plan);
+  const shellCommand = `npx meerkat shell -server ${plan.connectString}`;
+  return { options, plan, client: {}, shellCommand };
+}

@@ -1,0 +1,109 @@
+import { createPrivateKey, randomBytes, X509Certificate } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { readFile, rename } from 'node:fs/promises';
+import { type Credential, createAuthority } from './certificates.ts';
+import { InitError, reasonOf } from './init-error.ts';
+import { type InitFolder, writePrivateFile } from './init-folder.ts';
+
+/**
+ * The authorities of an ensemble. They are separate, so that the certificate of a client never
+ * opens a port between members.
+ */
+export interface Authorities {
+  readonly members: Authority;
+  readonly clients: Authority;
+}
+
+/** The authority for one kind of port. */
+export interface Authority {
+  /** Signs new certificates. */
+  readonly issuer: Credential;
+  /** The trusted certificates, PEM: two while the authority is replaced, otherwise one. */
+  readonly trusted: string;
+}
+
+/** `next` exists only while the authorities are replaced. */
+export type Generation = 'current' | 'next';
+
+type Purpose = keyof Authorities;
+
+const purposes: readonly Purpose[] = ['members', 'clients'];
+const dayMs = 86_400_000;
+const authorityDays = 3653;
+
+/**
+ * Reads the authorities of a folder.
+ *
+ * @param issuing the generation that signs, if there are two
+ * @throws InitError when a file is missing or damaged
+ */
+export async function readAuthorities(
+  folder: InitFolder,
+  issuing: Generation,
+): Promise<Authorities> {
+  const read = async (purpose: Purpose): Promise<Authority> => {
+    const current = await readCredential(pathOf(folder, purpose, 'current'));
+    const nextPath = pathOf(folder, purpose, 'next');
+    if (!existsSync(nextPath)) return { issuer: current, trusted: current.cert };
+    const next = await readCredential(nextPath);
+    return { issuer: issuing === 'next' ? next : current, trusted: current.cert + next.cert };
+  };
+  return { members: await read('members'), clients: await read('clients') };
+}
+
+/** Creates the missing authorities, for ten years. Key and certificate share a file. */
+export async function createAuthorities(folder: InitFolder, generation: Generation): Promise<void> {
+  const expires = new Date(Date.now() + authorityDays * dayMs);
+  for (const purpose of purposes) {
+    const path = pathOf(folder, purpose, generation);
+    if (existsSync(path)) continue;
+    // Java keeps only one certificate per subject from a PEM trust store.
+    const name = `Meerkat ${purpose} CA ${randomBytes(4).toString('hex')}`;
+    const { key, cert } = await createAuthority(name, expires);
+    await writePrivateFile(path, key + cert);
+  }
+}
+
+/** Replaces the current authorities by the next ones. Can be repeated after an interruption. */
+export async function promoteAuthorities(folder: InitFolder): Promise<void> {
+  for (const purpose of purposes) {
+    const next = pathOf(folder, purpose, 'next');
+    if (existsSync(next)) await rename(next, pathOf(folder, purpose, 'current'));
+  }
+}
+
+/**
+ * The end of certificates that are issued now.
+ *
+ * @throws InitError when an authority would expire before them
+ */
+export function expiryAfter(days: number, authorities: Authorities): Date {
+  const expires = new Date(Date.now() + days * dayMs);
+  for (const purpose of purposes) {
+    const { validTo } = new X509Certificate(authorities[purpose].issuer.cert);
+    if (new Date(validTo) >= expires) continue;
+    throw new InitError(
+      `Cannot issue certificates for ${days} days: their authority expires on ${validTo}. Replace it with --renew --new-authority, or use fewer --days`,
+    );
+  }
+  return expires;
+}
+
+function pathOf(folder: InitFolder, purpose: Purpose, generation: Generation): string {
+  return folder.authority(`${purpose}-ca${generation === 'next' ? '.next' : ''}.key`);
+}
+
+async function readCredential(path: string): Promise<Credential> {
+  try {
+    const text = await readFile(path, 'utf8');
+    const certificate = new X509Certificate(text);
+    if (!certificate.checkPrivateKey(createPrivateKey(text))) {
+      throw new Error('the key does not belong to the certificate');
+    }
+    return { key: text, cert: certificate.toString() };
+  } catch (error) {
+    throw new InitError(
+      `Cannot read the authority ${path}: ${reasonOf(error)}. Copy the directory back from the place where you keep it`,
+    );
+  }
+}

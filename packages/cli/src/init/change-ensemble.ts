@@ -1,0 +1,128 @@
+import { X509Certificate } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
+import {
+  type Authorities,
+  createAuthorities,
+  expiryAfter,
+  promoteAuthorities,
+  readAuthorities,
+} from './authorities.ts';
+import { InitError, reasonOf } from './init-error.ts';
+import type { InitFolder } from './init-folder.ts';
+import { checkNewUsers, connectStringOf, type Manifest, superuser } from './manifest.ts';
+import { memberStores, writeMemberCertificates, writeMemberTrust } from './member-files.ts';
+import { admitUsers } from './root-acl.ts';
+import { writeUser, writeUserCertificate, writeUserTrust } from './user-files.ts';
+
+/*
+ * Changes of an existing folder. Each one writes the manifest last, so that the same command
+ * completes it after an interruption.
+ */
+
+/**
+ * Replaces the keys and certificates of all members and users.
+ *
+ * @returns when the new certificates expire
+ */
+export async function renewCertificates(
+  folder: InitFolder,
+  manifest: Manifest,
+  days: number,
+): Promise<Date> {
+  const authorities = await authoritiesOf(folder, manifest);
+  const expires = expiryAfter(days, authorities);
+  for (const member of manifest.members) {
+    await writeMemberCertificates(folder, member, authorities, expires);
+  }
+  for (const name of [superuser, ...manifest.users]) {
+    await writeUserCertificate(folder, name, authorities, expires);
+  }
+  return expires;
+}
+
+/**
+ * Admits users to the running ensemble and writes their files.
+ *
+ * @throws InitError when a name is in use or the ensemble cannot be reached
+ */
+export async function addUsers(
+  folder: InitFolder,
+  names: readonly string[],
+  days: number,
+  connectString: string,
+): Promise<void> {
+  const manifest = await folder.readManifest();
+  checkNewUsers(names, manifest.users);
+  const authorities = await authoritiesOf(folder, manifest);
+  const expires = expiryAfter(days, authorities);
+  try {
+    await admitUsers(folder, connectString, names);
+  } catch (error) {
+    throw new InitError(
+      `Cannot add ${names.join(', ')} to the ACL of /: ${reasonOf(error)}. Start the ensemble, or pass its addresses with --server`,
+    );
+  }
+  for (const name of names) {
+    await writeUser(folder, name, authorities, expires, connectStringOf(manifest.members));
+  }
+  await folder.updateManifest({ users: [...manifest.users, ...names] });
+}
+
+/** The steps that replace the authorities. The files of neighbouring steps work together. */
+export const RotationStep = { trustBoth: 1, useNew: 2, forgetOld: 3 } as const;
+
+/**
+ * Writes the files of the next step that replaces the authorities, unless the latest step is not
+ * confirmed yet.
+ *
+ * @returns the step whose files the members have to load
+ */
+export async function beginRotationStep(folder: InitFolder, days: number): Promise<number> {
+  const before = await folder.readManifest();
+  if (before.rotation !== null && !before.rotation.isConfirmed) return before.rotation.step;
+  await authoritiesOf(folder, before);
+  const step = (before.rotation?.step ?? 0) + 1;
+  const manifest = { ...before, rotation: { step, isConfirmed: false } };
+  if (step === RotationStep.useNew) {
+    await renewCertificates(folder, manifest, days);
+  } else {
+    if (step === RotationStep.trustBoth) await createAuthorities(folder, 'next');
+    else await promoteAuthorities(folder);
+    await writeTrust(folder, manifest);
+  }
+  await folder.writeManifest(manifest);
+  return step;
+}
+
+/** Records that all members have loaded the files of a step. */
+export function confirmRotationStep(folder: InitFolder, step: number): Promise<void> {
+  const isLast = step === RotationStep.forgetOld;
+  return folder.updateManifest({ rotation: isLast ? null : { step, isConfirmed: true } });
+}
+
+async function writeTrust(folder: InitFolder, manifest: Manifest): Promise<void> {
+  const authorities = await readAuthorities(folder, 'current');
+  for (const member of manifest.members) await writeMemberTrust(folder, member, authorities);
+  for (const name of [superuser, ...manifest.users]) {
+    await writeUserTrust(folder, name, authorities);
+  }
+}
+
+/**
+ * Reads the authorities and checks that they are the latest ones. Operators keep them elsewhere,
+ * and an outdated copy would issue certificates that the members refuse.
+ */
+async function authoritiesOf(folder: InitFolder, manifest: Manifest): Promise<Authorities> {
+  const usesNew = (manifest.rotation?.step ?? 0) >= RotationStep.useNew;
+  const authorities = await readAuthorities(folder, usesNew ? 'next' : 'current');
+  for (const { trustStore, authority } of memberStores) {
+    const path = folder.member(manifest.members[0]?.id ?? 1, trustStore);
+    const text = await readFile(path, 'utf8');
+    const newest = new X509Certificate(text.slice(text.lastIndexOf('-----BEGIN')));
+    if (authorities[authority].trusted.includes(newest.toString())) continue;
+    throw new InitError(
+      `Cannot use ${folder.authority()}: it lacks the newest authority of ${path}. Copy the latest version of the directory back`,
+    );
+  }
+  return authorities;
+}

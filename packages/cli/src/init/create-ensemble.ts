@@ -1,0 +1,62 @@
+import { existsSync } from 'node:fs';
+import { mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
+import { dirname, resolve } from 'node:path';
+import { createAuthorities, expiryAfter, readAuthorities } from './authorities.ts';
+import { InitError } from './init-error.ts';
+import { InitFolder, writePrivateFile } from './init-folder.ts';
+import { checkNewUsers, connectStringOf, type Manifest, superuser } from './manifest.ts';
+import { memberConfiguration, writeMemberCertificates, writeMemberTrust } from './member-files.ts';
+import { writeFirstDatabase } from './root-acl.ts';
+import { writeUser } from './user-files.ts';
+
+/**
+ * Creates the folder of a new ensemble. It gets its name only when it is complete.
+ *
+ * @returns when the certificates expire
+ * @throws InitError when the folder exists or a user is invalid; the error of the file system
+ */
+export async function createEnsemble(
+  folder: InitFolder,
+  manifest: Manifest,
+  days: number,
+): Promise<Date> {
+  checkNewUsers(manifest.users, []);
+  const path = resolve(folder.path);
+  if (existsSync(path)) {
+    throw new InitError(
+      `Cannot create ${folder.path}: it exists, and is never overwritten. Use another --folder, or --renew or --add-user to change the ensemble in it`,
+    );
+  }
+  await mkdir(dirname(path), { recursive: true });
+  const draft = new InitFolder(await mkdtemp(`${path}.incomplete-`));
+  try {
+    const expires = await writeFiles(draft, manifest, days);
+    // Fails if another command has put files there in the meantime.
+    await rename(draft.path, path);
+    return expires;
+  } finally {
+    await rm(draft.path, { recursive: true, force: true });
+  }
+}
+
+async function writeFiles(folder: InitFolder, manifest: Manifest, days: number): Promise<Date> {
+  const { members, users } = manifest;
+  await writePrivateFile(resolve(folder.path, '.gitignore'), '# Contains private keys.\n*\n');
+  await createAuthorities(folder, 'current');
+  const authorities = await readAuthorities(folder, 'current');
+  const expires = expiryAfter(days, authorities);
+  for (const member of members) {
+    const { id } = member;
+    await writePrivateFile(folder.member(id, 'zoo.cfg'), memberConfiguration(member, members));
+    await writePrivateFile(folder.member(id, 'data/myid'), `${id}\n`);
+    await writeMemberCertificates(folder, member, authorities, expires);
+    await writeMemberTrust(folder, member, authorities);
+  }
+  for (const name of [superuser, ...users]) {
+    await writeUser(folder, name, authorities, expires, connectStringOf(members));
+  }
+  const dataDirectories = members.map(({ id }) => folder.member(id, 'data'));
+  await writeFirstDatabase(folder, manifest, dataDirectories);
+  await folder.writeManifest(manifest);
+  return expires;
+}

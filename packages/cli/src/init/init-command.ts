@@ -1,0 +1,61 @@
+import { Command, Option } from 'commander';
+import { asArgument, wholeNumber } from '../argument-parsers.ts';
+import { parseHosts } from '../bench/bench-options.ts';
+import type { InitOptions } from './run-init.ts';
+
+const help = `
+Writes a directory for each member and each user. All ports require TLS and a certificate, only
+the users can access /, and the audit log is on. The user admin is the superuser. An existing
+folder is never overwritten. See docs/security.md.
+
+A member is a host, or host:clientPort:quorumPort:electionPort (default 2281:2888:3888).
+
+--new-authority takes three runs: trust both authorities, use the new one, forget the old one.
+Each run waits until all members have loaded their files.
+
+Examples:
+  meerkat init --members zk1.example,zk2.example,zk3.example --user orders --folder cluster
+  meerkat init --add-user billing cluster
+  meerkat init --renew cluster
+  meerkat init --renew --new-authority cluster
+`;
+
+/** `meerkat init`: creates a secure ensemble and maintains its certificates. */
+export function initCommand(): Command {
+  const creation = ['members', 'user'];
+  const notRenewal = [...creation, 'addUser'];
+  return new Command('init')
+    .description('Create the files of a secure ensemble, add users, renew certificates')
+    .argument('[folder]', 'the same as --folder')
+    .option('-f, --folder <path>', 'directory of all files', 'cluster')
+    .option('-m, --members <host,...>', 'hosts of the members', '127.0.0.1,127.0.0.1,127.0.0.1')
+    .option('-u, --user <name,...>', 'users of the new ensemble; may be repeated', appendNames)
+    .option('--days <count>', 'lifetime of new certificates', wholeNumber(1, 3650), 365)
+    .addOption(
+      new Option('--add-user <name,...>', 'add users to the running ensemble')
+        .argParser(appendNames)
+        .conflicts(creation),
+    )
+    .addOption(new Option('--renew', 'replace all keys and certificates').conflicts(notRenewal))
+    .addOption(new Option('--new-authority', 'replace the authorities too').conflicts(notRenewal))
+    .option(
+      '-s, --server <host:port,...>',
+      'addresses of the running members in order, if not those of --members',
+      asArgument(checkHosts),
+    )
+    .option('--wait <seconds>', 'time limit of a step', wholeNumber(0, 86_400), 600)
+    .addHelpText('after', help)
+    .action(async (folder: string | undefined, options: InitOptions) => {
+      const { runInit } = await import('./run-init.ts');
+      process.exitCode = await runInit({ ...options, folder: folder ?? options.folder });
+    });
+}
+
+function appendNames(text: string, earlier: readonly string[] = []): readonly string[] {
+  return [...earlier, ...text.split(',')];
+}
+
+function checkHosts(text: string): string {
+  parseHosts(text);
+  return text;
+}

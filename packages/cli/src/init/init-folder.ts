@@ -1,0 +1,72 @@
+import { existsSync } from 'node:fs';
+import { mkdir, readFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { fileStore } from '@meerkat/client';
+import { InitError, reasonOf } from './init-error.ts';
+import { type Manifest, parseManifest, superuser } from './manifest.ts';
+
+/** The places of the files in a folder of `meerkat init`. */
+export class InitFolder {
+  readonly path: string;
+  readonly #manifestPath: string;
+
+  constructor(path: string) {
+    this.path = path;
+    this.#manifestPath = join(path, 'ensemble.json');
+  }
+
+  /** Whether `meerkat init` has created this folder. */
+  get hasManifest(): boolean {
+    return existsSync(this.#manifestPath);
+  }
+
+  /** The paths of the files with which the superuser connects. */
+  get superuserTls(): Readonly<Record<'ca' | 'cert' | 'key', string>> {
+    const own = this.user(superuser, 'client.pem');
+    return { ca: this.user(superuser, 'ca.pem'), cert: own, key: own };
+  }
+
+  /** The directory of a member, or a file in it. */
+  member(id: number, file = ''): string {
+    return join(this.path, `zk${id}`, file);
+  }
+
+  /** The directory of a user, or a file in it. */
+  user(name: string, file = ''): string {
+    return join(this.path, 'clients', name, file);
+  }
+
+  /** The directory of the authorities, or a file in it. */
+  authority(file = ''): string {
+    return join(this.path, 'authority', file);
+  }
+
+  /** @throws InitError when the manifest is missing or invalid */
+  async readManifest(): Promise<Manifest> {
+    try {
+      return parseManifest(await readFile(this.#manifestPath, 'utf8'));
+    } catch (error) {
+      const remedy = this.hasManifest ? 'Correct it' : 'Name a folder that meerkat init created';
+      throw new InitError(`Cannot read ${this.#manifestPath}: ${reasonOf(error)}. ${remedy}`);
+    }
+  }
+
+  /** Replaces the manifest. */
+  writeManifest(manifest: Manifest): Promise<void> {
+    return writePrivateFile(this.#manifestPath, `${JSON.stringify(manifest, null, 2)}\n`);
+  }
+
+  /** Changes some fields, and keeps what other commands have changed while this one waited. */
+  async updateManifest(fields: Partial<Manifest>): Promise<void> {
+    await this.writeManifest({ ...(await this.readManifest()), ...fields });
+  }
+}
+
+/**
+ * Replaces a file atomically, so that a running server never reads a part of it. The file has mode
+ * 0600, new directories 0700.
+ */
+export async function writePrivateFile(path: string, content: string | Uint8Array): Promise<void> {
+  await mkdir(dirname(path), { recursive: true, mode: 0o700 });
+  await fileStore(path).write(Buffer.from(content));
+}

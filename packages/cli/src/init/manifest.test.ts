@@ -1,0 +1,33 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { checkNewUsers, connectStringOf, parseManifest, parseMembers } from './manifest.ts';
+
+test('members on the same host get different ports', () => {
+  const members = parseMembers('a.example, b.example,A.example,[::1]:1:2:3');
+  assert.equal(connectStringOf(members), 'a.example:2281,b.example:2281,a.example:2282,[::1]:1');
+});
+
+test('invalid hosts and ports that are used twice are rejected', () => {
+  for (const text of ['', '3', 'a,', '*.a', 'a\nb', 'a:1', 'a:1:2:65536', 'a:1:2:3,a:4:5:1']) {
+    assert.throws(() => parseMembers(text), /a part of --members is/, text);
+  }
+});
+
+test('the name of a user cannot leave the folder, extend a subject, or repeat', () => {
+  for (const name of ['', '..', 'a/b', 'a,CN=admin', 'Admin']) {
+    assert.throws(() => checkNewUsers([name], []), /the name is/, name);
+  }
+  for (const names of [['admin'], ['old'], ['new', 'new']]) {
+    assert.throws(() => checkNewUsers(names, ['old']), /it exists/);
+  }
+});
+
+test('the invalid field of an edited manifest is named', () => {
+  const manifest = { members: parseMembers('a'), users: ['orders'], rotation: null };
+  assert.deepEqual(parseManifest(JSON.stringify(manifest)), manifest);
+  const edits = { members: [null], users: ['../x'], rotation: { step: 4 } };
+  for (const [field, value] of Object.entries(edits)) {
+    const text = JSON.stringify({ ...manifest, [field]: value });
+    assert.throws(() => parseManifest(text), { message: `the field "${field}" is invalid` });
+  }
+});

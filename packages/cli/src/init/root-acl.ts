@@ -1,0 +1,97 @@
+import { cp, mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { type AclEntry, connect, parsePerms, type ZooKeeper } from '@meerkat/client';
+import { readConfigurationFile, silentLog, startServer } from '@meerkat/server';
+import { type InitFolder, writePrivateFile } from './init-folder.ts';
+import { type Manifest, superuser } from './manifest.ts';
+import { escapeValue } from './member-files.ts';
+
+/**
+ * Writes a database in which only the users can access `/`, so that the ensemble is never open.
+ *
+ * A temporary standalone server writes it. The ACLs are therefore ordinary transactions, which a
+ * member with an empty disk receives from its leader. It would not receive a changed `snapshot.0`.
+ */
+export async function writeFirstDatabase(
+  folder: InitFolder,
+  { members, users }: Manifest,
+  dataDirectories: readonly string[],
+): Promise<void> {
+  const scratch = await mkdtemp(join(folder.path, 'database-'));
+  try {
+    const file = join(scratch, 'zoo.cfg');
+    await writePrivateFile(file, standaloneSettings(scratch, folder.member(members[0]?.id ?? 1)));
+    const server = await startServer(readConfigurationFile(file).config, silentLog);
+    try {
+      await asSuperuser(folder, `127.0.0.1:${server.securePort}`, (zk) => restrict(zk, users));
+    } finally {
+      await server.close();
+    }
+    for (const directory of dataDirectories) {
+      await mkdir(directory, { recursive: true, mode: 0o700 });
+      await cp(join(scratch, 'version-2'), join(directory, 'version-2'), { recursive: true });
+    }
+  } finally {
+    await rm(scratch, { recursive: true, force: true });
+  }
+}
+
+/**
+ * Adds users to the ACL of `/` in a running ensemble. Existing entries stay as they are.
+ *
+ * @throws ZooKeeperError
+ */
+export function admitUsers(
+  folder: InitFolder,
+  connectString: string,
+  users: readonly string[],
+): Promise<void> {
+  return asSuperuser(folder, connectString, async (zk) => {
+    const { acl, stat } = await zk.getAcl('/');
+    const added = users
+      .map((user) => entryOf(user, userPermissions))
+      .filter(({ scheme, id }) => !acl.some((entry) => entry.scheme === scheme && entry.id === id));
+    await zk.setAcl('/', [...acl, ...added], { version: stat.aversion });
+  });
+}
+
+/** Everything except changing the ACL. */
+const userPermissions = 'cdrw';
+
+async function restrict(zk: ZooKeeper, users: readonly string[]): Promise<void> {
+  const owner = entryOf(superuser, 'cdrwa');
+  const readers = { scheme: 'world', id: 'anyone', perms: parsePerms('r') };
+  await zk.setAcl('/', [owner, ...users.map((user) => entryOf(user, userPermissions))]);
+  // Otherwise every user could set quotas for the others.
+  for (const path of ['/zookeeper', '/zookeeper/quota']) await zk.setAcl(path, [owner, readers]);
+}
+
+function entryOf(user: string, permissions: string): AclEntry {
+  return { scheme: 'x509', id: `CN=${user}`, perms: parsePerms(permissions) };
+}
+
+async function asSuperuser(
+  folder: InitFolder,
+  connectString: string,
+  use: (zk: ZooKeeper) => Promise<void>,
+): Promise<void> {
+  const zk = await connect(connectString, { tls: folder.superuserTls });
+  try {
+    await use(zk);
+  } finally {
+    await zk.close();
+  }
+}
+
+/** With TLS, because other users of this machine can reach the port. */
+function standaloneSettings(dataDirectory: string, storeDirectory: string): string {
+  return [
+    `dataDir=${escapeValue(dataDirectory)}`,
+    'preAllocSize=8',
+    'secureClientPort=0',
+    'secureClientPortAddress=127.0.0.1',
+    `ssl.keyStore.location=${escapeValue(join(storeDirectory, 'server.pem'))}`,
+    `ssl.trustStore.location=${escapeValue(join(storeDirectory, 'clients-ca.pem'))}`,
+    'ssl.clientAuth=need',
+  ].join('\n');
+}

@@ -1,0 +1,124 @@
+import {
+  addUsers,
+  beginRotationStep,
+  confirmRotationStep,
+  RotationStep,
+  renewCertificates,
+} from './change-ensemble.ts';
+import { createEnsemble } from './create-ensemble.ts';
+import { InitError } from './init-error.ts';
+import { InitFolder } from './init-folder.ts';
+import { connectStringOf, parseMembers, superuser } from './manifest.ts';
+import { waitForMembers } from './wait-for-members.ts';
+
+/** The options of `meerkat init`, as parsed by commander. */
+export interface InitOptions {
+  readonly folder: string;
+  readonly members: string;
+  readonly user?: readonly string[];
+  readonly addUser?: readonly string[];
+  readonly renew?: boolean;
+  readonly newAuthority?: boolean;
+  readonly days: number;
+  readonly server?: string;
+  /** In seconds. */
+  readonly wait: number;
+}
+
+/**
+ * Runs `meerkat init` and prints what it has done and what to do next.
+ *
+ * @returns the exit code: 0, or 1 after a failure
+ */
+export async function runInit(options: InitOptions): Promise<number> {
+  const folder = new InitFolder(options.folder);
+  try {
+    if (options.newAuthority === true) await rotate(folder, options);
+    else if (options.renew === true) await renew(folder, options);
+    else if (options.addUser !== undefined) await add(folder, options.addUser, options);
+    else await create(folder, options);
+    return 0;
+  } catch (error) {
+    if (error instanceof InitError) process.stderr.write(`${error.message}\n`);
+    else if (error instanceof Error && 'code' in error) {
+      process.stderr.write(`Cannot write the files in ${folder.path}: ${error.message}\n`);
+    } else throw error;
+    return 1;
+  }
+}
+
+async function create(folder: InitFolder, options: InitOptions): Promise<void> {
+  const members = parseMembers(options.members);
+  const users = options.user ?? [];
+  const expires = await createEnsemble(folder, { members, users, rotation: null }, options.days);
+  const places = new Map<string, string>();
+  for (const { id, host } of members) {
+    places.set(folder.member(id), `copy to ${host}, and run in it: npx meerkat server zoo.cfg`);
+  }
+  for (const name of users) {
+    places.set(folder.user(name), `the user CN=${name}: see connect.txt`);
+  }
+  places.set(folder.user(superuser), `the superuser CN=${superuser}: see connect.txt`);
+  places.set(folder.authority(), 'move it off this machine; only new certificates need it');
+  const width = Math.max(...[...places.keys()].map((path) => path.length));
+  print(`Created ${folder.path}:`);
+  for (const [path, advice] of places) print(`  ${path.padEnd(width)}  ${advice}`);
+  print(`Certificates expire on ${dayOf(expires)}. Renew: npx meerkat init --renew ${folder.path}`);
+  print(`Try it here: npx meerkat ensemble --folder ${folder.path}`);
+}
+
+async function add(
+  folder: InitFolder,
+  names: readonly string[],
+  { days, server }: InitOptions,
+): Promise<void> {
+  const { members } = await folder.readManifest();
+  await addUsers(folder, names, days, server ?? connectStringOf(members));
+  for (const name of names) {
+    print(`Added CN=${name} to the ACL of /. Next: see ${folder.user(name, 'connect.txt')}`);
+  }
+}
+
+async function renew(folder: InitFolder, { days }: InitOptions): Promise<void> {
+  const expires = await renewCertificates(folder, await folder.readManifest(), days);
+  print(`Renewed all certificates in ${folder.path}. They expire on ${dayOf(expires)}.`);
+  print(copyAdvice);
+  print('Give each user its client.pem and client.p12. The old ones are valid until they expire.');
+}
+
+const copyAdvice = 'Copy the .pem files of each member to its machine. No restart is needed.';
+
+const stepTitles = [
+  'trust the old and the new authorities',
+  'use certificates of the new authorities',
+  'forget the old authorities',
+];
+
+/** Runs one step. Only the operator knows when all clients are ready for the next one. */
+async function rotate(folder: InitFolder, { days, server, wait }: InitOptions): Promise<void> {
+  const step = await beginRotationStep(folder, days);
+  const { members } = await folder.readManifest();
+  print(`Step ${step} of 3: ${stepTitles[step - 1]}.`);
+  print(copyAdvice);
+  await waitForMembers(folder, members, {
+    connectString: server ?? connectStringOf(members),
+    timeoutMs: wait * 1000,
+    onProgress: (line) => print(`  ${line}`),
+  });
+  await confirmRotationStep(folder, step);
+  const files = step === RotationStep.useNew ? 'client.pem and client.p12' : 'ca.pem';
+  print(`Step ${step} is done on all members. Give each user its ${files}.`);
+  print(
+    step === RotationStep.forgetOld
+      ? `The authorities are replaced. Move ${folder.authority()} off this machine.`
+      : 'When all clients use these files, run the same command again: it locks out the others.',
+  );
+}
+
+function dayOf(date: Date): string {
+  return date.toISOString().slice(0, 10);
+}
+
+function print(line: string): void {
+  process.stdout.write(`${line}\n`);
+}

@@ -1,0 +1,80 @@
+import { randomBytes } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import type { Authorities } from './authorities.ts';
+import { issueCertificate } from './certificates.ts';
+import { type InitFolder, writePrivateFile } from './init-folder.ts';
+import { encodePkcs12 } from './pkcs12.ts';
+
+/** Writes a new key and certificate of a user, as PEM and as PKCS#12. The password stays. */
+export async function writeUserCertificate(
+  folder: InitFolder,
+  name: string,
+  authorities: Authorities,
+  expires: Date,
+): Promise<void> {
+  const passwordPath = folder.user(name, 'client.password');
+  if (!existsSync(passwordPath)) {
+    await writePrivateFile(passwordPath, randomBytes(24).toString('hex'));
+  }
+  const password = (await readFile(passwordPath, 'utf8')).replace(/\r?\n$/, '');
+  const request = { commonName: name, hosts: [], usages: ['clientAuth'], expires } as const;
+  const credential = await issueCertificate(authorities.clients.issuer, request);
+  const store = await encodePkcs12(credential, name, password);
+  await writePrivateFile(folder.user(name, 'client.pem'), credential.key + credential.cert);
+  await writePrivateFile(folder.user(name, 'client.p12'), store);
+}
+
+/** Writes the trust store of a user. */
+export function writeUserTrust(
+  folder: InitFolder,
+  name: string,
+  authorities: Authorities,
+): Promise<void> {
+  return writePrivateFile(folder.user(name, 'ca.pem'), authorities.clients.trusted);
+}
+
+/** Writes all files of a new user. */
+export async function writeUser(
+  folder: InitFolder,
+  name: string,
+  authorities: Authorities,
+  expires: Date,
+  connectString: string,
+): Promise<void> {
+  await writeUserCertificate(folder, name, authorities, expires);
+  await writeUserTrust(folder, name, authorities);
+  await writePrivateFile(folder.user(name, 'client.properties'), clientProperties);
+  await writePrivateFile(folder.user(name, 'connect.txt'), instructions(name, connectString));
+}
+
+const clientProperties = `# For meerkat shell, meerkat bench and Java clients. Paths are relative to the working directory.
+zookeeper.client.secure=true
+zookeeper.clientCnxnSocket=org.apache.zookeeper.ClientCnxnSocketNetty
+zookeeper.ssl.keyStore.location=client.p12
+zookeeper.ssl.keyStore.passwordPath=client.password
+zookeeper.ssl.trustStore.location=ca.pem
+`;
+
+function instructions(name: string, connectString: string): string {
+  return `Your identity in ACLs is x509:CN=${name}. Keep client.pem and client.password secret.
+Run the examples in this directory.
+
+Shell:
+  npx meerkat shell -server ${connectString} -client-configuration client.properties
+
+Java:
+  zkCli.sh -server ${connectString} -client-configuration client.properties
+
+JavaScript:
+  import { connect } from '@meerkat/client';
+  const tls = { ca: 'ca.pem', cert: 'client.pem', key: 'client.pem' };
+  const zk = await connect('${connectString}', { tls });
+
+Python:
+  from kazoo.client import KazooClient
+  zk = KazooClient('${connectString}',
+                   use_ssl=True, ca='ca.pem', certfile='client.pem', keyfile='client.pem')
+  zk.start()
+`;
+}
