@@ -13,7 +13,9 @@ export class EnsembleProcesses {
   /** @type {(ServerProcess | undefined)[]} */
   #members = [];
   /** @type {readonly number[]} */
-  #clientPorts = [];
+  clientPorts = [];
+  /** The ports for TLS clients, if there are any. @type {readonly number[]} */
+  securePorts = [];
   /** @type {readonly import('./servers.mjs').ServerOptions[]} */
   #options = [];
 
@@ -25,19 +27,22 @@ export class EnsembleProcesses {
    */
   static async start(target, directory, settings = {}) {
     const ensemble = new EnsembleProcesses();
-    const ports = await freePorts(9);
+    const hasTls = 'secureClientPortAddress' in settings;
+    const ports = await freePorts(hasTls ? 12 : 9);
+    ensemble.securePorts = ports.slice(9);
     /** @type {Record<string, string | number>} */
     const config = { initLimit: 10, syncLimit: 5, ...settings };
     for (const index of [0, 1, 2]) {
       const address = `127.0.0.1:${ports[3 + index]}:${ports[6 + index]}`;
       config[`server.${index + 1}`] = `${address}:participant`;
     }
-    ensemble.#clientPorts = ports.slice(0, 3);
+    ensemble.clientPorts = ports.slice(0, 3);
     ensemble.#options = [1, 2, 3].map((id) => {
       const dataDirectory = join(directory, String(id));
       mkdirSync(dataDirectory, { recursive: true });
       writeFileSync(join(dataDirectory, 'myid'), `${id}\n`);
-      return { target, dataDirectory, config };
+      const secure = hasTls && { secureClientPort: ensemble.securePorts[id - 1] ?? 0 };
+      return { target, dataDirectory, config: { ...config, ...secure } };
     });
     for (let index = 0; index < 3; index++) ensemble.startMember(index);
     await ensemble.untilServing();
@@ -46,13 +51,13 @@ export class EnsembleProcesses {
 
   /** The connect string of all members. */
   get address() {
-    return this.#clientPorts.map((port) => `127.0.0.1:${port}`).join(',');
+    return this.clientPorts.map((port) => `127.0.0.1:${port}`).join(',');
   }
 
   /** @param {number} index from 0 */
   startMember(index) {
     const options = /** @type {import('./servers.mjs').ServerOptions} */ (this.#options[index]);
-    this.#members[index] = new ServerProcess(options, this.#clientPorts[index] ?? 0);
+    this.#members[index] = new ServerProcess(options, this.clientPorts[index] ?? 0);
   }
 
   /** The process of a member. @param {number} index from 0 */
@@ -67,7 +72,7 @@ export class EnsembleProcesses {
 
   /** The connect string of the other members. @param {number} index from 0 */
   addressWithout(index) {
-    return this.#clientPorts
+    return this.clientPorts
       .filter((_, other) => other !== index)
       .map((port) => `127.0.0.1:${port}`)
       .join(',');
@@ -75,7 +80,7 @@ export class EnsembleProcesses {
 
   /** The address of one member. @param {number} index from 0 */
   addressOf(index) {
-    return `127.0.0.1:${this.#clientPorts[index]}`;
+    return `127.0.0.1:${this.clientPorts[index]}`;
   }
 
   /** Kills a member and deletes its data except for `myid`. @param {number} index from 0 */

@@ -1,8 +1,6 @@
 // Generates load in a child process, with `meerkat bench` or another generator.
 import { spawn } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
-
-const meerkat = fileURLToPath(new URL('../packages/cli/bin/meerkat.js', import.meta.url));
+import { meerkat } from './servers.mjs';
 
 /**
  * @typedef {object} Load

@@ -1,6 +1,8 @@
 // A session with little overhead, for tests with ten thousand sessions: it can ping, watch,
 // disconnect and reconnect.
 import { connect } from 'node:net';
+import { setTimeout as delay } from 'node:timers/promises';
+import { connect as connectTls } from 'node:tls';
 import {
   JuteReader,
   JuteWriter,
@@ -13,6 +15,7 @@ const create = 1;
 const ping = 11;
 const setWatches = 101;
 const closeSession = -11;
+const retryDelayMs = 50;
 
 /** Shared by all sockets: Node calls back for each read before it starts the next one. */
 const readBuffer = Buffer.allocUnsafe(64 * 1024);
@@ -38,6 +41,8 @@ export class RawSession {
   onEvent = () => {};
   /** Whether the session has expired. */
   hasExpired = false;
+  /** Makes connections use TLS. @type {import('node:tls').ConnectionOptions | undefined} */
+  tls;
 
   /**
    * @param {number} port
@@ -54,10 +59,11 @@ export class RawSession {
       this.#onConnected = resolve;
       this.#isConnected = false;
       this.#partial = Buffer.alloc(0);
-      const socket = connect({
+      const { tls } = this;
+      /** @type {import('node:net').TcpNetConnectOpts} */
+      const options = {
         port: this.#port,
         host: '127.0.0.1',
-        noDelay: true,
         onread: {
           buffer: readBuffer,
           callback: (length) => {
@@ -65,12 +71,25 @@ export class RawSession {
             return true;
           },
         },
-      });
-      this.#socket = socket;
-      socket.once('error', reject);
+      };
+      const socket = tls ? connectTls({ ...options, ...tls }) : connect(options);
+      this.#socket = socket.setNoDelay(true);
+      socket.on('error', reject);
       socket.once('close', () => reject(new Error('The server closed the connection')));
       socket.once('connect', () => this.#handshake());
     });
+  }
+
+  /** Waits until the server closes the connection, then connects until it has an answer. */
+  async reconnectWhenClosed() {
+    await new Promise((resolve) => this.#socket?.once('close', resolve));
+    for (;;) {
+      try {
+        return await this.connect();
+      } catch {
+        await delay(retryDelayMs);
+      }
+    }
   }
 
   /** Closes the connection, but not the session. */

@@ -16,6 +16,7 @@ import { buildCommandWhenNeeded, installWhenNeeded } from '../tools/set-up.mjs';
  * @property {number} failovers
  * @property {string[] | undefined} floods
  * @property {string | undefined} quota
+ * @property {number} tlsClients
  * @property {string | undefined} generator
  * @property {'java' | 'meerkat' | undefined} only
  */
@@ -30,6 +31,9 @@ Scenarios (default: throughput):
   ensemble    three members beside three Java members: operations per second, failover
   audit       pipelined writes with and without an audit log, in alternating rounds
   flood       latency of 20 clients while another one floods a server, or a follower
+  tls-speed   reads and handshakes over TLS beside the Java server and beside plain reads
+  tls-storm   many TLS clients return after a change of leader: the delay for plain clients
+  tls         both of these
   startup     from the start of node to the first answer
   all         all of these
 
@@ -46,6 +50,7 @@ Options:
   --failovers <n>      how often the leader of an ensemble is killed (10)
   --floods <a,b>       large-writes, long-lists, reads, writes, multis, watches, connections (all)
   --quota <n>          fairServiceQuota during floods; 0 turns fair service off
+  --tls-clients <n>    of tls-storm (2000)
   --ephemerals <n>     of each session that expires (1)
 
 The load runs on the same machine, so leave it alone meanwhile. The Java server is Debian's (apt
@@ -68,6 +73,7 @@ const { values, positionals } = parseArgs({
     failovers: { type: 'string', default: '10' },
     floods: { type: 'string' },
     quota: { type: 'string' },
+    'tls-clients': { type: 'string', default: '2000' },
     help: { type: 'boolean', short: 'h', default: false },
   },
 });
@@ -91,10 +97,24 @@ async function runScenarios(names) {
   const { ensemble } = await import('./ensemble.mjs');
   const { flood } = await import('./flood.mjs');
   const { client } = await import('./client.mjs');
+  const { tlsSpeed } = await import('./tls-speed.mjs');
+  const { tlsStorm } = await import('./tls-storm.mjs');
+  const tls = { 'tls-speed': tlsSpeed, 'tls-storm': tlsStorm };
+  const chosen = names.flatMap((name) => (name === 'tls' ? Object.keys(tls) : name));
   /** @type {Record<string, (settings: BenchSettings) => Promise<void>>} */
-  const scenarios = { startup, throughput, audit, memory, sessions, flood, ensemble, client };
+  const scenarios = {
+    startup,
+    throughput,
+    audit,
+    memory,
+    sessions,
+    flood,
+    ensemble,
+    client,
+    ...tls,
+  };
   const settings = readSettings();
-  for (const name of names.includes('all') ? Object.keys(scenarios) : names) {
+  for (const name of names.includes('all') ? Object.keys(scenarios) : chosen) {
     const scenario = scenarios[name];
     if (scenario === undefined)
       throw new Error(`Cannot run "${name}": no such scenario\n\n${usage}`);
@@ -117,6 +137,7 @@ function readSettings() {
     sessions: Number(values.sessions),
     ephemerals: Number(values.ephemerals),
     failovers: Number(values.failovers),
+    tlsClients: Number(values['tls-clients']),
     znodes: Number(values.znodes),
     floods: values.floods?.split(','),
     quota: values.quota,

@@ -17,7 +17,7 @@ import { fileURLToPath } from 'node:url';
  * @property {string} [heap] for Java, as -Xmx takes it
  */
 
-const meerkat = fileURLToPath(new URL('../packages/cli/bin/meerkat.js', import.meta.url));
+export const meerkat = fileURLToPath(new URL('../packages/cli/bin/meerkat.js', import.meta.url));
 /** Clock ticks per second in /proc, fixed by Linux's interface. */
 const ticksPerSecond = 100;
 /** The response to a connect request has 41 bytes, that to `exists` of the root 88. */
@@ -28,7 +28,7 @@ const attemptsMax = 20;
 /** The class path of Debian's packages zookeeper and libzookeeper-java. */
 const classPath =
   process.env.ZOOKEEPER_CLASSPATH ??
-  ['zookeeper', 'zookeeper-jute', 'slf4j-simple']
+  ['zookeeper', 'zookeeper-jute', 'slf4j-simple', 'netty-codec', 'netty-resolver']
     .map((name) => `/usr/share/java/${name}.jar`)
     .join(':');
 
@@ -310,7 +310,7 @@ function closeRequest() {
 }
 
 /** @returns {Promise<number>} */
-function freePort() {
+export function freePort() {
   return new Promise((resolve, reject) => {
     const probe = createServer();
     probe.once('error', reject);

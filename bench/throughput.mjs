@@ -1,8 +1,9 @@
 // Compares operations per second with the Java server.
 import { join } from 'node:path';
 import { measure } from './load.mjs';
-import { hasJava, ServerProcess, withDirectory } from './servers.mjs';
+import { ServerProcess, withDirectory } from './servers.mjs';
 import { median, milliseconds, printTable, targetResult, whole } from './table.mjs';
+import { targetsOf } from './targets.mjs';
 
 /** The workloads with the required ratio to Java. */
 const workloads = [
@@ -19,14 +20,7 @@ const workloads = [
  * @param {import('./run.mjs').BenchSettings} settings
  */
 export async function throughput(settings) {
-  const targets = /** @type {const} */ (['java', 'meerkat']).filter(
-    (target) => settings.only === undefined || settings.only === target,
-  );
-  if (targets.includes('java') && !hasJava()) {
-    throw new Error(
-      'Cannot compare: no Java server here. Install it, or measure with --only meerkat',
-    );
-  }
+  const targets = targetsOf(settings.only);
   /** @type {Map<string, import('./load.mjs').Measured[]>} */
   const measured = new Map();
   for (let round = 0; round < settings.rounds; round++) {

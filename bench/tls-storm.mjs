@@ -1,0 +1,143 @@
+// Kills the leader of an ensemble with many TLS clients, and measures how their return delays
+// clients without TLS. The base is the same period after the same failure without TLS clients.
+import { fork } from 'node:child_process';
+import { once } from 'node:events';
+import { performance } from 'node:perf_hooks';
+import { setTimeout as delay } from 'node:timers/promises';
+import { Histogram } from '@meerkat/cli';
+import { EnsembleProcesses } from './ensembles.mjs';
+import { RawSession } from './raw-session.mjs';
+import { withDirectory } from './servers.mjs';
+import { median, milliseconds, printTable, ratio, targetResult, whole } from './table.mjs';
+import { createTlsFiles } from './tls-files.mjs';
+
+/** @typedef {Record<'expired' | 'herdCpuMs', number>} Herd */
+/** @typedef {Herd & Record<'p50Us' | 'p99Us' | 'backMs' | 'periodMs', number>} Failover */
+
+const plainClients = 20;
+const herdTimeoutMs = 120_000;
+
+/** @param {import('./run.mjs').BenchSettings} settings */
+export async function tlsStorm({ data, rounds, tlsClients, warmUpSeconds }) {
+  /** @type {Failover[]} */
+  const storms = [];
+  /** @type {Failover[]} */
+  const calms = [];
+  for (let round = 0; round < rounds; round++) {
+    console.error(`storm ${round + 1} of ${rounds}`);
+    const storm = await withEnsemble(data, async (ensemble, user) => {
+      const leader = await ensemble.leader();
+      const ports = ensemble.securePorts.filter((_, index) => index !== leader);
+      const args = [user, tlsClients, ...ports].map(String);
+      const herd = fork(new URL('./tls-herd.mjs', import.meta.url), args);
+      const message = () => once(herd, 'message', { signal: AbortSignal.timeout(herdTimeoutMs) });
+      try {
+        await message();
+        const untilBack = async () => /** @type {[Herd]} */ (await message())[0];
+        return await failOver(ensemble, warmUpSeconds, untilBack);
+      } finally {
+        herd.kill();
+      }
+    });
+    const wait = () => delay(storm.periodMs, { expired: 0, herdCpuMs: 0 });
+    storms.push(storm);
+    calms.push(await withEnsemble(data, (ensemble) => failOver(ensemble, warmUpSeconds, wait)));
+  }
+  report(calms, storms, tlsClients);
+}
+
+/**
+ * @param {string} parent
+ * @param {(ensemble: EnsembleProcesses, user: string) => Promise<Failover>} use
+ */
+function withEnsemble(parent, use) {
+  return withDirectory(parent, async (directory) => {
+    const { config, user } = createTlsFiles(directory);
+    const ensemble = await EnsembleProcesses.start('meerkat', directory, config);
+    try {
+      return await use(ensemble, user);
+    } finally {
+      await ensemble.stop();
+    }
+  });
+}
+
+/**
+ * Kills the leader, which makes the followers close all connections.
+ * @param {EnsembleProcesses} ensemble
+ * @param {number} warmUpSeconds
+ * @param {() => Promise<Herd>} untilOver resolves at the end of the period to measure
+ * @returns {Promise<Failover>}
+ */
+async function failOver(ensemble, warmUpSeconds, untilOver) {
+  const leader = await ensemble.leader();
+  const ports = ensemble.clientPorts.filter((_, index) => index !== leader);
+  const sessions = Array.from(
+    { length: plainClients },
+    (_, i) => new RawSession(ports[i % ports.length] ?? 0, 10_000),
+  );
+  await Promise.all(sessions.map((session) => session.connect()));
+  await readUntil(sessions, delay(1000 * warmUpSeconds));
+  const back = Promise.all(sessions.map((session) => session.reconnectWhenClosed()));
+  const startMs = performance.now();
+  ensemble.killMember(leader);
+  const over = untilOver();
+  const [backMs, latencies] = await Promise.all([
+    back.then(() => performance.now() - startMs),
+    back.then(() => readUntil(sessions, over)),
+  ]);
+  const periodMs = performance.now() - startMs;
+  for (const session of sessions) session.close();
+  const herd = await over;
+  const expired = herd.expired + sessions.filter((session) => session.hasExpired).length;
+  const [p50Us, p99Us] = [latencies.percentileUs(50), latencies.percentileUs(99)];
+  return { ...herd, p50Us, p99Us, backMs, periodMs, expired };
+}
+
+/**
+ * Sends a read every millisecond without waiting for replies, so that a stall counts in full.
+ * @param {RawSession[]} sessions
+ * @param {Promise<unknown>} end
+ */
+async function readUntil(sessions, end) {
+  const latencies = new Histogram();
+  /** @type {Promise<void>[]} */
+  const reads = [];
+  const read = async () => {
+    const sentMs = performance.now();
+    await sessions[reads.length % sessions.length]?.watch('/');
+    latencies.record(1000 * (performance.now() - sentMs));
+  };
+  const timer = setInterval(() => reads.push(read()), 1);
+  await end.finally(() => clearInterval(timer));
+  const answered = await Promise.race([Promise.all(reads), delay(10_000, null, { ref: false })]);
+  if (answered === null) throw new Error('Cannot measure: a plain client has lost its connection');
+  if (reads.length === 0) throw new Error('Cannot measure: the plain clients returned last');
+  return latencies;
+}
+
+/**
+ * @param {Failover[]} calms
+ * @param {Failover[]} storms
+ * @param {number} tlsClients
+ */
+function report(calms, storms, tlsClients) {
+  /** @type {(name: keyof Failover) => number[]} */
+  const both = (name) => [calms, storms].map((all) => median(all.map((one) => one[name])));
+  const [calmUs = 0, stormUs = 0] = both('p99Us');
+  const expired = storms.reduce((sum, one) => sum + one.expired, 0);
+  printTable(
+    `${whole(tlsClients)} TLS clients return to two members after the leader was killed, median ` +
+      `of ${storms.length} rounds`,
+    ['', 'without them', 'with them', 'target', ''],
+    [
+      ['all TLS clients are back, ms', '-', whole(both('periodMs')[1] ?? 0)],
+      ['  their own processor time, ms', '-', whole(both('herdCpuMs')[1] ?? 0)],
+      ['all plain clients are back, ms', ...both('backMs').map(whole)],
+      ['p50 of their reads', ...both('p50Us').map(milliseconds)],
+      ['p99 of their reads', ...both('p99Us').map(milliseconds)],
+      ['  ratio', '', ratio(stormUs, calmUs), 'under 2 x', targetResult(stormUs < 2 * calmUs)],
+      ['expired sessions (10 s), all rounds', '-', expired, 0, targetResult(expired === 0)],
+    ],
+  );
+}
