@@ -27,6 +27,9 @@ const shortSeries = {
  */
 const slowTests = {
   'packages/cli/src/ensemble/run-ensemble': ['packages/cli/src/ensemble/', 'packages/server/'],
+  'packages/cli/src/init/init-folder': ['packages/cli/src/init/'],
+  'tests/peers/security/init': ['packages/cli/src/init/'],
+  'tests/peers/security/secrets': ['packages/server/src/configuration/keys/'],
   'packages/cli/src/test-server/': ['packages/cli/src/test-server/', 'packages/testing/'],
   'packages/simulator/src/mutants/mutants.': ['packages/simulator/'],
   'packages/simulator/src/recipes/recipe-simulation': [

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { generateKeyPairSync } from 'node:crypto';
+import { generateKeyPairSync, hash } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
@@ -199,7 +199,7 @@ ${subjectAttributes.map((name) => `${name} = optional`).join('\n')}
 
 function storePath(stem: string, type: StoreType, password: string): string {
   const ending = { PEM: 'pem', PKCS12: 'p12', JKS: 'jks' }[type];
-  return `${stem}-${Buffer.from(password).toString('hex')}.${ending}`;
+  return `${stem}-${hash('sha256', password).slice(0, 8)}.${ending}`;
 }
 
 /** Start and end in OpenSSL's format, such as 20200101000000Z. */

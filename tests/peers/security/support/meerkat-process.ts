@@ -1,0 +1,48 @@
+import { type ChildProcessWithoutNullStreams, spawn, spawnSync } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import { track } from '../../support/child-processes.ts';
+import { meerkatPath } from '../../support/paths.ts';
+import { until } from '../../support/until.ts';
+
+/** The command `meerkat` in a child process, with all of its output. */
+export class MeerkatProcess {
+  readonly #child: ChildProcessWithoutNullStreams;
+  /** Standard output and standard error. */
+  output = '';
+  readonly exitCode: Promise<number | null>;
+
+  constructor(args: readonly string[], cwd: string) {
+    this.#child = track(spawn(process.execPath, [meerkatPath, ...args], { cwd }));
+    for (const stream of [this.#child.stdout, this.#child.stderr]) {
+      stream.setEncoding('utf8').on('data', (text: string) => {
+        this.output += text;
+      });
+    }
+    this.exitCode = new Promise((resolve) => this.#child.once('close', resolve));
+  }
+
+  /** Waits until the output matches. */
+  printed(pattern: RegExp): Promise<RegExpExecArray> {
+    const match = (): RegExpExecArray | false => pattern.exec(this.output) ?? false;
+    return until(`printed ${pattern}`, match, { detail: () => this.output });
+  }
+
+  /** The TCP ports on which the process listens. Only on Linux. */
+  listeningPorts(): number[] {
+    const directory = `/proc/${this.#child.pid}`;
+    const descriptors = spawnSync('ls', ['-l', `${directory}/fd`], { encoding: 'utf8' }).stdout;
+    const tables = [`${directory}/net/tcp`, `${directory}/net/tcp6`].filter(existsSync);
+    const rows = tables.flatMap((table) => readFileSync(table, 'utf8').split('\n'));
+    return rows.flatMap((row) => {
+      const { 1: address = '', 3: state, 9: inode } = row.trim().split(/\s+/);
+      const isListening = state === '0A' && descriptors.includes(`socket:[${inode}]`);
+      return isListening ? [Number.parseInt(address.slice(-4), 16)] : [];
+    });
+  }
+
+  /** Stops the process with SIGTERM. */
+  async close(): Promise<void> {
+    this.#child.kill();
+    await this.exitCode;
+  }
+}
