@@ -60,6 +60,8 @@ export interface ServerLimits {
   readonly auditBatchBytes: number;
   /** Time after which a smaller batch is passed on, ms. */
   readonly auditBatchMs: number;
+  /** Number of clients whose formatted identities are cached for the audit log. */
+  readonly auditClientsMax: number;
   /** Size of the unwritten audit records at which `audit.overflow` applies, bytes. */
   readonly auditWaitingBytesMax: number;
   /** Number of audit events per second and kind that clients without admission can cause. */
@@ -108,6 +110,7 @@ export const serverLimits: ServerLimits = {
   logFlushTimeoutMs: 500,
   auditBatchBytes: 256 * 1024,
   auditBatchMs: 50,
+  auditClientsMax: 1000,
   auditWaitingBytesMax: 8 * 1024 * 1024,
   auditRefusalsPerSecond: 100,
   auditRetryMs: 500,

@@ -8,6 +8,7 @@ import { repositoryRoot } from '../support/paths.ts';
 import { peerTest } from '../support/peers.ts';
 import { quietPort } from '../support/quiet-port.ts';
 import { withServer } from '../support/server-under-test.ts';
+import { allAcls, writeAcls } from './access/acl-cases.ts';
 import { type AclTable, recordAclTable } from './access/acl-table.ts';
 import { Identities } from './access/identities.ts';
 
@@ -36,9 +37,9 @@ function assertOnlyListedDifferences(meerkat: AclTable, java: AclTable): void {
 }
 
 function assertSame(actual: AclTable, expected: AclTable): void {
-  const differences = [...expected].flatMap(([name, row]) =>
-    Object.entries(row).flatMap(([operation, answer]) => {
-      const found = actual.get(name)?.[operation];
+  const differences = [...actual].flatMap(([name, row]) =>
+    Object.entries(row).flatMap(([operation, found]) => {
+      const answer = expected.get(name)?.[operation];
       return found === answer ? [] : [`${name}, ${operation}: "${found}", expected "${answer}"`];
     }),
   );
@@ -83,7 +84,8 @@ async function throughFollower(
   }
   await ensemble.start(2);
   const port = ensemble.member(1).place.clientPort;
-  const table = await recordAclTable(port, await identities.connect(port, securePorts[0]));
+  const acls = kinds.follower === kinds.leader ? allAcls : writeAcls;
+  const table = await recordAclTable(port, await identities.connect(port, securePorts[0]), acls);
   assert.doesNotMatch(ensemble.member(2).log, /authentication schemes/);
   await ensemble.kill();
   return table;

@@ -39,7 +39,7 @@ export class AuditTrail {
   #submitted = 0;
   #completed = 0;
   #passed = 0;
-  /** The runs that have no complete write yet: the number of their first write, and their client. */
+  /** The runs without a complete write: the number of their first write, and their client. */
   readonly #runStarts = new Queue<number>();
   readonly #runClients = new Queue<Uint8Array>();
   /** The client of the complete records. */

@@ -94,14 +94,19 @@ export class AuditLog implements Auditor {
     const format = this.#format;
     const session = typeof client === 'object' ? client.session : null;
     const ids = typeof client === 'string' ? [{ scheme: 'ip', id: client }] : client?.authIds;
-    const begin = format.begin({
-      timeMs: this.#host.clock.wallMs(),
+    const origin = format.origin({
       session: session === null ? null : formatLong(session.idHi, session.idLo),
       user: ids ?? this.#host.serverUser,
     });
     const fields = Object.entries({ ...details, result });
     const rest = fields.map(([name, value]) => field(format, name, value)).join('');
-    return begin + quoted(format, operation) + rest + format.end;
+    return (
+      format.begin(this.#host.clock.wallMs()) +
+      origin +
+      quoted(format, operation) +
+      rest +
+      format.end
+    );
   }
 }
 

@@ -60,7 +60,7 @@ export class AuditThread implements RecordOutput {
   write(records: Uint8Array): void {
     this.waitingBytes += records.length;
     // Copied, not transferred: after the first transfer, V8 checks for detached buffers in all
-    // accesses to typed arrays, which slows down the whole engine.
+    // accesses to typed arrays, also in those of the engine.
     this.#worker?.postMessage(records.slice());
   }
 

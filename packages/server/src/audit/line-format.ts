@@ -3,14 +3,16 @@ import type { Id } from '@meerkat/protocol';
 import type { AuditConfig } from '../configuration/security/audit-config.ts';
 
 /**
- * The syntax of a line: `begin`, then `operation` and other fields, then `end`. No value can
+ * The syntax of a line: `begin`, `origin`, the operation and other fields, then `end`. No value can
  * contain a line end or start another field.
  */
 export interface LineFormat {
   /** Whether changes have the fields that ZooKeeper does not write. */
   readonly isDetailed: boolean;
-  /** Returns the line up to the value of `operation`, which is not included. */
-  begin(origin: Origin): string;
+  /** Returns the start of a line with a time in ms since 1970. */
+  begin(timeMs: number): string;
+  /** Returns the text between the time and the value of `operation`. */
+  origin(origin: Origin): string;
   /** Returns the text between the previous value and that of a field. */
   key(name: string): string;
   /** The text before and after a value that is no number. */
@@ -21,10 +23,8 @@ export interface LineFormat {
   readonly end: string;
 }
 
-/** The time and cause of an event. */
+/** The cause of an event. */
 export interface Origin {
-  /** Milliseconds since 1970. */
-  readonly timeMs: number;
   readonly session: string | null;
   /** The identities of a client, its address first; or the account that runs the server. */
   readonly user: readonly Id[] | string;
@@ -43,10 +43,12 @@ export function quoted(format: LineFormat, text: string): string {
 /** Fields as in `AuditEvent.toString`, after the prefix that ZooKeeper's logback.xml adds. */
 const zooKeeperFormat: LineFormat = {
   isDetailed: false,
-  begin({ timeMs, session, user }) {
+  begin(timeMs) {
     const time = new Date(timeMs).toISOString();
-    let line = `${time.slice(0, 10)} ${time.slice(11, 19)},${time.slice(20, 23)}`;
-    line += ' INFO audit.Slf4jAuditLogger: ';
+    return `${time.slice(0, 10)} ${time.slice(11, 19)},${time.slice(20, 23)}`;
+  },
+  origin({ session, user }) {
+    let line = ' INFO audit.Slf4jAuditLogger: ';
     if (session !== null) line += `session=${session}\t`;
     if (typeof user === 'string') return `${line}user=${this.list([user])}\toperation=`;
     const names = user.map(userName).filter((name) => name.trim() !== '');
@@ -63,9 +65,9 @@ const zooKeeperFormat: LineFormat = {
 
 const jsonFormat: LineFormat = {
   isDetailed: true,
-  begin({ timeMs, session, user }) {
-    let line = `{"time":"${new Date(timeMs).toISOString()}"`;
-    if (session !== null) line += field(this, 'session', session);
+  begin: (timeMs) => `{"time":"${new Date(timeMs).toISOString()}"`,
+  origin({ session, user }) {
+    let line = session === null ? '' : field(this, 'session', session);
     const ids = typeof user === 'string' ? [{ scheme: '(server)', id: user }] : user;
     line += this.key('user') + this.list(ids.map((id) => `${id.scheme}:${userName(id)}`));
     if (typeof user !== 'string') line += field(this, 'ip', user[0]?.id ?? '');

@@ -3,11 +3,9 @@ import {
   decodeUtf8,
   ErrorCode,
   formatAcl,
-  formatLong,
   hasSequentialFlag,
   JuteReader,
   OpCode,
-  readId,
   sequentialSuffixBytesMax,
   writeSequentialSuffix,
 } from '@meerkat/protocol';
@@ -15,11 +13,12 @@ import { serverLimits } from '../limits.ts';
 import { type ChangeTemplate, changeTemplate } from './change-template.ts';
 import { LineBuffer } from './line-buffer.ts';
 import type { LineFormat } from './line-format.ts';
+import { LineStarts } from './line-starts.ts';
 
 /** Turns the records of the engine into lines. */
 export class RecordPrinter {
   readonly #format: LineFormat;
-  readonly #serverUser: string;
+  readonly #starts: LineStarts;
   readonly #write: (lines: Uint8Array) => void;
   readonly #lines = new LineBuffer();
   readonly #reader = new JuteReader();
@@ -37,7 +36,7 @@ export class RecordPrinter {
    */
   constructor(format: LineFormat, serverUser: string, write: (lines: Uint8Array) => void) {
     this.#format = format;
-    this.#serverUser = serverUser;
+    this.#starts = new LineStarts(format, serverUser);
     this.#write = write;
   }
 
@@ -61,11 +60,7 @@ export class RecordPrinter {
 
   #readOrigin(at: number, end: number): void {
     const reader = this.#reader.reset(this.#bytes, at + AuditField.content, end);
-    const timeMs = reader.readLongAsDouble();
-    const session = formatLong(reader.readInt(), reader.readInt());
-    const ids = Array.from({ length: reader.readInt() }, () => readId(reader));
-    const user = ids.length === 0 ? this.#serverUser : ids;
-    this.#origin = Buffer.from(this.#format.begin({ timeMs, session, user }));
+    this.#origin = this.#starts.read(reader);
   }
 
   /**

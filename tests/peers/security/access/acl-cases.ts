@@ -15,7 +15,7 @@ const grantees = {
 };
 
 /** Each grantee with no permission, with each single one and with all; and some combinations. */
-export const acls: readonly (readonly Acl[])[] = [
+export const allAcls: readonly (readonly Acl[])[] = [
   ...Object.entries(grantees).flatMap(([scheme, ids]) =>
     ids.flatMap((id) => [0, ...Object.values(Perms)].map((perms) => acl(scheme, id, perms))),
   ),
@@ -28,6 +28,9 @@ export const acls: readonly (readonly Acl[])[] = [
     ...acl('digest', ben, Perms.create),
   ],
 ];
+
+/** Enough to show that a leader understands every identity that a follower forwards. */
+export const writeAcls: typeof allAcls = allAcls.filter(([first]) => first?.perms === Perms.write);
 
 /** Ids near the border of what their scheme accepts in an ACL. */
 export const doubtfulIds: Readonly<Record<string, readonly string[]>> = {

@@ -10,7 +10,7 @@ import {
 } from '@meerkat/protocol';
 import { operations as op } from '@meerkat/simulator';
 import { ConnectionClosedError } from '../../support/wire.ts';
-import { acls, doubtfulIds } from './acl-cases.ts';
+import { allAcls, doubtfulIds } from './acl-cases.ts';
 import { type Answer, WireClient } from './wire-client.ts';
 
 /** The answers of a server: by case, such as an ACL and an identity, then by operation. */
@@ -19,7 +19,7 @@ export type AclTable = Map<string, Record<string, string>>;
 type Clients = ReadonlyMap<string, WireClient>;
 
 /** Tries every operation with every ACL and identity. */
-export async function recordAclTable(port: number, clients: Clients): Promise<AclTable> {
+export async function recordAclTable(port: number, clients: Clients, acls = allAcls): Promise<AclTable> {
   const table: AclTable = new Map();
   const root = await WireClient.open(port, ['super:secret']);
   await root.succeed(op.create('/open'));
@@ -28,7 +28,7 @@ export async function recordAclTable(port: number, clients: Clients): Promise<Ac
     await recordRequests(root, rows, `/t${i}`, acl);
     await recordEvents(root, rows, `/t${i}`, acl);
     // A reconfiguration is slow, so only the ACLs that matter are tried.
-    if (acl[0]?.perms === Perms.write || acl[0]?.id.scheme === 'world') {
+    if (acl[0]?.perms === Perms.write || acl.length > 1) {
       await recordReconfig(root, rows, acl);
     }
     for (const { name, cells } of rows) table.set(`${aclText(acl)} for ${name}`, cells);
