@@ -40,11 +40,11 @@ export const doubtfulIds: Readonly<Record<string, readonly string[]>> = {
   super: [''],
   key: ['1'],
   x509: [
-    ...['CN=alice,O=Lab', 'CN=alice, O=Lab', 'cn=alice,o=lab', 'alice', '', ' ', 'CN=', '=a'],
-    ...['CN=a+OU=b', 'CN=a+', 'CN=a;O=b', 'CN=a,', ',CN=a', 'FOO=bar', ' CN = a ', 'O=Größe €'],
-    ...['CN="a,b"', 'CN="a', 'CN="a"b', 'CN="a" ,O=b', 'CN=a"b', 'CN=a<b', 'CN=a=b', 'CN=a#b'],
-    ...['CN=\\#a', 'CN=a\\', 'CN=a\\z', 'CN=a\\41', 'CN=a\\4', 'CN=\\ a\\ ', 'CN=a\\\\,O=b'],
-    ...['EMAILADDRESS=a@b,CN=x', 'E=a@b', 'SERIALNUMBER=4', 'OID.2.5.4.3=a', '3.1=a', '1=a'],
-    ...['2.5.4.5=#13023432', '2.5.4.5=#130234', '1.2.840.113549.1.9.1=#16036140 62', 'CN=#'],
-  ],
+    ['CN=alice,O=Lab', 'CN=alice, O=Lab', 'cn=alice,o=lab', 'alice', '', ' ', 'CN=', '=a'],
+    ['CN=a+OU=b', 'CN=a+', 'CN=a;O=b', 'CN=a,', ',CN=a', 'FOO=bar', ' CN = a ', 'O=Größe €'],
+    ['CN="a,b"', 'CN="a', 'CN="a"b', 'CN="a" ,O=b', 'CN=a"b', 'CN=a<b', 'CN=a=b', 'CN=a#b'],
+    ['CN=\\#a', 'CN=a\\', 'CN=a\\z', 'CN=a\\41', 'CN=a\\4', 'CN=\\ a\\ ', 'CN=a\\\\,O=b'],
+    ['EMAILADDRESS=a@b,CN=x', 'E=a@b', 'SERIALNUMBER=4', 'OID.2.5.4.3=a', '3.1=a', '1=a'],
+    ['2.5.4.5=#13023432', '2.5.4.5=#130234', '1.2.840.113549.1.9.1=#16036140 62', 'CN=#'],
+  ].flat(),
 };

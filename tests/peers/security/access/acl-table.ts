@@ -19,7 +19,11 @@ export type AclTable = Map<string, Record<string, string>>;
 type Clients = ReadonlyMap<string, WireClient>;
 
 /** Tries every operation with every ACL and identity. */
-export async function recordAclTable(port: number, clients: Clients, acls = allAcls): Promise<AclTable> {
+export async function recordAclTable(
+  port: number,
+  clients: Clients,
+  acls = allAcls,
+): Promise<AclTable> {
   const table: AclTable = new Map();
   const root = await WireClient.open(port, ['super:secret']);
   await root.succeed(op.create('/open'));
