@@ -34,6 +34,8 @@ export interface ServerLimits {
   readonly pendingPeersMax: number;
   /** Number of those up to which the known address of a member is preferred. */
   readonly preferredPeersMax: number;
+  /** Number of server ids that have their own rate limit for warnings. Others share one. */
+  readonly warnedPeersMax: number;
   /** Number of known addresses of members. */
   readonly knownPeerAddressesMax: number;
   /** Minimum time between the starts of two handshakes on those ports, ms. */
@@ -97,6 +99,7 @@ export const serverLimits: ServerLimits = {
   kerberosExchangesMax: 100,
   pendingPeersMax: 100,
   preferredPeersMax: 8,
+  warnedPeersMax: 256,
   knownPeerAddressesMax: 1000,
   peerHandshakeIntervalMs: 10,
   peerTokenBytesMax: 64 * 1024,

@@ -1,5 +1,6 @@
 import type { EnsembleEvents, MemberRole, RoleDetail } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
+import { serverLimits } from '../limits.ts';
 import type { Log } from '../logging/log.ts';
 import { withDiskAdvice } from './disk-advice.ts';
 import { reasonText } from './reason-texts.ts';
@@ -13,6 +14,12 @@ export interface EnsembleListener {
 
 /** Logs the events of an ensemble's member and passes them on to `listener`. */
 export function logEnsemble(log: Log, myId: number, listener: EnsembleListener): EnsembleEvents {
+  // A peer chooses its id. It must not get a line, and memory, for each one that it tries.
+  const peers = new Set<number | null>();
+  const keyOf = (kind: string, peer: number | null): string => {
+    if (peers.size < serverLimits.warnedPeersMax) peers.add(peer);
+    return `${kind} ${peers.has(peer) ? (peer ?? '') : 'others'}`;
+  };
   return {
     onRole(role, detail) {
       logRole(log, myId, role, detail);
@@ -23,7 +30,7 @@ export function logEnsemble(log: Log, myId: number, listener: EnsembleListener):
       if (level !== undefined) log[level](text);
       // Reported once per disk, and an operator has to act on it.
       else if (kind === 'foreign history') log.error(text, { kind, peer });
-      else log.warnRateLimited(`${kind} ${peer ?? ''}`, withAdvice(kind, text), { kind, peer });
+      else log.warnRateLimited(keyOf(kind, peer), withAdvice(kind, text), { kind, peer });
     },
     onListenFailed(failure) {
       const { code, purpose, host, port, cause } = failure;
