@@ -72,7 +72,7 @@ for (const [learner, leader] of [
       await ensemble.member(3).untilMode('leader');
       const zk = await connect(ensemble.member(3).connectString);
       t.after(() => zk.close());
-      // More transactions than a leader keeps in memory, and more bytes than a socket takes at once.
+      // More transactions than a leader keeps in memory, and more bytes than a socket takes.
       for (const [sync, count] of [
         ['SNAP', 600],
         ['DIFF', 30],
@@ -93,5 +93,33 @@ for (const [learner, leader] of [
       await ensemble.untilEqual();
       await assertSameTrees(ensemble);
     },
+    { timeoutMs: 300_000 },
   );
 }
+
+peerTest('over TLS, a leader is removed and joins again', ['openssl'], async (t) => {
+  const ensemble = await Ensemble.of(t, {
+    voters: ['meerkat', 'meerkat', 'meerkat'],
+    hasOwnHosts: true,
+    config: {
+      sslQuorum: 'true',
+      reconfigEnabled: 'true',
+      skipACL: 'yes',
+      'ssl.quorum.allowedNames': '127.0.1.3',
+    },
+  });
+  issueCertificates(ensemble);
+  await ensemble.start(3);
+  const [first, removed] = [ensemble.member(1), ensemble.member(3)];
+  const zk = await connect(first.connectString, { sessionTimeoutMs: 60_000 });
+  t.after(() => zk.close());
+  // The change of the leader can close the connection before the answer.
+  await zk.reconfig({ leaving: '3' }).catch(() => {});
+  await removed.untilMode('follower');
+  await ensemble.untilServing();
+  const joining = removed.place.lines.find((line) => line.startsWith('server.3=')) ?? '';
+  assert.doesNotMatch(await first.word('conf'), /^server\.3=/m);
+  await zk.reconfig({ joining: `${joining};${removed.connectString}` });
+  assert.match(await first.word('conf'), /^server\.3=/m);
+  await zk.close();
+});

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { copyFileSync } from 'node:fs';
+import { createServer as createPlainServer } from 'node:net';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { createServer } from 'node:tls';
@@ -40,6 +41,18 @@ function start(t: TestContext, settings: Settings = {}): Promise<LoneLeader> {
     ...certificateOf('127.0.0.1').settings('ssl.quorum.'),
     ...settings,
   });
+}
+
+/** Sends the hello of server 1, which makes the leader dial it, until the log has a line. */
+async function askForDialUntil(leader: LoneLeader, line: RegExp): Promise<void> {
+  await until(
+    `the log has ${line}`,
+    async () => {
+      await nextBytes(leader.dial('election', electionHello(1), as('localhost')).end());
+      return line.test(leader.log);
+    },
+    { detail: () => leader.log },
+  );
 }
 
 function test(name: string, run: (t: TestContext) => Promise<void>): void {
@@ -169,17 +182,31 @@ test('a dialled server gets no hello unless its certificate is trusted and has i
   for (const [tls, line] of cases) {
     assert.equal(received.length, 0);
     server.setSecureContext(tls);
-    await until(
-      `the log has ${line}`,
-      async () => {
-        await nextBytes(leader.dial('election', electionHello(1), as('localhost')).end());
-        return line.test(leader.log);
-      },
-      { detail: () => leader.log },
-    );
+    await askForDialUntil(leader, line);
   }
   const hello = await until('the hello arrives', () => received[0]);
   assert.equal(hello.readBigInt64BE(8), 2n);
+});
+
+test('a dialled server that is silent in the handshake is given up', async (t) => {
+  const leader = await start(t, { cnxTimeout: 500 });
+  await leader.listenAsServer1(
+    createPlainServer((socket) => socket.on('error', () => {}).resume()),
+  );
+  await askForDialUntil(leader, /cannot connect to server 1 .* handshake failed: ETIMEDOUT/);
+});
+
+test('peers that close at any point of the handshake do no harm', async (t) => {
+  const leader = await start(t);
+  for (const event of ['connect', 'keylog', 'secureConnect']) {
+    const sockets = Array.from({ length: 5 }, () => {
+      const socket = leader.dial('election', electionHello(3), as('zk3.example'));
+      return socket.once(event, () => setImmediate(() => socket.destroy()));
+    });
+    sockets.push(leader.dial('quorum', Buffer.from([0x16, 3, 1])).end());
+    await Promise.all(sockets.map(nextBytes));
+  }
+  await leader.assertAdmits(3, as('zk3.example'));
 });
 
 test('a unified port admits plain members, counts their links, and still checks certificates', async (t) => {

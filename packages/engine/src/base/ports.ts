@@ -79,8 +79,8 @@ export type PeerListenerId = number;
 
 /**
  * Streams between the members of an ensemble, for elections and learners. Each stream and listener
- * reports to its own `events`. With TLS or SASL, a stream is reported as accepted or open only after
- * the peer is authenticated.
+ * reports to its own `events`. With TLS or SASL, a stream is reported as accepted or open only
+ * after the peer is authenticated.
  */
 export interface PeerNetwork {
   /**

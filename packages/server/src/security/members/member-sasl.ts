@@ -1,5 +1,5 @@
 import type { DigestService } from '@meerkat/protocol';
-import type { ClientLogin, ServerLogin } from '@meerkat/sasl';
+import type * as Sasl from '@meerkat/sasl';
 import { ConfigurationError } from '../../configuration/configuration-error.ts';
 import type { ServerConfig } from '../../configuration/server-config.ts';
 import { recordReload } from '../../logging/security-events.ts';
@@ -72,15 +72,11 @@ export async function loadMemberSasl(
 }
 
 interface Logins {
-  readonly server: ServerLogin;
-  readonly learner: ClientLogin;
+  readonly server: Sasl.ServerLogin;
+  readonly learner: Sasl.ClientLogin;
 }
 
-function readLogins(
-  sasl: typeof import('@meerkat/sasl'),
-  path: string,
-  config: ServerConfig,
-): Logins {
+function readLogins(sasl: typeof Sasl, path: string, config: ServerConfig): Logins {
   const file = new sasl.JaasFile(path);
   const server = file.serverLogin(config.memberSecurity.serverSection);
   const learner = file.clientLogin(config.memberSecurity.learnerSection);

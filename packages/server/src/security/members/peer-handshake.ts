@@ -4,8 +4,8 @@ import { serverLimits } from '../../limits.ts';
 
 /**
  * Owns a socket to another server until the engine gets it, and lets TLS and SASL be written as
- * sequences of steps. One step waits at a time. It is rejected after `abort`, or when it needs bytes
- * that cannot arrive any more. Bytes that arrived before the peer closed can still be read.
+ * sequences of steps. One step waits at a time. It is rejected after `abort`, or when it needs
+ * bytes that cannot arrive any more. Those that arrived before the peer closed can still be read.
  */
 export class PeerHandshake {
   /** The peer's IP address. */
