@@ -1,6 +1,5 @@
 // A process with many TLS sessions, started by tls-storm.mjs. It sends a message when they are
 // open, and another one when all have lost their connections and returned.
-import { setPriority } from 'node:os';
 import { RawSession } from './raw-session.mjs';
 import { clientOptions } from './tls-files.mjs';
 
@@ -33,8 +32,6 @@ const open = async () => {
   }
 };
 await Promise.all(Array.from({ length: openedAtOnce }, open));
-// Real clients have their own machines: their half of the handshakes must not delay the servers.
-setPriority(10);
 process.send?.('open');
 const before = process.cpuUsage();
 await Promise.all(sessions.map((session) => session.reconnectWhenClosed()));
