@@ -1,5 +1,5 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { asArgument, wholeNumber } from '../argument-parsers.ts';
+import { asArgument, wholeNumber } from '../base/argument-parsers.ts';
 import { type BenchOptions, parseHosts, parseMix } from './bench-options.ts';
 import { runLoad } from './load.ts';
 import { dialOf, dialPlain } from './load-socket.ts';

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { Command } from 'commander';
-import { wholeNumber } from '../argument-parsers.ts';
+import { wholeNumber } from '../base/argument-parsers.ts';
 
 const help = `
 Each member is a separate process with its own directory for zoo.cfg and data. Their logs are

@@ -1,5 +1,5 @@
 import { Command, Option } from 'commander';
-import { asArgument, wholeNumber } from '../argument-parsers.ts';
+import { asArgument, wholeNumber } from '../base/argument-parsers.ts';
 import { parseHosts } from '../bench/bench-options.ts';
 import type { InitOptions } from './run-init.ts';
 
