@@ -24,6 +24,7 @@ const seconds = Number(secondsText);
  *   getData: (path: string, done: (error: Error | null) => void) => void,
  * }} createClient
  */
+
 /**
  * @typedef {new (options: object) => {
  *   config: object,

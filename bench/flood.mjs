@@ -11,6 +11,7 @@ import { ServerProcess, withDirectory } from './servers.mjs';
 import { megabytes, milliseconds, printTable, targetResult, whole } from './table.mjs';
 
 /** @typedef {import('@meerkat/client').ZooKeeper} ZooKeeper */
+
 /** @typedef {import('./run.mjs').BenchSettings} BenchSettings */
 
 /** @param {BenchSettings} settings */

@@ -2,6 +2,7 @@
 import { OpCode } from '@meerkat/protocol';
 
 /** @typedef {import('@meerkat/protocol').JuteWriter} JuteWriter */
+
 /**
  * @typedef {object} Flood
  * @property {string} name

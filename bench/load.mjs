@@ -12,6 +12,7 @@ import { meerkat } from './servers.mjs';
  * @property {number} warmUpSeconds
  * @property {number} [keys]
  */
+
 /**
  * @typedef {object} Measured
  * @property {number} operationsPerSecond

@@ -7,6 +7,7 @@ import { performance } from 'node:perf_hooks';
 import { fileURLToPath } from 'node:url';
 
 /** @typedef {'java' | 'meerkat'} Target */
+
 /**
  * @typedef {object} ServerOptions
  * @property {Target} target

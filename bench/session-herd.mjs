@@ -15,6 +15,7 @@ let pings;
 /**
  * @typedef {Record<'port' | 'count' | 'timeoutMs' | 'ephemerals' | 'each', number>} HerdArguments
  */
+
 /** @type {Record<string, (argument: HerdArguments) => Promise<unknown>>} */
 const tasks = {
   /** Opens sessions that send pings, evenly distributed over time. */

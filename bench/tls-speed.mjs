@@ -8,6 +8,7 @@ import { targetsOf } from './targets.mjs';
 import { clientOptions, createTlsFiles } from './tls-files.mjs';
 
 /** @typedef {import('./run.mjs').BenchSettings} BenchSettings */
+
 /** @typedef {Record<string, number>} Figures */
 
 const reads = {

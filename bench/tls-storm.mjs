@@ -12,6 +12,7 @@ import { median, milliseconds, printTable, ratio, targetResult, whole } from './
 import { createTlsFiles } from './tls-files.mjs';
 
 /** @typedef {Record<'expired' | 'herdCpuMs', number>} Herd */
+
 /** @typedef {Herd & Record<'p50Us' | 'p99Us' | 'backMs' | 'periodMs', number>} Failover */
 
 const plainClients = 20;

@@ -5,6 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { root } from './set-up.mjs';
 
 /** @typedef {{ source: string, compiled: string }} TestFile `source` is relative, with slashes */
+
 /**
  * @typedef {object} TestGroup
  * @property {string[]} files one process each

@@ -14,9 +14,11 @@ import { bundleServer, installWhenNeeded, root, runTool } from './set-up.mjs';
 import { groupTests } from './test-groups.mjs';
 
 /** @typedef {import('./test-groups.mjs').TestGroup} TestGroup */
+
 /**
  * @typedef {{ nesting: number, message: string, name: string, skip?: string | boolean }} TestData
  */
+
 /** @typedef {{ type: string, data: TestData }} TestEvent */
 
 const args = process.argv.slice(2);

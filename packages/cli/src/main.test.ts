@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { type JuteWriter, OpCode } from '@meerkat/protocol';
-import { packageVersion } from './package-version.ts';
+import { packageVersion } from './base/package-version.ts';
 import { ScriptedServer } from './testing/scripted-server.ts';
 
 const launcher = fileURLToPath(new URL('../bin/meerkat.js', import.meta.url));

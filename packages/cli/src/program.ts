@@ -1,9 +1,9 @@
 import type { RunServerOptions } from '@meerkat/server';
 import { Command, Option } from 'commander';
+import { packageVersion } from './base/package-version.ts';
 import { benchCommand } from './bench/bench-command.ts';
 import { ensembleCommand } from './ensemble/ensemble-command.ts';
 import { initCommand } from './init/init-command.ts';
-import { packageVersion } from './package-version.ts';
 import { importServer } from './server-module.ts';
 import { testServerCommand } from './test-server/test-server-command.ts';
 

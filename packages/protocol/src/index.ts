@@ -1,9 +1,10 @@
 export * from './acl.ts';
-export { assert, assertNever, InvariantError } from './assert.ts';
+export { assert, assertNever, InvariantError } from './base/assert.ts';
+export * from './base/ids.ts';
+export { Secret } from './base/secret.ts';
 export * from './connect.ts';
 export * from './errors.ts';
 export { FrameDecoder, type FrameReceiver } from './frame-decoder.ts';
-export * from './ids.ts';
 export { JuteError } from './jute/jute-error.ts';
 export { JuteReader } from './jute/jute-reader.ts';
 export { JuteWriter } from './jute/jute-writer.ts';
@@ -20,4 +21,3 @@ export * from './sasl/kerberos-name.ts';
 export * from './sasl/principal-mapping.ts';
 export * from './sasl/quorum-auth-packet.ts';
 export * from './sasl/steps.ts';
-export { Secret } from './secret.ts';

@@ -1,17 +1,17 @@
 export type { AuthClient, AuthProvider } from '@meerkat/engine';
-export { ConfigurationError } from './configuration/configuration-error.ts';
 export { renderConfigurationPage } from './configuration/configuration-page.ts';
 export {
   type LoadedConfiguration,
   readConfigurationArguments,
   readConfigurationFile,
 } from './configuration/read-configuration.ts';
+export { ConfigurationError } from './configuration/settings/configuration-error.ts';
 export type {
   ClientPortConfig,
   ConfigurationNotice,
   FourLetterWordsConfig,
   ServerConfig,
-} from './configuration/server-config.ts';
+} from './configuration/settings/server-config.ts';
 export { DataDirectoryLock, DirectoryLockedError } from './directory-lock/data-directory-lock.ts';
 export { ExitCode } from './exit-codes.ts';
 export { createLog, type LogFormat, type LogLevel, type LogOptions } from './logging/create-log.ts';

@@ -1,7 +1,11 @@
 import { resolve } from 'node:path';
 import { parseQuorumConfig, type QuorumMember } from '@meerkat/engine';
 import { hostToListenOn } from './configuration/client-addresses.ts';
-import { type PortKind, portKinds, type ServerConfig } from './configuration/server-config.ts';
+import {
+  type PortKind,
+  portKinds,
+  type ServerConfig,
+} from './configuration/settings/server-config.ts';
 import { moveMembersToDynamicFile } from './configuration/static-configuration.ts';
 import type { ClientListener } from './listener/client-listener.ts';
 import type { Log } from './logging/log.ts';

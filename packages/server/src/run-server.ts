@@ -1,17 +1,17 @@
 import { setDefaultResultOrder } from 'node:dns';
 import { DiskError, StorageError } from '@meerkat/engine';
-import { ConfigurationError } from './configuration/configuration-error.ts';
+import { serverLimits } from './base/limits.ts';
 import { formatMemberIds } from './configuration/membership.ts';
 import {
   type LoadedConfiguration,
   readConfigurationArguments,
   readConfigurationFile,
 } from './configuration/read-configuration.ts';
-import type { ServerConfig } from './configuration/server-config.ts';
+import { ConfigurationError } from './configuration/settings/configuration-error.ts';
+import type { ServerConfig } from './configuration/settings/server-config.ts';
 import { DirectoryLockedError } from './directory-lock/data-directory-lock.ts';
 import { ExitCode } from './exit-codes.ts';
 import { raiseInliningBudget } from './inlining.ts';
-import { serverLimits } from './limits.ts';
 import { formatAddress } from './listener/listening-socket.ts';
 import { createLog, type LogFormat, type LogLevel } from './logging/create-log.ts';
 import { type Log, silentLog } from './logging/log.ts';

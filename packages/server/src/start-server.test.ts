@@ -5,7 +5,7 @@ import { readdirSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { emptyDraft } from './configuration/draft.ts';
+import { emptyDraft } from './configuration/settings/draft.ts';
 import { silentLog } from './logging/log.ts';
 import { type RunningServer, startServer } from './start-server.ts';
 import { temporaryDirectory } from './testing/temporary-directory.ts';

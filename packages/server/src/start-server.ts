@@ -1,7 +1,8 @@
 import { type DiskError, Replica, type ReplicaEvents } from '@meerkat/engine';
 import type { AuditLog } from './audit/audit-log.ts';
 import { createAuditLog } from './audit/create-audit-log.ts';
-import type { ServerConfig } from './configuration/server-config.ts';
+import { Turn } from './base/turn.ts';
+import type { ServerConfig } from './configuration/settings/server-config.ts';
 import { ConnectionThrottle } from './connection-throttle.ts';
 import type { DataDirectoryLock } from './directory-lock/data-directory-lock.ts';
 import { lockDataDirectories } from './directory-lock/lock-directories.ts';
@@ -9,24 +10,23 @@ import { ExitCode } from './exit-codes.ts';
 import { FourLetterWords } from './four-letter-words/four-letter-words.ts';
 import { ReplicaView } from './four-letter-words/replica-view.ts';
 import { ClientListener } from './listener/client-listener.ts';
+import { NodeNetwork } from './listener/node-network.ts';
+import { loadSecurity, type Security } from './load-security.ts';
 import { type Log, withAudit } from './logging/log.ts';
 import { withDiskAdvice } from './messages/disk-advice.ts';
 import { logEnsemble } from './messages/ensemble-log.ts';
 import { logReplica } from './messages/replica-log.ts';
 import { NodeClock } from './ports/node-clock.ts';
 import { NodeDisk } from './ports/node-disk.ts';
-import { NodeNetwork } from './ports/node-network.ts';
 import { NodePeerNetwork } from './ports/node-peer-network.ts';
 import { NodeRandom } from './ports/node-random.ts';
 import { PurgeTask } from './purge-task.ts';
 import { Reconfiguration } from './reconfiguration.ts';
-import { loadSecurity, type Security } from './security/load-security.ts';
 import { memberMetrics } from './security/members/member-metrics.ts';
 import { checkRequiredSchemes } from './security/sasl/required-schemes.ts';
 import { loadedCertificates } from './security/tls/loaded-certificates.ts';
 import { TlsAcceptor } from './security/tls/tls-acceptor.ts';
 import { tlsMetrics } from './security/tls/tls-metrics.ts';
-import { Turn } from './turn.ts';
 
 /** A server that accepts clients. */
 export interface RunningServer {

@@ -5,7 +5,7 @@ import {
   QuorumConfigError,
   quorumVerifierOf,
 } from '#packages/engine/dist/quorum/index.js';
-import { ConfigurationError } from '#packages/server/dist/configuration/configuration-error.js';
+import { ConfigurationError } from '#packages/server/dist/configuration/settings/configuration-error.js';
 import { temporaryDirectory } from '../../peers/support/paths.ts';
 import { InputFile } from '../input-file.ts';
 import { joinParts, separator, splitParts } from '../inputs.ts';

@@ -4,7 +4,7 @@ import { addAbortSignal } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import { connect } from 'node:tls';
 import { type HostAndPort, parseHosts } from '../bench/bench-options.ts';
-import { parseProperties } from '../shell/properties.ts';
+import { parseProperties } from '../shell/base/properties.ts';
 import { InitError, reasonOf } from './init-error.ts';
 import type { InitFolder } from './init-folder.ts';
 import { formatAddress, type Member } from './manifest.ts';

@@ -1,4 +1,4 @@
-import type { ShellCommand } from './command.ts';
+import type { ShellCommand } from './base/command.ts';
 import { addAuthCommand, getAclCommand, setAclCommand, whoAmICommand } from './commands/acl.ts';
 import { createCommand } from './commands/create.ts';
 import { deleteAllCommand, deleteCommand } from './commands/delete.ts';

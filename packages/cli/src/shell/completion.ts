@@ -1,7 +1,7 @@
-import type { ShellClient } from './command.ts';
+import type { ShellClient } from './base/command.ts';
+import { childPath } from './base/znode-path.ts';
 import { commandNames, shellCommands } from './command-table.ts';
 import { splitWords } from './words.ts';
-import { childPath } from './znode-path.ts';
 
 /**
  * Completes the last word of a line: paths after `/`, options after `-`, otherwise commands.

@@ -1,6 +1,6 @@
 import { createInterface } from 'node:readline';
 import { open } from '@meerkat/client';
-import { CliError } from './cli-error.ts';
+import { CliError } from './base/cli-error.ts';
 import { usageText } from './command-table.ts';
 import { Shell } from './shell.ts';
 import { parseStartOptions, type StartOptions, shellHelp } from './start-options.ts';

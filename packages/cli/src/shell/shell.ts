@@ -1,6 +1,6 @@
 import type { ConnectionState, WatchEvent } from '@meerkat/client';
-import { CliError, describeError } from './cli-error.ts';
-import { type CommandContext, parseWhole, runCommand, type ShellClient } from './command.ts';
+import { CliError, describeError } from './base/cli-error.ts';
+import { type CommandContext, parseWhole, runCommand, type ShellClient } from './base/command.ts';
 import { ownCommands, shellCommands, usageText } from './command-table.ts';
 import { splitWords } from './words.ts';
 

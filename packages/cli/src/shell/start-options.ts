@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import type { ConnectOptions } from '@meerkat/client';
-import { CliError, invalidInvocation } from './cli-error.ts';
+import { CliError, invalidInvocation } from './base/cli-error.ts';
+import { parseWhole } from './base/command.ts';
+import { parseProperties } from './base/properties.ts';
 import { clientOptionsOf } from './client-properties.ts';
-import { parseWhole } from './command.ts';
-import { parseProperties } from './properties.ts';
 import { saslOptionsOf } from './sasl-properties.ts';
 
 /** The parsed options of `meerkat shell`. */

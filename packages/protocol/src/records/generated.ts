@@ -1,5 +1,5 @@
 // Generated from schema.ts by `npm run generate`. Do not edit: a test compares.
-import type { Zxid } from '../ids.ts';
+import type { Zxid } from '../base/ids.ts';
 import type { JuteReader } from '../jute/jute-reader.ts';
 import type { JuteWriter } from '../jute/jute-writer.ts';
 

@@ -7,7 +7,7 @@ export function generateRecords(): string {
 }
 
 const header = `// Generated from schema.ts by \`npm run generate\`. Do not edit: a test compares.
-import type { Zxid } from '../ids.ts';
+import type { Zxid } from '../base/ids.ts';
 import type { JuteReader } from '../jute/jute-reader.ts';
 import type { JuteWriter } from '../jute/jute-writer.ts';
 `;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Secret } from '../secret.ts';
+import { Secret } from '../base/secret.ts';
 import { clientPortService, computeProofs } from './digest-md5.ts';
 import { DigestMd5Client } from './digest-md5-client.ts';
 import { DigestMd5Server } from './digest-md5-server.ts';

@@ -1,5 +1,5 @@
+import type { Secret } from '../base/secret.ts';
 import { decodeUtf8 } from '../jute/utf8.ts';
-import type { Secret } from '../secret.ts';
 import {
   computeProofs,
   type DigestService,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { type AuditConfig, defaultAuditConfig } from '../configuration/security/audit-config.ts';
-import { serverLimits } from '../limits.ts';
+import { serverLimits } from '../base/limits.ts';
+import { type AuditConfig, defaultAuditConfig } from '../configuration/settings/audit-config.ts';
 import { silentLog } from '../logging/log.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
 import { AuditLog } from './audit-log.ts';

@@ -1,7 +1,7 @@
 import type { AuditSink, Clock } from '@meerkat/engine';
 import { formatLong } from '@meerkat/protocol';
-import type { AuditConfig } from '../configuration/security/audit-config.ts';
-import { serverLimits } from '../limits.ts';
+import { serverLimits } from '../base/limits.ts';
+import type { AuditConfig } from '../configuration/settings/audit-config.ts';
 import {
   type AuditEvent,
   type AuditEventKind,

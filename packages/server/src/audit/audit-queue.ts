@@ -8,8 +8,8 @@ import {
   type TimerListener,
 } from '@meerkat/engine';
 import { JuteWriter } from '@meerkat/protocol';
-import type { AuditConfig } from '../configuration/security/audit-config.ts';
-import { serverLimits } from '../limits.ts';
+import { serverLimits } from '../base/limits.ts';
+import type { AuditConfig } from '../configuration/settings/audit-config.ts';
 import type { Log } from '../logging/log.ts';
 
 /** Writes records in the background. */

@@ -1,10 +1,13 @@
 import { once } from 'node:events';
 import type { Worker } from 'node:worker_threads';
-import { ConfigurationError, type SettingPlace } from '../configuration/configuration-error.ts';
-import type { AuditConfig } from '../configuration/security/audit-config.ts';
-import { serverLimits } from '../limits.ts';
+import { serverLimits } from '../base/limits.ts';
+import { systemErrorText } from '../base/system-error-text.ts';
+import type { AuditConfig } from '../configuration/settings/audit-config.ts';
+import {
+  ConfigurationError,
+  type SettingPlace,
+} from '../configuration/settings/configuration-error.ts';
 import type { Log } from '../logging/log.ts';
-import { systemErrorText } from '../messages/system-error-text.ts';
 import type { RecordOutput } from './audit-queue.ts';
 import type { RotationOptions } from './rotating-file.ts';
 

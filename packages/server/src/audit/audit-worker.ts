@@ -1,7 +1,7 @@
 /** The program of the thread that formats records and writes the audit log. See `AuditThread`. */
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
-import { serverLimits } from '../limits.ts';
-import { systemErrorText } from '../messages/system-error-text.ts';
+import { serverLimits } from '../base/limits.ts';
+import { systemErrorText } from '../base/system-error-text.ts';
 import type { AuditThreadOptions, WorkerReport } from './audit-thread.ts';
 import { lineFormats } from './line-format.ts';
 import { RecordPrinter } from './record-printer.ts';

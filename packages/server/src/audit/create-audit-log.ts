@@ -1,6 +1,6 @@
 import { userInfo } from 'node:os';
 import { join, resolve } from 'node:path';
-import type { ServerConfig } from '../configuration/server-config.ts';
+import type { ServerConfig } from '../configuration/settings/server-config.ts';
 import type { Log } from '../logging/log.ts';
 import { NodeClock } from '../ports/node-clock.ts';
 import { AuditLog } from './audit-log.ts';

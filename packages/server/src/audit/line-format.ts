@@ -1,6 +1,6 @@
 import { userName } from '@meerkat/engine';
 import type { Id } from '@meerkat/protocol';
-import type { AuditConfig } from '../configuration/security/audit-config.ts';
+import type { AuditConfig } from '../configuration/settings/audit-config.ts';
 
 /**
  * The syntax of a line: `begin`, `origin`, the operation and other fields, then `end`. No value can

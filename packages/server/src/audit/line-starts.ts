@@ -1,5 +1,5 @@
 import { formatLong, type JuteReader, readId } from '@meerkat/protocol';
-import { serverLimits } from '../limits.ts';
+import { serverLimits } from '../base/limits.ts';
 import { LineBuffer } from './line-buffer.ts';
 import type { LineFormat } from './line-format.ts';
 

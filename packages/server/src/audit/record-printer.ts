@@ -9,7 +9,7 @@ import {
   sequentialSuffixBytesMax,
   writeSequentialSuffix,
 } from '@meerkat/protocol';
-import { serverLimits } from '../limits.ts';
+import { serverLimits } from '../base/limits.ts';
 import { type ChangeTemplate, changeTemplate } from './change-template.ts';
 import { LineBuffer } from './line-buffer.ts';
 import type { LineFormat } from './line-format.ts';

@@ -1,9 +1,9 @@
 import { isIP } from 'node:net';
 import { isWildcardHost, type QuorumConfig, type QuorumMember } from '@meerkat/engine';
-import { ConfigurationError, type SettingPlace } from './configuration-error.ts';
-import type { ConfigurationDraft } from './draft.ts';
 import { findMyId } from './my-id.ts';
-import { type ListeningAddress, portKinds } from './server-config.ts';
+import { ConfigurationError, type SettingPlace } from './settings/configuration-error.ts';
+import type { ConfigurationDraft } from './settings/draft.ts';
+import { type ListeningAddress, portKinds } from './settings/server-config.ts';
 
 /**
  * Sets the addresses of the listener from the keys of both client ports.

@@ -1,5 +1,5 @@
-import type { ConfigurationKey, Support } from './configuration-key.ts';
 import { keyGroups } from './key-table.ts';
+import type { ConfigurationKey, Support } from './values/configuration-key.ts';
 
 const lineWidth = 100;
 

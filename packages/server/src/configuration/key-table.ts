@@ -1,4 +1,3 @@
-import type { ConfigurationKey } from './configuration-key.ts';
 import { auditKeys } from './keys/audit-keys.ts';
 import { basicKeys } from './keys/basic-keys.ts';
 import { clientTlsKeys } from './keys/client-tls-keys.ts';
@@ -9,6 +8,7 @@ import { requestKeys } from './keys/request-keys.ts';
 import { saslKeys } from './keys/sasl-keys.ts';
 import { securityKeys } from './keys/security-keys.ts';
 import { storageKeys } from './keys/storage-keys.ts';
+import type { ConfigurationKey } from './values/configuration-key.ts';
 
 /** A section of docs/configuration.md. */
 export interface KeyGroup {

@@ -8,8 +8,12 @@ import {
   quorumConfigOf,
   votersOf,
 } from '@meerkat/engine';
-import { ConfigurationError, quoteValue, type SettingPlace } from './configuration-error.ts';
-import { javaTrim } from './java-trim.ts';
+import {
+  ConfigurationError,
+  quoteValue,
+  type SettingPlace,
+} from './settings/configuration-error.ts';
+import { javaTrim } from './values/java-trim.ts';
 
 /** A line that describes members, with its position. */
 export interface MembershipLine {

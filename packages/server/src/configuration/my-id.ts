@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { QuorumMember } from '@meerkat/engine';
-import { systemErrorText } from '../messages/system-error-text.ts';
-import { ConfigurationError, invalidValue } from './configuration-error.ts';
+import { systemErrorText } from '../base/system-error-text.ts';
 import { formatMemberIds } from './membership.ts';
+import { ConfigurationError, invalidValue } from './settings/configuration-error.ts';
 
 /**
  * The highest id that session ids and TTLs have room for (`EphemeralType.MAX_EXTENDED_SERVER_ID`).

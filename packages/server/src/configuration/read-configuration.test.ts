@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { defaultReplicaConfig } from '@meerkat/engine';
 import { temporaryDirectory } from '../testing/temporary-directory.ts';
-import { emptyDraft } from './draft.ts';
 import { findKey, keyGroups } from './key-table.ts';
 import {
   type LoadedConfiguration,
   readConfigurationArguments,
   readConfigurationFile,
 } from './read-configuration.ts';
+import { emptyDraft } from './settings/draft.ts';
 
 const required = 'dataDir=/var/lib/zookeeper\nclientPort=2181\n';
 

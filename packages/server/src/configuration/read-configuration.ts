@@ -1,10 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { PropertiesSyntaxError, type Property, readProperties } from '@meerkat/engine';
-import { systemErrorText } from '../messages/system-error-text.ts';
+import { systemErrorText } from '../base/system-error-text.ts';
 import { finishClientAddresses } from './client-addresses.ts';
-import { ConfigurationError, ValueError } from './configuration-error.ts';
-import { type ConfigurationDraft, emptyDraft } from './draft.ts';
-import { javaTrim } from './java-trim.ts';
 import { findKey } from './key-table.ts';
 import {
   isMembershipKey,
@@ -13,8 +10,11 @@ import {
   readMembership,
 } from './membership.ts';
 import { peerTypeWarning, resolveEnsemble } from './resolve-ensemble.ts';
-import { resolveRequiredSchemes } from './security/sasl-settings.ts';
-import type { ConfigurationNotice, ServerConfig } from './server-config.ts';
+import { ConfigurationError, ValueError } from './settings/configuration-error.ts';
+import { type ConfigurationDraft, emptyDraft } from './settings/draft.ts';
+import { resolveRequiredSchemes } from './settings/sasl-settings.ts';
+import type { ConfigurationNotice, ServerConfig } from './settings/server-config.ts';
+import { javaTrim } from './values/java-trim.ts';
 
 /** A configuration with messages about it. */
 export interface LoadedConfiguration {

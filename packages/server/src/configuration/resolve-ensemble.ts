@@ -1,12 +1,12 @@
 import { existsSync } from 'node:fs';
 import type { EnsembleConfig, Property, QuorumConfig, QuorumMember } from '@meerkat/engine';
-import { OracleFile } from '../oracle-file.ts';
 import { applyOwnClientAddress, applyStandaloneClientAddress } from './client-addresses.ts';
-import { ConfigurationError } from './configuration-error.ts';
-import type { ConfigurationDraft } from './draft.ts';
-import { javaTrim } from './java-trim.ts';
 import { type Membership, toQuorumConfig } from './membership.ts';
 import { readMyId } from './my-id.ts';
+import { OracleFile } from './oracle-file.ts';
+import { ConfigurationError } from './settings/configuration-error.ts';
+import type { ConfigurationDraft } from './settings/draft.ts';
+import { javaTrim } from './values/java-trim.ts';
 
 /** Suffixes of the files that reconfigurations write beside zoo.cfg (`QuorumPeerConfig.java`). */
 const dynamicSuffix = '.dynamic';

@@ -2,8 +2,8 @@ import { copyFileSync, readFileSync, renameSync, statSync, writeFileSync } from 
 import { dirname } from 'node:path';
 import { readProperties } from '@meerkat/engine';
 import { syncDirectory } from '../ports/node-disk.ts';
-import { javaTrim } from './java-trim.ts';
-import type { PortKind } from './server-config.ts';
+import type { PortKind } from './settings/server-config.ts';
+import { javaTrim } from './values/java-trim.ts';
 
 /** Suffix of the copy before the first change (`QuorumPeerConfig.backupOldConfig`). */
 const backupSuffix = '.bak';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync, statfsSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { serverLimits } from '../limits.ts';
+import { serverLimits } from '../base/limits.ts';
 
 /** Properties of the machine and the file system on which a lock depends. */
 export interface LockEnvironment {

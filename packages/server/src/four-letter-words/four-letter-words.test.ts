@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
-import { emptyDraft } from '../configuration/draft.ts';
-import type { ServerConfig } from '../configuration/server-config.ts';
+import { emptyDraft } from '../configuration/settings/draft.ts';
+import type { ServerConfig } from '../configuration/settings/server-config.ts';
 import { ClientConnection } from '../listener/client-connection.ts';
 import type { ClientStream } from '../listener/client-stream.ts';
+import type { WordAnswer } from '../listener/long-answers.ts';
 import { silentLog } from '../logging/log.ts';
 import { tlsMetrics } from '../security/tls/tls-metrics.ts';
 import { codeOf, FourLetterWords } from './four-letter-words.ts';
 import type { ConnectionStatistics, ServerView, SessionIdView } from './server-view.ts';
 import { javaDouble } from './status-words.ts';
 import { javaDate } from './watch-words.ts';
-import type { WordAnswer } from './word-context.ts';
 
 /** The answer of a Java server of version 3.8.0 in the state of the view below. */
 function javaAnswer(name: string): string {

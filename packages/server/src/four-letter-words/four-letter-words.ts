@@ -1,12 +1,13 @@
 import type { ClientConnection } from '../listener/client-connection.ts';
+import type { WordAnswer } from '../listener/long-answers.ts';
+import type { WordListener } from '../listener/node-network.ts';
 import type { Log } from '../logging/log.ts';
-import type { WordListener } from '../ports/node-network.ts';
 import { conf, dirs, envi, gtmk, hash, isro, ruok } from './machine-words.ts';
 import { mntr } from './monitor-word.ts';
 import { cons, crst, peerText, srst, srvr, stat } from './status-words.ts';
 import { dump, wchc, wchp, wchs } from './watch-words.ts';
 import { readWhitelist } from './whitelist.ts';
-import type { Word, WordAnswer, WordContext } from './word-context.ts';
+import type { Word, WordContext } from './word-context.ts';
 
 const wordsByName: Readonly<Record<string, Word>> = {
   conf,

@@ -1,5 +1,5 @@
 import { formatLong } from '@meerkat/protocol';
-import type { PortKind } from '../configuration/server-config.ts';
+import type { PortKind } from '../configuration/settings/server-config.ts';
 import type { ClientConnection } from '../listener/client-connection.ts';
 import type { SessionStatistics } from './server-view.ts';
 import { fullVersion } from './version.ts';

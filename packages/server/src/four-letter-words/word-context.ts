@@ -1,6 +1,7 @@
-import type { PortKind, ServerConfig } from '../configuration/server-config.ts';
+import type { PortKind, ServerConfig } from '../configuration/settings/server-config.ts';
 import type { ClientConnection } from '../listener/client-connection.ts';
 import type { ListenerCounters } from '../listener/listener-counters.ts';
+import type { WordAnswer } from '../listener/long-answers.ts';
 import type { ServerView } from './server-view.ts';
 
 /** The data that words can use. */
@@ -20,9 +21,6 @@ export interface WordContext {
   /** The value of `gtmk` and `stmk`. It has no effect, as in ZooKeeper. */
   traceMask: bigint;
 }
-
-/** The answer to a word: a text, or lines that are created in parts because there can be many. */
-export type WordAnswer = string | Iterable<string>;
 
 /** Answers one word that has arrived on a port. The text is sent unchanged. */
 export type Word = (context: WordContext, port: PortKind) => WordAnswer;

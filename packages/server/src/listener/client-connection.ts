@@ -1,5 +1,5 @@
 import type { ConnectionId } from '@meerkat/engine';
-import type { PortKind } from '../configuration/server-config.ts';
+import type { PortKind } from '../configuration/settings/server-config.ts';
 import type { ClientStream, StreamReceiver } from './client-stream.ts';
 
 /** The meaning of the next bytes of a connection. */

@@ -1,16 +1,20 @@
 import type { Socket } from 'node:net';
 import type { Clock } from '@meerkat/engine';
 import { assert } from '@meerkat/protocol';
-import type { ListeningAddress, PortKind, ServerConfig } from '../configuration/server-config.ts';
-import { serverLimits } from '../limits.ts';
+import { serverLimits } from '../base/limits.ts';
+import type {
+  ListeningAddress,
+  PortKind,
+  ServerConfig,
+} from '../configuration/settings/server-config.ts';
 import type { Log } from '../logging/log.ts';
 import { logRefusal } from '../logging/security-events.ts';
-import type { NodeNetwork } from '../ports/node-network.ts';
 import type { ClientConnection } from './client-connection.ts';
 import type { ClientStream } from './client-stream.ts';
 import { descriptorsMax } from './descriptors.ts';
 import type { ListenerCounters } from './listener-counters.ts';
 import { ListeningSocket } from './listening-socket.ts';
+import type { NodeNetwork } from './node-network.ts';
 import { SocketStream } from './socket-stream.ts';
 import { adoptSocket } from './static-buffer-socket.ts';
 

@@ -1,7 +1,10 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Clock, TimerListener } from '@meerkat/engine';
-import type { ClientPortConfig, ListeningAddress } from '../configuration/server-config.ts';
-import { serverLimits } from '../limits.ts';
+import { serverLimits } from '../base/limits.ts';
+import type {
+  ClientPortConfig,
+  ListeningAddress,
+} from '../configuration/settings/server-config.ts';
 import type { Log } from '../logging/log.ts';
 
 /** Receives connections and errors. */

@@ -1,4 +1,4 @@
-import { serverLimits } from '../limits.ts';
+import { serverLimits } from '../base/limits.ts';
 import type { ClientConnection } from './client-connection.ts';
 
 /** Receives the progress of answers. */
@@ -83,3 +83,6 @@ interface Answer {
 
 /** Maximum number of lines created between two checks of the time. */
 const linesPerPiece = 500;
+
+/** The answer to a four-letter word: a text, or many lines that are created in parts. */
+export type WordAnswer = string | Iterable<string>;

@@ -1,5 +1,5 @@
 import { Socket, type SocketConstructorOpts } from 'node:net';
-import { serverLimits } from '../limits.ts';
+import { serverLimits } from '../base/limits.ts';
 import type { StreamReceiver } from './client-stream.ts';
 
 /**

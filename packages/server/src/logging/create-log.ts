@@ -1,5 +1,5 @@
 import { type DestinationStream, type Logger, pino } from 'pino';
-import { serverLimits } from '../limits.ts';
+import { serverLimits } from '../base/limits.ts';
 import type { Log, LogFields } from './log.ts';
 import { LogOutput } from './log-output.ts';
 import { prettyLine } from './pretty-line.ts';

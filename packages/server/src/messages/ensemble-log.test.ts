@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { serverLimits } from '../limits.ts';
+import { serverLimits } from '../base/limits.ts';
 import { createLog } from '../logging/create-log.ts';
 import { logEnsemble } from './ensemble-log.ts';
 

@@ -1,6 +1,6 @@
 import type { EnsembleEvents, MemberRole, RoleDetail } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
-import { serverLimits } from '../limits.ts';
+import { serverLimits } from '../base/limits.ts';
 import type { Log } from '../logging/log.ts';
 import { withDiskAdvice } from './disk-advice.ts';
 import { reasonText } from './reason-texts.ts';

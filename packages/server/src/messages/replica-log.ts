@@ -1,8 +1,8 @@
 import type { DiskError, EnsembleEvents, ReplicaEvents } from '@meerkat/engine';
 import { formatLong, formatZxid } from '@meerkat/protocol';
 import type { Log } from '../logging/log.ts';
-import { logSignIns } from '../security/access/sign-in-log.ts';
 import { withDiskAdvice } from './disk-advice.ts';
+import { logSignIns } from './sign-in-log.ts';
 
 /** Receives the events that need more than a log line. */
 export interface ReplicaListener {

@@ -1,6 +1,6 @@
 import { type LookupAddress, lookup } from 'node:dns';
 import type { LookupFunction } from 'node:net';
-import { serverLimits } from '../limits.ts';
+import { serverLimits } from '../base/limits.ts';
 
 /** Looks up all addresses of a host. */
 export type Resolver = (

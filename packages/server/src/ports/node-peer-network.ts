@@ -10,7 +10,7 @@ import type {
   PeerStreamId,
   ServerClaim,
 } from '@meerkat/engine';
-import { serverLimits } from '../limits.ts';
+import { serverLimits } from '../base/limits.ts';
 import { HostNames } from './host-names.ts';
 import type { AuthenticatedPeer, PeerSecurity } from './peer-security.ts';
 

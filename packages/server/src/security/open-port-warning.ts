@@ -1,4 +1,4 @@
-import type { ClientPortConfig } from '../configuration/server-config.ts';
+import type { ClientPortConfig } from '../configuration/settings/server-config.ts';
 import type { Log } from '../logging/log.ts';
 
 /** Warns of a client port without TLS on all interfaces, which is ZooKeeper's default. */

@@ -1,5 +1,5 @@
 import type { Clock } from '@meerkat/engine';
-import type { SettingPlace } from '../configuration/configuration-error.ts';
+import type { SettingPlace } from '../configuration/settings/configuration-error.ts';
 import type { Log } from '../logging/log.ts';
 import type { FilePoller } from './file-poller.ts';
 

@@ -1,10 +1,10 @@
 import { formatPerms } from '@meerkat/client';
-import { parseAcl } from '../acl-text.ts';
-import { isCodedError, keeperMessage } from '../cli-error.ts';
-import { intOption, noOptions, type ShellCommand } from '../command.ts';
-import { formatId, formatStat } from '../java-text.ts';
-import { visitSubtree } from '../subtree.ts';
-import { checkPath } from '../znode-path.ts';
+import { parseAcl } from '../base/acl-text.ts';
+import { isCodedError, keeperMessage } from '../base/cli-error.ts';
+import { intOption, noOptions, type ShellCommand } from '../base/command.ts';
+import { formatId, formatStat } from '../base/java-text.ts';
+import { visitSubtree } from '../base/subtree.ts';
+import { checkPath } from '../base/znode-path.ts';
 
 export const getAclCommand: ShellCommand = {
   name: 'getAcl',

@@ -1,10 +1,10 @@
 import type { CreateMode } from '@meerkat/client';
 import { ErrorCode } from '@meerkat/protocol';
-import { parseAcl } from '../acl-text.ts';
-import { CliError, isCodedError, keeperMessage } from '../cli-error.ts';
-import { type CommandContext, parseWhole, type ShellCommand } from '../command.ts';
-import type { ParsedCommandLine } from '../command-line.ts';
-import { checkPath, checkSequentialPath } from '../znode-path.ts';
+import { parseAcl } from '../base/acl-text.ts';
+import { CliError, isCodedError, keeperMessage } from '../base/cli-error.ts';
+import { type CommandContext, parseWhole, type ShellCommand } from '../base/command.ts';
+import type { ParsedCommandLine } from '../base/command-line.ts';
+import { checkPath, checkSequentialPath } from '../base/znode-path.ts';
 
 /** The longest TTL that a server can store: 40 bits (`EphemeralType.java`). */
 const ttlMsMax = 1099511627775;

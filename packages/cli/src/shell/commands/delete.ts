@@ -1,7 +1,7 @@
-import { CliError, isCodedError } from '../cli-error.ts';
-import { intOption, parseWhole, type ShellClient, type ShellCommand } from '../command.ts';
-import { listSubtree } from '../subtree.ts';
-import { checkPath } from '../znode-path.ts';
+import { CliError, isCodedError } from '../base/cli-error.ts';
+import { intOption, parseWhole, type ShellClient, type ShellCommand } from '../base/command.ts';
+import { listSubtree } from '../base/subtree.ts';
+import { checkPath } from '../base/znode-path.ts';
 
 /** Number of transactions in flight while a subtree is deleted. */
 const concurrentBatches = 10;

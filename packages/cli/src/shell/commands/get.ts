@@ -1,7 +1,7 @@
-import { CliError } from '../cli-error.ts';
-import { acceptOldWatch, type ShellCommand } from '../command.ts';
-import { formatHexDump, formatStat } from '../java-text.ts';
-import { checkPath } from '../znode-path.ts';
+import { CliError } from '../base/cli-error.ts';
+import { acceptOldWatch, type ShellCommand } from '../base/command.ts';
+import { formatHexDump, formatStat } from '../base/java-text.ts';
+import { checkPath } from '../base/znode-path.ts';
 
 export const getCommand: ShellCommand = {
   name: 'get',

@@ -1,9 +1,9 @@
-import { CliError } from '../cli-error.ts';
-import { acceptOldWatch, type ShellCommand, usageOf } from '../command.ts';
-import { describeOptions } from '../command-line.ts';
-import { formatList, formatStat } from '../java-text.ts';
-import { visitSubtree } from '../subtree.ts';
-import { checkPath } from '../znode-path.ts';
+import { CliError } from '../base/cli-error.ts';
+import { acceptOldWatch, type ShellCommand, usageOf } from '../base/command.ts';
+import { describeOptions } from '../base/command-line.ts';
+import { formatList, formatStat } from '../base/java-text.ts';
+import { visitSubtree } from '../base/subtree.ts';
+import { checkPath } from '../base/znode-path.ts';
 
 export const lsCommand: ShellCommand = {
   name: 'ls',

@@ -1,16 +1,16 @@
 import { ErrorCode } from '@meerkat/protocol';
-import { CliError, isCodedError, isNoNode } from '../cli-error.ts';
+import { CliError, isCodedError, isNoNode } from '../base/cli-error.ts';
 import {
   type CommandContext,
   noOptions,
   parseWhole,
   type ShellClient,
   type ShellCommand,
-} from '../command.ts';
-import type { OptionDescription, ParsedCommandLine } from '../command-line.ts';
-import { limitName, limitPath, QuotaLimits, quotaRoot, usagePath } from '../quota-limits.ts';
-import { visitSubtree } from '../subtree.ts';
-import { checkPath } from '../znode-path.ts';
+} from '../base/command.ts';
+import type { OptionDescription, ParsedCommandLine } from '../base/command-line.ts';
+import { limitName, limitPath, QuotaLimits, quotaRoot, usagePath } from '../base/quota-limits.ts';
+import { visitSubtree } from '../base/subtree.ts';
+import { checkPath } from '../base/znode-path.ts';
 
 /** The options for limits. */
 const limits: readonly (OptionDescription & { readonly limit: string })[] = [

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
-import { CliError } from '../cli-error.ts';
-import { type ShellCommand, usageOf } from '../command.ts';
-import type { ParsedCommandLine } from '../command-line.ts';
-import { formatStat } from '../java-text.ts';
-import { parseProperties } from '../properties.ts';
+import { CliError } from '../base/cli-error.ts';
+import { type ShellCommand, usageOf } from '../base/command.ts';
+import type { ParsedCommandLine } from '../base/command-line.ts';
+import { formatStat } from '../base/java-text.ts';
+import { parseProperties } from '../base/properties.ts';
 
 export const configCommand: ShellCommand = {
   name: 'config',

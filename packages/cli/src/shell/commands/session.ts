@@ -1,8 +1,8 @@
-import { packageVersion } from '../../package-version.ts';
-import { CliError, isCodedError } from '../cli-error.ts';
-import { noOptions, type ShellCommand, usageOf } from '../command.ts';
-import { formatList } from '../java-text.ts';
-import { checkPath } from '../znode-path.ts';
+import { packageVersion } from '../../base/package-version.ts';
+import { CliError, isCodedError } from '../base/cli-error.ts';
+import { noOptions, type ShellCommand, usageOf } from '../base/command.ts';
+import { formatList } from '../base/java-text.ts';
+import { checkPath } from '../base/znode-path.ts';
 
 /** Timeout of `sync`. */
 const syncTimeoutMs = 30_000;

@@ -1,7 +1,7 @@
 import type { WatchSelection } from '@meerkat/client';
-import { CliError } from '../cli-error.ts';
-import { type ShellCommand, usageOf } from '../command.ts';
-import { checkPath } from '../znode-path.ts';
+import { CliError } from '../base/cli-error.ts';
+import { type ShellCommand, usageOf } from '../base/command.ts';
+import { checkPath } from '../base/znode-path.ts';
 
 export const addWatchCommand: ShellCommand = {
   name: 'addWatch',

@@ -13,7 +13,9 @@ import type { ReplicaState } from '../../transactions/replica-state.ts';
 export function schemeList({ schemes, config }: ReplicaState): string {
   const algorithm = config.digestAuth.algorithm.toUpperCase().replace(/[^A-Z0-9]/g, '');
   const digest = `digest(${algorithm === 'SHA' ? 'SHA1' : algorithm})`;
-  return Array.from(schemes.keys(), (name) => (name === 'digest' ? digest : name)).sort().join(',');
+  return Array.from(schemes.keys(), (name) => (name === 'digest' ? digest : name))
+    .sort()
+    .join(',');
 }
 
 /** Appends the list to a packet. */

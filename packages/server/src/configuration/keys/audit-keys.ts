@@ -1,7 +1,7 @@
 import { type AuditEventKind, auditEventKinds } from '../../logging/auditor.ts';
-import { invalidValue } from '../configuration-error.ts';
-import { type ConfigurationKey, supported } from '../configuration-key.ts';
-import { integer, lenientBoolean, oneOf, path, type Reader, text } from '../readers.ts';
+import { invalidValue } from '../settings/configuration-error.ts';
+import { type ConfigurationKey, supported } from '../values/configuration-key.ts';
+import { integer, lenientBoolean, oneOf, path, type Reader, text } from '../values/readers.ts';
 
 const eventKind = oneOf(Object.fromEntries(auditEventKinds.map((kind) => [kind, kind])));
 

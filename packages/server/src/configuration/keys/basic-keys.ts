@@ -1,5 +1,5 @@
 import { hostAsJavaPrintsIt } from '@meerkat/engine';
-import { type ConfigurationKey, supported } from '../configuration-key.ts';
+import { type ConfigurationKey, supported } from '../values/configuration-key.ts';
 import {
   decodedInteger,
   integer,
@@ -8,7 +8,7 @@ import {
   path,
   type Reader,
   text,
-} from '../readers.ts';
+} from '../values/readers.ts';
 
 /** Reads the host on which the server listens. */
 export const listeningHost: Reader<string> = {

@@ -1,5 +1,5 @@
-import { type ConfigurationKey, supported } from '../configuration-key.ts';
-import { integer } from '../readers.ts';
+import { type ConfigurationKey, supported } from '../values/configuration-key.ts';
+import { integer } from '../values/readers.ts';
 
 /** Limits on the memory and time that clients use. ZooKeeper has no such keys. */
 export const clientLimitKeys: readonly ConfigurationKey[] = [

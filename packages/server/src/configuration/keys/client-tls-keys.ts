@@ -1,4 +1,4 @@
-import { type ConfigurationKey, supported } from '../configuration-key.ts';
+import { type ConfigurationKey, supported } from '../values/configuration-key.ts';
 import {
   decodedInteger,
   integer,
@@ -6,7 +6,7 @@ import {
   orDefault,
   strictBoolean,
   text,
-} from '../readers.ts';
+} from '../values/readers.ts';
 import { listeningHost, port } from './basic-keys.ts';
 import { tlsKeys, unlessEmpty } from './tls-keys.ts';
 

@@ -1,5 +1,5 @@
-import { type ConfigurationKey, supported } from '../configuration-key.ts';
-import { decodedInteger, fraction, lenientBoolean, orDefault } from '../readers.ts';
+import { type ConfigurationKey, supported } from '../values/configuration-key.ts';
+import { decodedInteger, fraction, lenientBoolean, orDefault } from '../values/readers.ts';
 
 const tokens = orDefault(decodedInteger({ min: 0, unit: 'tokens' }));
 const weight = orDefault(decodedInteger({ min: 1, unit: 'tokens' }));

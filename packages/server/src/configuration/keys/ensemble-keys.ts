@@ -1,4 +1,4 @@
-import { type ConfigurationKey, ignored, supported } from '../configuration-key.ts';
+import { type ConfigurationKey, ignored, supported } from '../values/configuration-key.ts';
 import {
   decodedInteger,
   integer,
@@ -7,7 +7,7 @@ import {
   strictBoolean,
   text,
   yesUnlessNo,
-} from '../readers.ts';
+} from '../values/readers.ts';
 import { membershipKeys } from './membership-keys.ts';
 
 const ticks = integer({ min: 0, unit: 'ticks' });

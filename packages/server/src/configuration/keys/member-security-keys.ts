@@ -1,12 +1,12 @@
 import { isIP } from 'node:net';
-import { invalidValue } from '../configuration-error.ts';
-import { type ConfigurationKey, ignored, supported } from '../configuration-key.ts';
-import type { Draft } from '../draft.ts';
-import { type Reader, strictBoolean, text } from '../readers.ts';
+import { invalidValue } from '../settings/configuration-error.ts';
+import type { Draft } from '../settings/draft.ts';
 import {
   defaultMemberSecurity,
   type MemberSecurityConfig,
-} from '../security/member-security-config.ts';
+} from '../settings/member-security-config.ts';
+import { type ConfigurationKey, ignored, supported } from '../values/configuration-key.ts';
+import { type Reader, strictBoolean, text } from '../values/readers.ts';
 import { fixedKey, tlsKeys } from './tls-keys.ts';
 
 const hostPatterns: Reader<string[]> = {

@@ -1,5 +1,5 @@
-import { type ConfigurationKey, supported } from '../configuration-key.ts';
-import { oneOf, strictBoolean, text } from '../readers.ts';
+import { type ConfigurationKey, supported } from '../values/configuration-key.ts';
+import { oneOf, strictBoolean, text } from '../values/readers.ts';
 
 /**
  * Members of the ensemble. `readMembership` reads `server.*`, `group.*`, `weight.*` and `version`

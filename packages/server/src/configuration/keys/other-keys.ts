@@ -1,4 +1,4 @@
-import { type ConfigurationKey, ignored, notYet } from '../configuration-key.ts';
+import { type ConfigurationKey, ignored, notYet } from '../values/configuration-key.ts';
 
 /** Sockets, metrics, JVM and clients. */
 export const otherKeys: readonly ConfigurationKey[] = [

@@ -1,5 +1,5 @@
-import { type ConfigurationKey, ignored, supported } from '../configuration-key.ts';
-import { decodedInteger, lenientBoolean, noUnlessYes, orDefault } from '../readers.ts';
+import { type ConfigurationKey, ignored, supported } from '../values/configuration-key.ts';
+import { decodedInteger, lenientBoolean, noUnlessYes, orDefault } from '../values/readers.ts';
 import { clientLimitKeys } from './client-limit-keys.ts';
 import { connectionThrottleKeys } from './connection-throttle-keys.ts';
 

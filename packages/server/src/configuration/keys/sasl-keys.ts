@@ -1,7 +1,7 @@
 import { parseNameRules, Secret } from '@meerkat/protocol';
-import { ValueError } from '../configuration-error.ts';
-import { type ConfigurationKey, ignored, supported } from '../configuration-key.ts';
-import { lenientBoolean, path, type Reader, strictBoolean, text } from '../readers.ts';
+import { ValueError } from '../settings/configuration-error.ts';
+import { type ConfigurationKey, ignored, supported } from '../values/configuration-key.ts';
+import { lenientBoolean, path, type Reader, strictBoolean, text } from '../values/readers.ts';
 
 /** Java reads a misspelt `true` as false, which would leave the server open. */
 const protection = unlessEmpty(strictBoolean);

@@ -1,9 +1,9 @@
 import { isDistinguishedName } from '@meerkat/engine';
 import { Secret } from '@meerkat/protocol';
-import { invalidValue } from '../configuration-error.ts';
-import { type ConfigurationKey, ignored, notYet, supported } from '../configuration-key.ts';
-import type { ConfigurationDraft } from '../draft.ts';
-import { lenientBoolean, type Reader, text } from '../readers.ts';
+import { invalidValue } from '../settings/configuration-error.ts';
+import type { ConfigurationDraft } from '../settings/draft.ts';
+import { type ConfigurationKey, ignored, notYet, supported } from '../values/configuration-key.ts';
+import { lenientBoolean, type Reader, text } from '../values/readers.ts';
 
 /** An empty value means none. It must not match a client with an empty name or subject. */
 const name: Reader<string> = { type: 'text', read: (value) => (value === '' ? undefined : value) };

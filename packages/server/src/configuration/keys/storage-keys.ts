@@ -1,4 +1,4 @@
-import { type ConfigurationKey, ignored, supported } from '../configuration-key.ts';
+import { type ConfigurationKey, ignored, supported } from '../values/configuration-key.ts';
 import {
   decodedInteger,
   fraction,
@@ -8,7 +8,7 @@ import {
   oneOf,
   orDefault,
   yesUnlessNo,
-} from '../readers.ts';
+} from '../values/readers.ts';
 
 /** Lower values are replaced by these, as in Java. */
 const snapRetainCountMin = 3;

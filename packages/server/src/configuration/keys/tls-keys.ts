@@ -1,10 +1,18 @@
 import { Secret } from '@meerkat/protocol';
 import type { TlsSettings, TlsVersion } from '@meerkat/tls';
-import { invalidValue, quoteValue, ValueError } from '../configuration-error.ts';
-import { type ConfigurationKey, supported } from '../configuration-key.ts';
-import type { ConfigurationDraft, Draft } from '../draft.ts';
-import { integer, oneOf, orDefault, path, type Reader, strictBoolean, text } from '../readers.ts';
-import { defaultTlsSettings } from '../tls-defaults.ts';
+import { invalidValue, quoteValue, ValueError } from '../settings/configuration-error.ts';
+import type { ConfigurationDraft, Draft } from '../settings/draft.ts';
+import { defaultTlsSettings } from '../settings/tls-defaults.ts';
+import { type ConfigurationKey, supported } from '../values/configuration-key.ts';
+import {
+  integer,
+  oneOf,
+  orDefault,
+  path,
+  type Reader,
+  strictBoolean,
+  text,
+} from '../values/readers.ts';
 
 /**
  * Declares the keys that exist for clients (`ssl.`) and for members (`ssl.quorum.`). An empty value

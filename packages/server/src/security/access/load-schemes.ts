@@ -1,8 +1,8 @@
 import { dirname, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type AuthProvider, builtInSchemes, type SchemeHost } from '@meerkat/engine';
-import { ConfigurationError } from '../../configuration/configuration-error.ts';
-import type { ServerConfig } from '../../configuration/server-config.ts';
+import { ConfigurationError } from '../../configuration/settings/configuration-error.ts';
+import type { ServerConfig } from '../../configuration/settings/server-config.ts';
 import type { Log } from '../../logging/log.ts';
 import { findDigestHash } from './digest-hash.ts';
 import { guardProvider } from './guard-provider.ts';

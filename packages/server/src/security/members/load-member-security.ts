@@ -1,6 +1,6 @@
-import { ConfigurationError } from '../../configuration/configuration-error.ts';
-import type { MemberSecurityConfig } from '../../configuration/security/member-security-config.ts';
-import type { ServerConfig } from '../../configuration/server-config.ts';
+import { ConfigurationError } from '../../configuration/settings/configuration-error.ts';
+import type { MemberSecurityConfig } from '../../configuration/settings/member-security-config.ts';
+import type { ServerConfig } from '../../configuration/settings/server-config.ts';
 import type { SecurityEnvironment } from '../security-environment.ts';
 import { TlsEndpoint } from '../tls/tls-endpoint.ts';
 import { loadMemberSasl } from './member-sasl.ts';

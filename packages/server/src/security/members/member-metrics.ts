@@ -1,4 +1,4 @@
-import type { ServerConfig } from '../../configuration/server-config.ts';
+import type { ServerConfig } from '../../configuration/settings/server-config.ts';
 import type { NodePeerNetwork } from '../../ports/node-peer-network.ts';
 import type { MemberSecurity } from './member-security.ts';
 

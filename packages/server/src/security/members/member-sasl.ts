@@ -1,7 +1,7 @@
 import type { DigestService } from '@meerkat/protocol';
 import type * as Sasl from '@meerkat/sasl';
-import { ConfigurationError } from '../../configuration/configuration-error.ts';
-import type { ServerConfig } from '../../configuration/server-config.ts';
+import { ConfigurationError } from '../../configuration/settings/configuration-error.ts';
+import type { ServerConfig } from '../../configuration/settings/server-config.ts';
 import { recordReload } from '../../logging/security-events.ts';
 import type { SecurityEnvironment } from '../security-environment.ts';
 import type { PeerHandshake } from './peer-handshake.ts';

@@ -8,7 +8,7 @@ import {
 } from '@meerkat/engine';
 import { quorumAuthFirstByte } from '@meerkat/protocol';
 import type { PeerCertificate } from '@meerkat/tls';
-import type { MemberSecurityConfig } from '../../configuration/security/member-security-config.ts';
+import type { MemberSecurityConfig } from '../../configuration/settings/member-security-config.ts';
 import { DeadlineQueue } from '../../listener/deadline-queue.ts';
 import type { Log } from '../../logging/log.ts';
 import { logRefusal, recordRefusal } from '../../logging/security-events.ts';

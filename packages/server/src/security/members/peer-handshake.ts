@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
-import { serverLimits } from '../../limits.ts';
+import { serverLimits } from '../../base/limits.ts';
 
 /**
  * Owns a socket to another server until the engine gets it, and lets TLS and SASL be written as

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { serverLimits } from '../../limits.ts';
+import { serverLimits } from '../../base/limits.ts';
 import { ManualClock } from '../../testing/manual-clock.ts';
 import { PendingPeers } from './pending-peers.ts';
 

@@ -8,7 +8,7 @@ import {
   type SaslServerStep,
 } from '@meerkat/protocol';
 import type { SaslMechanism } from '@meerkat/sasl';
-import { serverLimits } from '../../limits.ts';
+import { serverLimits } from '../../base/limits.ts';
 import type { PeerHandshake } from './peer-handshake.ts';
 
 /**

@@ -3,7 +3,7 @@ import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { clientPortService, DigestMd5Client } from '@meerkat/protocol';
-import { defaultSaslSettings } from '../../configuration/security/sasl-settings.ts';
+import { defaultSaslSettings } from '../../configuration/settings/sasl-settings.ts';
 import { silentLog } from '../../logging/log.ts';
 import { ManualClock } from '../../testing/manual-clock.ts';
 import { temporaryDirectory } from '../../testing/temporary-directory.ts';

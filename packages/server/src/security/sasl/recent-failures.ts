@@ -1,4 +1,4 @@
-import { serverLimits } from '../../limits.ts';
+import { serverLimits } from '../../base/limits.ts';
 
 /** Finds the addresses from which SASL has failed too often within the last second. */
 export class RecentFailures {

@@ -1,5 +1,5 @@
-import { ConfigurationError } from '../../configuration/configuration-error.ts';
-import type { ServerConfig } from '../../configuration/server-config.ts';
+import { ConfigurationError } from '../../configuration/settings/configuration-error.ts';
+import type { ServerConfig } from '../../configuration/settings/server-config.ts';
 
 /**
  * Checks that clients can sign in with each scheme that is required of them.

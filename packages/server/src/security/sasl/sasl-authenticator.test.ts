@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import { parseNameRules } from '@meerkat/protocol';
 import { Slots } from '@meerkat/sasl';
-import { serverLimits } from '../../limits.ts';
+import { serverLimits } from '../../base/limits.ts';
 import { ManualClock } from '../../testing/manual-clock.ts';
 import { KerberosExchange } from './kerberos-exchange.ts';
 import { RecentFailures } from './recent-failures.ts';

@@ -1,7 +1,7 @@
 import type { AuthClient, Authenticator, Clock, SaslExchange, SaslResult } from '@meerkat/engine';
 import type { SaslServerStep } from '@meerkat/protocol';
 import type { SaslMechanism } from '@meerkat/sasl';
-import { serverLimits } from '../../limits.ts';
+import { serverLimits } from '../../base/limits.ts';
 import { RecentFailures } from './recent-failures.ts';
 
 /** Creates the mechanism for one exchange. Its `user` is the id for the scheme `sasl`. */

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import type { PeerCertificate, Refusal } from '@meerkat/tls';
-import { serverLimits } from '../../limits.ts';
+import { serverLimits } from '../../base/limits.ts';
 import {
   type ClientStream,
   type StreamReceiver,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { defaultTlsSettings } from '../../configuration/tls-defaults.ts';
+import { defaultTlsSettings } from '../../configuration/settings/tls-defaults.ts';
 import { silentLog } from '../../logging/log.ts';
 import { ExpiryWarnings } from './expiry-warnings.ts';
 

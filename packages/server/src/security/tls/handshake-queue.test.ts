@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { serverLimits } from '../../limits.ts';
+import { serverLimits } from '../../base/limits.ts';
 import { ManualClock } from '../../testing/manual-clock.ts';
 import { HandshakeQueue, type QueuedHandshake } from './handshake-queue.ts';
 

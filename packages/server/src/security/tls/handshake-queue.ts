@@ -1,5 +1,5 @@
 import type { Clock, TimerListener } from '@meerkat/engine';
-import { serverLimits } from '../../limits.ts';
+import { serverLimits } from '../../base/limits.ts';
 import { FairQueue } from './fair-queue.ts';
 
 /**

@@ -1,4 +1,4 @@
-import type { ServerConfig } from '../../configuration/server-config.ts';
+import type { ServerConfig } from '../../configuration/settings/server-config.ts';
 import type { SecurityEnvironment } from '../security-environment.ts';
 import { TlsEndpoint } from './tls-endpoint.ts';
 

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import type { Clock } from '@meerkat/engine';
 import type { Refusal } from '@meerkat/tls';
-import type { ClientPortConfig } from '../../configuration/server-config.ts';
+import type { ClientPortConfig } from '../../configuration/settings/server-config.ts';
 import type { TlsLayer } from '../../listener/client-listener.ts';
 import type { ClientStream } from '../../listener/client-stream.ts';
 import { DeadlineQueue } from '../../listener/deadline-queue.ts';

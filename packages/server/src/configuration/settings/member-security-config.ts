@@ -1,5 +1,5 @@
 import type { TlsSettings } from '@meerkat/tls';
-import { defaultTlsSettings } from '../tls-defaults.ts';
+import { defaultTlsSettings } from './tls-defaults.ts';
 
 /** TLS and SASL on the election, quorum and observer master ports. */
 export interface MemberSecurityConfig {

@@ -1,4 +1,4 @@
-import { invalidValue, quoteValue, ValueError } from './configuration-error.ts';
+import { invalidValue, quoteValue, ValueError } from '../settings/configuration-error.ts';
 
 /**
  * Receives a warning about a value with a surprising effect. Like the message of a `ValueError`, it

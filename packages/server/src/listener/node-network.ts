@@ -1,18 +1,17 @@
 import type { Clock, ConnectionId, Network } from '@meerkat/engine';
 import { assert, type Id } from '@meerkat/protocol';
-import type { WordAnswer } from '../four-letter-words/word-context.ts';
-import { serverLimits } from '../limits.ts';
+import { serverLimits } from '../base/limits.ts';
+import type { Turn } from '../base/turn.ts';
 import {
   ClientConnection,
   type ClientPeer,
   type ConnectionEvents,
   ConnectionReceiver,
   Phase,
-} from '../listener/client-connection.ts';
-import { type ClientStream, tlsFirstByte } from '../listener/client-stream.ts';
-import { DeadlineQueue } from '../listener/deadline-queue.ts';
-import { LongAnswers } from '../listener/long-answers.ts';
-import type { Turn } from '../turn.ts';
+} from './client-connection.ts';
+import { type ClientStream, tlsFirstByte } from './client-stream.ts';
+import { DeadlineQueue } from './deadline-queue.ts';
+import { LongAnswers, type WordAnswer } from './long-answers.ts';
 
 /** Receives the events of client connections. `Replica` has these methods. */
 export interface ClientEvents {

@@ -5,12 +5,9 @@ import {
   type LearnerType,
 } from '@meerkat/engine';
 import type { Secret } from '@meerkat/protocol';
-import { defaultAuditConfig } from './security/audit-config.ts';
-import {
-  defaultMemberSecurity,
-  type MemberSecurityConfig,
-} from './security/member-security-config.ts';
-import { defaultSaslSettings, type EnforcementKeys } from './security/sasl-settings.ts';
+import { defaultAuditConfig } from './audit-config.ts';
+import { defaultMemberSecurity, type MemberSecurityConfig } from './member-security-config.ts';
+import { defaultSaslSettings, type EnforcementKeys } from './sasl-settings.ts';
 import type { ServerConfig } from './server-config.ts';
 import { defaultTlsSettings } from './tls-defaults.ts';
 

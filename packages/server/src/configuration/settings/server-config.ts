@@ -1,8 +1,8 @@
 import type { ReplicaConfig } from '@meerkat/engine';
 import type { TlsSettings } from '@meerkat/tls';
-import type { AuditConfig } from './security/audit-config.ts';
-import type { MemberSecurityConfig } from './security/member-security-config.ts';
-import type { SaslSettings } from './security/sasl-settings.ts';
+import type { AuditConfig } from './audit-config.ts';
+import type { MemberSecurityConfig } from './member-security-config.ts';
+import type { SaslSettings } from './sasl-settings.ts';
 
 /** The validated settings of zoo.cfg or the command line. */
 export interface ServerConfig {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { createLog } from '../../logging/create-log.ts';
+import { createLog } from '../logging/create-log.ts';
 import { logSignIns } from './sign-in-log.ts';
 
 test('the first digest in clear text from another host causes a warning, without the hash', () => {

@@ -1,17 +1,17 @@
 import type { SchemeHost } from '@meerkat/engine';
-import type { ServerConfig } from '../configuration/server-config.ts';
-import type { Log } from '../logging/log.ts';
-import { NodeClock } from '../ports/node-clock.ts';
-import { loadSchemes } from './access/load-schemes.ts';
-import { FilePoller } from './file-poller.ts';
-import { loadMemberSecurity } from './members/load-member-security.ts';
-import type { MemberSecurity } from './members/member-security.ts';
-import { warnOfOpenPort } from './open-port-warning.ts';
-import { ClientSasl } from './sasl/client-sasl.ts';
+import type { ServerConfig } from './configuration/settings/server-config.ts';
+import type { Log } from './logging/log.ts';
+import { NodeClock } from './ports/node-clock.ts';
+import { loadSchemes } from './security/access/load-schemes.ts';
+import { FilePoller } from './security/file-poller.ts';
+import { loadMemberSecurity } from './security/members/load-member-security.ts';
+import type { MemberSecurity } from './security/members/member-security.ts';
+import { warnOfOpenPort } from './security/open-port-warning.ts';
+import { ClientSasl } from './security/sasl/client-sasl.ts';
 
-import type { SecurityEnvironment } from './security-environment.ts';
-import { loadClientTls } from './tls/load-client-tls.ts';
-import type { TlsEndpoint } from './tls/tls-endpoint.ts';
+import type { SecurityEnvironment } from './security/security-environment.ts';
+import { loadClientTls } from './security/tls/load-client-tls.ts';
+import type { TlsEndpoint } from './security/tls/tls-endpoint.ts';
 
 /** The security features of a server. Those that are not configured are null. */
 export interface Security {

@@ -1,4 +1,4 @@
-import type { ConfigurationDraft } from './draft.ts';
+import type { ConfigurationDraft } from '../settings/draft.ts';
 import type { Reader, Warn } from './readers.ts';
 
 /** How Meerkat treats a key of ZooKeeper. */

@@ -1,6 +1,6 @@
 import { type SignInEvents, userName } from '@meerkat/engine';
-import type { Log } from '../../logging/log.ts';
-import { isLoopback } from '../loopback.ts';
+import { isLoopback } from '../base/loopback.ts';
+import type { Log } from '../logging/log.ts';
 
 /** Writes sign-ins to the log and the audit log. */
 export function logSignIns(log: Log): SignInEvents {
