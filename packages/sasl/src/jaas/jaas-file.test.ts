@@ -4,7 +4,7 @@ import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { JaasFile } from './jaas-file.ts';
-import { JaasError } from './parse-jaas.ts';
+import { JaasError, parseJaas } from './parse-jaas.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'meerkat-jaas-'));
 after(() => rmSync(directory, { recursive: true }));
@@ -77,4 +77,10 @@ test("the location may have Java's prefixes, and must be a regular file", () => 
     assert.deepEqual(read('A {};', prefix).sections, ['A']);
   assert.throws(() => new JaasFile(directory), /not a regular file/);
   assert.throws(() => new JaasFile(join(directory, 'missing')), JaasError);
+});
+
+test('an empty property does not give a user an empty password', () => {
+  const parse = (value: string) => parseJaas(`Server { M required user_a="${value}"; };`, () => '');
+  assert.throws(() => parse(`\${PASSWORD}`), /line 1: a value refers to an empty property/);
+  assert.equal(parse(`x\${SUFFIX}`).get('Server')?.[0]?.options.get('user_a'), 'x');
 });

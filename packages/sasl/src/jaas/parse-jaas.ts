@@ -53,7 +53,9 @@ function readModule(tokens: Tokens, property: PropertyLookup): JaasModule {
     const key = tokens.readText('an option or ";"');
     tokens.expect('=');
     const value = tokens.readText('a value in double quotes');
-    options.set(key, value.replace(/\$\{([^}]*)(\}?)/g, expand));
+    const expanded = value.replace(/\$\{([^}]*)(\}?)/g, expand);
+    if (expanded === '' && value !== '') throw tokens.error('a value refers to an empty property');
+    options.set(key, expanded);
   }
   return { name, options };
 }
