@@ -107,3 +107,11 @@ test('an address with a malformed number of bits matches no client', () => {
     assert.equal(addressMatches('192.0.2.1', `10.0.0.0/${bits}`), false, bits);
   }
 });
+
+test('an ip entry cannot be padded to make each check of it slow', () => {
+  assert.ok(isValidAddressExpression('fe80:0000:0000:0000:0000:0000:0000:0001%enp0s31f6/128'));
+  for (const padded of [`::1${'%'.repeat(1000)}`, `::1/${'0'.repeat(1000)}`]) {
+    assert.ok(!isValidAddressExpression(padded));
+    assert.ok(!addressMatches('::1', padded));
+  }
+});

@@ -14,7 +14,11 @@ export function addressMatches(address: string, expression: string): boolean {
   return samePrefix(own, wanted.bytes, wanted.bits);
 }
 
+/** Room for an IPv6 address, its zone and the bits. Stored entries are parsed for each client. */
+const expressionCharactersMax = 128;
+
 function parseExpression(expression: string): { bytes: readonly number[]; bits: number } | null {
+  if (expression.length > expressionCharactersMax) return null;
   const [address = '', bitsText, rest] = expression.split('/');
   const bytes = parseAddress(address);
   if (bytes === null || rest !== undefined) return null;
