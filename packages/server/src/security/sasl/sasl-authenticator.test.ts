@@ -18,6 +18,13 @@ const mechanism = {
   close() {},
 };
 
+const mapping = {
+  rules: parseNameRules('DEFAULT'),
+  defaultRealm: 'R',
+  removeHost: true,
+  removeRealm: true,
+};
+
 function setUp(create: MechanismFactory = () => mechanism) {
   const clock = new ManualClock();
   const authenticator = new SaslAuthenticator(clock, create);
@@ -79,12 +86,6 @@ test('failures are kept for a limited number of addresses', () => {
 
 test('Kerberos exchanges above the limit wait until another one is closed', async () => {
   const slots = new Slots(1);
-  const mapping = {
-    rules: parseNameRules('DEFAULT'),
-    defaultRealm: 'R',
-    removeHost: true,
-    removeRealm: true,
-  };
   const { send, answersAfter } = setUp(() => new KerberosExchange(mechanism, mapping, slots));
   send('gone@R').close();
   const [a, b] = ['a@R', 'b@R', 'c@R', 'd@R'].map((token) => send(token));
@@ -92,4 +93,17 @@ test('Kerberos exchanges above the limit wait until another one is closed', asyn
   assert.deepEqual(await answersAfter(0), ['a']);
   a?.close();
   assert.deepEqual(await answersAfter(0), ['c']);
+});
+
+test('a failed Kerberos exchange frees its slot while its answer is delayed', async () => {
+  const slots = new Slots(1);
+  const { send, answersAfter } = setUp(() => new KerberosExchange(mechanism, mapping, slots));
+  for (let i = 0; i < 3; i++) {
+    const exchange = send('');
+    await answersAfter(0);
+    exchange.close();
+  }
+  send('');
+  send('anna@R', '10.0.0.2');
+  assert.deepEqual(await answersAfter(0), ['anna']);
 });

@@ -32,6 +32,8 @@ export class SaslAuthenticator implements Authenticator {
       const isDelayed = this.#failures.isOverLimit(client.address, nowMs);
       if ('reason' in result) this.#failures.add(client.address, nowMs);
       if (!isDelayed) return onResult(result);
+      // Clients without a ticket must not occupy the slots for Kerberos during their delay.
+      if ('reason' in result) mechanism.close();
       timer = clock.startTimer(serverLimits.saslDelayMs, { onTimer: () => onResult(result) }, 0);
     };
     return {
