@@ -28,7 +28,7 @@ async function load(t: TestContext, text: string, memberSections: string[] = [])
     writeFileSync(jaasFile, next);
     return files.poll();
   };
-  return { sasl, lines, change, jaasFile };
+  return { sasl, lines, change, jaasFile, files };
 }
 
 function signsIn(
@@ -94,4 +94,15 @@ test('the section Server may be missing only if members use all other sections',
   assert.equal((await load(t, text, members)).sasl, null);
   await assert.rejects(load(t, text), /no section Server/);
   await assert.rejects(load(t, `${text} Servr {};`, members), /no section Server/);
+});
+
+test('a failed reload is logged once, and repeated without another change of the file', async (t) => {
+  const { sasl, lines, change, files } = await load(t, section('bob'));
+  await change(`Server { M required user_anna="\${MEERKAT_TEST_PASSWORD}"; };`);
+  await files.poll();
+  assert.equal(lines.length, 1);
+  process.env.MEERKAT_TEST_PASSWORD = 'x';
+  t.after(() => delete process.env.MEERKAT_TEST_PASSWORD);
+  await files.poll();
+  assert.deepEqual([await signsIn(sasl, 'bob'), await signsIn(sasl, 'anna')], [false, true]);
 });

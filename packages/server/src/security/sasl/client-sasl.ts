@@ -15,14 +15,13 @@ import { type MechanismFactory, SaslAuthenticator } from './sasl-authenticator.t
 /** SASL on the client port, with the newest usable content of the JAAS file. */
 export class ClientSasl {
   readonly authenticator: Authenticator;
-  /** Whether the file has changed and cannot be used. */
-  hasReloadFailed = false;
   readonly #sasl: typeof Sasl;
   readonly #settings: SaslSettings;
   readonly #log: Log;
   readonly #slots: Sasl.Slots;
   #createMechanism: MechanismFactory;
   #hasWarnedOfPlainPort = false;
+  #reloadError: string | null = null;
 
   /**
    * Reads the JAAS file, now and after each change.
@@ -42,9 +41,10 @@ export class ClientSasl {
     if (kerberosConfig !== null) process.env.KRB5_CONFIG = kerberosConfig;
     const sasl = await import('@meerkat/sasl');
     let loaded: ClientSasl | null = null;
-    await environment.files.watch([sasl.JaasFile.pathOf(jaasFile)], () => {
-      if (loaded !== null) loaded.#reload(jaasFile);
-    });
+    await environment.files.watch(
+      [sasl.JaasFile.pathOf(jaasFile)],
+      () => loaded === null || loaded.#reload(jaasFile),
+    );
     try {
       const file = new sasl.JaasFile(jaasFile);
       if (section === 'Server' && isOnlyForMembers(file, memberSections)) return null;
@@ -70,22 +70,32 @@ export class ClientSasl {
     this.authenticator = new SaslAuthenticator(clock, (client) => this.#createMechanism(client));
   }
 
+  /** Whether the file has changed and cannot be used. */
+  get hasReloadFailed(): boolean {
+    return this.#reloadError !== null;
+  }
+
   /** The lines for `mntr`. */
   get metrics(): [string, number][] {
     return [['meerkat_sasl_reload_failed', this.hasReloadFailed ? 1 : 0]];
   }
 
-  #reload(location: string): void {
+  /** Returns false to be called again: a missing keytab or file descriptor may appear later. */
+  #reload(location: string): boolean {
     try {
       this.#createMechanism = this.#read(new this.#sasl.JaasFile(location));
-      this.hasReloadFailed = false;
+      this.#reloadError = null;
       recordReload(this.#log, [location], 'success');
+      return true;
     } catch (error) {
-      this.hasReloadFailed = true;
+      const { message } = error as Error;
+      if (message === this.#reloadError) return false;
+      this.#reloadError = message;
       recordReload(this.#log, [location], 'failure');
       this.#log.error('the JAAS file could not be reloaded; its previous content stays in use', {
-        error: (error as Error).message,
+        error: message,
       });
+      return false;
     }
   }
 
