@@ -16,6 +16,8 @@ export interface SignInEvents {
 /** A client with its session, which is null before the handshake. */
 export interface SessionClient extends AuthClient {
   readonly session: { readonly idHi: number; readonly idLo: number } | null;
+  /** Whether the client has yet to show a required identity. Default: false. */
+  readonly mustSignIn?: boolean;
 }
 
 /** Discards the events. */

@@ -31,7 +31,7 @@ export class RequiredIdentity {
 
   /** Returns whether a request may run. If not, answers it and closes the connection. */
   admits(connection: ClientConnection, { type, xid }: ClientRequest): boolean {
-    if (type === OpCode.auth || this.#check(connection)) return true;
+    if (this.#check(connection) || type === OpCode.auth) return true;
     this.#host.replies.header(connection, xid, 0, ErrorCode.sessionClosedRequireSaslAuth);
     this.#refuse(connection, 'before its first request');
     return false;

@@ -77,3 +77,12 @@ test('a flood of refused connections is counted, and hides no other events', asy
   audit.record('refused-connections', event);
   assert.deepEqual(take(), ['event']);
 });
+
+test('a flood of sign-ins without admission is counted, and hides no other sign-ins', async () => {
+  const { audit, take } = await open({ events: ['sign-ins'] });
+  const { auditRefusalsPerSecond } = serverLimits;
+  const limited = { ...event, isLimited: true };
+  for (let i = 0; i <= auditRefusalsPerSecond; i++) audit.record('sign-ins', limited);
+  audit.record('sign-ins', { ...event, operation: 'other' });
+  assert.deepEqual(take().slice(1 + auditRefusalsPerSecond), ['other', 'eventsDropped\tcount=1']);
+});

@@ -70,7 +70,8 @@ export class AuditLog implements Auditor {
 
   record(kind: Exclude<AuditEventKind, 'writes'>, event: AuditEvent): void {
     if (!this.#isOpen || !this.#kinds.includes(kind)) return;
-    if (unadmittedKinds.includes(kind) && !this.#hasRoomFor(kind)) this.#queue.drop(1);
+    const isLimited = event.isLimited === true || unadmittedKinds.includes(kind);
+    if (isLimited && !this.#hasRoomFor(kind)) this.#queue.drop(1);
     else this.#queue.addLine(this.#line(event));
   }
 

@@ -68,6 +68,10 @@ export interface ServerLimits {
   readonly auditWaitingBytesMax: number;
   /** Number of audit events per second and kind that clients without admission can cause. */
   readonly auditRefusalsPerSecond: number;
+  /** Digest names that the audit log shows for a sign-in or a refusal. */
+  readonly auditDigestNamesMax: number;
+  /** Length at which these names are cut. */
+  readonly auditDigestNameCharactersMax: number;
   /** Pause between attempts to write the audit log, ms. */
   readonly auditRetryMs: number;
   /** Time limit for writing the remaining audit events at a shutdown, ms. */
@@ -116,6 +120,8 @@ export const serverLimits: ServerLimits = {
   auditClientsMax: 1000,
   auditWaitingBytesMax: 8 * 1024 * 1024,
   auditRefusalsPerSecond: 100,
+  auditDigestNamesMax: 2,
+  auditDigestNameCharactersMax: 64,
   auditRetryMs: 500,
   auditCloseTimeoutMs: 5000,
   lockReplyTimeoutMs: 5000,

@@ -12,6 +12,8 @@ export interface AuditEvent {
   readonly result: 'success' | 'failure' | 'invoked';
   /** A client, or the address of one that the engine does not know. Default: the server itself. */
   readonly client?: SessionClient | string;
+  /** Whether its rate is limited like that of refusals, whatever its kind. Default: false. */
+  readonly isLimited?: boolean;
   /** Further fields, without secrets. */
   readonly details?: Readonly<Record<string, string | number>>;
 }

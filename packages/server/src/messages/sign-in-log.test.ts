@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import type { AuditEvent } from '../logging/auditor.ts';
 import { createLog } from '../logging/create-log.ts';
+import { silentLog } from '../logging/log.ts';
 import { logSignIns } from './sign-in-log.ts';
 
 test('the first digest in clear text from another host causes a warning, without the hash', () => {
@@ -13,4 +15,35 @@ test('the first digest in clear text from another host causes a warning, without
   }
   assert.deepEqual(lines.join('').match(/(?<="address":")[^"]*(?=.*clear text)/g), ['10.0.0.2']);
   assert.doesNotMatch(lines.join(), /HASH/);
+});
+
+test('made-up digest names cause short audit events, at a limited rate before admission', () => {
+  const recorded: AuditEvent[] = [];
+  const events = logSignIns({
+    ...silentLog,
+    audit: { record: (_, event) => recorded.push(event) },
+  });
+  const proved = { scheme: 'x509', id: `CN=${'a'.repeat(100)}` };
+  const madeUp = () => ({ scheme: 'digest', id: `${'b'.repeat(1000)}:HASH` });
+  const authIds = [proved, ...Array.from({ length: 60 }, madeUp)];
+  const client = {
+    address: '::1',
+    port: 1,
+    secure: true,
+    authIds,
+    session: null,
+    mustSignIn: true,
+  };
+  events.onSignIn(client, madeUp(), false);
+  events.onSignIn(client, proved, false);
+  events.onSignIn({ ...client, mustSignIn: false }, madeUp(), false);
+  assert.deepEqual(
+    recorded.map(({ isLimited }) => isLimited),
+    [true, false, false],
+  );
+  events.onSignInFailed(client, null, 'reason');
+  events.onRefused(client, 'reason');
+  for (const text of recorded.map((event) => JSON.stringify(event))) {
+    assert.ok(text.length < 1000 && text.includes(proved.id), text);
+  }
 });

@@ -1,4 +1,6 @@
-import { type SignInEvents, userName } from '@meerkat/engine';
+import { type SessionClient, type SignInEvents, userName } from '@meerkat/engine';
+import type { Id } from '@meerkat/protocol';
+import { serverLimits } from '../base/limits.ts';
 import { isLoopback } from '../base/loopback.ts';
 import type { Log } from '../logging/log.ts';
 
@@ -8,9 +10,10 @@ export function logSignIns(log: Log): SignInEvents {
   return {
     onSignIn(client, id, isSuperuser) {
       const { address } = client;
-      const details = { scheme: id.scheme, id: userName(id) };
+      const details = { scheme: id.scheme, id: userName(shortenId(id)) };
       // Every client can make up digest ids, at any rate.
-      const level = id.scheme === 'digest' && !isSuperuser ? 'debug' : 'info';
+      const provesNothing = id.scheme === 'digest' && !isSuperuser;
+      const level = provesNothing ? 'debug' : 'info';
       log[level](isSuperuser ? 'superuser signed in' : 'client signed in', { ...details, address });
       if (
         id.scheme === 'digest' &&
@@ -24,20 +27,43 @@ export function logSignIns(log: Log): SignInEvents {
           { address },
         );
       }
-      log.audit?.record('sign-ins', { operation: 'signIn', result: 'success', client, details });
+      log.audit?.record('sign-ins', {
+        operation: 'signIn',
+        result: 'success',
+        client: shortenClient(client),
+        details,
+        isLimited: provesNothing && client.mustSignIn === true,
+      });
     },
     onSignInFailed(client, scheme, reason) {
       const details = scheme === null ? { reason } : { scheme, reason };
       log.audit?.record('failed-sign-ins', {
         operation: 'signIn',
         result: 'failure',
-        client,
+        client: shortenClient(client),
         details,
       });
     },
     onRefused(client, reason) {
-      const event = { operation: 'connect', client, details: { reason } };
+      const event = { operation: 'connect', client: shortenClient(client), details: { reason } };
       log.audit?.record('refused-connections', { ...event, result: 'failure' });
     },
   };
+}
+
+/**
+ * Keeps only the newest digest names. A client can make up kilobytes of them, which the thread that
+ * serves all clients would have to escape again for each short auth request.
+ */
+function shortenClient({ address, port, secure, session, authIds }: SessionClient): SessionClient {
+  const newest = authIds
+    .filter(({ scheme }) => scheme === 'digest')
+    .slice(-serverLimits.auditDigestNamesMax);
+  const kept = authIds.filter((id) => id.scheme !== 'digest' || newest.includes(id));
+  return { address, port, secure, session, authIds: kept.map(shortenId) };
+}
+
+function shortenId(id: Id): Id {
+  if (id.scheme !== 'digest') return id;
+  return { scheme: id.scheme, id: id.id.slice(0, serverLimits.auditDigestNameCharactersMax) };
 }
