@@ -87,7 +87,9 @@ function readConfiguration(args: readonly string[]): LoadedConfiguration {
       'Cannot start without a configuration; pass the path of a zoo.cfg, or <port> <dataDir>',
     );
   }
-  return args.length === 1 ? readConfigurationFile(path) : readConfigurationArguments(args);
+  return args.length === 1
+    ? readConfigurationFile(path, process.env)
+    : readConfigurationArguments(args, process.env);
 }
 
 /** Resolves with the first signal to stop; a second one exits immediately. */

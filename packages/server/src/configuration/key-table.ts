@@ -45,11 +45,16 @@ const propertyPrefix = 'zookeeper.';
  * Finds the key for a name in zoo.cfg, with or without the prefix `zookeeper.`; null if unknown.
  */
 export function findKey(name: string): ConfigurationKey | null {
-  const plain = name.startsWith(propertyPrefix) ? name.slice(propertyPrefix.length) : name;
+  const plain = withoutPrefix(name);
   const exact = exactKeys.get(plain);
   if (exact !== undefined) return exact;
   for (const { prefix, key } of prefixKeys) {
     if (plain.startsWith(prefix) && plain.length > prefix.length) return key;
   }
   return null;
+}
+
+/** Removes the optional prefix `zookeeper.` from a name. */
+export function withoutPrefix(name: string): string {
+  return name.startsWith(propertyPrefix) ? name.slice(propertyPrefix.length) : name;
 }

@@ -2,7 +2,8 @@ import { readFileSync } from 'node:fs';
 import { PropertiesSyntaxError, type Property, readProperties } from '@meerkat/engine';
 import { systemErrorText } from '../base/system-error-text.ts';
 import { finishClientAddresses } from './client-addresses.ts';
-import { findKey } from './key-table.ts';
+import { checkJavaFlags } from './java-flags.ts';
+import { findKey, withoutPrefix } from './key-table.ts';
 import {
   isMembershipKey,
   type MembershipLine,
@@ -34,13 +35,18 @@ const seePage = 'see docs/configuration.md';
 /**
  * Reads a zoo.cfg.
  *
+ * @param environment variables to search for Java's `-D` flags, which are reported but not applied
  * @throws ConfigurationError with the file, the line, the key, the value and the rule
  */
-export function readConfigurationFile(path: string): LoadedConfiguration {
+export function readConfigurationFile(
+  path: string,
+  environment: NodeJS.ProcessEnv = {},
+): LoadedConfiguration {
   const draft = emptyDraft();
   draft.server.file = path;
   const reading = new ConfigurationReader(draft, path);
   reading.applyAll(readPropertiesFile(path));
+  reading.checkFlags(environment);
   if (draft.dynamicConfigFile !== null) reading.applyDynamicFile(draft.dynamicConfigFile);
   const membership = readMembership(reading.membershipLines, draft.standaloneEnabled, path);
   const ensemble = resolveEnsemble(draft, membership, path, readPropertiesFile);
@@ -59,9 +65,13 @@ export function readConfigurationFile(path: string): LoadedConfiguration {
  * Reads the arguments of `meerkat server <port> <dataDir> [tickTime] [maxClientCnxns]`. As in
  * ZooKeeper, there is no limit per client address by default.
  *
+ * @param environment see `readConfigurationFile`
  * @throws ConfigurationError when an argument is invalid
  */
-export function readConfigurationArguments(args: readonly string[]): LoadedConfiguration {
+export function readConfigurationArguments(
+  args: readonly string[],
+  environment: NodeJS.ProcessEnv = {},
+): LoadedConfiguration {
   const place = { file: 'arguments', line: 0 };
   if (args.length < 2 || args.length > 4) {
     throw new ConfigurationError(
@@ -74,6 +84,7 @@ export function readConfigurationArguments(args: readonly string[]): LoadedConfi
   const keys = ['clientPort', 'dataDir', 'tickTime', 'maxClientCnxns'];
   const given = args.map((value, at) => ({ key: keys[at] ?? '', value, line: 0 }));
   reading.applyAll([{ key: 'maxClientCnxns', value: '0', line: 0 }, ...given]);
+  reading.checkFlags(environment);
   return { config: finishConfiguration(draft, place.file), notices: reading.notices() };
 }
 
@@ -81,6 +92,7 @@ export function readConfigurationArguments(args: readonly string[]): LoadedConfi
 class ConfigurationReader {
   readonly #draft: ConfigurationDraft;
   readonly #file: string;
+  readonly #applied = new Set<string>();
   readonly #unknown: string[] = [];
   readonly #ignored: string[] = [];
   readonly #notYet: string[] = [];
@@ -147,6 +159,14 @@ class ConfigurationReader {
     }
   }
 
+  /** Reports Java's flags for keys that were not applied. In Java too, zoo.cfg overrides a flag. */
+  checkFlags(environment: NodeJS.ProcessEnv): void {
+    const isMissing = (name: string): boolean =>
+      findKey(name)?.support === 'supported' && !this.#applied.has(withoutPrefix(name));
+    const { file } = this.#draft.server;
+    this.#warnings.push(...checkJavaFlags({ file, environment, isMissing }));
+  }
+
   /** All collected messages, with one line for each kind of key without effect. */
   notices(): readonly ConfigurationNotice[] {
     const notices: ConfigurationNotice[] = [];
@@ -174,6 +194,7 @@ class ConfigurationReader {
       }
       return;
     }
+    if (value !== '') this.#applied.add(withoutPrefix(name));
     if (key.support === 'notYet') this.#notYet.push(name);
     if (key.support === 'ignored') this.#ignored.push(name);
     try {

@@ -1,0 +1,43 @@
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test, { type TestContext } from 'node:test';
+import { temporaryDirectory } from '../testing/temporary-directory.ts';
+import { readConfigurationArguments, readConfigurationFile } from './read-configuration.ts';
+
+function warnings(t: TestContext, environment: NodeJS.ProcessEnv, lines = '', script = ''): string {
+  const directory = temporaryDirectory(t);
+  writeFileSync(join(directory, 'zoo.cfg'), `dataDir=data\nclientPort=2181\n${lines}`);
+  writeFileSync(join(directory, 'java.env'), script);
+  const { notices } = readConfigurationFile(join(directory, 'zoo.cfg'), environment);
+  return notices.flatMap(({ level, message }) => (level === 'warn' ? message : [])).join('\n');
+}
+
+test('flags for keys that zoo.cfg lacks cause a warning with the keys, but not the values', (t) => {
+  const flags = `-Xmx1g -Dzookeeper.log.dir=logs -Dzookeeper.client.secure=true -Dzookeeper.superUser=a
+    -Djava.security.auth.login.config=jaas.conf -Dzookeeper.ssl.keyStore.password=hunter2`;
+  for (const name of ['JVMFLAGS', 'SERVER_JVMFLAGS', 'KAFKA_OPTS']) {
+    assert.equal(
+      warnings(t, { [name]: flags }, 'superUser=a'),
+      `the -D flags in ${name} have no effect on the server; write these keys as key=value in zoo.cfg: java.security.auth.login.config, zookeeper.ssl.keyStore.password`,
+    );
+  }
+});
+
+test('flags are found in java.env, except for comments and the flags of clients', (t) => {
+  const script = `# JVMFLAGS="-Dzookeeper.enforce.auth.enabled=true"
+export CLIENT_JVMFLAGS="-Dzookeeper.ssl.keyStore.location=client.jks"
+export SERVER_JVMFLAGS="-Djava.security.auth.login.config=$DIR/jaas.conf $SERVER_JVMFLAGS"`;
+  assert.match(warnings(t, {}, '', script), /java.env .*cfg: java.security.auth.login.config$/);
+});
+
+test('a flag that requires authentication prevents the start until zoo.cfg has its key', (t) => {
+  const refusal = /Cannot start without the required authentication/;
+  for (const key of ['sessionRequireClientSASLAuth', 'enforce.auth.enabled']) {
+    const environment = { KAFKA_OPTS: `-Dzookeeper.${key}=true` };
+    assert.throws(() => warnings(t, environment), refusal);
+    assert.throws(() => readConfigurationArguments(['2181', 'data'], environment), refusal);
+    assert.equal(warnings(t, environment, `${key}=false`), '');
+    assert.match(warnings(t, { KAFKA_OPTS: `-Dzookeeper.${key}=false` }), /no effect/);
+  }
+});

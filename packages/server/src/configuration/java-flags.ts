@@ -1,0 +1,65 @@
+import { readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { ConfigurationError } from './settings/configuration-error.ts';
+
+/** The configuration to compare the flags with. */
+export interface FlagCheck {
+  /** The path of zoo.cfg; null without one. */
+  readonly file: string | null;
+  /** The environment variables of the server. */
+  readonly environment: NodeJS.ProcessEnv;
+  /** Whether a key would have an effect in zoo.cfg, but is not there. */
+  isMissing(key: string): boolean;
+}
+
+/**
+ * Finds the settings that Java's server would get as `-Dkey=value`. They are not applied: clients
+ * and brokers share these variables, and only a shell can evaluate the scripts.
+ *
+ * @returns a warning for each variable or script with such keys. Values may be passwords, and are
+ *   never shown.
+ * @throws ConfigurationError when a flag requires authentication, and the server would run open
+ */
+export function checkJavaFlags({ file, environment, isMissing }: FlagCheck): string[] {
+  const sources = new Map(variables.map((name) => [name, environment[name] ?? '']));
+  const paths = file === null ? [] : scripts.map((name) => join(dirname(file), name));
+  for (const path of paths) sources.set(path, readScript(path));
+  return [...sources].flatMap(([source, text]) => {
+    const flags = [...text.matchAll(flag)].filter(([, key = '']) => isMissing(key));
+    if (flags.length === 0) return [];
+    const keys = [...new Set(flags.map(([, key]) => key))].join(', ');
+    const problem = `the -D flags in ${source} have no effect on the server; write these keys as key=value in zoo.cfg: ${keys}`;
+    if (!flags.some(([whole]) => requiresAuthentication.test(whole))) return [problem];
+    throw new ConfigurationError(
+      { file: file ?? 'arguments', line: 0 },
+      `Cannot start without the required authentication: ${problem}`,
+    );
+  });
+}
+
+/** Returns a script without comments and without the flags for clients; empty if unreadable. */
+function readScript(path: string): string {
+  try {
+    return readFileSync(path, 'latin1').replace(/^[ \t]*#.*|\bCLIENT_JVMFLAGS="[^"]*"/gm, '');
+  } catch {
+    return '';
+  }
+}
+
+/** Read by the start scripts of ZooKeeper, Kafka, HBase and Debian, and by the JVM itself. */
+const variables = [
+  'SERVER_JVMFLAGS',
+  'JVMFLAGS',
+  'KAFKA_OPTS',
+  'EXTRA_ARGS',
+  'HBASE_ZOOKEEPER_OPTS',
+  'JAVA_OPTS',
+  'JAVA_TOOL_OPTIONS',
+  'JDK_JAVA_OPTIONS',
+];
+/** The scripts beside zoo.cfg that `zkEnv.sh` and Debian's service run. */
+const scripts = ['java.env', 'zookeeper-env.sh', 'environment'];
+const flag = /(?<![\w-])-D([\w.-]+)=\S*/g;
+/** Only a server reads these keys, so they cannot be meant for another program. */
+const requiresAuthentication =
+  /^-Dzookeeper\.(?:sessionRequireClientSASLAuth|enforce\.auth\.enabled)=(?!["']?false)/i;
