@@ -35,9 +35,7 @@ export async function verifyPeer(
   });
   try {
     const error = (socket as unknown as SocketInternals).ssl.verifyError();
-    const [own = socket.getPeerX509Certificate(), ...issuers] = revocation.isEnabled
-      ? chainOf(socket)
-      : [];
+    const [own, ...issuers] = chainOf(socket, revocation.isEnabled && !error);
     if (own === undefined) {
       // The peer is the client: there are no cipher suites in which a server has no certificate.
       if (clientAuth !== 'need') return { certificate, refusal: null };
@@ -73,10 +71,15 @@ function explain({ code, message }: VerifyError, prefix: string): string {
   return `its certificate is invalid: ${message}`;
 }
 
-/** The peer's certificate and its issuers. Node links them by name, without checking signatures. */
-function chainOf(socket: TLSSocket): X509Certificate[] {
+/**
+ * The peer's certificate and its issuers. Node links them by name, without checking signatures.
+ *
+ * `getPeerX509Certificate` must not be used: in Node 20, it never frees the issuers that the peer has
+ * sent, and any peer can send 100 KB of them.
+ */
+function chainOf(socket: TLSSocket, withIssuers: boolean): X509Certificate[] {
   const chain: X509Certificate[] = [];
-  let link: Partial<DetailedPeerCertificate> | undefined = socket.getPeerCertificate(true);
+  let link: Partial<DetailedPeerCertificate> | undefined = socket.getPeerCertificate(withIssuers);
   while (link?.raw !== undefined && chain.length < tlsLimits.chainLengthMax) {
     chain.push(new X509Certificate(link.raw));
     link = link.issuerCertificate === link ? undefined : link.issuerCertificate;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { Duplex } from 'node:stream';
-import { connect as connectTls } from 'node:tls';
+import { connect as connectTls, TLSSocket } from 'node:tls';
 import { peerTest } from '../support/peers.ts';
 import { quietPort } from '../support/quiet-port.ts';
 import { until } from '../support/until.ts';
@@ -92,6 +92,16 @@ peerTest('garbage before and after the handshake closes the connection', ['opens
   );
   await ask(plain.removeAllListeners('data'), Buffer.alloc(100, '1703030020', 'hex'));
 });
+
+peerTest(
+  "a client's certificate is read without the method of Node that leaks its issuers",
+  ['openssl'],
+  async (t) => {
+    const leaking = t.mock.method(TLSSocket.prototype, 'getPeerX509Certificate');
+    await (await TlsServer.start(t)).admits();
+    assert.equal(leaking.mock.callCount(), 0);
+  },
+);
 
 peerTest(
   '5,000 connections that are silent after one byte keep no client out',
