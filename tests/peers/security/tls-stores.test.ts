@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { createPrivateKey } from 'node:crypto';
+import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { chmodSync, readFileSync } from 'node:fs';
 import { opensslNames } from '@meerkat/tls';
+import { readKeyStore } from '@meerkat/tls/stores';
 import { peerTest } from '../support/peers.ts';
 import { expired, storePassword, TestAuthority } from './support/pki.ts';
 import { pki, putFile, TlsServer } from './support/tls-server.ts';
@@ -105,6 +106,26 @@ peerTest('the authority in a PKCS#12 key store is not trusted', ['openssl'], asy
     await server.refuses(pki().alice.tls, /not signed by an authority/);
   }
 });
+
+peerTest(
+  'a certificate with an RSA-PSS signature is read unchanged from PKCS#12',
+  ['openssl'],
+  async () => {
+    const request =
+      'req -x509 -newkey rsa:2048 -noenc -keyout - -subj /CN=pss -sigopt rsa_padding_mode:pss';
+    const pem = execFileSync('openssl', request.split(' '), { stdio: 'pipe' });
+    const store = execFileSync('openssl', [
+      'pkcs12',
+      '-export',
+      '-passout',
+      'pass:',
+      '-in',
+      putFile(pem),
+    ]);
+    const { chain } = await readKeyStore(store, '');
+    assert.equal(chain[0].fingerprint256, new X509Certificate(pem).fingerprint256);
+  },
+);
 
 peerTest('a trusted certificate does not have to be a root', ['openssl'], async (t) => {
   const server = await TlsServer.start(t, { [trustStore]: pki().alice.certPath });

@@ -13,7 +13,7 @@ export async function readPkcs12(bytes: Buffer, password: string): Promise<Store
   const bags = store.safeContents.flatMap(({ safeBags }) => safeBags);
   const derOf = (value: unknown): Buffer => Buffer.from(asn1.toDer(value).getBytes(), 'latin1');
   const certificateOf = (bag: Bag): X509Certificate =>
-    new X509Certificate(derOf(bag.asn1 ?? pki.certificateToAsn1(bag.cert)));
+    new X509Certificate(derOf(bag.asn1 ?? withSignedAlgorithm(pki.certificateToAsn1(bag.cert))));
   const certificateBags = bags.filter((bag) => 'cert' in bag);
   const certificates = certificateBags.map(certificateOf);
   const keyBag = bags.find((bag) => 'key' in bag);
@@ -31,6 +31,18 @@ function isTrustedByJava({ attributes }: Bag): boolean {
   return 'trustedKeyUsage' in attributes || 'localKeyId' in attributes;
 }
 
+/**
+ * The package encodes the signature algorithm anew, and that of RSA-PSS differently, which makes the
+ * certificate invalid. The original is the first sequence of the signed part (RFC 5280, 4.1.1.2).
+ */
+function withSignedAlgorithm(certificate: Sequence): Sequence {
+  const algorithm = certificate.value[0]?.value.find(({ type }) => type === sequenceType);
+  if (algorithm !== undefined) certificate.value[1] = algorithm;
+  return certificate;
+}
+
+const sequenceType = 16;
+
 /** The mark of `keytool -importcert`. */
 const javaTrustAttribute = '2.16.840.1.113894.746875.1.1';
 
@@ -42,10 +54,16 @@ interface ForgePackage {
   };
   readonly pki: {
     readonly oids: Record<string, string>;
-    certificateToAsn1(certificate: unknown): unknown;
+    certificateToAsn1(certificate: unknown): Sequence;
     privateKeyToAsn1(key: unknown): unknown;
     wrapRsaPrivateKey(key: unknown): unknown;
   };
+}
+
+/** A constructed ASN.1 value of the package. */
+interface Sequence {
+  readonly type: number;
+  readonly value: Sequence[];
 }
 
 /** A key or certificate. The package decodes those with RSA, and leaves others in `asn1`. */
