@@ -117,7 +117,13 @@ export class TlsContext {
    * so `verify` has to follow.
    */
   connect(target: Pick<ConnectionOptions, 'socket' | 'host' | 'port' | 'servername'>): TLSSocket {
-    return connect({ ...target, secureContext: this.#secureContext, rejectUnauthorized: false });
+    const secured = connect({
+      ...target,
+      secureContext: this.#secureContext,
+      rejectUnauthorized: false,
+    });
+    // After a damaged record, Node leaves the socket open, though it never delivers a byte again.
+    return secured.on('error', () => secured.destroy());
   }
 
   /**

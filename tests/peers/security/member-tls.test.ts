@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { copyFileSync } from 'node:fs';
-import { createServer as createPlainServer } from 'node:net';
+import { type AddressInfo, connect, createServer as createPlainServer } from 'node:net';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { createServer } from 'node:tls';
@@ -207,6 +208,47 @@ test('peers that close at any point of the handshake do no harm', async (t) => {
     await Promise.all(sockets.map(nextBytes));
   }
   await leader.assertAdmits(3, as('zk3.example'));
+});
+
+test('a damaged record closes a dialled link', async (t) => {
+  const leader = await start(t);
+  const server = createServer(as('localhost'), (socket) => socket.on('error', () => {}).resume());
+  t.after(() => server.close());
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  let isClosed = false;
+  const proxy = createPlainServer((front) => {
+    const back = connect((server.address() as AddressInfo).port, '127.0.0.1').on('error', () => {});
+    front
+      .on('error', () => {})
+      .pipe(back)
+      .pipe(front);
+    front.on('close', () => {
+      isClosed = true;
+      back.destroy();
+    });
+    server.once('secureConnection', (socket) =>
+      socket.once('data', () => {
+        // The leader's alert is lost, so only the leader can close the link.
+        front
+          .unpipe(back)
+          .resume()
+          .write(Buffer.alloc(100, '1703030020', 'hex'));
+      }),
+    );
+  });
+  await leader.listenAsServer1(proxy);
+  await askForDialUntil(leader, /link with server 1: TLS.*dialled/);
+  await until('the leader closes the link', () => isClosed, { detail: () => leader.log });
+});
+
+test('a wildcard stands for one label, also before a single one', async (t) => {
+  const leader = await start(t, {
+    'server.3': 'ZK-2.zk-headless:1:2:observer',
+    'server.4': 'a.b.zk-headless:1:2:observer',
+  });
+  await leader.assertAdmits(3, as('*.zk-headless'));
+  await leader.assertRefuses(4, as('*.zk-headless'), /lacks a.b.zk-headless/);
+  await leader.assertRefuses(1, as('*.localhost'), /lacks localhost/);
 });
 
 test('a unified port admits plain members, counts their links, and still checks certificates', async (t) => {

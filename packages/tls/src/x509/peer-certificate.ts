@@ -22,6 +22,10 @@ export class PeerCertificate {
     if (isIP(host) !== 0) return this.x509.checkIP(host.replace(/%.*/, '')) !== undefined;
     // For OpenSSL, a leading dot means any subdomain.
     if (!/^\w[\w.-]*$/.test(host)) return false;
-    return this.x509.checkHost(host.replace(/\.$/, ''), { partialWildcards: false }) !== undefined;
+    const name = host.replace(/\.$/, '');
+    // OpenSSL compares a wildcard before a single label, such as `*.zk-headless`, only as text.
+    return [name, name.replace(/^[^.]+\./, '*.')].some(
+      (text) => this.x509.checkHost(text, { partialWildcards: false }) !== undefined,
+    );
   }
 }
