@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { defaultReplicaConfig } from '@meerkat/engine';
 import { OpCode } from '@meerkat/protocol';
 import { InProcessServer } from '#packages/simulator/dist/standalone/in-process-server.js';
 import { ScriptedClient } from '#packages/simulator/dist/standalone/scripted-client.js';
@@ -10,14 +11,15 @@ import type { Target } from '../target.ts';
 export function requests(): Target {
   return {
     seeds: seeds(),
-    words: [separator, '/zookeeper/quota', '/zookeeper_limits', 'count=1,bytes=1', 'x509', 'ip'],
+    words: [separator, '/zookeeper/quota', '/zookeeper_limits', 'count=1,bytes=1', 'x509', 'user='],
     run(input) {
-      const config = { extendedTypesEnabled: true, enforceQuota: true };
+      const access = { ...defaultReplicaConfig.access, saslEnabled: true, x509Enabled: true };
+      const config = { access, extendedTypesEnabled: true, enforceQuota: true };
       const server = new InProcessServer({ config }).start();
       const client = new ScriptedClient(server);
       client.knowsEvents = false;
       client.sendBytes(Buffer.concat(splitParts(input).map(framed)));
-      server.advance(10);
+      server.advance(2000);
       client.disconnect();
       const other = ScriptedClient.open(server);
       assert.equal(other.call(OpCode.closeSession).err, 0, 'another client is served');
