@@ -15,6 +15,9 @@ export const programsDirectory: string = join(repositoryRoot, 'tests/peers/progr
  */
 export const runnersPath: string = join(repositoryRoot, 'tests/runners');
 
+/** Debian's source package of ZooKeeper, as `.ci/run` unpacks it. */
+export const zooKeeperSourcePath: string = join(repositoryRoot, '.build/debian/zookeeper');
+
 /** The script that starts Meerkat: `meerkat.js server zoo.cfg`. */
 export const meerkatPath: string = join(repositoryRoot, 'packages/cli/bin/meerkat.js');
 

@@ -2,7 +2,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { type TestContext, test } from 'node:test';
-import { runnersPath } from './paths.ts';
+import { runnersPath, zooKeeperSourcePath } from './paths.ts';
 
 /**
  * The programs that the tests use, with their paths as installed by Debian or npm. A test names its
@@ -18,6 +18,8 @@ export type PeerName =
   | 'kazoo'
   | 'pure-sasl'
   | 'krb5kdc'
+  | 'kazoo-suite'
+  | 'c-suite'
   | 'libzookeeper_mt'
   | 'netty-codec.jar'
   | 'keytool'
@@ -78,6 +80,12 @@ const detectors: Record<PeerName, () => boolean> = {
   krb5kdc: () =>
     ['/usr/sbin/krb5kdc', '/usr/sbin/kadmin.local', '/usr/bin/kinit'].every(existsSync) &&
     resolves('koffi'),
+  'kazoo-suite': () =>
+    runs(pythonPath, ['-c', 'import kazoo, pytest, mock, objgraph, puresasl, kerberos']),
+  'c-suite': () =>
+    existsSync(zooKeeperSourcePath) &&
+    ['cppunit', 'openssl', 'sasl'].every((name) => existsSync(`/usr/include/${name}`)) &&
+    ['make', 'g++'].every((program) => runs(program, ['--version'])),
   libzookeeper_mt: () =>
     existsSync('/usr/include/zookeeper/zookeeper.h') && runs('gcc', ['--version']),
   'netty-codec.jar': () => existsSync(`${javaLibraries}/netty-codec.jar`),

@@ -7,7 +7,7 @@ import { temporaryDirectory } from '../../support/paths.ts';
 import { quietPort } from '../../support/quiet-port.ts';
 import { until } from '../../support/until.ts';
 
-/** The realm of `TestKdc`. */
+/** The default realm of `TestKdc`. */
 export const realm = 'LAB.EXAMPLE';
 
 /**
@@ -18,13 +18,25 @@ export class TestKdc {
   readonly directory: string = temporaryDirectory('kdc');
   /** krb5.conf. Java needs it as the property `java.security.krb5.conf`. */
   readonly configFile: string = join(this.directory, 'krb5.conf');
+  readonly #realm: string;
   #process: ChildProcess | null = null;
 
+  private constructor(realmName: string) {
+    this.#realm = realmName;
+  }
+
   /** Creates the realm with a keytab for each principal, which is given without the realm. */
-  static async start(principals: readonly string[]): Promise<TestKdc> {
-    const kdc = new TestKdc();
+  static async start(principals: readonly string[], realmName = realm): Promise<TestKdc> {
+    const kdc = new TestKdc(realmName);
     kdc.#configure(await quietPort());
-    await runProgramOk('/usr/sbin/kdb5_util', ['create', '-s', '-r', realm, '-P', 'master key']);
+    await runProgramOk('/usr/sbin/kdb5_util', [
+      'create',
+      '-s',
+      '-r',
+      realmName,
+      '-P',
+      'master key',
+    ]);
     await kdc.admin(
       ...principals.flatMap((name) => [
         `addprinc -randkey ${name}`,
@@ -45,7 +57,7 @@ export class TestKdc {
     return `${section} {
   com.sun.security.auth.module.Krb5LoginModule required
   useKeyTab=true storeKey=true useTicketCache=false
-  keyTab="${this.keytab(principal)}" principal="${principal}@${realm}";
+  keyTab="${this.keytab(principal)}" principal="${principal}@${this.#realm}";
 };
 `;
   }
@@ -86,7 +98,7 @@ export class TestKdc {
     writeFileSync(
       this.configFile,
       `[libdefaults]
-  default_realm = ${realm}
+  default_realm = ${this.#realm}
   dns_lookup_kdc = false
   dns_lookup_realm = false
   dns_canonicalize_hostname = false
@@ -94,7 +106,7 @@ export class TestKdc {
   rdns = false
   udp_preference_limit = 1
 [realms]
-  ${realm} = {
+  ${this.#realm} = {
     kdc = ${address}
     kdc_listen = ${address}
     kdc_tcp_listen = ${address}
