@@ -9,7 +9,7 @@ export interface FlagCheck {
   /** The environment variables of the server. */
   readonly environment: NodeJS.ProcessEnv;
   /** Whether a key would have an effect in zoo.cfg, but is not there. */
-  isMissing(key: string): boolean;
+  readonly isMissing: (key: string) => boolean;
 }
 
 /**
