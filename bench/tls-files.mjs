@@ -39,6 +39,7 @@ export function createTlsFiles(directory) {
  */
 export function clientOptions(user) {
   const own = readFileSync(join(user, 'client.pem'));
-  const secureContext = createSecureContext({ key: own, cert: own, ca: [] });
+  // A hello that offers TLS 1.3 costs a key pair, which these servers would not use.
+  const secureContext = createSecureContext({ key: own, cert: own, ca: [], maxVersion: 'TLSv1.2' });
   return { secureContext, rejectUnauthorized: false };
 }

@@ -1,9 +1,12 @@
 // Kills the leader of an ensemble with many TLS clients, and measures how their return delays
 // clients without TLS. The base is the same period after the same failure without TLS clients.
-import { fork } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
+import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
 import { Histogram } from '@meerkat/cli';
 import { EnsembleProcesses } from './ensembles.mjs';
 import { RawSession } from './raw-session.mjs';
@@ -29,12 +32,13 @@ export async function tlsStorm({ data, rounds, tlsClients, warmUpSeconds }) {
     const storm = await withEnsemble(data, async (ensemble, user) => {
       const leader = await ensemble.leader();
       const ports = ensemble.securePorts.filter((_, index) => index !== leader);
-      const args = [user, tlsClients, ...ports].map(String);
-      const herd = fork(new URL('./tls-herd.mjs', import.meta.url), args);
-      const message = () => once(herd, 'message', { signal: AbortSignal.timeout(herdTimeoutMs) });
+      const args = [join(user, 'client.pem'), tlsClients, ...ports].map(String);
+      const herd = spawn(compileHerd(user), args, { stdio: ['pipe', 'pipe', 'inherit'] });
+      const lines = createInterface(herd.stdout);
+      const message = () => once(lines, 'line', { signal: AbortSignal.timeout(herdTimeoutMs) });
       try {
         await message();
-        const untilBack = async () => /** @type {[Herd]} */ (await message())[0];
+        const untilBack = async () => /** @type {Herd} */ (JSON.parse(String(await message())));
         return await failOver(ensemble, warmUpSeconds, untilBack);
       } finally {
         herd.kill();
@@ -45,6 +49,18 @@ export async function tlsStorm({ data, rounds, tlsClients, warmUpSeconds }) {
     calms.push(await withEnsemble(data, (ensemble) => failOver(ensemble, warmUpSeconds, wait)));
   }
   report(calms, storms, tlsClients);
+}
+
+/**
+ * Needs gcc and the headers of OpenSSL (libssl-dev).
+ * @param {string} directory
+ * @returns {string} the path of the program
+ */
+function compileHerd(directory) {
+  const source = fileURLToPath(new URL('./programs/tls_herd.c', import.meta.url));
+  const program = join(directory, 'tls_herd');
+  execFileSync('gcc', ['-O2', '-o', program, source, '-lssl', '-lcrypto']);
+  return program;
 }
 
 /**
