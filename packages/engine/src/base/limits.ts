@@ -176,6 +176,10 @@ export const fairServiceLimits = {
   burstMs: 4,
   /** The largest debt, as the time that it takes to pay, ms. */
   debtMsMax: 30_000,
+  /** Number of searches for a ping of a held connection, per session timeout. */
+  pingSearchesPerTimeout: 16,
+  /** Size of a backlog from which no more is read to find a ping, bytes. */
+  backlogBytesMax: 131_072,
 } as const;
 
 /** The limits of the election port, `ElectionConfig.limits`. They have no configuration keys. */

@@ -52,7 +52,7 @@ export class Backpressure {
     const hasRoom = this.#hasRoom();
     for (const connection of this.#paused) {
       this.#noteSlow(connection, this.#network.unsentBytes(connection.id));
-      if (connection.backlog !== null) continue;
+      if (connection.backlog?.mayGrow === false) continue;
       const idle = connection.pendingWrites + connection.deferredCount === 0;
       if ((!hasRoom && !idle) || this.#isOverfull(connection) || connection.slowBytes > 0) continue;
       connection.isPaused = false;

@@ -1,6 +1,7 @@
 import { FrameDecoder, type Id, type JuteWriter } from '@meerkat/protocol';
 import type { ConnectionId } from '../base/ports.ts';
 import type { Session } from '../sessions/session.ts';
+import type { Backlog } from './backlog.ts';
 import { DeferredRequests } from './deferred-requests.ts';
 
 /** The phases of a connection, in order. */
@@ -68,8 +69,10 @@ export class ClientConnection {
   heavyUntilMs: number = Number.NEGATIVE_INFINITY;
   /** Whether it has used up its quota, so that its next request has to wait. */
   isHeld = false;
-  /** Bytes that were read while it was held. Reading is paused until they are decoded. */
-  backlog: Uint8Array | null = null;
+  /** Bytes that were read while it was held. Null when all are decoded. */
+  backlog: Backlog | null = null;
+  /** Monotonic time of the next search for a ping in `backlog`, ms. */
+  pingSearchMs: number = Number.NEGATIVE_INFINITY;
   /** Replies of this turn; null while there are none. */
   outbox: JuteWriter | null = null;
   /** Whether a part of its setWatches exceeded the limits. */

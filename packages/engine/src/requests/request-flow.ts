@@ -1,5 +1,6 @@
 import { assert, type FrameReceiver, OpCode } from '@meerkat/protocol';
 import type { ConnectionId, Network } from '../base/ports.ts';
+import { Backlog } from '../connections/backlog.ts';
 import { Backpressure } from '../connections/backpressure.ts';
 import { type ClientConnection, ConnectionPhase } from '../connections/client-connection.ts';
 import { ClientRequest, frameLengthBytes } from '../connections/client-request.ts';
@@ -77,13 +78,10 @@ export class RequestFlow implements FrameReceiver {
     const at =
       backlog !== null || connection.isHeld ? start : this.#decode(connection, bytes, start, end);
     if (at === end) return;
-    // A port may deliver what it had read before the pause.
-    const keptBytes = backlog?.length ?? 0;
-    connection.backlog = new Uint8Array(keptBytes + end - at);
-    if (backlog !== null) connection.backlog.set(backlog);
-    connection.backlog.set(bytes.subarray(at, end), keptBytes);
+    connection.backlog ??= new Backlog(connection, this.#host.clock.nowMs);
+    connection.backlog.append(bytes.subarray(at, end));
     this.#backlogged.add(connection);
-    this.#backpressure.pause(connection);
+    if (!connection.backlog.mayGrow) this.#backpressure.pause(connection);
   }
 
   /** Gives the next quota to held connections that have paid. They continue in `endTurn`. */
@@ -180,16 +178,32 @@ export class RequestFlow implements FrameReceiver {
     }
   }
 
-  /** Decodes the backlogs of released connections. */
+  /** Decodes the backlogs of released connections, unless their clients have to read first. */
   #resumeBacklogs(): void {
+    this.#host.clock.refresh();
     for (const connection of this.#backlogged) {
       const { backlog } = connection;
-      if (connection.isHeld || backlog === null) continue;
-      const at = this.#decode(connection, backlog, 0, backlog.length);
-      connection.backlog = at < backlog.length ? backlog.subarray(at) : null;
-      if (connection.backlog === null) this.#backlogged.delete(connection);
+      if (backlog === null) continue;
+      if (!connection.isHeld && !this.#backpressure.isSlow(connection)) {
+        const { bytes } = backlog;
+        backlog.bytes = bytes.subarray(this.#decode(connection, bytes, 0, bytes.length));
+        this.#needsTurn = true;
+      }
+      if (connection.isHeld) this.#answerPing(connection, backlog);
+      if (backlog.bytes.length > 0) continue;
+      connection.backlog = null;
+      this.#backlogged.delete(connection);
     }
     this.#host.replies.flush();
+  }
+
+  /** Lets a ping overtake held requests, as it overtakes writes, but not a required sign-in. */
+  #answerPing(connection: ClientConnection, backlog: Backlog): void {
+    if (connection.mustSignIn || !connection.frames.isBetweenFrames) return;
+    const ping = backlog.takePing(this.#host.clock.nowMs);
+    if (ping === null) return;
+    this.#current = connection;
+    this.onFrame(ping, 0, ping.length);
   }
 
   /**
