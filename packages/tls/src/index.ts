@@ -3,6 +3,7 @@ export {
   TlsSettingError,
   type TlsSettings,
   type TlsVersion,
+  UnreadableFileError,
 } from './base/tls-settings.ts';
 export { opensslNames } from './cipher-names.ts';
 export { Revocation } from './revocation/revocation.ts';

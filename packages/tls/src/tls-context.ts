@@ -15,7 +15,7 @@ import { protocolOptions } from './protocol-options.ts';
 import type { Revocation } from './revocation/revocation.ts';
 import { type KeyAndChain, readKeyStore, readTrustStore } from './stores/index.ts';
 import { isReadableByAll, loadStore } from './stores/store-files.ts';
-import { type PeerVerification, verifyPeer } from './verify-peer.ts';
+import { hasInvalidChain, type PeerVerification, verifyPeer } from './verify-peer.ts';
 import { isValidAt } from './x509/certificate-fields.ts';
 
 /** The key, certificates and protocol settings of a server, as they were when it was loaded. */
@@ -132,6 +132,11 @@ export class TlsContext {
    */
   verify(socket: TLSSocket): Promise<PeerVerification> {
     return verifyPeer(socket, this.#settings, this.trusted, this.#revocation);
+  }
+
+  /** Whether the peer has sent a whole, invalid chain. The handshake need not have ended. */
+  hasInvalidChain(socket: TLSSocket): boolean {
+    return hasInvalidChain(socket);
   }
 
   /** Node asks a `tls.Server` for the response to staple. This one never listens. */

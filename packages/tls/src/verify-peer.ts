@@ -57,6 +57,17 @@ export async function verifyPeer(
   }
 }
 
+/** Whether OpenSSL has checked a chain of the peer and found an error. False once closed. */
+export function hasInvalidChain(socket: TLSSocket): boolean {
+  if (socket.destroyed || !(socket as unknown as SocketInternals).ssl.verifyError()) return false;
+  try {
+    // Node also reports an error while there is no certificate.
+    return 'raw' in socket.getPeerCertificate();
+  } catch {
+    return true;
+  }
+}
+
 /** Node sets `authorized` only for the sockets of a `tls.Server`, by this undocumented method. */
 interface SocketInternals {
   readonly ssl: { verifyError(): VerifyError | null | undefined };
@@ -74,8 +85,8 @@ function explain({ code, message }: VerifyError, prefix: string): string {
 /**
  * The peer's certificate and its issuers. Node links them by name, without checking signatures.
  *
- * `getPeerX509Certificate` must not be used: in Node 20, it never frees the issuers that the peer has
- * sent, and any peer can send 100 KB of them.
+ * `getPeerX509Certificate` must not be used: in Node 20, it never frees the issuers that the peer
+ * has sent, and any peer can send 100 KB of them.
  */
 function chainOf(socket: TLSSocket, withIssuers: boolean): X509Certificate[] {
   const chain: X509Certificate[] = [];

@@ -83,6 +83,20 @@ test("a client's certificate, another member's id and a missing certificate are 
   );
 });
 
+test('an address that has sent a long invalid chain is refused on both ports', async (t) => {
+  const leader = await start(t);
+  const { tls } = new TestAuthority('Other').issue('mallory');
+  leader.dial('quorum', observerInfo(3), { ...tls, cert: tls.cert + tls.ca.repeat(200) });
+  await leader.untilLogged(/refusing TLS handshakes from 127.0.0.1/);
+  await leader.assertRefuses(3, as('zk3.example'), /its address has sent long certificate chains/);
+});
+
+test('the ninth unfinished handshake of an address closes an earlier one', async (t) => {
+  const leader = await start(t);
+  for (let count = 0; count < 9; count++) leader.dial('quorum', Buffer.of(0x16));
+  await leader.untilLogged(/too many TLS handshakes in progress/);
+});
+
 test('an expired, a foreign and a revoked certificate with the right name are refused', async (t) => {
   const hosts = ['zk3.example'];
   const revoked = authority().revoke(authority().issue('stolen', { hosts }));

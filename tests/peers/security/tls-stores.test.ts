@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
-import { chmodSync, readFileSync } from 'node:fs';
+import { chmodSync, readFileSync, rmSync } from 'node:fs';
 import { opensslNames } from '@meerkat/tls';
 import { readKeyStore } from '@meerkat/tls/stores';
 import { peerTest } from '../support/peers.ts';
@@ -124,6 +124,24 @@ peerTest(
     ]);
     const { chain } = await readKeyStore(store, '');
     assert.equal(chain[0].fingerprint256, new X509Certificate(pem).fingerprint256);
+  },
+);
+
+peerTest('the password of a PKCS#12 store does not have to be ASCII', ['openssl'], async () => {
+  const store = readFileSync(pki().server.keyStore('PKCS12', 'grün€'));
+  assert.equal((await readKeyStore(store, 'grün€')).chain[0].subject, 'CN=server');
+  await assert.rejects(readKeyStore(store, 'grön€'), /password is wrong/);
+});
+
+peerTest(
+  'a reload that cannot read a file is repeated without a change',
+  ['openssl'],
+  async (t) => {
+    const path = putFile(pki().authority.cert);
+    const server = await TlsServer.start(t, { [trustStore]: path });
+    rmSync(path);
+    for (let attempt = 0; attempt < 3; attempt++)
+      await server.untilLogged(/Cannot reload.*cannot be read/);
   },
 );
 

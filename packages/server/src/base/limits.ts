@@ -16,6 +16,18 @@ export interface ServerLimits {
   readonly tlsHandshakeShare: number;
   /** Interval at which suspended TLS handshakes receive slots, ms. */
   readonly tlsSlotRotationMs: number;
+  /** Bytes of a failed TLS handshake that cause no debt: a hello and an ordinary chain. */
+  readonly tlsFreeBytes: number;
+  /** The debt of an address for each further KB, ms: over ten times the work for a forged chain. */
+  readonly tlsDebtPerKilobyteMs: number;
+  /** The debt above which the TLS handshakes of an address are refused, ms. */
+  readonly tlsToleratedDebtMs: number;
+  /** Number of addresses whose debt is remembered. */
+  readonly tlsDebtorsMax: number;
+  /** Interval at which unfinished TLS handshakes are checked for invalid chains, ms. */
+  readonly tlsChainCheckMs: number;
+  /** Number of TLS handshakes in progress with one address on the ports for members. */
+  readonly peerTlsHandshakesPerAddressMax: number;
   /** Interval at which the expiry of certificates and revocation lists is checked, ms. */
   readonly certificateCheckMs: number;
   /** Time limit for a DNS lookup, after which the last known addresses are used, ms. */
@@ -94,6 +106,12 @@ export const serverLimits: ServerLimits = {
   tlsQueueLengthMax: 10_000,
   tlsHandshakeShare: 0.25,
   tlsSlotRotationMs: 1,
+  tlsFreeBytes: 4096,
+  tlsDebtPerKilobyteMs: 200,
+  tlsToleratedDebtMs: 3000,
+  tlsDebtorsMax: 10_000,
+  tlsChainCheckMs: 50,
+  peerTlsHandshakesPerAddressMax: 8,
   certificateCheckMs: 10_000,
   lookupTimeoutMs: 500,
   hostNamesMax: 1000,

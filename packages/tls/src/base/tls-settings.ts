@@ -50,3 +50,6 @@ export type TlsVersion = 'TLSv1.2' | 'TLSv1.3';
 export class TlsSettingError extends Error {
   override readonly name: string = 'TlsSettingError';
 }
+
+/** The file of a setting cannot be read. A later attempt may succeed with the same file. */
+export class UnreadableFileError extends TlsSettingError {}

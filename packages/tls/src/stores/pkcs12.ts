@@ -1,15 +1,16 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { importReader, type StoreContent } from './store-content.ts';
+import { importReader, type StoreContent, StoreError } from './store-content.ts';
 
 /**
  * Reads a PKCS#12 store. Node's option `pfx` cannot replace this: it reads neither trust stores nor
  * the encryption of Java 8, and it trusts all authorities in a key store.
  */
 export async function readPkcs12(bytes: Buffer, password: string): Promise<StoreContent> {
-  const { asn1, pkcs12, pki } = (await importReader('node-forge', 'PKCS#12')) as ForgePackage;
+  const forge = (await importReader('node-forge', 'PKCS#12')) as ForgePackage;
+  const { asn1, pki } = forge;
   // The package drops attributes for which it has no name.
   pki.oids[javaTrustAttribute] = 'trustedKeyUsage';
-  const store = pkcs12.pkcs12FromAsn1(asn1.fromDer(bytes.toString('latin1')), password);
+  const store = decrypt(forge, bytes, password);
   const bags = store.safeContents.flatMap(({ safeBags }) => safeBags);
   const derOf = (value: unknown): Buffer => Buffer.from(asn1.toDer(value).getBytes(), 'latin1');
   const certificateOf = (bag: Bag): X509Certificate =>
@@ -26,14 +27,38 @@ export async function readPkcs12(bytes: Buffer, password: string): Promise<Store
   };
 }
 
+/**
+ * The MAC and older ciphers take the password as UTF-16, but AES takes UTF-8, to which the package
+ * does not convert it. So a second attempt omits the MAC, which the first one has verified.
+ */
+function decrypt({ asn1, pkcs12 }: ForgePackage, bytes: Buffer, password: string): Store {
+  const store = asn1.fromDer(bytes.toString('latin1'));
+  const utf8 = Buffer.from(password).toString('latin1');
+  try {
+    return pkcs12.pkcs12FromAsn1(store, password);
+  } catch (error) {
+    if (utf8 === password || /mac/i.test(String(error))) throw error;
+  }
+  try {
+    return pkcs12.pkcs12FromAsn1({ ...store, value: store.value.slice(0, 2) }, utf8);
+  } catch (cause) {
+    throw new StoreError(
+      'content',
+      'the store cannot be decrypted (with a password that is not ASCII, key and certificates need the same cipher)',
+      { cause },
+    );
+  }
+}
+
 /** Java trusts marked certificates and the certificate of a key, but not its issuers. */
 function isTrustedByJava({ attributes }: Bag): boolean {
   return 'trustedKeyUsage' in attributes || 'localKeyId' in attributes;
 }
 
 /**
- * The package encodes the signature algorithm anew, and that of RSA-PSS differently, which makes the
- * certificate invalid. The original is the first sequence of the signed part (RFC 5280, 4.1.1.2).
+ * The package encodes the signature algorithm anew, and that of RSA-PSS differently, which makes
+ * the certificate invalid. The original is the first sequence of the signed part (RFC 5280,
+ * 4.1.1.2).
  */
 function withSignedAlgorithm(certificate: Sequence): Sequence {
   const algorithm = certificate.value[0]?.value.find(({ type }) => type === sequenceType);
@@ -48,9 +73,12 @@ const javaTrustAttribute = '2.16.840.1.113894.746875.1.1';
 
 /** The used part of `node-forge`. */
 interface ForgePackage {
-  readonly asn1: { fromDer(bytes: string): unknown; toDer(value: unknown): { getBytes(): string } };
+  readonly asn1: {
+    fromDer(bytes: string): Sequence;
+    toDer(value: unknown): { getBytes(): string };
+  };
   readonly pkcs12: {
-    pkcs12FromAsn1(value: unknown, password: string): { safeContents: { safeBags: Bag[] }[] };
+    pkcs12FromAsn1(value: unknown, password: string): Store;
   };
   readonly pki: {
     readonly oids: Record<string, string>;
@@ -58,6 +86,11 @@ interface ForgePackage {
     privateKeyToAsn1(key: unknown): unknown;
     wrapRsaPrivateKey(key: unknown): unknown;
   };
+}
+
+/** A decrypted store of the package. */
+interface Store {
+  readonly safeContents: { safeBags: Bag[] }[];
 }
 
 /** A constructed ASN.1 value of the package. */

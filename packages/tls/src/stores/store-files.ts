@@ -1,5 +1,5 @@
 import { readFile, stat } from 'node:fs/promises';
-import { TlsSettingError, type TlsSettings } from '../base/tls-settings.ts';
+import { TlsSettingError, type TlsSettings, UnreadableFileError } from '../base/tls-settings.ts';
 import { StoreError } from './store-content.ts';
 
 /**
@@ -38,14 +38,14 @@ export async function loadStore<Content>(
 /**
  * Reads the file that a key names.
  *
- * @throws TlsSettingError
+ * @throws UnreadableFileError
  */
 export async function readSettingFile(key: string, path: string): Promise<Buffer> {
   try {
     return await readFile(path);
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    throw new TlsSettingError(
+    throw new UnreadableFileError(
       `${key} is ${path}, which cannot be read (${code}); check the path and its permissions`,
     );
   }

@@ -8,12 +8,14 @@ import {
 } from '@meerkat/engine';
 import { quorumAuthFirstByte } from '@meerkat/protocol';
 import type { PeerCertificate } from '@meerkat/tls';
+import { serverLimits } from '../../base/limits.ts';
 import type { MemberSecurityConfig } from '../../configuration/settings/member-security-config.ts';
 import { DeadlineQueue } from '../../listener/deadline-queue.ts';
 import type { Log } from '../../logging/log.ts';
 import { logRefusal, recordRefusal } from '../../logging/security-events.ts';
 import type { AuthenticatedPeer, PeerSecurity } from '../../ports/peer-security.ts';
 import type { SecurityEnvironment } from '../security-environment.ts';
+import { refusals } from '../tls/refusals.ts';
 import type { TlsEndpoint } from '../tls/tls-endpoint.ts';
 import { certificateRefusal, principalRefusal } from './member-names.ts';
 import type { MemberSasl } from './member-sasl.ts';
@@ -42,6 +44,8 @@ export class MemberSecurity implements PeerSecurity {
   readonly #log: Log;
   readonly #pending: PendingPeers;
   readonly #tlsDeadlines: DeadlineQueue<PeerHandshake>;
+  /** The pending peers whose TLS handshake is in progress, oldest first. */
+  readonly #inTls = new Set<PeerHandshake>();
 
   constructor(
     { config, tls, sasl, timeoutMs }: MemberSecurityOptions,
@@ -65,6 +69,7 @@ export class MemberSecurity implements PeerSecurity {
     this.#pending.add(handshake);
     const steps = this.#acceptSteps(handshake, link).finally(() => {
       this.#pending.remove(handshake);
+      this.#inTls.delete(handshake);
       this.#tlsDeadlines.remove(handshake);
     });
     steps.then(
@@ -133,6 +138,8 @@ export class MemberSecurity implements PeerSecurity {
     if (link.isTls) {
       if (tls === null)
         throw new Error('it uses TLS; set portUnification=true or sslQuorum=true here');
+      if (tls.refuses(link.address)) throw new Error(refusals.penalty.reason);
+      this.#enterTls(handshake);
       this.#tlsDeadlines.add(handshake);
       await this.#startTls(handshake, link, tls);
     }
@@ -143,6 +150,14 @@ export class MemberSecurity implements PeerSecurity {
     if (this.sasl !== null) await this.#acceptSasl(handshake, link, this.sasl);
     if (hello !== null) handshake.unread(hello);
     return true;
+  }
+
+  /** Limits the chains that an address can deliver in one turn, before it gets a penalty. */
+  #enterTls(handshake: PeerHandshake): void {
+    this.#inTls.add(handshake);
+    const ofAddress = [...this.#inTls].filter(({ address }) => address === handshake.address);
+    for (const old of ofAddress.slice(0, -serverLimits.peerTlsHandshakesPerAddressMax))
+      old.abort('its address has too many TLS handshakes in progress');
   }
 
   async #acceptSasl(handshake: PeerHandshake, link: Link, sasl: MemberSasl): Promise<void> {
@@ -185,9 +200,12 @@ export class MemberSecurity implements PeerSecurity {
     link.stage = 'tls';
     const { certificate, refusal } = await handshake.startTls(
       (socket, received) =>
-        link.direction === 'accepted' ? tls.accept(socket, received) : tls.connect({ socket }),
+        link.direction === 'accepted'
+          ? tls.accept(socket, received, link.address)
+          : tls.connect({ socket }),
       (socket) => {
         this.#tlsDeadlines.remove(handshake);
+        this.#inTls.delete(handshake);
         return tls.verify(socket);
       },
     );

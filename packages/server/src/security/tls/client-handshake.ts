@@ -63,10 +63,11 @@ export class ClientHandshake implements StreamReceiver, QueuedHandshake {
   start(): void {
     // The client has just left, and `onClose` follows.
     if (!this.#socket.readable) return;
+    if (this.#host.endpoint.refuses(this.address)) return this.refuse(refusals.penalty);
     this.#phase = 'handshake';
     this.#host.deadlines.add(this);
     setReceiver(this.#socket, null);
-    const socket = this.#host.endpoint.accept(this.#socket, this.#hello);
+    const socket = this.#host.endpoint.accept(this.#socket, this.#hello, this.address);
     const stream = new TlsStream(socket);
     this.#hello = noBytes;
     this.#socket = socket;

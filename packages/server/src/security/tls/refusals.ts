@@ -13,6 +13,10 @@ export const refusals = {
   },
   longHello: { code: 'LONG_HELLO', reason: 'its first message is too long' },
   queueFull: { code: 'QUEUE_FULL', reason: 'too many handshakes are waiting' },
+  penalty: {
+    code: 'PENALTY',
+    reason: 'its address has sent long certificate chains that were not valid',
+  },
   otherHost: {
     code: 'OTHER_HOST',
     reason:

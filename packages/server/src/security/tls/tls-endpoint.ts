@@ -6,7 +6,9 @@ import { serverLimits } from '../../base/limits.ts';
 import { ConfigurationError } from '../../configuration/settings/configuration-error.ts';
 import { recordReload } from '../../logging/security-events.ts';
 import type { SecurityEnvironment } from '../security-environment.ts';
+import { ChainPenalties, type WatchedHandshake } from './chain-penalties.ts';
 import { ExpiryWarnings } from './expiry-warnings.ts';
+import { refusals } from './refusals.ts';
 
 /**
  * The server's end of TLS with clients or with members. New connections use the newest valid
@@ -17,6 +19,7 @@ export class TlsEndpoint implements TimerListener {
   readonly #environment: SecurityEnvironment;
   readonly #revocation: Revocation;
   readonly #expiry: ExpiryWarnings;
+  readonly #penalties: ChainPenalties;
   /** The groups of files whose last reload has failed. */
   readonly #failed = new Set<FileGroup>();
   #context: TlsContext;
@@ -59,6 +62,13 @@ export class TlsEndpoint implements TimerListener {
     this.#revocation = revocation;
     this.#context = context;
     this.#expiry = new ExpiryWarnings(settings, environment.log);
+    this.#penalties = new ChainPenalties(environment.clock, (address, durationMs) => {
+      environment.log.warnRateLimited(
+        `${settings.prefix}penalty`,
+        `refusing TLS handshakes from ${address} for ${Math.ceil(durationMs / 1000)} s: it has sent long certificate chains that were not valid`,
+        { address },
+      );
+    });
   }
 
   /** The certificates in use. */
@@ -76,9 +86,28 @@ export class TlsEndpoint implements TimerListener {
     return this.#context.expiresMs - this.#environment.clock.wallMs();
   }
 
-  /** See `TlsContext.accept`. */
-  accept(socket: Socket, received: Uint8Array): TLSSocket {
-    return this.#context.accept(socket, received);
+  /** Whether an address has a penalty. Ask immediately before `accept`. */
+  refuses(address: string): boolean {
+    return this.#penalties.refuses(address);
+  }
+
+  /** See `TlsContext.accept`. The handshake fails if the address gets a penalty meanwhile. */
+  accept(socket: Socket, received: Uint8Array, address: string): TLSSocket {
+    const secured = this.#context.accept(socket, received);
+    if (this.settings.clientAuth === 'none') return secured;
+    const handshake: WatchedHandshake = {
+      address,
+      receivedBytes: () => socket.bytesRead,
+      hasInvalidChain: () => this.#context.hasInvalidChain(secured),
+      drop: () => secured.destroy(new Error(refusals.penalty.reason)),
+    };
+    const onFailed = (): void => this.#penalties.onFailed(handshake);
+    this.#penalties.watch(handshake);
+    secured.on('error', onFailed).on('close', onFailed);
+    return secured.once('secure', () => {
+      secured.off('error', onFailed).off('close', onFailed);
+      this.#penalties.onCompleted(handshake);
+    });
   }
 
   /** See `TlsContext.connect`. */
@@ -123,7 +152,8 @@ export class TlsEndpoint implements TimerListener {
         `Cannot reload the ${group}, the previous ones stay in use: ${(error as Error).message}`,
         { files },
       );
-      return !(error instanceof NotYetValidError);
+      const { UnreadableFileError } = await import('@meerkat/tls');
+      return !(error instanceof NotYetValidError || error instanceof UnreadableFileError);
     }
   }
 
