@@ -44,7 +44,8 @@ export async function verifyPeer(
     certificate = new PeerCertificate(own);
     if (error) return refuse(error.code, explain(error, prefix));
     if (!revocation.isEnabled) return { certificate, refusal: null };
-    const status = await revocation.check(own, issuers, trusted);
+    const decoded = issuers.map((raw) => new X509Certificate(raw));
+    const status = await revocation.check(certificate.x509, decoded, trusted);
     if (status.kind === 'good') return { certificate, refusal: null };
     return status.kind === 'revoked'
       ? refuse('CERT_REVOKED', 'its certificate or an issuer of it is revoked')
@@ -88,11 +89,11 @@ function explain({ code, message }: VerifyError, prefix: string): string {
  * `getPeerX509Certificate` must not be used: in Node 20, it never frees the issuers that the peer
  * has sent, and any peer can send 100 KB of them.
  */
-function chainOf(socket: TLSSocket, withIssuers: boolean): X509Certificate[] {
-  const chain: X509Certificate[] = [];
+function chainOf(socket: TLSSocket, withIssuers: boolean): X509Certificate['raw'][] {
+  const chain: X509Certificate['raw'][] = [];
   let link: Partial<DetailedPeerCertificate> | undefined = socket.getPeerCertificate(withIssuers);
   while (link?.raw !== undefined && chain.length < tlsLimits.chainLengthMax) {
-    chain.push(new X509Certificate(link.raw));
+    chain.push(link.raw);
     link = link.issuerCertificate === link ? undefined : link.issuerCertificate;
   }
   return chain;

@@ -69,7 +69,7 @@ export function certificate(): Target {
       }
       listAddressesOf(x509);
       responderAddressesOf(x509);
-      const peer = new PeerCertificate(x509);
+      const peer = new PeerCertificate(x509.raw);
       assert.ok(!peer.hasHost('another.host.invalid'));
       return peer.hasHost('a.example') && peer.hasHost('10.0.0.1');
     },

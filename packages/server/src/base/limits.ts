@@ -6,7 +6,10 @@ export interface ServerLimits {
   readonly closeTimeoutMs: number;
   /** File descriptors that clients cannot use: for logs, snapshots and operators. */
   readonly reservedDescriptors: number;
-  /** The default of `clientPortListenBacklog`. */
+  /**
+   * The default of `clientPortListenBacklog`. After a change of leader all clients connect at once,
+   * and one that finds the backlog full retries only after 1, 3 and 7 seconds.
+   */
   readonly listenBacklog: number;
   /** Bytes that a client may send before its TLS handshake starts: a record and a little more. */
   readonly tlsHelloBytesMax: number;
@@ -101,7 +104,7 @@ export const serverLimits: ServerLimits = {
   readBufferBytes: 64 * 1024,
   closeTimeoutMs: 5000,
   reservedDescriptors: 64,
-  listenBacklog: 511,
+  listenBacklog: 4096,
   tlsHelloBytesMax: 17 * 1024,
   tlsQueueLengthMax: 10_000,
   tlsHandshakeShare: 0.25,

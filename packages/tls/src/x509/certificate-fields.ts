@@ -5,7 +5,7 @@ import { formatX500Name } from './x500-name.ts';
 /* The parts of a certificate that Node does not expose (RFC 5280, 4). All throw `DerError`. */
 
 /** The subject as Java prints it. */
-export function subjectOf(certificate: X509Certificate): string {
+export function subjectOf(certificate: Pick<X509Certificate, 'raw'>): string {
   return formatX500Name(fieldOf(certificate, 4).bytes);
 }
 
@@ -60,7 +60,7 @@ const authorityInfoAccess = '1.3.6.1.5.5.7.1.1';
 const ocspService = '1.3.6.1.5.5.7.48.1';
 
 /** @param index the position after the optional version */
-function fieldOf(certificate: X509Certificate, index: number): DerValue {
+function fieldOf(certificate: Pick<X509Certificate, 'raw'>, index: number): DerValue {
   const body = new DerValue(certificate.raw).child(0);
   return body.child(body.child(0).tag === Tag.field0 ? index + 1 : index);
 }

@@ -1,17 +1,27 @@
-import type { X509Certificate } from 'node:crypto';
+import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { subjectOf } from './certificate-fields.ts';
 
 /** The certificate that the other end of a connection has presented. */
 export class PeerCertificate {
-  readonly x509: X509Certificate;
   /** The subject as Java prints it, which is the id of the scheme `x509`. */
   readonly subject: string;
+  readonly #raw: X509Certificate['raw'];
+  #x509: X509Certificate | null = null;
 
-  /** @throws DerError when the subject is malformed */
-  constructor(x509: X509Certificate) {
-    this.x509 = x509;
-    this.subject = subjectOf(x509);
+  /**
+   * @param raw a certificate that OpenSSL has decoded before
+   * @throws DerError when the subject is malformed
+   */
+  constructor(raw: X509Certificate['raw']) {
+    this.#raw = raw;
+    this.subject = subjectOf({ raw });
+  }
+
+  /** Decoded on first use: that is slow in OpenSSL 3, and most clients need only the subject. */
+  get x509(): X509Certificate {
+    this.#x509 ??= new X509Certificate(this.#raw);
+    return this.#x509;
   }
 
   /**

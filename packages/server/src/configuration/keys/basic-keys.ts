@@ -59,7 +59,7 @@ export const basicKeys: readonly ConfigurationKey[] = [
     'clientPortListenBacklog',
     integer({ unit: 'connections' }),
     '-1',
-    'maximum number of connections that wait to be accepted; below 1, it is 511 (50 in Java)',
+    'maximum number of connections that wait to be accepted; below 1, it is 4096 (50 in Java)',
     (draft, value) => {
       draft.server.listener.backlog = value > 0 ? value : -1;
     },
