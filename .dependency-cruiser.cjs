@@ -50,7 +50,15 @@ const folders = {
     authentication: ['base', 'access', 'connections', 'transactions'],
     database: ['base', 'access', 'storage', 'transactions', ...tree],
     'requests/reads': ['access', 'connections', 'transactions', ...tree, 'watches'],
-    'requests/writes': ['base', 'access', 'connections', 'sessions', 'transactions', ...tree],
+    'requests/writes': [
+      'base',
+      'access',
+      'connections',
+      'sessions',
+      'storage/log',
+      'transactions',
+      ...tree,
+    ],
     requests: [
       'base',
       'access',
@@ -97,6 +105,7 @@ const folders = {
     ],
     'replication/learner': [
       'base',
+      'storage/log',
       'connections',
       'quorum',
       'replication/learner-master',

@@ -7,24 +7,14 @@ import type { DispatchHost, RequestOrder } from './dispatch-host.ts';
 import { writtenCost } from './operations.ts';
 import { eagerRefusal } from './writes/eager-refusal.ts';
 import { createsEphemeral } from './writes/local-session-rules.ts';
-import type { WriteRequest } from './writes/write-route.ts';
+import { newWriteRequest, type WriteRequest } from './writes/write-route.ts';
 
 /** Passes writes to the write route, and answers those that need no transaction. */
 export class WriteDispatcher {
   readonly #state: ReplicaState;
   readonly #host: DispatchHost;
   readonly #order: RequestOrder;
-  readonly #write: WriteRequest = {
-    connection: null,
-    sessionHi: 0,
-    sessionLo: 0,
-    authIds: [],
-    xid: 0,
-    type: OpCode.error,
-    receivedMs: 0,
-    largeBytes: 0,
-    owner: null,
-  };
+  readonly #write: WriteRequest = newWriteRequest();
 
   constructor(state: ReplicaState, host: DispatchHost, order: RequestOrder) {
     this.#state = state;

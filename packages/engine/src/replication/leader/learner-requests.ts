@@ -3,16 +3,10 @@
  * `LeaderZooKeeperServer.java`): their requests become transactions, their sessions are touched,
  * moved and revalidated, and their syncs are answered after earlier proposals.
  */
-import {
-  ErrorCode,
-  type JuteReader,
-  OpCode,
-  JuteReader as Reader,
-  type Zxid,
-} from '@meerkat/protocol';
+import { ErrorCode, JuteReader, OpCode, type Zxid } from '@meerkat/protocol';
 import { Queue } from '../../base/queue.ts';
 import type { WritePipeline } from '../../requests/writes/write-pipeline.ts';
-import type { WriteRequest } from '../../requests/writes/write-route.ts';
+import { newWriteRequest, type WriteRequest } from '../../requests/writes/write-route.ts';
 import { RevalidationQueue } from '../../sessions/revalidation-queue.ts';
 import {
   type LearnerHandler,
@@ -37,7 +31,7 @@ export class LearnerRequests {
   readonly #context: MemberContext;
   readonly #links: LearnerHandlers;
   readonly #pipeline: WritePipeline;
-  readonly #data = new Reader();
+  readonly #data = new JuteReader();
   readonly #request: WriteRequest;
   readonly #ids = new PacketIds();
   readonly #rounds: QuorumRounds;
@@ -56,17 +50,7 @@ export class LearnerRequests {
     this.#context = context;
     this.#links = links;
     this.#pipeline = pipeline;
-    this.#request = {
-      connection: null,
-      sessionHi: 0,
-      sessionLo: 0,
-      authIds: [],
-      xid: 0,
-      type: OpCode.error,
-      receivedMs: 0,
-      largeBytes: 0,
-      owner: null,
-    };
+    this.#request = newWriteRequest();
   }
 
   /** Touches a session that was active at a learner. */

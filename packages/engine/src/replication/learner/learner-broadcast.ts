@@ -6,17 +6,9 @@
  * Disconnects from a leader that leaves out a transaction, commits another one than the oldest
  * proposal, or lets too many proposals wait for their commit.
  */
-import {
-  assert,
-  asZxid,
-  counterOf,
-  epochOf,
-  JuteReader,
-  type JuteWriter,
-  OpCode,
-  type Zxid,
-} from '@meerkat/protocol';
+import { assert, asZxid, JuteReader, type JuteWriter, OpCode, type Zxid } from '@meerkat/protocol';
 import type { RoleEndReason } from '../../base/role-end-reason.ts';
+import { follows } from '../../storage/log/log-format.ts';
 import {
   configTextIn,
   transactionBytesMin,
@@ -103,7 +95,7 @@ export class LearnerBroadcast {
     assert(log !== null, 'a learner that is sent proposals has a log');
     const isWhole = start >= 0 && dataEnd - start >= transactionBytesMin;
     if (!isWhole || zxidIn(bytes, start) !== zxid) return this.#follower.refuse(packet);
-    if (!mayFollow(this.#lastZxid, zxid)) {
+    if (!follows(this.#lastZxid, zxid)) {
       const lastZxid = this.#lastZxid;
       return this.#follower.disconnect({ code: 'proposalsMissing', lastZxid, zxid });
     }
@@ -183,9 +175,4 @@ export class LearnerBroadcast {
     this.#context.storage.onCommitted(count, this.#committedBytes);
     this.#committedBytes = 0;
   }
-}
-
-/** Whether `next` can follow `last`: the next zxid, or the first transaction of a later epoch. */
-function mayFollow(last: Zxid, next: Zxid): boolean {
-  return next === last + 1 || (epochOf(next) > epochOf(last) && counterOf(next) === 1);
 }

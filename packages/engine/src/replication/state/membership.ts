@@ -8,7 +8,7 @@
 import { assert, utf8 } from '@meerkat/protocol';
 import type { EnsembleConfig } from '../../base/ensemble-config.ts';
 import type { Disk } from '../../base/ports.ts';
-import type { QuorumMember } from '../../quorum/member.ts';
+import { QuorumConfigError, type QuorumMember } from '../../quorum/member.ts';
 import {
   formatQuorumConfig,
   isSameQuorumConfig,
@@ -153,7 +153,7 @@ export function readConfigText(text: string): QuorumConfig | null {
   try {
     return parseQuorumConfig(text);
   } catch (error) {
-    if (error instanceof Error && error.name === 'QuorumConfigError') return null;
+    if (error instanceof QuorumConfigError) return null;
     throw error;
   }
 }

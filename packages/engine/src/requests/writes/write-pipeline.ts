@@ -14,6 +14,7 @@ import { defaultEnsembleConfig } from '../../base/ensemble-config.ts';
 import type { ClientConnection } from '../../connections/client-connection.ts';
 import type { ReplySink } from '../../connections/reply-sink.ts';
 import { EndedSessions } from '../../sessions/ended-sessions.ts';
+import { recordHeadBytes } from '../../storage/log/log-format.ts';
 import type { ReplicaState, WriteContext } from '../../transactions/replica-state.ts';
 import type { TransactionApplier } from '../../transactions/transaction-applier.ts';
 import type { TransactionCode } from '../../transactions/transaction-codes.ts';
@@ -432,6 +433,5 @@ function sessionIn(bytes: Uint8Array, start: number): SessionId {
   return [view.getInt32(start), view.getInt32(start + 4)];
 }
 
-/** In front of a record's body: Adler32 (8), length (4). */
-const recordHeadBytes = 12;
-const lengthOffset = 8;
+/** The length is the last field in front of a record's body. */
+const lengthOffset = recordHeadBytes - 4;

@@ -1,4 +1,4 @@
-import type { Id, JuteReader, OpCode } from '@meerkat/protocol';
+import { type Id, type JuteReader, OpCode } from '@meerkat/protocol';
 import type { ClientConnection } from '../../connections/client-connection.ts';
 import type { PendingTransactions } from './pending-transactions.ts';
 
@@ -15,6 +15,21 @@ export interface WriteRequest {
   largeBytes: number;
   /** The learner that has forwarded the request; null when its client is connected here. */
   owner: object | null;
+}
+
+/** Returns an empty request, to be filled and reused. */
+export function newWriteRequest(): WriteRequest {
+  return {
+    connection: null,
+    sessionHi: 0,
+    sessionLo: 0,
+    authIds: [],
+    xid: 0,
+    type: OpCode.error,
+    receivedMs: 0,
+    largeBytes: 0,
+    owner: null,
+  };
 }
 
 /**
