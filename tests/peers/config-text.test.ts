@@ -6,7 +6,8 @@ import { SeededRandom } from './support/seeded-random.ts';
 
 /*
  * Java and Meerkat members must print the same content of the config node: with the order of Java's
- * maps and Java's notation of hosts. They must also reject the same texts.
+ * maps and Java's notation of hosts. They must also reject the same texts, except for those in
+ * docs/divergence.md.
  */
 peerTest(
   'configurations are parsed and printed like by Java',
@@ -56,7 +57,6 @@ const edgeCases = [
   'server.1=a:1:2;x:\nserver.2=b:1:2',
   'server.1=a:1:2;2181:\nserver.2=b:1:2',
   'server.1=|a:1:2\nserver.2=b:1:2',
-  'server.1=|\nserver.2=b:1:2',
   'server.1=;\nserver.2=b:1:2',
   'server.1=:\nserver.2=b:1:2',
   // One configuration in different notations.
