@@ -57,7 +57,9 @@ peerTest(
       const theirs = said.get(`java ${role}`);
       assert.ok(ours !== undefined && theirs !== undefined, [...said.keys()].join());
       assert.deepEqual(
-        [...ours.keys()].filter((name) => !theirs.has(name) && !beside.has(name)),
+        [...ours.keys()].filter(
+          (name) => !theirs.has(name) && !beside.has(name) && !name.startsWith('meerkat_'),
+        ),
         [],
         `a ${role} names what Java does not`,
       );

@@ -254,7 +254,8 @@ export function setWatches({ random, model, zxid }: OperationSource): Operation 
     for (let i = random.below(4); i > 0; i--) {
       const path = model.pathOfKind(kind);
       // For Meerkat, a znode without READ has always changed; for Java only since zxid 0.
-      const mayDiffer = kind === 'standard' && isAclPath(path) && relativeZxid > 0;
+      // Sequential creates of /acl give its ACLs to siblings as well.
+      const mayDiffer = kind === 'standard' && path.startsWith('/acl') && relativeZxid > 0;
       if (watchKind(path) === kind && !mayDiffer) paths.push(path);
     }
     return paths;
