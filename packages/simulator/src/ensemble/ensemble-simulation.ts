@@ -295,10 +295,18 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost {
     const ledMs = this.nowMs() - (this.leader?.roleSinceMs ?? 0);
     const pausedMs = this.leader?.timePausedMs(goneMs) ?? 0;
     this.runFor(Math.max(0, longestSessionMs - ledMs) + pausedMs);
-    const members = this.members.filter(({ id }) => this.configurations.has(id));
-    checkNothingLeft(members, this.history.last.tree);
+    this.#checkNothingLeft();
     // `OverdueZnodes` checks that the containers of the locks are deleted now.
     this.runFor(2 * this.settings.containerCheckMs);
+    this.#checkNothingLeft();
+  }
+
+  #checkNothingLeft(): void {
+    // The leader's own deletion of a container may be in progress, and counts as a request.
+    const untilMs = this.nowMs() + this.tickTimeMs;
+    while (this.nowMs() < untilMs && (this.leader?.replica?.intake.inProcess ?? 0) > 0)
+      this.runFor(1);
+    const members = this.members.filter(({ id }) => this.configurations.has(id));
     checkNothingLeft(members, this.history.last.tree);
   }
 }
