@@ -110,7 +110,7 @@ test('docs/messages.md is up to date with the sources', () => {
 });
 
 test('the quick run has the unit tests, and the slow tests whose subject has changed', () => {
-  assert.ok(isInQuickRun('packages/simulator/src/ensemble/ensemble-simulation.test.ts', []));
+  assert.ok(isInQuickRun('packages/simulator/src/regressions/synchronisation.test.ts', []));
   const names = readdirSync(join(repositoryRoot, 'tests/peers'));
   const peerTestsFor = (...changed: string[]): string[] =>
     names.filter(

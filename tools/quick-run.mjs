@@ -31,6 +31,14 @@ const slowTests = {
   'tests/peers/security/init': ['packages/cli/src/init/'],
   'tests/peers/security/secrets': ['packages/server/src/configuration/keys/'],
   'packages/cli/src/test-server/': ['packages/cli/src/test-server/', 'packages/testing/'],
+  'packages/server/src/start-server': ['packages/server/', 'packages/engine/'],
+  'packages/cli/src/main': ['packages/cli/', 'packages/server/'],
+  'packages/simulator/src/ensemble/ensemble-simulation': [
+    'packages/protocol/',
+    'packages/engine/',
+    'packages/client/src/session/',
+    'packages/simulator/',
+  ],
   'packages/simulator/src/mutants/mutants.': ['packages/simulator/'],
   'packages/simulator/src/recipes/recipe-simulation': [
     'packages/client/',
