@@ -247,6 +247,8 @@ export class TransactionApplier {
     if (hasPathList(this.#reader)) this.#deleteListed();
     const owned = tree.ephemerals.of(this.#sessionHi, this.#sessionLo);
     for (const node of owned) {
+      // In a replay over a fuzzy snapshot, it can have been deleted with an ephemeral parent.
+      if (!tree.znodes.isLive(node)) continue;
       const path = this.#scratch.clear();
       tree.encoder.writePath(path, node);
       this.#deleteEphemeral(path.bytes, 4, path.length);
