@@ -299,7 +299,7 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
     this.close(connection);
   }
 
-  /** Closes a connection after sending what was written so far. */
+  /** Closes a connection after sending its pending replies. */
   close(connection: ClientConnection): void {
     if (connection.phase === ConnectionPhase.closed) return;
     this.replies.sendNow(connection);

@@ -21,7 +21,7 @@ export interface DispatchHost {
   readonly touchedSessions: TouchedSessions;
   /** Reports a client's behaviour that deserves a log line, once per kind. */
   notice(kind: string, connection: ClientConnection, detail: string): void;
-  /** Closes a connection after sending what was written so far. */
+  /** Closes a connection after sending its pending replies. */
   close(connection: ClientConnection): void;
   /** Closes a connection without an answer, counts it, and reports the reason once. */
   refuse(connection: ClientConnection, kind: string, detail: string): void;

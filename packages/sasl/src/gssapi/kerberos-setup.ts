@@ -7,7 +7,7 @@ import { displayName, importName, kerberosMechanism } from './gss-names.ts';
 /**
  * Checks that Kerberos is installed, and that the keytab has a key of the principal.
  *
- * @throws SaslError with what is missing
+ * @throws SaslError that names the missing part
  */
 export function checkKerberosServer(login: KerberosLogin): void {
   const context = new GssContext('server', login);
@@ -21,7 +21,7 @@ export function checkKerberosServer(login: KerberosLogin): void {
 /**
  * As `checkKerberosServer`, for a client, which may have no keytab.
  *
- * @throws SaslError with what is missing
+ * @throws SaslError that names the missing part
  */
 export function checkKerberosClient(login: KerberosLogin): void {
   if (login.keytab === undefined) GssLibrary.load();

@@ -17,7 +17,7 @@ export type PropertyLookup = (name: string) => string | undefined;
  * Parses a JAAS file like Java's `ConfigFile`: `Section { module flag option="value"; };`.
  *
  * @returns the modules of each section
- * @throws JaasError with the line and what was expected there
+ * @throws JaasError with the line and the expected token
  */
 export function parseJaas(
   text: string,

@@ -1,6 +1,6 @@
 /**
  * A value in the Distinguished Encoding Rules (X.690). It is a view of the input and decodes only
- * what is asked for. All methods throw `DerError` for malformed input.
+ * the requested parts. All methods throw `DerError` for malformed input.
  */
 export class DerValue {
   readonly tag: number;
