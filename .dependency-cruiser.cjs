@@ -7,6 +7,7 @@ const testSource = '[.]test[.]ts$|/src/.*testing/';
 /** @type {Record<string, readonly string[]>} */
 const mayImport = {
   protocol: [],
+  api: ['protocol'],
   sasl: ['protocol'],
   engine: ['protocol'],
   tls: ['protocol'],
@@ -28,6 +29,12 @@ const tree = ['tree', 'tree/memory', 'tree/znodes', 'tree/quotas', 'tree/walks']
  * @type {Record<string, Record<string, readonly string[]>>}
  */
 const folders = {
+  api: {
+    base: [],
+    schemas: ['base'],
+    text: ['base', 'schemas'],
+    transfer: ['base', 'schemas'],
+  },
   engine: {
     quorum: [],
     base: ['quorum'],
@@ -324,14 +331,14 @@ module.exports = {
       from: { path: '^packages/([^/]+)/src/' },
       to: {
         path: '^packages/[^/]+/',
-        pathNot: '^packages/$1/src/|^packages/[^/]+/dist/(recipes/|stores/)?index[.](js|d[.]ts)$',
+        pathNot: '^packages/$1/src/|^packages/[^/]+/dist/([a-z]+/)?index[.](js|d[.]ts)$',
       },
     },
     {
       name: 'no-node-modules-of-the-platform',
-      comment: 'protocol and engine run anywhere: no module of Node',
+      comment: 'protocol, api and engine run anywhere: no module of Node',
       severity: 'error',
-      from: { path: '^packages/(protocol|engine)/src/', pathNot: testSource },
+      from: { path: '^packages/(protocol|api|engine)/src/', pathNot: testSource },
       to: { dependencyTypes: ['core'] },
     },
     {

@@ -113,6 +113,7 @@ function sourcesFingerprint() {
   add(join(root, 'tools', 'bundle.mjs'));
   for (const name of [
     'protocol',
+    'api',
     'sasl',
     'tls',
     'engine',

@@ -1,0 +1,19 @@
+/** The limits that are part of the contract. */
+export const apiLimits = {
+  /** Names in a page of children. */
+  childrenPageMax: 10_000,
+  /** Names in a page of children with their stats. */
+  statsPageMax: 1000,
+  /** Operations in a multi. */
+  multiOperationsMax: 1000,
+  /** Znodes that one recursive delete removes. */
+  deletedZnodesMax: 100_000,
+  /** Changes in a page. */
+  changesPageMax: 1000,
+  /** Paths that a preview or a report lists of each kind. The others are only counted. */
+  listedPathsMax: 100,
+  /** Znodes that an export or an import reads at once. */
+  readBatchMax: 32,
+  /** Size at which a multi of an import or a recursive delete ends. */
+  writeBatchBytesMax: 128 * 1024,
+} as const;

@@ -1,0 +1,97 @@
+import { type Static, Type } from 'typebox';
+import { apiLimits } from '../base/limits.ts';
+import { flag, HexId, nullable, Path, TimeMs } from './common.ts';
+import { ZnodeData } from './znodes.ts';
+
+/** The effect of a transaction on one znode. */
+export const ZnodeChange = Type.Object({
+  type: Type.Enum(['create', 'set', 'delete', 'setAcl']),
+  path: Path,
+  version: nullable(Type.Integer(), 'The new version, for setAcl of the ACL; null for delete'),
+});
+export type ZnodeChange = Static<typeof ZnodeChange>;
+
+/** The parameters of `GET /events`. The header `Last-Event-ID` overrides `after`. */
+export const EventsQuery = Type.Object({ path: Type.Optional(Path), after: Type.Optional(HexId) });
+export type EventsQuery = Static<typeof EventsQuery>;
+
+/** The data of the event `hello`, which begins a stream: the member's current zxid. */
+export const HelloEvent = Type.Object({ zxid: HexId });
+export type HelloEvent = Static<typeof HelloEvent>;
+
+/** The data of the event `change`: one transaction. */
+export const ChangeEvent = Type.Object({
+  zxid: HexId,
+  time: TimeMs,
+  session: HexId,
+  changes: Type.Array(ZnodeChange),
+});
+export type ChangeEvent = Static<typeof ChangeEvent>;
+
+/** The data of the event `end`. The reader should connect again with its last id. */
+export const EndEvent = Type.Object({ reason: Type.Enum(['slow', 'unavailable', 'signedOut']) });
+export type EndEvent = Static<typeof EndEvent>;
+
+const Bound = Type.String({
+  description: 'Inclusive: a zxid (0x…), milliseconds since 1970, or an ISO 8601 time',
+});
+
+/** The parameters of `GET /changes`. */
+export const ChangesQuery = Type.Object({
+  path: Type.Optional(Path),
+  exact: flag('Only the znode itself, not its descendants'),
+  from: Type.Optional(Bound),
+  to: Type.Optional(Bound),
+  session: Type.Optional(HexId),
+  address: Type.Optional(Type.String({ description: 'The IP address of a client' })),
+  limit: Type.Optional(
+    Type.Integer({ minimum: 1, maximum: apiLimits.changesPageMax, description: 'Default: 100' }),
+  ),
+  after: Type.Optional(
+    Type.String({
+      pattern: '^0x[0-9a-f]{1,16}-[0-9]{1,9}$',
+      description: 'The value of `next` in the previous page',
+    }),
+  ),
+});
+export type ChangesQuery = Static<typeof ChangesQuery>;
+
+/** A change in the transaction log. */
+export const Change = Type.Object({
+  zxid: HexId,
+  index: Type.Integer({ description: 'The position among the changes of the transaction' }),
+  time: TimeMs,
+  ...ZnodeChange.properties,
+  size: nullable(Type.Integer(), 'The length of the new data in bytes'),
+  session: HexId,
+  address: nullable(Type.String(), 'The client, if this member knows it'),
+  cause: Type.Enum(['request', 'sessionEnd', 'cleanup'], {
+    description: 'cleanup: the server has deleted a container or a znode with TTL',
+  }),
+});
+export type Change = Static<typeof Change>;
+
+/** The answer to `GET /changes`, newest first. Even an empty page can have a next one. */
+export const ChangesPage = Type.Object({
+  changes: Type.Array(Change),
+  next: nullable(Type.String(), 'The value of `after` for the next page'),
+  zxid: HexId,
+});
+export type ChangesPage = Static<typeof ChangesPage>;
+
+/** The data of a znode before or after a change. */
+export const PastData = Type.Object({
+  state: Type.Enum(['known', 'absent', 'unknown', 'hidden'], {
+    description: 'absent: no znode. unknown: not found in the log. hidden: no permission',
+  }),
+  ...ZnodeData.properties,
+});
+export type PastData = Static<typeof PastData>;
+
+/** The parameters in the path of `GET /changes/{zxid}/{index}`. */
+export const ChangeId = Type.Object({ zxid: HexId, index: Type.Integer({ minimum: 0 }) });
+export type ChangeId = Static<typeof ChangeId>;
+
+/** The answer to `GET /changes/{zxid}/{index}`: the data before and after the transaction. */
+export const ChangeDetail = Type.Object({ change: Change, before: PastData, after: PastData });
+export type ChangeDetail = Static<typeof ChangeDetail>;

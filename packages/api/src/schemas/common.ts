@@ -1,0 +1,40 @@
+import { type Static, type TSchema, Type } from 'typebox';
+
+/** A value of `schema`, or null. */
+export function nullable<Schema extends TSchema>(schema: Schema, description?: string) {
+  return Type.Union([schema, Type.Null()], description === undefined ? {} : { description });
+}
+
+/** A zxid or a session id. It is a string, because a JSON number would lose its last digits. */
+export const HexId = Type.String({
+  pattern: '^0x[0-9a-fA-F]{1,16}$',
+  description: 'A 64-bit id in hexadecimal, as in the logs',
+});
+
+/** A point in time. */
+export const TimeMs = Type.Number({ description: 'Milliseconds since 1970-01-01 UTC' });
+
+/** The path of a znode. */
+export const Path = Type.String({ pattern: '^/', description: 'The absolute path of a znode' });
+
+/** A query parameter that needs no value: `?dryRun` is `?dryRun=true`. */
+export function flag(description: string) {
+  return Type.Optional(Type.Enum(['', 'true', 'false'], { description }));
+}
+
+/** Whether a parameter that is described by {@link flag} is set. */
+export function isSet(value: string | undefined): boolean {
+  return value === '' || value === 'true';
+}
+
+/** The body of every failure. */
+export const ErrorBody = Type.Object({
+  code: Type.String({ description: 'A name such as BADVERSION' }),
+  message: Type.String({ description: 'The failure and its reason' }),
+  hint: Type.String({ description: 'The remedy' }),
+  path: Type.Optional(Type.String({ description: 'The znode at which a request failed' })),
+  index: Type.Optional(Type.Integer({ description: 'The failed operation of a multi, from 0' })),
+  deleted: Type.Optional(Type.Integer({ description: 'Znodes deleted before the failure' })),
+  oldest: Type.Optional(Type.String({ description: 'The oldest zxid that is still in the log' })),
+});
+export type ErrorBody = Static<typeof ErrorBody>;

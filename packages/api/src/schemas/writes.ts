@@ -1,0 +1,72 @@
+import { type Static, Type } from 'typebox';
+import { apiLimits } from '../base/limits.ts';
+import { flag, Path } from './common.ts';
+import { AclEntry, Encoding, ZnodeStat } from './znodes.ts';
+
+// A list of types, since a validator that coerces turns null into '' in a union.
+const data = Type.Unsafe<string | null>({ type: ['string', 'null'] });
+
+/** The JSON body of `PUT /znodes/{path}`. */
+export const ZnodeBody = Type.Object({
+  data,
+  encoding: Type.Optional(Encoding),
+  acl: Type.Optional(Type.Array(AclEntry, { description: 'Of a new znode. Default: open to all' })),
+  mode: Type.Optional(
+    Type.String({ description: 'Of a new znode: persistent (default), sequential or container' }),
+  ),
+});
+export type ZnodeBody = Static<typeof ZnodeBody>;
+
+/** The answer to `PUT /znodes/{path}`. The path of a sequential znode has its number. */
+export const Written = Type.Object({ path: Path, stat: ZnodeStat });
+export type Written = Static<typeof Written>;
+
+/** The parameters of `DELETE /znodes/{path}`. */
+export const DeleteQuery = Type.Object({
+  recursive: flag('Also deletes the descendants'),
+  dryRun: flag('Deletes nothing, and returns a preview'),
+});
+export type DeleteQuery = Static<typeof DeleteQuery>;
+
+/** The answer to `DELETE /znodes/{path}`. */
+export const Deleted = Type.Object({ deleted: Type.Integer() });
+export type Deleted = Static<typeof Deleted>;
+
+/** The answer to `DELETE /znodes/{path}?dryRun`. */
+export const DeletePreview = Type.Object({
+  znodes: Type.Integer(),
+  ephemerals: Type.Integer(),
+  dataBytes: Type.Integer(),
+  paths: Type.Array(Path, { description: `The first ${apiLimits.listedPathsMax}` }),
+});
+export type DeletePreview = Static<typeof DeletePreview>;
+
+/** An operation of `POST /multi`. */
+export const MultiOperation = Type.Object({
+  op: Type.Enum(['create', 'set', 'delete', 'check']),
+  path: Path,
+  ...ZnodeBody.properties,
+  data: Type.Optional(data),
+  version: Type.Optional(
+    Type.Integer({
+      minimum: -(2 ** 31),
+      maximum: 2 ** 31 - 1,
+      description: 'Required except for create; -1 matches every version',
+    }),
+  ),
+});
+export type MultiOperation = Static<typeof MultiOperation>;
+
+/** The body of `POST /multi`. */
+export const MultiBody = Type.Array(MultiOperation, {
+  minItems: 1,
+  maxItems: apiLimits.multiOperationsMax,
+});
+
+/** The answer to `POST /multi`, with a result for each operation. */
+export const MultiResults = Type.Object({
+  results: Type.Array(
+    Type.Object({ op: MultiOperation.properties.op, path: Path, stat: Type.Optional(ZnodeStat) }),
+  ),
+});
+export type MultiResults = Static<typeof MultiResults>;

@@ -1,0 +1,2 @@
+/** Sentences for the data of the API, in English and Chinese. Does not load the schemas. */
+export type { Language } from './language.ts';

@@ -1,0 +1,67 @@
+import { apiLimits } from '../base/limits.ts';
+import {
+  type ExportCounts,
+  type ExportedZnode,
+  formatEnd,
+  formatHeader,
+  formatZnode,
+} from './export-format.ts';
+import { isReserved, joinPaths } from './subtree-paths.ts';
+import type { SourceZnode, TreeSource, Unread } from './tree-access.ts';
+
+/** Yields the lines of an export, with their line ends. See {@link readTree}. */
+export async function* exportTree(
+  source: TreeSource,
+  root: string,
+  counts: ExportCounts = { znodes: 0, ephemerals: 0, unreadable: 0 },
+): AsyncGenerator<string> {
+  yield formatHeader(root);
+  for await (const znode of readTree(source, root, counts)) yield formatZnode(znode);
+  yield formatEnd(counts);
+}
+
+/**
+ * Yields the znodes of a subtree, parents first and siblings sorted. The result is no snapshot:
+ * each znode is as it was at some time during the walk. Skips ephemerals and unreadable subtrees,
+ * and adds them to `counts`. Skips `/zookeeper` if the root is `/`.
+ */
+export async function* readTree(
+  source: TreeSource,
+  root: string,
+  counts: ExportCounts = { znodes: 0, ephemerals: 0, unreadable: 0 },
+): AsyncGenerator<ExportedZnode> {
+  const parents: string[] = [];
+  let siblings = [{ path: '/' }];
+  for (;;) {
+    for await (const [{ path }, znode] of readEach(source, root, siblings)) {
+      if (znode === 'missing') continue;
+      if (znode === 'unreadable') counts.unreadable++;
+      else if (znode.isEphemeral) counts.ephemerals++;
+      else {
+        counts.znodes++;
+        if (znode.numChildren > 0) parents.push(path);
+        yield { path, data: znode.data, acl: znode.acl };
+      }
+    }
+    const parent = parents.shift();
+    if (parent === undefined) return;
+    const names = await source.children(joinPaths(root, parent));
+    if (names === 'unreadable') counts.unreadable++;
+    siblings = (typeof names === 'string' ? [] : names.toSorted())
+      .map((name) => ({ path: joinPaths(parent, `/${name}`) }))
+      .filter(({ path }) => root !== '/' || !isReserved(path));
+  }
+}
+
+/** Reads paths that are relative to `root` in batches, and yields each with its result. */
+export async function* readEach<Item extends { readonly path: string }>(
+  source: Pick<TreeSource, 'read'>,
+  root: string,
+  items: readonly Item[],
+): AsyncGenerator<[Item, SourceZnode | Unread]> {
+  for (let at = 0; at < items.length; at += apiLimits.readBatchMax) {
+    const batch = items.slice(at, at + apiLimits.readBatchMax);
+    const results = await source.read(batch.map(({ path }) => joinPaths(root, path)));
+    for (const [index, item] of batch.entries()) yield [item, results[index] ?? 'missing'];
+  }
+}
