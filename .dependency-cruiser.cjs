@@ -34,6 +34,7 @@ const folders = {
     schemas: ['base'],
     text: ['base', 'schemas'],
     transfer: ['base', 'schemas'],
+    locks: ['base', 'schemas', 'text'],
   },
   engine: {
     quorum: [],

@@ -16,4 +16,8 @@ export const apiLimits = {
   readBatchMax: 32,
   /** Size at which a multi of an import or a recursive delete ends. */
   writeBatchBytesMax: 128 * 1024,
+  /** Holders, and waiters, that a lock lists. The others are only counted. */
+  contendersMax: 100,
+  /** Length up to which the data of a lock node is shown as its label, bytes. */
+  lockLabelBytesMax: 100,
 } as const;

@@ -1,2 +1,5 @@
 /** Sentences for the data of the API, in English and Chinese. Does not load the schemas. */
 export type { Language } from './language.ts';
+export * from './locks.ts';
+export * from './sessions.ts';
+export * from './wording.ts';

@@ -1,0 +1,146 @@
+/** Schemas of `/sessions` and `/watches`. Null stands for a fact that the member does not know. */
+import { type Static, Type } from 'typebox';
+import { flag, HexId, nullable, Path, TimeMs } from './common.ts';
+
+/** The client of a session. */
+export const Client = Type.Object({
+  address: nullable(Type.String({ description: 'IP address of its latest known connection' })),
+  port: nullable(Type.Integer()),
+  users: Type.Array(Type.String(), {
+    description: 'Identities that it has shown to this member, as in `digest:ann`',
+  }),
+});
+export type Client = Static<typeof Client>;
+
+/** An open session. */
+export const Session = Type.Object({
+  id: HexId,
+  ...Client.properties,
+  state: Type.Enum(['connected', 'disconnected', 'unknown'], {
+    description: '`unknown`: it may be connected to a member that does not list its clients',
+  }),
+  memberId: nullable(Type.Integer({ description: 'The member of its latest known connection' })),
+  timeoutMs: Type.Integer(),
+  connectedAtMs: nullable(TimeMs),
+  silentMs: nullable(Type.Number({ description: 'Time since its last request or ping' })),
+  lastOperation: nullable(Type.String({ description: 'As in `cons`: GETD, SETD, PING, ...' })),
+  requestsPerSecond: nullable(
+    Type.Number({ description: 'With pings, since the previous list or since it connected' }),
+  ),
+  latencyMs: nullable(Type.Number({ description: 'Average of its connection' })),
+  outstandingRequests: nullable(Type.Integer()),
+  ephemerals: Type.Integer(),
+  watches: nullable(Type.Integer({ description: 'Known only on the member of its connection' })),
+});
+export type Session = Static<typeof Session>;
+
+/** The end of a session's last connection to this member. */
+export const Disconnection = Type.Object({
+  atMs: TimeMs,
+  by: Type.Enum(['client', 'member', 'election'], {
+    description: '`client` includes the network. `election`: the member stopped serving',
+  }),
+  reason: nullable(Type.String({ description: 'Why the member closed it, as in its log' })),
+});
+export type Disconnection = Static<typeof Disconnection>;
+
+/** A session that has ended, with the evidence of this member. */
+export const EndedSession = Type.Object({
+  id: HexId,
+  ...Client.properties,
+  state: Type.Literal('ended'),
+  memberId: Session.properties.memberId,
+  timeoutMs: Type.Integer(),
+  endedAtMs: TimeMs,
+  endedBy: Type.Enum(['client', 'timeout', 'operator']),
+  zxid: nullable(HexId),
+  operator: nullable(Type.String({ description: 'Known on the member that the operator used' })),
+  silentMs: nullable(Type.Number({ description: 'Time from its last request or ping to its end' })),
+  wasConnected: Type.Boolean({ description: 'Whether it was connected to this member at its end' }),
+  disconnection: nullable(Disconnection),
+  stalledMs: nullable(Type.Number({ description: 'Stalls of this member before an expiry' })),
+  deleted: Type.Object({
+    ephemerals: Type.Integer(),
+    paths: Type.Array(Type.String(), { description: 'The first ones that the visitor may see' }),
+    lockNodes: Type.Integer({ description: 'Places in the queues of locks among `paths`' }),
+  }),
+  explanation: Type.String({ description: 'The cause and its evidence in English, times in UTC' }),
+});
+export type EndedSession = Static<typeof EndedSession>;
+
+/** Another member whose clients are not known. */
+export const UnlistedMember = Type.Object({
+  id: Type.Integer(),
+  host: Type.String(),
+  reason: Type.Enum(['not-allowed', 'no-answer']),
+});
+export type UnlistedMember = Static<typeof UnlistedMember>;
+
+const paging = {
+  limit: Type.Optional(Type.Integer({ minimum: 1, maximum: 10_000, description: 'Default: 1000' })),
+  after: Type.Optional(Type.String({ description: '`next` of the previous page' })),
+};
+
+const page = {
+  nowMs: TimeMs,
+  total: Type.Integer({ description: 'Number of matches on all pages' }),
+  next: nullable(Type.String({ description: 'Null on the last page' })),
+};
+
+/** The query of `GET /sessions`. */
+export const SessionsQuery = Type.Object({
+  ended: flag('Lists ended sessions, newest first'),
+  address: Type.Optional(Type.String({ description: 'A part of `address:port`' })),
+  user: Type.Optional(Type.String({ description: 'A part of an identity' })),
+  path: Type.Optional(Path),
+  sort: Type.Optional(
+    Type.Enum(['id', 'requests', 'latency', 'ephemerals', 'watches'], {
+      description: 'Order of open sessions: by id (default), or the largest value first',
+    }),
+  ),
+  ...paging,
+});
+export type SessionsQuery = Static<typeof SessionsQuery>;
+
+/** The answer to `GET /sessions`. */
+export const SessionList = Type.Object({
+  ...page,
+  sessions: Type.Array(Session),
+  unlistedMembers: Type.Array(UnlistedMember),
+});
+export type SessionList = Static<typeof SessionList>;
+
+/** The answer to `GET /sessions?ended`. */
+export const EndedSessionList = Type.Object({ ...page, sessions: Type.Array(EndedSession) });
+export type EndedSessionList = Static<typeof EndedSessionList>;
+
+/** The answer to `GET /sessions/{id}` while the session is open; later it is an `EndedSession`. */
+export const SessionDetail = Type.Object({
+  ...Session.properties,
+  paths: Type.Array(Type.String(), {
+    description: 'Its first ephemerals that the visitor may see',
+  }),
+  explanation: Type.String({ description: 'Its state in English' }),
+});
+export type SessionDetail = Static<typeof SessionDetail>;
+
+/** A watch of a client of this member. */
+export const Watch = Type.Object({
+  path: Type.String(),
+  kind: Type.Enum(['data', 'children', 'persistent', 'recursive']),
+  session: HexId,
+  address: Type.String(),
+});
+export type Watch = Static<typeof Watch>;
+
+/** The query of `GET /watches`. It needs `path` or `session`. */
+export const WatchesQuery = Type.Object({
+  path: Type.Optional(Path),
+  session: Type.Optional(HexId),
+  ...paging,
+});
+export type WatchesQuery = Static<typeof WatchesQuery>;
+
+/** The answer to `GET /watches`. */
+export const WatchList = Type.Object({ ...page, watches: Type.Array(Watch) });
+export type WatchList = Static<typeof WatchList>;
