@@ -4,8 +4,11 @@
  */
 export * from './base/limits.ts';
 export * from './schemas/changes.ts';
+export * from './schemas/cluster.ts';
 export * from './schemas/common.ts';
+export * from './schemas/history.ts';
 export * from './schemas/locks.ts';
+export * from './schemas/members.ts';
 export * from './schemas/sessions.ts';
 export * from './schemas/sign-in.ts';
 export * from './schemas/transfer.ts';

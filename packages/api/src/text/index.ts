@@ -1,5 +1,9 @@
 /** Sentences for the data of the API, in English and Chinese. Does not load the schemas. */
+
+export * from './cluster.ts';
 export type { Language } from './language.ts';
 export * from './locks.ts';
+export * from './members.ts';
+export * from './quantities.ts';
 export * from './sessions.ts';
 export * from './wording.ts';

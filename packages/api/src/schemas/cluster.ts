@@ -1,0 +1,75 @@
+import { type Static, Type } from 'typebox';
+import { flag, nullable, TimeMs } from './common.ts';
+import { ClusterMember } from './members.ts';
+
+/** The urgency of a finding. */
+export const Level = Type.Enum(['ok', 'warning', 'critical']);
+export type Level = Static<typeof Level>;
+
+/** The health of the ensemble. */
+export const ClusterHealth = Type.Object({
+  state: Type.Enum(['standalone', 'healthy', 'slow', 'degraded', 'noLeader', 'notServing']),
+  level: Level,
+  voters: Type.Integer(),
+  votersAnswering: Type.Integer(),
+  votersNeeded: nullable(Type.Integer(), 'The size of a quorum; null with groups and weights'),
+  spare: Type.Integer({ description: 'Serving voters that can be stopped together' }),
+  leaderlessSinceMs: nullable(TimeMs, 'The time at which the answering member lost its leader'),
+});
+export type ClusterHealth = Static<typeof ClusterHealth>;
+
+/** A resource of the answering member that can run out. */
+export const ClusterLimit = Type.Object({
+  kind: Type.Enum(['descriptors', 'disk', 'childList', 'epoch']),
+  level: Level,
+  used: Type.Number({ description: 'Descriptors, bytes, bytes or transactions' }),
+  max: Type.Number(),
+  path: nullable(Type.String(), 'The directory, or the znode if the visitor can read it'),
+  children: nullable(Type.Integer(), 'The length of the child list'),
+});
+export type ClusterLimit = Static<typeof ClusterLimit>;
+
+/** An event that the answering member has seen. */
+export const ClusterEvent = Type.Object({
+  kind: Type.Enum([
+    'started',
+    'leaderElected',
+    'leaderLost',
+    'memberJoined',
+    'memberLost',
+    'membersChanged',
+    'sessionExpired',
+    'slowSync',
+    'stall',
+    'snapshotFailed',
+  ]),
+  timeMs: TimeMs,
+  count: Type.Integer({ description: 'Events of a burst are one entry, with the last time' }),
+  member: nullable(Type.String(), 'The id of the member that the event is about'),
+  session: nullable(Type.String()),
+  durationMs: nullable(Type.Number(), 'Of the election, sync or stall; the longest of a burst'),
+});
+export type ClusterEvent = Static<typeof ClusterEvent>;
+
+/** The parameters of `GET /cluster`. */
+export const ClusterQuery = Type.Object({
+  fresh: flag('Uses only evidence from after the request, like /health/safe-to-stop'),
+});
+export type ClusterQuery = Static<typeof ClusterQuery>;
+
+/** The answer to `GET /cluster`. */
+export const Cluster = Type.Object({
+  name: nullable(Type.String(), 'The value of admin.clusterName'),
+  color: nullable(Type.String(), 'The value of admin.clusterColor'),
+  nowMs: TimeMs,
+  checkedMs: Type.Number({ description: 'The time at which the members were asked' }),
+  selfId: Type.String(),
+  leaderId: nullable(Type.String()),
+  connectString: Type.String(),
+  health: ClusterHealth,
+  explanation: Type.String({ description: 'The health in English' }),
+  members: Type.Array(ClusterMember),
+  limits: Type.Array(ClusterLimit, { description: 'The fullest first' }),
+  events: Type.Array(ClusterEvent, { description: 'The last 20, newest first' }),
+});
+export type Cluster = Static<typeof Cluster>;

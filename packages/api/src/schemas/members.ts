@@ -1,0 +1,124 @@
+import { type Static, Type } from 'typebox';
+import { HexId, nullable } from './common.ts';
+
+/** The state of a member. It serves clients in the first four. */
+export const MemberState = Type.Enum(
+  [
+    'standalone',
+    'leader',
+    'follower',
+    'observer',
+    'read-only',
+    'looking',
+    'recovering',
+    'stopping',
+    'stalled',
+    'unreachable',
+    'unknown',
+  ],
+  {
+    description:
+      'looking: runs, but has not joined a leader; stalled: has a role, but does not keep up with the leader; unknown: has no address at which it can be asked',
+  },
+);
+export type MemberState = Static<typeof MemberState>;
+
+/** Answers "Can I stop this member now?". */
+export const StopAdvice = Type.Object({
+  safe: Type.Boolean(),
+  reason: Type.Enum([
+    'quorumRemains',
+    'causesElection',
+    'noVote',
+    'notServing',
+    'onlyMember',
+    'quorumNeedsIt',
+    'noQuorum',
+    'noEvidence',
+  ]),
+  missing: Type.Array(Type.String(), {
+    description: 'The names of the other voters that are not known to serve',
+  }),
+});
+export type StopAdvice = Static<typeof StopAdvice>;
+
+/** Answers "Is this member slow, and why?". */
+export const Slowness = Type.Object({
+  cause: Type.Enum(['disk', 'load', 'network', 'loadOrNetwork']),
+  lateMs: Type.Number({ description: 'The delay of its acknowledgements behind `comparedWith`' }),
+  comparedWith: Type.String({ description: 'The name of a faster member' }),
+});
+export type Slowness = Static<typeof Slowness>;
+
+const measured = (description: string) => nullable(Type.Number(), description);
+
+/** A member of the ensemble. A value is null if the member, or the leader, does not report it. */
+export const ClusterMember = Type.Object({
+  id: Type.String({ description: 'The N of server.N; "0" for a standalone server' }),
+  name: Type.String({ description: 'For sentences: "zk2", or "server.2" if members share a host' }),
+  host: Type.String(),
+  address: nullable(Type.String(), 'The host and port for clients'),
+  adminUrl: nullable(Type.String(), 'The origin of its admin server, without a final slash'),
+  self: Type.Boolean({ description: 'Whether this member has given the answer' }),
+  voter: Type.Boolean(),
+  state: MemberState,
+  product: nullable(Type.Enum(['Meerkat', 'ZooKeeper'])),
+  version: nullable(Type.String()),
+  zxid: nullable(HexId),
+  lagTransactions: measured('Transactions behind the leader'),
+  latencyMs: measured('Average latency: of the last seconds if known, else since the start'),
+  requestsPerSecond: measured('Requests and pings'),
+  connections: measured('Connections of clients'),
+  outstanding: measured('Requests that wait for their reply'),
+  znodes: measured('Number of znodes'),
+  ackMs: measured('Time from a proposal to its acknowledgement, measured by the leader'),
+  pingMs: measured('Time from a ping of the leader to its answer'),
+  fsyncMs: measured('Time to sync the transaction log'),
+  busyRatio: measured('The share of the time in which the main thread works, 0 to 1'),
+  stop: StopAdvice,
+  slow: nullable(Slowness),
+});
+export type ClusterMember = Static<typeof ClusterMember>;
+
+/** The answer to `GET /cluster/settings`: the output of `conf` of all members. */
+export const ClusterSettings = Type.Object({
+  members: Type.Array(
+    Type.Object({
+      id: Type.String(),
+      name: Type.String(),
+      answer: Type.Enum(['settings', 'refused', 'none'], {
+        description: 'refused: conf is not in its 4lw.commands.whitelist',
+      }),
+    }),
+  ),
+  settings: Type.Array(
+    Type.Object({
+      key: Type.String(),
+      values: Type.Array(nullable(Type.String()), { description: 'In the order of `members`' }),
+      differs: Type.Boolean({ description: 'The values should be equal, and are not' }),
+    }),
+  ),
+});
+export type ClusterSettings = Static<typeof ClusterSettings>;
+
+/** A directory with snapshots or with transaction logs. */
+export const StorageDirectory = Type.Object({
+  path: Type.String(),
+  fileCount: Type.Integer(),
+  usedBytes: Type.Number({ description: 'The size of its snapshots or logs' }),
+  freeBytes: measured('Free space of its file system'),
+  files: Type.Array(
+    Type.Object({
+      name: Type.String(),
+      zxid: HexId,
+      sizeBytes: Type.Number(),
+      modifiedMs: Type.Number(),
+    }),
+    { description: 'The newest files, newest first' },
+  ),
+});
+export type StorageDirectory = Static<typeof StorageDirectory>;
+
+/** The answer to `GET /cluster/storage`: the files of the answering member. */
+export const MemberStorage = Type.Object({ snapshots: StorageDirectory, logs: StorageDirectory });
+export type MemberStorage = Static<typeof MemberStorage>;

@@ -1,0 +1,167 @@
+import type { Cluster, ClusterEvent, ClusterHealth, ClusterLimit } from '../schemas/cluster.ts';
+import type { Language } from './language.ts';
+import { isServing, memberHint, namesText, slowText } from './members.ts';
+import { bytesText, countText } from './quantities.ts';
+import { elapsedText, paragraph } from './wording.ts';
+
+type Ensemble = Pick<Cluster, 'health' | 'members' | 'nowMs'>;
+
+/** The health of an ensemble: one sentence, and further ones with the reasons. */
+export function healthText(
+  cluster: Ensemble,
+  language: Language,
+): { headline: string; detail: string } {
+  const [headline = '', ...details] = healthSentences(cluster, language);
+  return { headline, detail: paragraph(details, language) };
+}
+
+function healthSentences(cluster: Ensemble, language: Language): string[] {
+  const { health, members } = cluster;
+  const hints = members.flatMap((member) => memberHint(member, language) ?? []);
+  switch (health.state) {
+    case 'standalone':
+      return {
+        en: ['The server serves.', 'It is standalone: no other member can take over.'],
+        zh: ['服务器运行正常。', '当前为单机模式，没有其他成员可以接替。'],
+      }[language];
+    case 'notServing':
+      return [{ en: 'The server does not serve.', zh: '服务器未提供服务。' }[language], ...hints];
+    case 'noLeader':
+      return noLeaderSentences(cluster, language);
+    case 'healthy':
+    case 'slow':
+    case 'degraded':
+      return [
+        servingText(cluster, language),
+        ...hints,
+        ...members.flatMap((member) => slowText(member, language)?.sentence ?? []),
+        spareText(health, language),
+      ];
+  }
+}
+
+function servingText({ members }: Ensemble, language: Language): string {
+  const all = members.length;
+  const serving = members.filter(({ state }) => isServing(state)).length;
+  const slow = members.filter((member) => member.slow !== null).map(({ name }) => name);
+  const names = namesText(slow, language);
+  if (members.some(({ state }) => state === 'unknown')) {
+    return {
+      en: `At least ${serving} of ${all} members serve.`,
+      zh: `${all} 个成员中至少有 ${serving} 个在提供服务。`,
+    }[language];
+  }
+  if (serving < all) {
+    return {
+      en: `${serving} of ${all} members ${serving === 1 ? 'serves' : 'serve'}.`,
+      zh: `${all} 个成员中有 ${serving} 个在提供服务。`,
+    }[language];
+  }
+  if (slow.length > 0) {
+    return {
+      en: `All ${all} members serve, but ${names} ${slow.length === 1 ? 'is' : 'are'} slow.`,
+      zh: `全部 ${all} 个成员都在提供服务，但 ${names} 较慢。`,
+    }[language];
+  }
+  return {
+    en: all === 1 ? 'The only member serves.' : `All ${all} members serve.`,
+    zh: `全部 ${all} 个成员都在提供服务。`,
+  }[language];
+}
+
+function spareText({ spare }: ClusterHealth, language: Language): string {
+  if (spare === 0) {
+    return { en: 'Do not stop a voter now.', zh: '现在请勿停止任何投票成员。' }[language];
+  }
+  return {
+    en: `${spare === 1 ? 'One member' : `${spare} members`} can be stopped.`,
+    zh: `可以停止 ${spare} 个成员。`,
+  }[language];
+}
+
+function noLeaderSentences(cluster: Ensemble, language: Language): string[] {
+  const { voters, votersAnswering, votersNeeded, leaderlessSinceMs } = cluster.health;
+  const age =
+    leaderlessSinceMs === null ? null : elapsedText(cluster.nowMs - leaderlessSinceMs, language);
+  const verb = votersAnswering === 1 ? 'answers' : 'answer';
+  const sentences = {
+    en: [
+      age === null ? 'No leader.' : `No leader for ${age}.`,
+      `${votersAnswering} of ${voters} voters ${verb}${votersNeeded === null ? '' : `, ${votersNeeded} are needed`}.`,
+    ],
+    zh: [
+      age === null ? '没有领导者。' : `已有 ${age}没有领导者。`,
+      `${voters} 个投票成员中有 ${votersAnswering} 个响应${votersNeeded === null ? '' : `，需要 ${votersNeeded} 个`}。`,
+    ],
+  }[language];
+  return [...sentences, noLeaderRemedy(cluster, language)];
+}
+
+function noLeaderRemedy({ health, members }: Ensemble, language: Language): string {
+  const down = members
+    .filter(({ voter, state }) => voter && (state === 'unreachable' || state === 'unknown'))
+    .map(({ name }) => name);
+  const lacking = (health.votersNeeded ?? health.voters) - health.votersAnswering;
+  if (lacking <= 0) {
+    return {
+      en: 'If the election does not end, check the ports between the members and their logs.',
+      zh: '如果选举迟迟不结束，请检查成员之间的端口及其日志。',
+    }[language];
+  }
+  const names = namesText(down, language, lacking === 1 ? 'or' : 'and');
+  return { en: `Start ${names}.`, zh: `请启动 ${names}。` }[language];
+}
+
+/** Says how much of a resource is used. */
+export function limitText(limit: ClusterLimit, language: Language): string {
+  const { used, max, path } = limit;
+  const percent = Math.floor((100 * used) / max);
+  const children = countText(limit.children ?? 0);
+  return {
+    descriptors: {
+      en: `${countText(used)} of ${countText(max)} file descriptors are in use.`,
+      zh: `已使用 ${countText(used)} 个文件描述符，上限为 ${countText(max)}。`,
+    },
+    disk: {
+      en: `The disk of ${path} is ${percent} % full; ${bytesText(max - used)} are free.`,
+      zh: `${path} 所在磁盘已使用 ${percent}%，剩余 ${bytesText(max - used)}。`,
+    },
+    childList: {
+      en: `The child list of ${path ?? 'a znode that you cannot read'} (${children}) takes ${percent} % of jute.maxbuffer.`,
+      zh: `${path ?? '某个你无权读取的 znode'} 的子节点列表（${children} 个）占 jute.maxbuffer 的 ${percent}%。`,
+    },
+    epoch: {
+      en: `${countText(max - used)} transactions are left in this epoch; then there is an election.`,
+      zh: `当前纪元还可容纳 ${countText(max - used)} 个事务，用尽后将重新选举。`,
+    },
+  }[limit.kind][language];
+}
+
+/** Describes an event, without its time. */
+export function eventText(
+  event: ClusterEvent,
+  { members }: Pick<Cluster, 'members'>,
+  language: Language,
+): string {
+  const { session, count } = event;
+  const name = members.find(({ id }) => id === event.member)?.name ?? `server.${event.member}`;
+  const took = elapsedText(event.durationMs ?? 0, language);
+  const text = {
+    started: { en: 'this server started', zh: '本服务器已启动' },
+    leaderElected: {
+      en: `${name} leads, election took ${took}`,
+      zh: `${name} 成为领导者，选举耗时 ${took}`,
+    },
+    leaderLost: { en: `leader ${name} was lost`, zh: `失去领导者 ${name}` },
+    memberJoined: { en: `${name} joined`, zh: `${name} 已加入` },
+    memberLost: { en: `${name} disconnected`, zh: `${name} 已断开` },
+    membersChanged: { en: 'the membership changed', zh: '成员配置已变更' },
+    sessionExpired: { en: `session ${session} expired`, zh: `会话 ${session} 已过期` },
+    slowSync: { en: `syncing the log took ${took}`, zh: `日志刷盘耗时 ${took}` },
+    stall: { en: `this server stalled for ${took}`, zh: `本服务器停顿了 ${took}` },
+    snapshotFailed: { en: 'a snapshot could not be written', zh: '快照写入失败' },
+  }[event.kind][language];
+  if (count === 1) return text;
+  const more = countText(count - 1);
+  return { en: `${text} (and ${more} more)`, zh: `${text}（另有 ${more} 次）` }[language];
+}

@@ -1,0 +1,177 @@
+import type { ClusterMember, MemberState, Slowness, StopAdvice } from '../schemas/members.ts';
+import type { Language } from './language.ts';
+import { countText, latencyText } from './quantities.ts';
+
+/** An answer about a member, for a cell of a table and in full. */
+export interface MemberAnswer {
+  readonly short: string;
+  readonly sentence: string;
+}
+
+/** Answers "Can I stop this member now?". */
+export function stopText(
+  { name, stop }: Pick<ClusterMember, 'name' | 'stop'>,
+  language: Language,
+): MemberAnswer {
+  const texts = language === 'zh' ? chineseStopTexts : englishStopTexts;
+  const [short, sentence] = texts(name, namesText(stop.missing, language))[stop.reason];
+  return { short, sentence };
+}
+
+type StopTexts = Record<StopAdvice['reason'], readonly [string, string]>;
+
+function englishStopTexts(name: string, missing: string): StopTexts {
+  const yes = `${name} can be stopped`;
+  const no = `Do not stop ${name}`;
+  const remedy = missing === '' ? 'Add a voter first.' : `Bring ${missing} back first.`;
+  return {
+    quorumRemains: ['yes', `${yes}: the other voters are a quorum.`],
+    causesElection: ['yes, causes an election', `${yes}. It leads, so that causes an election.`],
+    noVote: ['yes', `${yes}: it has no vote.`],
+    notServing: ['yes', `${yes}: it does not serve.`],
+    onlyMember: ['no, no other member', `${no}: there is no other member.`],
+    quorumNeedsIt: ['no, the quorum needs it', `${no}: the quorum needs it. ${remedy}`],
+    noQuorum: ['no, a quorum needs it', `${no}: a quorum needs it to form.`],
+    noEvidence: ['no, cannot check', `${no}: the state of ${missing} cannot be checked from here.`],
+  };
+}
+
+function chineseStopTexts(name: string, missing: string): StopTexts {
+  const yes = `可以停止 ${name}`;
+  const no = `请勿停止 ${name}`;
+  const remedy = missing === '' ? '请先增加投票成员。' : `请先恢复 ${missing}。`;
+  return {
+    quorumRemains: ['可以', `${yes}：其余投票成员仍满足法定人数。`],
+    causesElection: ['可以，会触发选举', `${yes}。它是领导者，停止后会触发选举。`],
+    noVote: ['可以', `${yes}：它不参与投票。`],
+    notServing: ['可以', `${yes}：它当前未提供服务。`],
+    onlyMember: ['不可以，没有其他成员', `${no}：没有其他成员。`],
+    quorumNeedsIt: ['不可以，将失去法定人数', `${no}：集群将失去法定人数。${remedy}`],
+    noQuorum: ['不可以，选举需要它', `${no}：需要它才能达到法定人数。`],
+    noEvidence: ['不可以，无法确认', `${no}：无法从此处确认 ${missing} 的状态。`],
+  };
+}
+
+/** Says how slow a member is, and why; null if it is not slow. */
+export function slowText(
+  { name, slow }: Pick<ClusterMember, 'name' | 'slow'>,
+  language: Language,
+): MemberAnswer | null {
+  if (slow === null) return null;
+  const late = latencyText(slow.lateMs);
+  const cause = causes[slow.cause][language];
+  return {
+    en: {
+      short: `acknowledges ${late} late`,
+      sentence: `${name} acknowledges ${late} later than ${slow.comparedWith}. ${cause}`,
+    },
+    zh: {
+      short: `确认慢 ${late}`,
+      sentence: `${name} 的确认比 ${slow.comparedWith} 慢 ${late}。${cause}`,
+    },
+  }[language];
+}
+
+const causes: Record<Slowness['cause'], Record<Language, string>> = {
+  disk: { en: 'Its disk is slow, not the network.', zh: '原因是磁盘慢，而非网络。' },
+  load: {
+    en: 'It is overloaded, or gets too little processor time.',
+    zh: '它负载过高，或分到的 CPU 时间不足。',
+  },
+  network: { en: 'The network to it is slow, not its disk.', zh: '原因是网络慢，而非磁盘。' },
+  loadOrNetwork: {
+    en: 'The cause is its load or the network, not its disk.',
+    zh: '原因是负载或网络，而非磁盘。',
+  },
+};
+
+/** The word for the state of a member. */
+export function stateText(state: MemberState, language: Language): string {
+  return language === 'zh' ? chineseStates[state] : state;
+}
+
+const chineseStates: Record<MemberState, string> = {
+  standalone: '单机',
+  leader: '领导者',
+  follower: '跟随者',
+  observer: '观察者',
+  'read-only': '只读',
+  looking: '寻找领导者',
+  recovering: '恢复中',
+  stopping: '停止中',
+  stalled: '停滞',
+  unreachable: '无法连接',
+  unknown: '未知',
+};
+
+/** Whether a member in this state serves reads and writes. */
+export function isServing(state: MemberState): boolean {
+  return ['standalone', 'leader', 'follower', 'observer'].includes(state);
+}
+
+/** Explains why a member does not serve; null if it serves. */
+export function memberHint(
+  { id, name, state }: Pick<ClusterMember, 'id' | 'name' | 'state'>,
+  language: Language,
+): string | null {
+  const hints: Partial<Record<MemberState, Record<Language, string>>> = {
+    'read-only': { en: `${name} serves only reads.`, zh: `${name} 仅提供读服务。` },
+    looking: { en: `${name} has not joined a leader.`, zh: `${name} 尚未加入领导者。` },
+    recovering: { en: `${name} loads its data.`, zh: `${name} 正在加载数据。` },
+    stopping: { en: `${name} is stopping.`, zh: `${name} 正在停止。` },
+    stalled: { en: `${name} does not keep up.`, zh: `${name} 未能跟上集群。` },
+    unreachable: { en: `${name} does not answer.`, zh: `${name} 没有响应。` },
+    unknown: {
+      en: `${name} cannot be asked: the line server.${id} has no client address without TLS.`,
+      zh: `无法查询 ${name}：server.${id} 配置行中没有非 TLS 的客户端地址。`,
+    },
+  };
+  return hints[state]?.[language] ?? null;
+}
+
+/** The headings of the table of members. */
+export function memberColumns(language: Language): readonly string[] {
+  return {
+    en: [
+      'ID',
+      'Host',
+      'Role',
+      'Version',
+      'Behind',
+      'Latency',
+      'Connections',
+      'Outstanding',
+      'Stop now?',
+    ],
+    zh: ['ID', '主机', '角色', '版本', '落后', '延迟', '连接数', '待处理', '现在能停止吗？'],
+  }[language];
+}
+
+/** A row of the table of members, in the order of {@link memberColumns}. */
+export function memberCells(member: ClusterMember, language: Language): readonly string[] {
+  const cell = (value: number | null, format: (value: number) => string): string =>
+    value === null ? '-' : format(value);
+  const unit = { en: 'txn', zh: '个事务' }[language];
+  return [
+    member.id,
+    member.address ?? member.host,
+    stateText(member.state, language),
+    member.version ?? '-',
+    cell(member.lagTransactions, (lag) => `${countText(lag)} ${unit}`),
+    cell(member.latencyMs, latencyText),
+    cell(member.connections, countText),
+    cell(member.outstanding, countText),
+    stopText(member, language).short,
+  ];
+}
+
+/** Joins names with "and", or with "or". */
+export function namesText(
+  names: readonly string[],
+  language: Language,
+  word: 'and' | 'or' = 'and',
+): string {
+  if (names.length < 2) return names.join('');
+  const last = { en: word, zh: word === 'and' ? '和' : '或' }[language];
+  return `${names.slice(0, -1).join(language === 'zh' ? '、' : ', ')} ${last} ${names.at(-1)}`;
+}
