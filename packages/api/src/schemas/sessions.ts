@@ -19,7 +19,7 @@ export const Session = Type.Object({
   state: Type.Enum(['connected', 'disconnected', 'unknown'], {
     description: '`unknown`: it may be connected to a member that does not list its clients',
   }),
-  memberId: nullable(Type.Integer({ description: 'The member of its latest known connection' })),
+  memberId: nullable(Type.String({ description: 'The member of its latest known connection' })),
   timeoutMs: Type.Integer(),
   connectedAtMs: nullable(TimeMs),
   silentMs: nullable(Type.Number({ description: 'Time since its last request or ping' })),
@@ -70,8 +70,8 @@ export type EndedSession = Static<typeof EndedSession>;
 
 /** Another member whose clients are not known. */
 export const UnlistedMember = Type.Object({
-  id: Type.Integer(),
-  host: Type.String(),
+  id: Type.String(),
+  name: Type.String(),
   reason: Type.Enum(['not-allowed', 'no-answer']),
 });
 export type UnlistedMember = Static<typeof UnlistedMember>;

@@ -67,16 +67,15 @@ export function endpointText({ address, port }: Pick<Client, 'address' | 'port'>
 
 /** Says why the clients of a member are not known, and how to see them. */
 export function explainUnlistedMember(member: UnlistedMember, language: Language): string {
-  const en = `Member ${member.id} (${member.host})`;
-  const zh = `成员 ${member.id}（${member.host}）`;
+  const { name } = member;
   return {
     'not-allowed': {
-      en: `${en} does not list its clients. Add cons to 4lw.commands.whitelist there, or open its console.`,
-      zh: `${zh}不提供客户端列表。请在其 4lw.commands.whitelist 中加入 cons，或打开它的控制台。`,
+      en: `${name} does not list its clients. Add cons to 4lw.commands.whitelist there, or open its console.`,
+      zh: `${name} 不提供客户端列表。请在其 4lw.commands.whitelist 中加入 cons，或打开它的控制台。`,
     },
     'no-answer': {
-      en: `${en} does not answer, so its clients are not known.`,
-      zh: `${zh}没有响应，因此无法得知其客户端。`,
+      en: `${name} does not answer, so its clients are not known.`,
+      zh: `${name} 没有响应，因此无法得知其客户端。`,
     },
   }[member.reason][language];
 }
