@@ -224,6 +224,7 @@ const folders = {
     ],
   },
   cli: {
+    terminal: [],
     base: [],
     'shell/base': [],
     'test-server': [],
