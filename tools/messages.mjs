@@ -9,7 +9,17 @@ import { root } from './set-up.mjs';
 /** @typedef {{ type: string, [key: string]: unknown }} Node */
 
 /** The packages in the order of the page. The simulator's messages are for developers only. */
-const packages = ['client', 'cli', 'testing', 'server', 'sasl', 'tls', 'engine', 'protocol'];
+const packages = [
+  'client',
+  'cli',
+  'testing',
+  'server',
+  'admin',
+  'sasl',
+  'tls',
+  'engine',
+  'protocol',
+];
 
 /** Tests, and programs that generate documents and code. */
 const notForUsers = /\.test\.ts$|\/testing\/|-page\.ts$|\/generator\.ts$/;

@@ -118,6 +118,7 @@ function sourcesFingerprint() {
     'tls',
     'engine',
     'client',
+    'admin',
     'server',
     'simulator',
     'testing',

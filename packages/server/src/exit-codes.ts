@@ -8,7 +8,7 @@ export const ExitCode = {
   invocation: 2,
   /** The data directory is damaged, missing, or in use by another server. */
   dataDirectory: 3,
-  /** The admin server did not start. Not used. */
+  /** The admin server did not start. */
   adminServer: 4,
   /** A required snapshot could not be written. Not used. */
   snapshot: 10,

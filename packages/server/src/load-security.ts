@@ -24,6 +24,8 @@ export interface Security {
   readonly members: MemberSecurity | null;
   /** All users of certificates, for metrics. */
   readonly tlsEndpoints: readonly TlsEndpoint[];
+  /** For features that are loaded later. */
+  readonly environment: SecurityEnvironment;
   /** Stops reloading files. Idempotent. */
   close(): void;
 }
@@ -56,6 +58,7 @@ export async function loadSecurity(config: ServerConfig, log: Log): Promise<Secu
       clientSasl,
       members,
       tlsEndpoints: [clientTls, members?.tls ?? null].filter((endpoint) => endpoint !== null),
+      environment,
       close,
     };
   } catch (error) {

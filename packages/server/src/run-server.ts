@@ -1,5 +1,6 @@
 import { setDefaultResultOrder } from 'node:dns';
 import { DiskError, StorageError } from '@meerkat/engine';
+import { HttpPortError } from './admin/http-ports.ts';
 import { serverLimits } from './base/limits.ts';
 import { formatMemberIds } from './configuration/membership.ts';
 import {
@@ -53,6 +54,7 @@ export async function runServer(
     process.once('uncaughtException', (error) => exitOnError(error, log));
     const server = await startServer(config, log);
     announce(server, config, format, log);
+    void announceConsole(server, format, log);
     return await waitUntilStopped(server, signal, log);
   } catch (error) {
     log.flush();
@@ -142,6 +144,13 @@ function announce(server: RunningServer, config: ServerConfig, format: LogFormat
     });
 }
 
+async function announceConsole(server: RunningServer, format: LogFormat, log: Log): Promise<void> {
+  const url = await server.consoleUrl;
+  if (url === null) return;
+  if (format === 'pretty') process.stdout.write(`Console: ${url}\n`);
+  else log.info(`Console: ${url}`, { url });
+}
+
 function describePorts({ port, securePort }: RunningServer, { listener }: ServerConfig): string {
   const client =
     formatAddress({ host: listener.host, port }) +
@@ -153,6 +162,7 @@ function describePorts({ port, securePort }: RunningServer, { listener }: Server
 
 function exitCodeOf(error: unknown): ExitCode {
   if (error instanceof ConfigurationError) return ExitCode.invocation;
+  if (error instanceof HttpPortError && error.kind === 'admin') return ExitCode.adminServer;
   const isDataError =
     error instanceof StorageError ||
     error instanceof DiskError ||
@@ -169,7 +179,8 @@ function messageOf(error: unknown): string {
   }
   const isKnown = error instanceof ConfigurationError || error instanceof DirectoryLockedError;
   if (error instanceof DiskError) return withDiskAdvice(error.message);
-  if (isKnown || error instanceof StorageError) return error.message;
+  if (isKnown || error instanceof StorageError || error instanceof HttpPortError)
+    return error.message;
   return isFileSystemError(error) || code !== undefined
     ? `Cannot start: ${error.message}`
     : (error.stack ?? error.message);

@@ -1,4 +1,5 @@
 import { type DiskError, Replica, type ReplicaEvents } from '@meerkat/engine';
+import { AdminServer } from './admin/admin-server.ts';
 import type { AuditLog } from './audit/audit-log.ts';
 import { createAuditLog } from './audit/create-audit-log.ts';
 import { Turn } from './base/turn.ts';
@@ -9,6 +10,7 @@ import { lockDataDirectories } from './directory-lock/lock-directories.ts';
 import { ExitCode } from './exit-codes.ts';
 import { FourLetterWords } from './four-letter-words/four-letter-words.ts';
 import { ReplicaView } from './four-letter-words/replica-view.ts';
+import type { WordContext } from './four-letter-words/word-context.ts';
 import { ClientListener } from './listener/client-listener.ts';
 import { NodeNetwork } from './listener/node-network.ts';
 import { loadSecurity, type Security } from './load-security.ts';
@@ -34,6 +36,8 @@ export interface RunningServer {
   readonly port: number;
   /** The port that accepts only TLS; null if there is none. */
   readonly securePort: number | null;
+  /** Resolves when the admin port is open; with null if the server runs without it. */
+  readonly consoleUrl: Promise<string | null>;
   readonly replica: Replica;
   /** Resolves when the server has to stop because of an error; never after `close`. */
   readonly failed: Promise<ExitCode>;
@@ -86,7 +90,7 @@ class Server implements RunningServer {
   readonly #audit: AuditLog | null;
   readonly #locks: readonly DataDirectoryLock[];
   readonly #clock = new NodeClock();
-  readonly #disk = new NodeDisk();
+  readonly #disk = new NodeDisk((bytes) => this.#admin?.health.onRead(bytes));
   readonly #random = new NodeRandom();
   readonly #turn = new Turn(() => this.replica.onTurnEnd());
   readonly #throttle: ConnectionThrottle;
@@ -96,6 +100,7 @@ class Server implements RunningServer {
   readonly #listener: ClientListener;
   readonly #view: ReplicaView;
   readonly #words: FourLetterWords;
+  readonly #admin: AdminServer | null;
   #purge: PurgeTask | null = null;
   #resolveFailed: (code: ExitCode) => void = () => {};
   #closed: Promise<void> | null = null;
@@ -135,7 +140,22 @@ class Server implements RunningServer {
     );
     this.replica = this.#createReplica();
     this.#view = new ReplicaView(this.replica, this.#clock);
-    this.#words = this.#createWords();
+    const words = this.#createWordContext();
+    this.#words = new FourLetterWords(words, log);
+    this.#admin = AdminServer.create({
+      config,
+      log,
+      words,
+      replica: this.replica,
+      view: this.#view,
+      network: this.#network,
+      clock: this.#clock,
+      endTurn: () => this.#turn.scheduleEnd(),
+    });
+  }
+
+  get consoleUrl(): Promise<string | null> {
+    return this.#admin?.url ?? Promise.resolve(null);
   }
 
   get port(): number {
@@ -148,6 +168,7 @@ class Server implements RunningServer {
 
   async start(): Promise<void> {
     try {
+      await this.#admin?.start(this.#security.environment);
       await this.#listener.listen();
       const report = this.replica.start();
       this.#purge = new PurgeTask(
@@ -158,15 +179,16 @@ class Server implements RunningServer {
       );
     } catch (error) {
       this.#closePorts();
+      await this.#admin?.close();
       throw error;
     }
     this.#purge.start();
-    this.#view.isUp = true;
+    this.#setUp(true);
   }
 
   close(): Promise<void> {
     this.#closed ??= new Promise((resolve) => {
-      this.#view.isUp = false;
+      this.#setUp(false);
       this.#listener.close();
       this.#purge?.close();
       this.replica.close(() => resolve(this.#release()));
@@ -180,6 +202,11 @@ class Server implements RunningServer {
       'the server stops: its lock on the data directory timed out, and a server on another machine has taken it. Check the network file system',
     );
     this.#failWith(ExitCode.dataDirectory);
+  }
+
+  #setUp(isUp: boolean): void {
+    this.#view.isUp = isUp;
+    this.#admin?.onStateChange();
   }
 
   #createNetwork(): NodeNetwork {
@@ -239,26 +266,23 @@ class Server implements RunningServer {
     );
   }
 
-  #createWords(): FourLetterWords {
-    return new FourLetterWords(
-      {
-        view: this.#view,
-        config: this.#config,
-        portOf: (kind) => this.#listener.portOf(kind),
-        securityMetrics: () => [
-          ...tlsMetrics(this.#tls, this.#security.tlsEndpoints),
-          ...(this.#security.clientSasl?.metrics ?? []),
-          ...(this.#audit?.metrics() ?? []),
-          ...memberMetrics(this.#config, this.#peers, this.#security.members),
-        ],
-        securitySettings: () => loadedCertificates(this.#security.tlsEndpoints),
-        connections: () => this.#network.connections,
-        listenerCounters: () => this.#listener.counters,
-        dropProbability: () => this.#throttle.dropProbability,
-        traceMask: defaultTraceMask,
-      },
-      this.#log,
-    );
+  #createWordContext(): WordContext {
+    return {
+      view: this.#view,
+      config: this.#config,
+      portOf: (kind) => this.#listener.portOf(kind),
+      securityMetrics: () => [
+        ...tlsMetrics(this.#tls, this.#security.tlsEndpoints),
+        ...(this.#security.clientSasl?.metrics ?? []),
+        ...(this.#audit?.metrics() ?? []),
+        ...memberMetrics(this.#config, this.#peers, this.#security.members),
+      ],
+      securitySettings: () => loadedCertificates(this.#security.tlsEndpoints),
+      connections: () => this.#network.connections,
+      listenerCounters: () => this.#listener.counters,
+      dropProbability: () => this.#throttle.dropProbability,
+      traceMask: defaultTraceMask,
+    };
   }
 
   #createEvents(): ReplicaEvents {
@@ -267,9 +291,15 @@ class Server implements RunningServer {
     return logReplica(this.#log, {
       onLogFailed: (error) => this.#onLogFailed(error),
       ensemble: logEnsemble(this.#log, serverId, {
-        onRole: (role, detail) => this.#view.member?.onRole(role, detail),
+        onRole: (role, detail) => {
+          this.#view.member?.onRole(role, detail);
+          this.#admin?.onStateChange();
+        },
         onEnsembleFailed: (exitCode) => this.#failWith(exitCode as ExitCode),
-        onMembersChanged: (text, version) => reconfiguration.apply(text, version),
+        onMembersChanged: (text, version) => {
+          reconfiguration.apply(text, version);
+          this.#admin?.publishMembers();
+        },
       }),
     });
   }
@@ -283,7 +313,7 @@ class Server implements RunningServer {
   }
 
   #failWith(code: ExitCode): void {
-    this.#view.isUp = false;
+    this.#setUp(false);
     void this.#release().then(() => this.#resolveFailed(code));
   }
 
@@ -298,6 +328,7 @@ class Server implements RunningServer {
   /** Closes the ports at once, then the audit log, and releases the data directories. */
   async #release(): Promise<void> {
     this.#closePorts();
+    await this.#admin?.close();
     this.replica.state.audit?.stop();
     await this.#audit?.close();
     for (const lock of this.#locks) lock.release();

@@ -1,3 +1,4 @@
+import { adminKeys, metricsKeys } from './keys/admin-keys.ts';
 import { auditKeys } from './keys/audit-keys.ts';
 import { basicKeys } from './keys/basic-keys.ts';
 import { clientTlsKeys } from './keys/client-tls-keys.ts';
@@ -27,6 +28,8 @@ export const keyGroups: readonly KeyGroup[] = [
   { title: 'Ensembles', keys: ensembleKeys },
   { title: 'Audit log', keys: auditKeys },
   { title: 'TLS and SASL between members', keys: memberSecurityKeys },
+  { title: 'Admin server', keys: adminKeys },
+  { title: 'Port for Prometheus', keys: metricsKeys },
   { title: 'Connections and monitoring', keys: otherKeys },
 ];
 

@@ -18,6 +18,13 @@ import { openReadableFile } from './readable-files.ts';
 
 /** The file system, through `node:fs`. */
 export class NodeDisk implements Disk {
+  readonly #onRead: (bytes: number) => void;
+
+  /** @param onRead receives the progress of reading snapshots and logs */
+  constructor(onRead: (bytes: number) => void = () => {}) {
+    this.#onRead = onRead;
+  }
+
   list(directory: string): readonly string[] {
     try {
       return fs.readdirSync(directory).sort();
@@ -137,7 +144,15 @@ export class NodeDisk implements Disk {
   }
 
   openForReading(path: string, compression: Compression): ReadableFile {
-    return openReadableFile(path, compression);
+    const file = openReadableFile(path, compression);
+    return {
+      read: (target, offset, length) => {
+        const bytes = file.read(target, offset, length);
+        this.#onRead(bytes);
+        return bytes;
+      },
+      close: () => file.close(),
+    };
   }
 
   create(path: string, options: CreateOptions): WritableFile {

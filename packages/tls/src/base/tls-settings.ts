@@ -3,7 +3,7 @@ import type { Secret } from '@meerkat/protocol';
 /** The keys `ssl.*` or `ssl.quorum.*` of a server. */
 export interface TlsSettings {
   /** The beginning of the keys, for messages. */
-  readonly prefix: 'ssl.' | 'ssl.quorum.';
+  readonly prefix: 'ssl.' | 'ssl.quorum.' | 'metricsProvider.ssl.';
   /** The server's key and certificate chain. */
   readonly keyStore: StoreSettings;
   /** The authorities that may sign the certificates of peers. */

@@ -2,7 +2,7 @@ import { isDistinguishedName } from '@meerkat/engine';
 import { Secret } from '@meerkat/protocol';
 import { invalidValue } from '../settings/configuration-error.ts';
 import type { ConfigurationDraft } from '../settings/draft.ts';
-import { type ConfigurationKey, ignored, notYet, supported } from '../values/configuration-key.ts';
+import { type ConfigurationKey, ignored, supported } from '../values/configuration-key.ts';
 import { lenientBoolean, type Reader, text } from '../values/readers.ts';
 
 /** An empty value means none. It must not match a client with an empty name or subject. */
@@ -78,9 +78,6 @@ export const securityKeys: readonly ConfigurationKey[] = [
     "one of ZooKeeper's own classes, or the path of an [ES module](access-control.md#your-own-scheme)",
     addProvider,
   ),
-  ...notYet('the admin server', {
-    'IPAuthenticationProvider.usexforwardedfor': 'false',
-  }),
   ...ignored('used only by clients', {
     'sasl.client': 'true',
     'sasl.client.*': null,

@@ -5,6 +5,7 @@ import {
   type LearnerType,
 } from '@meerkat/engine';
 import type { Secret } from '@meerkat/protocol';
+import { defaultAdminConfig } from './admin-config.ts';
 import { defaultAuditConfig } from './audit-config.ts';
 import { defaultMemberSecurity, type MemberSecurityConfig } from './member-security-config.ts';
 import { defaultSaslSettings, type EnforcementKeys } from './sasl-settings.ts';
@@ -86,6 +87,7 @@ export function emptyDraft(): ConfigurationDraft {
       sasl: { ...defaultSaslSettings },
       authProviderModules: [],
       audit: { ...defaultAuditConfig } as Draft<ServerConfig['audit']>,
+      admin: defaultAdminConfig() as Draft<ServerConfig['admin']>,
     },
     dataDir: null,
     dataLogDir: null,

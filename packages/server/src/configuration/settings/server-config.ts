@@ -1,5 +1,6 @@
 import type { ReplicaConfig } from '@meerkat/engine';
 import type { TlsSettings } from '@meerkat/tls';
+import type { AdminConfig } from './admin-config.ts';
 import type { AuditConfig } from './audit-config.ts';
 import type { MemberSecurityConfig } from './member-security-config.ts';
 import type { SaslSettings } from './sasl-settings.ts';
@@ -20,6 +21,7 @@ export interface ServerConfig {
   /** The ES modules of `authProvider.N`. Relative paths start in the directory of `file`. */
   readonly authProviderModules: readonly string[];
   readonly audit: AuditConfig;
+  readonly admin: AdminConfig;
 }
 
 /** The client ports and their limits. */

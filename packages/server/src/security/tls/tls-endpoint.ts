@@ -23,6 +23,8 @@ export class TlsEndpoint implements TimerListener {
   /** The groups of files whose last reload has failed. */
   readonly #failed = new Set<FileGroup>();
   #context: TlsContext;
+  /** Called after each successful reload. */
+  onReloaded: ((group: FileGroup) => void) | null = null;
 
   /**
    * Reads the files of the settings and starts watching them.
@@ -144,6 +146,7 @@ export class TlsEndpoint implements TimerListener {
       this.#failed.delete(group);
       log.info(`reloaded the ${group}; new connections use them`, { files });
       recordReload(log, files, 'success');
+      this.onReloaded?.(group);
       return true;
     } catch (error) {
       this.#failed.add(group);

@@ -1,0 +1,60 @@
+import type { TlsSettings } from '@meerkat/tls';
+
+/** The data that a new admin thread receives. */
+export interface AdminSettings extends AdminOptions {
+  readonly ports: readonly HttpPort[];
+  /** The version of the server, as in `srvr`. */
+  readonly version: string;
+  readonly serverId: number;
+  readonly dataDir: string;
+  readonly dataLogDir: string;
+  /** `jute.maxbuffer`. */
+  readonly frameBytesMax: number;
+  /** The memory of `SharedHealth`. */
+  readonly health: SharedArrayBuffer;
+}
+
+/** The values of zoo.cfg that the thread uses as they are. */
+export interface AdminOptions {
+  /** The path of ZooKeeper's commands. `admin.commandURL`. */
+  readonly commandPath: string;
+  /** Time after which a connection without traffic is closed, ms. `admin.idleTimeout`. */
+  readonly idleTimeoutMs: number;
+  /** The addresses that may use the console and the API. `admin.openTo`. */
+  readonly openTo: 'loopback' | 'all';
+  /** Further accepted values of `Host`, in lower case. `admin.hosts`. */
+  readonly hosts: readonly string[];
+  /** The visitors that may write. `admin.writes`. */
+  readonly writes: 'proved' | 'open' | 'off';
+  /** `admin.clusterName`. */
+  readonly clusterName: string | null;
+  /** `admin.clusterColor`, as `#rrggbb`. */
+  readonly clusterColor: string | null;
+  /** `IPAuthenticationProvider.usexforwardedfor`. */
+  readonly usesForwardedFor: boolean;
+}
+
+/** A port of the admin thread. */
+export interface HttpPort {
+  /** A port for metrics serves only `/metrics`. */
+  readonly kind: 'admin' | 'metrics';
+  readonly host: string;
+  /** 0 means any free port. */
+  readonly port: number;
+  /** Whether the server must not start without it. */
+  readonly isRequired: boolean;
+  readonly tls: PortTls | null;
+}
+
+/** TLS of a port. */
+export interface PortTls {
+  readonly settings: TlsSettings;
+  /** Those of `settings`: a `Secret` loses its text when it is copied to another thread. */
+  readonly passwords: Readonly<Record<'keyStore' | 'trustStore', string | null>>;
+  /** Whether the port also accepts HTTP without TLS. */
+  readonly acceptsPlain: boolean;
+  /** Whether the subject of a certificate is an identity of the scheme `x509`. */
+  readonly provesIdentities: boolean;
+  /** Time between two checks for outdated revocation lists, ms. */
+  readonly renewalIntervalMs: number;
+}

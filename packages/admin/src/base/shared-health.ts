@@ -1,0 +1,66 @@
+/**
+ * The state and the heartbeat of the main thread, in memory that both threads share. Probes are
+ * answered from it, also while the main thread is busy.
+ */
+export class SharedHealth {
+  readonly memory: SharedArrayBuffer;
+  readonly #cells: BigInt64Array;
+
+  /** @param memory that of the other thread. Default: new memory, in the state `recovering`. */
+  constructor(memory: SharedArrayBuffer = new SharedArrayBuffer(8 * Object.keys(Cell).length)) {
+    this.memory = memory;
+    this.#cells = new BigInt64Array(memory);
+  }
+
+  get state(): HealthState {
+    return healthStates[this.#read(Cell.state)] ?? 'recovering';
+  }
+
+  /** Time since the last heartbeat, ms. */
+  get silenceMs(): number {
+    return processTimeMs() - this.#read(Cell.beatMs);
+  }
+
+  /** Bytes of snapshots and logs that the server has read. */
+  get readBytes(): number {
+    return this.#read(Cell.readBytes);
+  }
+
+  /** Records that the main thread runs, and its state. */
+  beat(state: HealthState): void {
+    Atomics.store(this.#cells, Cell.beatMs, BigInt(processTimeMs()));
+    Atomics.store(this.#cells, Cell.state, BigInt(healthStates.indexOf(state)));
+  }
+
+  /** Records progress in reading a snapshot or a log, which also counts as a heartbeat. */
+  onRead(bytes: number): void {
+    Atomics.add(this.#cells, Cell.readBytes, BigInt(bytes));
+    this.beat(this.state);
+  }
+
+  #read(cell: number): number {
+    return Number(Atomics.load(this.#cells, cell));
+  }
+}
+
+const healthStates = [
+  'recovering',
+  'standalone',
+  'leader',
+  'follower',
+  'observer',
+  'read-only',
+  'looking',
+  'synchronising',
+  'stopping',
+] as const;
+
+/** The state of a server. It has the name of its role only while it serves clients. */
+export type HealthState = (typeof healthStates)[number];
+
+const Cell = { state: 0, beatMs: 1, readBytes: 2 } as const;
+
+/** A monotonic time that is the same in all threads. */
+function processTimeMs(): number {
+  return Number(process.hrtime.bigint() / 1_000_000n);
+}

@@ -1,0 +1,75 @@
+import { type FastifyError, type FastifyReply, type FastifyRequest, fastify } from 'fastify';
+import type { AdminLog } from '../base/admin-log.ts';
+import { ApiError, internalError } from '../base/api-error.ts';
+import { adminLimits } from '../base/limits.ts';
+import { badContentType, binaryTypes } from '../listener/request-rules.ts';
+import { jsonType, setRetryAfter } from '../listener/responses.ts';
+import { visitorOf } from '../listener/visitors.ts';
+import type { Api, SchemaTypes } from './api.ts';
+
+/** Creates an application without routes. It parses bodies, and gives all errors one format. */
+export function createApp(log: AdminLog): Api {
+  const onError = (cause: FastifyError, request: FastifyRequest, reply: FastifyReply): void => {
+    const expected = expectedError(cause, request);
+    if (expected === null && !request.socket.destroyed) {
+      log.warn('an HTTP request failed because of an internal error: please report it', {
+        route: request.routeOptions.url,
+        error: cause.stack,
+      });
+    }
+    const error = expected ?? internalError();
+    if (!reply.hasHeader('Retry-After')) setRetryAfter(reply.raw, error.status);
+    reply.code(error.status).type(jsonType);
+    reply.send(`${JSON.stringify(error)}\n`);
+  };
+  const app = fastify({
+    bodyLimit: adminLimits.bodyBytesMax,
+    pluginTimeout: 0,
+    frameworkErrors: onError,
+    ajv: { customOptions: { allowUnionTypes: true, removeAdditional: false } },
+    // Compiling a serializer for each response would delay the first request.
+    schemaController: { compilersFactory: { buildSerializer: () => () => JSON.stringify } },
+  }).withTypeProvider<SchemaTypes>();
+  app.decorateRequest('visitor');
+  app.addHook('onRequest', (request, _reply, done) => {
+    request.visitor = visitorOf(request.raw);
+    done();
+  });
+  app.removeContentTypeParser('text/plain');
+  app.addContentTypeParser([...binaryTypes], { parseAs: 'buffer' }, (_request, body, done) => {
+    done(null, body);
+  });
+  app.setErrorHandler(onError);
+  app.setNotFoundHandler((request, reply) => {
+    throw missingRoute(app, request, reply);
+  });
+  return app;
+}
+
+/** Returns null for an internal error. */
+function expectedError(error: FastifyError, request: FastifyRequest): ApiError | null {
+  if (error instanceof ApiError) return error;
+  const { statusCode = 500 } = error;
+  if (statusCode >= 500) return null;
+  if (statusCode === 415) return badContentType();
+  if (statusCode === 413) {
+    return new ApiError(
+      'TOOLARGE',
+      `The body is longer than ${request.routeOptions.bodyLimit} bytes.`,
+      'Send less in one request. The limit for the data of a znode is jute.maxbuffer.',
+    );
+  }
+  return new ApiError('BADARGUMENTS', `The request is invalid: ${error.message}.`, seeDescription);
+}
+
+function missingRoute(app: Api, request: FastifyRequest, reply: FastifyReply): ApiError {
+  const [url = ''] = request.url.split('?', 1);
+  const allowed = ['GET', 'PUT', 'POST', 'DELETE']
+    .filter((method) => app.findRoute({ method, url }) !== null)
+    .join(', ');
+  if (allowed === '') return new ApiError('NOTFOUND', `There is no ${url}.`, seeDescription);
+  reply.header('Allow', allowed);
+  return new ApiError('BADMETHOD', `${url} does not accept ${request.method}.`, `Use ${allowed}.`);
+}
+
+const seeDescription = '/api/v1/openapi.json describes all requests.';

@@ -1,0 +1,11 @@
+// The main thread imports this file, so it must not lead to fastify or typebox.
+export type * from './base/admin-settings.ts';
+export { ApiError } from './base/api-error.ts';
+export { adminLimits } from './base/limits.ts';
+export type * from './base/query-types.ts';
+export { type HealthState, SharedHealth } from './base/shared-health.ts';
+export type { Visitor } from './base/visitor.ts';
+export type { ToAdmin, ToMain } from './channel/messages.ts';
+export { QueryRunner } from './channel/query-runner.ts';
+export type * from './queries/queries.ts';
+export type * from './queries/server-queries.ts';

@@ -1,0 +1,47 @@
+import type { IncomingMessage } from 'node:http';
+import { isIP } from 'node:net';
+import { assert } from '@meerkat/protocol';
+import type { Visitor } from '../base/visitor.ts';
+
+const visitors = new WeakMap<IncomingMessage, Visitor>();
+
+/**
+ * Determines the sender of a request.
+ *
+ * @param peer the other end of the connection, with the identity of its certificate
+ * @param usesForwardedFor whether the first address of `X-Forwarded-For` replaces the peer's
+ */
+export function recordVisitor(
+  request: IncomingMessage,
+  peer: Visitor,
+  usesForwardedFor: boolean,
+): Visitor {
+  const header = usesForwardedFor ? request.headers['x-forwarded-for'] : undefined;
+  const address = header === undefined ? peer.address : forwardedAddress(String(header));
+  const visitor = {
+    address,
+    port: peer.port,
+    secure: peer.secure,
+    ids: [{ scheme: 'ip', id: address }, ...peer.ids],
+  };
+  visitors.set(request, visitor);
+  return visitor;
+}
+
+/** Returns the result of `recordVisitor`. */
+export function visitorOf(request: IncomingMessage): Visitor {
+  const visitor = visitors.get(request);
+  assert(visitor !== undefined, 'every request has passed the listener');
+  return visitor;
+}
+
+/** Removes the IPv6 prefix of an IPv4 address. */
+export function plainAddress(address: string): string {
+  return address.replace(/^::ffff:(?=\d+\.)/, '');
+}
+
+/** A header without an address must not result in the address, and the rights, of the proxy. */
+function forwardedAddress(header: string): string {
+  const first = header.split(',', 1)[0]?.trim() ?? '';
+  return isIP(first) === 0 ? '0.0.0.0' : plainAddress(first);
+}

@@ -1,0 +1,85 @@
+import { Worker } from 'node:worker_threads';
+import {
+  type AdminSettings,
+  type Answers,
+  adminLimits,
+  type ListenResult,
+  type Notices,
+  type Queries,
+  QueryRunner,
+  type ToAdmin,
+  type ToMain,
+} from '@meerkat/admin';
+import type { Log } from '../logging/log.ts';
+import type { RouteAnswers } from './answers.ts';
+
+/** One admin thread, from its start to its end. None of its errors reach the main thread. */
+export class AdminThread {
+  /** The result for each port. All have failed if the thread has ended before. */
+  readonly listening: Promise<readonly ListenResult[]>;
+  /** Resolves with the reason when the thread has ended. */
+  readonly ended: Promise<string>;
+  readonly #worker: Worker;
+
+  constructor(settings: AdminSettings, answers: RouteAnswers, log: Log) {
+    this.#worker = new Worker(new URL(import.meta.resolve('@meerkat/admin/thread')), {
+      name: 'admin',
+      workerData: settings,
+      execArgv: [],
+      resourceLimits: {
+        maxOldGenerationSizeMb: adminLimits.heapMegabytesMax,
+        maxYoungGenerationSizeMb: adminLimits.youngHeapMegabytesMax,
+      },
+    });
+    this.ended = new Promise((resolve) => {
+      let reason = 'the thread has exited';
+      this.#worker.on('error', (error) => (reason = errorText(error)));
+      this.#worker.once('exit', () => resolve(reason));
+    });
+    this.listening = new Promise((onListening) => {
+      void this.ended.then((errorCode) => onListening(settings.ports.map(() => ({ errorCode }))));
+      this.#answerQueries({ ...answers, onListening, log: logAnswer(log) }, log);
+    });
+  }
+
+  /** Sends a notice. It waits if the thread is still starting. */
+  notify<Name extends keyof Notices>(name: Name, payload: Notices[Name]): void {
+    this.#worker.postMessage({ kind: 'notice', name, payload } satisfies ToAdmin);
+  }
+
+  /** Lets the thread finish its files, for a limited time, and waits for its end. */
+  async close(): Promise<void> {
+    this.notify('close', null);
+    const deadline = setTimeout(() => void this.#worker.terminate(), adminLimits.closeTimeoutMs);
+    await this.ended;
+    clearTimeout(deadline);
+  }
+
+  #answerQueries(answers: Answers<Queries>, log: Log): void {
+    const runner = new QueryRunner<Queries>(answers, {
+      send: (message) => this.#worker.postMessage(message),
+      nowMs: () => performance.now(),
+      schedule: (run, delayMs) => (delayMs === 0 ? setImmediate(run) : setTimeout(run, delayMs)),
+      onError(error) {
+        log.warnRateLimited(
+          'admin-query',
+          'a query of the admin server failed because of an internal error: please report it',
+          { error: errorText(error) },
+        );
+      },
+    });
+    this.#worker.on('message', (message: ToMain) => runner.onMessage(message));
+    this.#worker.once('exit', () => runner.close());
+  }
+}
+
+function logAnswer(log: Log): Queries['log'] {
+  return (level, message, fields) => {
+    if (level === 'info') log.info(message, fields);
+    else log.warnRateLimited(message, message, fields);
+  };
+}
+
+function errorText(error: unknown): string {
+  return error instanceof Error ? (error.stack ?? error.message) : String(error);
+}

@@ -1,0 +1,10 @@
+import type { Answers, Queries, ServerQueries } from '@meerkat/admin';
+import type { AdminContext } from './base/admin-context.ts';
+
+/** Creates the answers to the queries of all routes. Called once, before the recovery. */
+export function createAnswers(_context: AdminContext): RouteAnswers {
+  return {};
+}
+
+/** All answers except those of `AdminThread` itself. */
+export type RouteAnswers = Omit<Answers<Queries>, keyof ServerQueries>;
