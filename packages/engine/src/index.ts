@@ -16,7 +16,8 @@ export * from './base/ports.ts';
 export * from './base/replica-config.ts';
 export type * from './base/role-end-reason.ts';
 export { ServerCounters } from './base/server-counters.ts';
-export { LatencySummary, Summary } from './base/summary.ts';
+export { LatencySummary, Summary, stepStartMs } from './base/summary.ts';
+export type { WaitingTime } from './base/waiting-time.ts';
 export {
   type ClientConnection,
   ConnectionPhase,
@@ -27,7 +28,8 @@ export * from './database/replica-events.ts';
 export * from './election/index.ts';
 export * from './quorum/index.ts';
 export * from './replica.ts';
-export type { LearnerState, Member } from './replication/member.ts';
+export type { LearnerState } from './replication/learner-master/learner-state.ts';
+export type { Member } from './replication/member.ts';
 export { MemberCounters } from './replication/state/member-counters.ts';
 export { ClientIntake } from './requests/client-intake.ts';
 export { operationName } from './requests/operations.ts';

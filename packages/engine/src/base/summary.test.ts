@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { LatencySummary, Summary } from './summary.ts';
+import { LatencySummary, Summary, stepStartMs } from './summary.ts';
 
 test('an empty summary has 0 for every value', () => {
   const { count, sum, min, max } = new Summary();
@@ -29,6 +29,16 @@ test('quantiles equal those of the sorted times, within 64 ms above a second', (
       );
     }),
   );
+});
+
+test('a time counts in the step that contains it, which is 1/16 ms wide below 16 ms', () => {
+  for (const valueMs of [0, 0.06, 0.07, 0.3, 15.99, 16, 17.5, 1023.9, 1024, 60_000]) {
+    const summary = new LatencySummary();
+    summary.add(valueMs);
+    const step = summary.steps.indexOf(1);
+    assert.ok(stepStartMs(step) <= valueMs && valueMs < stepStartMs(step + 1), `${valueMs}`);
+    if (valueMs < 16) assert.equal(stepStartMs(step + 1) - stepStartMs(step), 1 / 16);
+  }
 });
 
 test('times beyond the last step are counted, and a reset removes them', () => {

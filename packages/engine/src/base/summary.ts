@@ -24,50 +24,57 @@ export class Summary {
 }
 
 /**
- * Statistics of latencies with percentiles, in whole milliseconds. Java uses a random sample of
- * 4096 values. This class counts all of them: exactly up to a second, in steps of 64 ms up to a
+ * Statistics of latencies with percentiles. Java uses a random sample of 4096 values. This class
+ * counts all of them: in steps of 1/16 ms up to 16 ms, of 1 ms up to a second, and of 64 ms up to a
  * minute.
  */
 export class LatencySummary extends Summary {
-  readonly #fine = new Float64Array(fineMs);
-  readonly #coarse = new Float64Array(coarseSteps);
+  /** The number of values in each step. `stepStartMs` has the bounds. */
+  readonly steps: Float64Array = new Float64Array(stepCount);
 
   override add(valueMs: number): void {
     super.add(valueMs);
-    if (valueMs < fineMs) {
-      const at = valueMs | 0;
-      this.#fine[at] = (this.#fine[at] as number) + 1;
-    } else {
-      const step = Math.min(Math.floor(valueMs / coarseMs), coarseSteps - 1);
-      this.#coarse[step] = (this.#coarse[step] as number) + 1;
-    }
+    const step = valueMs < fineEndMs ? (valueMs * fineStepsPerMs) | 0 : longStepOf(valueMs);
+    this.steps[step] = (this.steps[step] as number) + 1;
   }
 
   /**
    * Returns the latency that the given share of all values does not exceed, with `0 < share < 1`,
-   * in whole ms.
+   * in whole ms like Java.
    */
   quantile(share: number): number {
     const rank = Math.ceil(this.count * share);
     let seen = 0;
-    for (let ms = 0; ms < fineMs; ms++) {
-      seen += this.#fine[ms] as number;
-      if (seen >= rank) return ms;
-    }
-    for (let step = 0; step < coarseSteps; step++) {
-      seen += this.#coarse[step] as number;
-      if (seen >= rank) return Math.min(step * coarseMs, Math.floor(this.max));
+    for (let step = 0; step < stepCount; step++) {
+      seen += this.steps[step] as number;
+      if (seen >= rank) return Math.floor(stepStartMs(step));
     }
     return Math.floor(this.max);
   }
 
   override reset(): void {
     super.reset();
-    this.#fine.fill(0);
-    this.#coarse.fill(0);
+    this.steps.fill(0);
   }
 }
 
-const fineMs = 1024;
+/** Returns the smallest latency that counts in a step of a `LatencySummary`. */
+export function stepStartMs(step: number): number {
+  if (step < firstWholeStep) return step / fineStepsPerMs;
+  if (step < firstCoarseStep) return fineEndMs + step - firstWholeStep;
+  return wholeEndMs + (step - firstCoarseStep) * coarseMs;
+}
+
+function longStepOf(valueMs: number): number {
+  if (valueMs < wholeEndMs) return firstWholeStep + Math.floor(valueMs - fineEndMs);
+  return Math.min(firstCoarseStep + Math.floor((valueMs - wholeEndMs) / coarseMs), stepCount - 1);
+}
+
+const fineStepsPerMs = 16;
+const fineEndMs = 16;
+const wholeEndMs = 1024;
 const coarseMs = 64;
-const coarseSteps = 1024;
+const coarseEndMs = 65_536;
+const firstWholeStep = fineEndMs * fineStepsPerMs;
+const firstCoarseStep = firstWholeStep + wholeEndMs - fineEndMs;
+const stepCount = firstCoarseStep + (coarseEndMs - wholeEndMs) / coarseMs;

@@ -4,7 +4,7 @@
  * Between two roles it closes all client connections and settles its history.
  */
 import { asZxid, type Zxid } from '@meerkat/protocol';
-import type { NetworkAddress, Ports, TimerListener } from '../base/ports.ts';
+import type { Ports, TimerListener } from '../base/ports.ts';
 import type { MemberFailure, RoleEndReason } from '../base/role-end-reason.ts';
 import type { MemberRole, ReplicaEvents, RoleDetail } from '../database/replica-events.ts';
 import {
@@ -15,7 +15,6 @@ import {
   Elector,
   PeerState,
 } from '../election/index.ts';
-import type { LearnerType } from '../quorum/member.ts';
 import { formatQuorumConfig, votersOf } from '../quorum/quorum-config.ts';
 import type { QuorumView } from '../quorum/quorum-view.ts';
 import type { RecoveryReport } from '../storage/index.ts';
@@ -23,21 +22,12 @@ import { ForeignDisk, foreignDiskText } from './foreign-disk.ts';
 import { Leader } from './leader/leader.ts';
 import { Learner } from './learner/learner.ts';
 import { ObserverMasterChoice } from './learner/observer-master-choice.ts';
-import { LearnerStage } from './learner-master/learner-handler.ts';
+import { type LearnerState, learnerStateOf } from './learner-master/learner-state.ts';
 import { ReadOnlyMode } from './read-only-mode.ts';
 import { settleHistory } from './settle-history.ts';
 import { MemberContext, type MemberParts, type RoleEvents } from './state/member-context.ts';
 import type { MemberCounters } from './state/member-counters.ts';
 import type { MembershipChange } from './state/membership.ts';
-
-/** A learner, for monitoring. */
-export interface LearnerState {
-  readonly sid: number;
-  readonly address: NetworkAddress;
-  readonly type: LearnerType;
-  readonly isServing: boolean;
-  readonly isSynchronising: boolean;
-}
 
 export class Member implements RoleEvents, TimerListener {
   readonly context: MemberContext;
@@ -139,13 +129,12 @@ export class Member implements RoleEvents, TimerListener {
 
   /** The learners of this leader or follower. */
   get learners(): readonly LearnerState[] {
-    return (this.#leader?.learners ?? []).map((handler) => ({
-      sid: handler.sid,
-      address: handler.address,
-      type: handler.type,
-      isServing: handler.stage === LearnerStage.serving,
-      isSynchronising: handler.isStreaming || handler.stage < LearnerStage.serving,
-    }));
+    return (this.#leader?.learners ?? []).map(learnerStateOf);
+  }
+
+  /** The times for which this leader waits for a quorum and for its own log; null in other roles. */
+  get ackTimes(): Leader['ackTimes'] | null {
+    return this.#leader?.ackTimes ?? null;
   }
 
   /** Looks for a leader, after the database was recovered. */

@@ -10,6 +10,11 @@ export function zxidIn(bytes: Uint8Array, start: number): number {
   return int32At(bytes, start + 12) * two32 + (int32At(bytes, start + 16) >>> 0);
 }
 
+/** Returns the time at which the leader has created a transaction, ms since 1970. */
+export function timeIn(bytes: Uint8Array, start: number): number {
+  return int32At(bytes, start + 20) * two32 + (int32At(bytes, start + 24) >>> 0);
+}
+
 /** Returns the operation code of a transaction. */
 export function typeIn(bytes: Uint8Array, start: number): number {
   return int32At(bytes, start + 28);

@@ -233,6 +233,7 @@ export class LeaderBroadcast implements ProposalListener {
       this.#toObservers.writeBytes(block, start, end);
       endPacket(this.#toObservers, packet, null);
     }
+    this.#context.countAge(this.#context.counters.propagationLatency, block, start);
     recent.commitNext();
     this.#pipeline.commitOne(block, start, end);
     if (typeIn(block, start) === OpCode.closeSession) {

@@ -19,6 +19,7 @@ import { learnerRefusal } from '../learner-master/learner-refusal.ts';
 import { isAhead, type RunningEpoch } from '../state/foreign-voters.ts';
 import type { MemberContext, RoleEvents } from '../state/member-context.ts';
 import type { ReceivedPacket } from '../wire/quorum-packet.ts';
+import { AcknowledgementTimes } from './acknowledgement-times.ts';
 import { EpochAgreement } from './epoch-agreement.ts';
 import { LaterEpochClaims } from './later-epoch-claims.ts';
 import { LeaderBroadcast } from './leader-broadcast.ts';
@@ -27,6 +28,7 @@ import { LeaderBroadcast } from './leader-broadcast.ts';
 type Phase = 'epoch' | 'promise' | 'sync' | 'broadcast' | 'ended';
 
 export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
+  readonly ackTimes: AcknowledgementTimes = new AcknowledgementTimes();
   readonly #context: MemberContext;
   readonly #events: RoleEvents;
   readonly #isDesignated: boolean;
@@ -119,6 +121,8 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
       return this.#end({ code: 'zxidsExhausted' });
     }
     this.#broadcast.flush();
+    if (this.#phase === 'broadcast')
+      this.ackTimes.update(this.#context, this.learners, this.epochZxid);
     this.#master.flush();
     if (this.#broadcast.hasResigned && !this.#isResigning) this.#resignSoon();
   }

@@ -17,6 +17,7 @@ import {
   type PeerNetwork,
   type PeerStreamId,
 } from '../../base/ports.ts';
+import { WaitingTime } from '../../base/waiting-time.ts';
 import type { LearnerType } from '../../quorum/member.ts';
 import { StorageError } from '../../storage/index.ts';
 import {
@@ -127,6 +128,9 @@ export class LearnerHandler implements PacketReceiver {
    */
   askedRound = 0;
   answeredRound = 0;
+  /** The times until it acknowledges proposals and answers PINGs, for monitoring. */
+  readonly ackTime: WaitingTime = new WaitingTime();
+  readonly pingTime: WaitingTime = new WaitingTime();
   /** Its newest unanswered sync; null when there is none. */
   lastSync: WaitingSyncs | null = null;
   /** Whether it gets new proposals. */

@@ -111,6 +111,7 @@ export class LearnerBroadcast {
     if (!recent.isNextZxid(zxid)) recent.clear();
     recent.add(bytes, start, dataEnd, zxid);
     this.#lastZxid = zxid;
+    this.#context.countAge(this.#context.counters.proposalLatency, bytes, start);
     if (typeIn(bytes, start) !== OpCode.reconfig) return;
     // From now on the new configuration counts in elections as well.
     const isConfig = this.#membership.propose(configTextIn(bytes, start, dataEnd));
@@ -129,6 +130,7 @@ export class LearnerBroadcast {
     const block = recent.blockOf(number);
     const start = recent.bodyStart(number);
     const end = recent.bodyEnd(number);
+    this.#context.countAge(this.#context.counters.propagationLatency, block, start);
     recent.commitNext();
     this.#route.applyCommitted(block, start, end);
     this.observerMaster?.onCommitted(block, start, end, zxid, leader);

@@ -9,6 +9,7 @@ import {
 } from '../../base/ports.ts';
 import type { ReplicaConfig } from '../../base/replica-config.ts';
 import type { ListenFailure, MemberFailure, RoleEndReason } from '../../base/role-end-reason.ts';
+import type { Summary } from '../../base/summary.ts';
 import type { Database } from '../../database/database.ts';
 import type { ReplicaEvents } from '../../database/replica-events.ts';
 import type { ReplicaStorage } from '../../database/replica-storage.ts';
@@ -19,6 +20,7 @@ import type { LeaderDuties } from '../../requests/leader-duties.ts';
 import { StorageError } from '../../storage/index.ts';
 import type { ReplicaState } from '../../transactions/replica-state.ts';
 import type { TransactionApplier } from '../../transactions/transaction-applier.ts';
+import { timeIn } from '../../transactions/transaction-bytes.ts';
 import type { LearnerHandlerLimits } from '../wire/packet-reader.ts';
 import { EpochStore } from './epoch-store.ts';
 import { ForeignVoters, foreignVoterText } from './foreign-voters.ts';
@@ -96,6 +98,15 @@ export class MemberContext {
     this.durableZxid = asZxid(this.state.lastProcessedZxid);
     // A loaded tree has the configuration of its snapshot, not this member's (ZOOKEEPER-2819).
     this.writeConfigNode();
+  }
+
+  /**
+   * Adds the age of the transaction at `start` to a summary. Leaves out the history that a learner
+   * copies and, like Java, negative ages, which come from different clocks.
+   */
+  countAge(summary: Summary, bytes: Uint8Array, start: number): void {
+    const ageMs = this.intake.clock.wallMs - timeIn(bytes, start);
+    if (ageMs >= 0 && this.intake.isServing) summary.add(ageMs);
   }
 
   /** Reports an event that deserves a log line. */

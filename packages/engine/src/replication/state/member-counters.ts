@@ -1,3 +1,5 @@
+import { Summary } from '../../base/summary.ts';
+
 /** Counters of a member since the start of the process, for `mntr` (`ServerMetrics.java`). */
 export class MemberCounters {
   /** Proposals of this leader: `proposal_count`. */
@@ -19,4 +21,8 @@ export class MemberCounters {
    * `quit_leading_due_to_disloyal_voter`.
    */
   disloyalVoters = 0;
+  /** Age of proposals at their arrival, ms: `proposal_latency`. */
+  readonly proposalLatency: Summary = new Summary();
+  /** Age of transactions when they are applied, ms: `propagation_latency`. */
+  readonly propagationLatency: Summary = new Summary();
 }

@@ -2,7 +2,7 @@ import { assert, type JuteWriter, type Zxid } from '@meerkat/protocol';
 import { adler32 } from '../../base/checksums.ts';
 import type { Clock, Disk, DiskDone, WritableFile } from '../../base/ports.ts';
 import { DiskError } from '../../base/ports.ts';
-import { Summary } from '../../base/summary.ts';
+import { LatencySummary, Summary } from '../../base/summary.ts';
 import { logFileName } from '../files/file-names.ts';
 import { fileHeaderBytes, paddingRoomBytes, recordEnd, recordHeadBytes } from './log-format.ts';
 import { LogGroup } from './log-group.ts';
@@ -56,7 +56,7 @@ export class TransactionLog {
   #closeDone: DiskDone | null = null;
   #failure: DiskError | null = null;
   /** Time until groups were durable, ms; empty without `sync` (`FileTxnLog`: `fsynctime`). */
-  readonly syncTime: Summary = new Summary();
+  readonly syncTime: LatencySummary = new LatencySummary();
   /** Number of transactions in each written group. */
   readonly groupSizes: Summary = new Summary();
 

@@ -2,6 +2,7 @@ import { decodeUtf8, utf8 } from '@meerkat/protocol';
 import { Column, type NodeId, noNode, rootNode } from '../memory/node-table.ts';
 import { oldestChild } from '../memory/siblings.ts';
 import { NodeKind } from './ephemeral-type.ts';
+import type { ChildList } from './large-parents.ts';
 import type { ZnodeStore } from './znode-store.ts';
 
 /**
@@ -47,6 +48,11 @@ export class ZnodeReader {
   /** Number of znodes. As in ZooKeeper, the root counts twice, as "" and as "/". */
   get count(): number {
     return this.#store.nodes.count + 1;
+  }
+
+  /** Returns the child list with the most bytes; null if no znode has 1,000 children. */
+  largestChildList(): ChildList | null {
+    return this.#store.largeParents.largest();
   }
 
   /** Returns the number of descendants. */

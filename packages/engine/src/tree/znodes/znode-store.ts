@@ -7,6 +7,7 @@ import { Slab } from '../memory/slab.ts';
 import { asciiHashCode, ChildOrder, hashCode } from './child-order.ts';
 import { isDigestedPath } from './digest.ts';
 import { type EphemeralTypeOptions, NodeKind, nodeKindOf } from './ephemeral-type.ts';
+import { LargeParents } from './large-parents.ts';
 import type { ZnodeChange } from './znode-change.ts';
 
 /**
@@ -19,6 +20,7 @@ export class ZnodeStore {
   nodes: NodeTable = new NodeTable();
   slab: Slab = new Slab();
   index: PathIndex = new PathIndex(this.nodes, this.slab);
+  largeParents: LargeParents = new LargeParents(this.nodes);
   childOrder: ChildOrder = this.#newChildOrder();
   ephemerals: Ephemerals = new Ephemerals(this.nodes);
   containers: OwnedNodes = new OwnedNodes(this.nodes);
@@ -91,6 +93,7 @@ export class ZnodeStore {
       if (this.isLoading) addOldest(nodes, parent, node);
       else addNewest(nodes, parent, node);
       this.childOrder.changed(parent);
+      this.largeParents.changed(parent);
       this.#countDescendants(parent, 1, dataBytes);
       this.index.insert(node, hash);
     }
@@ -111,6 +114,7 @@ export class ZnodeStore {
     const parent = nodes.get(node, Column.parent);
     removeChild(nodes, node);
     this.childOrder.changed(parent);
+    this.largeParents.changed(parent);
     this.#countDescendants(parent, -1, -dataBytes);
     this.slab.release(nodes.get(node, Column.block), nodes.nameLength(node) + dataBytes);
     nodes.release(node);
@@ -151,6 +155,7 @@ export class ZnodeStore {
     this.slab = new Slab();
     this.index = new PathIndex(this.nodes, this.slab);
     this.childOrder = this.#newChildOrder();
+    this.largeParents = new LargeParents(this.nodes);
     this.ephemerals = new Ephemerals(this.nodes);
     this.containers = new OwnedNodes(this.nodes);
     this.ttls = new OwnedNodes(this.nodes);

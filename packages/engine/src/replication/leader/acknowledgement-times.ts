@@ -1,0 +1,34 @@
+import type { Zxid } from '@meerkat/protocol';
+import { WaitingTime } from '../../base/waiting-time.ts';
+import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
+import type { MemberContext } from '../state/member-context.ts';
+
+/**
+ * Measures how long a leader waits for acknowledgements and for the answers to its PINGs. A
+ * follower needs its disk only for the former, so the two tell a slow disk from a slow network.
+ */
+export class AcknowledgementTimes {
+  /** From a proposal to its commit. */
+  readonly quorum: WaitingTime = new WaitingTime();
+  /** From a proposal until it is durable in the leader's own log. */
+  readonly own: WaitingTime = new WaitingTime();
+
+  /**
+   * Updates these times and those of the learners. Call it at the end of each turn.
+   *
+   * @param epochZxid the first zxid of the epoch
+   */
+  update(context: MemberContext, links: readonly LearnerHandler[], epochZxid: Zxid): void {
+    const { clock, recent, durableZxid } = context;
+    const nowMs = clock.monotonicMs();
+    const newest = Math.max(recent.newestZxid, epochZxid);
+    this.quorum.update(newest, newest - recent.outstandingCount, nowMs);
+    this.own.update(newest, Math.max(durableZxid, epochZxid), nowMs);
+    for (const link of links) {
+      if (link.stage !== LearnerStage.serving) continue;
+      link.pingTime.update(link.askedRound, link.answeredRound, nowMs);
+      if (link.type !== 'participant') continue;
+      link.ackTime.update(newest, Math.max(link.ackedZxid, link.ackFromZxid), nowMs);
+    }
+  }
+}

@@ -1,0 +1,55 @@
+import { Column, type NodeId, type NodeTable } from '../memory/node-table.ts';
+
+/** The list of a znode's children. */
+export interface ChildList {
+  readonly node: NodeId;
+  readonly children: number;
+  /** Its size in a reply, estimated from the newest names. */
+  readonly bytes: number;
+}
+
+/** Tracks the znodes with many children, so that the longest list is found without a walk. */
+export class LargeParents {
+  readonly #nodes: NodeTable;
+  /** At most one for each `childrenMin` znodes. */
+  readonly #parents = new Set<NodeId>();
+
+  constructor(nodes: NodeTable) {
+    this.#nodes = nodes;
+  }
+
+  /** Reports that one child was added or removed. */
+  changed(parent: NodeId): void {
+    const children = this.#nodes.get(parent, Column.childCount);
+    if (children === childrenMin) this.#parents.add(parent);
+    else if (children === childrenMin - 1) this.#parents.delete(parent);
+  }
+
+  /** Returns the list with the most bytes; null if no znode has 1,000 children. */
+  largest(): ChildList | null {
+    const names = Math.ceil(sampledNames / this.#parents.size);
+    let largest: ChildList | null = null;
+    for (const node of this.#parents) {
+      const children = this.#nodes.get(node, Column.childCount);
+      const bytes = Math.round(children * (lengthBytes + this.#meanNameBytes(node, names)));
+      if (largest === null || bytes > largest.bytes) largest = { node, children, bytes };
+    }
+    return largest;
+  }
+
+  #meanNameBytes(parent: NodeId, names: number): number {
+    let bytes = 0;
+    let child = this.#nodes.get(parent, Column.firstChild);
+    for (let i = 0; i < names; i++) {
+      bytes += this.#nodes.nameLength(child);
+      child = this.#nodes.get(child, Column.nextSibling);
+    }
+    return bytes / names;
+  }
+}
+
+const childrenMin = 1000;
+/** Names that are read for all lists together. Less than `childrenMin`. */
+const sampledNames = 256;
+/** The length before each name. */
+const lengthBytes = 4;
