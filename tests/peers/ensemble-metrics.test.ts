@@ -15,7 +15,7 @@ const withoutCounterpart = new Set(
   outstanding_changes_removed prep_processor_request_queued request_commit_queued
   requests_not_forwarded_to_commit_processor response_packet_cache_hits response_packet_cache_misses
   response_packet_get_children_cache_hits response_packet_get_children_cache_misses
-  skip_learner_request_to_next_processor_count stale_replies stale_requests sync_processor_request_queued
+  skip_learner_request_to_next_processor_count stale_replies stale_requests
   tls_handshake_exceeded unsuccessful_handshake`.split(/\s+/),
 );
 /** Metrics that Java 3.8 does not have: those of 3.9, those of versions before 3.5, and our own. */

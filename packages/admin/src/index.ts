@@ -2,10 +2,14 @@
 export type * from './base/admin-settings.ts';
 export { ApiError } from './base/api-error.ts';
 export { adminLimits } from './base/limits.ts';
+export { median } from './base/median.ts';
 export type * from './base/query-types.ts';
+export type * from './base/sample.ts';
 export { type HealthState, SharedHealth } from './base/shared-health.ts';
+export { SharedSample } from './base/shared-sample.ts';
 export type { Visitor } from './base/visitor.ts';
 export type { ToAdmin, ToMain } from './channel/messages.ts';
 export { QueryRunner } from './channel/query-runner.ts';
+export type * from './queries/cluster-queries.ts';
 export type * from './queries/queries.ts';
 export type * from './queries/server-queries.ts';

@@ -1,5 +1,6 @@
 import { type DiskError, Replica, type ReplicaEvents } from '@meerkat/engine';
 import { AdminServer } from './admin/admin-server.ts';
+import { LastEvents } from './admin/sampling/last-events.ts';
 import type { AuditLog } from './audit/audit-log.ts';
 import { createAuditLog } from './audit/create-audit-log.ts';
 import { Turn } from './base/turn.ts';
@@ -91,6 +92,7 @@ class Server implements RunningServer {
   readonly #locks: readonly DataDirectoryLock[];
   readonly #clock = new NodeClock();
   readonly #disk = new NodeDisk((bytes) => this.#admin?.health.onRead(bytes));
+  readonly #events = new LastEvents(this.#clock);
   readonly #random = new NodeRandom();
   readonly #turn = new Turn(() => this.replica.onTurnEnd());
   readonly #throttle: ConnectionThrottle;
@@ -148,6 +150,7 @@ class Server implements RunningServer {
       words,
       replica: this.replica,
       view: this.#view,
+      events: this.#events,
       network: this.#network,
       clock: this.#clock,
       endTurn: () => this.#turn.scheduleEnd(),
@@ -183,6 +186,7 @@ class Server implements RunningServer {
       throw error;
     }
     this.#purge.start();
+    this.#admin?.monitor.start();
     this.#setUp(true);
   }
 
@@ -256,7 +260,7 @@ class Server implements RunningServer {
         peers: this.#peers,
       },
       config,
-      this.#createEvents(),
+      this.#events.observe(this.#createEvents()),
       {
         authenticator: this.#security.clientSasl?.authenticator ?? null,
         ...this.#security.schemes,
@@ -277,6 +281,7 @@ class Server implements RunningServer {
         ...(this.#audit?.metrics() ?? []),
         ...memberMetrics(this.#config, this.#peers, this.#security.members),
       ],
+      figures: () => this.#admin?.monitor.figures() ?? [],
       securitySettings: () => loadedCertificates(this.#security.tlsEndpoints),
       connections: () => this.#network.connections,
       listenerCounters: () => this.#listener.counters,

@@ -12,6 +12,8 @@ export interface AdminSettings extends AdminOptions {
   readonly frameBytesMax: number;
   /** The memory of `SharedHealth`. */
   readonly health: SharedArrayBuffer;
+  /** The memory of `SharedSample`. */
+  readonly sample: SharedArrayBuffer;
 }
 
 /** The values of zoo.cfg that the thread uses as they are. */

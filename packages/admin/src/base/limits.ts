@@ -36,6 +36,36 @@ export const adminLimits = {
   heartbeatMs: 200,
   /** Time without a heartbeat of the main thread after which it counts as stuck, ms. */
   stuckMs: 30_000,
+  /** Time between two samples of the main thread's numbers, ms. */
+  sampleIntervalMs: 1000,
+  /** Size of a sample. That of a leader with two followers has about 5 kB. */
+  sampleBytesMax: 1_048_576,
+  /** Length of the history with a point per second. */
+  fineHistorySeconds: 900,
+  /** Length of the history with a point per minute. */
+  historySeconds: 86_400,
+  /** Window of the quantiles for Prometheus. */
+  quantileSeconds: 60,
+  /** Window of the figures by which members are compared. */
+  recentSeconds: 10,
+  /** Number of remembered stalls of the main thread. */
+  stallsMax: 256,
+  /** Number of remembered elections, expiries and other events. */
+  lastEventsMax: 20,
+  /** Number of listed snapshots, and of listed logs. */
+  listedFilesMax: 20,
+  /** Time after which a member that owes an answer is not counted on, ms. */
+  memberTimeoutMs: 1000,
+  /** Length of another member's answer. */
+  memberAnswerBytesMax: 1_048_576,
+  /** Time for which a survey of the members is reused, ms. */
+  surveyAgeMs: 2000,
+  /** The same while a member does not serve, or after an event. */
+  unsettledSurveyAgeMs: 250,
+  /** Age up to which a survey is compared with the next one, ms. */
+  comparedSurveyAgeMs: 15_000,
+  /** Time before a survey asks a member again, ms. */
+  surveyPauseMs: 100,
   /** Time before a thread is replaced, ms. It doubles while new threads keep failing. */
   restartDelayMs: 100,
   /** Limit of that time, ms. */

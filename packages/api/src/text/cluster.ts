@@ -1,7 +1,7 @@
 import type { Cluster, ClusterEvent, ClusterHealth, ClusterLimit } from '../schemas/cluster.ts';
 import type { Language } from './language.ts';
 import { isServing, memberHint, namesText, slowText } from './members.ts';
-import { bytesText, countText } from './quantities.ts';
+import { bytesText, countText, latencyText } from './quantities.ts';
 import { elapsedText, paragraph } from './wording.ts';
 
 type Ensemble = Pick<Cluster, 'health' | 'members' | 'nowMs'>;
@@ -145,7 +145,8 @@ export function eventText(
 ): string {
   const { session, count } = event;
   const name = members.find(({ id }) => id === event.member)?.name ?? `server.${event.member}`;
-  const took = elapsedText(event.durationMs ?? 0, language);
+  const durationMs = event.durationMs ?? 0;
+  const took = durationMs < 1000 ? latencyText(durationMs) : elapsedText(durationMs, language);
   const text = {
     started: { en: 'this server started', zh: '本服务器已启动' },
     leaderElected: {

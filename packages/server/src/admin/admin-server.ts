@@ -12,10 +12,12 @@ import { AdminThread } from './admin-thread.ts';
 import { createAnswers, type RouteAnswers } from './answers.ts';
 import type { AdminContext, ServerParts } from './base/admin-context.ts';
 import { HttpPortError, httpPorts, urlOf } from './http-ports.ts';
+import { Monitor } from './sampling/monitor.ts';
 
 /** The main thread's part of the admin server: keeps a thread running, and publishes the health. */
 export class AdminServer {
   readonly health: SharedHealth = new SharedHealth();
+  readonly monitor: Monitor;
   /** Resolves with the URL of the console when its port is open; with null if it has none. */
   url: Promise<string | null> = Promise.resolve(null);
   readonly #context: AdminContext;
@@ -37,8 +39,10 @@ export class AdminServer {
 
   private constructor(parts: ServerParts, ports: readonly HttpPort[]) {
     this.#ports = ports;
+    this.monitor = new Monitor(parts);
     this.#context = {
       ...parts,
+      monitor: this.monitor,
       notify: (name, payload) => this.#thread?.notify(name, payload),
       onStateChange: (listener) => this.#stateListeners.push(listener),
       onThreadExit: (listener) => this.#exitListeners.push(listener),
@@ -119,6 +123,7 @@ export class AdminServer {
       return [];
     });
     if (this.#ports.length === 0) await this.close();
+    this.monitor.adminPort = this.#ports.find(({ kind }) => kind === 'admin') ?? null;
     let consoleUrl: string | null = null;
     for (const port of this.#ports) {
       if (port.kind === 'admin') consoleUrl = urlOf(port);
@@ -171,6 +176,7 @@ export class AdminServer {
       dataLogDir: replica.dataLogDir,
       frameBytesMax: replica.limits.frameBytesMax,
       health: this.health.memory,
+      sample: this.monitor.shared.memory,
     };
   }
 }

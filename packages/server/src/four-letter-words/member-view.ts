@@ -106,13 +106,15 @@ export class MemberView implements EnsembleMemberView {
     return `Proposal sizes last/min/max: ${last}/${min}/${max}\n`;
   }
 
-  /** Durations of elections and synchronisations. */
+  /** Durations of elections and synchronisations, and the ages of transactions. */
   summaries(): readonly (readonly [string, Summary])[] {
     return [
       ['election_time', this.electionTime],
       ['follower_sync_time', this.followerSyncTime],
       ['observer_sync_time', this.observerSyncTime],
       ['unavailable_time', this.unavailableTime],
+      ['proposal_latency', this.#member.counters.proposalLatency],
+      ['propagation_latency', this.#member.counters.propagationLatency],
     ];
   }
 

@@ -7,17 +7,26 @@ import { type Word, type WordContext, whenServing } from './word-context.ts';
 /** `mntr`: all metrics, one `zk_<name>\t<value>` per line. */
 export const mntr: Word = whenServing((context) => {
   const lines = [
-    ...gauges(context),
-    ...(context.view.member?.gauges() ?? []),
-    ...listenerCounters(context),
-    ...context.securityMetrics(),
-    ...context.view.counters(),
+    ...serverMetrics(context),
+    ['open_file_descriptor_count', descriptorsOpen()] as const,
+    ...(context.figures?.() ?? []),
     ...[...context.view.summaries()].flatMap(([name, summary]) => summaryEntries(name, summary)),
   ];
   return lines.map(([name, value]) => `zk_${name}\t${value}\n`).join('');
 });
 
 type Entry = readonly [string, string | number];
+
+/** The gauges and counters of `mntr` that are cheap enough to be read every second. */
+export function serverMetrics(context: WordContext): readonly Entry[] {
+  return [
+    ...gauges(context),
+    ...(context.view.member?.gauges() ?? []),
+    ...listenerCounters(context),
+    ...context.securityMetrics(),
+    ...context.view.counters(),
+  ];
+}
 
 function gauges({ view, connections, dropProbability }: WordContext): readonly Entry[] {
   const totals = view.statistics();
@@ -39,7 +48,6 @@ function gauges({ view, connections, dropProbability }: WordContext): readonly E
     ['approximate_data_size', totals.approximateDataBytes],
     ['global_sessions', totals.globalSessions],
     ['local_sessions', totals.localSessions],
-    ['open_file_descriptor_count', descriptorsOpen()],
     ['max_file_descriptor_count', Number.isFinite(max) ? max : -1],
     ['auth_failed_count', totals.authFailedCount],
     ['connection_drop_probability', javaDouble(dropProbability())],

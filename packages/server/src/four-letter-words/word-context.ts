@@ -12,6 +12,8 @@ export interface WordContext {
   readonly portOf: (kind: PortKind) => number | null;
   /** Names and values for `mntr`. */
   readonly securityMetrics: () => readonly (readonly [string, number])[];
+  /** Further ones, from which other members describe this one. They need the admin server. */
+  readonly figures?: () => Iterable<readonly [string, number]>;
   /** Lines for `conf`. */
   readonly securitySettings: () => readonly string[];
   readonly connections: () => ReadonlyMap<number, ClientConnection>;

@@ -15,8 +15,22 @@ export function descriptorsOpen(): number {
   try {
     // Since Linux 6.2 the size is the number of entries; before, it is 0.
     const { size } = statSync('/proc/self/fd');
-    return size > 0 ? size : readdirSync('/proc/self/fd').length;
+    return size > 0 ? size : listedDescriptors();
   } catch {
     return 0;
   }
 }
+
+let listed = { count: 0, timeMs: 0 };
+
+/** Listing thousands takes milliseconds, and other members ask often: a large count is reused. */
+function listedDescriptors(): number {
+  const timeMs = performance.now();
+  if (listed.count < reusedCountMin || timeMs - listed.timeMs > reuseMs) {
+    listed = { count: readdirSync('/proc/self/fd').length, timeMs };
+  }
+  return listed.count;
+}
+
+const reusedCountMin = 1000;
+const reuseMs = 15_000;

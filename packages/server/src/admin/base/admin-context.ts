@@ -5,9 +5,12 @@ import type { ReplicaView } from '../../four-letter-words/replica-view.ts';
 import type { WordContext } from '../../four-letter-words/word-context.ts';
 import type { NodeNetwork } from '../../listener/node-network.ts';
 import type { Log } from '../../logging/log.ts';
+import type { LastEvents } from '../sampling/last-events.ts';
+import type { Monitor } from '../sampling/monitor.ts';
 
 /** The server and its admin thread, as the answers to queries see them. */
 export interface AdminContext extends ServerParts {
+  readonly monitor: Monitor;
   /** Sends a notice to the admin thread. It is lost if no thread runs. */
   readonly notify: <Name extends keyof Notices>(name: Name, payload: Notices[Name]) => void;
   /** Adds a listener for the end of each thread. The next thread knows nothing of its requests. */
@@ -24,6 +27,7 @@ export interface ServerParts {
   readonly replica: Replica;
   readonly view: ReplicaView;
   readonly words: WordContext;
+  readonly events: LastEvents;
   readonly network: NodeNetwork;
   /** Its timers end with the server. */
   readonly clock: Clock;

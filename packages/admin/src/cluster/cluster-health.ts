@@ -1,0 +1,46 @@
+import type { ClusterHealth, ClusterMember, Level } from '@meerkat/api';
+import { isServing } from '@meerkat/api/text';
+import { parseQuorumConfig } from '@meerkat/engine';
+import type { MemberFacts } from '../base/sample.ts';
+
+/** Sums up the states of all members. */
+export function clusterHealth(
+  members: readonly ClusterMember[],
+  facts: MemberFacts,
+): ClusterHealth {
+  const voters = members.filter(({ voter }) => voter);
+  const serving = voters.filter(({ state }) => isServing(state));
+  const hasGroups = facts.configurations.some((text) => parseQuorumConfig(text).groups !== null);
+  const votersNeeded = hasGroups ? null : Math.floor(voters.length / 2) + 1;
+  const isSimple = votersNeeded !== null && facts.configurations.length === 1;
+  const surplus = isSimple ? serving.length - votersNeeded : 1;
+  const state = stateOf(members, facts);
+  const isAllKnown = voters.every((voter) => voter.state !== 'unknown');
+  return {
+    state,
+    level: surplus < 0 && isAllKnown ? 'critical' : levels[state],
+    voters: voters.length,
+    votersAnswering: voters.filter((voter) => !['unreachable', 'unknown'].includes(voter.state))
+      .length,
+    votersNeeded,
+    spare: serving.some(({ stop }) => stop.safe) ? surplus : 0,
+    leaderlessSinceMs: facts.leaderlessSinceMs,
+  };
+}
+
+function stateOf(members: readonly ClusterMember[], facts: MemberFacts): ClusterHealth['state'] {
+  const allServe = members.every(({ state }) => isServing(state));
+  if (facts.configurations.length === 0) return allServe ? 'standalone' : 'notServing';
+  if (!members.some(({ state }) => state === 'leader')) return 'noLeader';
+  if (!allServe) return 'degraded';
+  return members.some(({ slow }) => slow !== null) ? 'slow' : 'healthy';
+}
+
+const levels: Record<ClusterHealth['state'], Level> = {
+  standalone: 'ok',
+  healthy: 'ok',
+  slow: 'warning',
+  degraded: 'warning',
+  noLeader: 'critical',
+  notServing: 'critical',
+};

@@ -1,0 +1,57 @@
+import type { ClusterMember } from '@meerkat/api';
+import { bracketed } from '@meerkat/engine';
+import { slownessOf } from './slowness.ts';
+import { adviceByState, stopAdvice } from './stop-advice.ts';
+import { lagOf, leaderOf, measuredBy, type Survey, type SurveyedMember } from './survey.ts';
+
+/** Describes the members of a survey for the API. */
+export function describeMembers(survey: Survey): ClusterMember[] {
+  const leader = leaderOf(survey);
+  return survey.members.map((member) => {
+    const { id, name, host, state, zxid } = member;
+    const figure = (key: string): number | null => member.figures.get(key) ?? null;
+    const address = member.client ?? member.secureClient;
+    const lag =
+      (member.isVoter ? measuredBy(leader, id, 'acks_pending') : null) ?? lagOf(member, leader);
+    return {
+      id: String(id),
+      name,
+      host,
+      address: address === null ? null : `${bracketed(address.host)}:${address.port}`,
+      adminUrl: adminUrlOf(member),
+      self: id === survey.facts.id,
+      voter: member.isVoter,
+      state,
+      ...releaseOf(member.version ?? ''),
+      zxid: zxid === null ? null : `0x${zxid.toString(16)}`,
+      lagTransactions: member === leader ? null : lag,
+      latencyMs: figure('meerkat_latency_ms') ?? figure('avg_latency'),
+      requestsPerSecond: figure('meerkat_requests_per_second'),
+      connections: figure('num_alive_connections'),
+      outstanding: figure('outstanding_requests'),
+      znodes: figure('znode_count'),
+      ackMs: measuredBy(leader, id, 'ack_ms'),
+      pingMs: measuredBy(leader, id, 'ping_ms'),
+      fsyncMs: figure('meerkat_fsync_ms'),
+      busyRatio: figure('meerkat_busy_ratio'),
+      stop: adviceByState(state) ?? stopAdvice(survey, id),
+      slow: slownessOf(survey, member),
+    };
+  });
+}
+
+function adminUrlOf({ host, figures }: SurveyedMember): string | null {
+  const port = figures.get('meerkat_admin_port');
+  const scheme = figures.get('meerkat_admin_https') === 1 ? 'https' : 'http';
+  return port === undefined ? null : `${scheme}://${bracketed(host)}:${port}`;
+}
+
+/** Reads `3.9.5-meerkat-0.1.0` and `3.8.0-<commit>`. */
+function releaseOf(text: string): Pick<ClusterMember, 'product' | 'version'> {
+  const [, zooKeeper, meerkat] = /^([\d.]+)(?:-meerkat-([\w.-]+))?/.exec(text) ?? [];
+  if (zooKeeper === undefined) return { product: null, version: null };
+  return {
+    product: meerkat === undefined ? 'ZooKeeper' : 'Meerkat',
+    version: meerkat ?? zooKeeper,
+  };
+}

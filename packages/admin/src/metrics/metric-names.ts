@@ -1,0 +1,50 @@
+/** Whether a metric only grows. ZooKeeper's counters have no suffix that would tell. */
+export function isCounter(name: string): boolean {
+  return name.endsWith('_total') || counters.has(name);
+}
+
+/** Returns the description of a metric. ZooKeeper describes its metrics by their names. */
+export function helpOf(name: string): string {
+  return descriptions[name] ?? name;
+}
+
+const counters = new Set(
+  `bytes_received_count commit_count connection_drop_count connection_rejected
+  connection_request_count connection_revalidate_count diff_count digest_mismatches_count
+  large_requests_rejected learner_commit_received_count learner_proposal_received_count
+  looking_count proposal_count quit_leading_due_to_disloyal_voter request_throttle_wait_count
+  response_bytes revalidate_count sessionless_connections_expired snap_count snapshot_error_count
+  stale_requests_dropped stale_sessions_expired sync_processor_request_queued throttled_ops
+  tls_handshake_exceeded unrecoverable_error_count unsuccessful_handshake watch_bytes`.split(/\s+/),
+);
+
+const descriptions: Readonly<Record<string, string>> = {
+  meerkat_audit_dropped_events_total: 'Events that are missing in the audit log.',
+  meerkat_build_info: 'Always 1. The label has the version.',
+  meerkat_busy_seconds_total: 'Time in which the main thread was not waiting for input.',
+  meerkat_certificate_expires_seconds: 'Time until the first certificate of the server expires.',
+  meerkat_disk_free_bytes: 'Free space for a data directory.',
+  meerkat_disk_size_bytes: 'Used and free space of the file system of a data directory.',
+  meerkat_epoch_transactions_left: 'Transactions until the end of the epoch forces an election.',
+  meerkat_epoch_transactions_max: 'Transactions that an epoch can have.',
+  meerkat_fair_service_waits_total: 'Times that a busy client had to wait for others.',
+  meerkat_largest_child_list_bytes: 'Estimated size of the largest list of 1,000 or more children.',
+  meerkat_largest_child_list_znodes: 'Number of children in that list.',
+  meerkat_learner_lag_transactions: 'Proposals that a follower has not acknowledged.',
+  meerkat_learner_ping_seconds: 'Time from a ping of the leader to the answer of a learner.',
+  meerkat_longest_stall_seconds: 'The longest stall of the main thread since the start.',
+  meerkat_max_buffer_bytes: 'The value of jute.maxbuffer.',
+  meerkat_plain_peer_links: 'Connections to other members without TLS.',
+  meerkat_quorum_sasl_reload_failed: '1 if changed credentials for members could not be loaded.',
+  meerkat_sample_age_seconds: 'Age of these metrics. Grows while the main thread is blocked.',
+  meerkat_sasl_reload_failed: '1 if changed credentials for clients could not be loaded.',
+  meerkat_sessions_ended_total: 'Sessions that have ended, by their cause.',
+  meerkat_stall_seconds: 'Times of 100 ms or more in which the main thread did not react.',
+  meerkat_state: 'Always 1. The label has the state of the server.',
+  meerkat_tls_reload_failed: '1 if changed certificates could not be loaded.',
+  process_cpu_seconds_total: 'Processor time of all threads.',
+  process_max_fds: 'Limit of open files and sockets.',
+  process_open_fds: 'Open files and sockets.',
+  process_resident_memory_bytes: 'Memory in use.',
+  process_start_time_seconds: 'Start of the process since 1970.',
+};

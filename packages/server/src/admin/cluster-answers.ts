@@ -1,0 +1,20 @@
+import type { Answers, ClusterQueries } from '@meerkat/admin';
+import { conf } from '../four-letter-words/machine-words.ts';
+import { srvr } from '../four-letter-words/status-words.ts';
+import type { Word } from '../four-letter-words/word-context.ts';
+import type { AdminContext } from './base/admin-context.ts';
+
+/** Answers the queries about this member of the cluster. */
+export function clusterAnswers(context: AdminContext): Answers<ClusterQueries> {
+  const { monitor, words } = context;
+  const textOf = (word: Word): string => [...word(words, 'client')].join('');
+  return {
+    ownReport: () => ({
+      facts: monitor.facts(),
+      srvr: textOf(srvr),
+      figures: new Map(monitor.figures()),
+    }),
+    ownSettings: () => textOf(conf),
+    largestParent: () => null,
+  };
+}

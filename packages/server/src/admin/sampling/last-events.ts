@@ -1,0 +1,111 @@
+import { adminLimits } from '@meerkat/admin';
+import type { ClusterEvent } from '@meerkat/api';
+import type { Clock, EnsembleEvents, MemberRole, ReplicaEvents, RoleDetail } from '@meerkat/engine';
+import { formatLong } from '@meerkat/protocol';
+
+type Details = Partial<Pick<ClusterEvent, 'member' | 'session' | 'durationMs'>>;
+
+/** Keeps the last events that matter to an operator. */
+export class LastEvents {
+  /** Newest first. */
+  readonly list: ClusterEvent[] = [];
+  /** The leader that this member serves with. */
+  leaderId: number | null = null;
+  /** The time at which the server started or last lost its leader, ms since 1970. */
+  leaderLostMs: number;
+  readonly #clock: Clock;
+  /** The learners that have joined and are still connected. */
+  readonly #learners = new Set<number>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+    this.leaderLostMs = clock.wallMs();
+    this.add('started');
+  }
+
+  /** Adds an event. A burst becomes one entry, so that it does not displace all others. */
+  add(kind: ClusterEvent['kind'], details: Details = {}): void {
+    const timeMs = this.#clock.wallMs();
+    const event: ClusterEvent = {
+      kind,
+      timeMs,
+      count: 1,
+      member: null,
+      session: null,
+      durationMs: null,
+      ...details,
+    };
+    const earlier = this.list.find(
+      (other) => other.kind === kind && timeMs - other.timeMs < burstMs,
+    );
+    if (earlier !== undefined && event.member === null) {
+      this.list.splice(this.list.indexOf(earlier), 1);
+      event.count += earlier.count;
+      event.durationMs &&= Math.max(event.durationMs, earlier.durationMs ?? 0);
+    }
+    this.list.unshift(event);
+    this.list.splice(adminLimits.lastEventsMax);
+  }
+
+  /** Returns a listener that records the events of a replica, and passes all of them on. */
+  observe(events: ReplicaEvents): ReplicaEvents {
+    return {
+      ...events,
+      onSlowSync: (durationMs) => {
+        this.add('slowSync', { durationMs });
+        events.onSlowSync(durationMs);
+      },
+      onSnapshotFailed: (error) => {
+        this.add('snapshotFailed');
+        events.onSnapshotFailed(error);
+      },
+      onSessionExpired: (idHi, idLo, timeoutMs) => {
+        this.add('sessionExpired', { session: formatLong(idHi, idLo) });
+        events.onSessionExpired(idHi, idLo, timeoutMs);
+      },
+      ...(events.ensemble && { ensemble: this.#observeEnsemble(events.ensemble) }),
+    };
+  }
+
+  #observeEnsemble(events: EnsembleEvents): EnsembleEvents {
+    return {
+      ...events,
+      onRole: (role, detail) => {
+        this.#onRole(role, detail);
+        events.onRole(role, detail);
+      },
+      onEnsembleNotice: (kind, peer, text) => {
+        if (peer !== null && peer >= 0) this.#onNotice(kind, peer);
+        events.onEnsembleNotice(kind, peer, text);
+      },
+      onMembersChanged: (text, version) => {
+        if (this.leaderId !== null) this.add('membersChanged');
+        events.onMembersChanged(text, version);
+      },
+    };
+  }
+
+  #onRole(role: MemberRole, { leader, electionMs, syncMs }: RoleDetail): void {
+    if (role !== 'looking') {
+      this.add('leaderElected', { member: String(leader), durationMs: electionMs + syncMs });
+    } else {
+      this.#learners.clear();
+      if (this.leaderId === null) return;
+      this.leaderLostMs = this.#clock.wallMs();
+      this.add('leaderLost', { member: String(this.leaderId) });
+    }
+    this.leaderId = leader;
+  }
+
+  /** A learner that is refused again and again has never joined, and causes no events. */
+  #onNotice(kind: string, peer: number): void {
+    const details = { member: String(peer) };
+    if (kind === 'learner lost' && this.#learners.delete(peer)) this.add('memberLost', details);
+    if (kind !== 'synced') return;
+    this.#learners.add(peer);
+    if (this.leaderId !== null) this.add('memberJoined', details);
+  }
+}
+
+/** Events of one kind with less time between them are a burst. */
+const burstMs = 60_000;

@@ -1,0 +1,109 @@
+import {
+  adminLimits,
+  type HttpPort,
+  type MemberFacts,
+  type Sample,
+  SharedSample,
+} from '@meerkat/admin';
+import { type Clock, formatQuorumConfig, type Replica, type TimerListener } from '@meerkat/engine';
+import type { WordContext } from '../../four-letter-words/word-context.ts';
+import type { Log } from '../../logging/log.ts';
+import type { LastEvents } from './last-events.ts';
+import { currentFigures, figureTotals } from './member-figures.ts';
+import { RecentAverages } from './recent-averages.ts';
+import { sampledNumbers, sampledSummaries } from './sampled-metrics.ts';
+import { StallMonitor } from './stall-monitor.ts';
+
+/** The parts of a server that are monitored. */
+export interface MonitoredParts {
+  readonly replica: Replica;
+  readonly words: WordContext;
+  readonly events: LastEvents;
+  /** Its timers end with the server. */
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
+/**
+ * Copies the numbers of the server into shared memory once a second. That is all that scrapes and
+ * charts cost the main thread, however many there are.
+ */
+export class Monitor implements TimerListener {
+  readonly shared: SharedSample = new SharedSample();
+  readonly stalls: StallMonitor;
+  /** Set when the admin server listens. */
+  adminPort: HttpPort | null = null;
+  readonly #parts: MonitoredParts;
+  readonly #averages = new RecentAverages();
+  readonly #sources: (() => Sample['numbers'])[] = [];
+
+  /** Publishes a sample without numbers, which stays during the recovery. */
+  constructor(parts: MonitoredParts) {
+    this.#parts = parts;
+    this.stalls = new StallMonitor(parts.clock, (durationMs) =>
+      parts.events.add('stall', { durationMs }),
+    );
+    this.#publish({}, {});
+  }
+
+  /** Starts sampling, after the recovery. */
+  start(): void {
+    this.stalls.start();
+    this.onTimer();
+  }
+
+  /** Adds further gauges and counters to each sample. */
+  addNumbers(source: () => Sample['numbers']): void {
+    this.#sources.push(source);
+  }
+
+  onTimer(): void {
+    const { clock, replica, words } = this.#parts;
+    clock.startTimer(adminLimits.sampleIntervalMs, this, 0);
+    this.#averages.add(figureTotals(replica, this.stalls, clock.monotonicMs()));
+    const numbers = sampledNumbers(replica, words, this.stalls);
+    for (const source of this.#sources) Object.assign(numbers, source());
+    this.#publish(numbers, sampledSummaries(replica, words.view, this.stalls));
+  }
+
+  /** The lines of `mntr` from which other members describe this one. */
+  *figures(): Generator<[string, number]> {
+    const { replica, clock } = this.#parts;
+    if (this.adminPort !== null) {
+      yield ['meerkat_admin_port', this.adminPort.port];
+      yield ['meerkat_admin_https', Number(this.adminPort.tls !== null)];
+    }
+    yield* this.#averages.values();
+    yield* currentFigures(replica, clock.monotonicMs());
+  }
+
+  facts(): MemberFacts {
+    const { replica, words, events } = this.#parts;
+    const { member, config } = replica;
+    const quorums = [member?.view.current, member?.view.lastSeen];
+    const texts = quorums.flatMap((quorum) => (quorum ? formatQuorumConfig(quorum.config) : []));
+    const { listener } = words.config;
+    return {
+      id: config.ensemble?.myId ?? 0,
+      configurations: [...new Set(texts)],
+      leaderId: events.leaderId,
+      leaderlessSinceMs: member !== null && events.leaderId === null ? events.leaderLostMs : null,
+      clientHost: listener.host,
+      clientPort: words.portOf('client') ?? listener.port,
+      secureClientPort: words.portOf('secureClient'),
+      adminPort: this.adminPort?.port ?? null,
+      tickTimeMs: config.tickTimeMs,
+      events: events.list,
+    };
+  }
+
+  #publish(numbers: Sample['numbers'], summaries: Sample['summaries']): void {
+    const { clock, log } = this.#parts;
+    const times = { timeMs: clock.wallMs(), monotonicMs: clock.monotonicMs() };
+    if (this.shared.write({ ...times, numbers, summaries, facts: this.facts() })) return;
+    log.warnRateLimited(
+      'sample-size',
+      'the metrics are not updated because they are too large: please report it',
+    );
+  }
+}

@@ -1,0 +1,42 @@
+import { adminLimits, median } from '@meerkat/admin';
+
+/** A sum and the number of its values. */
+export interface Total {
+  readonly count: number;
+  readonly sum: number;
+}
+
+/**
+ * Turns totals into their typical recent values: the median of the averages of the last ten
+ * seconds. One slow second does not change the result.
+ */
+export class RecentAverages {
+  #series = new Map<string, Total & { readonly averages: readonly number[] }>();
+
+  /** Adds the totals at the end of a second. Series that are missing are forgotten. */
+  add(totals: Iterable<readonly [string, Total]>): void {
+    const former = this.#series;
+    this.#series = new Map();
+    for (const [name, { count, sum }] of totals) {
+      const before = former.get(name);
+      if (before === undefined || count < before.count || sum < before.sum) {
+        this.#series.set(name, { count, sum, averages: [] });
+        continue;
+      }
+      const average = (sum - before.sum) / (count - before.count);
+      const averages = [...before.averages, average].slice(-adminLimits.recentSeconds);
+      // Waiting time grows before its item counts. It belongs to the second in which that happens.
+      this.#series.set(name, { count, sum: count === before.count ? before.sum : sum, averages });
+    }
+  }
+
+  /** The series that have had values in enough seconds. */
+  *values(): Generator<[string, number]> {
+    for (const [name, { averages }] of this.#series) {
+      const known = averages.filter(Number.isFinite);
+      if (known.length >= secondsMin) yield [name, Math.round(median(known) * 1000) / 1000];
+    }
+  }
+}
+
+const secondsMin = 3;
