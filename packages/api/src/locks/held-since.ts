@@ -20,20 +20,20 @@ export function queuePathOf({ path, role, layout, sequence }: NamedLockNode): st
 }
 
 /**
- * Returns the time at which a holder got its lock. The `ctime` of its node is only the time at
- * which it joined the queue.
+ * Returns the deletion with which a holder got its lock, as far as `deletions` show it. The `ctime`
+ * of its node is only the time at which it joined the queue.
  *
- * @param deletions of the children of `queuePathOf(holder)`, oldest first, at least all those after
- *   the creation of the holder's node
+ * @param deletions of the children of `queuePathOf(holder)`, oldest first
  */
-export function heldSinceMs(holder: NamedLockNode, deletions: readonly Deletion[]): number {
+export function grantingDeletion(
+  holder: NamedLockNode,
+  deletions: readonly Deletion[],
+): Deletion | undefined {
   const later = deletions.filter(({ zxid }) => zxid > holder.czxid);
   // The client of a semaphore leaves the queue when it has its lease.
-  const decisive =
-    holder.role === 'lease'
-      ? later.find(({ session }) => session === holder.session)
-      : later.findLast(({ path }) => hasBlocked(path, holder));
-  return decisive?.timeMs ?? holder.ctimeMs;
+  return holder.role === 'lease'
+    ? later.find(({ session }) => session === holder.session)
+    : later.findLast(({ path }) => hasBlocked(path, holder));
 }
 
 function hasBlocked(path: string, holder: NamedLockNode): boolean {

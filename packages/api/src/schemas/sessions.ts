@@ -55,7 +55,7 @@ export const EndedSession = Type.Object({
   endedBy: Type.Enum(['client', 'timeout', 'operator']),
   zxid: nullable(HexId),
   operator: nullable(Type.String({ description: 'Known on the member that the operator used' })),
-  silentMs: nullable(Type.Number({ description: 'Time from its last request or ping to its end' })),
+  silentMs: nullable(Type.Number({ description: 'Its silence before an expiry' })),
   wasConnected: Type.Boolean({ description: 'Whether it was connected to this member at its end' }),
   disconnection: nullable(Disconnection),
   stalledMs: nullable(Type.Number({ description: 'Stalls of this member before an expiry' })),
@@ -72,7 +72,7 @@ export type EndedSession = Static<typeof EndedSession>;
 export const UnlistedMember = Type.Object({
   id: Type.String(),
   name: Type.String(),
-  reason: Type.Enum(['not-allowed', 'no-answer']),
+  reason: Type.Enum(['not-allowed', 'no-answer', 'no-address']),
 });
 export type UnlistedMember = Static<typeof UnlistedMember>;
 
@@ -114,7 +114,7 @@ export type SessionList = Static<typeof SessionList>;
 export const EndedSessionList = Type.Object({ ...page, sessions: Type.Array(EndedSession) });
 export type EndedSessionList = Static<typeof EndedSessionList>;
 
-/** The answer to `GET /sessions/{id}` while the session is open; later it is an `EndedSession`. */
+/** An open session with its ephemerals. */
 export const SessionDetail = Type.Object({
   ...Session.properties,
   paths: Type.Array(Type.String(), {
@@ -123,6 +123,10 @@ export const SessionDetail = Type.Object({
   explanation: Type.String({ description: 'Its state in English' }),
 });
 export type SessionDetail = Static<typeof SessionDetail>;
+
+/** The answer to `GET /sessions/{id}`. */
+export const AnySession = Type.Union([SessionDetail, EndedSession]);
+export type AnySession = Static<typeof AnySession>;
 
 /** A watch of a client of this member. */
 export const Watch = Type.Object({
@@ -137,7 +141,10 @@ export type Watch = Static<typeof Watch>;
 export const WatchesQuery = Type.Object({
   path: Type.Optional(Path),
   session: Type.Optional(HexId),
-  ...paging,
+  limit: paging.limit,
+  after: Type.Optional(
+    Type.String({ pattern: '^[0-9]{1,9}$', description: '`next` of the previous page' }),
+  ),
 });
 export type WatchesQuery = Static<typeof WatchesQuery>;
 

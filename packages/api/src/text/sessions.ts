@@ -73,6 +73,10 @@ export function explainUnlistedMember(member: UnlistedMember, language: Language
       en: `${name} does not list its clients. Add cons to 4lw.commands.whitelist there, or open its console.`,
       zh: `${name} 不提供客户端列表。请在其 4lw.commands.whitelist 中加入 cons，或打开它的控制台。`,
     },
+    'no-address': {
+      en: `${name} has no known client address without TLS. Open its console to see its clients.`,
+      zh: `${name} 没有已知的非 TLS 客户端地址。请打开它的控制台查看其客户端。`,
+    },
     'no-answer': {
       en: `${name} does not answer, so its clients are not known.`,
       zh: `${name} 没有响应，因此无法得知其客户端。`,
@@ -102,9 +106,10 @@ function cause(session: Ended, language: Language): Record<Language, string> {
     return { en: `the operator ${operator} closed it`, zh: `被管理员 ${operator} 关闭` };
   }
   const timeout = elapsedText(timeoutMs, language);
+  const isStandalone = session.memberId === null;
   const byLeader = {
-    en: `the leader did not hear from it within its timeout of ${timeout}`,
-    zh: `领导者在 ${timeout}的超时时间内未收到其消息`,
+    en: `the ${isStandalone ? 'server' : 'leader'} did not hear from it within its timeout of ${timeout}`,
+    zh: `${isStandalone ? '服务器' : '领导者'}在 ${timeout}的超时时间内未收到其消息`,
   };
   if (silentMs === null) return byLeader;
   const silence = elapsedText(silentMs, language);
