@@ -14,7 +14,7 @@ const mayImport = {
   admin: ['protocol', 'tls', 'engine', 'client', 'api'],
   server: ['protocol', 'tls', 'sasl', 'engine', 'api', 'admin'],
   client: ['protocol', 'tls', 'sasl'],
-  cli: ['protocol', 'sasl', 'client', 'server', 'testing'],
+  cli: ['protocol', 'api', 'sasl', 'client', 'server', 'testing'],
   simulator: ['protocol', 'engine', 'client'],
   testing: ['protocol', 'engine', 'server', 'client', 'simulator'],
 };
@@ -256,6 +256,7 @@ const folders = {
   cli: {
     terminal: [],
     base: [],
+    admin: ['base', 'terminal'],
     'shell/base': [],
     'test-server': [],
     'shell/commands': ['base', 'shell/base'],

@@ -1,5 +1,6 @@
 import type { RunServerOptions } from '@meerkat/server';
 import { Command, Option } from 'commander';
+import { adminCommands } from './admin/admin-commands.ts';
 import { packageVersion } from './base/package-version.ts';
 import { benchCommand } from './bench/bench-command.ts';
 import { ensembleCommand } from './ensemble/ensemble-command.ts';
@@ -14,6 +15,7 @@ Examples:
   meerkat init --user orders               create a secure ensemble with certificates
   meerkat shell                            open a shell on localhost:2181
   meerkat shell -server zoo1:2181 ls /     run one command
+  meerkat status                           show the health of the ensemble
   meerkat bench --mix set --depth 50       measure durable writes per second
   meerkat test-server                      run a server for tests in any language
 `;
@@ -49,6 +51,7 @@ export async function runProgram(argv: readonly string[]): Promise<void> {
     .addCommand(shellCommand())
     .addCommand(benchCommand())
     .addCommand(testServerCommand());
+  for (const command of adminCommands()) program.addCommand(command);
   await program.parseAsync([...argv]);
 }
 

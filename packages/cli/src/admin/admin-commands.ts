@@ -1,0 +1,130 @@
+import { Command, InvalidArgumentError, Option } from 'commander';
+import { wholeNumber } from '../base/argument-parsers.ts';
+import type { LocksOptions, SessionsOptions, StatusOptions, TopOptions } from './options.ts';
+import { ExitStatus, sessionOrders } from './options.ts';
+
+/** Returns the commands that ask a member's admin server: status, locks, sessions and top. */
+export function adminCommands(): Command[] {
+  return [statusCommand(), locksCommand(), sessionsCommand(), topCommand()].map((command) =>
+    command
+      .addOption(
+        new Option('-u, --url <url>', 'admin server of any Meerkat member')
+          .env('MEERKAT_ADMIN_URL')
+          .argParser(adminUrl)
+          .default('http://127.0.0.1:8080'),
+      )
+      .option('--json', 'print the answer of the API')
+      .option('--timeout <seconds>', 'time limit of a request', wholeNumber(1, 3600), 10)
+      .addHelpText('after', "To sign in, set MEERKAT_AUTH='digest user:password'.")
+      // A script must not take a wrong option for the answer "no".
+      .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : ExitStatus.noAnswer)),
+  );
+}
+
+const statusHelp = `
+Exit status: 0 healthy, 1 a member is missing or slow or a limit is near, 2 no leader or a
+limit is critical, 3 no answer. With --can-stop: 0 yes, 1 no, 3 no answer.
+
+Examples:
+  meerkat status --url zk1
+  until meerkat status --can-stop 2; do sleep 1; done
+`;
+
+function statusCommand(): Command {
+  return new Command('status')
+    .description('Show the health of an ensemble, and which members can be stopped')
+    .option('--can-stop [member]', 'ask only that, by id or name; default: the asked member')
+    .addHelpText('after', statusHelp)
+    .action(async (options: StatusOptions) => {
+      const { printReport, statusReport } = await import('./reports.ts');
+      await printReport(options, (client) => statusReport(client, options));
+    });
+}
+
+const locksHelp = `
+Shows the locks, semaphores and elections of Curator, kazoo and Meerkat.
+Exit status: 0 success, 1 no lock matches the path or --waiting, 3 no answer.
+
+Examples:
+  meerkat locks --waiting
+  meerkat locks /app/locks/report      one lock with its queue and fencing tokens
+`;
+
+function locksCommand(): Command {
+  return new Command('locks')
+    .description('Show the holders of locks, and the clients that wait')
+    .argument('[path]', 'a lock, or a subtree with locks')
+    .option('-w, --waiting', 'only locks with waiters')
+    .option('-n, --limit <count>', 'number of locks', wholeNumber(1, 1000), 200)
+    .addHelpText('after', locksHelp)
+    .action(async (path: string | undefined, options: LocksOptions) => {
+      const { printReport, locksReport } = await import('./reports.ts');
+      await printReport(options, (client) => locksReport(client, path, options));
+    });
+}
+
+const sessionsHelp = `
+Exit status: 0 success, 1 no session matches the id or the filters, 3 no answer or refused.
+
+Examples:
+  meerkat sessions --sort requests -n 10     the busiest clients
+  meerkat sessions --ended --address 10.0.3.7
+  meerkat sessions 0x1000a2f                 its state, or why it ended
+`;
+
+function sessionsCommand(): Command {
+  return new Command('sessions')
+    .description('Show the sessions of clients, and why they ended')
+    .argument('[id]', 'an open or ended session', sessionId)
+    .option('-e, --ended', 'ended sessions, newest first')
+    .option('--address <text>', 'only clients whose address:port contains the text')
+    .option('--user <text>', 'only clients with an identity that contains the text')
+    .option('--path <path>', 'only owners of ephemerals in this subtree')
+    .addOption(sortOption().conflicts('ended'))
+    .option('-n, --limit <count>', 'number of sessions', wholeNumber(1, 10_000), 1000)
+    .option('--close', 'close the session <id>: its client loses ephemerals and locks')
+    .addHelpText('after', sessionsHelp)
+    .action(async (id: string | undefined, options: SessionsOptions, command: Command) => {
+      if (id === undefined && options.close) command.error('error: --close needs a session id');
+      const { printReport, sessionReport, sessionsReport } = await import('./reports.ts');
+      await printReport(options, (client) =>
+        id === undefined ? sessionsReport(client, options) : sessionReport(client, id, options),
+      );
+    });
+}
+
+const topHelp = `
+Keys: q quits, s changes the order of the clients, space pauses.
+Without a terminal, or with --json, the view is printed once.
+Exit status: 0 success, 3 no answer at the start.
+`;
+
+function topCommand(): Command {
+  return new Command('top')
+    .description('Watch members, load, locks and the busiest clients')
+    .option('-i, --interval <seconds>', 'time between updates', wholeNumber(1, 3600), 2)
+    .addOption(sortOption().default('requests'))
+    .addHelpText('after', topHelp)
+    .action(async (options: TopOptions) => {
+      const { runTop } = await import('./run-top.ts');
+      await runTop(options);
+    });
+}
+
+function sortOption(): Option {
+  return new Option('-s, --sort <column>', 'largest first').choices(sessionOrders);
+}
+
+/** Accepts a URL, `host:port`, or a host with the default port. */
+function adminUrl(text: string): string {
+  const full = text.includes('://') ? text : `http://${text}${/:\d+$/.test(text) ? '' : ':8080'}`;
+  if (/^https?:/.test(full) && URL.canParse(full)) return new URL(full).origin;
+  throw new InvalidArgumentError('Expected a host, host:port, or a URL with http or https.');
+}
+
+function sessionId(text: string): string {
+  if (/^0x[0-9a-f]{1,16}$/i.test(text)) return text.toLowerCase();
+  // Java's admin server and kazoo print ids as signed decimal numbers.
+  if (/^-?\d{1,19}$/.test(text)) return `0x${BigInt.asUintN(64, BigInt(text)).toString(16)}`;
+  throw new InvalidArgumentError('Expected a session id, as in 0x1000a2f.');
+}

@@ -1,0 +1,149 @@
+import { AnySession, Cluster, EndedSessionList, LockList, SessionList } from '@meerkat/api';
+import { stopText } from '@meerkat/api/text';
+import { printable } from '../terminal/printable.ts';
+import { proseLines } from '../terminal/prose.ts';
+import { styleOf } from '../terminal/style.ts';
+import type { Display } from '../terminal/table.ts';
+import { AdminClient, AdminError, type AdminTarget } from './admin-client.ts';
+import { lockLines } from './lock-lines.ts';
+import {
+  type AdminOptions,
+  ExitStatus,
+  type LocksOptions,
+  type SessionsOptions,
+  type StatusOptions,
+} from './options.ts';
+import { endedSessionLines, sessionDetailLines, sessionLines } from './session-lines.ts';
+import { statusLines } from './status-lines.ts';
+
+/** The answer of a command, for scripts and for people. */
+export interface Report {
+  readonly json: unknown;
+  readonly exitStatus: number;
+  lines(display: Display): string[];
+}
+
+/** Prints a report, or its failure to stderr, and sets the exit status of the process. */
+export async function printReport(
+  options: AdminOptions,
+  ask: (client: AdminClient) => Promise<Report>,
+): Promise<void> {
+  // `console` ignores a closed pipe, as in `meerkat sessions | head`.
+  try {
+    const report = await ask(new AdminClient(targetOf(options)));
+    const lines = options.json ? jsonLines(report.json) : report.lines(displayOf(process.stdout));
+    console.log(lines.join('\n'));
+    process.exitCode = report.exitStatus;
+  } catch (error) {
+    printFailure(error, options);
+  }
+}
+
+/** Prints an `AdminError` and sets the exit status. Throws other errors. */
+export function printFailure(error: unknown, options: AdminOptions): void {
+  if (!(error instanceof AdminError)) throw error;
+  const { code, message, hint } = error;
+  const lines = options.json ? jsonLines({ code, message, hint }) : [message, hint].map(printable);
+  console.error(lines.join('\n'));
+  process.exitCode = code === 'UNKNOWNSESSION' ? ExitStatus.no : ExitStatus.noAnswer;
+}
+
+/** The credential is no option, because other users of the machine can see the command line. */
+export function targetOf({ url, timeout }: AdminOptions): AdminTarget {
+  return { url, timeoutMs: timeout * 1000, auth: process.env.MEERKAT_AUTH || undefined };
+}
+
+/** Returns the current properties of an output. A terminal without a size reports 0 columns. */
+export function displayOf(stream: NodeJS.WriteStream): Display {
+  return { style: styleOf(stream), columns: stream.columns || undefined };
+}
+
+/** `meerkat status`. */
+export async function statusReport(
+  client: AdminClient,
+  { canStop }: StatusOptions,
+): Promise<Report> {
+  const cluster = await client.get('/cluster', Cluster, { fresh: true });
+  if (canStop !== undefined)
+    return stopReport(cluster, canStop === true ? cluster.selfId : canStop);
+  const statuses = [cluster.health, ...cluster.limits].map(({ level }) => ExitStatus[level]);
+  return {
+    json: cluster,
+    exitStatus: Math.max(...statuses),
+    lines: (display) => statusLines(cluster, display),
+  };
+}
+
+function stopReport({ members }: Cluster, wanted: string): Report {
+  const member = members.find(({ id, name }) => id === wanted || name === wanted);
+  if (member === undefined) {
+    const hint = `The members are ${members.map(({ id, name }) => `${id} (${name})`).join(', ')}.`;
+    throw new AdminError({ code: 'BADARGUMENTS', message: `There is no member ${wanted}.`, hint });
+  }
+  const { safe } = member.stop;
+  return {
+    json: member,
+    exitStatus: safe ? ExitStatus.ok : ExitStatus.no,
+    lines: (display) =>
+      proseLines(stopText(member, 'en').sentence, display, safe ? 'green' : 'red'),
+  };
+}
+
+/** `meerkat locks`. */
+export async function locksReport(
+  client: AdminClient,
+  path: string | undefined,
+  { waiting, limit }: LocksOptions,
+): Promise<Report> {
+  const list = await client.get('/locks', LockList, { path, waiting, limit });
+  return {
+    json: list,
+    exitStatus: searchStatus(list.locks.length, { path, waiting }),
+    lines: (display) => lockLines(list, display, path),
+  };
+}
+
+/** `meerkat sessions` without an id. */
+export async function sessionsReport(
+  client: AdminClient,
+  { ended, address, user, path, sort, limit }: SessionsOptions,
+): Promise<Report> {
+  const filters = { address, user, path };
+  const report = (json: { total: number }, lines: Report['lines']): Report => {
+    const exitStatus = searchStatus(json.total, filters);
+    if (exitStatus === ExitStatus.ok) return { json, exitStatus, lines };
+    return { json, exitStatus, lines: (display) => lines(display).with(0, 'No session matches.') };
+  };
+  if (ended) {
+    const list = await client.get('/sessions', EndedSessionList, { ...filters, ended, limit });
+    return report(list, (display) => endedSessionLines(list, display));
+  }
+  const list = await client.get('/sessions', SessionList, { ...filters, sort, limit });
+  return report(list, (display) => sessionLines(list, display));
+}
+
+/** `meerkat sessions <id>`. */
+export async function sessionReport(
+  client: AdminClient,
+  id: string,
+  { close }: SessionsOptions,
+): Promise<Report> {
+  if (close) await client.delete(`/sessions/${id}`);
+  const session = await client.get(`/sessions/${id}`, AnySession);
+  return {
+    json: session,
+    exitStatus: ExitStatus.ok,
+    lines: (display) => sessionDetailLines(session, Date.now(), display),
+  };
+}
+
+/** Like grep: a search without a match is "no". An empty list without a filter is a success. */
+function searchStatus(matches: number, filters: object): number {
+  const isSearch = Object.values(filters).some((value) => value !== undefined);
+  return isSearch && matches === 0 ? ExitStatus.no : ExitStatus.ok;
+}
+
+/** The escapes of `printable` are valid in JSON strings. */
+function jsonLines(value: unknown): string[] {
+  return JSON.stringify(value, null, 2).split('\n').map(printable);
+}

@@ -1,0 +1,110 @@
+import { localWording } from '@meerkat/api/text';
+import { FullScreen, type ScreenEvents } from '../terminal/full-screen.ts';
+import { joinBlocks, proseLines } from '../terminal/prose.ts';
+import { plainStyle } from '../terminal/style.ts';
+import { AdminClient, AdminError } from './admin-client.ts';
+import { ExitStatus, type SessionOrder, sessionOrders, type TopOptions } from './options.ts';
+import { displayOf, printFailure, printReport, targetOf } from './reports.ts';
+import { askTopView, type TopView, topLines } from './top-view.ts';
+
+/** `meerkat top`. Resolves when the user quits. */
+export async function runTop(options: TopOptions): Promise<void> {
+  if (options.json || !process.stdout.isTTY || !process.stdin.isTTY) {
+    return printReport(options, async (client) => {
+      const view = await askTopView(client, options.sort);
+      return { json: view, exitStatus: ExitStatus.ok, lines: (display) => topLines(view, display) };
+    });
+  }
+  try {
+    const first = await askTopView(new AdminClient(targetOf(options)), options.sort);
+    await new LiveTop(options, first).run();
+  } catch (error) {
+    printFailure(error, options);
+  }
+}
+
+/** Updates a full screen. While the member does not answer, the last view stays, dimmed. */
+class LiveTop implements ScreenEvents {
+  readonly #options: TopOptions;
+  readonly #quit = new AbortController();
+  readonly #screen = new FullScreen(this);
+  #view: TopView;
+  #failure: string | null = null;
+  #sort: SessionOrder;
+  #isPaused = false;
+  #wake = (): void => {};
+
+  constructor(options: TopOptions, first: TopView) {
+    this.#options = options;
+    this.#sort = options.sort;
+    this.#view = first;
+  }
+
+  async run(): Promise<void> {
+    const { signal } = this.#quit;
+    const client = new AdminClient({ ...targetOf(this.#options), signal });
+    try {
+      while (!signal.aborted) {
+        this.#draw();
+        await this.#rest();
+        if (!this.#isPaused) await this.#update(client);
+      }
+    } finally {
+      this.#screen.close();
+    }
+  }
+
+  onKey(key: string): void {
+    if (key === 'q') return this.onInterrupt();
+    if (key !== 's' && key !== ' ') return;
+    this.#isPaused = key === ' ' && !this.#isPaused;
+    if (key === 's')
+      this.#sort = sessionOrders[sessionOrders.indexOf(this.#sort) + 1] ?? 'requests';
+    this.#wake();
+  }
+
+  onResize(): void {
+    this.#draw();
+  }
+
+  onInterrupt(): void {
+    this.#quit.abort();
+    this.#wake();
+  }
+
+  /** A paused screen is not drawn again, so that its text can be selected. */
+  #rest(): Promise<void> {
+    return new Promise((resolve) => {
+      const timer = this.#isPaused ? undefined : setTimeout(resolve, this.#options.interval * 1000);
+      this.#wake = () => {
+        clearTimeout(timer);
+        resolve();
+      };
+    });
+  }
+
+  async #update(client: AdminClient): Promise<void> {
+    try {
+      this.#view = await askTopView(client, this.#sort);
+      this.#failure = null;
+    } catch (error) {
+      if (!(error instanceof AdminError)) throw error;
+      this.#failure = error.message;
+    }
+  }
+
+  #draw(): void {
+    const display = displayOf(process.stdout);
+    const dim = (line: string): string => display.style('dim', line);
+    const time = localWording('en', Date.now()).time(this.#view.cluster.nowMs);
+    const lines =
+      this.#failure === null
+        ? topLines(this.#view, display)
+        : joinBlocks(
+            proseLines(`${this.#failure} The view is from ${time}.`, display, 'red'),
+            topLines(this.#view, { ...display, style: plainStyle }).map(dim),
+          );
+    const keys = `q quit  s sort: ${this.#sort}  space ${this.#isPaused ? 'resume' : 'pause'}`;
+    this.#screen.draw(lines, dim(`${keys}  |  ${time}  ${this.#options.url}`));
+  }
+}

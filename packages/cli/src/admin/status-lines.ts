@@ -1,0 +1,66 @@
+import type { Cluster, ClusterMember } from '@meerkat/api';
+import {
+  eventText,
+  healthText,
+  isServing,
+  limitText,
+  localWording,
+  memberCells,
+  memberColumns,
+} from '@meerkat/api/text';
+import { joinBlocks, proseLines } from '../terminal/prose.ts';
+import type { Tone } from '../terminal/style.ts';
+import { type Column, type Display, tableLines } from '../terminal/table.ts';
+
+/** Returns the health of an ensemble, its members and its last events. */
+export function statusLines(cluster: Cluster, display: Display): string[] {
+  const wording = localWording('en', cluster.nowMs);
+  const events = tableLines(
+    [
+      { title: 'TIME', cell: ({ timeMs }) => wording.time(timeMs) },
+      { title: 'EVENT', cell: (event) => eventText(event, cluster, 'en') },
+    ],
+    cluster.events.slice(0, shownEvents),
+    display,
+  );
+  return joinBlocks(overviewLines(cluster, display), events);
+}
+
+/** Returns the health of an ensemble, the limits that are near, and a row for each member. */
+export function overviewLines(cluster: Cluster, display: Display): string[] {
+  const { headline, detail } = healthText(cluster, 'en');
+  const title = cluster.name === null ? headline : `[${cluster.name}] ${headline}`;
+  const limits = cluster.limits
+    .filter(({ level }) => level !== 'ok')
+    .flatMap((limit) => proseLines(limitText(limit, 'en'), display, tones[limit.level]));
+  return joinBlocks(
+    [
+      ...proseLines(title, display, tones[cluster.health.level]),
+      ...proseLines(detail, display),
+      ...limits,
+    ],
+    tableLines(memberColumns('en').map(memberColumn), cluster.members, display),
+  );
+}
+
+function memberColumn(title: string, index: number): Column<ClusterMember> {
+  const isNumber = ['Behind', 'Latency', 'Connections', 'Outstanding'].includes(title);
+  return {
+    title: title.toUpperCase(),
+    isNumber,
+    isOptional: isNumber || title === 'Version',
+    cell(member) {
+      const text = memberCells(member, 'en')[index] ?? '';
+      const tone = toneOf(member);
+      return tone === null ? text : [text, tone];
+    },
+  };
+}
+
+function toneOf({ state, slow }: ClusterMember): Tone | null {
+  if (slow !== null || state === 'unknown') return 'yellow';
+  return isServing(state) ? null : 'red';
+}
+
+const tones = { ok: 'green', warning: 'yellow', critical: 'red' } as const;
+const shownEvents = 5;
