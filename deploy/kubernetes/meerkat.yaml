@@ -17,25 +17,17 @@ data:
     maxClientCnxns=0
     autopurge.purgeInterval=24
     4lw.commands.whitelist=srvr,stat,mntr,ruok,conf,isro
+    admin.enableServer=true
     server.1=meerkat-0.meerkat-peers:2888:3888
     server.2=meerkat-1.meerkat-peers:2888:3888
     server.3=meerkat-2.meerkat-peers:2888:3888
-  # Readiness: a member that has a leader answers srvr with its mode.
-  serves.js: |
-    const socket = require('node:net').connect(2181, '127.0.0.1', () => socket.write('srvr'));
-    let answer = '';
-    socket.setTimeout(2000, () => process.exit(1));
-    socket.on('data', (bytes) => (answer += bytes));
-    socket.on('error', () => process.exit(1));
-    socket.on('close', () => process.exit(/^Mode: /m.test(answer) ? 0 : 1));
-  # Liveness: a running process answers ruok, with or without a leader.
-  lives.js: |
-    const socket = require('node:net').connect(2181, '127.0.0.1', () => socket.write('ruok'));
-    let answer = '';
-    socket.setTimeout(2000, () => process.exit(1));
-    socket.on('data', (bytes) => (answer += bytes));
-    socket.on('error', () => process.exit(1));
-    socket.on('close', () => process.exit(answer === 'imok' ? 0 : 1));
+  # Waits up to a minute until the other members are a quorum without this one.
+  before-stop.mjs: |
+    import { setTimeout } from 'node:timers/promises';
+    const signal = AbortSignal.timeout(60_000);
+    while (!(await fetch('http://127.0.0.1:8080/health/safe-to-stop', { signal })).ok) {
+      await setTimeout(1000);
+    }
 ---
 # Host names of the members. They are published before the members are ready, because the members need
 # them to elect a leader.
@@ -90,7 +82,7 @@ spec:
     metadata:
       labels: { app: meerkat }
     spec:
-      terminationGracePeriodSeconds: 30
+      terminationGracePeriodSeconds: 90
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -114,21 +106,26 @@ spec:
             - { name: client, containerPort: 2181 }
             - { name: followers, containerPort: 2888 }
             - { name: elections, containerPort: 3888 }
+            # The console: kubectl port-forward meerkat-0 8080
+            - { name: admin, containerPort: 8080 }
           # Loading a large database from disk can take minutes.
           startupProbe:
-            exec: { command: [node, /config/lives.js] }
+            httpGet: { path: /health/started, port: admin }
             periodSeconds: 2
             timeoutSeconds: 5
             failureThreshold: 300
           livenessProbe:
-            exec: { command: [node, /config/lives.js] }
+            httpGet: { path: /health/live, port: admin }
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
           readinessProbe:
-            exec: { command: [node, /config/serves.js] }
+            httpGet: { path: /health/ready, port: admin }
             periodSeconds: 5
             timeoutSeconds: 5
+          lifecycle:
+            preStop:
+              exec: { command: [node, /config/before-stop.mjs] }
           resources:
             requests: { cpu: 500m, memory: 1Gi }
             limits: { memory: 2Gi }

@@ -14,7 +14,10 @@ for (const format of ['json', 'pretty']) {
   test(`a server stops on SIGTERM although the reader of its ${format} log has exited`, async (t) => {
     const directory = mkdtempSync(join(tmpdir(), 'meerkat-server-process-'));
     const config = join(directory, 'zoo.cfg');
-    writeFileSync(config, `clientPort=0\nclientPortAddress=127.0.0.1\ndataDir=${directory}/data\n`);
+    writeFileSync(
+      config,
+      `admin.enableServer=false\nclientPort=0\nclientPortAddress=127.0.0.1\ndataDir=${directory}/data\n`,
+    );
     const options = ['--log-format', format, '--log-level', 'info'];
     const server = spawn(process.execPath, [launcher, 'server', ...options, config]);
     t.after(() => {

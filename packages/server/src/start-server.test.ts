@@ -13,6 +13,7 @@ import { temporaryDirectory } from './testing/temporary-directory.ts';
 function configIn(directory: string) {
   const { server } = emptyDraft();
   server.listener.host = '127.0.0.1';
+  server.admin.enabled = false;
   server.words.whitelist = '*';
   server.replica.dataDir = join(directory, 'data');
   server.replica.dataLogDir = join(directory, 'log');
@@ -146,7 +147,10 @@ function run(args: readonly string[]): {
 test('the process prints its address and exits with 0 on SIGTERM and SIGINT', async (t) => {
   const directory = temporaryDirectory(t);
   const config = join(directory, 'zoo.cfg');
-  writeFileSync(config, `clientPort=0\nclientPortAddress=127.0.0.1\ndataDir=${directory}/data\n`);
+  writeFileSync(
+    config,
+    `admin.enableServer=false\nclientPort=0\nclientPortAddress=127.0.0.1\ndataDir=${directory}/data\n`,
+  );
   for (const signal of ['SIGTERM', 'SIGINT'] as const) {
     const server = run([config]);
     await server.until('Next: npx meerkat shell -server 127.0.0.1:');

@@ -13,7 +13,10 @@ export async function clientPort(): Promise<Target> {
   const directory = temporaryDirectory('fuzz');
   const file = join(directory, 'zoo.cfg');
   const lines = ['clientPort=0', 'clientPortAddress=127.0.0.1', '4lw.commands.whitelist=*'];
-  writeFileSync(file, [...lines, `dataDir=${directory}`, 'forceSync=no'].join('\n'));
+  writeFileSync(
+    file,
+    [...lines, `dataDir=${directory}`, 'forceSync=no', 'admin.enableServer=false'].join('\n'),
+  );
   const errors: unknown[] = [];
   const onError = (...line: unknown[]): void => void errors.push(line);
   const server = await startServer(readConfigurationFile(file).config, {

@@ -59,10 +59,17 @@ test('a user that is added later can write, and only the superuser passes its AC
   await admin.getData('/billing');
 });
 
-peerTest('every open port speaks TLS and requires a certificate', ['openssl'], async (t) => {
+peerTest('every port but the local admin port requires a certificate', ['openssl'], async (t) => {
   if (process.platform !== 'linux') return t.skip('the list of open ports needs /proc');
   for (const id of memberIds) {
-    const ports = ensemble.members.get(id)?.listeningPorts() ?? [];
+    const member = ensemble.members.get(id) ?? assert.fail();
+    const adminPort = Number((await member.printed(/Console: http:\S+:(\d+)\//))[1]);
+    await assert.rejects(fetch(`http://127.0.0.2:${adminPort}/health/live`));
+    assert.equal(
+      (await fetch(`http://127.0.0.1:${adminPort}/api/v1/znodes/zookeeper`)).status,
+      401,
+    );
+    const ports = member.listeningPorts().filter((port) => port !== adminPort);
     assert.ok(ports.length >= 2 && ports.every((port) => ensemble.ports[id - 1]?.includes(port)));
     for (const port of ports) {
       const isForClients = port === ensemble.clientPort(id);

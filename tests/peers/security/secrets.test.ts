@@ -101,7 +101,12 @@ async function ensembleSettings(authority: TestAuthority): Promise<Settings> {
 
 async function startMember(t: TestContext, id: number, settings: Settings) {
   const dataDir = temporaryDirectory('secrets');
-  const own = { dataDir, clientPort: await quietPort(), secureClientPort: await quietPort() };
+  const own = {
+    dataDir,
+    'admin.serverPort': await quietPort(),
+    clientPort: await quietPort(),
+    secureClientPort: await quietPort(),
+  };
   const hosts = { clientPortAddress: '127.0.0.1', secureClientPortAddress: '127.0.0.1' };
   const lines = Object.entries({ ...own, ...hosts, ...settings }).map((pair) => pair.join('='));
   writeFileSync(join(dataDir, 'zoo.cfg'), lines.join('\n'));

@@ -42,7 +42,7 @@ export function writeEnsemble(plan: EnsemblePlan): void {
 function isVoter(folder: string, name: string): boolean {
   try {
     const configuration = readFileSync(join(folder, name, 'zoo.cfg'), 'utf8');
-    return new RegExp(`^server\\.${name}=.*:participant$`, 'm').test(configuration);
+    return new RegExp(`^server\\.${name}=.*:participant(;|$)`, 'm').test(configuration);
   } catch {
     return false;
   }

@@ -7,7 +7,7 @@ import { checkEnsembleFolder, writeEnsemble } from './ensemble-folder.ts';
 import { planEnsemble } from './ensemble-plan.ts';
 import { findPorts } from './ports.ts';
 
-const ports = [2181, 2182, 2183, 2184, 2185, 2186, 2187, 2188, 2189, 2190, 2191, 2192];
+const ports = Array.from({ length: 16 }, (_, index) => 2181 + index);
 
 test('ports are assigned to clients first, then to the quorum, then to elections', () => {
   const plan = planEnsemble({ members: 3, observers: 1, folder: '/e' }, ports);
@@ -17,12 +17,13 @@ test('ports are assigned to clients first, then to the quorum, then to elections
   assert.equal(fourth?.configurationPath, join('/e', '4', 'zoo.cfg'));
   const servers = first?.configuration.split('\n').filter((line) => line.startsWith('server.'));
   assert.deepEqual(servers, [
-    'server.1=127.0.0.1:2185:2189:participant',
-    'server.2=127.0.0.1:2186:2190:participant',
-    'server.3=127.0.0.1:2187:2191:participant',
-    'server.4=127.0.0.1:2188:2192:observer',
+    'server.1=127.0.0.1:2185:2189:participant;127.0.0.1:2181',
+    'server.2=127.0.0.1:2186:2190:participant;127.0.0.1:2182',
+    'server.3=127.0.0.1:2187:2191:participant;127.0.0.1:2183',
+    'server.4=127.0.0.1:2188:2192:observer;127.0.0.1:2184',
   ]);
   assert.match(fourth?.configuration ?? '', /^clientPort=2184$/m);
+  assert.match(fourth?.configuration ?? '', /^admin.serverPort=2196$/m);
 });
 
 test('a folder can only be used with its number of members', (t) => {

@@ -22,6 +22,7 @@ export interface MemberPlan {
   readonly dataDirectory: string;
   readonly configurationPath: string;
   readonly clientPort: number;
+  readonly consoleUrl: string;
   /** The content of `zoo.cfg`. */
   readonly configuration: string;
 }
@@ -42,7 +43,7 @@ const host = '127.0.0.1';
  * Assigns directories and ports to the members of a local ensemble.
  *
  * @param ports `portsPerMember` for each member: first all client ports, then all quorum ports,
- * then all election ports
+ * then all election ports. The admin ports follow them.
  */
 export function planEnsemble(options: EnsembleOptions, ports: readonly number[]): EnsemblePlan {
   const count = options.members + options.observers;
@@ -50,8 +51,11 @@ export function planEnsemble(options: EnsembleOptions, ports: readonly number[])
   const roleOf = (id: number): MemberPlan['role'] =>
     id <= options.members ? 'participant' : 'observer';
   const portOf = (use: number, id: number): number => ports[use * count + id - 1] ?? 0;
+  // The consoles ask the other members at these addresses.
+  const clientOf = (id: number): string =>
+    options.storeDirectories === undefined ? `;${host}:${portOf(0, id)}` : '';
   const servers = ids.map(
-    (id) => `server.${id}=${host}:${portOf(1, id)}:${portOf(2, id)}:${roleOf(id)}`,
+    (id) => `server.${id}=${host}:${portOf(1, id)}:${portOf(2, id)}:${roleOf(id)}${clientOf(id)}`,
   );
   const members = ids.map((id): MemberPlan => {
     const directory = join(options.folder, String(id));
@@ -62,8 +66,9 @@ export function planEnsemble(options: EnsembleOptions, ports: readonly number[])
     const settings = [
       `${portKey}=${clientPort}`,
       `${portKey}Address=${host}`,
+      `admin.serverPort=${portOf(3, id)}`,
       ...servers,
-      ...(stores === undefined ? [] : securitySettings(stores)),
+      ...(stores === undefined ? ['admin.writes=open'] : securitySettings(stores)),
     ];
     return {
       id,
@@ -72,6 +77,7 @@ export function planEnsemble(options: EnsembleOptions, ports: readonly number[])
       dataDirectory,
       configurationPath: join(directory, 'zoo.cfg'),
       clientPort,
+      consoleUrl: `http://${host}:${portOf(3, id)}/`,
       configuration: configurationOf(dataDirectory, settings),
     };
   });

@@ -30,6 +30,21 @@ export async function findPorts(first: number, count: number): Promise<readonly 
   return taken.map(({ port }) => port);
 }
 
+/** Finds the first `count` free ports from `first` on that are not among `taken`. */
+export async function nextFreePorts(
+  first: number,
+  count: number,
+  taken: readonly number[],
+): Promise<readonly number[]> {
+  const ports: number[] = [];
+  for (let port = first; ports.length < count && port <= 65_535; port++) {
+    const reserved = taken.includes(port) ? null : await reservePort(port).catch(() => null);
+    await reserved?.release();
+    if (reserved !== null) ports.push(port);
+  }
+  return ports;
+}
+
 interface ReservedPort {
   readonly port: number;
   release(): Promise<void>;

@@ -11,7 +11,7 @@ import {
   planEnsemble,
   portsPerMember,
 } from './ensemble-plan.ts';
-import { findPorts } from './ports.ts';
+import { findPorts, nextFreePorts } from './ports.ts';
 
 /** A local ensemble whose files are written. */
 export interface PreparedEnsemble {
@@ -59,8 +59,15 @@ export async function prepareEnsemble(
 async function writeMembers(options: EnsembleOptions, port: number): Promise<PreparedEnsemble> {
   checkEnsembleFolder(options);
   const count = options.members + options.observers;
-  const plan = planEnsemble(options, await findPorts(port, count * portsPerMember));
+  const plan = planEnsemble(options, await choosePorts(port, count));
   writeEnsemble(plan);
   const shellCommand = `npx meerkat shell -server ${plan.connectString}`;
   return { options, plan, client: {}, shellCommand };
+}
+
+/** Many programs use port 8080, so the consoles take the next free ones. */
+async function choosePorts(first: number, count: number): Promise<readonly number[]> {
+  if (first === 0) return findPorts(0, count * (portsPerMember + 1));
+  const ports = await findPorts(first, count * portsPerMember);
+  return [...ports, ...(await nextFreePorts(8080, count, ports))];
 }

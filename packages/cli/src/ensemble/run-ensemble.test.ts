@@ -67,6 +67,10 @@ test('an ensemble restarts a killed member, keeps its data, and stops on a signa
     /the ensemble is ready at (\S+) \(process ids: 1=(\d+)/,
   );
   await first.until(/to connect, run: npx meerkat shell -server 127/);
+  const [, urls = ''] = await first.until(/consoles: (.*)\n/);
+  assert.equal(new Set(urls.split(' ')).size, 3);
+  const [, url = ''] = await first.until(/Console: (\S+)\n/);
+  assert.ok(urls.includes(url));
   const zk = await connect(connectString, { sessionTimeoutMs: 10_000 });
   await zk.create('/kept', 'yes');
   process.kill(Number(pid), 'SIGKILL');

@@ -104,6 +104,7 @@ class RunningEnsemble {
     }
     const pids = this.#members.map(({ id, pid }) => `${id}=${pid ?? 'none'}`).join(', ');
     print(`the ensemble is ready at ${connectString} (process ids: ${pids})`);
+    print(`consoles: ${plan.members.map(({ consoleUrl }) => consoleUrl).join(' ')}`);
     print(`to connect, run: ${shellCommand}`);
   }
 

@@ -57,6 +57,7 @@ export async function writeMemberTrust(
 /** The zoo.cfg of a member. */
 export function memberConfiguration(own: Member, members: readonly Member[]): string {
   const isLoopback = /^(localhost|127\.[\d.]+|::1)$/.test(own.host);
+  const neighbours = members.filter(({ id, host }) => host === own.host && id < own.id);
   const lines = [
     '# Paths are relative to the working directory: start the server in this directory.',
     'dataDir=data',
@@ -69,9 +70,17 @@ export function memberConfiguration(own: Member, members: readonly Member[]): st
         `server.${id}=${formatAddress(host, quorumPort)}:${electionPort}`,
     ),
     '',
-    '# There is no port without TLS.',
+    '# There is no client port without TLS.',
     `secureClientPort=${own.clientPort}`,
     ...(isLoopback ? [`secureClientPortAddress=${own.host}`] : []),
+    '',
+    '# Health, metrics and console, only for this machine. With the three further lines, the',
+    "# console needs a user's certificate (client.p12), and shows the znodes of that user.",
+    'admin.serverAddress=127.0.0.1',
+    ...(neighbours.length > 0 ? [`admin.serverPort=${8080 + neighbours.length}`] : []),
+    '#admin.forceHttps=true',
+    '#admin.needClientAuth=true',
+    '#admin.stores=client',
     '',
     '# meerkat init uses conf to see which certificates a member has loaded.',
     '4lw.commands.whitelist=srvr,ruok,mntr,conf',

@@ -88,6 +88,7 @@ function standaloneSettings(dataDirectory: string, storeDirectory: string): stri
   return [
     `dataDir=${escapeValue(dataDirectory)}`,
     'preAllocSize=8',
+    'admin.enableServer=false',
     'secureClientPort=0',
     'secureClientPortAddress=127.0.0.1',
     `ssl.keyStore.location=${escapeValue(join(storeDirectory, 'server.pem'))}`,

@@ -237,7 +237,7 @@ ssl.keyStore.location=\nenforce.auth.enabled=\nauthProvider.2=\n`;
 test('unknown, unsupported and ignored keys are logged with one line for each kind', (t) => {
   const { notices } = read(
     t,
-    `${required}snapcount=1\nnio.numWorkerThreads=4\nadmin.enableServer=false\npathStats.enabled=false\nzookeeper.maxResponseCacheSize=1\nfoo=1`,
+    `${required}snapcount=1\nnio.numWorkerThreads=4\nmessageTracker.Enabled=false\npathStats.enabled=false\nzookeeper.maxResponseCacheSize=1\nfoo=1`,
   );
   assert.deepEqual(notices, [
     {
@@ -247,7 +247,7 @@ test('unknown, unsupported and ignored keys are logged with one line for each ki
     {
       level: 'warn',
       message:
-        'configuration keys that are not supported yet, see docs/configuration.md: admin.enableServer, pathStats.enabled',
+        'configuration keys that are not supported yet, see docs/configuration.md: messageTracker.Enabled, pathStats.enabled',
     },
     {
       level: 'info',

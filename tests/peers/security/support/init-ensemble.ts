@@ -31,7 +31,7 @@ export class InitEnsemble {
     await this.init('--members', members.join(), '--user', 'orders');
     for (const id of memberIds) {
       cpSync(join(this.folder, `zk${id}`), this.machine(id), { recursive: true });
-      appendFileSync(join(this.machine(id), 'zoo.cfg'), settings);
+      appendFileSync(join(this.machine(id), 'zoo.cfg'), `admin.serverPort=0\n${settings}`);
     }
     await Promise.all(memberIds.map((id) => this.restart(id)));
   }
