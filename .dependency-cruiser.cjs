@@ -8,6 +8,7 @@ const testSource = '[.]test[.]ts$|/src/.*testing/';
 const mayImport = {
   protocol: [],
   api: ['protocol'],
+  console: ['api'],
   sasl: ['protocol'],
   engine: ['protocol'],
   tls: ['protocol'],
@@ -179,6 +180,23 @@ const folders = {
       'values',
     ),
   },
+  console: {
+    base: [],
+    language: ['base'],
+    data: ['base', 'language'],
+    widgets: ['base', 'language', 'data'],
+    content: view(),
+    charts: view(),
+    frame: view(),
+    member: view('charts', 'content'),
+    overview: view('charts', 'member'),
+    locks: view(),
+    clients: view('locks'),
+    changes: view('content'),
+    'tree/outline': view(),
+    'tree/actions': view('content'),
+    tree: view('changes', 'clients', 'content', 'tree/actions', 'tree/outline'),
+  },
   protocol: {
     base: [],
     jute: [],
@@ -311,6 +329,15 @@ function recipe(...others) {
   ];
 }
 
+/**
+ * A folder of the console may import its foundations, and some other views.
+ *
+ * @param {readonly string[]} others
+ */
+function view(...others) {
+  return ['base', 'language', 'data', 'widgets', ...others];
+}
+
 const folderRules = Object.entries(folders).flatMap(([name, rows]) => {
   const source = `^packages/${name}/src/`;
   const above = new Set();
@@ -353,6 +380,13 @@ const directions = Object.entries(mayImport).map(([name, allowed]) => {
   };
 });
 
+// dependency-cruiser does not tell its parser which files have JSX.
+const parser = require('@swc/core').Compiler.prototype;
+parser.parseFileSync = new Proxy(parser.parseFileSync, {
+  apply: (parse, compiler, [file, options]) =>
+    parse.call(compiler, file, { ...options, tsx: file.endsWith('.tsx') }),
+});
+
 module.exports = {
   forbidden: [
     ...directions,
@@ -364,7 +398,7 @@ module.exports = {
       from: { path: '^packages/([^/]+)/src/' },
       to: {
         path: '^packages/[^/]+/',
-        pathNot: '^packages/$1/src/|^packages/[^/]+/dist/([a-z]+/)?index[.](js|d[.]ts)$',
+        pathNot: '^packages/$1/src/|^packages/[^/]+/dist/([a-z]+/index|index)[.](js|d[.]ts)$',
       },
     },
     {

@@ -62,6 +62,7 @@ const slowTests = {
     'tests/peers/differential/',
   ],
   'tests/peers/kill-9': ['packages/engine/src/storage/', 'packages/server/src/ports/'],
+  'tests/peers/console/tree': ['packages/console/'],
   'tests/peers/handover': ['packages/engine/src/storage/', 'packages/engine/src/database/'],
   'tests/peers/ensemble.': ['packages/engine/src/replication/wire/'],
   'tests/peers/election': ['packages/engine/src/election/'],

@@ -38,6 +38,7 @@ export function buildCommandWhenNeeded() {
   const status = runTool('tsc', ['-b', 'packages/cli']);
   if (status !== 0) throw new Error(`Cannot build: tsc ended with ${status}`);
   bundleServer();
+  if (!buildConsole()) console.error('Cannot build the console: servers will run without it');
   mkdirSync(dirname(stamp), { recursive: true });
   writeFileSync(stamp, sources);
 }
@@ -49,6 +50,14 @@ export function buildCommandWhenNeeded() {
 export function bundleServer() {
   const status = runToEnd(process.execPath, [join(root, 'tools', 'bundle.mjs')]);
   if (status !== 0) console.error('Cannot bundle the server: servers will start more slowly');
+}
+
+/**
+ * Builds the static files of the web console.
+ * @returns {boolean} whether that succeeded
+ */
+export function buildConsole() {
+  return runToEnd(process.execPath, [join(root, 'tools', 'build-console.mjs')]) === 0;
 }
 
 /**
@@ -118,6 +127,7 @@ function sourcesFingerprint() {
     'tls',
     'engine',
     'client',
+    'console',
     'admin',
     'server',
     'simulator',
@@ -130,7 +140,7 @@ function sourcesFingerprint() {
       recursive: true,
       withFileTypes: true,
     })) {
-      const isSource = entry.name.endsWith('.ts') && !entry.name.endsWith('.test.ts');
+      const isSource = /\.(tsx?|css|html)$/.test(entry.name) && !entry.name.endsWith('.test.ts');
       if (isSource) add(join(entry.parentPath, entry.name));
     }
   }

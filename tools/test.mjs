@@ -10,7 +10,7 @@ import { run } from 'node:test';
 import { spec } from 'node:test/reporters';
 import { check } from './check.mjs';
 import { changedFiles, isInQuickRun, isWholeRun, shortenSeries } from './quick-run.mjs';
-import { bundleServer, installWhenNeeded, root, runTool } from './set-up.mjs';
+import { buildConsole, bundleServer, installWhenNeeded, root, runTool } from './set-up.mjs';
 import { groupTests } from './test-groups.mjs';
 
 /** @typedef {import('./test-groups.mjs').TestGroup} TestGroup */
@@ -28,8 +28,9 @@ const isQuick = parts.length === 0 && !args.includes('--all') && !isWholeRun(pro
 installWhenNeeded();
 if (parts.length > 0) {
   if (runTool('tsc', ['-b']) !== 0) process.exitCode = 1;
+  if (!buildConsole()) process.exitCode = 1;
   await runTests();
-} else if (check()) {
+} else if (check() && buildConsole()) {
   bundleServer();
   if (isQuick) shortenSeries(process.env);
   await runTests();
@@ -133,11 +134,11 @@ function compiledTests(source, output) {
   for (const entry of readdirSync(output, { recursive: true, withFileTypes: true })) {
     const compiled = /^(.+?)(\.js|\.d\.ts)(\.map)?$/.exec(entry.name);
     if (!entry.isFile() || compiled === null) continue;
-    // The server's bundle has no source file of its own.
-    if (entry.parentPath === join(output, 'bundle')) continue;
+    // The bundles of server and console have no source files of their own.
+    if (['bundle', 'static'].includes(relative(output, entry.parentPath))) continue;
     const path = join(entry.parentPath, entry.name);
     const inSource = join(source, relative(output, entry.parentPath), `${compiled[1]}.ts`);
-    if (!existsSync(inSource)) rmSync(path);
+    if (!existsSync(inSource) && !existsSync(`${inSource}x`)) rmSync(path);
     else if (entry.name.endsWith('.test.js')) tests.push(path);
   }
   return tests.sort();

@@ -12,7 +12,7 @@ export function sourceFiles(paths) {
   const files = repositoryFiles(paths);
   return files?.filter(
     (name) =>
-      /\.(ts|js|mjs|cjs)$/.test(name) && !/(^|\/)(generated|testdata|golden)[./]/.test(name),
+      /\.(tsx?|js|mjs|cjs)$/.test(name) && !/(^|\/)(generated|testdata|golden)[./]/.test(name),
   );
 }
 

@@ -23,6 +23,7 @@ export type PeerName =
   | 'libzookeeper_mt'
   | 'netty-codec.jar'
   | 'keytool'
+  | 'chromium'
   | 'openssl'
   | 'jks-js'
   | 'node-zookeeper-client'
@@ -34,6 +35,9 @@ const javaLibraries = '/usr/share/java';
 
 /** Debian's script for zkCli. */
 export const zkCliPath = '/usr/share/zookeeper/bin/zkCli.sh';
+
+/** Debian's Chromium, unless the variable `CHROMIUM` names another one. */
+export const chromiumPath: string = process.env.CHROMIUM ?? '/usr/bin/chromium';
 
 /** Debian's Python, which has Debian's kazoo, independent of the PATH. */
 export const pythonPath = '/usr/bin/python3';
@@ -89,6 +93,7 @@ const detectors: Record<PeerName, () => boolean> = {
   libzookeeper_mt: () =>
     existsSync('/usr/include/zookeeper/zookeeper.h') && runs('gcc', ['--version']),
   'netty-codec.jar': () => existsSync(`${javaLibraries}/netty-codec.jar`),
+  chromium: () => existsSync(chromiumPath),
   keytool: () => runs('keytool', ['-help']),
   openssl: () => runs('openssl', ['version']),
   'jks-js': () => resolves('jks-js'),

@@ -1,0 +1,25 @@
+import { parentOf } from '@meerkat/api/transfer';
+
+/** The path of the child `name`. */
+export function childPath(parent: string, name: string): string {
+  return parent === '/' ? `/${name}` : `${parent}/${name}`;
+}
+
+/** The last name in `path`; empty for the root. */
+export function nameOf(path: string): string {
+  return path.slice(path.lastIndexOf('/') + 1);
+}
+
+/** The paths from the root down to `path`, including both. */
+export function pathsDownTo(path: string): string[] {
+  return path === '/' ? ['/'] : [...pathsDownTo(parentOf(path)), path];
+}
+
+/**
+ * Makes an absolute path of typed text. `.` and `..` are dropped: they are not valid names, and in
+ * a URL they would lead to another endpoint.
+ */
+export function normalisePath(text: string): string {
+  const names = text.split('/').filter((name) => !['', '.', '..'].includes(name));
+  return `/${names.join('/')}`;
+}

@@ -1,0 +1,31 @@
+import type { ChangeDetail } from '@meerkat/api';
+import { Code } from '../content/code.tsx';
+import { comparable, Difference } from '../content/difference.tsx';
+import { useQuery } from '../data/use-query.ts';
+import { t } from '../language/translate.ts';
+import { Loaded } from '../widgets/loaded.tsx';
+
+/** The data before and after the change `id`, which is `zxid/index`. */
+export function ChangeDifference({ id }: { id: string }) {
+  return <Loaded query={useQuery<ChangeDetail>(`/changes/${id}`)}>{describe}</Loaded>;
+}
+
+function describe({ change, before, after }: ChangeDetail) {
+  if (change.type === 'setAcl') return <p class="muted">{t('Only the ACL changed.')}</p>;
+  const [from, to] = [comparable(before), comparable(after)];
+  const missing = [before, after].find(({ state }) => state === 'hidden' || state === 'unknown');
+  if (missing !== undefined) {
+    return (
+      <div class="stack">
+        <p class="muted">
+          {missing.state === 'hidden'
+            ? t('You have no permission to read the data of that time.')
+            : t('The earlier data was not found in the log.')}
+        </p>
+        {to !== '' && <Code label={t('Data')} text={to} />}
+      </div>
+    );
+  }
+  if (from === '' && to === '') return <p class="muted">{t('This znode has no data.')}</p>;
+  return <Difference label={t('Old and new data')} from={from} to={to} />;
+}

@@ -1,0 +1,57 @@
+import type { History } from '@meerkat/api';
+import { limits } from '../base/limits.ts';
+import { route, setParameters } from '../base/navigation.ts';
+import { withQuery } from '../base/route.ts';
+import { useQuery } from '../data/use-query.ts';
+import { t } from '../language/translate.ts';
+import { Choice, Switch } from '../widgets/buttons.tsx';
+import { Section } from '../widgets/layout.tsx';
+import { Loaded } from '../widgets/loaded.tsx';
+import { Chart, ChartTable } from './chart.tsx';
+import type { ChartDefinition } from './definitions.ts';
+
+/** Charts of the member that serves the console, over 15 minutes or 24 hours, or as tables. */
+export function Charts({ charts, name }: { charts: readonly ChartDefinition[]; name: string }) {
+  const { range, table } = route.value.parameters;
+  const isDay = range === 'day';
+  const series = charts.flatMap((chart) => Object.keys(chart.series)).join();
+  const query = useQuery<History>(
+    withQuery('/history', { series, seconds: isDay ? 86_400 : 900 }),
+    isDay ? limits.slowRefreshMs : limits.listRefreshMs,
+  );
+  const View = table ? ChartTable : Chart;
+  const actions = (
+    <>
+      <Switch
+        label={t('As table')}
+        isOn={Boolean(table)}
+        onChange={(isOn) => setParameters({ table: isOn })}
+      />
+      <Choice
+        label={t('Time range')}
+        value={isDay ? 'day' : ''}
+        options={[
+          ['', t('15 min')],
+          ['day', t('24 h')],
+        ]}
+        onChange={(next) => setParameters({ range: next })}
+      />
+    </>
+  );
+  return (
+    <Section title={t('Activity')} note={name} actions={actions}>
+      <Loaded query={query}>
+        {(history) => (
+          <div class="card charts">
+            {charts.map((chart) => (
+              <div key={chart.title} class="chart">
+                <h3>{t(chart.title)}</h3>
+                <View chart={chart} history={history} />
+              </div>
+            ))}
+          </div>
+        )}
+      </Loaded>
+    </Section>
+  );
+}

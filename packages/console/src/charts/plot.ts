@@ -1,0 +1,64 @@
+import uPlot from 'uplot';
+
+/** Lines on a canvas. The scale begins at zero, and missing values are gaps. */
+export interface Plot {
+  show(timesMs: number[], lines: (number | null)[][]): void;
+  close(): void;
+}
+
+/**
+ * Creates a plot that fills `element`, in the colours of the current theme. All plots share one
+ * cursor, and `onPoint` receives the index of the values under it.
+ */
+export function createPlot(
+  element: HTMLElement,
+  lineCount: number,
+  onPoint: (index: number | undefined) => void,
+): Plot {
+  const style = getComputedStyle(element);
+  const size = () => ({ width: element.clientWidth, height: element.clientHeight });
+  const series = Array.from({ length: lineCount }, (_, index) =>
+    line(style.getPropertyValue(`--series-${index + 1}`).trim()),
+  );
+  const options: uPlot.Options = {
+    ...size(),
+    padding: [3, 1, 1, 1],
+    pxAlign: false,
+    legend: { show: false },
+    axes: [{ show: false }, { show: false }],
+    scales: { x: { time: false }, y: { range: (_plot, _min, max) => [0, (max || 1) * 1.05] } },
+    cursor: { y: false, drag: { x: false }, sync: { key: 'history' }, points: { size: 6 } },
+    hooks: { setCursor: [({ cursor }) => onPoint(cursor.idx ?? undefined)] },
+    series: [{}, ...series],
+  };
+  const plot = new uPlot(options, [], element);
+  const observer = new ResizeObserver(() => plot.setSize(size()));
+  observer.observe(element);
+  return {
+    show: (timesMs, lines) => plot.setData([timesMs, ...lines]),
+    close() {
+      observer.disconnect();
+      plot.destroy();
+    },
+  };
+}
+
+function line(colour: string): uPlot.Series {
+  return {
+    stroke: colour,
+    width: 1.5,
+    points: { show: false, size: 3, fill: colour, filter: isolatedPoints },
+    fill: ({ ctx }) => {
+      const gradient = ctx.createLinearGradient(0, 0, 0, ctx.canvas.height);
+      gradient.addColorStop(0, `${colour}38`);
+      gradient.addColorStop(1, `${colour}05`);
+      return gradient;
+    },
+  };
+}
+
+/** A value between two gaps has no line, so it is drawn as a point. */
+function isolatedPoints(plot: uPlot, series: number): number[] {
+  const known = Array.from(plot.data[series] ?? [], (value) => value !== null);
+  return known.flatMap((isKnown, at) => (isKnown && !known[at - 1] && !known[at + 1] ? [at] : []));
+}

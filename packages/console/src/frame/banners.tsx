@@ -1,0 +1,45 @@
+import type { Cluster } from '@meerkat/api';
+import { healthText } from '@meerkat/api/text';
+import { useContext } from 'preact/hooks';
+import { route } from '../base/navigation.ts';
+import { Visit } from '../data/access.ts';
+import type { Query } from '../data/use-query.ts';
+import { formatMoment } from '../language/format.ts';
+import { language, t } from '../language/translate.ts';
+import { Failure } from '../widgets/failure.tsx';
+import { Notice } from '../widgets/status.tsx';
+import { Prose } from '../widgets/values.tsx';
+
+/** The conditions that affect every screen: no connection, no leader, an unknown identity. */
+export function Banners({ cluster: { data, error } }: { cluster: Query<Cluster> }) {
+  const { visitor } = useContext(Visit);
+  const leader = data?.members.find(({ id }) => id === data.leaderId);
+  const isCritical = data?.health.level === 'critical' && route.value.screen !== 'overview';
+  return (
+    <>
+      <p class="spoken" aria-live="polite">
+        {leader && t('{name} leads.', { name: leader.name })}
+        {data?.health.state === 'noLeader' && t('No leader')}
+      </p>
+      {data && <Failure error={error} />}
+      {isCritical && !error && <Outage cluster={data} />}
+      {visitor?.identity && !visitor.proved && (
+        <Notice tone="warning" isAlert>
+          <Prose text={t('No ACL names `{user}`. Check the password.', visitor.identity)} />
+        </Notice>
+      )}
+    </>
+  );
+}
+
+function Outage({ cluster }: { cluster: Cluster }) {
+  const { headline, detail } = healthText(cluster, language.value);
+  const sinceMs = cluster.health.leaderlessSinceMs;
+  return (
+    <Notice tone="critical">
+      <strong>{headline}</strong> {detail}{' '}
+      {sinceMs !== null &&
+        t('Reads below are from {time}.', { time: formatMoment(sinceMs, cluster.nowMs) })}
+    </Notice>
+  );
+}

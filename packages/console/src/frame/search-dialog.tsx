@@ -1,0 +1,106 @@
+import type { ChildrenPage } from '@meerkat/api';
+import { parentOf } from '@meerkat/api/transfer';
+import { useState } from 'preact/hooks';
+import { limits } from '../base/limits.ts';
+import { navigate } from '../base/navigation.ts';
+import { childPath, nameOf, normalisePath } from '../base/paths.ts';
+import { linkTo, type Parameters, type Screen } from '../base/route.ts';
+import { znodeUrl } from '../data/request.ts';
+import { useQuery } from '../data/use-query.ts';
+import { t } from '../language/translate.ts';
+import { Dialog } from '../widgets/dialog.tsx';
+import { Icon } from '../widgets/icon.tsx';
+
+interface Suggestion {
+  readonly screen: Screen;
+  readonly text: string;
+  readonly parameters: Parameters;
+}
+
+/** Leads to a znode, a session, a transaction or a client. Completes paths. */
+export function SearchDialog({ onClose }: { onClose: () => void }) {
+  const [text, setText] = useState('');
+  const [chosen, setChosen] = useState(0);
+  const suggestions = useSuggestions(text.trim());
+  const active = suggestions[chosen];
+  const type = (next: string) => {
+    setText(next);
+    setChosen(0);
+  };
+  const onKeyDown = (event: KeyboardEvent) => {
+    if (event.isComposing || active === undefined) return;
+    const isAtEnd = (event.target as HTMLInputElement).selectionStart === text.length;
+    if (event.key === 'ArrowDown') setChosen(Math.min(chosen + 1, suggestions.length - 1));
+    else if (event.key === 'ArrowUp') setChosen(Math.max(chosen - 1, 0));
+    else if (event.key === 'ArrowRight' && isAtEnd && active.screen === 'tree')
+      type(childPath(active.text, ''));
+    else if (event.key === 'Enter') {
+      onClose();
+      navigate(linkTo(active.screen, active.parameters));
+    } else return;
+    event.preventDefault();
+  };
+  return (
+    <Dialog title={t('Path or search')} onClose={onClose}>
+      <input
+        type="text"
+        role="combobox"
+        class="search-field"
+        spellcheck={false}
+        aria-label={t('Path or search')}
+        aria-expanded="true"
+        aria-controls="suggestions"
+        aria-activedescendant={active && `suggestion-${chosen}`}
+        placeholder={t('Path, session id, zxid, address or user')}
+        value={text}
+        onInput={(event) => type(event.currentTarget.value)}
+        onKeyDown={onKeyDown}
+      />
+      <div id="suggestions" class="suggestions" role="listbox" aria-label={t('Suggestions')}>
+        {suggestions.map((one, index) => (
+          <a
+            key={one.text}
+            id={`suggestion-${index}`}
+            role="option"
+            aria-selected={one === active}
+            tabIndex={-1}
+            href={linkTo(one.screen, one.parameters)}
+            onClick={onClose}
+          >
+            <Icon name={one.screen} />
+            {one.text}
+          </a>
+        ))}
+      </div>
+      <small>{t('Enter opens the entry. The right arrow lists its children.')}</small>
+    </Dialog>
+  );
+}
+
+function useSuggestions(text: string): Suggestion[] {
+  const parent = normalisePath(parentOf(`/${text}`));
+  const url = znodeUrl(parent, { children: true, prefix: nameOf(text), limit: limits.suggestions });
+  const query = useQuery<ChildrenPage>(url);
+  if (/^0x[\da-f]{1,16}$/i.test(text)) {
+    return [
+      { screen: 'clients', text: t('Session {id}', { id: text }), parameters: { session: text } },
+      {
+        screen: 'changes',
+        text: t('Transaction {zxid}', { zxid: text }),
+        parameters: { from: text, to: text },
+      },
+    ];
+  }
+  const names = (query.url === url && query.data?.children) || [];
+  const paths = names.map((name) => childPath(parent, name));
+  const isPath = text === '' || text.includes('/');
+  if (isPath && (paths.length === 0 || nameOf(text) === '')) paths.unshift(normalisePath(text));
+  const znodes = paths.map(
+    (path): Suggestion => ({ screen: 'tree', text: path, parameters: { path } }),
+  );
+  if (isPath) return znodes;
+  const clients = /^[\d.]+$|^[[\]\da-f.]*:[[\]\da-f.:]*$/.test(text)
+    ? { text: t('Clients at {address}', { address: text }), parameters: { address: text } }
+    : { text: t('Clients of the user {user}', { user: text }), parameters: { user: text } };
+  return [...znodes, { screen: 'clients', ...clients }];
+}

@@ -1,0 +1,75 @@
+import { useContext, useState } from 'preact/hooks';
+import { changesAllowedUntilMs, Visit } from '../data/access.ts';
+import { send } from '../data/request.ts';
+import { useAction } from '../data/use-action.ts';
+import { t } from '../language/translate.ts';
+import { Button, Choice } from '../widgets/buttons.tsx';
+import { FormDialog } from '../widgets/dialog.tsx';
+import { Failure } from '../widgets/failure.tsx';
+import { Field } from '../widgets/fields.tsx';
+import { Notice } from '../widgets/status.tsx';
+import { Prose } from '../widgets/values.tsx';
+
+/** Signs in with a credential of ZooKeeper, or signs out. Both return the tab to read-only mode. */
+export function SignInDialog({ onClose }: { onClose: () => void }) {
+  const { visitor } = useContext(Visit);
+  const schemes = visitor?.schemes ?? [];
+  const [scheme, setScheme] = useState(schemes[0] ?? 'digest');
+  const [user, setUser] = useState('');
+  const [secret, setSecret] = useState('');
+  const signOut = useAction();
+  const isDigest = scheme === 'digest';
+  const finish = () => {
+    changesAllowedUntilMs.set(0);
+    onClose();
+  };
+  const auth = isDigest ? `${user}:${secret}` : secret;
+  return (
+    <FormDialog
+      title={t('Sign in')}
+      submitText={t('Sign in')}
+      canSubmit={(isDigest ? user : secret) !== ''}
+      onSubmit={() => send('POST', '/sign-in', { scheme, auth }).then(finish)}
+      onClose={onClose}
+    >
+      <p class="muted">
+        {t('Use a credential of ZooKeeper. ACLs apply to the console as to any other client.')}
+      </p>
+      {visitor?.identity && (
+        <Notice
+          tone="info"
+          action={
+            <Button onClick={() => signOut.run(() => send('DELETE', '/sign-in').then(finish))}>
+              {t('Sign out')}
+            </Button>
+          }
+        >
+          <Prose text={t('You are signed in as `{scheme}:{user}`.', visitor.identity)} />
+        </Notice>
+      )}
+      <Failure error={signOut.error} />
+      {schemes.length > 1 && (
+        <Choice
+          label={t('Scheme')}
+          value={scheme}
+          options={schemes.map((name) => [name, name])}
+          onChange={setScheme}
+        />
+      )}
+      {isDigest && (
+        <Field label={t('User')} value={user} onInput={setUser} autocomplete="username" />
+      )}
+      <Field
+        label={isDigest ? t('Password') : t('Credential')}
+        value={secret}
+        onInput={setSecret}
+        autocomplete="current-password"
+      />
+      {!isSecureContext && (
+        <Notice tone="warning">
+          {t('This page uses plain HTTP, so the password is sent unencrypted.')}
+        </Notice>
+      )}
+    </FormDialog>
+  );
+}

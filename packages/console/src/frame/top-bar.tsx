@@ -1,0 +1,106 @@
+import type { Cluster } from '@meerkat/api';
+import { healthText } from '@meerkat/api/text';
+import { useContext } from 'preact/hooks';
+import { useNow } from '../base/clock.ts';
+import { limits } from '../base/limits.ts';
+import { route } from '../base/navigation.ts';
+import { themePreference } from '../base/preferences.ts';
+import { linkTo, screens } from '../base/route.ts';
+import { theme } from '../base/theme.ts';
+import {
+  changesAllowedUntilMs,
+  openDialog,
+  readOnlyReason,
+  useChangesLeftMs,
+  Visit,
+} from '../data/access.ts';
+import type { Query } from '../data/use-query.ts';
+import { formatSpan } from '../language/format.ts';
+import { language, t } from '../language/translate.ts';
+import { Button } from '../widgets/buttons.tsx';
+import { Icon } from '../widgets/icon.tsx';
+import { Tabs } from '../widgets/layout.tsx';
+import { Badge, Status } from '../widgets/status.tsx';
+import { Brand } from './brand.tsx';
+import { screenLabels } from './screens.ts';
+
+/**
+ * Shows on every screen which cluster this is, who is signed in, and whether changes are allowed.
+ */
+export function TopBar({ cluster }: { cluster: Query<Cluster> }) {
+  const { server } = useContext(Visit);
+  const isLive = useNow() <= cluster.staleAtMs && !cluster.error?.isTemporary;
+  const tabs = screens.map((screen) => ({
+    text: t(screenLabels[screen].title),
+    icon: screen,
+    link: linkTo(screen),
+    isCurrent: screen === route.value.screen,
+  }));
+  const switchTheme = () => themePreference.set(theme.value === 'dark' ? 'light' : 'dark');
+  return (
+    <header class="top-bar">
+      <div class="top-line">
+        <Brand />
+        <span class={`connection ${isLive ? 'ok' : 'critical'}`}>
+          {server?.memberId && `${t('member {id}', { id: server.memberId })} · `}
+          {isLive ? t('live') : t('no connection')}
+        </span>
+        <Access />
+        <div class="tools">
+          <button type="button" class="button search" onClick={() => openDialog.set('search')}>
+            <Icon name="search" />
+            <span>{t('Path or search')}</span>
+            <kbd>/</kbd>
+          </button>
+          <Button
+            look="quiet"
+            icon="theme"
+            label={t('Switch between light and dark')}
+            onClick={switchTheme}
+          />
+          <Button
+            look="quiet"
+            icon="settings"
+            label={t('Settings and shortcuts')}
+            onClick={() => openDialog.set('settings')}
+          />
+        </div>
+      </div>
+      <div class="tab-line">
+        <Tabs label={t('Screens')} tabs={tabs} />
+        {cluster.data && isLive && route.value.screen !== 'overview' && (
+          <Status tone={cluster.data.health.level}>
+            {healthText(cluster.data, language.value).headline}
+          </Status>
+        )}
+      </div>
+    </header>
+  );
+}
+
+function Access() {
+  const { visitor } = useContext(Visit);
+  const leftMs = useChangesLeftMs();
+  const user = visitor?.identity?.user;
+  const toggle = () =>
+    changesAllowedUntilMs.set(leftMs > 0 ? 0 : Date.now() + limits.changesAllowedMs);
+  return (
+    <div class="controls access">
+      {leftMs > 0 ? (
+        <Badge tone="warning" icon="unlocked">
+          {t('Changes allowed, {span} left', { span: formatSpan(leftMs) })}
+        </Badge>
+      ) : (
+        <span title={readOnlyReason(visitor)}>
+          <Badge icon="eye">{t('Read only')}</Badge>
+        </span>
+      )}
+      {visitor?.mayWrite && (
+        <Button onClick={toggle}>{leftMs > 0 ? t('End now') : t('Allow changes')}</Button>
+      )}
+      <Button look="quiet" icon="user" onClick={() => openDialog.set('signIn')}>
+        {user && visitor?.superuser ? t('{user} (superuser)', { user }) : (user ?? t('Sign in'))}
+      </Button>
+    </div>
+  );
+}

@@ -1,0 +1,7 @@
+import { clientsTexts } from './chinese-clients.ts';
+import { clusterTexts } from './chinese-cluster.ts';
+import { frameTexts } from './chinese-frame.ts';
+import { treeTexts } from './chinese-tree.ts';
+
+/** Simplified Chinese for each English text. Only browsers that need it load this module. */
+export const chinese = { ...frameTexts, ...clusterTexts, ...clientsTexts, ...treeTexts };

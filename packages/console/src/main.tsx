@@ -1,0 +1,17 @@
+// The entry point of the console in the browser.
+import { render } from 'preact';
+import { App } from './app.tsx';
+import { languagePreference } from './base/preferences.ts';
+import { followTheme } from './base/theme.ts';
+import { chooseLanguage, language, setLanguage } from './language/translate.ts';
+
+followTheme();
+languagePreference.subscribe(() => void applyLanguage());
+void applyLanguage().finally(() =>
+  render(<App />, document.getElementById('console') ?? document.body),
+);
+
+async function applyLanguage(): Promise<void> {
+  await setLanguage(chooseLanguage([languagePreference.value, ...navigator.languages]));
+  document.documentElement.lang = language.value === 'zh' ? 'zh-CN' : 'en';
+}

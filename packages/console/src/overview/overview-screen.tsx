@@ -1,0 +1,44 @@
+import type { Cluster } from '@meerkat/api';
+import { healthText } from '@meerkat/api/text';
+import { Charts } from '../charts/charts.tsx';
+import { mainCharts } from '../charts/definitions.ts';
+import { language, t } from '../language/translate.ts';
+import { CopyButton } from '../widgets/buttons.tsx';
+import { Icon } from '../widgets/icon.tsx';
+import { EnsembleDiagram } from './ensemble-diagram.tsx';
+import { Events, RecentElection } from './events.tsx';
+import { Limits } from './limits.tsx';
+import { MembersTable } from './members-table.tsx';
+
+/** The health of the ensemble in one sentence, and then the evidence for it. */
+export function OverviewScreen({ cluster }: { cluster: Cluster }) {
+  const { headline, detail } = healthText(cluster, language.value);
+  const { level } = cluster.health;
+  return (
+    <div class="screen">
+      <div class={`card ensemble ${level}`}>
+        <div class="health">
+          <div>
+            <h1>
+              <Icon name={level} />
+              {headline}
+            </h1>
+            <p>{detail}</p>
+            <RecentElection cluster={cluster} />
+            <div class="connect-string">
+              <code>{cluster.connectString}</code>
+              <CopyButton text={cluster.connectString} label={t('Copy the connect string')} />
+            </div>
+          </div>
+          <EnsembleDiagram members={cluster.members} />
+        </div>
+        <MembersTable members={cluster.members} />
+      </div>
+      <Charts charts={mainCharts} name={cluster.members.find(({ self }) => self)?.name ?? ''} />
+      <div class="columns">
+        <Limits limits={cluster.limits} />
+        <Events cluster={cluster} />
+      </div>
+    </div>
+  );
+}

@@ -1,0 +1,85 @@
+import type { Znode } from '@meerkat/api';
+import { type ExportCounts, isReserved } from '@meerkat/api/transfer';
+import { useState } from 'preact/hooks';
+import { setParameters } from '../../base/navigation.ts';
+import { useShortcuts } from '../../base/shortcuts.ts';
+import { useWriteButton } from '../../data/access.ts';
+import { useAction } from '../../data/use-action.ts';
+import { t } from '../../language/translate.ts';
+import { Button } from '../../widgets/buttons.tsx';
+import { Failure } from '../../widgets/failure.tsx';
+import { Notice } from '../../widgets/status.tsx';
+import { CopyDialog } from './copy-dialog.tsx';
+import { CreateDialog } from './create-dialog.tsx';
+import { DeleteDialog } from './delete-dialog.tsx';
+import { download } from './download.ts';
+import { beginDraft } from './draft.ts';
+import { ImportDialog } from './import-dialog.tsx';
+import { exportSubtree, skippedText } from './transfer.ts';
+
+/** The buttons that act on a znode, and their dialogs. */
+export function Actions({ znode }: { znode: Znode }) {
+  const { path } = znode;
+  const [dialog, setDialog] = useState<'create' | 'copy' | 'move' | 'import' | 'delete'>();
+  const [exported, setExported] = useState<ExportCounts>();
+  const action = useAction();
+  const write = useWriteButton();
+  const unless = (isRefused: boolean, label: string) =>
+    isRefused && !write.disabled ? { disabled: true, label } : write;
+  const needing = (letter: string) =>
+    unless(!znode.permissions.includes(letter), t('You have no permission.'));
+  const removing = unless(path === '/' || isReserved(path), t('This znode belongs to the server.'));
+  const edit = () => {
+    if (needing('w').disabled) return;
+    setParameters({ tab: undefined });
+    beginDraft(znode);
+  };
+  const saveExport = async () => {
+    const { text, counts } = await exportSubtree(path);
+    download(path, 'jsonl', text);
+    setExported(counts);
+  };
+  useShortcuts({ e: edit });
+  const props = { znode, onClose: () => setDialog(undefined) };
+  return (
+    <>
+      <div class="controls">
+        <Button {...needing('w')} icon="edit" onClick={edit}>
+          {t('Edit')}
+        </Button>
+        <Button {...needing('c')} icon="add" onClick={() => setDialog('create')}>
+          {t('New child')}
+        </Button>
+        <Button {...write} icon="copy" onClick={() => setDialog('copy')}>
+          {t('Copy')}
+        </Button>
+        <Button {...removing} icon="arrow" onClick={() => setDialog('move')}>
+          {t('Move')}
+        </Button>
+        <Button icon="download" onClick={() => action.run(saveExport)}>
+          {t('Export')}
+        </Button>
+        <Button {...write} icon="upload" onClick={() => setDialog('import')}>
+          {t('Import')}
+        </Button>
+        <Button {...removing} icon="remove" onClick={() => setDialog('delete')}>
+          {t('Delete')}
+        </Button>
+        <small>{write.label}</small>
+      </div>
+      <Failure error={action.error} />
+      {exported && (
+        <Notice tone={exported.unreadable > 0 ? 'warning' : 'ok'}>
+          {t('Exported {count} {count|znode|znodes}.', { count: exported.znodes })}{' '}
+          {skippedText(exported)}
+        </Notice>
+      )}
+      {dialog === 'create' && <CreateDialog {...props} />}
+      {(dialog === 'copy' || dialog === 'move') && (
+        <CopyDialog {...props} isMove={dialog === 'move'} />
+      )}
+      {dialog === 'import' && <ImportDialog {...props} />}
+      {dialog === 'delete' && <DeleteDialog {...props} />}
+    </>
+  );
+}

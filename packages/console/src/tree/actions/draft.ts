@@ -1,0 +1,36 @@
+import type { Znode } from '@meerkat/api';
+import { Store } from '../../base/store.ts';
+import { toEditable } from '../../content/editable.ts';
+import { t } from '../../language/translate.ts';
+
+/** An edit that has not been saved. */
+export interface Draft {
+  /** The znode as it was when the edit began. */
+  readonly original: Znode;
+  readonly text: string;
+  /** The znode as it was after a refused save. The next save replaces this version. */
+  readonly theirs?: Znode;
+}
+
+/** The edit in progress. It survives a visit to another znode or screen. */
+export const draft = new Store<Draft | undefined>(undefined);
+
+/** Begins to edit a znode, unless the user wants to keep the changes to another one. */
+export function beginDraft(original: Znode): void {
+  if (draft.value?.original.path === original.path || !discardDraft()) return;
+  draft.set({ original, text: toEditable(original).text });
+}
+
+/** Ends the edit, after a question if it has changes. Returns whether it has ended. */
+export function discardDraft(): boolean {
+  const path = draft.value?.original.path ?? '';
+  if (hasChanges() && !confirm(t('Discard your changes to {path}?', { path }))) return false;
+  draft.set(undefined);
+  return true;
+}
+
+addEventListener('beforeunload', (event) => hasChanges() && event.preventDefault());
+
+function hasChanges(): boolean {
+  return draft.value !== undefined && draft.value.text !== toEditable(draft.value.original).text;
+}

@@ -1,0 +1,136 @@
+import type { Znode } from '@meerkat/api';
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { useServerNow } from '../../base/clock.ts';
+import { Code } from '../../content/code.tsx';
+import { comparable, Difference } from '../../content/difference.tsx';
+import { fromEditable, toEditable } from '../../content/editable.ts';
+import { indentJson, jsonError, looksLikeJson } from '../../content/json.ts';
+import { useWriteButton } from '../../data/access.ts';
+import { getJson, RequestError, send, znodeUrl } from '../../data/request.ts';
+import { useAction } from '../../data/use-action.ts';
+import { formatAge } from '../../language/format.ts';
+import { t } from '../../language/translate.ts';
+import { Button, Switch } from '../../widgets/buttons.tsx';
+import { Failure } from '../../widgets/failure.tsx';
+import { Notice, Status } from '../../widgets/status.tsx';
+import { Prose } from '../../widgets/values.tsx';
+import { type Draft, discardDraft, draft } from './draft.ts';
+
+/** Edits the data of a znode. A save never replaces a version that the user has not seen. */
+export function Editor({ edited }: { edited: Draft }) {
+  const { original, theirs, text } = edited;
+  const field = useRef<HTMLTextAreaElement>(null);
+  const [showsChanges, setShowsChanges] = useState(false);
+  const action = useAction();
+  const write = useWriteButton();
+  const before = useMemo(() => toEditable(original), [original]);
+  const setText = (next: string) => draft.set({ ...edited, text: next });
+  const submit = () => !write.disabled && action.run(() => save(edited));
+  const onKeyDown = (event: KeyboardEvent) => {
+    if (event.isComposing) return;
+    if (event.key === 'Escape') discardDraft();
+    if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) submit();
+  };
+  useLayoutEffect(() => field.current?.focus(), []);
+  return (
+    <div class="stack">
+      {theirs && <Conflict {...edited} theirs={theirs} />}
+      {before.form === 'base64' && (
+        <Notice tone="info">{t('This data is not plain text, so it is edited in base64.')}</Notice>
+      )}
+      <textarea
+        ref={field}
+        class="code"
+        aria-label={t('Data')}
+        spellcheck={false}
+        rows={theirs ? 7 : 14}
+        readOnly={action.isRunning}
+        value={text}
+        onInput={(event) => setText(event.currentTarget.value)}
+        onKeyDown={onKeyDown}
+      />
+      {showsChanges && <Difference label={t('Old and new data')} from={before.text} to={text} />}
+      <Failure error={action.error} />
+      <div class="controls apart">
+        <div class="controls">
+          {looksLikeJson(text) && <JsonCheck text={text} onFormat={setText} />}
+        </div>
+        <div class="controls">
+          <Switch label={t('Show changes')} isOn={showsChanges} onChange={setShowsChanges} />
+          <Button onClick={() => draft.set(undefined)}>{t('Cancel')}</Button>
+          <Button {...write} look={theirs ? 'danger' : 'primary'} onClick={submit}>
+            {theirs ? t('Replace version {version}', { version: theirs.stat.version }) : t('Save')}
+          </Button>
+        </div>
+      </div>
+    </div>
+  );
+}
+
+async function save(edited: Draft): Promise<void> {
+  const { original, text } = edited;
+  const { czxid, version } = (edited.theirs ?? original).stat;
+  const url = znodeUrl(original.path);
+  // A znode that was deleted and created again can have the same version.
+  const current = await getJson<Znode>(url);
+  if (current.stat.czxid !== czxid) return draft.set({ ...edited, theirs: current });
+  try {
+    const body = fromEditable({ ...toEditable(original), text });
+    await send('PUT', url, body, { 'if-match': `"${version}"` });
+    if (draft.value === edited) draft.set(undefined);
+  } catch (error) {
+    if (RequestError.of(error).body.code !== 'BADVERSION') throw error;
+    draft.set({ ...edited, theirs: await getJson<Znode>(url) });
+  }
+}
+
+function JsonCheck({ text, onFormat }: { text: string; onFormat: (text: string) => void }) {
+  const reason = useMemo(() => jsonError(text), [text]);
+  if (reason) return <Status tone="warning">{t('Not valid JSON: {reason}', { reason })}</Status>;
+  return (
+    <>
+      <Button onClick={() => onFormat(indentJson(text))}>{t('Format')}</Button>
+      <Status tone="ok">{t('Valid JSON')}</Status>
+    </>
+  );
+}
+
+function Conflict({ original, theirs, text }: Required<Draft>) {
+  const lines = (data: string) => comparable({ data, encoding: 'utf8' });
+  const from = lines(toEditable(original).text);
+  const nowMs = useServerNow();
+  // A text that changed every second would be announced every second.
+  const age = useMemo(() => formatAge(nowMs - theirs.stat.mtime), [theirs]);
+  const facts = {
+    path: original.path,
+    age,
+    theirs: theirs.stat.version,
+    yours: original.stat.version,
+  };
+  return (
+    <>
+      <Notice tone="warning" isAlert>
+        <Prose
+          text={t(
+            '`{path}` changed {age} (version {theirs}; you edited version {yours}). Compare, then save again.',
+            facts,
+          )}
+        />
+      </Notice>
+      <div class="conflict">
+        <div>
+          <h2>{t('Original')}</h2>
+          <Code label={t('Original')} text={from} />
+        </div>
+        <div>
+          <h2>{t('Theirs')}</h2>
+          <Difference label={t('Theirs')} from={from} to={lines(toEditable(theirs).text)} />
+        </div>
+        <div>
+          <h2>{t('Yours')}</h2>
+          <Difference label={t('Yours')} from={from} to={lines(text)} />
+        </div>
+      </div>
+    </>
+  );
+}

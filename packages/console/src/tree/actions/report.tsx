@@ -1,0 +1,46 @@
+import type { ImportEntry, ImportReport } from '@meerkat/api';
+import { type PlainText, t } from '../../language/translate.ts';
+import { Scroller } from '../../widgets/layout.tsx';
+import { Badge, Notice } from '../../widgets/status.tsx';
+
+const reasons: Record<NonNullable<ImportEntry['reason']>, PlainText> = {
+  differs: 'has other data',
+  ephemeral: 'ephemeral',
+  unreadable: 'no access',
+  noParent: 'has no parent',
+  maskedAcl: 'ACL is masked',
+  reserved: 'reserved',
+};
+
+const tones = { conflict: 'critical', change: 'info', create: 'ok' } as const;
+
+/** The result of a dry run, with the conflicts first. */
+export function Report({ report }: { report: ImportReport }) {
+  const entries = Object.keys(tones).flatMap((kind) =>
+    report.entries.filter(({ action }) => action === kind),
+  );
+  return (
+    <>
+      <Notice tone={report.conflicts > 0 ? 'critical' : 'info'} isAlert={report.conflicts > 0}>
+        {t(
+          '{created} to create, {changed} to change, {unchanged} unchanged, {conflicts} in conflict. Nothing has been written.',
+          report,
+        )}
+      </Notice>
+      {entries.length > 0 && (
+        <Scroller label={t('Preview')}>
+          <ul class="preview">
+            {entries.map(({ path, action, reason }) => (
+              <li key={path} class="controls apart">
+                <code>{path}</code>
+                <Badge tone={tones[action]}>
+                  {reason ? t(reasons[reason]) : t(action === 'create' ? 'create' : 'set')}
+                </Badge>
+              </li>
+            ))}
+          </ul>
+        </Scroller>
+      )}
+    </>
+  );
+}

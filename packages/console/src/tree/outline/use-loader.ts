@@ -1,0 +1,53 @@
+import type { ChildrenPage } from '@meerkat/api';
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { isVisible } from '../../base/clock.ts';
+import { limits } from '../../base/limits.ts';
+import { useStore } from '../../base/store.ts';
+import { getJson, RequestError, revision, znodeUrl } from '../../data/request.ts';
+import type { ReadChildren } from './child-list.ts';
+import type { Outline } from './outline.ts';
+
+/** Keeps the rows from `first` up to `end` loaded and current. Call `load` after a change. */
+export function useLoader(outline: Outline, first: number, end: number) {
+  const [state, setState] = useState<{ error?: RequestError }>({});
+  const job = useRef({ first, end, isRunning: false, isWanted: false }).current;
+  Object.assign(job, { first, end });
+  const render = () => setState((old) => ({ ...old }));
+  const work = async () => {
+    job.isRunning = true;
+    while (job.isWanted) {
+      job.isWanted = false;
+      await outline.load(job.first, job.end, render).then(
+        () => setState({}),
+        (error) => setState({ error: RequestError.of(error) }),
+      );
+    }
+    job.isRunning = false;
+  };
+  const load = () => {
+    job.isWanted = true;
+    render();
+    if (!job.isRunning) void work();
+  };
+  useEffect(load, [first, end]);
+  useEffect(() => {
+    if (!isVisible.value) return undefined;
+    const refresh = () => {
+      outline.invalidate();
+      load();
+    };
+    refresh();
+    const timer = setInterval(refresh, limits.listRefreshMs);
+    return () => clearInterval(timer);
+  }, [useStore(isVisible), useStore(revision)]);
+  return { load, error: state.error };
+}
+
+/** Reads children from the API. A missing or unreadable znode has none; its panel says why. */
+export const readChildren: ReadChildren = (path, parameters) =>
+  getJson<ChildrenPage>(znodeUrl(path, { children: true, ...parameters })).catch(
+    (error: unknown) => {
+      if (RequestError.of(error).isTemporary) throw error;
+      return { children: [], total: 0, offset: 0, pzxid: '' };
+    },
+  );

@@ -1,0 +1,106 @@
+import type { Znode } from '@meerkat/api';
+import { parentOf } from '@meerkat/api/transfer';
+import { Fragment } from 'preact';
+import { navigate, route } from '../base/navigation.ts';
+import { nameOf, normalisePath, pathsDownTo } from '../base/paths.ts';
+import { linkTo } from '../base/route.ts';
+import { useShortcuts } from '../base/shortcuts.ts';
+import { useStore } from '../base/store.ts';
+import { Code } from '../content/code.tsx';
+import { openDialog } from '../data/access.ts';
+import { znodeUrl } from '../data/request.ts';
+import { useChangeCount } from '../data/use-change-count.ts';
+import { useQuery } from '../data/use-query.ts';
+import { t } from '../language/translate.ts';
+import { Button, CopyButton } from '../widgets/buttons.tsx';
+import { Empty } from '../widgets/layout.tsx';
+import { Loaded } from '../widgets/loaded.tsx';
+import { draft } from './actions/draft.ts';
+import { OutlineView } from './outline/outline-view.tsx';
+import { ZnodePanel } from './znode-panel.tsx';
+
+/** The tree beside the znode that is open. */
+export function TreeScreen() {
+  const path = normalisePath(route.value.parameters.path ?? '');
+  const query = useQuery<Znode>(znodeUrl(path), undefined, useChangeCount(path));
+  const code = query.url === znodeUrl(path) ? query.error?.body.code : undefined;
+  useShortcuts({ Escape: () => navigate(linkTo('tree', { path: parentOf(path) })) });
+  const content = () => {
+    if (code === 'NONODE') return <Missing path={path} />;
+    if (code === 'NOAUTH') return <Forbidden path={path} />;
+    if (query.error && query.url !== znodeUrl(path)) return null;
+    return (
+      <Loaded query={query}>{(znode) => <ZnodePanel key={znode.path} znode={znode} />}</Loaded>
+    );
+  };
+  return (
+    <div class="card tree">
+      <OutlineView selected={path} />
+      <div class="znode">
+        <Breadcrumbs path={query.data?.path ?? path} />
+        {content()}
+      </div>
+    </div>
+  );
+}
+
+function Breadcrumbs({ path }: { path: string }) {
+  return (
+    <div class="breadcrumbs">
+      <h1 aria-label={path}>
+        <span>/</span>
+        {pathsDownTo(path)
+          .slice(1, -1)
+          .map((ancestor) => (
+            <Fragment key={ancestor}>
+              <a href={linkTo('tree', { path: ancestor })}>{nameOf(ancestor)}</a>
+              <span>/</span>
+            </Fragment>
+          ))}
+        <bdi>{nameOf(path)}</bdi>
+      </h1>
+      <CopyButton text={path} label={t('Copy the path')} />
+    </div>
+  );
+}
+
+function Missing({ path }: { path: string }) {
+  const unsaved = useStore(draft);
+  return (
+    <div class="stack">
+      <Empty
+        icon="search"
+        title={t('`{path}` does not exist.', { path })}
+        action={
+          <a class="button" href={linkTo('changes', { path })}>
+            {t('Its changes')}
+          </a>
+        }
+      >
+        {t('If it was deleted, the log shows when and by which client.')}
+      </Empty>
+      {unsaved?.original.path === path && (
+        <>
+          <h2>{t('Yours')}</h2>
+          <Code label={t('Yours')} text={unsaved.text} />
+        </>
+      )}
+    </div>
+  );
+}
+
+function Forbidden({ path }: { path: string }) {
+  return (
+    <Empty
+      icon="locks"
+      title={t('You cannot read `{path}`.', { path })}
+      action={
+        <Button look="primary" onClick={() => openDialog.set('signIn')}>
+          {t('Sign in')}
+        </Button>
+      }
+    >
+      {t('Sign in as a user that its ACL names.')}
+    </Empty>
+  );
+}

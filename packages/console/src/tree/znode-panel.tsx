@@ -1,0 +1,121 @@
+import type { ChangesPage, Znode, ZnodeAcl } from '@meerkat/api';
+import { useServerNow } from '../base/clock.ts';
+import { linkWith, route } from '../base/navigation.ts';
+import { withQuery } from '../base/route.ts';
+import { useStore } from '../base/store.ts';
+import { ChangeList } from '../changes/change-list.tsx';
+import { useWatches, Watches } from '../clients/watches.tsx';
+import { decode } from '../content/bytes.ts';
+import { DataView } from '../content/data-view.tsx';
+import { znodeUrl } from '../data/request.ts';
+import { useQuery } from '../data/use-query.ts';
+import { formatAge, formatBytes, formatNumber, formatUtc } from '../language/format.ts';
+import { t } from '../language/translate.ts';
+import { Button, CopyButton } from '../widgets/buttons.tsx';
+import { Tabs } from '../widgets/layout.tsx';
+import { Loaded } from '../widgets/loaded.tsx';
+import { Badge } from '../widgets/status.tsx';
+import { SessionLink } from '../widgets/values.tsx';
+import { AclSummary, AclTable } from './acl.tsx';
+import { Actions } from './actions/actions.tsx';
+import { download } from './actions/download.ts';
+import { draft } from './actions/draft.ts';
+import { Editor } from './actions/editor.tsx';
+import { QuotaView, StatTable } from './stat.tsx';
+
+const titles = {
+  data: 'Data',
+  stat: 'Stat',
+  acl: 'ACL',
+  watchers: 'Watchers',
+  changes: 'Changes',
+} as const;
+
+/** A znode: its summary, its actions, and tabs for data, stat, ACL, watchers and changes. */
+export function ZnodePanel({ znode }: { znode: Znode }) {
+  const { path, stat } = znode;
+  const tab = Object.keys(titles).find((name) => name === route.value.parameters.tab) ?? 'data';
+  const acl = useQuery<ZnodeAcl>(
+    znodeUrl(path, { acl: true }),
+    undefined,
+    `${stat.czxid} ${stat.aversion}`,
+  );
+  const watches = useWatches({ path });
+  const tabs = Object.entries(titles).map(([name, title]) => ({
+    text: t(title),
+    link: linkWith({ tab: name !== 'data' && name, page: undefined, open: undefined }),
+    isCurrent: name === tab,
+    count:
+      name === 'watchers' && watches.data?.total ? formatNumber(watches.data.total) : undefined,
+  }));
+  return (
+    <div class="stack">
+      <Summary znode={znode} />
+      <Actions znode={znode} />
+      <Tabs label={t('Views of the znode')} tabs={tabs} />
+      {tab === 'data' && <Data znode={znode} />}
+      {tab === 'stat' && <StatTable stat={stat} />}
+      {tab === 'acl' && <Loaded query={acl}>{(data) => <AclTable acl={data.acl} />}</Loaded>}
+      {tab === 'watchers' && <Watches query={watches} show="clients" />}
+      {tab === 'changes' && (
+        <ChangeList filter={{ path, exact: true }} version={`${stat.mzxid} ${stat.aversion}`} />
+      )}
+      {(tab === 'data' || tab === 'acl') && acl.data && <AclSummary acl={acl.data.acl} />}
+      {(tab === 'data' || tab === 'stat') && znode.quota && <QuotaView quota={znode.quota} />}
+    </div>
+  );
+}
+
+function Summary({ znode: { path, stat, kind } }: { znode: Znode }) {
+  const url = withQuery('/changes', {
+    path,
+    exact: true,
+    from: stat.mzxid,
+    to: stat.mzxid,
+    limit: 1,
+  });
+  const query = useQuery<ChangesPage>(stat.mtime > 0 ? url : undefined);
+  const change = query.data?.changes.find(({ zxid }) => zxid === stat.mzxid);
+  const age = formatAge(useServerNow() - stat.mtime);
+  return (
+    <p class="summary">
+      {kind !== 'persistent' && <Badge tone="info">{kind === 'ttl' ? 'TTL' : t(kind)}</Badge>}
+      <span>{t('Version {version}', { version: stat.version })}</span>
+      <span>{formatBytes(stat.dataLength)}</span>
+      {stat.numChildren > 0 && (
+        <span>{t('{count} {count|child|children}', { count: stat.numChildren })}</span>
+      )}
+      {stat.mtime > 0 && (
+        <span title={formatUtc(stat.mtime)}>
+          {change?.address
+            ? t('changed {age} by {address}', { age, address: change.address })
+            : t('changed {age}', { age })}
+        </span>
+      )}
+      {change && (
+        <span>
+          <SessionLink id={change.session} />
+        </span>
+      )}
+    </p>
+  );
+}
+
+function Data({ znode }: { znode: Znode }) {
+  const edited = useStore(draft);
+  if (edited?.original.path === znode.path) return <Editor edited={edited} />;
+  const actions = (
+    <>
+      {znode.encoding === 'utf8' && (
+        <CopyButton text={znode.data ?? ''} label={t('Copy the data')} />
+      )}
+      <Button
+        look="quiet"
+        icon="download"
+        label={t('Download the data')}
+        onClick={() => download(znode.path, 'bin', decode(znode))}
+      />
+    </>
+  );
+  return <DataView data={znode.data} encoding={znode.encoding} actions={actions} />;
+}

@@ -1,0 +1,123 @@
+import type { ComponentChildren } from 'preact';
+import { useState } from 'preact/hooks';
+import { limits } from '../base/limits.ts';
+import { t } from '../language/translate.ts';
+import { Icon, type IconName } from './icon.tsx';
+
+interface ButtonProps {
+  icon?: IconName;
+  /** The tooltip, and the name of a button without text. */
+  label?: string | undefined;
+  look?: 'normal' | 'primary' | 'danger' | 'quiet';
+  disabled?: boolean | undefined;
+  /** Without it, the button submits its form. */
+  onClick?: () => void;
+  children?: ComponentChildren;
+}
+
+/** A button with a text, an icon, or both. */
+export function Button({ icon, label, look = 'normal', children, ...rest }: ButtonProps) {
+  const hasText = children !== undefined;
+  return (
+    <button
+      type={rest.onClick ? 'button' : 'submit'}
+      class={`button ${look} ${hasText ? '' : 'square'}`}
+      title={label}
+      aria-label={hasText ? undefined : label}
+      {...rest}
+    >
+      {icon && <Icon name={icon} />}
+      {children}
+    </button>
+  );
+}
+
+/** Copies `text` to the clipboard, and confirms it. */
+export function CopyButton(props: { text: string; label: string }) {
+  const [isCopied, setCopied] = useState(false);
+  const confirm = () => {
+    setCopied(true);
+    setTimeout(() => setCopied(false), limits.confirmationMs);
+  };
+  return (
+    <Button
+      look="quiet"
+      icon={isCopied ? 'check' : 'copy'}
+      label={isCopied ? t('Copied') : props.label}
+      onClick={() => copy(props.text) && confirm()}
+    />
+  );
+}
+
+/** `navigator.clipboard` is not used, because pages that are served over plain HTTP lack it. */
+function copy(text: string): boolean {
+  const fill = (event: ClipboardEvent) => {
+    event.clipboardData?.setData('text/plain', text);
+    event.preventDefault();
+  };
+  document.addEventListener('copy', fill);
+  const isCopied = document.execCommand('copy');
+  document.removeEventListener('copy', fill);
+  return isCopied;
+}
+
+interface ChoiceProps<T> {
+  label: string;
+  value: T;
+  options: readonly (readonly [value: T, text: string])[];
+  onChange: (value: T) => void;
+}
+
+/** A row of buttons of which one is pressed. */
+export function Choice<T extends string>({ label, value, options, onChange }: ChoiceProps<T>) {
+  return (
+    <fieldset class="choice" aria-label={label}>
+      {options.map(([option, text]) => (
+        <button
+          key={option}
+          type="button"
+          aria-pressed={option === value}
+          onClick={() => onChange(option)}
+        >
+          {text}
+        </button>
+      ))}
+    </fieldset>
+  );
+}
+
+/** A button that is on or off. */
+export function Switch(props: { label: string; isOn: boolean; onChange: (isOn: boolean) => void }) {
+  return (
+    <button
+      type="button"
+      role="switch"
+      class="switch"
+      aria-checked={props.isOn}
+      onClick={() => props.onChange(!props.isOn)}
+    >
+      {props.label}
+    </button>
+  );
+}
+
+/** A button that shows or hides the details of a row. Esc hides them. */
+export function Disclosure(props: {
+  isOpen: boolean;
+  onChange: (isOpen: boolean) => void;
+  children: ComponentChildren;
+}) {
+  const { isOpen, onChange } = props;
+  return (
+    <button
+      type="button"
+      class="disclosure"
+      aria-expanded={isOpen}
+      onClick={() => onChange(!isOpen)}
+      onKeyDown={({ key }) => key === 'Escape' && onChange(false)}
+    >
+      <Icon name="chevron" />
+      {props.children}
+    </button>
+  );
+}

@@ -1,0 +1,39 @@
+import { openDialog } from '../data/access.ts';
+import type { RequestError } from '../data/request.ts';
+import { type PlainText, t } from '../language/translate.ts';
+import { Button } from './buttons.tsx';
+import { Notice } from './status.tsx';
+
+/** The server's messages are in English. These titles give their gist in the user's language. */
+const titles: Readonly<Record<number, PlainText>> = {
+  400: 'The input is not valid.',
+  401: 'You need to sign in.',
+  403: 'You have no permission.',
+  404: 'Not found.',
+  409: 'Existing znodes are in the way.',
+  412: 'The znode has changed meanwhile.',
+  413: 'The request is too large.',
+  429: 'Too many requests.',
+  503: 'This member cannot answer now.',
+};
+
+/** Says what failed, why, and what to do. Shows nothing without an error. */
+export function Failure({ error }: { error: RequestError | undefined }) {
+  if (error === undefined) return null;
+  const { status, body } = error;
+  const title = body.code === undefined ? undefined : titles[status];
+  const signIn = <Button onClick={() => openDialog.set('signIn')}>{t('Sign in')}</Button>;
+  return (
+    <Notice
+      tone={error.isTemporary ? 'warning' : 'critical'}
+      isAlert
+      action={status === 401 && signIn}
+    >
+      {title && <strong>{t(title)} </strong>}
+      <span lang={body.code && 'en'}>
+        {body.message}
+        <small>{body.hint}</small>
+      </span>
+    </Notice>
+  );
+}
