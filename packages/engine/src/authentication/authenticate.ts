@@ -1,8 +1,7 @@
 import type { Id, JuteReader } from '@meerkat/protocol';
 import type { AuthRefusal } from '../access/scheme.ts';
-import type { ClientConnection } from '../connections/client-connection.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
-import { signIn } from './sign-in.ts';
+import { type SigningClient, signIn } from './sign-in.ts';
 
 /**
  * Handles an auth request: adds the identities that it proves to the connection
@@ -13,7 +12,7 @@ import { signIn } from './sign-in.ts';
  */
 export function authenticate(
   state: ReplicaState,
-  connection: ClientConnection,
+  connection: SigningClient,
   reader: JuteReader,
 ): AuthRefusal | null {
   reader.readInt();
@@ -29,7 +28,7 @@ export function authenticate(
  */
 export function signInByCertificate(
   state: ReplicaState,
-  connection: ClientConnection,
+  connection: SigningClient,
   id: Id,
 ): string | null {
   const { certificateScheme } = state.config.access;
@@ -38,9 +37,10 @@ export function signInByCertificate(
   return askScheme(state, connection, certificateScheme, new Uint8Array(0))?.reason ?? null;
 }
 
-function askScheme(
+/** Adds the identities that credentials prove. Returns null on success. */
+export function askScheme(
   state: ReplicaState,
-  connection: ClientConnection,
+  connection: SigningClient,
   name: string,
   credentials: Uint8Array | null,
 ): AuthRefusal | null {

@@ -1,6 +1,7 @@
 import { type Id, utf8Bytes } from '@meerkat/protocol';
+import type { SessionClient } from '../access/sign-in-events.ts';
 import type { Limits } from '../base/limits.ts';
-import type { ClientConnection } from '../connections/client-connection.ts';
+import type { ConnectionId } from '../base/ports.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
 
 /**
@@ -9,7 +10,7 @@ import type { ReplicaState } from '../transactions/replica-state.ts';
  *
  * @returns null; or why the identity was not added, and the connection has to be closed
  */
-export function signIn(state: ReplicaState, connection: ClientConnection, id: Id): string | null {
+export function signIn(state: ReplicaState, connection: SigningClient, id: Id): string | null {
   const isSuperuser = state.schemes.get(id.scheme)?.superusers?.includes(id.id) === true;
   const added = (isSuperuser ? [superId, id] : [id]).filter((each) => !has(connection, each));
   if (added.length === 0) return null;
@@ -26,9 +27,15 @@ export function signIn(state: ReplicaState, connection: ClientConnection, id: Id
   return null;
 }
 
+/** The part of a connection that signing in reads and changes. */
+export interface SigningClient extends SessionClient {
+  readonly id: ConnectionId;
+  authIds: readonly Id[];
+}
+
 const superId: Id = { scheme: 'super', id: '' };
 
-function has({ authIds }: ClientConnection, { scheme, id }: Id): boolean {
+function has({ authIds }: SigningClient, { scheme, id }: Id): boolean {
   return authIds.some((known) => known.scheme === scheme && known.id === id);
 }
 

@@ -12,7 +12,7 @@ export {
 } from './files/file-names.ts';
 export * from './files/storage-error.ts';
 export * from './log/log-file-reader.ts';
-export { fileHeaderBytes, recordHeadBytes } from './log/log-format.ts';
+export { fileHeaderBytes, follows, recordHeadBytes } from './log/log-format.ts';
 export * from './log/log-replay.ts';
 export * from './log/transaction-log.ts';
 export * from './log/truncate-log.ts';

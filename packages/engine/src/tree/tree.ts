@@ -6,6 +6,7 @@ import type { Ephemerals } from './memory/owned-nodes.ts';
 import { continueHash } from './memory/path-index.ts';
 import { Quotas } from './quotas/quotas.ts';
 import { TreeLoader } from './tree-loader.ts';
+import type { TreeObserver } from './tree-observer.ts';
 import { TreeWalks } from './walks/tree-walks.ts';
 import { AclTable, openAclId } from './znodes/acl-table.ts';
 import type { EphemeralTypeOptions } from './znodes/ephemeral-type.ts';
@@ -41,6 +42,7 @@ export class Tree {
   readonly walks: TreeWalks;
   /** The znode of the last successful `createNode`, `setData` or `setAcl`. */
   changedNode: NodeId = noNode;
+  observer: TreeObserver | null = null;
   readonly #store: ZnodeStore;
 
   /** Creates the tree of a new server: the root, /zookeeper, and its quota and config. */
@@ -147,6 +149,7 @@ export class Tree {
     }
     const node = index.find(continueHash(parentHash, path, slashAt, end), path, start, end);
     if (node === noNode) return ErrorCode.noNode;
+    this.observer?.beforeDeletion(node, parent, zxid);
     if (this.znodes.childCount(node) > 0) this.#removeDescendants(node);
     this.#remove(node, path, start, end);
     return ErrorCode.ok;
@@ -178,9 +181,10 @@ export class Tree {
    * Applies a new ACL. Takes over the caller's use of the ACL, also after an error.
    * @returns noNode when the znode is missing
    */
-  setAcl({ bytes, path, aclId, version }: ZnodeChange): ErrorCode {
+  setAcl({ bytes, path, aclId, version, zxid }: ZnodeChange): ErrorCode {
     const node = this.znodes.find(bytes, path.start, path.end);
     if (node === noNode) return this.#refuse(aclId, ErrorCode.noNode);
+    this.observer?.beforeAclChange(node, zxid);
     this.acls.removeUsage(this.znodes.aclId(node));
     this.#store.nodes.set(node, Column.aclId, aclId);
     this.#store.nodes.set(node, Column.aversion, version);
@@ -231,6 +235,7 @@ export class Tree {
   }
 
   #clear(): void {
+    this.observer?.onCleared();
     this.walks.clear();
     this.#store.clear();
     this.expiring.clear();

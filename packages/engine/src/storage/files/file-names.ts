@@ -54,16 +54,16 @@ export function compressionOf(name: string): Compression {
 }
 
 /** Returns the log files of a directory, oldest first. */
-export function listLogs(disk: Disk, directory: string): DataFile[] {
+export function listLogs(disk: Pick<Disk, 'list'>, directory: string): DataFile[] {
   return listFiles(disk, directory, 'log');
 }
 
 /** Returns the snapshots of a directory, valid or not, oldest first. */
-export function listSnapshots(disk: Disk, directory: string): DataFile[] {
+export function listSnapshots(disk: Pick<Disk, 'list'>, directory: string): DataFile[] {
   return listFiles(disk, directory, 'snapshot');
 }
 
-function listFiles(disk: Disk, directory: string, prefix: string): DataFile[] {
+function listFiles(disk: Pick<Disk, 'list'>, directory: string, prefix: string): DataFile[] {
   const files: DataFile[] = [];
   for (const name of disk.list(directory)) {
     if (isUnfinishedSnapshot(name)) continue;

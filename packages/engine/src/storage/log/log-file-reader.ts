@@ -23,6 +23,9 @@ import {
  */
 export type LogFileEnd = 'empty' | 'clean' | 'partial' | 'mismatch' | 'foreign';
 
+/** The methods of a disk that a reader uses. */
+export type LogSource = Pick<Disk, 'sizeBytes' | 'openForReading' | 'readRange'>;
+
 const two32 = 4294967296;
 const windowBytes = 1024 * 1024;
 
@@ -59,7 +62,11 @@ export class LogFileReader {
    * @param from offset and number of the first record to read
    * @throws DiskError when the file cannot be opened
    */
-  constructor(disk: Disk, path: string, from: { offset: number; record: number } | null = null) {
+  constructor(
+    disk: LogSource,
+    path: string,
+    from: { offset: number; record: number } | null = null,
+  ) {
     this.#fileBytes = disk.sizeBytes(path);
     this.bytes = new Uint8Array(Math.min(windowBytes, Math.max(fileHeaderBytes, this.#fileBytes)));
     this.#view = new DataView(this.bytes.buffer);
@@ -179,11 +186,11 @@ export class LogFileReader {
 
 /** A file that is read from an offset on. */
 class FileFromOffset implements ReadableFile {
-  readonly #disk: Disk;
+  readonly #disk: LogSource;
   readonly #path: string;
   #position: number;
 
-  constructor(disk: Disk, path: string, position: number) {
+  constructor(disk: LogSource, path: string, position: number) {
     this.#disk = disk;
     this.#path = path;
     this.#position = position;

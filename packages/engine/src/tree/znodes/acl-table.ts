@@ -80,6 +80,11 @@ export class AclTable {
     return id === openAclId || this.#byId.has(id);
   }
 
+  /** Yields all ACLs but the open one. The table may change in between. */
+  *all(): Generator<readonly Acl[]> {
+    for (const { acls } of this.#byId.values()) yield acls;
+  }
+
   /** Writes an ACL as a jute vector. */
   write(writer: JuteWriter, id: number): void {
     const bytes = this.#byId.get(id)?.bytes ?? (id === openAclId ? openAclBytes : emptyAclBytes);
