@@ -1,14 +1,24 @@
+import { changeRoutes } from './changes/change-routes.ts';
 import { ClusterRoutes } from './cluster/cluster-routes.ts';
 import type { Api } from './http/api.ts';
 import { consoleRoutes } from './http/console-routes.ts';
 import { createApp } from './http/create-app.ts';
 import { openApiRoute } from './http/open-api.ts';
+import { Identities } from './identity/identities.ts';
+import { signInRoutes } from './identity/sign-in-routes.ts';
+import { CommittedLog } from './log/committed-log.ts';
 import { historyRoute, metricsRoute } from './metrics/metrics-routes.ts';
 import type { Services } from './services.ts';
+import { writeRoutes } from './writes/write-routes.ts';
+import { readRoutes } from './znodes/read-routes.ts';
+import { TreeReader } from './znodes/tree-reader.ts';
 
 /** Creates the application with all routes. */
 export async function createRoutes(services: Services): Promise<Api> {
   const { admin } = services;
+  const identities = new Identities(admin);
+  const tree = new TreeReader(admin.main);
+  const log = new CommittedLog(admin.settings, () => admin.main.ask('logHead'));
   const root = createApp(admin.log);
   consoleRoutes(root);
   const cluster = new ClusterRoutes(admin, services.samples);
@@ -18,6 +28,10 @@ export async function createRoutes(services: Services): Promise<Api> {
     openApiRoute(api, admin.settings.version);
     cluster.addApi(api);
     historyRoute(api, services.samples);
+    signInRoutes(api, admin, identities);
+    readRoutes(api, admin, tree);
+    writeRoutes(api, admin, identities, tree);
+    changeRoutes(api, admin, log, { find: async () => new Map() });
   };
   await root.register(addApi, { prefix: '/api/v1' });
   await root.ready();

@@ -151,6 +151,7 @@ class Server implements RunningServer {
       replica: this.replica,
       view: this.#view,
       events: this.#events,
+      listener: this.#listener,
       network: this.#network,
       clock: this.#clock,
       endTurn: () => this.#turn.scheduleEnd(),

@@ -10,6 +10,8 @@ export interface AdminSettings extends AdminOptions {
   readonly dataLogDir: string;
   /** `jute.maxbuffer`. */
   readonly frameBytesMax: number;
+  /** Size of the longest transaction. */
+  readonly recordBytesMax: number;
   /** The memory of `SharedHealth`. */
   readonly health: SharedArrayBuffer;
   /** The memory of `SharedSample`. */

@@ -72,4 +72,61 @@ export const adminLimits = {
   restartDelayMsMax: 30_000,
   /** Time that the thread has to close its files when the server stops, ms. */
   closeTimeoutMs: 2000,
+
+  /** Number of sign-ins that one address may try in a minute. More are answered with 429. */
+  signInsPerMinuteMax: 10,
+  /** Number of valid cookies, and of addresses whose attempts are counted. Old ones are dropped. */
+  signInsMax: 1000,
+  /** Time for which a cookie is valid, ms. */
+  signInMs: 28_800_000,
+  /** Time for opening a session, and for each write, ms. */
+  writeTimeoutMs: 15_000,
+  /** Number of children that can be listed. */
+  childrenMax: 1_000_000,
+  /** Size of their names. */
+  childrenBytesMax: 33_554_432,
+  /** Memory for sorted lists of children. The last list is kept even if it is larger. */
+  keptChildrenBytesMax: 33_554_432,
+  /** Size of znodes after which a message of the main thread gets no further one. */
+  contentsBytesMax: 262_144,
+  /** Number of exports, imports and recursive deletes at a time. More are answered with 429. */
+  walksMax: 4,
+  /** Length of all paths of a recursive delete. */
+  deletedPathCharactersMax: 16_777_216,
+  /** Length of the body of an import. */
+  importBytesMax: 16_777_216,
+  /** Number of znodes in an import. */
+  importZnodesMax: 100_000,
+  /** Number of event streams. More are answered with 429. */
+  streamsMax: 64,
+  /** The same for one address. */
+  addressStreamsMax: 8,
+  /** Unsent bytes at which a stream waits for its reader. */
+  streamUnsentBytesMax: 1_048_576,
+  /** Time after which it then ends, ms. */
+  streamDrainMs: 5000,
+  /** Time between two comments in a stream, ms. */
+  streamKeepAliveMs: 15_000,
+  /** Time between two queries for new commits while a stream is open, ms. */
+  logPollMs: 50,
+  /** Time that a request waits for the log to reach a zxid, ms. */
+  logWaitMs: 10_000,
+  /** Bytes of the transaction log that are read at once. */
+  logBlockBytes: 131_072,
+  /** Number of the newest blocks that can be read: 4 GB. */
+  logBlocksMax: 32_768,
+  /** Bytes of the log that one request searches. */
+  logSearchBytesMax: 33_554_432,
+  /** Number of requests that search at a time. More are answered with 429. */
+  logSearchesMax: 16,
+  /** Number of changes after which a search ends. */
+  logMatchesMax: 100_000,
+  /** Number of paths in one query for permissions. */
+  checkedPathsMax: 1000,
+  /** Number of missing ancestors up to which the permission for a path is checked. */
+  ancestorsMax: 64,
+  /** Memory for the ACLs of deleted znodes and for replaced ACLs, in the main thread. */
+  formerAclBytesMax: 4_194_304,
+  /** Number of ACLs up to which the main thread checks whether all znodes are public. */
+  publicAclsMax: 16,
 } as const;

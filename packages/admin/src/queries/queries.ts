@@ -1,8 +1,18 @@
+import type { ChangeQueries } from './change-queries.ts';
 import type { ClusterQueries } from './cluster-queries.ts';
+import type { ConnectionNotices, ConnectionQueries } from './connection-queries.ts';
+import type { IdentityQueries } from './identity-queries.ts';
 import type { ServerNotices, ServerQueries } from './server-queries.ts';
+import type { ZnodeQueries } from './znode-queries.ts';
 
 /** All queries of the admin thread to the main thread. Arguments and results are copied. */
-export interface Queries extends ServerQueries, ClusterQueries {}
+export interface Queries
+  extends ServerQueries,
+    ChangeQueries,
+    ClusterQueries,
+    ConnectionQueries,
+    IdentityQueries,
+    ZnodeQueries {}
 
 /** All messages that the main thread sends by itself, with their payloads. */
-export interface Notices extends ServerNotices {}
+export interface Notices extends ServerNotices, ConnectionNotices {}

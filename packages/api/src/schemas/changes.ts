@@ -29,7 +29,7 @@ export const ChangeEvent = Type.Object({
 export type ChangeEvent = Static<typeof ChangeEvent>;
 
 /** The data of the event `end`. The reader should connect again with its last id. */
-export const EndEvent = Type.Object({ reason: Type.Enum(['slow', 'unavailable', 'signedOut']) });
+export const EndEvent = Type.Object({ reason: Type.Enum(['slow', 'unavailable']) });
 export type EndEvent = Static<typeof EndEvent>;
 
 const Bound = Type.String({
@@ -92,6 +92,6 @@ export type PastData = Static<typeof PastData>;
 export const ChangeId = Type.Object({ zxid: HexId, index: Type.Integer({ minimum: 0 }) });
 export type ChangeId = Static<typeof ChangeId>;
 
-/** The answer to `GET /changes/{zxid}/{index}`: the data before and after the transaction. */
+/** The answer to `GET /changes/{zxid}/{index}`: the data before and after the change. */
 export const ChangeDetail = Type.Object({ change: Change, before: PastData, after: PastData });
 export type ChangeDetail = Static<typeof ChangeDetail>;

@@ -27,6 +27,9 @@ export function isSet(value: string | undefined): boolean {
   return value === '' || value === 'true';
 }
 
+/** Refuses unknown fields. A misspelled `dryRun` or `acl` must not be ignored. */
+export const noOtherFields = { additionalProperties: false } as const;
+
 /** The body of every failure. */
 export const ErrorBody = Type.Object({
   code: Type.String({ description: 'A name such as BADVERSION' }),
@@ -35,6 +38,8 @@ export const ErrorBody = Type.Object({
   path: Type.Optional(Type.String({ description: 'The znode at which a request failed' })),
   index: Type.Optional(Type.Integer({ description: 'The failed operation of a multi, from 0' })),
   deleted: Type.Optional(Type.Integer({ description: 'Znodes deleted before the failure' })),
-  oldest: Type.Optional(Type.String({ description: 'The oldest zxid that is still in the log' })),
+  oldest: Type.Optional(
+    Type.String({ description: 'The oldest zxid at which a stream can start' }),
+  ),
 });
 export type ErrorBody = Static<typeof ErrorBody>;

@@ -1,18 +1,21 @@
 import { type Static, Type } from 'typebox';
 import { apiLimits } from '../base/limits.ts';
-import { flag, Path } from './common.ts';
+import { flag, noOtherFields, Path } from './common.ts';
 
 /** The parameters of `GET /export`. */
 export const ExportQuery = Type.Object({ path: Path });
 export type ExportQuery = Static<typeof ExportQuery>;
 
 /** The parameters of `POST /import`. `path` becomes the root of the imported subtree. */
-export const ImportQuery = Type.Object({
-  path: Path,
-  dryRun: flag('Writes nothing, and returns the report'),
-  overwrite: flag('Replaces the data of existing znodes'),
-  ignoreAcls: flag('Creates znodes that are open to all'),
-});
+export const ImportQuery = Type.Object(
+  {
+    path: Path,
+    dryRun: flag('Writes nothing, and returns the report'),
+    overwrite: flag('Replaces the data of existing znodes'),
+    ignoreAcls: flag('Creates znodes that are open to all'),
+  },
+  noOtherFields,
+);
 export type ImportQuery = Static<typeof ImportQuery>;
 
 /** The effect of an import on one znode. */

@@ -1,20 +1,36 @@
 import { type Static, Type } from 'typebox';
 import { apiLimits } from '../base/limits.ts';
-import { flag, Path } from './common.ts';
+import { flag, noOtherFields, Path } from './common.ts';
 import { AclEntry, Encoding, ZnodeStat } from './znodes.ts';
 
 // A list of types, since a validator that coerces turns null into '' in a union.
 const data = Type.Unsafe<string | null>({ type: ['string', 'null'] });
 
-/** The JSON body of `PUT /znodes/{path}`. */
-export const ZnodeBody = Type.Object({
-  data,
-  encoding: Type.Optional(Encoding),
-  acl: Type.Optional(Type.Array(AclEntry, { description: 'Of a new znode. Default: open to all' })),
-  mode: Type.Optional(
-    Type.String({ description: 'Of a new znode: persistent (default), sequential or container' }),
+/** The headers that say which state a write expects. One of them is required. */
+export const Conditions = Type.Object({
+  'if-match': Type.Optional(
+    Type.String({
+      pattern: '^([*]|"?-?[0-9]{1,10}"?)$',
+      description: 'The version to change, or * for any version',
+    }),
   ),
+  'if-none-match': Type.Optional(Type.Literal('*', { description: 'Creates the znode' })),
 });
+
+/** The JSON body of `PUT /znodes/{path}`. */
+export const ZnodeBody = Type.Object(
+  {
+    data,
+    encoding: Type.Optional(Encoding),
+    acl: Type.Optional(
+      Type.Array(AclEntry, { description: 'Of a new znode. Default: open to all' }),
+    ),
+    mode: Type.Optional(
+      Type.String({ description: 'Of a new znode: persistent (default), sequential or container' }),
+    ),
+  },
+  noOtherFields,
+);
 export type ZnodeBody = Static<typeof ZnodeBody>;
 
 /** The answer to `PUT /znodes/{path}`. The path of a sequential znode has its number. */
@@ -22,10 +38,13 @@ export const Written = Type.Object({ path: Path, stat: ZnodeStat });
 export type Written = Static<typeof Written>;
 
 /** The parameters of `DELETE /znodes/{path}`. */
-export const DeleteQuery = Type.Object({
-  recursive: flag('Also deletes the descendants'),
-  dryRun: flag('Deletes nothing, and returns a preview'),
-});
+export const DeleteQuery = Type.Object(
+  {
+    recursive: flag('Also deletes the descendants'),
+    dryRun: flag('Deletes nothing, and returns a preview'),
+  },
+  noOtherFields,
+);
 export type DeleteQuery = Static<typeof DeleteQuery>;
 
 /** The answer to `DELETE /znodes/{path}`. */
@@ -42,19 +61,22 @@ export const DeletePreview = Type.Object({
 export type DeletePreview = Static<typeof DeletePreview>;
 
 /** An operation of `POST /multi`. */
-export const MultiOperation = Type.Object({
-  op: Type.Enum(['create', 'set', 'delete', 'check']),
-  path: Path,
-  ...ZnodeBody.properties,
-  data: Type.Optional(data),
-  version: Type.Optional(
-    Type.Integer({
-      minimum: -(2 ** 31),
-      maximum: 2 ** 31 - 1,
-      description: 'Required except for create; -1 matches every version',
-    }),
-  ),
-});
+export const MultiOperation = Type.Object(
+  {
+    op: Type.Enum(['create', 'set', 'delete', 'check']),
+    path: Path,
+    ...ZnodeBody.properties,
+    data: Type.Optional(data),
+    version: Type.Optional(
+      Type.Integer({
+        minimum: -(2 ** 31),
+        maximum: 2 ** 31 - 1,
+        description: 'Required except for create; -1 matches every version',
+      }),
+    ),
+  },
+  noOtherFields,
+);
 export type MultiOperation = Static<typeof MultiOperation>;
 
 /** The body of `POST /multi`. */

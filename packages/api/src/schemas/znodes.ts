@@ -52,6 +52,11 @@ export const Znode = Type.Object({
 });
 export type Znode = Static<typeof Znode>;
 
+/** The rest of the URL after `/znodes/`. */
+export const ZnodeParams = Type.Object({
+  '*': Type.String({ description: 'The path without its first slash; empty for the root' }),
+});
+
 /** The parameters of `GET /znodes/{path}`. */
 export const ZnodeQuery = Type.Object({
   acl: flag('Returns the ACL'),

@@ -66,13 +66,16 @@ export function formatEnd(counts: ExportCounts): string {
  *
  * @throws ExportFormatError
  */
-export function parseExport(text: string): ExportedZnode[] {
+export function parseExport(text: string, limits: ExportLimits = noLimits): ExportedZnode[] {
   const znodes = new Map<string, ExportedZnode>();
   let needsEnd = false;
   let number = 0;
   for (const [line] of text.matchAll(/[^\n]*\n|[^\n]+/g)) {
     number++;
     if (line.trim() === '') continue;
+    if (line.length > limits.lineCharactersMax) {
+      throw new ExportFormatError(number, `it has over ${limits.lineCharactersMax} characters`);
+    }
     const fields = parseObject(line);
     if (fields === null) throw new ExportFormatError(number, 'it is not a JSON object');
     if ('export' in fields && fields.export !== formatVersion) {
@@ -86,11 +89,21 @@ export function parseExport(text: string): ExportedZnode[] {
     if (typeof znode === 'string') throw new ExportFormatError(number, znode);
     if (znodes.has(znode.path)) throw new ExportFormatError(number, 'its path is repeated');
     znodes.set(znode.path, znode);
+    if (znodes.size > limits.znodesMax) {
+      throw new ExportFormatError(number, `the export has over ${limits.znodesMax} znodes`);
+    }
   }
   if (needsEnd) throw new ExportFormatError(number + 1, 'the export is truncated before "end"');
   return [...znodes.values()];
 }
 
+/** Limits the memory that a text from outside can take. Default: no limits. */
+export interface ExportLimits {
+  readonly znodesMax: number;
+  readonly lineCharactersMax: number;
+}
+
+const noLimits: ExportLimits = { znodesMax: Infinity, lineCharactersMax: Infinity };
 const formatVersion = 1;
 
 function parseObject(line: string): Record<string, unknown> | null {

@@ -36,7 +36,7 @@ export async function importTree(
     }
   }
   if (options.dryRun === true || report.conflicts > 0) return report;
-  for (const batch of writeBatches(writes)) await target.write(batch);
+  for (const batch of writeBatches(writes, target.requestBytesMax)) await target.write(batch);
   return { ...report, applied: true };
 }
 

@@ -22,6 +22,8 @@ export interface SourceZnode {
 
 /** The tree that an import changes. */
 export interface TreeTarget extends Pick<TreeSource, 'read'> {
+  /** The server's `jute.maxbuffer`, if it is known. */
+  readonly requestBytesMax?: number;
   /** Applies the writes as one multi. */
   write(writes: readonly TreeWrite[]): Promise<void>;
 }

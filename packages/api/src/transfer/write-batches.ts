@@ -5,6 +5,7 @@ import type { AclEntry } from '../schemas/znodes.ts';
 /** Divides writes into multis of a moderate size. A larger write gets a multi of its own. */
 export function* writeBatches<Write extends SizedWrite>(
   writes: Iterable<Write>,
+  requestBytesMax = Number.POSITIVE_INFINITY,
 ): Generator<Write[]> {
   let batch: Write[] = [];
   let batchBytes = 0;
@@ -12,7 +13,7 @@ export function* writeBatches<Write extends SizedWrite>(
     const bytes = estimatedBytes(write);
     const isFull =
       batch.length === apiLimits.multiOperationsMax ||
-      batchBytes + bytes > apiLimits.writeBatchBytesMax;
+      batchBytes + bytes > Math.min(apiLimits.writeBatchBytesMax, requestBytesMax / 2);
     if (isFull && batch.length > 0) {
       yield batch;
       batch = [];

@@ -8,6 +8,7 @@ import {
 import { fullVersion } from '../four-letter-words/version.ts';
 import type { SecurityEnvironment } from '../security/security-environment.ts';
 import { TlsEndpoint } from '../security/tls/tls-endpoint.ts';
+import { VisitorAccess } from './access/visitor-access.ts';
 import { AdminThread } from './admin-thread.ts';
 import { createAnswers, type RouteAnswers } from './answers.ts';
 import type { AdminContext, ServerParts } from './base/admin-context.ts';
@@ -40,9 +41,14 @@ export class AdminServer {
   private constructor(parts: ServerParts, ports: readonly HttpPort[]) {
     this.#ports = ports;
     this.monitor = new Monitor(parts);
+    const hasPlainPort = (): boolean => parts.listener.portOf('client') !== null;
+    const access = new VisitorAccess(parts.config, parts.replica, hasPlainPort);
+    this.#stateListeners.push(() => access.onStateChange());
     this.#context = {
       ...parts,
       monitor: this.monitor,
+      access,
+      commits: access.commits,
       notify: (name, payload) => this.#thread?.notify(name, payload),
       onStateChange: (listener) => this.#stateListeners.push(listener),
       onThreadExit: (listener) => this.#exitListeners.push(listener),
@@ -175,6 +181,7 @@ export class AdminServer {
       dataDir: replica.dataDir,
       dataLogDir: replica.dataLogDir,
       frameBytesMax: replica.limits.frameBytesMax,
+      recordBytesMax: replica.limits.frameBytesMax + replica.limits.extraBytesMax,
       health: this.health.memory,
       sample: this.monitor.shared.memory,
     };

@@ -1,11 +1,19 @@
 import type { Answers, Queries, ServerQueries } from '@meerkat/admin';
 import type { AdminContext } from './base/admin-context.ts';
 import { clusterAnswers } from './cluster-answers.ts';
+import { changeAnswers } from './znodes/change-answers.ts';
+import { connectionAnswers } from './znodes/connection-answers.ts';
+import { identityAnswers } from './znodes/identity-answers.ts';
+import { znodeAnswers } from './znodes/znode-answers.ts';
 
 /** Creates the answers to the queries of all routes. Called once, before the recovery. */
 export function createAnswers(context: AdminContext): RouteAnswers {
   return {
     ...clusterAnswers(context),
+    ...changeAnswers(context),
+    ...connectionAnswers(context),
+    ...identityAnswers(context),
+    ...znodeAnswers(context),
   };
 }
 

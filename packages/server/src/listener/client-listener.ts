@@ -9,7 +9,7 @@ import type {
 } from '../configuration/settings/server-config.ts';
 import type { Log } from '../logging/log.ts';
 import { logRefusal } from '../logging/security-events.ts';
-import type { ClientConnection } from './client-connection.ts';
+import type { ClientConnection, ClientPeer } from './client-connection.ts';
 import type { ClientStream } from './client-stream.ts';
 import { descriptorsMax } from './descriptors.ts';
 import type { ListenerCounters } from './listener-counters.ts';
@@ -110,6 +110,15 @@ export class ClientListener {
   /** Stops accepting clients. Connected clients stay connected. */
   close(): void {
     for (const socket of Object.values(this.#sockets)) socket.close();
+  }
+
+  /** Takes over a stream within this process. Returns false if a limit is reached. */
+  accept(stream: ClientStream, peer: ClientPeer): boolean {
+    const count = this.#countByAddress.get(peer.address) ?? 0;
+    if (!this.#admits(peer.address, count)) return false;
+    this.#countByAddress.set(peer.address, count + 1);
+    this.#network.adopt(stream, peer);
+    return true;
   }
 
   /** Updates the number of connections of the client's address. */

@@ -3,14 +3,19 @@ import type { Clock, Replica } from '@meerkat/engine';
 import type { ServerConfig } from '../../configuration/settings/server-config.ts';
 import type { ReplicaView } from '../../four-letter-words/replica-view.ts';
 import type { WordContext } from '../../four-letter-words/word-context.ts';
+import type { ClientListener } from '../../listener/client-listener.ts';
 import type { NodeNetwork } from '../../listener/node-network.ts';
 import type { Log } from '../../logging/log.ts';
+import type { CommitPoint } from '../access/commit-point.ts';
+import type { VisitorAccess } from '../access/visitor-access.ts';
 import type { LastEvents } from '../sampling/last-events.ts';
 import type { Monitor } from '../sampling/monitor.ts';
 
 /** The server and its admin thread, as the answers to queries see them. */
 export interface AdminContext extends ServerParts {
   readonly monitor: Monitor;
+  readonly access: VisitorAccess;
+  readonly commits: CommitPoint;
   /** Sends a notice to the admin thread. It is lost if no thread runs. */
   readonly notify: <Name extends keyof Notices>(name: Name, payload: Notices[Name]) => void;
   /** Adds a listener for the end of each thread. The next thread knows nothing of its requests. */
@@ -28,6 +33,7 @@ export interface ServerParts {
   readonly view: ReplicaView;
   readonly words: WordContext;
   readonly events: LastEvents;
+  readonly listener: ClientListener;
   readonly network: NodeNetwork;
   /** Its timers end with the server. */
   readonly clock: Clock;

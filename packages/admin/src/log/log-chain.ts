@@ -1,0 +1,84 @@
+import { readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { follows, listLogs, listSnapshots, versionDirectory } from '@meerkat/engine';
+import { asZxid } from '@meerkat/protocol';
+import type { AdminSettings } from '../base/admin-settings.ts';
+import { adminLimits } from '../base/limits.ts';
+import { type Block, LogFileIndex } from './log-file-index.ts';
+
+/**
+ * Follows the log files backwards from a committed zxid, as long as no transaction is missing.
+ *
+ * A low zxid does not prove that a record is committed. A member that receives a snapshot from its
+ * leader keeps its old logs, with proposals that the ensemble has discarded. The chain ends at that
+ * snapshot, so it has committed transactions only.
+ */
+export class LogChain {
+  readonly #settings: LogPlace;
+  #indexes = new Map<string, LogFileIndex>();
+
+  constructor(settings: LogPlace) {
+    this.#settings = settings;
+  }
+
+  /** Yields the blocks with the transactions in `(afterZxid, headZxid]`, newest first. */
+  async *backwards(afterZxid: number, headZxid: number): AsyncGenerator<Link> {
+    if (afterZxid >= headZxid) return;
+    const directory = join(this.#settings.dataDir, versionDirectory);
+    const snapshots = listSnapshots(await listing(directory), directory).map(({ zxid }) => zxid);
+    let nextZxid = headZxid + 1;
+    let count = 0;
+    for await (const block of this.#allBackwards(headZxid)) {
+      // Servers sometimes log a transaction twice.
+      if (block.firstZxid >= nextZxid) continue;
+      const lastZxid = Math.min(block.lastZxid, nextZxid - 1);
+      if (!leadsTo(lastZxid, nextZxid, snapshots)) break;
+      if (++count > adminLimits.logBlocksMax) return;
+      nextZxid = block.firstZxid;
+      yield { block: { ...block, lastZxid }, baseZxid: nextZxid - 1 };
+      if (nextZxid - 1 <= afterZxid) return;
+    }
+    const baseZxid = snapshots.findLast((zxid) => zxid < nextZxid);
+    if (baseZxid !== undefined && leadsTo(baseZxid, nextZxid, [])) yield { block: null, baseZxid };
+  }
+
+  async *#allBackwards(headZxid: number): AsyncGenerator<Block> {
+    const { dataLogDir, recordBytesMax } = this.#settings;
+    const directory = join(dataLogDir, versionDirectory);
+    const files = listLogs(await listing(directory), directory).map(({ path, zxid }) => {
+      const index = this.#indexes.get(path) ?? new LogFileIndex(path, recordBytesMax);
+      return { path, zxid, index };
+    });
+    this.#indexes = new Map(files.map(({ path, index }) => [path, index]));
+    let throughZxid = headZxid;
+    for (const { zxid, index } of files.reverse()) {
+      if (zxid > throughZxid) continue;
+      const blocks = await index.blocksThrough(throughZxid);
+      if (blocks.length > 0) throughZxid = zxid - 1;
+      yield* blocks.toReversed();
+    }
+  }
+}
+
+/** The settings that a chain needs. */
+export type LogPlace = Pick<AdminSettings, 'dataDir' | 'dataLogDir' | 'recordBytesMax'>;
+
+/** A step of the way back. */
+export interface Link {
+  /** Null for the snapshot at which the log begins. */
+  readonly block: Block | null;
+  /** The links so far have every transaction after this zxid. */
+  readonly baseZxid: number;
+}
+
+/** Zxids do not show a gap before a new epoch, but the snapshot that has bridged it does. */
+function leadsTo(zxid: number, nextZxid: number, snapshots: readonly number[]): boolean {
+  if (zxid + 1 === nextZxid) return true;
+  const isBridged = snapshots.some((snapshot) => snapshot > zxid && snapshot < nextZxid);
+  return follows(asZxid(zxid), asZxid(nextZxid)) && !isBridged;
+}
+
+async function listing(directory: string): Promise<{ list(): string[] }> {
+  const names = await readdir(directory);
+  return { list: () => names };
+}

@@ -1,0 +1,85 @@
+import { apiLimits, type DeletePreview } from '@meerkat/api';
+import { isWithin, joinPaths, writeBatches } from '@meerkat/api/transfer';
+import type { ZooKeeper } from '@meerkat/client';
+import { ApiError } from '../base/api-error.ts';
+import { adminLimits } from '../base/limits.ts';
+import type { VisitorTree } from '../znodes/tree-reader.ts';
+import { found } from '../znodes/znode-errors.ts';
+import { writeError } from './write-errors.ts';
+
+/**
+ * Deletes the paths of {@link listSubtree}, children first, in multis. Each multi checks the version
+ * of the root.
+ *
+ * @throws ApiError of the first failure, with its path and the number of deleted znodes
+ */
+export async function deleteSubtree(
+  zk: Pick<ZooKeeper, 'multi'>,
+  paths: readonly string[],
+  version: number,
+  requestBytesMax: number,
+): Promise<void> {
+  const [root = '/'] = paths;
+  const deletes = paths.toReversed().map((path) => ({ op: 'delete' as const, path }));
+  let deleted = 0;
+  for (const batch of writeBatches(deletes, requestBytesMax)) {
+    try {
+      await zk.multi([{ op: 'check', path: root, version }, ...batch]);
+    } catch (error) {
+      throw writeError(error, { deleted });
+    }
+    deleted += batch.length;
+  }
+}
+
+/**
+ * Returns all paths that a delete would remove, parents first.
+ *
+ * @throws ApiError if one is unreadable, if there are too many, or if the root cannot be deleted
+ */
+export async function listSubtree(
+  tree: VisitorTree,
+  root: string,
+  isRecursive: boolean,
+): Promise<DeletePreview> {
+  if (systemPaths.some((path) => isWithin(root, path))) {
+    const message = `Cannot delete ${root}: the server needs it.`;
+    throw new ApiError('BADARGUMENTS', message, 'Delete the znodes of applications one by one.');
+  }
+  const subtree: DeletePreview = { znodes: 0, ephemerals: 0, dataBytes: 0, paths: [] };
+  const unread = [root];
+  let count = 1;
+  let characters = 0;
+  while (unread.length > 0) {
+    const paths = unread.splice(0, apiLimits.statsPageMax);
+    for (const [index, result] of (await tree.stats(paths)).entries()) {
+      const path = paths[index] as string;
+      if (result === 'missing' && path !== root) continue;
+      const { ephemeralOwner, dataLength, numChildren } = found(path, result);
+      subtree.znodes = subtree.paths.push(path);
+      subtree.dataBytes += dataLength;
+      if (ephemeralOwner !== null) subtree.ephemerals++;
+      if (numChildren === 0) continue;
+      if (!isRecursive) throw new ApiError('NOTEMPTY', `${root} has children.`, 'Add ?recursive.');
+      const names = await tree.children(path);
+      for (const name of names === 'missing' ? [] : found(path, names)) {
+        characters += path.length + name.length;
+        checkSize(root, ++count, characters);
+        unread.push(joinPaths(path, `/${name}`));
+      }
+    }
+  }
+  return subtree;
+}
+
+const systemPaths = ['/zookeeper/config', '/zookeeper/quota'];
+
+function checkSize(root: string, count: number, characters: number): void {
+  const { deletedZnodesMax } = apiLimits;
+  if (count <= deletedZnodesMax && characters <= adminLimits.deletedPathCharactersMax) return;
+  throw new ApiError(
+    'TOOLARGE',
+    `Cannot delete ${root}: it has over ${deletedZnodesMax} znodes, or very long paths.`,
+    'Delete its parts first, or use deleteall in meerkat shell.',
+  );
+}

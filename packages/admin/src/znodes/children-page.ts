@@ -1,0 +1,30 @@
+import { apiLimits, type ChildrenPage, isSet, type ZnodeQuery } from '@meerkat/api';
+
+/** Selects a page from sorted names. */
+export function pageOf(
+  names: readonly string[],
+  { prefix = '', after = '', offset = 0, limit = defaultLimit, stat }: ZnodeQuery,
+): Pick<ChildrenPage, 'children' | 'total' | 'offset' | 'next'> {
+  const first = firstIndex(names, (name) => name >= prefix);
+  const end = firstIndex(names, (name) => name > prefix && !name.startsWith(prefix));
+  const following = firstIndex(names, (name) => name > after);
+  const from = Math.min(end, Math.max(first, following) + offset);
+  const to = Math.min(end, from + (isSet(stat) ? Math.min(limit, apiLimits.statsPageMax) : limit));
+  const children = names.slice(from, to);
+  const next = to < end ? (children.at(-1) ?? null) : null;
+  return { children, total: end - first, offset: from - first, next };
+}
+
+const defaultLimit = 1000;
+
+/** Finds the position from which on `holds` is true, by bisection. */
+function firstIndex(names: readonly string[], holds: (name: string) => boolean): number {
+  let low = 0;
+  let high = names.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (holds(names[middle] as string)) high = middle;
+    else low = middle + 1;
+  }
+  return low;
+}

@@ -1,0 +1,71 @@
+import type { ServerResponse } from 'node:http';
+import type { ZnodeStat } from '@meerkat/api';
+import type { SourceZnode, TreeSource, Unread } from '@meerkat/api/transfer';
+import { adminLimits } from '../base/limits.ts';
+import { Slots } from '../base/slots.ts';
+import type { Visitor } from '../base/visitor.ts';
+import type { MainThread } from '../channel/main-thread.ts';
+import { ChildLists } from './child-lists.ts';
+import { statOf } from './stats.ts';
+
+/** Reads many znodes for visitors, with their rights. */
+export class TreeReader {
+  readonly lists: ChildLists;
+  readonly #main: MainThread;
+  readonly #walks = new Slots(adminLimits.walksMax, 'exports, imports or recursive deletes');
+
+  constructor(main: MainThread) {
+    this.#main = main;
+    this.lists = new ChildLists(main);
+  }
+
+  /** Returns a result for each path. */
+  async stats(visitor: Visitor, paths: readonly string[]): Promise<(ZnodeStat | Unread)[]> {
+    const stats = await this.#main.ask('stats', visitor, paths);
+    return stats.map((stat) => (typeof stat === 'string' ? stat : statOf(stat)));
+  }
+
+  /**
+   * Runs work on a whole subtree. Its reads fail once the response is closed.
+   *
+   * @throws ApiError THROTTLEDOP if too many walks are running
+   */
+  walk<Result>(
+    visitor: Visitor,
+    response: ServerResponse,
+    work: (tree: VisitorTree) => Promise<Result>,
+  ): Promise<Result> {
+    const present = (): Visitor => {
+      if (response.destroyed) throw new Error('The visitor has closed the connection');
+      return visitor;
+    };
+    return this.#walks.run(() =>
+      work({
+        read: (paths) => this.#contents(present(), paths),
+        stats: (paths) => this.stats(present(), paths),
+        children: async (path) => {
+          const list = await this.lists.get(present(), path);
+          return typeof list === 'string' ? list : list.names;
+        },
+      }),
+    );
+  }
+
+  async #contents(visitor: Visitor, paths: readonly string[]): Promise<(SourceZnode | Unread)[]> {
+    const contents = await this.#main.ask('contents', visitor, paths);
+    while (contents.length < paths.length) {
+      contents.push(...(await this.#main.ask('contents', visitor, paths.slice(contents.length))));
+    }
+    return contents.map((content) => {
+      if (typeof content === 'string') return content;
+      const { version, numChildren, ephemeralOwner } = statOf(content.stat);
+      const { data, acl } = content;
+      return { data, acl, version, numChildren, isEphemeral: ephemeralOwner !== null };
+    });
+  }
+}
+
+/** The tree as one visitor may read it. */
+export interface VisitorTree extends TreeSource {
+  stats(paths: readonly string[]): Promise<readonly (ZnodeStat | Unread)[]>;
+}

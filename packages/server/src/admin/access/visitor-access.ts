@@ -1,0 +1,187 @@
+import { type ApiError, adminLimits, type Visibility, type Visitor } from '@meerkat/admin';
+import { parentOf } from '@meerkat/api/transfer';
+import {
+  type NodeId,
+  noNode,
+  type Replica,
+  type ReplicaState,
+  rootNode,
+  type TreeObserver,
+} from '@meerkat/engine';
+import { type Acl, Perms } from '@meerkat/protocol';
+import type { ServerConfig } from '../../configuration/settings/server-config.ts';
+import { admissionRefusal } from './admission.ts';
+import { CommitPoint } from './commit-point.ts';
+import { FormerAcls, isPublic } from './former-acls.ts';
+
+/** Decides what visitors of the admin server may see: never more than on the client ports. */
+export class VisitorAccess implements TreeObserver {
+  readonly commits: CommitPoint;
+  readonly #config: ServerConfig;
+  readonly #state: ReplicaState;
+  readonly #hasPlainPort: () => boolean;
+  readonly #refusals = new WeakMap<Visitor, ApiError | null>();
+  #formerAcls = new FormerAcls();
+
+  /** Becomes the observer of the replica's tree. */
+  constructor(config: ServerConfig, replica: Replica, hasPlainPort: () => boolean) {
+    this.commits = new CommitPoint(replica);
+    this.#config = config;
+    this.#state = replica.state;
+    this.#hasPlainPort = hasPlainPort;
+    replica.state.tree.observer = this;
+  }
+
+  /** Returns why the visitor may see no znode at all; null if the ACLs decide. */
+  refusalOf(visitor: Visitor): ApiError | null {
+    const known = this.#refusals.get(visitor);
+    if (known !== undefined) return known;
+    const refusal = admissionRefusal(this.#config, this.#hasPlainPort(), visitor);
+    this.#refusals.set(visitor, refusal);
+    return refusal;
+  }
+
+  /** @throws ApiError of {@link refusalOf} */
+  requireAdmitted(visitor: Visitor): void {
+    const refusal = this.refusalOf(visitor);
+    if (refusal !== null) throw refusal;
+  }
+
+  /** Whether the visitor has one of the permissions in `perms`. */
+  isPermitted(visitor: Visitor, node: NodeId, perms: number): boolean {
+    return this.#grants(this.aclOf(node), perms, visitor);
+  }
+
+  /** Whether the visitor has READ. */
+  mayReadNode(visitor: Visitor, node: NodeId): boolean {
+    return this.isPermitted(visitor, node, Perms.read);
+  }
+
+  /** Whether the visitor has READ on a path, or on the nearest ancestor of a missing one. */
+  mayRead(visitor: Visitor, path: string): boolean {
+    const node = this.commits.areAclsCommitted ? this.nearestNode(path) : noNode;
+    return node !== noNode && this.mayReadNode(visitor, node);
+  }
+
+  /** Whether the visitor may see the name of the znode that had a path after `zxid`. */
+  mayReadPast(visitor: Visitor, path: string, zxid: number): boolean {
+    return this.visibility(visitor, path, zxid) !== 'nothing';
+  }
+
+  /**
+   * Returns how much the visitor may see of the znode that had a path after `zxid`. It needs READ
+   * in every ACL that the path has had since. For a deleted znode, the same holds for its ancestors
+   * up to the nearest one that has survived.
+   */
+  visibility(visitor: Visitor, path: string, zxid: number): Visibility {
+    if (!this.commits.areAclsCommitted) return 'nothing';
+    const { znodes } = this.#state.tree;
+    for (const each of lineage(path)) {
+      const node = znodes.findString(each);
+      const acls = this.#formerAcls.after(each, zxid);
+      if (node !== noNode) acls.push(this.aclOf(node));
+      if (!acls.every((acl) => this.#grants(acl, Perms.read, visitor))) return 'nothing';
+      if (node === noNode || znodes.czxid(node) > zxid) continue;
+      if (zxid >= this.#formerAcls.completeSinceZxid) return 'data';
+      // Former ACLs may be missing, so only the tree can prove a right.
+      if (this.#config.replica.skipAcl || isSuperuser(visitor)) return 'data';
+      if (each === path) return znodes.aversion(node) === 0 ? 'data' : 'name';
+      return each === parentOf(path) ? 'name' : 'nothing';
+    }
+    return 'nothing';
+  }
+
+  /** The zxid from which on every client could read every znode; Infinity if it is not known. */
+  get publicSinceZxid(): number {
+    const { acls } = this.#state.tree;
+    if (acls.size > adminLimits.publicAclsMax || ![...acls.all()].every(isPublic)) return Infinity;
+    return Math.max(this.#formerAcls.completeSinceZxid, this.#formerAcls.newestZxid);
+  }
+
+  /**
+   * Whether the visitor is a superuser, or has all of `perms` on `/` from entries that name it.
+   * Neither `world:anyone` nor `skipACL` counts.
+   */
+  isGrantedByName(visitor: Visitor, perms: number): boolean {
+    if (this.refusalOf(visitor) !== null) return false;
+    if (isSuperuser(visitor)) return true;
+    if (!this.commits.areAclsCommitted) return false;
+    const entries = this.aclOf(rootNode).filter((entry) => this.names(entry, visitor));
+    return (entries.reduce((sum, entry) => sum | entry.perms, 0) & perms) === perms;
+  }
+
+  /** Whether an entry applies to one of the visitor's own identities. */
+  names({ id: aclId }: Acl, { ids }: Visitor): boolean {
+    const rules = this.#state.schemes.get(aclId.scheme);
+    if (rules === undefined) return false;
+    return ids.some(
+      ({ scheme, id }) =>
+        scheme === aclId.scheme && (rules.matches?.(id, aclId.id) ?? id === aclId.id),
+    );
+  }
+
+  /** Returns the znode of a path or its nearest ancestor; `noNode` if that is too far away. */
+  nearestNode(path: string): NodeId {
+    for (const each of lineage(path)) {
+      const node = this.#state.tree.znodes.findString(each);
+      if (node !== noNode) return node;
+    }
+    return noNode;
+  }
+
+  /** Returns the ACL of a znode, with its hashes. */
+  aclOf(node: NodeId): readonly Acl[] {
+    const { acls, znodes } = this.#state.tree;
+    return acls.get(znodes.aclId(node));
+  }
+
+  /** Notes that the server has started, or that a role has begun or ended. */
+  onStateChange(): void {
+    this.commits.onStateChange();
+    if (this.commits.isLive) this.#formerAcls.begin(this.#state.lastProcessedZxid);
+  }
+
+  /** See `TreeObserver`. */
+  onCleared(): void {
+    this.commits.onCleared();
+    this.#formerAcls = new FormerAcls();
+  }
+
+  /** See `TreeObserver`. */
+  beforeAclChange(node: NodeId, zxid: number): void {
+    this.commits.onAclChange(zxid);
+    this.#keepAcl(node, zxid);
+  }
+
+  /** See `TreeObserver`. Most znodes have their parent's ACL, which then stands for theirs. */
+  beforeDeletion(node: NodeId, parent: NodeId, zxid: number): void {
+    const { znodes } = this.#state.tree;
+    if (znodes.aclId(node) !== znodes.aclId(parent)) this.#keepAcl(node, zxid);
+  }
+
+  #keepAcl(node: NodeId, zxid: number): void {
+    const acl = this.aclOf(node);
+    if (!this.#formerAcls.keeps(acl)) return;
+    this.#formerAcls.add(this.#state.tree.znodes.pathOf(node), acl, zxid);
+  }
+
+  #grants(acl: readonly Acl[], perms: number, visitor: Visitor): boolean {
+    if (this.refusalOf(visitor) !== null || !this.commits.areAclsCommitted) return false;
+    return this.#state.permissions.isPermitted(acl, perms, visitor.ids);
+  }
+}
+
+/** Whether a visitor passes every ACL. */
+export function isSuperuser({ ids }: Visitor): boolean {
+  return ids.some(({ scheme }) => scheme === 'super');
+}
+
+/** Yields a path and its nearest ancestors. */
+function* lineage(path: string): Generator<string> {
+  let each = path;
+  for (let left = adminLimits.ancestorsMax; left >= 0; left--) {
+    yield each;
+    if (each === '/') return;
+    each = parentOf(each);
+  }
+}

@@ -1,0 +1,50 @@
+import { ApiError, adminLimits, type ChildNames, type Sliced, type Visitor } from '@meerkat/admin';
+import type { Unread } from '@meerkat/api/transfer';
+import { JuteWriter } from '@meerkat/protocol';
+import type { AdminContext } from '../base/admin-context.ts';
+import { findReadable } from './find-readable.ts';
+
+/** Collects the names of the children in steps. The result is the list at the last step. */
+export function* childNames(
+  context: AdminContext,
+  visitor: Visitor,
+  path: string,
+  knownTag: string | null,
+): Sliced<ChildNames | Unread> {
+  const { commits } = context;
+  const { znodes, walks } = context.replica.state.tree;
+  const node = findReadable(context, visitor, path);
+  if (typeof node === 'string') return node;
+  const answerWith = (names: Uint8Array | null): ChildNames => {
+    const pzxid = znodes.pzxid(node);
+    const tag = [commits.generation, pzxid, znodes.childCount(node)].join();
+    return { tag, names, pzxid, zxid: commits.zxid };
+  };
+  if (answerWith(null).tag === knownTag) return answerWith(null);
+  if (znodes.childCount(node) > adminLimits.childrenMax) throw tooManyChildren(path);
+  const list = walks.openLongList(node);
+  try {
+    while (!list.collect(namesPerStep) && list.length <= adminLimits.childrenBytesMax) {
+      yield;
+      const current = findReadable(context, visitor, path);
+      if (current !== node || list.isClosed) return yield* childNames(context, visitor, path, null);
+    }
+    if (list.length > adminLimits.childrenBytesMax) throw tooManyChildren(path);
+    const writer = new JuteWriter(list.length + 4);
+    list.write(writer);
+    return answerWith(writer.bytes.subarray(0, writer.length));
+  } finally {
+    walks.closeLongList(list);
+  }
+}
+
+const namesPerStep = 512;
+
+function tooManyChildren(path: string): ApiError {
+  const { childrenMax, childrenBytesMax } = adminLimits;
+  return new ApiError(
+    'TOOLARGE',
+    `Cannot list ${path}: it has over ${childrenMax} children or ${childrenBytesMax} bytes of names.`,
+    'Use meerkat shell.',
+  );
+}
