@@ -87,6 +87,10 @@ export function configOf(
     txnLog: { ...defaultReplicaConfig.txnLog, preAllocSizeKb: 64 },
     extendedTypesEnabled: true,
     ensemble: addresses.length === 1 ? null : ensembleOf(memberIndex, addresses),
+    // A client that has used up its quota would wait until the test advances the time.
+    ...(options.clock === 'manual' && {
+      limits: { ...defaultReplicaConfig.limits, quotaUnits: 0 },
+    }),
     ...options.config,
     dataDir: dataDirectory,
     dataLogDir: dataDirectory,
