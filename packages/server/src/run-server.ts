@@ -2,6 +2,7 @@ import { setDefaultResultOrder } from 'node:dns';
 import { DiskError, StorageError } from '@meerkat/engine';
 import { HttpPortError } from './admin/http-ports.ts';
 import { serverLimits } from './base/limits.ts';
+import type { Defaults } from './configuration/defaults.ts';
 import { formatMemberIds } from './configuration/membership.ts';
 import {
   type LoadedConfiguration,
@@ -19,12 +20,14 @@ import { type Log, silentLog } from './logging/log.ts';
 import { withDiskAdvice } from './messages/disk-advice.ts';
 import { type RunningServer, startServer } from './start-server.ts';
 
-/** Options of the log. The defaults depend on whether standard output is a terminal. */
+/** Options of `runServer`. The defaults of the log depend on whether standard output is a terminal. */
 export interface RunServerOptions {
   /** `pretty` on a terminal, otherwise `json`. */
   readonly logFormat?: LogFormat;
   /** `warn` for a standalone server with the format `pretty`, otherwise `info`. */
   readonly logLevel?: LogLevel;
+  /** Values for the keys that the configuration does not set: the options `-Dkey=value`. */
+  readonly define?: Defaults;
 }
 
 /**
@@ -45,7 +48,7 @@ export async function runServer(
   // The server continues when the reader of its output has exited.
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => {});
   try {
-    const { config, notices } = readConfiguration(args);
+    const { config, notices } = readConfiguration(args, options.define);
     // On a terminal, the messages of an ensemble are useful: they show its leader.
     const isQuiet = format === 'pretty' && config.replica.ensemble === null;
     log = createLog({ format, level: options.logLevel ?? (isQuiet ? 'warn' : 'info') });
@@ -81,7 +84,7 @@ async function waitUntilStopped(
   return ExitCode.ok;
 }
 
-function readConfiguration(args: readonly string[]): LoadedConfiguration {
+function readConfiguration(args: readonly string[], defaults?: Defaults): LoadedConfiguration {
   const [path] = args;
   if (path === undefined) {
     throw new ConfigurationError(
@@ -90,8 +93,8 @@ function readConfiguration(args: readonly string[]): LoadedConfiguration {
     );
   }
   return args.length === 1
-    ? readConfigurationFile(path, process.env)
-    : readConfigurationArguments(args, process.env);
+    ? readConfigurationFile(path, process.env, defaults)
+    : readConfigurationArguments(args, process.env, defaults);
 }
 
 /** Resolves with the first signal to stop; a second one exits immediately. */

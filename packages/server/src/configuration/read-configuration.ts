@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { PropertiesSyntaxError, type Property, readProperties } from '@meerkat/engine';
 import { systemErrorText } from '../base/system-error-text.ts';
 import { finishClientAddresses } from './client-addresses.ts';
+import { type Defaults, withDefaults } from './defaults.ts';
 import { checkJavaFlags } from './java-flags.ts';
 import { findKey, withoutPrefix } from './key-table.ts';
 import {
@@ -36,16 +37,18 @@ const seePage = 'see docs/configuration.md';
  * Reads a zoo.cfg.
  *
  * @param environment variables to search for Java's `-D` flags, which are reported but not applied
+ * @param defaults values for the keys that the file does not set, as system properties are in Java
  * @throws ConfigurationError with the file, the line, the key, the value and the rule
  */
 export function readConfigurationFile(
   path: string,
   environment: NodeJS.ProcessEnv = {},
+  defaults: Defaults = {},
 ): LoadedConfiguration {
   const draft = emptyDraft();
   draft.server.file = path;
   const reading = new ConfigurationReader(draft, path);
-  reading.applyAll(readPropertiesFile(path));
+  reading.applyAll(withDefaults(readPropertiesFile(path), defaults));
   reading.checkFlags(environment);
   if (draft.dynamicConfigFile !== null) reading.applyDynamicFile(draft.dynamicConfigFile);
   const membership = readMembership(reading.membershipLines, draft.standaloneEnabled, path);
@@ -66,11 +69,13 @@ export function readConfigurationFile(
  * ZooKeeper, there is no limit per client address by default.
  *
  * @param environment see `readConfigurationFile`
+ * @param defaults values for the keys that the arguments do not set
  * @throws ConfigurationError when an argument is invalid
  */
 export function readConfigurationArguments(
   args: readonly string[],
   environment: NodeJS.ProcessEnv = {},
+  defaults: Defaults = {},
 ): LoadedConfiguration {
   const place = { file: 'arguments', line: 0 };
   if (args.length < 2 || args.length > 4) {
@@ -83,7 +88,7 @@ export function readConfigurationArguments(
   const reading = new ConfigurationReader(draft, place.file);
   const keys = ['clientPort', 'dataDir', 'tickTime', 'maxClientCnxns'];
   const given = args.map((value, at) => ({ key: keys[at] ?? '', value, line: 0 }));
-  reading.applyAll([{ key: 'maxClientCnxns', value: '0', line: 0 }, ...given]);
+  reading.applyAll(withDefaults(given, { maxClientCnxns: '0', ...defaults }));
   reading.checkFlags(environment);
   return { config: finishConfiguration(draft, place.file), notices: reading.notices() };
 }

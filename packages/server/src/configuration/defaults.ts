@@ -1,0 +1,13 @@
+import type { Property } from '@meerkat/engine';
+import { withoutPrefix } from './key-table.ts';
+import { javaTrim } from './values/java-trim.ts';
+
+/** Values by key, from the options `-Dkey=value` of the server. */
+export type Defaults = Readonly<Record<string, string>>;
+
+/** Adds the defaults of the keys that `properties` lack. As in Java, zoo.cfg overrides a flag. */
+export function withDefaults(properties: readonly Property[], defaults: Defaults): Property[] {
+  const present = new Set(properties.map(({ key }) => withoutPrefix(javaTrim(key))));
+  const missing = Object.entries(defaults).filter(([key]) => !present.has(withoutPrefix(key)));
+  return [...missing.map(([key, value]) => ({ key, value, line: 0 })), ...properties];
+}
