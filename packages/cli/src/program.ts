@@ -1,8 +1,9 @@
 import type { RunServerOptions } from '@meerkat/server';
-import { Command, Option } from 'commander';
+import { Command, InvalidArgumentError, Option } from 'commander';
 import { adminCommands } from './admin/admin-commands.ts';
 import { packageVersion } from './base/package-version.ts';
 import { benchCommand } from './bench/bench-command.ts';
+import { completionCommand } from './completion/completion-command.ts';
 import { ensembleCommand } from './ensemble/ensemble-command.ts';
 import { initCommand } from './init/init-command.ts';
 import { importServer } from './server-module.ts';
@@ -52,6 +53,7 @@ export async function runProgram(argv: readonly string[]): Promise<void> {
     .addCommand(benchCommand())
     .addCommand(testServerCommand());
   for (const command of adminCommands()) program.addCommand(command);
+  program.addCommand(completionCommand(program));
   await program.parseAsync([...argv]);
 }
 
@@ -59,7 +61,8 @@ function serverCommand(): Command {
   return new Command('server')
     .description('Run a server')
     .usage('[options] <zoo.cfg> | <port> <dataDir> [tickTime] [maxClientCnxns]')
-    .argument('[arguments...]')
+    .argument('[file-or-arguments...]')
+    .option('-D, --define <key=value>', 'a key that zoo.cfg does not set; may be repeated', define)
     .addOption(
       new Option('--log-format <format>', 'default: pretty on a terminal, otherwise json').choices([
         'json',
@@ -77,6 +80,12 @@ function serverCommand(): Command {
       const { runServer } = await importServer();
       process.exit(await runServer(args, options));
     });
+}
+
+function define(text: string, previous: RunServerOptions['define']): RunServerOptions['define'] {
+  const [, key, value = ''] = /^([^=]+)=(.*)$/s.exec(text) ?? [];
+  if (key === undefined) throw new InvalidArgumentError('Expected key=value.');
+  return { ...previous, [key]: value };
 }
 
 /** The shell parses its own arguments, since zkCli's long options have one hyphen. */

@@ -27,6 +27,10 @@ export type PeerName =
   | 'openssl'
   | 'jks-js'
   | 'node-zookeeper-client'
+  | 'bash'
+  | 'zsh'
+  | 'fish'
+  | 'util-linux'
   | 'vitest'
   | 'jest'
   | 'mariadb';
@@ -98,6 +102,10 @@ const detectors: Record<PeerName, () => boolean> = {
   openssl: () => runs('openssl', ['version']),
   'jks-js': () => resolves('jks-js'),
   'node-zookeeper-client': () => resolves('node-zookeeper-client'),
+  bash: () => runs('bash', ['--version']),
+  zsh: () => runs('zsh', ['--version']),
+  fish: () => runs('fish', ['--version']),
+  'util-linux': () => ['script', 'setpriv'].every((program) => runs(program, ['--version'])),
   vitest: () => existsSync(`${runnersPath}/node_modules/vitest`),
   jest: () => existsSync(`${runnersPath}/node_modules/jest`),
 };

@@ -1,7 +1,7 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { wholeNumber } from '../base/argument-parsers.ts';
 import type { LocksOptions, SessionsOptions, StatusOptions, TopOptions } from './options.ts';
-import { ExitStatus, sessionOrders } from './options.ts';
+import { adminOrigin, ExitStatus, sessionOrders } from './options.ts';
 
 /** Returns the commands that ask a member's admin server: status, locks, sessions and top. */
 export function adminCommands(): Command[] {
@@ -115,10 +115,9 @@ function sortOption(): Option {
   return new Option('-s, --sort <column>', 'largest first').choices(sessionOrders);
 }
 
-/** Accepts a URL, `host:port`, or a host with the default port. */
 function adminUrl(text: string): string {
-  const full = text.includes('://') ? text : `http://${text}${/:\d+$/.test(text) ? '' : ':8080'}`;
-  if (/^https?:/.test(full) && URL.canParse(full)) return new URL(full).origin;
+  const origin = adminOrigin(text);
+  if (origin !== undefined) return origin;
   throw new InvalidArgumentError('Expected a host, host:port, or a URL with http or https.');
 }
 

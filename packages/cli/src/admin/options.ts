@@ -41,3 +41,9 @@ export interface TopOptions extends AdminOptions {
   readonly interval: number;
   readonly sort: SessionOrder;
 }
+
+/** Accepts a URL, `host:port`, or a host with the default port. Undefined for other text. */
+export function adminOrigin(text: string): string | undefined {
+  const full = text.includes('://') ? text : `http://${text}${/:\d+$/.test(text) ? '' : ':8080'}`;
+  return /^https?:/.test(full) && URL.canParse(full) ? new URL(full).origin : undefined;
+}

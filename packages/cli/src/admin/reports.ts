@@ -2,8 +2,7 @@ import { AnySession, Cluster, EndedSessionList, LockList, SessionList } from '@m
 import { stopText } from '@meerkat/api/text';
 import { printable } from '../terminal/printable.ts';
 import { proseLines } from '../terminal/prose.ts';
-import { styleOf } from '../terminal/style.ts';
-import type { Display } from '../terminal/table.ts';
+import { type Display, displayOf } from '../terminal/table.ts';
 import { AdminClient, AdminError, type AdminTarget } from './admin-client.ts';
 import { lockLines } from './lock-lines.ts';
 import {
@@ -51,11 +50,6 @@ export function printFailure(error: unknown, options: AdminOptions): void {
 /** The credential is no option, because other users of the machine can see the command line. */
 export function targetOf({ url, timeout }: AdminOptions): AdminTarget {
   return { url, timeoutMs: timeout * 1000, auth: process.env.MEERKAT_AUTH || undefined };
-}
-
-/** Returns the current properties of an output. A terminal without a size reports 0 columns. */
-export function displayOf(stream: NodeJS.WriteStream): Display {
-  return { style: styleOf(stream), columns: stream.columns || undefined };
 }
 
 /** `meerkat status`. */
@@ -106,7 +100,7 @@ export async function locksReport(
 /** `meerkat sessions` without an id. */
 export async function sessionsReport(
   client: AdminClient,
-  { ended, address, user, path, sort, limit }: SessionsOptions,
+  { ended, address, user, path, sort, limit }: Omit<SessionsOptions, keyof AdminOptions>,
 ): Promise<Report> {
   const filters = { address, user, path };
   const report = (json: { total: number }, lines: Report['lines']): Report => {
@@ -126,7 +120,7 @@ export async function sessionsReport(
 export async function sessionReport(
   client: AdminClient,
   id: string,
-  { close }: SessionsOptions,
+  { close }: Pick<SessionsOptions, 'close'>,
 ): Promise<Report> {
   if (close) await client.delete(`/sessions/${id}`);
   const session = await client.get(`/sessions/${id}`, AnySession);

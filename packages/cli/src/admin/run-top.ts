@@ -2,9 +2,10 @@ import { localWording } from '@meerkat/api/text';
 import { FullScreen, type ScreenEvents } from '../terminal/full-screen.ts';
 import { joinBlocks, proseLines } from '../terminal/prose.ts';
 import { plainStyle } from '../terminal/style.ts';
+import { displayOf } from '../terminal/table.ts';
 import { AdminClient, AdminError } from './admin-client.ts';
 import { ExitStatus, type SessionOrder, sessionOrders, type TopOptions } from './options.ts';
-import { displayOf, printFailure, printReport, targetOf } from './reports.ts';
+import { printFailure, printReport, targetOf } from './reports.ts';
 import { askTopView, type TopView, topLines } from './top-view.ts';
 
 /** `meerkat top`. Resolves when the user quits. */

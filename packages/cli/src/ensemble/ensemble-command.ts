@@ -38,7 +38,7 @@ export function ensembleCommand(): Command {
     .description('Run an ensemble of several servers on this machine, for development')
     .option('-m, --members <count>', 'number of voting members', wholeNumber(1, 15), 3)
     .option('-o, --observers <count>', 'number of observers', wholeNumber(0, 15), 0)
-    .option('-f, --folder <path>', 'directory for configurations and data', 'meerkat-ensemble')
+    .option('-f, --folder <folder>', 'directory for configurations and data', 'meerkat-ensemble')
     .option('-p, --port <port>', 'first port; 0 chooses free ports', wholeNumber(0, 65_535), 2181)
     .addHelpText('after', help)
     .action(async ({ members, observers, folder, port }: ParsedOptions) => {

@@ -27,7 +27,7 @@ export function initCommand(): Command {
   return new Command('init')
     .description('Create the files of a secure ensemble, add users, renew certificates')
     .argument('[folder]', 'the same as --folder')
-    .option('-f, --folder <path>', 'directory of all files', 'cluster')
+    .option('-f, --folder <folder>', 'directory of all files', 'cluster')
     .option('-m, --members <host,...>', 'hosts of the members', '127.0.0.1,127.0.0.1,127.0.0.1')
     .option('-u, --user <name,...>', 'users of the new ensemble; may be repeated', appendNames)
     .option('--days <count>', 'lifetime of new certificates', wholeNumber(1, 3650), 365)

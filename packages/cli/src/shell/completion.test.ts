@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ScriptedClient } from '../testing/scripted-client.ts';
-import { completeLine } from './completion.ts';
+import { shellCommands } from './commands/command-table.ts';
+import { completeLine as complete } from './completion.ts';
+
+const completeLine = (line: string, client: ScriptedClient | undefined) =>
+  complete(line, client, shellCommands);
 
 test('the first word is completed to commands', async () => {
   assert.deepEqual(await completeLine('get', undefined), [

@@ -1,34 +1,74 @@
-import type { ShellClient } from './base/command.ts';
+import { readdir } from 'node:fs/promises';
+import { printable } from '../terminal/printable.ts';
+import type { ShellClient, ShellCommand } from './base/command.ts';
+import { shellLimits } from './base/limits.ts';
 import { childPath } from './base/znode-path.ts';
-import { commandNames, shellCommands } from './command-table.ts';
-import { splitWords } from './words.ts';
+import { ownCommands } from './commands/command-table.ts';
 
 /**
- * Completes the last word of a line: paths after `/`, options after `-`, otherwise commands.
- * Returns the candidates and the word, as expected by Node's readline.
+ * Completes the last word of a line to a command, an option, a path or a local file. Returns the
+ * candidates and the word, as expected by Node's readline.
  */
 export async function completeLine(
   line: string,
   client: ShellClient | undefined,
+  commands: ReadonlyMap<string, ShellCommand>,
 ): Promise<[string[], string]> {
-  const word = /\S*$/.exec(line)?.[0] ?? '';
-  if (word.startsWith('-')) {
-    const command = shellCommands.get(splitWords(line)[0] ?? '');
-    const options = (command?.options.options ?? []).map(({ name }) => `-${name} `);
-    return [options.filter((option) => option.startsWith(word)), word];
-  }
-  if (!word.startsWith('/')) {
-    const names = commandNames.filter((name) => name.startsWith(word));
-    return [names.map((name) => `${name} `), word];
-  }
-  const slash = word.lastIndexOf('/');
-  const parent = slash === 0 ? '/' : word.slice(0, slash);
-  try {
-    const children = (await client?.getChildren(parent)) ?? [];
-    const paths = children.map((name) => childPath(parent, name)).sort();
-    return [paths.filter((path) => path.startsWith(word)), word];
-  } catch {
-    // The parent does not exist or cannot be read: there are no candidates.
-    return [[], word];
-  }
+  // The last word may be empty, or lack its closing quote.
+  const words: string[] = line.match(/"[^"]*"?|'[^']*'?|\S+/g) ?? [];
+  const word = line.endsWith(words.at(-1) ?? '') ? (words.pop() ?? '') : '';
+  const command = commands.get(words[0] ?? '');
+  const choose = (names: string[]): [string[], string] => [
+    names.filter((name) => name.startsWith(word)).map((name) => `${name} `),
+    word,
+  ];
+  if (word.startsWith('-'))
+    return choose(command?.options.options.map(({ name }) => `-${name}`) ?? []);
+  const kind = kindAfter(words, command);
+  if (kind === 'command') return choose([...commands.keys(), ...ownCommands.keys()].sort());
+  if (kind === 'text') return [[], word];
+  const prefix = word.replace(/^(["'])(.*?)\1?$/, '$2');
+  const search = kind === 'file' ? filesWith(prefix) : pathsWith(prefix || '/', client);
+  // A parent that does not exist or cannot be read has no candidates.
+  return [asWords(await search.catch(() => [])), word];
+}
+
+function kindAfter(words: readonly string[], command: ShellCommand | undefined) {
+  if (words.length === 0) return 'command';
+  if (words.at(-1) === '-file') return 'file';
+  const takesValue = (word: string | undefined): boolean =>
+    command?.options.options.find(({ name }) => `-${name}` === word)?.takesValue === true;
+  if (command === undefined || takesValue(words.at(-1))) return 'text';
+  const args = words.filter((word, at) => !word.startsWith('-') && !takesValue(words[at - 1]));
+  return command.operands?.[args.length - 1] ?? 'path';
+}
+
+/** A path that is complete continues with its children. */
+async function pathsWith(prefix: string, client: ShellClient | undefined): Promise<string[]> {
+  if (client === undefined || !prefix.startsWith('/')) return [];
+  const parent = prefix.slice(0, prefix.lastIndexOf('/')) || '/';
+  const names = await client.getChildren(parent, { timeoutMs: shellLimits.completionTimeoutMs });
+  const paths = names
+    .map((name) => childPath(parent, name))
+    .filter((path) => path.startsWith(prefix));
+  return paths.length === 1 && paths[0] === prefix ? pathsWith(`${prefix}/`, client) : paths;
+}
+
+async function filesWith(prefix: string): Promise<string[]> {
+  const directory = prefix.slice(0, prefix.lastIndexOf('/') + 1);
+  const entries = await readdir(directory || '.', { withFileTypes: true });
+  return entries
+    .map((entry) => `${directory}${entry.name}${entry.isDirectory() ? '/' : ''}`)
+    .filter((file) => file.startsWith(prefix));
+}
+
+/** Sorts, limits and quotes names. Leaves out those that cannot be typed as one word. */
+function asWords(names: readonly string[]): string[] {
+  const hasSpaces = names.some((name) => /\s/.test(name));
+  const words = names
+    .filter((name) => printable(name) === name && !(hasSpaces && name.includes('"')))
+    .sort();
+  // The first and the last word determine the common prefix that readline inserts.
+  words.splice(shellLimits.candidatesMax - 1, words.length - shellLimits.candidatesMax);
+  return hasSpaces ? words.map((word) => `"${word}"`) : words;
 }

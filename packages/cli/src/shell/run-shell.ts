@@ -1,10 +1,15 @@
 import { createInterface } from 'node:readline';
 import { open } from '@meerkat/client';
+import { displayOf } from '../terminal/table.ts';
 import { CliError } from './base/cli-error.ts';
-import { usageText } from './command-table.ts';
-import { Shell } from './shell.ts';
-import { parseStartOptions, type StartOptions, shellHelp } from './start-options.ts';
+import { Cluster } from './friendly/base/cluster.ts';
+import { additionalCommands } from './friendly/command-table.ts';
+import { friendlyDialect } from './friendly/friendly-dialect.ts';
+import { Shell, type ShellPorts } from './shell.ts';
+import { shellHelp } from './shell-help.ts';
+import { parseStartOptions, type StartOptions } from './start-options.ts';
 import { Terminal } from './terminal.ts';
+import { zkCliDialect } from './zkcli-dialect.ts';
 
 /** `meerkat shell`: runs the shell and returns its exit code. */
 export async function runShell(args: readonly string[]): Promise<number> {
@@ -13,8 +18,7 @@ export async function runShell(args: readonly string[]): Promise<number> {
   try {
     const options = parseStartOptions(args, process.env);
     if (options.showHelp) {
-      const [, ...commands] = usageText().split('\n');
-      process.stdout.write(`${shellHelp}${commands.join('\n').replaceAll('\t', '  ')}\n`);
+      process.stdout.write(shellHelp());
       return 0;
     }
     return await start(options);
@@ -27,34 +31,45 @@ export async function runShell(args: readonly string[]): Promise<number> {
 
 async function start(options: StartOptions): Promise<number> {
   const { connectString, client, waitForConnection, words } = options;
-  const isInteractive =
-    words.length === 0 && process.stdin.isTTY === true && process.stdout.isTTY === true;
-  const terminal = isInteractive ? new Terminal(process.stdin, process.stdout) : undefined;
-  const write = (text: string): void => {
-    if (terminal === undefined) process.stdout.write(text);
-    else terminal.write(text);
-  };
-  write(`Connecting to ${connectString}\n`);
-  const shell = new Shell(connectString, {
+  const { stdin, stdout, stderr } = process;
+  const terminal = stdin.isTTY && stdout.isTTY ? new Terminal(stdin, stdout) : undefined;
+  const output = terminal ?? stdout;
+  const errorOutput = stderr.isTTY ? (terminal ?? stderr) : stderr;
+  const write = (text: string): void => void output.write(text);
+  const cluster = new Cluster(options, () => terminal?.write(''));
+  const isFriendly = usesFriendlyDialect(options, terminal !== undefined && stderr.isTTY);
+  const dialect = isFriendly
+    ? friendlyDialect({ cluster, terminal, write, display: displayOf(stdout) })
+    : zkCliDialect;
+  const ports: ShellPorts = {
     open: (target) => open(target, client),
     ...(waitForConnection ? { waitForConnectionMs: client.sessionTimeoutMs ?? 30_000 } : {}),
     write,
-    writeError: (text) => {
-      if (terminal !== undefined && process.stderr.isTTY === true) terminal.write(text);
-      else process.stderr.write(text);
-    },
-    ...(usesColors() ? { emphasize: (message) => `\u001b[31m${message}\u001b[39m` } : {}),
-  });
+    writeError: (text) => void errorOutput.write(text),
+  };
+  const shell = new Shell(connectString, ports, dialect);
+  if (!isFriendly) write(`Connecting to ${connectString}\n`);
+  else if (words.length > 0) shell.muteWatches();
   await shell.connect();
   if (words.length > 0) {
     await shell.execute(words);
   } else {
-    write('Welcome to ZooKeeper!\n');
+    write(
+      isFriendly
+        ? 'help lists the commands, Tab completes, Ctrl-D exits.\n'
+        : 'Welcome to ZooKeeper!\n',
+    );
     if (terminal === undefined) await runScript(shell);
     else await terminal.run(shell);
   }
-  await closeSession(shell, isInteractive);
+  await closeSession(shell, terminal !== undefined && words.length === 0);
   return shell.exitCode;
+}
+
+/** A single command that zkCli lacks works without a terminal too: `export /app | gzip`. */
+function usesFriendlyDialect({ isZkCli, words }: StartOptions, isAtTerminal: boolean): boolean {
+  if (isZkCli === true) return false;
+  return isAtTerminal || additionalCommands.some(({ name }) => name === words[0]);
 }
 
 /** Executes the lines of stdin. */
@@ -74,8 +89,4 @@ async function closeSession(shell: Shell, isInteractive: boolean): Promise<void>
   shell.muteWatches();
   const keepSession = shell.ownsEphemerals && !isInteractive;
   await shell.client?.close(keepSession ? { keepSession } : {});
-}
-
-function usesColors(): boolean {
-  return process.stderr.isTTY === true && !('NO_COLOR' in process.env);
 }

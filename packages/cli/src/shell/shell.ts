@@ -1,7 +1,8 @@
-import type { ConnectionState, WatchEvent } from '@meerkat/client';
+import { type ConnectionState, isFinal, type WatchEvent } from '@meerkat/client';
 import { CliError, describeError } from './base/cli-error.ts';
 import { type CommandContext, parseWhole, runCommand, type ShellClient } from './base/command.ts';
-import { ownCommands, shellCommands, usageText } from './command-table.ts';
+import type { Dialect } from './base/dialect.ts';
+import { ownCommands } from './commands/command-table.ts';
 import { splitWords } from './words.ts';
 
 /** Number of commands that `history` shows before the last. */
@@ -22,14 +23,11 @@ export interface ShellPorts {
   readonly write: (text: string) => void;
   /** Writes to stderr. */
   readonly writeError: (text: string) => void;
-  /** Highlights an error message. Default: no highlighting. */
-  readonly emphasize?: (message: string) => string;
 }
 
-/**
- * Executes zkCli commands and keeps the state between them: the client, the history, the exit code.
- */
+/** Executes commands and keeps the state between them: the client, the history, the exit code. */
 export class Shell {
+  readonly dialect: Dialect;
   readonly #ports: ShellPorts;
   #host: string;
   #client: ShellClient | undefined;
@@ -37,19 +35,21 @@ export class Shell {
   #commandCount = 0;
   #printWatches = true;
   #ownsEphemerals = false;
+  #interruption = new AbortController();
   /** The exit code of the last command. */
   exitCode = 0;
   /** Whether `quit` was executed. */
   hasQuit = false;
 
-  constructor(host: string, ports: ShellPorts) {
+  constructor(host: string, ports: ShellPorts, dialect: Dialect) {
+    this.dialect = dialect;
     this.#host = host;
     this.#ports = ports;
   }
 
-  /** The prompt: the server, the connection state, the number of the command. */
+  /** The prompt for the next command. */
   get prompt(): string {
-    return `[zk: ${this.#host}(${this.#stateName()}) ${this.#commandCount}] `;
+    return this.dialect.prompt(this.#host, this.#client, this.#commandCount);
   }
 
   /** The current client; undefined before `connect`. */
@@ -78,8 +78,15 @@ export class Shell {
       const timeoutMs = this.#ports.waitForConnectionMs;
       if (timeoutMs !== undefined) await client.connected({ timeoutMs });
     } catch (error) {
-      throw new CliError(describeError(error));
+      throw new CliError(describeError(error), 1, error);
     }
+  }
+
+  /** Asks the running command to stop. Returns false if it has been asked before. */
+  interrupt(): boolean {
+    if (this.#interruption.signal.aborted) return false;
+    this.#interruption.abort(new CliError('Interrupted.', 130));
+    return true;
   }
 
   /** Stops printing events. */
@@ -98,22 +105,23 @@ export class Shell {
 
   /** Executes a command, prints its error, and sets the exit code. */
   async execute(words: readonly string[]): Promise<void> {
+    this.#interruption = new AbortController();
     try {
       this.exitCode = await this.#run(words);
     } catch (error) {
       if (!(error instanceof CliError)) throw error;
       this.exitCode = error.exitCode;
-      this.#err(this.#ports.emphasize?.(error.message) ?? error.message);
+      const command = this.dialect.commands.get(words[0] ?? '');
+      this.#ports.writeError(`${this.dialect.error(error, command)}\n`);
     }
   }
 
   /** Executes a command and returns its exit code. */
   async #run(words: readonly string[]): Promise<number> {
     const [name = '', first] = words;
-    const command = shellCommands.get(name);
+    const command = this.dialect.commands.get(name);
     if (command === undefined && !ownCommands.has(name)) {
-      this.#err(usageText());
-      throw new CliError(`Command not found: Command not found ${name}`, 127);
+      throw new CliError(this.dialect.unknownCommand(name), 127);
     }
     if (name === 'quit' || name === 'exit') {
       await this.#client?.close();
@@ -124,7 +132,7 @@ export class Shell {
     if (name === 'history') this.#showHistory();
     else if (name === 'printwatches') this.#setPrintWatches(first);
     else if (name === 'connect') await this.connect(first);
-    if (!this.#isAlive()) this.#out('Not connected');
+    if (!this.#isAlive() && this.dialect.ignoresMissingSession) this.#out('Not connected');
     else if (command !== undefined) await runCommand(command, words, this.#context());
     return 0;
   }
@@ -158,8 +166,9 @@ export class Shell {
       client: this.#client as ShellClient,
       watcher: this.#watcher,
       out: (line) => this.#out(line),
-      write: (text) => this.#ports.write(text),
-      err: (line) => this.#err(line),
+      write: (text) => this.#ports.write(this.dialect.output(text)),
+      err: (line) => this.#ports.writeError(this.dialect.output(`${line}\n`)),
+      signal: this.#interruption.signal,
       markEphemeralOwner: () => {
         this.#ownsEphemerals = true;
       },
@@ -167,58 +176,24 @@ export class Shell {
   }
 
   /** The same function for all watches, so that two watches on a znode print one event. */
-  readonly #watcher = ({ type, path, zxid }: WatchEvent): void => {
+  readonly #watcher = (event: WatchEvent): void => {
     // The end of a session is printed as a state change.
-    if (type === 'sessionEnded') return;
-    const name = type.charAt(0).toUpperCase() + type.slice(1);
-    this.#printEvent(`state:SyncConnected type:${name} path:${path} zxid: ${zxid}`);
+    if (event.type !== 'sessionEnded') this.#printEvent(this.dialect.event(event));
   };
 
   #onState(client: ShellClient, state: ConnectionState): void {
-    if (client !== this.#client) return;
-    const name = eventStates[state.status];
-    if (name !== undefined) this.#printEvent(`state:${name} type:None path:null zxid: -1`);
+    if (client === this.#client) this.#printEvent(this.dialect.state(state));
   }
 
-  #printEvent(text: string): void {
-    if (this.#printWatches) this.#ports.write(`\nWATCHER::\n\nWatchedEvent ${text}\n`);
+  #printEvent(text: string | undefined): void {
+    if (this.#printWatches && text !== undefined) this.#ports.write(`${text}\n`);
   }
 
   #isAlive(): boolean {
-    const name = this.#stateName();
-    return this.#client !== undefined && name !== 'CLOSED' && name !== 'AUTH_FAILED';
-  }
-
-  #stateName(): string {
-    return this.#client === undefined ? 'NOT_CONNECTED' : stateNames[this.#client.state.status];
+    return this.#client !== undefined && !isFinal(this.#client.state);
   }
 
   #out(line: string): void {
-    this.#ports.write(`${line}\n`);
-  }
-
-  #err(line: string): void {
-    this.#ports.writeError(`${line}\n`);
+    this.#ports.write(this.dialect.output(`${line}\n`));
   }
 }
-
-/** The corresponding states of Java's client (`ZooKeeper.States`). */
-const stateNames: Readonly<Record<ConnectionState['status'], string>> = {
-  connecting: 'CONNECTING',
-  connected: 'CONNECTED',
-  connectedReadOnly: 'CONNECTEDREADONLY',
-  disconnected: 'CONNECTING',
-  expired: 'CLOSED',
-  closed: 'CLOSED',
-  authFailed: 'AUTH_FAILED',
-};
-
-/** The events of Java's client for state changes (`Watcher.Event.KeeperState`). */
-const eventStates: Readonly<Partial<Record<ConnectionState['status'], string>>> = {
-  connected: 'SyncConnected',
-  connectedReadOnly: 'ConnectedReadOnly',
-  disconnected: 'Disconnected',
-  expired: 'Expired',
-  closed: 'Closed',
-  authFailed: 'AuthFailed',
-};

@@ -4,10 +4,18 @@ import { CliError, invalidInvocation } from './base/cli-error.ts';
 import { parseWhole } from './base/command.ts';
 import { parseProperties } from './base/properties.ts';
 import { clientOptionsOf } from './client-properties.ts';
+import { rgbOf } from './friendly/base/badge.ts';
+import type { ClusterOptions } from './friendly/base/cluster.ts';
 import { saslOptionsOf } from './sasl-properties.ts';
 
+/** The options that zkCli does not have. */
+interface Appearance extends ClusterOptions {
+  /** Whether a terminal gets the output of zkCli too. */
+  readonly isZkCli?: boolean;
+}
+
 /** The parsed options of `meerkat shell`. */
-export interface StartOptions {
+export interface StartOptions extends Appearance {
   readonly connectString: string;
   readonly client: ConnectOptions;
   readonly waitForConnection: boolean;
@@ -15,30 +23,6 @@ export interface StartOptions {
   /** The command and its arguments; empty for a script or an interactive shell. */
   readonly words: readonly string[];
 }
-
-export const shellHelp = `Usage: meerkat shell [options] [command [argument...]]
-
-Runs zkCli commands: a single one, the lines of standard input, or interactively.
-
-Options:
-  -server <host:port,...[/path]>   servers and optional chroot (default: localhost:2181)
-  -timeout <ms>                    session timeout to request (default: 30000)
-  -r                               accept a read-only connection
-  -client-configuration <file>     properties file as for Java's client
-  -D<key>=<value>                  a single property; also read from CLIENT_JVMFLAGS
-  -waitforconnection               wait for the connection, and fail if there is none
-  -h, -help                        print this help
-
-Options may also begin with two hyphens. The exit status is that of the last command: 0, 1,
-or 127 for an unknown command; 2 for invalid options.
-
-Examples:
-  meerkat shell                                    interactive shell
-  meerkat shell -server zoo1:2181 ls -R /app       single command
-  echo 'create /a 1' | meerkat shell               script
-
-Commands:
-`;
 
 /**
  * Parses the options before the command.
@@ -54,6 +38,7 @@ export function parseStartOptions(
   let waitForConnection = false;
   let showHelp = false;
   let client: ConnectOptions = {};
+  let appearance: Appearance = {};
   let at = 0;
   const { CLIENT_JVMFLAGS = '', JVMFLAGS = '' } = environment;
   const flags = `${CLIENT_JVMFLAGS} ${JVMFLAGS}`.split(/\s+/);
@@ -74,12 +59,23 @@ export function parseStartOptions(
     else if (/^-D./.test(option)) flags.push(option);
     else if (name === 'waitforconnection') waitForConnection = true;
     else if (name === 'h' || name === 'help') showHelp = true;
+    else if (name === 'zkcli') appearance = { ...appearance, isZkCli: true };
+    else if (name === 'admin') appearance = { ...appearance, adminUrl: valueOf(option) };
+    else if (name === 'name') appearance = { ...appearance, name: valueOf(option) };
+    else if (name === 'color') appearance = { ...appearance, color: checkColor(valueOf(option)) };
     else throw usageError(`Error: unknown option ${option}. See meerkat shell --help`);
   }
   // As in Java, the file has precedence over the flags.
   const properties = new Map([...systemProperties(flags), ...configured]);
   client = { ...clientOptionsOf(properties), ...saslOptionsOf(properties), ...client };
-  return { connectString, client, waitForConnection, showHelp, words: args.slice(at) };
+  return {
+    ...appearance,
+    connectString,
+    client,
+    waitForConnection,
+    showHelp,
+    words: args.slice(at),
+  };
 }
 
 function sessionTimeout(text: string): ConnectOptions {
@@ -90,6 +86,11 @@ function sessionTimeout(text: string): ConnectOptions {
     );
   }
   return { sessionTimeoutMs };
+}
+
+function checkColor(text: string): string {
+  if (rgbOf(text) !== undefined) return text;
+  throw usageError(`Cannot start the shell: --color is "${text}", expected #rrggbb`);
 }
 
 /** Reads the properties file of `-client-configuration`. */

@@ -1,5 +1,5 @@
 import { printable, widthOf } from './printable.ts';
-import type { Style, Tone } from './style.ts';
+import { type Style, styleOf, type Tone } from './style.ts';
 
 /** The text of a cell, optionally with a tone. Null is an unknown value, shown as `-`. */
 export type Cell = string | null | readonly [text: string, tone: Tone];
@@ -54,6 +54,16 @@ export function tableLines<Row>(
       .join(gap)
       .trimEnd(),
   );
+}
+
+/** Returns the properties of an output. A terminal without a size reports 0 columns. */
+export function displayOf(stream: NodeJS.WriteStream): Display {
+  return {
+    style: styleOf(stream),
+    get columns() {
+      return stream.columns || undefined;
+    },
+  };
 }
 
 function measure(cell: NonNullable<Cell>, style: Style): { text: string; width: number } {

@@ -1,4 +1,5 @@
 import { Shell } from '../shell/shell.ts';
+import { zkCliDialect } from '../shell/zkcli-dialect.ts';
 import { connectedState, ScriptedClient } from './scripted-client.ts';
 
 /** Runs a shell with scripted clients and records its output. */
@@ -10,19 +11,23 @@ export class ShellScript {
   #err = '';
 
   private constructor() {
-    this.shell = new Shell('zoo:2181', {
-      open: () => {
-        const client = new ScriptedClient();
-        this.clients.push(client);
-        return client;
+    this.shell = new Shell(
+      'zoo:2181',
+      {
+        open: () => {
+          const client = new ScriptedClient();
+          this.clients.push(client);
+          return client;
+        },
+        write: (text) => {
+          this.#out += text;
+        },
+        writeError: (text) => {
+          this.#err += text;
+        },
       },
-      write: (text) => {
-        this.#out += text;
-      },
-      writeError: (text) => {
-        this.#err += text;
-      },
-    });
+      zkCliDialect,
+    );
   }
 
   /** Creates a connected shell. */

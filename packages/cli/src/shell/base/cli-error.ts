@@ -5,9 +5,20 @@ export class CliError extends Error {
   override readonly name: string = 'CliError';
   readonly exitCode: number;
 
-  constructor(message: string, exitCode = 1) {
-    super(message);
+  constructor(message: string, exitCode = 1, cause?: unknown) {
+    super(message, { cause });
     this.exitCode = exitCode;
+  }
+}
+
+/** The words of a command do not have its syntax. */
+export class UsageError extends CliError {
+  /** The mistake in plain words. The message is that of zkCli. */
+  readonly problem: string;
+
+  constructor(problem: string, message: string = problem) {
+    super(message);
+    this.problem = problem;
   }
 }
 
@@ -49,7 +60,7 @@ export function keeperMessage(code: number, path: string | null): string {
 }
 
 /** The error for a host name with several addresses is an AggregateError without a message. */
-function reasonOf(cause: Error): string {
+export function reasonOf(cause: Error): string {
   return cause.message || String('code' in cause ? cause.code : cause.name);
 }
 

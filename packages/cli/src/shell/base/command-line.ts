@@ -1,4 +1,4 @@
-import { CliError } from './cli-error.ts';
+import { type CliError, UsageError } from './cli-error.ts';
 
 /** One option of a command. */
 export interface OptionDescription {
@@ -166,7 +166,7 @@ function unrecognized(word: string): CliError {
 
 /** zkCli prints the class of the parser's exception, which scripts may depend on. */
 function usageError(kind: string, message: string): CliError {
-  return new CliError(`org.apache.commons.cli.${kind}Exception: ${message}`);
+  return new UsageError(message, `org.apache.commons.cli.${kind}Exception: ${message}`);
 }
 
 function compareNames(a: string, b: string): number {

@@ -1,5 +1,5 @@
 import type { WatchEvent, ZooKeeper } from '@meerkat/client';
-import { CliError, describeError } from './cli-error.ts';
+import { CliError, describeError, UsageError } from './cli-error.ts';
 import {
   describeOptions,
   type OptionTable,
@@ -46,6 +46,8 @@ export interface CommandContext {
   readonly write: (text: string) => void;
   /** Writes a line to stderr. */
   readonly err: (line: string) => void;
+  /** Aborted by Ctrl-C. */
+  readonly signal: AbortSignal;
   /** Records that the session owns ephemeral znodes. */
   readonly markEphemeralOwner: () => void;
 }
@@ -60,6 +62,8 @@ export interface ShellCommand {
   readonly explainsOptions?: boolean;
   /** Minimum number of arguments, without the name. */
   readonly argsMin: number;
+  /** The kinds of the arguments, for completion. Default: paths. */
+  readonly operands?: readonly ('path' | 'file' | 'command' | 'text')[];
   /** Converts deprecated forms of the command to the current one. */
   readonly adjust?: (
     words: string[],
@@ -78,6 +82,11 @@ export function usageOf(command: ShellCommand): string {
   return command.explainsOptions === true ? `${line}\n${describeOptions(command.options)}` : line;
 }
 
+/** The error for too few arguments. */
+export function missingArgument(command: ShellCommand): UsageError {
+  return new UsageError('An argument is missing', usageOf(command));
+}
+
 /**
  * Parses the words of a command and runs it.
  *
@@ -92,7 +101,7 @@ export async function runCommand(
     await command.run(parseFor(command, words, context), context);
   } catch (error) {
     if (error instanceof CliError) throw error;
-    throw new CliError(describeError(error));
+    throw new CliError(describeError(error), 1, error);
   }
 }
 
@@ -102,7 +111,7 @@ function parseFor(
   context: CommandContext,
 ): ParsedCommandLine {
   const parsed = parseCommandLine(command.options, words);
-  if (parsed.args.length - 1 < command.argsMin) throw new CliError(usageOf(command));
+  if (parsed.args.length - 1 < command.argsMin) throw missingArgument(command);
   if (command.adjust === undefined) return parsed;
   return parseCommandLine(command.options, command.adjust([...words], parsed, context));
 }

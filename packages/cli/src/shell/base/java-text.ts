@@ -74,7 +74,7 @@ export function formatHexDump(bytes: Uint8Array): string {
 }
 
 /** A 64-bit number as `Long.toHexString` prints it, after `0x`. */
-function hex(value: bigint): string {
+export function hex(value: bigint): string {
   return `0x${BigInt.asUintN(64, value).toString(16)}`;
 }
 

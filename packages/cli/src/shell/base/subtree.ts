@@ -1,20 +1,23 @@
 import type { WatchOptions } from '@meerkat/client';
 import { isNoNode } from './cli-error.ts';
 import type { ShellClient } from './command.ts';
+import { shellLimits } from './limits.ts';
 import { childPath } from './znode-path.ts';
-
-/** Number of reads in flight while a subtree is listed. */
-const concurrentReads = 100;
 
 /**
  * Lists `root` and its descendants in breadth-first order (`ZKUtil.listSubTreeBFS`). Not a
  * snapshot: the tree may change meanwhile.
  */
-export async function listSubtree(client: ShellClient, root: string): Promise<string[]> {
+export async function listSubtree(
+  client: ShellClient,
+  root: string,
+  signal?: AbortSignal,
+): Promise<string[]> {
   const tree = [root];
   let listed = 0;
   while (listed < tree.length) {
-    const parents = tree.slice(listed, listed + concurrentReads);
+    signal?.throwIfAborted();
+    const parents = tree.slice(listed, listed + shellLimits.concurrentReadsMax);
     listed += parents.length;
     const lists = await Promise.all(parents.map((path) => client.getChildren(path)));
     lists.forEach((names, i) => {

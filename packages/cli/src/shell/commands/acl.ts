@@ -31,7 +31,7 @@ export const setAclCommand: ShellCommand = {
     ],
   },
   argsMin: 2,
-  async run(parsed, { client, write, err }) {
+  async run(parsed, { client, write, err, signal }) {
     const [, path = '', text = ''] = parsed.args;
     const acl = parseAcl(text, err);
     const version = intOption(parsed, 'v', -1);
@@ -42,6 +42,7 @@ export const setAclCommand: ShellCommand = {
       return;
     }
     await visitSubtree(client, path, {}, async (each) => {
+      signal.throwIfAborted();
       try {
         await client.setAcl(each, acl, { version });
       } catch (error) {
@@ -55,6 +56,7 @@ export const setAclCommand: ShellCommand = {
 export const addAuthCommand: ShellCommand = {
   name: 'addauth',
   syntax: 'scheme auth',
+  operands: ['text', 'text'],
   options: noOptions,
   argsMin: 1,
   async run({ args }, { client }) {

@@ -30,17 +30,17 @@ export const deleteAllCommand: ShellCommand = {
   syntax: 'path [-b batch size]',
   options: { options: [{ name: 'b', takesValue: true, description: 'batch size' }] },
   argsMin: 1,
-  async run(parsed, { client, err }) {
+  async run(parsed, { client, err, signal }) {
     const batchSize = parseWhole(parsed.options.get('b') ?? '1000');
     if (batchSize === undefined) throw new CliError('-b argument must be an int value');
     const [, path = ''] = parsed.args;
     checkPath(path);
-    const tree = await listSubtree(client, path);
+    const tree = await listSubtree(client, path, signal);
     // Children first: a znode with children cannot be deleted.
     tree.reverse();
     if (batchSize <= 0) {
-      for (const each of tree) await client.delete(each);
-    } else if (!(await deleteInBatches(client, tree, batchSize))) {
+      for (const each of tree) await client.delete(each, { signal });
+    } else if (!(await deleteInBatches(client, tree, batchSize, signal))) {
       err('Failed to delete some node(s) in the subtree!');
     }
   },
@@ -51,10 +51,12 @@ async function deleteInBatches(
   client: ShellClient,
   paths: readonly string[],
   batchSize: number,
+  signal: AbortSignal,
 ): Promise<boolean> {
   let succeeded = true;
   const running = new Set<Promise<void>>();
   for (let start = 0; start < paths.length && succeeded; start += batchSize) {
+    signal.throwIfAborted();
     const operations = paths
       .slice(start, start + batchSize)
       .map((path) => ({ op: 'delete' as const, path }));

@@ -1,4 +1,4 @@
-import { CliError } from '../base/cli-error.ts';
+import { NoNodeError } from '@meerkat/client';
 import { acceptOldWatch, type ShellCommand } from '../base/command.ts';
 import { formatHexDump, formatStat } from '../base/java-text.ts';
 import { checkPath } from '../base/znode-path.ts';
@@ -38,7 +38,7 @@ export const statCommand: ShellCommand = {
     const [, path = ''] = args;
     checkPath(path);
     const stat = await client.exists(path, options.has('w') ? { watch: watcher } : {});
-    if (stat === null) throw new CliError(`Node does not exist: ${path}`);
+    if (stat === null) throw new NoNodeError({ path });
     write(formatStat(stat));
   },
 };

@@ -1,5 +1,4 @@
-import { CliError } from '../base/cli-error.ts';
-import { acceptOldWatch, type ShellCommand, usageOf } from '../base/command.ts';
+import { acceptOldWatch, missingArgument, type ShellCommand } from '../base/command.ts';
 import { describeOptions } from '../base/command-line.ts';
 import { formatList, formatStat } from '../base/java-text.ts';
 import { visitSubtree } from '../base/subtree.ts';
@@ -18,16 +17,16 @@ export const lsCommand: ShellCommand = {
   },
   argsMin: 0,
   adjust: acceptOldWatch('ls [-w] path'),
-  async run({ args, options }, { client, watcher, out, write }) {
+  async run({ args, options }, { client, watcher, out, write, signal }) {
     if (options.has('?')) {
       write(`usage: ls [options] path\n${describeOptions(lsCommand.options)}`);
     }
     const [, path] = args;
-    if (path === undefined) throw new CliError(usageOf(lsCommand));
+    if (path === undefined) throw missingArgument(lsCommand);
     checkPath(path);
     const watch = options.has('w') ? { watch: watcher } : {};
     if (options.has('R')) {
-      await visitSubtree(client, path, watch, out);
+      await visitSubtree(client, path, { ...watch, signal }, out);
     } else {
       const { children, stat } = await client.getChildrenWithStat(path, watch);
       out(formatList(children.toSorted()));

@@ -1,20 +1,20 @@
-import type { ShellCommand } from './base/command.ts';
-import { addAuthCommand, getAclCommand, setAclCommand, whoAmICommand } from './commands/acl.ts';
-import { createCommand } from './commands/create.ts';
-import { deleteAllCommand, deleteCommand } from './commands/delete.ts';
-import { getCommand, statCommand } from './commands/get.ts';
-import { lsCommand } from './commands/ls.ts';
-import { delQuotaCommand, listQuotaCommand, setQuotaCommand } from './commands/quota.ts';
-import { configCommand, reconfigCommand } from './commands/reconfig.ts';
+import type { ShellCommand } from '../base/command.ts';
+import { addAuthCommand, getAclCommand, setAclCommand, whoAmICommand } from './acl.ts';
+import { createCommand } from './create.ts';
+import { deleteAllCommand, deleteCommand } from './delete.ts';
+import { getCommand, statCommand } from './get.ts';
+import { lsCommand } from './ls.ts';
+import { delQuotaCommand, listQuotaCommand, setQuotaCommand } from './quota.ts';
+import { configCommand, reconfigCommand } from './reconfig.ts';
 import {
   closeCommand,
   getAllChildrenNumberCommand,
   getEphemeralsCommand,
   syncCommand,
   versionCommand,
-} from './commands/session.ts';
-import { setCommand } from './commands/set.ts';
-import { addWatchCommand, removeWatchesCommand } from './commands/watches.ts';
+} from './session.ts';
+import { setCommand } from './set.ts';
+import { addWatchCommand, removeWatchesCommand } from './watches.ts';
 
 const connectedCommands: readonly ShellCommand[] = [
   addAuthCommand,

@@ -1,0 +1,48 @@
+import type { Command, Option } from 'commander';
+
+/** The candidates for a word: names of files, or a list, which is empty for free text. */
+export type Candidates = 'files' | readonly string[];
+
+/** An option, as completion scripts need it. */
+export interface OptionOutline {
+  /** With their hyphens. */
+  readonly flags: readonly string[];
+  readonly description: string;
+  /** Null when the option has no value. */
+  readonly value: Candidates | null;
+}
+
+/** A command, as completion scripts need it. */
+export interface CommandOutline {
+  readonly name: string;
+  readonly description: string;
+  readonly options: readonly OptionOutline[];
+  readonly argument: Candidates;
+  readonly commands: readonly CommandOutline[];
+}
+
+/** Describes a command and its subcommands with everything that their help lists. */
+export function outlineOf(command: Command): CommandOutline {
+  const help = command.createHelp();
+  const [argument] = command.registeredArguments;
+  return {
+    name: command.name(),
+    description: command.description(),
+    options: help.visibleOptions(command).map(outlineOfOption),
+    argument: argument?.argChoices ?? candidatesFor(argument?.name() ?? ''),
+    commands: help.visibleCommands(command).map(outlineOf),
+  };
+}
+
+/** The candidates for a placeholder of a help text, such as `<file>`. */
+export function candidatesFor(placeholder: string): Candidates {
+  return /\b(file|folder)\b/.test(placeholder) ? 'files' : [];
+}
+
+function outlineOfOption(option: Option): OptionOutline {
+  return {
+    flags: [option.short, option.long].filter((flag) => flag !== undefined),
+    description: option.description,
+    value: option.required ? (option.argChoices ?? candidatesFor(option.flags)) : null,
+  };
+}

@@ -1,0 +1,44 @@
+import { parentOf } from '@meerkat/api/transfer';
+import { ErrorCode, ZooKeeperError } from '@meerkat/client';
+import { CliError, reasonOf, UsageError } from '../../base/cli-error.ts';
+import type { ShellCommand } from '../../base/command.ts';
+
+/** Says in plain words why a command has failed, and what to do. */
+export function plainError(error: unknown, command?: ShellCommand): string {
+  if (error instanceof UsageError)
+    return `${error.problem}. Usage: ${command?.name} ${command?.syntax}`;
+  const cause = error instanceof CliError ? (error.cause ?? error) : error;
+  if (!(cause instanceof ZooKeeperError))
+    return cause instanceof Error ? cause.message : String(cause);
+  if (cause.mayHaveHappened) {
+    return 'The server has not answered. A write may have happened: check before you repeat it.';
+  }
+  if (cause.code === ErrorCode.connectionLoss) {
+    const reason = cause.cause instanceof Error ? ` (${reasonOf(cause.cause)})` : '';
+    return `No server answers${reason}. Check the address, and that the ensemble has a leader.`;
+  }
+  const explain = explanations[cause.code];
+  return explain === undefined || cause.path === null
+    ? cause.message
+    : explain(cause.path, command?.name);
+}
+
+const explanations: Readonly<Record<number, (path: string, command?: string) => string>> = {
+  [ErrorCode.noNode]: (path, command) =>
+    command === 'create'
+      ? `The parent ${parentOf(path)} does not exist. Create it first.`
+      : `${path} does not exist. See its siblings with: ls ${parentOf(path)}`,
+  [ErrorCode.nodeExists]: (path) => `${path} exists already. Change it with set or edit.`,
+  [ErrorCode.notEmpty]: (path) => `${path} has children. Delete them too with: deleteall ${path}`,
+  [ErrorCode.badVersion]: (path) => `${path} has another version. See it with: get -s ${path}`,
+  [ErrorCode.noAuth]: (path, command) =>
+    `The ACL of ${command === 'create' || command === 'delete' ? parentOf(path) : path} does not allow this. Sign in with: addauth digest user:password`,
+  [ErrorCode.noChildrenForEphemerals]: (path) =>
+    `${parentOf(path)} is ephemeral, so it cannot have children.`,
+  [ErrorCode.invalidAcl]: (path) =>
+    `The ACL for ${path} is not valid. Write it like world:anyone:r, or auth::cdrwa after addauth.`,
+  [ErrorCode.quotaExceeded]: (path) =>
+    `${path} would exceed a quota. See the quotas with: tree /zookeeper/quota`,
+  [ErrorCode.notReadOnly]: () =>
+    'This server has no leader and only serves reads. Try again later.',
+};

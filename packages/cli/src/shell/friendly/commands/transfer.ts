@@ -1,0 +1,101 @@
+import { isUtf8 } from 'node:buffer';
+import { createReadStream } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
+import { buffer } from 'node:stream/consumers';
+import {
+  type ExportedZnode,
+  formatEnd,
+  formatHeader,
+  formatZnode,
+  parseExport,
+} from '@meerkat/api/transfer';
+import { CliError } from '../../base/cli-error.ts';
+import { noOptions } from '../../base/command.ts';
+import { shellLimits } from '../../base/limits.ts';
+import { checkPath } from '../../base/znode-path.ts';
+import { clientTree } from '../base/client-tree.ts';
+import { counted } from '../base/data-text.ts';
+import type { FriendlyCommand } from '../base/friendly-command.ts';
+import { loadSubtree, reportEphemerals } from '../base/load-subtree.ts';
+import { storeSubtree } from '../base/store-subtree.ts';
+
+export const exportCommand: FriendlyCommand = {
+  name: 'export',
+  summary: 'write a subtree as JSON lines, to a new file or to the output',
+  syntax: 'path [file]',
+  options: noOptions,
+  argsMin: 1,
+  operands: ['path', 'file'],
+  async run({ args: [, root = '', file] }, context) {
+    const subtree = await loadSubtree(context, root);
+    const text =
+      formatHeader(root) + subtree.znodes.map(formatZnode).join('') + formatEnd(subtree.counts);
+    if (Buffer.byteLength(text) > shellLimits.subtreeBytesMax) {
+      throw new CliError(
+        `${root} is too large to be imported again. Export its children one by one.`,
+      );
+    }
+    // The escapes of `write` are those of JSON, so the output has the same values as a file.
+    if (file === undefined) context.write(text);
+    else
+      await writeFile(file, text, { flag: 'wx', mode: 0o600, flush: true }).catch(
+        failTo('write', file),
+      );
+    context.err(`Exported ${counted(subtree.znodes.length, 'znode')}.`);
+    reportEphemerals(subtree, context);
+    if (
+      subtree.znodes.some(({ acl }) =>
+        acl.some(({ scheme, id }) => scheme === 'digest' && id.endsWith(':x')),
+      )
+    ) {
+      context.err(
+        'Some ACLs cannot be restored: only the ADMIN right shows their password hashes.',
+      );
+    }
+  },
+};
+
+export const importCommand: FriendlyCommand = {
+  name: 'import',
+  summary: 'create the znodes of an export at a path',
+  syntax: '[-n] [-f] [-open] path file',
+  options: {
+    options: [
+      { name: 'n', description: 'Only list the changes' },
+      { name: 'f', description: 'Replace the data of existing znodes' },
+      { name: 'open', description: 'Ignore the ACLs: new znodes are open to every client' },
+    ],
+  },
+  argsMin: 2,
+  operands: ['path', 'file'],
+  async run({ args: [, root = '', file = ''], options }, context) {
+    checkPath(root);
+    const report = await storeSubtree(clientTree(context), root, await readExportFile(file), {
+      dryRun: options.has('n'),
+      overwrite: options.has('f'),
+      ignoreAcls: options.has('open'),
+    });
+    const { applied, created, changed, unchanged, entries } = report;
+    if (!applied) for (const { action, path } of entries) context.out(`${action} ${path}`);
+    const outcome = applied ? 'Imported' : 'Would import';
+    context.err(`${outcome} ${created} new, ${changed} changed and ${unchanged} unchanged znodes.`);
+  },
+};
+
+/** Reads and validates a whole export. The file may be a pipe. */
+export async function readExportFile(file: string): Promise<ExportedZnode[]> {
+  const end = shellLimits.subtreeBytesMax;
+  const bytes = await buffer(createReadStream(file, { end })).catch(failTo('read', file));
+  if (bytes.length > end) throw new CliError(`Cannot read ${file}: it has more than ${end} bytes.`);
+  if (bytes.length === 0) throw new CliError(`Cannot read ${file}: it is empty.`);
+  if (!isUtf8(bytes)) throw new CliError(`Cannot read ${file}: it is not text in UTF-8.`);
+  return parseExport(bytes.toString());
+}
+
+function failTo(action: string, file: string): (error: Error) => never {
+  return ({ message }) => {
+    // Node's message is `EEXIST: file already exists, open 'a'`.
+    const reason = /^\w+: ([^,]+)/.exec(message)?.[1] ?? message;
+    throw new CliError(`Cannot ${action} ${file}: ${reason}.`);
+  };
+}
