@@ -35,6 +35,7 @@ export { MemberCounters } from './replication/state/member-counters.ts';
 export { ClientIntake } from './requests/client-intake.ts';
 export { operationName } from './requests/operations.ts';
 export { Session } from './sessions/session.ts';
+export * from './sessions/session-observer.ts';
 export { SessionTable } from './sessions/session-table.ts';
 export * from './storage/index.ts';
 export type { ReplicaState } from './transactions/replica-state.ts';

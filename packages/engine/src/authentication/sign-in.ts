@@ -24,6 +24,9 @@ export function signIn(state: ReplicaState, connection: SigningClient, id: Id): 
   connection.authIds = authIds;
   if (!isSuperuser) state.identityConnections.add(connection.id, id);
   state.signIns.onSignIn(connection, id, isSuperuser);
+  const session =
+    connection.session && state.sessions.get(connection.session.idHi, connection.session.idLo);
+  if (session) state.sessions.observer?.onClient(session, connection);
   return null;
 }
 

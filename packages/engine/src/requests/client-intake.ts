@@ -16,6 +16,7 @@ import { FairService } from '../connections/fair-service.ts';
 import type { ReplySink } from '../connections/reply-sink.ts';
 import { TouchedSessions } from '../connections/touched-sessions.ts';
 import type { Session } from '../sessions/session.ts';
+import { CloseXid, type ClosingSide } from '../sessions/session-observer.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
 import { EventDelivery } from './event-delivery.ts';
 import { type ReplyHost, ReplyWriter } from './reply-writer.ts';
@@ -122,6 +123,7 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
       session.wasTouched = false;
       session.newestPendingSequence = 0;
       session.owner = null;
+      session.heardMs = Number.NaN;
       if (!session.committed) sessions.remove(session.idHi, session.idLo);
     }
   }
@@ -148,9 +150,11 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
   }
 
   /** Handles the end of a connection. */
-  onClosed(id: ConnectionId): void {
+  onClosed(id: ConnectionId, by: ClosingSide = 'client', reason: string | null = null): void {
     const connection = this.connections.get(id);
     if (connection === undefined) return;
+    const { session } = connection;
+    if (session !== null) this.#state.sessions.observer?.onDisconnected(session, by, reason);
     this.counters.connectionsEnded++;
     this.#flow.forget(connection);
     this.#dispatcher.waiting.remove(connection);
@@ -205,23 +209,21 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
   }
 
   /** Closes a session on behalf of the server: it has expired, or an operator asked for it. */
-  closeSession(session: Session): void {
+  closeSession(session: Session, xid: number = CloseXid.expired): void {
     if (session.closing) return;
     this.clock.refresh();
     const connection = this.connections.bySession(session) ?? null;
     if (session.isLocal) {
+      this.#state.sessions.observer?.onEnding(session, xid, null);
       this.#state.sessions.remove(session.idHi, session.idLo);
       if (connection !== null) this.close(connection);
       return;
     }
+    const { pipeline, writes } = this.#dispatcher;
+    if (pipeline.forwardClose !== undefined) return pipeline.forwardClose(session, xid);
     if (connection !== null) connection.isExpiring = true;
-    this.#dispatcher.writes.submit(
-      connection,
-      session,
-      0,
-      OpCode.closeSession,
-      this.#sessionReader.reset(none, 0, 0),
-    );
+    const body = this.#sessionReader.reset(none, 0, 0);
+    writes.submit(connection, session, xid, OpCode.closeSession, body);
   }
 
   /** Deletes a container or TTL znode that has become useless. */
@@ -296,15 +298,15 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
     this.counters.connectionsRefused++;
     this.#state.signIns.onRefused(connection, `${kind}: ${detail}`);
     this.#host.notice(kind, connection, detail);
-    this.close(connection);
+    this.close(connection, detail);
   }
 
   /** Closes a connection after sending its pending replies. */
-  close(connection: ClientConnection): void {
+  close(connection: ClientConnection, reason: string | null = null): void {
     if (connection.phase === ConnectionPhase.closed) return;
     this.replies.sendNow(connection);
     this.#host.network.close(connection.id);
-    this.onClosed(connection.id);
+    this.onClosed(connection.id, 'member', reason);
   }
 
   /** See `ReplyHost`. */

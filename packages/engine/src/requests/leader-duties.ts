@@ -41,6 +41,7 @@ export class LeaderDuties {
       if (this.#isForLocalSessions && !session.isLocal) return;
       intake.counters.sessionsExpired++;
       events.onSessionExpired(session.idHi, session.idLo, session.timeoutMs);
+      state.sessions.observer?.onExpired(session);
       intake.closeSession(session);
     });
   }

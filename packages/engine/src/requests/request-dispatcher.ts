@@ -174,6 +174,7 @@ export class RequestDispatcher implements WaitingHost, RequestOrder {
   touchSession(connection: ClientConnection, session: Session): void {
     const { nowMs } = this.#host.clock;
     this.#state.sessions.expiry.touch(session, nowMs, connection.sessionTimeoutMs);
+    session.heardMs = nowMs;
     if (!session.wasTouched) this.reportSession(session);
   }
 

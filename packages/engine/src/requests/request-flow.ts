@@ -15,7 +15,7 @@ import type { SessionOpening } from './session-opening.ts';
 /** Services of `ClientIntake` that `RequestFlow` uses. */
 export interface FlowHost extends DispatchHost {
   /** Removes a connection that has ended. */
-  onClosed(id: ConnectionId): void;
+  onClosed(id: ConnectionId, by: 'member', reason: string): void;
 }
 
 /**
@@ -268,7 +268,7 @@ export class RequestFlow implements FrameReceiver {
       this.#host.counters.slowClientsCut++;
       this.#host.notice('slow-client', connection, `it has not read ${unsent} bytes`);
       this.#network.destroy(connection.id);
-      this.#host.onClosed(connection.id);
+      this.#host.onClosed(connection.id, 'member', 'it did not read its replies');
     } else if (this.#backpressure.isSlow(connection)) {
       this.#backpressure.pause(connection);
     }

@@ -138,6 +138,7 @@ export class SessionOpening {
     session.owner = this.#dispatcher.pipeline;
     if (!session.wasTouched) this.#dispatcher.reportSession(session);
     this.#state.sessions.expiry.touch(session, this.#host.clock.nowMs, connection.sessionTimeoutMs);
+    session.heardMs = this.#host.clock.nowMs;
     const { newestPendingSequence } = session;
     if (newestPendingSequence < this.#dispatcher.pipeline.pending.oldestSequence) {
       this.establish(connection);
@@ -165,6 +166,7 @@ export class SessionOpening {
   establish(connection: ClientConnection): void {
     assert(connection.session !== null, 'a session was attached');
     connection.phase = ConnectionPhase.open;
+    this.#state.sessions.observer?.onClient(connection.session, connection);
     const writer = this.#host.replies.outbox(connection);
     writeHandshakeAnswer(writer, connection, connection.session, this.#host.isReadOnly);
     connection.stats.sent++;

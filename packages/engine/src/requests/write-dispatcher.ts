@@ -85,6 +85,7 @@ export class WriteDispatcher {
   }
 
   #endLocalSession(connection: ClientConnection, session: Session, request: ClientRequest): void {
+    this.#state.sessions.observer?.onEnding(session, request.xid, null);
     this.#state.sessions.remove(session.idHi, session.idLo);
     this.#host.replies.header(connection, request.xid, this.#state.lastProcessedZxid, ErrorCode.ok);
     this.#host.replies.answered(connection, request);

@@ -2,6 +2,7 @@ import { assert } from '@meerkat/protocol';
 import { Tally } from '../base/tally.ts';
 import { ExpiryQueue } from './expiry-queue.ts';
 import { Session } from './session.ts';
+import type { SessionObserver } from './session-observer.ts';
 
 /**
  * All sessions of the replica, by id, with their deadlines. Generates session ids
@@ -9,6 +10,8 @@ import { Session } from './session.ts';
  */
 export class SessionTable {
   readonly expiry: ExpiryQueue;
+  /** Receives the events of all sessions; null for none. */
+  observer: SessionObserver | null = null;
   // The ids of one server share their upper half for minutes, so two levels avoid 64-bit keys.
   readonly #byHi = new Map<number, Map<number, Session>>();
   readonly #byCreator = new Tally();
@@ -51,6 +54,7 @@ export class SessionTable {
     this.#advance();
     this.#put(session);
     this.expiry.touch(session, nowMs, timeoutMs);
+    session.heardMs = nowMs;
     return session;
   }
 

@@ -24,6 +24,11 @@ export class Session {
   owner: object | null = null;
   /** The address that created it; null unless that happened at this replica. */
   creator: string | null = null;
+  /**
+   * When its client was last heard, here or in a learner's report, monotonic ms; NaN if not since
+   * this replica began to serve. Only for explanations.
+   */
+  heardMs: number = Number.NaN;
   /** Its expiry bucket, monotonic ms; 0 for none. */
   bucketMs = 0;
 

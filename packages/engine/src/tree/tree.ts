@@ -61,7 +61,10 @@ export class Tree {
   }
 
   /** The ephemeral znodes by session. */
-  get ephemerals(): Pick<Ephemerals, 'countOf' | 'count' | 'sessionCount' | 'sessions' | 'of'> {
+  get ephemerals(): Pick<
+    Ephemerals,
+    'addedCount' | 'countOf' | 'count' | 'sessionCount' | 'sessions' | 'of'
+  > {
     return this.#store.ephemerals;
   }
 

@@ -186,15 +186,25 @@ export class WatchIndex {
   *pathsWatched(): IterableIterator<WatchedPath> {
     for (let path = 1; path < this.#paths.numberEnd; path++) {
       if (!this.#paths.isPath(path)) continue;
-      const watchers: number[] = [];
-      const first = this.#paths.first[path] as number;
-      let entry = first;
-      do {
-        watchers.push(this.#pool.watcherOf(entry));
-        entry = this.#pool.next(entry);
-      } while (entry !== first);
-      yield { path: this.#paths.textOf(path), watchers };
+      yield { path: this.#paths.textOf(path), watchers: this.#watchersOf(path) };
     }
+  }
+
+  /** Returns the watchers of a path. */
+  watchersAt(bytes: Uint8Array, start: number, end: number): number[] {
+    const path = this.#paths.find(this.#pathHash.of(bytes, start, end), bytes, start, end);
+    return path === 0 ? [] : this.#watchersOf(path);
+  }
+
+  #watchersOf(path: number): number[] {
+    const watchers: number[] = [];
+    const first = this.#paths.first[path] as number;
+    let entry = first;
+    do {
+      watchers.push(this.#pool.watcherOf(entry));
+      entry = this.#pool.next(entry);
+    } while (entry !== first);
+    return watchers;
   }
 
   #find(watcher: number, bytes: Uint8Array, start: number, end: number): number {

@@ -265,6 +265,11 @@ export class WatchTable {
     return this.#data.pathsWatched();
   }
 
+  /** Returns one of the two tables, for lists of watches. */
+  table(name: 'data' | 'children'): Pick<WatchIndex, 'pathsOf' | 'watchersAt'> {
+    return name === 'data' ? this.#data : this.#children;
+  }
+
   #fireData(
     type: ZnodeEvent,
     bytes: Uint8Array,

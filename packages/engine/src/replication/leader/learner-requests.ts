@@ -59,6 +59,7 @@ export class LearnerRequests {
     const session = state.sessions.get(sessionHi, sessionLo);
     if (session === undefined || session.closing || session.isLocal || timeoutMs <= 0) return;
     state.sessions.expiry.touch(session, clock.monotonicMs(), this.#negotiatedTimeoutMs(timeoutMs));
+    session.heardMs = clock.monotonicMs();
   }
 
   /**
@@ -80,6 +81,7 @@ export class LearnerRequests {
       // If the client is still connected here, that connection is the older one.
       intake.onSessionEnding(sessionHi, sessionLo);
       session.owner = link;
+      session.heardMs = clock.monotonicMs();
       state.sessions.expiry.touch(
         session,
         clock.monotonicMs(),
@@ -243,7 +245,8 @@ export class LearnerRequests {
     const { sessionHi, sessionLo } = this.#request;
     const session = sessions.track(sessionHi, sessionLo, timeoutMs);
     session.owner = link;
-    sessions.expiry.touch(session, this.#context.clock.monotonicMs(), timeoutMs);
+    session.heardMs = this.#context.clock.monotonicMs();
+    sessions.expiry.touch(session, session.heardMs, timeoutMs);
   }
 
   #negotiatedTimeoutMs(timeoutMs: number): number {

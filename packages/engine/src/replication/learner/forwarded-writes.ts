@@ -21,13 +21,16 @@ import type { ClientIntake } from '../../requests/client-intake.ts';
 import { PendingTransactions } from '../../requests/writes/pending-transactions.ts';
 import type { WriteRequest, WriteRoute } from '../../requests/writes/write-route.ts';
 import { RevalidationQueue } from '../../sessions/revalidation-queue.ts';
+import type { Session } from '../../sessions/session.ts';
 import type { SessionTable } from '../../sessions/session-table.ts';
+import { reportSessionEnd } from '../../transactions/report-session-end.ts';
 import type { TransactionApplier } from '../../transactions/transaction-applier.ts';
 import { int32At, typeIn } from '../../transactions/transaction-bytes.ts';
 import { transactionBytesMax } from '../../transactions/transaction-size.ts';
 import { LearnerHandler } from '../learner-master/learner-handler.ts';
 import type { MemberContext } from '../state/member-context.ts';
 import { beginPacket, endPacket, PacketType, type ReceivedPacket } from '../wire/quorum-packet.ts';
+import { writeCloseRequest } from './close-request.ts';
 import { ObserverRequests } from './observer-requests.ts';
 
 export class ForwardedWrites implements WriteRoute {
@@ -125,6 +128,11 @@ export class ForwardedWrites implements WriteRoute {
     writer.writeString('/');
     endPacket(writer, packet, []);
     this.#syncAskers.push(onAnswered);
+  }
+
+  /** See `WriteRoute`. */
+  forwardClose(session: Session, xid: number): void {
+    writeCloseRequest(this.#outbox, session, xid);
   }
 
   /** See `WriteRoute`. The answer arrives in `onRevalidated`. */
@@ -268,10 +276,11 @@ export class ForwardedWrites implements WriteRoute {
     const sessionHi = int32At(bytes, start);
     const sessionLo = int32At(bytes, start + 4);
     const xid = int32At(bytes, start + 8);
+    const endsSession = typeIn(bytes, start) === OpCode.closeSession;
+    if (endsSession) reportSessionEnd(this.#sessions, bytes, start);
     if (!this.#isOldest(sessionHi, sessionLo, xid)) {
       this.#observerRequests.onCommitted(sessionHi, sessionLo, xid);
-      if (typeIn(bytes, start) === OpCode.closeSession)
-        this.#intake.onSessionEnding(sessionHi, sessionLo);
+      if (endsSession) this.#intake.onSessionEnding(sessionHi, sessionLo);
       this.#applier.apply(bytes, start, end, null);
       return;
     }

@@ -16,6 +16,7 @@ import type { ReplySink } from '../../connections/reply-sink.ts';
 import { EndedSessions } from '../../sessions/ended-sessions.ts';
 import { recordHeadBytes } from '../../storage/log/log-format.ts';
 import type { ReplicaState, WriteContext } from '../../transactions/replica-state.ts';
+import { reportSessionEnd } from '../../transactions/report-session-end.ts';
 import type { TransactionApplier } from '../../transactions/transaction-applier.ts';
 import type { TransactionCode } from '../../transactions/transaction-codes.ts';
 import { causedBytesMax, mayBeTooLong } from '../../transactions/transaction-size.ts';
@@ -241,6 +242,7 @@ export class WritePipeline implements WriteRoute {
     const connection = pending.connection;
     const { xid, type, receivedMs } = pending;
     const ending = type === OpCode.closeSession ? sessionIn(bytes, start) : null;
+    if (ending !== null) reportSessionEnd(this.#state.sessions, bytes, start);
     if (ending !== null) this.#onSessionEnding(ending, connection === null);
     const answer = connection !== null && connection.session !== null ? this.#body.clear() : null;
     const error = this.#applier.apply(bytes, start, end, answer, pending.known);

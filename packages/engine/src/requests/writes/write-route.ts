@@ -1,5 +1,6 @@
 import { type Id, type JuteReader, OpCode } from '@meerkat/protocol';
 import type { ClientConnection } from '../../connections/client-connection.ts';
+import type { Session } from '../../sessions/session.ts';
 import type { PendingTransactions } from './pending-transactions.ts';
 
 /** A write request. */
@@ -64,4 +65,6 @@ export interface WriteRoute {
    * A member that loses its leader does not answer.
    */
   revalidate(connection: ClientConnection, sessionHi: number, sessionLo: number): void;
+  /** Asks the leader to close a session on behalf of this member. Only a learner has it. */
+  forwardClose?(session: Session, xid: number): void;
 }

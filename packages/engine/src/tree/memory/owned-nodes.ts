@@ -109,6 +109,8 @@ export interface SessionEphemerals {
  * until it is closed (`DataTree.ephemerals`; `dump` shows it).
  */
 export class Ephemerals {
+  /** Number of znodes ever added. A list of ephemerals lacks none until it changes. */
+  addedCount = 0;
   readonly #nodes: NodeTable;
   /** Sessions by the low half of their ids. Sessions with the same low half share an array. */
   readonly #sessions = new Map<number, SessionEphemerals[]>();
@@ -153,6 +155,7 @@ export class Ephemerals {
       this.#sessionCount++;
     }
     session.nodes.add(node);
+    this.addedCount++;
     this.#count++;
   }
 
