@@ -222,6 +222,8 @@ const folders = {
     znodes: ['base', 'queries', 'channel', 'http'],
     writes: ['base', 'channel', 'http', 'identity', 'znodes'],
     changes: ['base', 'queries', 'channel', 'http', 'log', 'znodes'],
+    sessions: ['base', 'queries', 'channel', 'http', 'identity', 'members', 'znodes'],
+    locks: ['base', 'channel', 'http', 'log', 'sessions', 'znodes'],
   },
   server: {
     base: [],
@@ -266,12 +268,14 @@ const folders = {
       'listener',
       'logging',
     ],
+    'admin/sessions': ['admin/base'],
     'admin/znodes': ['admin/access', 'admin/base', 'listener'],
     admin: [
       'base',
       'admin/access',
       'admin/base',
       'admin/sampling',
+      'admin/sessions',
       'admin/znodes',
       'configuration/settings',
       'four-letter-words',

@@ -16,4 +16,5 @@ export type * from './queries/connection-queries.ts';
 export type * from './queries/identity-queries.ts';
 export type * from './queries/queries.ts';
 export type * from './queries/server-queries.ts';
+export type * from './queries/session-queries.ts';
 export type * from './queries/znode-queries.ts';

@@ -6,9 +6,13 @@ import { createApp } from './http/create-app.ts';
 import { openApiRoute } from './http/open-api.ts';
 import { Identities } from './identity/identities.ts';
 import { signInRoutes } from './identity/sign-in-routes.ts';
+import { lockRoutes } from './locks/lock-routes.ts';
 import { CommittedLog } from './log/committed-log.ts';
 import { historyRoute, metricsRoute } from './metrics/metrics-routes.ts';
 import type { Services } from './services.ts';
+import { OpenSessions } from './sessions/open-sessions.ts';
+import { SessionLists } from './sessions/session-lists.ts';
+import { sessionRoutes } from './sessions/session-routes.ts';
 import { writeRoutes } from './writes/write-routes.ts';
 import { readRoutes } from './znodes/read-routes.ts';
 import { TreeReader } from './znodes/tree-reader.ts';
@@ -19,6 +23,11 @@ export async function createRoutes(services: Services): Promise<Api> {
   const identities = new Identities(admin);
   const tree = new TreeReader(admin.main);
   const log = new CommittedLog(admin.settings, () => admin.main.ask('logHead'));
+  const open = new OpenSessions(
+    admin.main,
+    services.sessions,
+    () => services.samples.latest().facts,
+  );
   const root = createApp(admin.log);
   consoleRoutes(root);
   const cluster = new ClusterRoutes(admin, services.samples);
@@ -31,7 +40,9 @@ export async function createRoutes(services: Services): Promise<Api> {
     signInRoutes(api, admin, identities);
     readRoutes(api, admin, tree);
     writeRoutes(api, admin, identities, tree);
-    changeRoutes(api, admin, log, { find: async () => new Map() });
+    changeRoutes(api, admin, log, services.sessions);
+    sessionRoutes(api, admin, new SessionLists(admin.main, open, services.sessions));
+    lockRoutes(api, admin.main, open, log);
   };
   await root.register(addApi, { prefix: '/api/v1' });
   await root.ready();

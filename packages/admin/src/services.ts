@@ -1,5 +1,6 @@
 import type { Admin } from './channel/admin.ts';
 import { SampleFeed } from './metrics/sample-feed.ts';
+import { SessionDirectory } from './sessions/session-directory.ts';
 
 /**
  * The parts of the admin thread that run from its start. They must not import fastify or typebox,
@@ -8,12 +9,16 @@ import { SampleFeed } from './metrics/sample-feed.ts';
 export class Services {
   readonly admin: Admin;
   readonly samples: SampleFeed;
+  readonly sessions: SessionDirectory;
 
   constructor(admin: Admin) {
     this.admin = admin;
     this.samples = new SampleFeed(admin.settings.sample);
+    this.sessions = new SessionDirectory(admin);
   }
 
   /** Finishes writing files. The thread ends afterwards. */
-  async close(): Promise<void> {}
+  close(): Promise<void> {
+    return this.sessions.close();
+  }
 }

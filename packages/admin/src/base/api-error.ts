@@ -53,6 +53,7 @@ const statusByCode: Readonly<Record<string, number>> = {
   FORBIDDEN: 403,
   NONODE: 404,
   NOTFOUND: 404,
+  UNKNOWNSESSION: 404,
   BADMETHOD: 405,
   TOOSLOW: 408,
   NODEEXISTS: 409,

@@ -129,4 +129,40 @@ export const adminLimits = {
   formerAclBytesMax: 4_194_304,
   /** Number of ACLs up to which the main thread checks whether all znodes are public. */
   publicAclsMax: 16,
+  /** Number of sessions, lock nodes or events of sessions in one message between the threads. */
+  sessionPartMax: 200,
+  /** Time for which the main thread collects events of sessions, ms. */
+  sessionEventsMs: 1000,
+  /** Number of open sessions up to which they can be listed. */
+  openSessionsMax: 100_000,
+  /** Length of the answers of all other members to `cons`. */
+  consBytesMax: 24_000_000,
+  /** Number of ended sessions that are remembered. */
+  endedSessionsMax: 10_000,
+  /** Number of deleted paths that are remembered of each. */
+  endedPathsMax: 20,
+  /** Total length of those paths. */
+  endedPathBytesMax: 2048,
+  /** Number of identities that are shown for a session. */
+  sessionUsersMax: 3,
+  /** Number of characters that are shown of each. */
+  userNameLengthMax: 128,
+  /** Number of characters that are kept of the reason for closing a connection. */
+  closeReasonLengthMax: 200,
+  /** Number of sessions whose clients are in memory. Older ones are read from `sessions.log`. */
+  knownClientsMax: 50_000,
+  /** Size of `sessions.log` together with its predecessor. */
+  sessionLogBytesMax: 64_000_000,
+  /** Number of characters that wait to be written to it. Further lines are dropped. */
+  sessionLogBacklogMax: 4_000_000,
+  /** Time that an operator waits for the end of a session, ms. */
+  closeSessionMs: 10_000,
+  /** Total length of the paths after which a list of ephemerals or watches is cut. */
+  listedPathBytesMax: 1_000_000,
+  /** Number of znodes of the locks in one request. */
+  lockNodesMax: 100_000,
+  /** Number of characters in their paths. */
+  lockPathsLengthMax: 16_000_000,
+  /** Number of holders whose holding times are remembered: those of the largest page. */
+  holdingTimesMax: 100_000,
 } as const;

@@ -107,7 +107,7 @@ export class ChangeSearch {
 
 /** Knows the addresses of sessions, which the transaction log does not have. */
 export interface SessionAddresses {
-  find(ids: readonly string[]): Promise<ReadonlyMap<string, { readonly address: string }>>;
+  find(ids: readonly string[]): Promise<ReadonlyMap<string, { readonly address: string | null }>>;
 }
 
 type Addresses = Map<string, string | null>;

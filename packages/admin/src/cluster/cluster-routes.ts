@@ -1,5 +1,6 @@
 import { Cluster, ClusterQuery, ClusterSettings, isSet, MemberStorage } from '@meerkat/api';
 import { healthText, stopText } from '@meerkat/api/text';
+import { SharedRuns } from '../base/shared-runs.ts';
 import type { Visitor } from '../base/visitor.ts';
 import type { Admin } from '../channel/admin.ts';
 import type { Api } from '../http/api.ts';
@@ -12,7 +13,6 @@ import { clusterHealth } from './cluster-health.ts';
 import { clusterLimits } from './cluster-limits.ts';
 import { describeMembers } from './describe-members.ts';
 import { storageDirectory } from './member-storage.ts';
-import { SharedRuns } from './shared-runs.ts';
 import { adviceByState, stopAdvice } from './stop-advice.ts';
 import type { Survey } from './survey.ts';
 import { inTime, Surveyor } from './surveyor.ts';

@@ -2,13 +2,13 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { isServing } from '@meerkat/api/text';
 import { adminLimits } from '../base/limits.ts';
 import type { MemberFacts } from '../base/sample.ts';
+import { SharedRuns } from '../base/shared-runs.ts';
 import type { Admin } from '../channel/admin.ts';
 import { type MemberPlace, memberPlaces } from '../members/member-places.ts';
 import { MemberProbe } from '../members/member-probe.ts';
 import { bareReport, type MemberReport, parseSrvr } from '../members/member-report.ts';
 import type { SampleFeed } from '../metrics/sample-feed.ts';
 import { confirmFollowers } from './confirm-followers.ts';
-import { SharedRuns } from './shared-runs.ts';
 import { crossCheck, type Survey } from './survey.ts';
 import { withRates } from './with-rates.ts';
 

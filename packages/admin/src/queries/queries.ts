@@ -3,6 +3,7 @@ import type { ClusterQueries } from './cluster-queries.ts';
 import type { ConnectionNotices, ConnectionQueries } from './connection-queries.ts';
 import type { IdentityQueries } from './identity-queries.ts';
 import type { ServerNotices, ServerQueries } from './server-queries.ts';
+import type { SessionNotices, SessionQueries } from './session-queries.ts';
 import type { ZnodeQueries } from './znode-queries.ts';
 
 /** All queries of the admin thread to the main thread. Arguments and results are copied. */
@@ -12,7 +13,8 @@ export interface Queries
     ClusterQueries,
     ConnectionQueries,
     IdentityQueries,
+    SessionQueries,
     ZnodeQueries {}
 
 /** All messages that the main thread sends by itself, with their payloads. */
-export interface Notices extends ServerNotices, ConnectionNotices {}
+export interface Notices extends ServerNotices, ConnectionNotices, SessionNotices {}

@@ -1,6 +1,7 @@
 import type { Answers, Queries, ServerQueries } from '@meerkat/admin';
 import type { AdminContext } from './base/admin-context.ts';
 import { clusterAnswers } from './cluster-answers.ts';
+import { sessionAnswers } from './sessions/session-answers.ts';
 import { changeAnswers } from './znodes/change-answers.ts';
 import { connectionAnswers } from './znodes/connection-answers.ts';
 import { identityAnswers } from './znodes/identity-answers.ts';
@@ -13,6 +14,7 @@ export function createAnswers(context: AdminContext): RouteAnswers {
     ...changeAnswers(context),
     ...connectionAnswers(context),
     ...identityAnswers(context),
+    ...sessionAnswers(context),
     ...znodeAnswers(context),
   };
 }

@@ -1,0 +1,188 @@
+import { adminLimits, type SessionClient, type SessionEnd } from '@meerkat/admin';
+import type { Client, Disconnection } from '@meerkat/api';
+import {
+  CloseXid,
+  type ClosingSide,
+  type ClosingTransaction,
+  type ObservedClient,
+  type Session,
+  type SessionObserver,
+  type TimerListener,
+} from '@meerkat/engine';
+import { formatLong } from '@meerkat/protocol';
+import type { AdminContext } from '../base/admin-context.ts';
+import {
+  clientOf,
+  decidesExpiry,
+  learnerIdOf,
+  ownMemberId,
+  silentMsOf,
+  unknownClient,
+} from './session-facts.ts';
+
+/**
+ * Collects evidence about each session while it is open, and makes a record of it at its end. The
+ * records go to the admin thread in batches.
+ */
+export class SessionRecorder implements SessionObserver, TimerListener {
+  /** The number of ended sessions by cause. */
+  readonly endedCounts = { client: 0, timeout: 0, operator: 0 };
+  readonly #context: AdminContext;
+  readonly #evidence = new WeakMap<Session, Evidence>();
+  readonly #listeners = new Set<(end: SessionEnd) => void>();
+  readonly #clients = new Map<Session, SessionClient>();
+  readonly #ended: SessionEnd[] = [];
+  #isTimerStarted = false;
+
+  /** Becomes the observer of the replica's sessions. */
+  constructor(context: AdminContext) {
+    this.#context = context;
+    context.replica.state.sessions.observer = this;
+  }
+
+  /** Adds a listener for the end of every session. Returns a function that removes it. */
+  onEnded(listener: (end: SessionEnd) => void): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
+  }
+
+  /** Returns the client of a session's latest connection to this member. */
+  clientOf(session: Session): Client {
+    return this.#evidence.get(session)?.client ?? unknownClient;
+  }
+
+  /** Notes the name of the operator that is about to close a session. */
+  setOperator(session: Session, operator: string): void {
+    this.#note(session, { operator });
+  }
+
+  /** See `SessionObserver`. */
+  onClient(session: Session, connection: ObservedClient): void {
+    const client = clientOf(this.#context.replica, connection);
+    this.#note(session, { client, disconnection: null });
+    const id = formatLong(session.idHi, session.idLo);
+    this.#clients.set(session, { id, timeMs: this.#context.clock.wallMs(), ...client });
+    this.#scheduleFlush();
+  }
+
+  /** See `SessionObserver`. */
+  onDisconnected(session: Session, side: ClosingSide, reason: string | null): void {
+    const { replica, clock } = this.#context;
+    const by = replica.isServing ? side : 'election';
+    const shortReason = reason?.slice(0, adminLimits.closeReasonLengthMax) ?? null;
+    this.#note(session, { disconnection: { atMs: clock.wallMs(), by, reason: shortReason } });
+  }
+
+  /** See `SessionObserver`. */
+  onExpired(session: Session): void {
+    this.#note(session, { hasExpired: true });
+  }
+
+  /** See `SessionObserver`. */
+  onEnding(session: Session, xid: number, transaction: ClosingTransaction | null): void {
+    const { replica, clock } = this.#context;
+    const { client, disconnection, operator } = this.#evidence.get(session) ?? noEvidence;
+    const endedBy = this.#causeOf(session, xid);
+    const end: SessionEnd = {
+      id: formatLong(session.idHi, session.idLo),
+      ...client,
+      state: 'ended',
+      memberId: this.#lastMemberId(session, client),
+      timeoutMs: session.timeoutMs,
+      endedAtMs: transaction?.timeMs ?? clock.wallMs(),
+      endedBy,
+      zxid: transaction === null ? null : `0x${transaction.zxid.toString(16)}`,
+      operator: endedBy === 'operator' ? operator : null,
+      wasConnected: replica.intake.connections.bySession(session) !== undefined,
+      disconnection,
+      ...(endedBy === 'timeout' ? this.#silenceOf(session) : { silentMs: null, stalledMs: null }),
+      ...this.#ephemeralsOf(session),
+    };
+    this.endedCounts[endedBy]++;
+    this.#ended.push(end);
+    this.#scheduleFlush();
+    for (const listener of this.#listeners) listener(end);
+  }
+
+  /** Sends the collected records. */
+  flush(): void {
+    if (this.#clients.size + this.#ended.length === 0) return;
+    this.#context.notify('sessionEvents', {
+      clients: [...this.#clients.values()],
+      ended: this.#ended.splice(0),
+    });
+    this.#clients.clear();
+  }
+
+  onTimer(): void {
+    this.#isTimerStarted = false;
+    this.flush();
+  }
+
+  #scheduleFlush(): void {
+    if (this.#clients.size + this.#ended.length >= adminLimits.sessionPartMax) return this.flush();
+    if (!this.#isTimerStarted) this.#context.clock.startTimer(adminLimits.sessionEventsMs, this, 0);
+    this.#isTimerStarted = true;
+  }
+
+  #note(session: Session, facts: Partial<Evidence>): void {
+    this.#evidence.set(session, { ...(this.#evidence.get(session) ?? noEvidence), ...facts });
+  }
+
+  /** node-zookeeper-client counts from 0, so its first request has the cxid of an expiry. */
+  #causeOf(session: Session, xid: number): SessionEnd['endedBy'] {
+    if (xid !== CloseXid.expired) return xid === CloseXid.operator ? 'operator' : 'client';
+    const { replica } = this.#context;
+    if (this.#evidence.get(session)?.hasExpired === true) return 'timeout';
+    if (decidesExpiry(replica, session)) return 'client';
+    const connection = replica.intake.connections.bySession(session);
+    const isFirstRequest = connection?.pendingWrites === 1 && connection.stats.lastXid === 0;
+    return isFirstRequest ? 'client' : 'timeout';
+  }
+
+  #silenceOf(session: Session): Pick<SessionEnd, 'silentMs' | 'stalledMs'> {
+    const { replica, clock, monitor } = this.#context;
+    const nowMs = clock.monotonicMs();
+    const silentMs = silentMsOf(replica, session, nowMs);
+    const stalls = monitor.stalls.between(
+      nowMs - Math.max(session.timeoutMs, silentMs ?? 0),
+      nowMs,
+    );
+    return { silentMs, stalledMs: Math.round(stalls.totalMs) };
+  }
+
+  /** The first byte of an id is the member that has opened the session. */
+  #lastMemberId(session: Session, client: Client): string | null {
+    const { replica } = this.#context;
+    const wasHere = client.address !== null || replica.member === null;
+    return learnerIdOf(session) ?? (wasHere ? ownMemberId(replica) : String(session.idHi >>> 24));
+  }
+
+  #ephemeralsOf({ idHi, idLo }: Session): Pick<SessionEnd, 'ephemerals' | 'paths'> {
+    const { ephemerals, znodes } = this.#context.replica.state.tree;
+    const nodes = ephemerals.of(idHi, idLo);
+    const paths: string[] = [];
+    let bytesLeft: number = adminLimits.endedPathBytesMax;
+    for (const node of nodes) {
+      bytesLeft -= znodes.pathLength(node);
+      if (bytesLeft < 0 || paths.length === adminLimits.endedPathsMax) break;
+      paths.push(znodes.pathOf(node));
+    }
+    return { ephemerals: nodes.length, paths };
+  }
+}
+
+interface Evidence {
+  readonly client: Client;
+  readonly disconnection: Disconnection | null;
+  /** Whether this member has found it expired. */
+  readonly hasExpired: boolean;
+  readonly operator: string | null;
+}
+
+const noEvidence: Evidence = {
+  client: unknownClient,
+  disconnection: null,
+  hasExpired: false,
+  operator: null,
+};
