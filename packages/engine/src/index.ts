@@ -27,6 +27,7 @@ export {
 } from './connections/client-connection.ts';
 export * from './database/replica-events.ts';
 export * from './election/index.ts';
+export { OfflineDatabase } from './offline-database.ts';
 export * from './quorum/index.ts';
 export * from './replica.ts';
 export type { LearnerState } from './replication/learner-master/learner-state.ts';

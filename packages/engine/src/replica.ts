@@ -1,14 +1,11 @@
 import { assert } from '@meerkat/protocol';
-import { IdentityConnections } from './access/identity-connections.ts';
-import { Permissions } from './access/permissions.ts';
 import { createSchemes, type SchemeHost } from './access/scheme-table.ts';
-import { ignoredSignIns } from './access/sign-in-events.ts';
 import type { AuditSink } from './audit/audit-records.ts';
-import { AuditTrail } from './audit/audit-trail.ts';
 import type { Authenticator } from './authentication/authenticator.ts';
 import type { ConnectionId, DiskError, Ports, TimerListener } from './base/ports.ts';
 import type { ReplicaConfig } from './base/replica-config.ts';
 import type { OpenedClient } from './connections/client-connection.ts';
+import { createReplicaState } from './create-replica-state.ts';
 import { Database } from './database/database.ts';
 import type { ReplicaEvents } from './database/replica-events.ts';
 import { databaseMissing, ReplicaStorage } from './database/replica-storage.ts';
@@ -16,14 +13,9 @@ import { Member } from './replication/member.ts';
 import { ClientIntake } from './requests/client-intake.ts';
 import { LeaderDuties } from './requests/leader-duties.ts';
 import { WritePipeline } from './requests/writes/write-pipeline.ts';
-import { SessionTable } from './sessions/session-table.ts';
 import type { DataDirectories, RecoveryReport, TransactionLog } from './storage/index.ts';
-import { OutstandingChanges } from './transactions/outstanding-changes.ts';
 import type { ReplicaState } from './transactions/replica-state.ts';
 import { TransactionApplier } from './transactions/transaction-applier.ts';
-import { Tree } from './tree/tree.ts';
-import { LongLists } from './tree/walks/long-lists.ts';
-import { WatchTable } from './watches/watch-table.ts';
 
 /** Services of the server that a replica uses besides the ports. */
 export interface ReplicaHost extends SchemeHost {
@@ -66,26 +58,7 @@ export class Replica implements TimerListener {
     this.#ports = ports;
     this.#events = events;
     this.config = config;
-    // A random seed, so that clients cannot choose colliding paths.
-    const tree = new Tree({ ...config, hashSeed: ports.random.below(hashSeeds) });
-    const schemes = createSchemes(config, host);
-    this.state = {
-      config,
-      limits: config.limits,
-      schemes,
-      permissions: new Permissions(schemes, config),
-      signIns: events.signIns ?? ignoredSignIns,
-      identityConnections: new IdentityConnections(config.limits.identityConnectionsMax),
-      audit: host.audit === undefined ? null : new AuditTrail(host.audit, ports.clock),
-      tree,
-      watches: new WatchTable(config.limits, tree.hashSeed),
-      sessions: new SessionTable(config.tickTimeMs),
-      outstanding: new OutstandingChanges(tree, config.digestEnabled),
-      longLists: new LongLists(tree.znodes, tree.walks),
-      onSoftQuotaExceeded: (path) => events.onSoftQuotaExceeded(path),
-      onWriteRefused: (reason) => events.onWriteRefused(reason),
-      lastProcessedZxid: 0,
-    };
+    this.state = createReplicaState(ports, config, events, createSchemes(config, host), host.audit);
     this.intake = new ClientIntake(this.state, {
       network: ports.network,
       clock: ports.clock,
@@ -120,6 +93,10 @@ export class Replica implements TimerListener {
   /** The current log; null before `start`. */
   get log(): TransactionLog | null {
     return this.#storage.log;
+  }
+
+  get isWritingSnapshot(): boolean {
+    return this.#storage.isWritingSnapshot;
   }
 
   /** Resets all counters, for `srst`. */
@@ -248,7 +225,10 @@ export class Replica implements TimerListener {
         else this.member.onDurable(lastZxid);
       },
       onLogFailed: (error: DiskError) => this.#events.onLogFailed(error),
-      onSlowSync: (elapsedMs) => this.#events.onSlowSync(elapsedMs),
+      onSlowSync: (elapsedMs) => {
+        counters.slowSyncs++;
+        this.#events.onSlowSync(elapsedMs);
+      },
       onSnapshotWritten: (snapshot) => {
         counters.snapshotTime.add(snapshot.elapsedMs);
         this.#events.onSnapshotWritten(snapshot);
@@ -291,8 +271,6 @@ export class Replica implements TimerListener {
 
 /** The timers of a replica. */
 const TimerToken = { beat: 0, turn: 1 } as const;
-/** Number of possible seeds for the path index. */
-const hashSeeds = 2 ** 32;
 /** Limit for the interval in which sessions and slow clients are checked, ms. */
 const beatMsMax = 200;
 /** Interval in which clients that have to read first are checked, ms. */

@@ -37,6 +37,8 @@ export class ServerCounters {
   /** Times that a connection had used up its quota. */
   fairServiceWaits = 0;
   snapshotFailures = 0;
+  /** Syncs of the log that took longer than `fsync.warningthresholdms`. */
+  slowSyncs = 0;
   /** Duration of snapshots, ms. */
   readonly snapshotTime: Summary = new Summary();
   /** Duration of recovery, ms: in total, for the snapshot, for the transactions. */
@@ -85,6 +87,7 @@ export class ServerCounters {
     this.throttleWaits = 0;
     this.fairServiceWaits = 0;
     this.snapshotFailures = 0;
+    this.slowSyncs = 0;
     for (const summary of this.#summaries()) summary.reset();
   }
 

@@ -228,6 +228,10 @@ export class ReplicaStorage {
     if (this.#canSnapshot) this.#snapshots?.onCommitted(count, bytes);
   }
 
+  get isWritingSnapshot(): boolean {
+    return this.#snapshots?.isBusy === true;
+  }
+
   /** Starts a snapshot. Returns false when one is being written. */
   beginSnapshot(): boolean {
     return this.#canSnapshot && (this.#snapshots?.begin() ?? false);

@@ -137,6 +137,12 @@ export class Member implements RoleEvents, TimerListener {
     return this.#leader?.ackTimes ?? null;
   }
 
+  /** The observers that receive transactions from this leader or follower. */
+  get observers(): Leader['learners'] {
+    const links = this.#leader?.learners ?? this.#learner?.observerMaster?.observers ?? [];
+    return links.filter((link) => link.type === 'observer' && link.isForwarding);
+  }
+
   /** Looks for a leader, after the database was recovered. */
   start(report: RecoveryReport): void {
     this.context.epochs.load(report.directories.snapshots, asZxid(Math.max(0, report.lastZxid)));

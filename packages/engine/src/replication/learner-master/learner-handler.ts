@@ -150,6 +150,8 @@ export class LearnerHandler implements PacketReceiver {
   /** Whether reading from it is paused. */
   isPaused = false;
   readonly isRaw = false;
+  /** The start of the connection and the numbers of received packets, for monitoring. */
+  readonly traffic = { establishedWallMs: 0, packets: 0, requests: 0 };
   readonly #peers: PeerNetwork;
   readonly #events: LearnerHandlerEvents;
   readonly #reader: PacketReader;
@@ -231,6 +233,7 @@ export class LearnerHandler implements PacketReceiver {
 
   onPacket(packet: ReceivedPacket): void {
     if (this.stage === LearnerStage.closed) return;
+    this.traffic.packets++;
     switch (this.stage) {
       case LearnerStage.hello:
         return this.#onFollowerInfo(packet);
@@ -278,8 +281,11 @@ export class LearnerHandler implements PacketReceiver {
       if (isTaken) outbox.clear();
       else this.#outbox = new JuteWriter(outboxBytes);
     }
-    const waiting = this.#queuedPackets?.length ?? 0;
-    return this.#peers.unsentBytes(this.stream) + waiting <= this.#unsentBytesMax;
+    return this.unsentBytes <= this.#unsentBytesMax;
+  }
+
+  get unsentBytes(): number {
+    return this.#peers.unsentBytes(this.stream) + (this.#queuedPackets?.length ?? 0);
   }
 
   /** Continues the stream after the network has sent everything. */
@@ -398,6 +404,7 @@ export class LearnerHandler implements PacketReceiver {
         return reader.remaining > 0 ? this.#refuse(packet, 'a whole PING') : undefined;
       case PacketType.request:
         if (reader.remaining < requestHeadBytes) return this.#refuse(packet, 'a whole REQUEST');
+        this.traffic.requests++;
         return this.#events.onRequest(this, packet);
       case PacketType.revalidate: {
         if (reader.remaining < touchBytes) return this.#refuse(packet, 'a whole REVALIDATE');

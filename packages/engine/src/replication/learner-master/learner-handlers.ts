@@ -82,6 +82,7 @@ export class LearnerHandlers {
       this.#unsentBytesMax,
       this.#events,
     );
+    link.traffic.establishedWallMs = this.#context.clock.wallMs();
     this.#byStream.set(stream, link);
     this.#all = [...this.#all, link];
     return link;

@@ -135,6 +135,10 @@ export class Learner
     return this.#takeover.isMemoryStale;
   }
 
+  get observerMaster(): ObserverMaster | null {
+    return this.#broadcast.observerMaster;
+  }
+
   get isSynchronising(): boolean {
     return this.#phase !== 'serving';
   }

@@ -1,0 +1,47 @@
+import { IdentityConnections } from './access/identity-connections.ts';
+import { Permissions } from './access/permissions.ts';
+import type { Schemes } from './access/scheme.ts';
+import { ignoredSignIns } from './access/sign-in-events.ts';
+import type { AuditSink } from './audit/audit-records.ts';
+import { AuditTrail } from './audit/audit-trail.ts';
+import type { Ports } from './base/ports.ts';
+import type { ReplicaConfig } from './base/replica-config.ts';
+import type { ReplicaEvents } from './database/replica-events.ts';
+import { SessionTable } from './sessions/session-table.ts';
+import { OutstandingChanges } from './transactions/outstanding-changes.ts';
+import type { ReplicaState } from './transactions/replica-state.ts';
+import { Tree } from './tree/tree.ts';
+import { LongLists } from './tree/walks/long-lists.ts';
+import { WatchTable } from './watches/watch-table.ts';
+
+/** Creates the state of a replica with an empty database. */
+export function createReplicaState(
+  ports: Pick<Ports, 'clock' | 'random'>,
+  config: ReplicaConfig,
+  events: Pick<ReplicaEvents, 'signIns' | 'onSoftQuotaExceeded' | 'onWriteRefused'>,
+  schemes: Schemes,
+  audit: AuditSink | undefined,
+): ReplicaState {
+  // A random seed, so that clients cannot choose colliding paths.
+  const tree = new Tree({ ...config, hashSeed: ports.random.below(hashSeeds) });
+  return {
+    config,
+    limits: config.limits,
+    schemes,
+    permissions: new Permissions(schemes, config),
+    signIns: events.signIns ?? ignoredSignIns,
+    identityConnections: new IdentityConnections(config.limits.identityConnectionsMax),
+    audit: audit === undefined ? null : new AuditTrail(audit, ports.clock),
+    tree,
+    watches: new WatchTable(config.limits, tree.hashSeed),
+    sessions: new SessionTable(config.tickTimeMs),
+    outstanding: new OutstandingChanges(tree, config.digestEnabled),
+    longLists: new LongLists(tree.znodes, tree.walks),
+    onSoftQuotaExceeded: (path) => events.onSoftQuotaExceeded(path),
+    onWriteRefused: (reason) => events.onWriteRefused(reason),
+    lastProcessedZxid: 0,
+  };
+}
+
+/** Number of possible seeds for the path index. */
+const hashSeeds = 2 ** 32;

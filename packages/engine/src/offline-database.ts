@@ -1,0 +1,93 @@
+import { counterOf, formatZxid, type Zxid } from '@meerkat/protocol';
+import type { Disk, Ports } from './base/ports.ts';
+import type { ReplicaConfig } from './base/replica-config.ts';
+import { createReplicaState } from './create-replica-state.ts';
+import { Database } from './database/database.ts';
+import {
+  type DataFile,
+  type LoadedSnapshot,
+  LogFileReader,
+  listLogs,
+  logsFrom,
+  readSnapshot,
+  type SnapshotSource,
+} from './storage/index.ts';
+import type { ReplicaState } from './transactions/replica-state.ts';
+import { TransactionApplier } from './transactions/transaction-applier.ts';
+import { noNode, rootNode } from './tree/tree.ts';
+
+/** A tree and its sessions outside of a replica, for backups. It never changes a file. */
+export class OfflineDatabase {
+  readonly #disk: Disk;
+  readonly #state: ReplicaState;
+  readonly #applier: TransactionApplier;
+  readonly #database: Database;
+
+  constructor(ports: Pick<Ports, 'disk' | 'clock' | 'random'>, config: ReplicaConfig) {
+    const events = { onSoftQuotaExceeded() {}, onWriteRefused() {} };
+    this.#disk = ports.disk;
+    this.#state = createReplicaState(ports, config, events, new Map(), undefined);
+    this.#applier = new TransactionApplier(this.#state, { deliver() {}, disconnect() {} });
+    this.#database = new Database(this.#state, this.#applier, ports.clock);
+  }
+
+  /** The content, for a `SnapshotWriter`. */
+  get source(): SnapshotSource {
+    return this.#database;
+  }
+
+  /** @throws Error when the file is no valid snapshot */
+  load(file: DataFile): LoadedSnapshot {
+    const { frameBytesMax, extraBytesMax } = this.#state.limits;
+    const loaded = readSnapshot(this.#disk, file, this.#database, frameBytesMax + extraBytesMax);
+    if ('reason' in loaded) throw new Error(`${loaded.reason} (offset ${loaded.offset})`);
+    return loaded;
+  }
+
+  /**
+   * Applies transactions up to one that is not before the end of the snapshot. Nothing after it is
+   * read, so a replica may be appending to the log.
+   *
+   * @throws Error when a transaction is missing
+   */
+  replay(directory: string, throughZxid: Zxid): void {
+    const database = this.#database;
+    for (const { path } of logsFrom(listLogs(this.#disk, directory), database.lastZxid())) {
+      const reader = new LogFileReader(this.#disk, path);
+      try {
+        while (database.lastZxid() < throughZxid && reader.next() && reader.zxid <= throughZxid) {
+          const { bytes, start, end, zxid } = reader;
+          if (zxid <= database.lastZxid()) continue;
+          if (zxid !== database.lastZxid() + 1 && counterOf(zxid) !== 1) throw this.#gap();
+          database.applyRecord(bytes, start, end, zxid);
+        }
+      } finally {
+        reader.close();
+      }
+    }
+    // A zxid with the counter 0 is the start of an epoch, not a transaction.
+    if (database.lastZxid() < throughZxid && counterOf(throughZxid) !== 0) throw this.#gap();
+    this.#applier.compareDigestsFrom(throughZxid + 1);
+  }
+
+  /**
+   * Makes the loaded snapshot the start of a history: removes sessions and ephemeral znodes, and
+   * takes the highest zxid in it as the last one.
+   */
+  startOver({ coveredZxid }: LoadedSnapshot): void {
+    const { znodes } = this.#state.tree;
+    let zxid: number = coveredZxid;
+    for (let node = rootNode; node !== noNode; node = znodes.nextInSubtree(node, rootNode)) {
+      zxid = Math.max(zxid, znodes.mzxid(node), znodes.pzxid(node));
+    }
+    this.#state.lastProcessedZxid = zxid;
+    this.#state.sessions.clear();
+    this.#database.removeOrphans();
+  }
+
+  #gap(): Error {
+    return new Error(
+      `The log lacks the transaction after ${formatZxid(this.#database.lastZxid())}`,
+    );
+  }
+}
