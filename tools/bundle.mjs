@@ -14,9 +14,8 @@ const outfile = join(folder, 'run-server.js');
 rmSync(join(folder, 'inputs.json'), { force: true });
 // Recorded before the modules are read, so that later changes make the bundle outdated.
 const inputs = modificationTimes();
-await build({
-  entryPoints: [join(dist, 'run-server.js')],
-  outfile,
+/** @type {import('esbuild').BuildOptions} */
+const options = {
   bundle: true,
   // Loaded only by servers whose settings need them.
   external: ['@meerkat/sasl', '@meerkat/tls'],
@@ -30,7 +29,13 @@ await build({
     // For CommonJS dependencies.
     js: "import { createRequire as makeRequire } from 'node:module';\nconst require = makeRequire(import.meta.url);",
   },
-});
+};
+await build({ ...options, entryPoints: [join(dist, 'run-server.js')], outfile });
+// The routes of the admin thread become a file of their own, which the first request loads.
+const adminDist = join(root, 'packages', 'admin', 'dist');
+const outdir = join(adminDist, 'bundle');
+rmSync(outdir, { recursive: true, force: true });
+await build({ ...options, entryPoints: [join(adminDist, 'thread.js')], outdir, splitting: true });
 writeFileSync(outfile, keepConstants(readFileSync(outfile, 'utf8')));
 mkdirSync(folder, { recursive: true });
 writeFileSync(join(folder, 'inputs.json'), `${JSON.stringify(inputs, null, 2)}\n`);
@@ -41,7 +46,7 @@ writeFileSync(join(folder, 'inputs.json'), `${JSON.stringify(inputs, null, 2)}\n
  * @returns {Record<string, number>}
  */
 function modificationTimes() {
-  const files = ['protocol', 'engine', 'api', 'admin', 'server'].map((name) =>
+  const files = ['protocol', 'engine', 'client', 'api', 'admin', 'server'].map((name) =>
     join(root, 'packages', name, 'dist', '.src.tsbuildinfo'),
   );
   return Object.fromEntries(

@@ -1,6 +1,7 @@
 // The main thread imports this file, so it must not lead to fastify or typebox.
 export type * from './base/admin-settings.ts';
 export { ApiError } from './base/api-error.ts';
+export * from './base/jackson.ts';
 export { adminLimits } from './base/limits.ts';
 export { median } from './base/median.ts';
 export type * from './base/query-types.ts';
@@ -12,6 +13,7 @@ export type { ToAdmin, ToMain } from './channel/messages.ts';
 export { QueryRunner } from './channel/query-runner.ts';
 export type * from './queries/change-queries.ts';
 export type * from './queries/cluster-queries.ts';
+export type * from './queries/command-queries.ts';
 export type * from './queries/connection-queries.ts';
 export type * from './queries/identity-queries.ts';
 export type * from './queries/queries.ts';

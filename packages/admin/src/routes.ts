@@ -1,5 +1,7 @@
 import { changeRoutes } from './changes/change-routes.ts';
 import { ClusterRoutes } from './cluster/cluster-routes.ts';
+import { commandRoutes } from './commands/command-routes.ts';
+import { wordRoutes } from './commands/word-routes.ts';
 import type { Api } from './http/api.ts';
 import { consoleRoutes } from './http/console-routes.ts';
 import { createApp } from './http/create-app.ts';
@@ -38,6 +40,7 @@ export async function createRoutes(services: Services): Promise<Api> {
     cluster.addApi(api);
     historyRoute(api, services.samples);
     signInRoutes(api, admin, identities);
+    wordRoutes(api, admin);
     readRoutes(api, admin, tree);
     writeRoutes(api, admin, identities, tree);
     changeRoutes(api, admin, log, services.sessions);
@@ -45,6 +48,7 @@ export async function createRoutes(services: Services): Promise<Api> {
     lockRoutes(api, admin.main, open, log);
   };
   await root.register(addApi, { prefix: '/api/v1' });
+  await root.register(async (scope: Api) => commandRoutes(scope, admin, identities));
   await root.ready();
   return root;
 }

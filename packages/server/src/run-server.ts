@@ -55,10 +55,15 @@ export async function runServer(
     for (const { level, message } of notices) log[level](message);
     const signal = stopSignal();
     process.once('uncaughtException', (error) => exitOnError(error, log));
-    const server = await startServer(config, log);
-    announce(server, config, format, log);
-    void announceConsole(server, format, log);
-    return await waitUntilStopped(server, signal, log);
+    for (;;) {
+      const server = await startServer(config, log);
+      announce(server, config, format, log);
+      void announceConsole(server, format, log);
+      const cause = await Promise.race([signal, server.failed, server.restored]);
+      if (typeof cause === 'number') return cause;
+      if (cause !== 'restored') return await stop(server, cause, log);
+      await server.close();
+    }
   } catch (error) {
     log.flush();
     process.stderr.write(`${messageOf(error)}\n`);
@@ -68,14 +73,8 @@ export async function runServer(
   }
 }
 
-async function waitUntilStopped(
-  server: RunningServer,
-  signal: Promise<NodeJS.Signals>,
-  log: Log,
-): Promise<ExitCode> {
-  const cause = await Promise.race([signal, server.failed]);
-  if (typeof cause === 'number') return cause;
-  log.info('stopping', { signal: cause });
+async function stop(server: RunningServer, signal: NodeJS.Signals, log: Log): Promise<ExitCode> {
+  log.info('stopping', { signal });
   // A disk that hangs must not prevent the exit. The log is consistent at any time.
   const deadline = setTimeout(() => process.exit(ExitCode.unexpected), serverLimits.stopTimeoutMs);
   await server.close();

@@ -42,6 +42,8 @@ export interface RunningServer {
   readonly replica: Replica;
   /** Resolves when the server has to stop because of an error; never after `close`. */
   readonly failed: Promise<ExitCode>;
+  /** Resolves when a restore has replaced the files: close this server and start a new one. */
+  readonly restored: Promise<'restored'>;
   /** Disconnects clients, makes the log durable and releases the data directories. Idempotent. */
   close(): Promise<void>;
 }
@@ -105,9 +107,14 @@ class Server implements RunningServer {
   readonly #admin: AdminServer | null;
   #purge: PurgeTask | null = null;
   #resolveFailed: (code: ExitCode) => void = () => {};
+  #resolveRestored: () => void = () => {};
+  #stopped: Promise<void> | null = null;
   #closed: Promise<void> | null = null;
   readonly replica: Replica;
   readonly failed: Promise<ExitCode>;
+  readonly restored: Promise<'restored'> = new Promise((resolve) => {
+    this.#resolveRestored = () => resolve('restored');
+  });
 
   constructor(
     config: ServerConfig,
@@ -155,6 +162,8 @@ class Server implements RunningServer {
       network: this.#network,
       clock: this.#clock,
       endTurn: () => this.#turn.scheduleEnd(),
+      stopServing: () => this.#stopServing(),
+      restart: () => this.#resolveRestored(),
     });
   }
 
@@ -192,13 +201,18 @@ class Server implements RunningServer {
   }
 
   close(): Promise<void> {
-    this.#closed ??= new Promise((resolve) => {
+    this.#closed ??= this.#stopServing().then(() => this.#release());
+    return this.#closed;
+  }
+
+  #stopServing(): Promise<void> {
+    this.#stopped ??= new Promise((resolve) => {
       this.#setUp(false);
       this.#listener.close();
       this.#purge?.close();
-      this.replica.close(() => resolve(this.#release()));
+      this.replica.close(() => resolve(this.#closePorts()));
     });
-    return this.#closed;
+    return this.#stopped;
   }
 
   /** Stops the server: another one writes the same files, so no write is safe any more. */

@@ -26,8 +26,10 @@ export const adminLimits = {
   runningQueriesMax: 8,
   /** Number of further queries that wait in the admin thread. More are answered with 429. */
   waitingQueriesMax: 64,
-  /** Number of unfinished answers in parts. More are answered with 429. */
-  openAnswersMax: 32,
+  /** Number of unfinished answers with several parts. More are answered with 429. */
+  longAnswersMax: 32,
+  /** Length of a part of a long text. */
+  partCharacters: 65_536,
   /** Time that the main thread spends on queries in one turn, ms. */
   sliceMs: 2,
   /** Time between two slices, ms. */

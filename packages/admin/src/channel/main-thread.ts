@@ -12,8 +12,8 @@ export class MainThread<Set = Queries> {
   readonly #running = new Map<number, Request>();
   readonly #waiting: Request[] = [];
   readonly #listeners = new Map<string, readonly ((payload: never) => void)[]>();
+  readonly #longAnswers = new Set<number>();
   #lastId = 0;
-  #openAnswers = 0;
 
   constructor(send: (message: ToMain) => void, health: Pick<SharedHealth, 'state'>) {
     this.#send = send;
@@ -44,17 +44,19 @@ export class MainThread<Set = Queries> {
     ...args: ArgumentsOf<Set[Name]>
   ): AsyncGenerator<PartOf<Set[Name]>, void> {
     this.#admit();
-    if (this.#openAnswers >= adminLimits.openAnswersMax) throw tooManyQueries();
     const id = ++this.#lastId;
-    this.#openAnswers++;
     try {
       let reply = await this.#request({ kind: 'ask', id, name, args });
-      while (reply.kind === 'part') {
+      for (let count = 1; reply.kind === 'part'; count++) {
+        // Slow readers of long answers must not keep out short ones, like that of `ruok`.
+        if (count === 2 && this.#longAnswers.add(id).size > adminLimits.longAnswersMax) {
+          throw tooManyQueries();
+        }
         yield reply.value as PartOf<Set[Name]>;
         reply = await this.#request({ kind: 'next', id });
       }
     } finally {
-      this.#openAnswers--;
+      this.#longAnswers.delete(id);
       this.#send({ kind: 'cancel', id });
     }
   }

@@ -17,7 +17,7 @@ export function startBodyDeadline(
     if (request.complete) return;
     // The route must not act on the rest of a body that has been refused.
     request.removeAllListeners('end');
-    if (response.headersSent || response.socket === null) socket.destroy();
+    if (response.headersSent) socket.destroy();
     else refuse(socket, tooSlow('body', timeoutMs));
   };
   const end = (): void => {

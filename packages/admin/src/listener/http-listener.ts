@@ -5,6 +5,7 @@ import type { Id } from '@meerkat/protocol';
 import type { HttpPort } from '../base/admin-settings.ts';
 import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
+import type { Visitor } from '../base/visitor.ts';
 import type { Admin } from '../channel/admin.ts';
 import type { ListenResult } from '../queries/server-queries.ts';
 import { startBodyDeadline } from './body-deadline.ts';
@@ -96,6 +97,18 @@ export class HttpListener {
       return void socket.destroy();
     }
     response.once('close', () => connection.unanswered--);
+    // Pipelined requests run one by one. A response that waits for its turn does not notice the
+    // end of the connection, so its route would never release what it holds.
+    const answer = (): void => this.#answer(request, response, connection);
+    if (response.socket === null) response.once('socket', () => queueMicrotask(answer));
+    else answer();
+  }
+
+  #answer(
+    request: http.IncomingMessage,
+    response: http.ServerResponse,
+    connection: Connection,
+  ): void {
     const { settings, health } = this.#admin;
     setCommonHeaders(response, connection.secure);
     startBodyDeadline(request, response, settings.idleTimeoutMs);
@@ -111,13 +124,8 @@ export class HttpListener {
   }
 }
 
-interface Connection {
-  readonly address: string;
-  readonly port: number;
-  /** The identity of its certificate, if any. */
-  readonly ids: readonly Id[];
+interface Connection extends Visitor {
   readonly isAdmitted: boolean;
-  readonly secure: boolean;
   unanswered: number;
 }
 

@@ -1,5 +1,6 @@
 import type { ChangeQueries } from './change-queries.ts';
 import type { ClusterQueries } from './cluster-queries.ts';
+import type { BackupQueries, CommandQueries } from './command-queries.ts';
 import type { ConnectionNotices, ConnectionQueries } from './connection-queries.ts';
 import type { IdentityQueries } from './identity-queries.ts';
 import type { ServerNotices, ServerQueries } from './server-queries.ts';
@@ -9,8 +10,10 @@ import type { ZnodeQueries } from './znode-queries.ts';
 /** All queries of the admin thread to the main thread. Arguments and results are copied. */
 export interface Queries
   extends ServerQueries,
+    BackupQueries,
     ChangeQueries,
     ClusterQueries,
+    CommandQueries,
     ConnectionQueries,
     IdentityQueries,
     SessionQueries,

@@ -1,7 +1,9 @@
 import type { Answers, Queries, ServerQueries } from '@meerkat/admin';
+import { backupAnswers } from './backup/backups.ts';
 import type { AdminContext } from './base/admin-context.ts';
 import { clusterAnswers } from './cluster-answers.ts';
 import { sessionAnswers } from './sessions/session-answers.ts';
+import { commandAnswers } from './commands/command-answers.ts';
 import { changeAnswers } from './znodes/change-answers.ts';
 import { connectionAnswers } from './znodes/connection-answers.ts';
 import { identityAnswers } from './znodes/identity-answers.ts';
@@ -10,6 +12,8 @@ import { znodeAnswers } from './znodes/znode-answers.ts';
 /** Creates the answers to the queries of all routes. Called once, before the recovery. */
 export function createAnswers(context: AdminContext): RouteAnswers {
   return {
+    ...backupAnswers(context),
+    ...commandAnswers(context),
     ...clusterAnswers(context),
     ...changeAnswers(context),
     ...connectionAnswers(context),

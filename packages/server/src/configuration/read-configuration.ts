@@ -217,7 +217,7 @@ class ConfigurationReader {
 }
 
 /** @param advice the remedy when the file cannot be read */
-function readPropertiesFile(
+export function readPropertiesFile(
   path: string,
   advice = 'pass the path of a zoo.cfg',
 ): readonly Property[] {

@@ -71,8 +71,14 @@ export const hash: Word = ({ view }) => {
  * has are `<NA>`, Java's text for unknown values. The lines about Node are at the end.
  */
 export const envi: Word = () => {
+  const lines = environmentEntries().map(([key, value]) => `${key}=${value}\n`);
+  return `Environment:\n${lines.join('')}`;
+};
+
+/** The keys and values of `envi`. */
+export function environmentEntries(): readonly (readonly [string, string])[] {
   const memory = process.memoryUsage();
-  const entries: readonly (readonly [string, string])[] = [
+  return [
     ['zookeeper.version', fullVersion()],
     ['host.name', hostname()],
     ['java.version', notAvailable],
@@ -94,8 +100,7 @@ export const envi: Word = () => {
     ['node.version', process.version],
     ['node.path', process.execPath],
   ];
-  return `Environment:\n${entries.map(([key, value]) => `${key}=${value}\n`).join('')}`;
-};
+}
 
 const notAvailable = '<NA>';
 

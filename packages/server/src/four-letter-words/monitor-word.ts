@@ -5,15 +5,21 @@ import { fullVersion } from './version.ts';
 import { type Word, type WordContext, whenServing } from './word-context.ts';
 
 /** `mntr`: all metrics, one `zk_<name>\t<value>` per line. */
-export const mntr: Word = whenServing((context) => {
-  const lines = [
+export const mntr: Word = whenServing((context) =>
+  monitorEntries(context)
+    .map(([name, value]) => `zk_${name}\t${value}\n`)
+    .join(''),
+);
+
+/** The names and values of `mntr`. */
+export function monitorEntries(context: WordContext): readonly Entry[] {
+  return [
     ...serverMetrics(context),
     ['open_file_descriptor_count', descriptorsOpen()] as const,
     ...(context.figures?.() ?? []),
     ...[...context.view.summaries()].flatMap(([name, summary]) => summaryEntries(name, summary)),
   ];
-  return lines.map(([name, value]) => `zk_${name}\t${value}\n`).join('');
-});
+}
 
 type Entry = readonly [string, string | number];
 

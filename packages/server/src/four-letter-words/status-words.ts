@@ -1,7 +1,7 @@
 import { formatLong } from '@meerkat/protocol';
 import type { PortKind } from '../configuration/settings/server-config.ts';
 import type { ClientConnection } from '../listener/client-connection.ts';
-import type { SessionStatistics } from './server-view.ts';
+import type { ConnectionStatistics, SessionStatistics } from './server-view.ts';
 import { fullVersion } from './version.ts';
 import { type Word, type WordContext, whenServing } from './word-context.ts';
 
@@ -75,13 +75,18 @@ function connectionLine(
   brief: boolean,
 ): string {
   const known = context.view.connectionStatistics(connection.id);
-  // Java's selector keys: 1 to read, 4 to write. The connection of a word has none.
-  const writing = connection.stream.unsentBytes > 0 ? 4 : 0;
-  const interest = known === null ? 0 : (known.reading ? 1 : 0) + writing;
   const counts = `queued=${known?.outstandingRequests ?? 0},recved=${known?.packetsReceived ?? 1},sent=${known?.packetsSent ?? 0}`;
   const session =
     known === null || known.session === null || brief ? '' : sessionText(known.session);
-  return ` ${peerText(connection)}[${interest}](${counts}${session})`;
+  return ` ${peerText(connection)}[${interestOps(connection, known)}](${counts}${session})`;
+}
+
+/** Java's selector keys: 1 to read, 4 to write. The connection of a word has none. */
+export function interestOps(
+  { stream }: ClientConnection,
+  known: ConnectionStatistics | null,
+): number {
+  return known === null ? 0 : (known.reading ? 1 : 0) + (stream.unsentBytes > 0 ? 4 : 0);
 }
 
 /** Formats the peer like a socket address in Java. */

@@ -40,4 +40,8 @@ export interface ServerParts {
   readonly log: Log;
   /** Has the replica write and send at the end of this turn. Call it after passing it input. */
   readonly endTurn: () => void;
+  /** Closes the replica and its ports for good. The admin server and the locks stay. */
+  readonly stopServing: () => Promise<void>;
+  /** Asks the owner of the server to close it and to start a new one. */
+  readonly restart: () => void;
 }

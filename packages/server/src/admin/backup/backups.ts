@@ -1,0 +1,195 @@
+import { once } from 'node:events';
+import { rmSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { Worker } from 'node:worker_threads';
+import { type Answers, ApiError, type BackupQueries, type Visitor } from '@meerkat/admin';
+import { compressionOf, type DataFile, listSnapshots, versionDirectory } from '@meerkat/engine';
+import { assert, formatZxid } from '@meerkat/protocol';
+import { systemErrorText } from '../../base/system-error-text.ts';
+import { NodeDisk } from '../../ports/node-disk.ts';
+import type { AdminContext } from '../base/admin-context.ts';
+import { auditCommand, requireOperator, requireServing } from '../base/operator-actions.ts';
+import type { CopyJob, CopySource } from './copy-worker.ts';
+import { installSnapshot, lastRestoreMs } from './install-snapshot.ts';
+
+/** Answers the commands `snapshot` and `restore`. */
+export function backupAnswers(context: AdminContext): Answers<BackupQueries> {
+  const backups = new Backups(context);
+  context.onThreadExit(() => backups.end());
+  context.onClose(() => backups.end());
+  return {
+    beginBackup: (visitor, command) => backups.begin(visitor, command),
+    takeSnapshot: (isDownload) => backups.takeSnapshot(isDownload),
+    restore: () => backups.restore(),
+    endBackup: () => backups.end(),
+  };
+}
+
+/** A running command. */
+interface Run {
+  readonly command: 'snapshot' | 'restore';
+  readonly visitor: Visitor;
+  /** For its temporary files. */
+  readonly directory: string;
+  readonly ended: AbortController;
+  hasSucceeded: boolean;
+  /** Whether the server has stopped serving, and starts again after the response. */
+  restartsServer: boolean;
+}
+
+class Backups {
+  readonly #context: AdminContext;
+  readonly #disk = new NodeDisk();
+  readonly #dataDir: string;
+  #run: Run | null = null;
+  #runCount = 0;
+  #lastSnapshotMs = Number.NEGATIVE_INFINITY;
+
+  constructor(context: AdminContext) {
+    this.#context = context;
+    this.#dataDir = context.config.replica.dataDir;
+    // The remains of a crash.
+    rmSync(join(this.#dataDir, temporaryName), { recursive: true, force: true });
+  }
+
+  begin(visitor: Visitor, command: Run['command']): ReturnType<BackupQueries['beginBackup']> {
+    // An ensemble that needs a restore may have no leader.
+    if (command === 'snapshot' || !this.#context.view.isUp) requireServing(this.#context);
+    requireOperator(this.#context, visitor, command);
+    this.#checkLimits(command);
+    const directory = join(this.#dataDir, temporaryName, String(++this.#runCount));
+    this.#disk.makeDirectory(directory);
+    // The upload, its copy, and room for the log.
+    const uploadBytesMax = Math.floor(this.#disk.freeBytes(directory) / 3);
+    const ended = new AbortController();
+    this.#run = { command, visitor, directory, ended, hasSucceeded: false, restartsServer: false };
+    return { uploadPath: join(directory, uploadName), uploadBytesMax };
+  }
+
+  async takeSnapshot(isDownload: boolean): Promise<DataFile> {
+    const run = this.#current();
+    const { replica, clock } = this.#context;
+    try {
+      let file = await this.#writeSnapshot(run);
+      const throughZxid = replica.state.lastProcessedZxid;
+      if (isDownload && (throughZxid !== file.zxid || compressionOf(file.name) !== 'none')) {
+        const { log } = replica;
+        if (log !== null) await new Promise((resolve) => log.barrier(resolve));
+        file = await this.#copy(run, { kind: 'own', file, throughZxid });
+      }
+      this.#lastSnapshotMs = clock.wallMs();
+      run.hasSucceeded = true;
+      return file;
+    } catch (error) {
+      throw failure('SYSTEMERROR', 'Cannot write the snapshot', error, seeLog);
+    }
+  }
+
+  async restore(): Promise<ReturnType<BackupQueries['restore']>> {
+    const run = this.#current();
+    const { config, clock, log, replica } = this.#context;
+    const path = join(run.directory, uploadName);
+    const file = await this.#copy(run, { kind: 'upload', path }).catch((error: unknown) => {
+      const hint = 'Nothing was changed. Send an uncompressed snapshot: curl --data-binary @file.';
+      throw failure('BADARGUMENTS', 'Cannot restore the snapshot', error, hint);
+    });
+    run.restartsServer = true;
+    await this.#context.stopServing();
+    try {
+      run.ended.signal.throwIfAborted();
+      const previousFiles = installSnapshot(this.#disk, replica, file, clock.wallMs());
+      log.warn('the database was replaced by a snapshot, and all sessions have ended', {
+        zxid: formatZxid(file.zxid),
+        address: run.visitor.address,
+        previousFiles,
+      });
+    } catch (error) {
+      throw failure('SYSTEMERROR', 'Cannot replace the files of the database', error, seeLog);
+    }
+    run.hasSucceeded = true;
+    const needsRestart = config.replica.ensemble !== null;
+    if (needsRestart) {
+      run.restartsServer = false;
+      log.warn('this member has stopped; restore the snapshot on all members, then restart them');
+    }
+    return { zxid: file.zxid, needsRestart };
+  }
+
+  end(): void {
+    const run = this.#run;
+    if (run === null) return;
+    this.#run = null;
+    run.ended.abort();
+    auditCommand(this.#context, run.visitor, run.command, run.hasSucceeded ? 'success' : 'failure');
+    void rm(run.directory, { recursive: true, force: true })
+      .catch((error: unknown) => {
+        this.#context.log.warn(`Cannot remove ${run.directory}: ${systemErrorText(error)}`);
+      })
+      .then(() => run.restartsServer && this.#context.restart());
+  }
+
+  #current(): Run {
+    assert(this.#run !== null, 'a backup command begins with the check of its rights');
+    return this.#run;
+  }
+
+  #checkLimits(command: Run['command']): void {
+    const { admin } = this.#context.config;
+    if (!admin[`${command}Enabled`]) {
+      const hint = `Set admin.${command}.enabled=true in zoo.cfg.`;
+      throw new ApiError('FORBIDDEN', `${command} is disabled.`, hint, { status: 503 });
+    }
+    if (this.#run !== null) {
+      throw new ApiError('THROTTLEDOP', `A ${this.#run.command} is running.`, 'Try again later.');
+    }
+    const lastMs =
+      command === 'snapshot' ? this.#lastSnapshotMs : lastRestoreMs(this.#disk, this.#dataDir);
+    const waitMs = admin.rateLimiterIntervalMs - Math.abs(this.#context.clock.wallMs() - lastMs);
+    if (waitMs <= 0) return;
+    throw new ApiError(
+      'THROTTLEDOP',
+      `The last ${command} is too recent.`,
+      `Try again in ${Math.ceil(waitMs / 1000)} s, or reduce admin.rateLimiterIntervalInMS.`,
+    );
+  }
+
+  /** Has the replica write a snapshot, unless it is doing so, and waits for the file. */
+  async #writeSnapshot({ ended: { signal } }: Run): Promise<DataFile> {
+    const { replica } = this.#context;
+    const { counters } = replica.intake;
+    const failures = counters.snapshotFailures;
+    if (!replica.isWritingSnapshot && !replica.beginSnapshot()) {
+      throw new Error('the files of this member do not have its current data');
+    }
+    while (replica.isWritingSnapshot) await delay(pollMs, null, { signal });
+    requireServing(this.#context);
+    const file = listSnapshots(this.#disk, join(this.#dataDir, versionDirectory)).at(-1);
+    if (file !== undefined && counters.snapshotFailures <= failures) return file;
+    throw new Error('the disk has failed or is full');
+  }
+
+  async #copy({ directory, ended: { signal } }: Run, source: CopySource): Promise<DataFile> {
+    const config = { ...this.#context.config.replica, ensemble: null };
+    const workerData: CopyJob = { config, source, directory };
+    const program = new URL(import.meta.resolve('#copy-worker'));
+    const worker = new Worker(program, { workerData, execArgv: [] }).on('error', () => {});
+    try {
+      const [file] = (await once(worker, 'message', { signal })) as [DataFile];
+      return file;
+    } finally {
+      void worker.terminate();
+    }
+  }
+}
+
+const temporaryName = 'backup-temporary';
+const uploadName = 'upload';
+const pollMs = 20;
+const seeLog = 'Check the log of the server and the free space in dataDir.';
+
+function failure(code: string, action: string, error: unknown, hint: string): ApiError {
+  if (error instanceof ApiError) return error;
+  return new ApiError(code, `${action}: ${systemErrorText(error)}.`, hint);
+}
