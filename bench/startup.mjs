@@ -1,39 +1,70 @@
-// Measures the time from the start of node to the first reply.
+// Measures the time from the start of node to the first reply, and the memory of an idle server.
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { ServerProcess, withDirectory } from './servers.mjs';
 import { median, printTable, targetResult, whole } from './table.mjs';
 
 const targetMs = 300;
 const starts = 11;
+/** Time for the admin thread to finish its start. */
+const settleMs = 500;
+
+/** @type {[string, Record<string, string | number>][]} */
+const setups = [
+  ['no admin server', {}],
+  // An empty value means the default: port 8080, for which the start does not wait.
+  ['default', { 'admin.enableServer': '' }],
+  ['configured admin port', { 'admin.enableServer': '', 'admin.serverPort': 0 }],
+];
 
 /** @param {import('./run.mjs').BenchSettings} settings */
 export async function startup(settings) {
-  /** @type {number[]} */
-  const timesMs = [];
-  for (let i = 0; i < starts; i++) {
-    timesMs.push(
-      await withDirectory(settings.data, async (directory) => {
-        const server = await ServerProcess.start({
-          target: 'meerkat',
-          dataDirectory: join(directory, 'data'),
-        });
-        await server.stop();
-        return server.startMs;
-      }),
-    );
+  const rows = [];
+  for (const [name, config] of setups) {
+    /** @type {Awaited<ReturnType<typeof measure>>[]} */
+    const runs = [];
+    for (let i = 0; i < starts; i++) {
+      runs.push(await withDirectory(settings.data, (directory) => measure(directory, config)));
+    }
+    const timesMs = runs.map((run) => run.startMs);
+    const cell = (/** @type {keyof (typeof runs)[0]} */ field, unit = 'ms') => {
+      const value = median(runs.map((run) => run[field]));
+      return Number.isNaN(value) ? '' : `${whole(value)} ${unit}`;
+    };
+    rows.push([
+      name,
+      cell('startMs'),
+      `${whole(Math.max(...timesMs))} ms`,
+      targetResult(median(timesMs) <= targetMs),
+      cell('idleMegabytes', 'MB'),
+      cell('firstPageMs'),
+      cell('usedMegabytes', 'MB'),
+    ]);
   }
-  const slowest = Math.max(...timesMs);
   printTable(
     `An empty server's first answer after node was started, ${starts} starts`,
-    ['', 'median', 'slowest', 'target', ''],
-    [
-      [
-        'first request answered',
-        `${whole(median(timesMs))} ms`,
-        `${whole(slowest)} ms`,
-        `${targetMs} ms`,
-        targetResult(median(timesMs) <= targetMs),
-      ],
-    ],
+    ['', 'median', 'slowest', `target ${targetMs} ms`, 'idle memory', 'first page', 'memory then'],
+    rows,
   );
+}
+
+/**
+ * @param {string} directory
+ * @param {Record<string, string | number>} config
+ */
+async function measure(directory, config) {
+  const dataDirectory = join(directory, 'data');
+  const server = await ServerProcess.start({ target: 'meerkat', dataDirectory, config });
+  const megabytes = () => server.residentBytes() / 2 ** 20;
+  try {
+    await delay(settleMs);
+    const idle = { startMs: server.startMs, idleMegabytes: megabytes() };
+    const url = /Console: (http:[^"]+)/.exec(server.output)?.[1];
+    if (url === undefined) return { ...idle, firstPageMs: Number.NaN, usedMegabytes: Number.NaN };
+    const beforeMs = performance.now();
+    await (await fetch(url)).text();
+    return { ...idle, firstPageMs: performance.now() - beforeMs, usedMegabytes: megabytes() };
+  } finally {
+    await server.stop();
+  }
 }

@@ -9,6 +9,7 @@ export interface TargetEntry {
   load(): Promise<Target>;
 }
 
+const adminPort = () => import('./targets/admin-port.ts');
 const certificates = () => import('./targets/certificates.ts');
 const compression = () => import('./targets/compression.ts');
 const configuration = () => import('./targets/configuration.ts');
@@ -28,6 +29,7 @@ export const targetTable: readonly TargetEntry[] = [
   { name: 'requests', share: 10, load: async () => (await requests()).requests() },
   { name: 'replies', share: 20, load: async () => (await replies()).replies() },
   { name: 'client-port', share: 5, load: async () => (await ports()).clientPort() },
+  { name: 'admin-port', share: 2, load: async () => (await adminPort()).adminPort() },
   { name: 'control-port', share: 5, load: async () => (await ports()).controlPort() },
   {
     name: 'election-hello',

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { type ConnectOptions, connect, creatorAllAcl } from '@meerkat/client';
 import { readConfigurationFile } from '@meerkat/server';
+import { request } from '../admin/support/http.ts';
 import { fourLetterWord } from '../support/four-letter-words.ts';
 import { temporaryDirectory } from '../support/paths.ts';
 import { peerTest } from '../support/peers.ts';
@@ -40,6 +41,7 @@ peerTest('no log, error, word or setting shows a secret', ['openssl', 'keytool']
   for (const member of [first, second]) {
     await member.run.printed(/serves clients/);
     await usePasswords(member.clientPort);
+    await useAdminServer(`http://127.0.0.1:${member['admin.serverPort']}`);
     ledger.record('settings', readConfigurationFile(join(member.dataDir, 'zoo.cfg')));
   }
   await useCertificates(`127.0.0.1:${second.secureClientPort}`, authority);
@@ -60,6 +62,17 @@ peerTest('no log, error, word or setting shows a secret', ['openssl', 'keytool']
   assert.ok(ledger.size >= 12);
   assert.deepEqual(ledger.leaks(), []);
 });
+
+async function useAdminServer(url: string): Promise<void> {
+  const commands = (await request(`${url}/commands`)).text.match(/\/commands\/\w+/g) ?? [];
+  const pages = ['cluster', 'cluster/settings', 'sessions', 'sign-in', 'words/conf'];
+  const password = secret('HTTP header');
+  for (const path of [...commands, '/metrics', ...pages.map((page) => `/api/v1/${page}`)]) {
+    for (const authorization of [`digest alice:${password}`, password]) {
+      ledger.record(path, (await request(url + path, { headers: { authorization } })).text);
+    }
+  }
+}
 
 async function ensembleSettings(authority: TestAuthority): Promise<Settings> {
   const [server, member] = [
@@ -89,7 +102,7 @@ async function ensembleSettings(authority: TestAuthority): Promise<Settings> {
     [jaasKey]: file(jaas('member')),
     'SASLAuthenticationProvider.superPassword': secret('SASL super'),
     'DigestAuthenticationProvider.superDigest': digestOf('super'),
-    'metricsProvider.ssl.keyStore.password': secret('unsupported key'),
+    'metricsProvider.ssl.keyStore.password': secret('store for metrics'),
     // An editor has wrapped the line.
     'ssl.quorum.trustStore.password': `\n${secret('wrapped line')}`,
   };
