@@ -11,8 +11,7 @@ export function describeMembers(survey: Survey): ClusterMember[] {
     const { id, name, host, state, zxid } = member;
     const figure = (key: string): number | null => member.figures.get(key) ?? null;
     const address = member.client ?? member.secureClient;
-    const lag =
-      (member.isVoter ? measuredBy(leader, id, 'acks_pending') : null) ?? lagOf(member, leader);
+    const lag = measuredBy(leader, id, 'acks_pending') ?? lagOf(member, leader);
     return {
       id: String(id),
       name,

@@ -1,9 +1,8 @@
 import type { MemberState, StopAdvice } from '@meerkat/api';
 import { parseQuorumConfig, quorumVerifierOf } from '@meerkat/engine';
-import { adminLimits } from '../base/limits.ts';
 import type { HealthState } from '../base/shared-health.ts';
-import { hasReported } from './confirm-followers.ts';
-import { leaderOf, type Survey, type SurveyedMember } from './survey.ts';
+import { hasReported, reliableVoters } from './reliable-voters.ts';
+import { leaderOf, type Survey } from './survey.ts';
 
 /**
  * Decides whether a member can be stopped: the other voters that are known to serve must be a
@@ -14,7 +13,7 @@ export function stopAdvice(survey: Survey, id: number): StopAdvice {
     quorumVerifierOf(parseQuorumConfig(text)),
   );
   const others = survey.members.filter((member) => member.isVoter && member.id !== id);
-  const serving = new Set(servingVoters(survey).map((member) => member.id));
+  const serving = new Set(reliableVoters(survey).map((member) => member.id));
   serving.delete(id);
   const missing = others.filter((member) => !serving.has(member.id));
   const advice = (safe: boolean, reason: StopAdvice['reason']): StopAdvice => ({
@@ -38,15 +37,4 @@ export function stopAdvice(survey: Survey, id: number): StopAdvice {
 export function adviceByState(state: MemberState | HealthState): StopAdvice | null {
   const isApart = state === 'recovering' || state === 'stopping';
   return isApart ? { safe: true, reason: 'notServing', missing: [] } : null;
-}
-
-/** The voters that are known to serve. Without a report of the leader, there are none. */
-function servingVoters(survey: Survey): SurveyedMember[] {
-  const leader = leaderOf(survey);
-  if (leader === null || !hasReported(leader)) return [];
-  // A leader whose disk hangs still commits, as long as its followers alone are a quorum.
-  const logs = (leader.figures.get('meerkat_leader_stuck_ms') ?? 0) <= adminLimits.memberTimeoutMs;
-  return survey.members.filter(
-    (member) => member.isVoter && (member === leader ? logs : member.state === 'follower'),
-  );
 }

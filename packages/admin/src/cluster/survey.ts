@@ -10,6 +10,8 @@ export interface Survey {
   readonly timeMs: number;
   readonly facts: MemberFacts;
   readonly members: readonly SurveyedMember[];
+  /** The ids of the voters that have failed `confirmVoters`. */
+  readonly unconfirmed?: readonly number[];
 }
 
 /** A member with its report. */

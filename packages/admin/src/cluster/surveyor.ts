@@ -8,7 +8,7 @@ import { type MemberPlace, memberPlaces } from '../members/member-places.ts';
 import { MemberProbe } from '../members/member-probe.ts';
 import { bareReport, type MemberReport, parseSrvr } from '../members/member-report.ts';
 import type { SampleFeed } from '../metrics/sample-feed.ts';
-import { confirmFollowers } from './confirm-followers.ts';
+import { confirmVoters } from './reliable-voters.ts';
 import { crossCheck, type Survey } from './survey.ts';
 import { withRates } from './with-rates.ts';
 
@@ -17,7 +17,11 @@ export class Surveyor {
   readonly #admin: Admin;
   readonly #feed: SampleFeed;
   readonly #recentRuns = new SharedRuns(() => this.#survey(false));
-  readonly #freshRuns = new SharedRuns(() => this.#survey(true));
+  readonly #freshRuns = new SharedRuns(async () => {
+    // The probe is open to all addresses. The pause bounds the rate at which members are asked.
+    await delay(adminLimits.surveyPauseMs);
+    return await this.#survey(true);
+  });
   #last: { readonly survey: Survey; readonly startMs: number } | null = null;
 
   constructor(admin: Admin, feed: SampleFeed) {
@@ -32,7 +36,7 @@ export class Surveyor {
     return this.#lastWithin(adminLimits.unsettledSurveyAgeMs) ?? (await this.#recentRuns.current());
   }
 
-  /** Returns a survey that begins after this call, with confirmed followers. */
+  /** Returns a survey that begins after this call, with confirmed voters. */
   fresh(): Promise<Survey> {
     return this.#freshRuns.next();
   }
@@ -63,12 +67,11 @@ export class Surveyor {
     return confirms ? await this.#confirm(survey, probe) : survey;
   }
 
-  async #confirm(survey: Survey, probe: MemberProbe): Promise<Survey> {
+  #confirm(survey: Survey, probe: MemberProbe): Promise<Survey> {
     const { id, tickTimeMs } = survey.facts;
     // A leader sends pings twice per tick.
     const endMs = performance.now() + tickTimeMs / 2 + adminLimits.memberTimeoutMs;
-    await delay(adminLimits.surveyPauseMs);
-    return await confirmFollowers(survey, {
+    return confirmVoters(survey, {
       ask: async (place: MemberPlace) =>
         place.id === id ? (await this.#askSelf()).report : await probe.ask(place),
       pause: async () =>

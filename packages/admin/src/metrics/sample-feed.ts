@@ -32,7 +32,7 @@ export class SampleFeed {
     throw new ApiError('NOTSERVING', 'The server has no metrics yet.', 'Try again in a second.');
   }
 
-  /** Returns the points of the last `seconds`, in the finest resolution that reaches back so far. */
+  /** Returns the points of the last `seconds`, in the finest resolution that covers them. */
   history(names: readonly string[], seconds: number): History {
     this.#poll();
     const ring = seconds <= adminLimits.fineHistorySeconds ? this.#bySecond : this.#byMinute;

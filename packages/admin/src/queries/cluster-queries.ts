@@ -3,7 +3,7 @@ import type { Visitor } from '../base/visitor.ts';
 
 /** The queries about this member of the cluster. */
 export interface ClusterQueries {
-  /** The current facts, the answer to `srvr`, and the figures that `mntr` gives to other members. */
+  /** The current facts, the answer to `srvr`, and the figures that `mntr` has for members. */
   ownReport(): { facts: MemberFacts; srvr: string; figures: ReadonlyMap<string, number> };
   /** The answer to `conf`. */
   ownSettings(): string;

@@ -15,8 +15,8 @@ export class WaitingTime {
   #progressMs = 0;
 
   /**
-   * Reports the numbers of the newest item and of the last finished one. Neither may decrease. Items
-   * that have finished before the first call do not count.
+   * Reports the numbers of the newest item and of the last finished one. Neither may decrease.
+   * Items that have finished before the first call do not count.
    */
   update(newest: number, finished: number, nowMs: number): void {
     this.sumMs += this.pending * (nowMs - this.#updatedMs);

@@ -132,7 +132,7 @@ export class Member implements RoleEvents, TimerListener {
     return (this.#leader?.learners ?? []).map(learnerStateOf);
   }
 
-  /** The times for which this leader waits for a quorum and for its own log; null in other roles. */
+  /** The times for which this leader waits for a quorum and its own log; null in other roles. */
   get ackTimes(): Leader['ackTimes'] | null {
     return this.#leader?.ackTimes ?? null;
   }

@@ -6,7 +6,7 @@ import type { AdminContext } from './base/admin-context.ts';
 
 /** Answers the queries about this member of the cluster. */
 export function clusterAnswers(context: AdminContext): Answers<ClusterQueries> {
-  const { monitor, words } = context;
+  const { monitor, replica, words } = context;
   const textOf = (word: Word): string => [...word(words, 'client')].join('');
   return {
     ownReport: () => ({
@@ -15,6 +15,12 @@ export function clusterAnswers(context: AdminContext): Answers<ClusterQueries> {
       figures: new Map(monitor.figures()),
     }),
     ownSettings: () => textOf(conf),
-    largestParent: () => null,
+    largestParent(visitor) {
+      const { znodes } = replica.state.tree;
+      const list = znodes.largestChildList();
+      return list !== null && context.access.mayReadNode(visitor, list.node)
+        ? znodes.pathOf(list.node)
+        : null;
+    },
   };
 }

@@ -116,6 +116,8 @@ test('an observer has metrics about its master and its elections', () => {
     follower_sync_time: [0, 0],
     observer_sync_time: [1, 30],
     unavailable_time: [1, 50],
+    proposal_latency: [0, 0],
+    propagation_latency: [0, 0],
   });
 });
 

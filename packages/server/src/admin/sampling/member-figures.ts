@@ -27,11 +27,13 @@ export function* currentFigures(replica: Replica, nowMs: number): Generator<[str
   if (member?.role !== 'leading') return;
   yield ['meerkat_leader_epoch', member.epoch];
   yield ['meerkat_leader_stuck_ms', Math.round(member.ackTimes?.own.stuckMs(nowMs) ?? 0)];
+  for (const [id, { count, pending }] of ackTimes(replica)) {
+    yield [`meerkat_member_${id}_acks`, count];
+    yield [`meerkat_member_${id}_acks_pending`, pending];
+  }
   for (const { sid, ackTime, pingTime } of servingLearners(replica)) {
     const stuckMs = Math.max(ackTime.stuckMs(nowMs), pingTime.stuckMs(nowMs));
     yield [`meerkat_member_${sid}_stuck_ms`, Math.round(stuckMs)];
-    yield [`meerkat_member_${sid}_acks`, ackTime.count];
-    yield [`meerkat_member_${sid}_acks_pending`, ackTime.pending];
     yield [`meerkat_member_${sid}_pings`, pingTime.count];
     yield [`meerkat_member_${sid}_pings_pending`, pingTime.pending];
   }
