@@ -1,0 +1,110 @@
+# Alert rules for Prometheus. They expect one job for each ensemble.
+groups:
+  - name: meerkat
+    rules:
+      - alert: MeerkatMemberDown
+        expr: up == 0 and on (job, instance) max_over_time(meerkat_build_info[1d])
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} cannot be scraped. Check whether it runs."
+
+      - alert: MeerkatNotServing
+        expr: meerkat_state{state=~"looking|synchronising|read-only"}
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has not joined a leader. Its log has the reason."
+
+      - alert: MeerkatNoLeader
+        expr: count by (job) (meerkat_state) unless count by (job) (meerkat_state{state=~"standalone|leader|follower|observer"} or leader_uptime)
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.job }} accepts no writes. Run meerkat status."
+
+      - alert: MeerkatNoSpareVoter
+        expr: synced_followers - synced_non_voting_followers <= floor(quorum_size / 2) and quorum_size > 2
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.job }} loses its quorum if one more voter fails. Bring the others back."
+
+      - alert: MeerkatFrequentElections
+        expr: increase(election_time_count[15m]) > 3
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} keeps losing its leader. Its log has the reason."
+
+      - alert: MeerkatSlowMember
+        expr: rate(ack_latency_sum[5m]) / rate(ack_latency_count[5m]) > 100
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "server.{{ $labels.key }} takes over 100 ms to acknowledge. meerkat status names the cause."
+
+      - alert: MeerkatSlowDisk
+        expr: fsynctime{quantile="0.99"} > 100
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} takes over 100 ms to sync its log. Give dataLogDir a disk of its own."
+
+      - alert: MeerkatStalls
+        expr: rate(meerkat_stall_seconds_sum[5m]) > 0.05
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} is stalled for over 5 % of the time. Check processor limits and swapping."
+
+      - alert: MeerkatBlocked
+        expr: meerkat_sample_age_seconds > 30 unless on (job, instance) meerkat_state{state="recovering"}
+        labels: { severity: critical }
+        annotations:
+          summary: "The main thread of {{ $labels.instance }} does not run. Check its disk, then restart it."
+
+      - alert: MeerkatSessionsExpire
+        expr: increase(stale_sessions_expired[5m]) > 10 + global_sessions / 10
+        labels: { severity: warning }
+        annotations:
+          summary: "Many sessions of {{ $labels.job }} expire. meerkat sessions --ended shows why."
+
+      - alert: MeerkatDiskAlmostFull
+        expr: meerkat_disk_free_bytes / meerkat_disk_size_bytes < 0.1
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "The disk of {{ $labels.directory }} on {{ $labels.instance }} is almost full. Set autopurge.purgeInterval."
+
+      - alert: MeerkatDescriptorsAlmostUsed
+        expr: open_file_descriptor_count / process_max_fds > 0.9
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} will soon refuse clients. Raise its limit of open files."
+
+      - alert: MeerkatChildListAlmostTooLong
+        expr: max by (job) (meerkat_largest_child_list_bytes / meerkat_max_buffer_bytes) > 0.7
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "A child list of {{ $labels.job }} will soon be too long for clients. meerkat status names it."
+
+      - alert: MeerkatEpochAlmostOver
+        expr: min by (job) (meerkat_epoch_transactions_left / meerkat_epoch_transactions_max) < 0.1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }} will soon have an election. Restart the leader at a quiet time."
+
+      - alert: MeerkatDigestMismatch
+        expr: digest_mismatches_count > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "The tree of {{ $labels.instance }} differs from the leader's. Compare the members with the word hash."
+
+      - alert: MeerkatCertificateExpires
+        expr: meerkat_certificate_expires_seconds < 7 * 86400
+        labels: { severity: warning }
+        annotations:
+          summary: "A certificate of {{ $labels.instance }} expires within a week. Replace it."
