@@ -24,6 +24,7 @@ export type PeerName =
   | 'netty-codec.jar'
   | 'keytool'
   | 'chromium'
+  | 'prometheus'
   | 'openssl'
   | 'jks-js'
   | 'node-zookeeper-client'
@@ -98,6 +99,7 @@ const detectors: Record<PeerName, () => boolean> = {
     existsSync('/usr/include/zookeeper/zookeeper.h') && runs('gcc', ['--version']),
   'netty-codec.jar': () => existsSync(`${javaLibraries}/netty-codec.jar`),
   chromium: () => existsSync(chromiumPath),
+  prometheus: () => ['prometheus', 'promtool'].every((program) => runs(program, ['--version'])),
   keytool: () => runs('keytool', ['-help']),
   openssl: () => runs('openssl', ['version']),
   'jks-js': () => resolves('jks-js'),

@@ -1,0 +1,153 @@
+# For promtool test rules: each alert fires for the job "bad", and not for the job "good".
+rule_files: [../../../../deploy/monitoring/alerts.yaml]
+tests:
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="bad"}', values: '1 0x30'}
+      - {series: 'up{job="good"}', values: '1x30'}
+      - {series: 'meerkat_build_info{job="bad"}', values: '1'}
+      - {series: 'meerkat_build_info{job="good"}', values: '1x30'}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="MeerkatMemberDown",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{job="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'meerkat_state{job="bad",state="looking"}', values: '1x30'}
+      - {series: 'meerkat_state{job="good",state="looking"}', values: '1x2 stale'}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="MeerkatNotServing",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{job="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'meerkat_state{job="bad",state="looking"}', values: '1x30'}
+      - {series: 'meerkat_state{job="good",state="looking"}', values: '1x30'}
+      - {series: 'leader_uptime{job="bad"}', values: '1 stale'}
+      - {series: 'leader_uptime{job="good"}', values: '1x30'}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="MeerkatNoLeader",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{job="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'synced_followers{job="bad"}', values: '1x30'}
+      - {series: 'synced_followers{job="good"}', values: '2x30'}
+      - {series: 'synced_non_voting_followers{job="bad"}', values: '0x30'}
+      - {series: 'synced_non_voting_followers{job="good"}', values: '0x30'}
+      - {series: 'quorum_size{job="bad"}', values: '3x30'}
+      - {series: 'quorum_size{job="good"}', values: '3x30'}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="MeerkatNoSpareVoter",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{job="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'election_time_count{job="bad"}', values: '1+1x30'}
+      - {series: 'election_time_count{job="good"}', values: '1x10 2x20'}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="MeerkatFrequentElections",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{job="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'ack_latency_sum{job="bad"}', values: '0+2000x30'}
+      - {series: 'ack_latency_sum{job="good"}', values: '0+20x30'}
+      - {series: 'ack_latency_count{job="bad"}', values: '0+10x30'}
+      - {series: 'ack_latency_count{job="good"}', values: '0+10x30'}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="MeerkatSlowMember",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{job="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'fsynctime{job="bad",quantile="0.99"}', values: '200x30'}
+      - {series: 'fsynctime{job="good",quantile="0.99"}', values: '2x30'}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="MeerkatSlowDisk",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{job="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'meerkat_stall_seconds_sum{job="bad"}', values: '0+6x30'}
+      - {series: 'meerkat_stall_seconds_sum{job="good"}', values: '0+1x30'}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="MeerkatStalls",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{job="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'meerkat_sample_age_seconds{job="bad"}', values: '60x30'}
+      - {series: 'meerkat_sample_age_seconds{job="good"}', values: '60x30'}
+      - {series: 'meerkat_state{job="bad",state="recovering"}', values: '1 stale'}
+      - {series: 'meerkat_state{job="good",state="recovering"}', values: '1x30'}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="MeerkatBlocked",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{job="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'stale_sessions_expired{job="bad"}', values: '0+10x30'}
+      - {series: 'stale_sessions_expired{job="good"}', values: '0+1x30'}
+      - {series: 'global_sessions{job="bad"}', values: '100x30'}
+      - {series: 'global_sessions{job="good"}', values: '100x30'}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="MeerkatSessionsExpire",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{job="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'meerkat_disk_free_bytes{job="bad"}', values: '5x30'}
+      - {series: 'meerkat_disk_free_bytes{job="good"}', values: '50x30'}
+      - {series: 'meerkat_disk_size_bytes{job="bad"}', values: '100x30'}
+      - {series: 'meerkat_disk_size_bytes{job="good"}', values: '100x30'}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="MeerkatDiskAlmostFull",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{job="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'open_file_descriptor_count{job="bad"}', values: '95x30'}
+      - {series: 'open_file_descriptor_count{job="good"}', values: '50x30'}
+      - {series: 'process_max_fds{job="bad"}', values: '100x30'}
+      - {series: 'process_max_fds{job="good"}', values: '100x30'}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="MeerkatDescriptorsAlmostUsed",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{job="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'meerkat_largest_child_list_bytes{job="bad"}', values: '80x30'}
+      - {series: 'meerkat_largest_child_list_bytes{job="good"}', values: '50x30'}
+      - {series: 'meerkat_max_buffer_bytes{job="bad"}', values: '100x30'}
+      - {series: 'meerkat_max_buffer_bytes{job="good"}', values: '100x30'}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="MeerkatChildListAlmostTooLong",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{job="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'meerkat_epoch_transactions_left{job="bad"}', values: '5x30'}
+      - {series: 'meerkat_epoch_transactions_left{job="good"}', values: '50x30'}
+      - {series: 'meerkat_epoch_transactions_max{job="bad"}', values: '100x30'}
+      - {series: 'meerkat_epoch_transactions_max{job="good"}', values: '100x30'}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="MeerkatEpochAlmostOver",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{job="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'digest_mismatches_count{job="bad"}', values: '1x30'}
+      - {series: 'digest_mismatches_count{job="good"}', values: '0x30'}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="MeerkatDigestMismatch",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{job="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'meerkat_certificate_expires_seconds{job="bad"}', values: '86400x30'}
+      - {series: 'meerkat_certificate_expires_seconds{job="good"}', values: '8640000x30'}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="MeerkatCertificateExpires",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{job="bad"}', value: 1}]
