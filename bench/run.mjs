@@ -30,6 +30,7 @@ Scenarios (default: throughput):
   client      the client library beside the C client and npm's, locks, a tree cache
   ensemble    three members beside three Java members: operations per second, failover
   audit       pipelined writes with and without an audit log, in alternating rounds
+  monitoring  the cost of a scrape per second and three open pages, for 5 times --seconds
   flood       latency of 20 clients while another one floods a server, or a follower
   tls-speed   reads and handshakes over TLS beside the Java server and beside plain reads
   tls-storm   many TLS clients return after a change of leader: the delay for plain clients
@@ -91,6 +92,7 @@ async function runScenarios(names) {
   // Imported after the build, which they depend on.
   const { throughput } = await import('./throughput.mjs');
   const { audit } = await import('./audit.mjs');
+  const { monitoring } = await import('./monitoring.mjs');
   const { memory } = await import('./memory.mjs');
   const { sessions } = await import('./sessions.mjs');
   const { startup } = await import('./startup.mjs');
@@ -106,6 +108,7 @@ async function runScenarios(names) {
     startup,
     throughput,
     audit,
+    monitoring,
     memory,
     sessions,
     flood,

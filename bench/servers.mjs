@@ -272,7 +272,7 @@ function answers(port) {
  * @param {string} word
  * @returns {Promise<string>}
  */
-function fourLetterWord(port, word) {
+export function fourLetterWord(port, word) {
   return new Promise((resolve, reject) => {
     let text = '';
     const socket = connect({ port, host: '127.0.0.1' }, () => socket.write(word));

@@ -1,0 +1,190 @@
+// Measures what one scrape a second and three open pages of the console cost a saturated server.
+//
+// The speed of a machine drifts by more than 1 % between two runs. So one server is measured in six
+// windows per second, and all HTTP requests of a second are sent in one of them. That window has
+// six times the effect, and is compared with its two neighbours. A control window, treated in the
+// same way but without requests, shows the noise.
+import { readFileSync } from 'node:fs';
+import { get } from 'node:http';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { measure } from './load.mjs';
+import { fourLetterWord, freePort, ServerProcess, withDirectory } from './servers.mjs';
+import { fixed, median, printTable, targetResult, whole } from './table.mjs';
+
+const lossPercentMax = 1;
+const windowMs = 1000 / 6;
+const idleMs = 4000;
+const charts = 'requestsPerSecond,latencyP50Ms,latencyP99Ms,fsyncP99Ms,outstanding,connections';
+
+/** The requests of the console's overview, each with its interval in seconds. */
+const pageRequests = Object.entries({
+  '/api/v1/cluster': 1,
+  [`/api/v1/history?seconds=900&series=${charts}`]: 2,
+  '/api/v1/server': 10,
+  '/api/v1/sign-in': 10,
+});
+
+/** @typedef {{ ms: number, requests: number, mainMs: number }} Window */
+/** @typedef {[before: Window, middle: Window, after: Window]} Triple */
+
+/** @param {import('./run.mjs').BenchSettings} settings */
+export async function monitoring(settings) {
+  const port = await freePort();
+  const admin = {
+    'admin.enableServer': 'true',
+    'admin.serverAddress': '127.0.0.1',
+    'admin.serverPort': port,
+  };
+  const idleWithout = await withServer(settings, {}, idlePercent);
+  await withServer(settings, admin, async (server) => {
+    const idleWith = await idlePercent(server);
+    await visit(port, 0);
+    for (const mix of ['get', 'set']) await compare(server, port, mix, settings);
+    console.log(
+      `Sampling runs in all windows. An idle main thread works ${fixed(idleWith, 2)} % of the time with the admin server, ${fixed(idleWithout, 2)} % without.`,
+    );
+  });
+}
+
+/**
+ * @param {ServerProcess} server
+ * @param {number} port
+ * @param {string} mix
+ * @param {import('./run.mjs').BenchSettings} settings
+ */
+async function compare(server, port, mix, settings) {
+  const { connections, warmUpSeconds, generator } = settings;
+  const seconds = 5 * settings.seconds;
+  const load = { address: server.address, mix, depth: 50, connections, warmUpSeconds };
+  const running = measure({ ...load, seconds: seconds + 2 }, generator);
+  const startMs = performance.now() + 1000 * warmUpSeconds;
+  // A server that is monitored has long compiled its routes.
+  while (performance.now() < startMs) await visit(port, 0);
+  await delay(1000);
+  const triples = { visited: /** @type {Triple[]} */ ([]), control: /** @type {Triple[]} */ ([]) };
+  for (let second = 0; performance.now() < startMs + 1000 * seconds; second++) {
+    triples.visited.push(await measureTriple(server, () => visit(port, second)));
+    triples.control.push(await measureTriple(server, async () => {}));
+  }
+  const { errors, operationsPerSecond } = await running;
+  if (errors > 0) throw new Error(`Cannot measure: ${errors} requests have failed`);
+  const mainNs = median(triples.control.flat().map((each) => (1e6 * each.mainMs) / each.requests));
+  printTable(
+    `${mix}: ${whole(operationsPerSecond)} per second, ${whole(mainNs)} ns of the main thread each; ${triples.visited.length} comparisons, 95 % confidence`,
+    [
+      '',
+      'loss of throughput',
+      'more time of the main thread per request',
+      `under ${lossPercentMax} %`,
+    ],
+    [rowOf('a scrape per second, three pages', triples.visited), rowOf('control', triples.control)],
+  );
+}
+
+/**
+ * @param {string} name
+ * @param {Triple[]} triples
+ */
+function rowOf(name, triples) {
+  const [loss, more] = [extraPercent(triples, 'ms'), extraPercent(triples, 'mainMs')];
+  const isClear = Math.abs(loss.mean - lossPercentMax) > loss.error;
+  return [
+    name,
+    ...[loss, more].map(({ mean, error }) => `${fixed(mean, 2)} ± ${fixed(error, 2)} %`),
+    isClear ? targetResult(loss.mean < lossPercentMax) : 'unclear: raise --seconds',
+  ];
+}
+
+/**
+ * The time that the middle windows have needed beyond the pace of their neighbours, in percent of
+ * that of a whole second.
+ * @param {Triple[]} triples
+ * @param {'ms' | 'mainMs'} time
+ */
+function extraPercent(triples, time) {
+  const values = triples.map(([before, middle, after]) => {
+    const usualMs = before[time] + after[time];
+    const extraMs = middle[time] - (middle.requests * usualMs) / (before.requests + after.requests);
+    return (100 * extraMs) / ((1000 * usualMs) / (before.ms + after.ms));
+  });
+  const mean = values.reduce((sum, value) => sum + value, 0) / values.length;
+  const squares = values.reduce((sum, value) => sum + (value - mean) ** 2, 0);
+  return { mean, error: 2 * Math.sqrt(squares / (values.length - 1) / values.length) };
+}
+
+/**
+ * @param {ServerProcess} server
+ * @param {() => Promise<unknown>} action runs in the middle window, which lasts until it has ended
+ * @returns {Promise<Triple>}
+ */
+async function measureTriple(server, action) {
+  let last = await totals(server);
+  const next = async (/** @type {Promise<unknown> | null} */ work) => {
+    const first = last;
+    await Promise.all([delay(windowMs), work]);
+    last = await totals(server);
+    return {
+      ms: last.ms - first.ms,
+      requests: last.requests - first.requests,
+      mainMs: last.mainMs - first.mainMs,
+    };
+  };
+  return [await next(null), await next(action()), await next(null)];
+}
+
+/** @param {ServerProcess} server */
+async function totals(server) {
+  const requests = Number(/^Received: (\d+)/m.exec(await fourLetterWord(server.port, 'srvr'))?.[1]);
+  return { requests, ms: performance.now(), mainMs: mainThreadMs(server) };
+}
+
+/**
+ * Unlike `cpuMs`, the scheduler's statistics are not rounded to 10 ms.
+ * @param {ServerProcess} server
+ */
+function mainThreadMs({ pid }) {
+  return Number.parseInt(readFileSync(`/proc/${pid}/task/${pid}/schedstat`, 'utf8'), 10) / 1e6;
+}
+
+/** @param {ServerProcess} server */
+async function idlePercent(server) {
+  await delay(1500);
+  const beforeMs = mainThreadMs(server);
+  await delay(idleMs);
+  return (100 * (mainThreadMs(server) - beforeMs)) / idleMs;
+}
+
+/**
+ * Sends the requests of one second.
+ * @param {number} port
+ * @param {number} second
+ */
+function visit(port, second) {
+  const page = pageRequests.filter(([, every]) => second % every === 0).map(([path]) => path);
+  const download = (/** @type {string} */ path) =>
+    new Promise((resolve, reject) => {
+      get({ host: '127.0.0.1', port, path }, (response) => {
+        if (response.statusCode === 200) response.on('end', resolve).resume();
+        else reject(new Error(`Cannot measure: ${path} has the status ${response.statusCode}`));
+      }).on('error', reject);
+    });
+  return Promise.all(['/metrics', ...page, ...page, ...page].map(download));
+}
+
+/**
+ * @template Result
+ * @param {import('./run.mjs').BenchSettings} settings
+ * @param {Record<string, string | number>} config
+ * @param {(server: ServerProcess) => Promise<Result>} use
+ */
+function withServer({ data }, config, use) {
+  return withDirectory(data, async (directory) => {
+    const server = await ServerProcess.start({
+      target: 'meerkat',
+      dataDirectory: join(directory, 'data'),
+      config,
+    });
+    return await use(server).finally(() => server.stop());
+  });
+}
