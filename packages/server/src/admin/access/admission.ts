@@ -2,30 +2,31 @@ import { ApiError, type Visitor } from '@meerkat/admin';
 import { isLoopback } from '../../base/loopback.ts';
 import type { ServerConfig } from '../../configuration/settings/server-config.ts';
 
-/**
- * Returns why the client ports would refuse a client like this visitor, whatever the ACLs say; null
- * if they would serve it.
- */
-export function admissionRefusal(
-  { clientTls, replica }: ServerConfig,
-  hasPlainPort: boolean,
+/** Returns why a server without a plain client port would not even connect with this visitor. */
+export function tlsRefusal(
+  { clientTls }: ServerConfig,
   { ids, secure, address }: Visitor,
 ): ApiError | null {
-  const has = (scheme: string): boolean => ids.some((id) => id.scheme === scheme);
-  if (!hasPlainPort && clientTls.clientAuth === 'need' && !has('x509')) {
+  if (clientTls.clientAuth === 'need' && !ids.some(({ scheme }) => scheme === 'x509')) {
     return new ApiError(
       'NOTSIGNEDIN',
       'This server shows its data only to clients with a certificate.',
-      'Use HTTPS with a client certificate, or use meerkat shell.',
+      'Use meerkat shell. Or set admin.forceHttps=true, admin.needClientAuth=true and admin.stores=client, and present a certificate.',
     );
   }
-  if (!hasPlainPort && !secure && !isLoopback(address)) {
+  if (!secure && !isLoopback(address)) {
     return new ApiError(
       'FORBIDDEN',
       'This server sends its data to other machines only with TLS.',
       'Use HTTPS.',
     );
   }
+  return null;
+}
+
+/** Returns why `enforce.auth.*` or `sessionRequireClientSASLAuth` would refuse this visitor. */
+export function schemeRefusal({ replica }: ServerConfig, { ids }: Visitor): ApiError | null {
+  const has = (scheme: string): boolean => ids.some((id) => id.scheme === scheme);
   const { requiredSchemes } = replica.access;
   if (requiredSchemes.length === 0 || requiredSchemes.some(has)) return null;
   return new ApiError(

@@ -10,7 +10,7 @@ import {
 } from '@meerkat/engine';
 import { type Acl, Perms } from '@meerkat/protocol';
 import type { ServerConfig } from '../../configuration/settings/server-config.ts';
-import { admissionRefusal } from './admission.ts';
+import { schemeRefusal, tlsRefusal } from './admission.ts';
 import { CommitPoint } from './commit-point.ts';
 import { FormerAcls, isPublic } from './former-acls.ts';
 
@@ -36,9 +36,14 @@ export class VisitorAccess implements TreeObserver {
   refusalOf(visitor: Visitor): ApiError | null {
     const known = this.#refusals.get(visitor);
     if (known !== undefined) return known;
-    const refusal = admissionRefusal(this.#config, this.#hasPlainPort(), visitor);
+    const refusal = this.connectionRefusalOf(visitor) ?? schemeRefusal(this.#config, visitor);
     this.#refusals.set(visitor, refusal);
     return refusal;
+  }
+
+  /** The part of {@link refusalOf} that no credential can change. */
+  connectionRefusalOf(visitor: Visitor): ApiError | null {
+    return this.#hasPlainPort() ? null : tlsRefusal(this.#config, visitor);
   }
 
   /** @throws ApiError of {@link refusalOf} */

@@ -13,7 +13,10 @@ import type { AdminContext } from '../base/admin-context.ts';
 /** Signs visitors in by the rules of the client ports, and applies `admin.writes`. */
 export function identityAnswers(context: AdminContext): Answers<IdentityQueries> {
   return {
-    identify({ address, port, secure, ids }, credential) {
+    identify(visitor, credential) {
+      const { address, port, secure, ids } = visitor;
+      // A visitor that cannot reach a client port must not get to try passwords.
+      if (context.access.connectionRefusalOf(visitor) !== null) return ids.slice(0, 1);
       const client = { address, port, secure, authIds: ids.slice(0, 1) };
       const result = identify(context.replica.state, client, ids.slice(1), credential);
       if (!('reason' in result)) return result;
@@ -44,7 +47,7 @@ function* rightsOf(context: AdminContext, visitor: Visitor): Sliced<SignInState>
   return {
     identity: identityOf(visitor),
     address: visitor.address,
-    superuser: isSuperuser(visitor),
+    superuser: proved && isSuperuser(visitor),
     proved,
     writes: context.config.admin.options.writes,
     mayRead: context.access.refusalOf(visitor) === null,
@@ -58,6 +61,7 @@ function* rightsOf(context: AdminContext, visitor: Visitor): Sliced<SignInState>
 
 /** The scheme digest accepts every password. Only an ACL can tell that it was the right one. */
 function* isProved({ access, replica }: AdminContext, visitor: Visitor): Sliced<boolean> {
+  if (access.refusalOf(visitor) !== null) return false;
   if (isSuperuser(visitor)) return true;
   if (identityOf(visitor) === null) return false;
   for (const acl of replica.state.tree.acls.all()) {
