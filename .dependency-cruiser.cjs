@@ -220,7 +220,7 @@ const folders = {
     log: ['base', 'queries'],
     identity: ['base', 'queries', 'channel', 'listener', 'http'],
     znodes: ['base', 'queries', 'channel', 'http'],
-    writes: ['base', 'channel', 'http', 'identity', 'znodes'],
+    writes: ['base', 'channel', 'listener', 'http', 'identity', 'znodes'],
     changes: ['base', 'queries', 'channel', 'http', 'log', 'znodes'],
     sessions: ['base', 'queries', 'channel', 'http', 'identity', 'members', 'znodes'],
     locks: ['base', 'channel', 'http', 'log', 'sessions', 'znodes'],

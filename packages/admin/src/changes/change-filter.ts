@@ -60,7 +60,9 @@ export function entriesOf(
   return entries;
 }
 
-/** A change concerns the znode before its transaction, unless it has created one that outlives it. */
+/**
+ * A change concerns the znode before its transaction, unless it has created one that outlives it.
+ */
 function znodeOf({ transaction, change: { type, path } }: Entry): PastZnode {
   const isNew = type === 'create' && !deletedPaths(transaction).has(path);
   return [path, isNew ? transaction.zxid : transaction.zxid - 1];

@@ -1,10 +1,10 @@
-import { finished } from 'node:stream/promises';
 import { isWithin } from '@meerkat/api/transfer';
 import type { FastifyReply } from 'fastify';
 import type { AdminLog } from '../base/admin-log.ts';
 import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
 import type { Visitor } from '../base/visitor.ts';
+import { responseEnd } from '../http/response-end.ts';
 import { type ChangeFilter, entriesOf } from './change-filter.ts';
 import { EventWriter } from './event-writer.ts';
 import type { FeedStep, LogFeed } from './log-feed.ts';
@@ -41,10 +41,11 @@ export class EventStreams {
       await check();
       const first = await this.#feed.start(subscription.afterZxid);
       const response = reply.hijack().raw.setTimeout(0).writeHead(200, headers);
+      const ended = responseEnd(response);
       const writer = new EventWriter(response, first.afterZxid, first.head.committedZxid);
       await this.#follow(subscription, first, writer).catch((error) => this.#report(error));
       writer.close('unavailable');
-      await finished(response).catch(() => {});
+      await ended;
     } finally {
       this.#open.delete(subscription);
     }

@@ -32,7 +32,9 @@ export class EventWriter {
     return !this.#output.destroyed && !this.#output.writableEnded;
   }
 
-  /** Writes the changes up to a zxid, an event for each transaction. Ends a reader that is stuck. */
+  /**
+   * Writes the changes up to a zxid, an event for each transaction. Ends a reader that is stuck.
+   */
   async write(entries: readonly Entry[], throughZxid: number): Promise<void> {
     if (!this.isOpen) return;
     if (entries.length > 0) this.#output.write(Buffer.from(changeMessages(entries)));

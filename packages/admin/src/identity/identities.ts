@@ -48,14 +48,17 @@ export function tokenOf(request: FastifyRequest): string {
   return cookies.find((cookie) => cookie.startsWith(prefix))?.slice(prefix.length) ?? '';
 }
 
-/** Cookies ignore ports, and the members on one host, or tunnels to them, differ in nothing else. */
+/**
+ * Cookies ignore ports, and the members on one host, or tunnels to them, differ in nothing else.
+ */
 export function cookieName({ port, socket }: FastifyRequest): string {
   return `meerkat-${port || socket.localPort}`;
 }
 
 /** Parses ZooKeeper's form of the header: a scheme, a space, and the credentials as they are. */
 function headerCredential({ headers: { authorization } }: FastifyRequest): Credential | null {
-  if (authorization === undefined) return null;
+  // Browsers send these two by themselves, for a proxy in front of the server.
+  if (authorization === undefined || /^(Basic|Negotiate) /.test(authorization)) return null;
   const [, scheme, auth = ''] = /^([\w.-]+)(?: (.*))?$/s.exec(authorization) ?? [];
   // Node decodes headers as Latin-1.
   if (scheme !== undefined) return { scheme, auth: new Uint8Array(Buffer.from(auth, 'latin1')) };

@@ -5,7 +5,9 @@ import type { Api } from '../http/api.ts';
 import { visitorOf } from '../listener/visitors.ts';
 import { cookieName, type Identities, tokenOf } from './identities.ts';
 
-/** Adds the identities to the visitors of all routes of `api`, and adds `/sign-in` and `/server`. */
+/**
+ * Adds the identities to the visitors of all routes of `api`, and adds `/sign-in` and `/server`.
+ */
 export function signInRoutes(api: Api, { main, settings }: Admin, identities: Identities): void {
   const { signIns } = identities;
   api.addHook('onRequest', async (request) => {

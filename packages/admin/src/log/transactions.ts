@@ -1,6 +1,7 @@
 import type { ZnodeChange } from '@meerkat/api';
 import { hasPathList, type TransactionCode, unknownTransaction } from '@meerkat/engine';
-import { formatLong, JuteReader, OpCode, readSetACLTxn, readSetDataTxn } from '@meerkat/protocol';
+import { formatLong, JuteReader, OpCode, readSetACLTxn } from '@meerkat/protocol';
+import { bufferOf, readText } from '../base/read-text.ts';
 
 /** A transaction of the log. */
 export interface Transaction {
@@ -26,7 +27,7 @@ export interface LoggedChange extends Readonly<ZnodeChange> {
  * @throws JuteError
  */
 export function decodeTransaction(bytes: Uint8Array, start: number, end: number): Transaction {
-  const reader = new JuteReader(bytes, start, end);
+  const reader = new JuteReader(bufferOf(bytes), start, end);
   const session = formatLong(reader.readInt(), reader.readInt());
   const cxid = reader.readInt();
   const zxid = reader.readSafeLong();
@@ -41,10 +42,17 @@ function changesOf(type: TransactionCode, reader: JuteReader): LoggedChange[] {
     case OpCode.create2:
     case OpCode.createContainer:
     case OpCode.createTTL:
-      return [{ type: 'create', path: reader.readString(), version: 0, data: reader.readBuffer() }];
+      return [{ type: 'create', path: readText(reader), version: 0, data: reader.readBuffer() }];
     case OpCode.setData:
     case OpCode.reconfig:
-      return [{ type: 'set', ...readSetDataTxn(reader) }];
+      return [
+        {
+          type: 'set',
+          path: readText(reader),
+          data: reader.readBuffer(),
+          version: reader.readInt(),
+        },
+      ];
     case OpCode.setACL: {
       const { path, version } = readSetACLTxn(reader);
       return [{ type: 'setAcl', path, version }];
@@ -67,7 +75,7 @@ function changesOf(type: TransactionCode, reader: JuteReader): LoggedChange[] {
 }
 
 function deletion(reader: JuteReader): LoggedChange {
-  return { type: 'delete', path: reader.readString(), version: null };
+  return { type: 'delete', path: readText(reader), version: null };
 }
 
 /** Java keeps the operations before an error in the record, but they have no effect. */

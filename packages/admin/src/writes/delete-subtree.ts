@@ -8,8 +8,8 @@ import { found } from '../znodes/znode-errors.ts';
 import { writeError } from './write-errors.ts';
 
 /**
- * Deletes the paths of {@link listSubtree}, children first, in multis. Each multi checks the version
- * of the root.
+ * Deletes the paths of {@link listSubtree}, children first, in multis. Each multi checks the
+ * version of the root.
  *
  * @throws ApiError of the first failure, with its path and the number of deleted znodes
  */

@@ -12,7 +12,7 @@ export function writeError(error: unknown, details?: Record<string, number>): un
   const [status, hint] = answers[code] ?? [503, 'Try again, or use another member.'];
   return new ApiError(code, `${error.message}.`, error.mayHaveHappened ? unknownOutcome : hint, {
     status,
-    details: { path: error.path ?? undefined, ...(details ?? { index: error.multi?.index }) },
+    details: { path: error.path || undefined, ...(details ?? { index: error.multi?.index }) },
   });
 }
 

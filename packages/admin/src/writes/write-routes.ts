@@ -22,6 +22,7 @@ import type { Admin } from '../channel/admin.ts';
 import type { Api } from '../http/api.ts';
 import type { Identities } from '../identity/identities.ts';
 import { requireWriter } from '../identity/require-writer.ts';
+import { badContentType } from '../listener/request-rules.ts';
 import { bytesType, linesType } from '../znodes/read-routes.ts';
 import { statOf } from '../znodes/stats.ts';
 import type { TreeReader } from '../znodes/tree-reader.ts';
@@ -108,7 +109,8 @@ const requestFieldsBytes = 20;
 /** A body is bytes, validated JSON, or missing. */
 function contentOf(body: unknown): { data: Uint8Array | null; fields: Partial<ZnodeBody> } {
   if (Buffer.isBuffer(body)) return { data: body, fields: {} };
-  const fields = (body ?? {}) as Partial<ZnodeBody>;
+  if (body === undefined) throw badContentType();
+  const fields = body as Partial<ZnodeBody>;
   return { data: dataOf(fields), fields };
 }
 

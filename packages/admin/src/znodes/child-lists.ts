@@ -1,7 +1,9 @@
 import type { Unread } from '@meerkat/api/transfer';
 import { JuteReader } from '@meerkat/protocol';
 import { adminLimits } from '../base/limits.ts';
+import { bufferOf, readText } from '../base/read-text.ts';
 import { Sequence } from '../base/sequence.ts';
+import { Slots } from '../base/slots.ts';
 import type { Visitor } from '../base/visitor.ts';
 import type { MainThread } from '../channel/main-thread.ts';
 
@@ -15,6 +17,7 @@ export class ChildLists {
   readonly #kept = new Map<string, KeptList>();
   /** One list at a time, so that many requests for a long one do not multiply its memory. */
   readonly #loads = new Sequence();
+  readonly #waiting = new Slots(adminLimits.waitingQueriesMax, 'requests for children');
   #keptBytes = 0;
 
   constructor(main: MainThread) {
@@ -23,15 +26,17 @@ export class ChildLists {
 
   /** Returns the current children of a znode. */
   get(visitor: Visitor, path: string): Promise<ChildList | Unread> {
-    return this.#loads.run(async () => {
-      const kept = this.#kept.get(path);
-      const answer = await this.#main.ask('children', visitor, path, kept?.tag ?? null);
-      if (typeof answer === 'string') return answer;
-      const { tag, pzxid, zxid } = answer;
-      const list = answer.names === null ? (kept as KeptList) : sorted(path, tag, answer.names);
-      this.#keep(path, list);
-      return { names: list.names, pzxid, zxid };
-    });
+    return this.#waiting.run(() => this.#loads.run(() => this.#load(visitor, path)));
+  }
+
+  async #load(visitor: Visitor, path: string): Promise<ChildList | Unread> {
+    const kept = this.#kept.get(path);
+    const answer = await this.#main.ask('children', visitor, path, kept?.tag ?? null);
+    if (typeof answer === 'string') return answer;
+    const { tag, pzxid, zxid } = answer;
+    const list = answer.names === null ? (kept as KeptList) : sorted(path, tag, answer.names);
+    this.#keep(path, list);
+    return { names: list.names, pzxid, zxid };
   }
 
   #keep(path: string, list: KeptList): void {
@@ -65,8 +70,8 @@ interface KeptList {
 }
 
 function sorted(path: string, tag: string, vector: Uint8Array): KeptList {
-  const reader = new JuteReader(vector);
-  const names = Array.from({ length: reader.readInt() }, () => reader.readString()).sort();
+  const reader = new JuteReader(bufferOf(vector));
+  const names = Array.from({ length: reader.readInt() }, () => readText(reader)).sort();
   return { tag, names, bytes: listBytes + path.length + vector.length + names.length * nameBytes };
 }
 

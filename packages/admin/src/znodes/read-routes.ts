@@ -15,6 +15,7 @@ import { Type } from 'typebox';
 import type { Visitor } from '../base/visitor.ts';
 import type { Admin } from '../channel/admin.ts';
 import type { Api } from '../http/api.ts';
+import { responseEnd } from '../http/response-end.ts';
 import { pageOf } from './children-page.ts';
 import { statOf } from './stats.ts';
 import type { TreeReader } from './tree-reader.ts';
@@ -85,11 +86,7 @@ async function childrenPage(
 }
 
 /** Sends data of clients so that no browser displays it. Resolves at the end of the response. */
-async function download(
-  reply: FastifyReply,
-  type: string,
-  name: string,
-  body: unknown,
-): Promise<void> {
-  await reply.type(type).header('Content-Disposition', `attachment; filename="${name}"`).send(body);
+function download(reply: FastifyReply, type: string, name: string, body: unknown): Promise<void> {
+  reply.type(type).header('Content-Disposition', `attachment; filename="${name}"`).send(body);
+  return responseEnd(reply.raw);
 }

@@ -26,7 +26,7 @@ export class TreeReader {
   }
 
   /**
-   * Runs work on a whole subtree. Its reads fail once the response is closed.
+   * Runs work on a whole subtree. Its reads fail once the connection is lost.
    *
    * @throws ApiError THROTTLEDOP if too many walks are running
    */
@@ -36,7 +36,7 @@ export class TreeReader {
     work: (tree: VisitorTree) => Promise<Result>,
   ): Promise<Result> {
     const present = (): Visitor => {
-      if (response.destroyed) throw new Error('The visitor has closed the connection');
+      if (response.req.socket.destroyed) throw new Error('The visitor has closed the connection');
       return visitor;
     };
     return this.#walks.run(() =>

@@ -30,26 +30,47 @@ export async function* readTree(
   root: string,
   counts: ExportCounts = { znodes: 0, ephemerals: 0, unreadable: 0 },
 ): AsyncGenerator<ExportedZnode> {
-  const parents: string[] = [];
-  let siblings = [{ path: '/' }];
+  let level: AsyncIterable<Paths> | Paths[] = [[{ path: '/' }]];
   for (;;) {
-    for await (const [{ path }, znode] of readEach(source, root, siblings)) {
-      if (znode === 'missing') continue;
-      if (znode === 'unreadable') counts.unreadable++;
-      else if (znode.isEphemeral) counts.ephemerals++;
-      else {
-        counts.znodes++;
-        if (znode.numChildren > 0) parents.push(path);
-        yield { path, data: znode.data, acl: znode.acl };
+    const parents: string[] = [];
+    for await (const siblings of level) {
+      for await (const [{ path }, znode] of readEach(source, root, siblings)) {
+        if (znode === 'missing') continue;
+        if (znode === 'unreadable') counts.unreadable++;
+        else if (znode.isEphemeral) counts.ephemerals++;
+        else {
+          counts.znodes++;
+          if (znode.numChildren > 0) parents.push(path);
+          yield { path, data: znode.data, acl: znode.acl };
+        }
       }
     }
-    const parent = parents.shift();
-    if (parent === undefined) return;
-    const names = await source.children(joinPaths(root, parent));
-    if (names === 'unreadable') counts.unreadable++;
-    siblings = (typeof names === 'string' ? [] : names.toSorted())
-      .map((name) => ({ path: joinPaths(parent, `/${name}`) }))
-      .filter(({ path }) => root !== '/' || !isReserved(path));
+    if (parents.length === 0) return;
+    level = childrenOf(source, root, parents, counts);
+  }
+}
+
+type Paths = readonly { readonly path: string }[];
+
+/**
+ * Yields the children in batches, since all their paths can take far more memory than the names.
+ */
+async function* childrenOf(
+  source: TreeSource,
+  root: string,
+  parents: readonly string[],
+  counts: ExportCounts,
+): AsyncGenerator<Paths> {
+  for (const parent of parents) {
+    const children = await source.children(joinPaths(root, parent));
+    if (children === 'unreadable') counts.unreadable++;
+    const names = typeof children === 'string' ? [] : children.toSorted();
+    for (let at = 0; at < names.length; at += apiLimits.readBatchMax) {
+      yield names
+        .slice(at, at + apiLimits.readBatchMax)
+        .map((name) => ({ path: joinPaths(parent, `/${name}`) }))
+        .filter(({ path }) => root !== '/' || !isReserved(path));
+    }
   }
 }
 
