@@ -29,6 +29,7 @@ Scenarios (default: throughput):
   sessions    many sessions: bytes each, watches, all reconnecting, all expiring
   client      the client library beside the C client and npm's, locks, a tree cache
   ensemble    three members beside three Java members: operations per second, failover
+  streams     latency of a client with and without idle event streams of the HTTP API
   audit       pipelined writes with and without an audit log, in alternating rounds
   monitoring  the cost of a scrape per second and three open pages, for 5 times --seconds
   flood       latency of 20 clients while another one floods a server, or a follower
@@ -91,6 +92,7 @@ if (values.help) {
 async function runScenarios(names) {
   // Imported after the build, which they depend on.
   const { throughput } = await import('./throughput.mjs');
+  const { eventStreams } = await import('./event-streams.mjs');
   const { audit } = await import('./audit.mjs');
   const { monitoring } = await import('./monitoring.mjs');
   const { memory } = await import('./memory.mjs');
@@ -107,6 +109,7 @@ async function runScenarios(names) {
   const scenarios = {
     startup,
     throughput,
+    streams: eventStreams,
     audit,
     monitoring,
     memory,
