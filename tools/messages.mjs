@@ -15,6 +15,7 @@ const packages = [
   'testing',
   'server',
   'admin',
+  'api',
   'sasl',
   'tls',
   'engine',

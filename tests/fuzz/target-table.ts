@@ -14,6 +14,7 @@ const certificates = () => import('./targets/certificates.ts');
 const compression = () => import('./targets/compression.ts');
 const configuration = () => import('./targets/configuration.ts');
 const dataFiles = () => import('./targets/data-files.ts');
+const exportFile = () => import('./targets/export-file.ts');
 const frames = () => import('./targets/frames.ts');
 const identities = () => import('./targets/identities.ts');
 const memberMessages = () => import('./targets/member-messages.ts');
@@ -54,6 +55,7 @@ export const targetTable: readonly TargetEntry[] = [
   { name: 'log', share: 6, load: async () => (await dataFiles()).log() },
   { name: 'compressed-file', share: 10, load: async () => (await compression()).compressedFile() },
   { name: 'snappy-block', share: 700, load: async () => (await compression()).snappyBlock() },
+  { name: 'export', share: 100, load: async () => (await exportFile()).exportFile() },
   { name: 'zoo-cfg', share: 30, load: async () => (await configuration()).zooCfg() },
   { name: 'member-list', share: 200, load: async () => (await configuration()).memberList() },
   { name: 'digest-response', share: 300, load: async () => (await identities()).digestResponse() },

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { JuteError, JuteWriter } from '@meerkat/protocol';
+import { decodeTransaction } from '#packages/admin/dist/log/transactions.js';
 import { TransactionShape } from '#packages/engine/dist/transactions/transaction-shape.js';
 import { InProcessServer } from '#packages/simulator/dist/standalone/in-process-server.js';
 import type { Target } from '../target.ts';
@@ -21,6 +22,7 @@ export function transaction(): Target {
       assert.doesNotThrow(() =>
         server.replica.applier.apply(input, 0, input.length, reply.clear()),
       );
+      assert.doesNotThrow(() => decodeTransaction(input, 0, input.length));
       return true;
     },
   };

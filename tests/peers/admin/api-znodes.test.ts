@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { get, type IncomingMessage } from 'node:http';
 import { after, before, describe, test } from 'node:test';
 import {
   ChildrenPage,
@@ -10,6 +12,7 @@ import {
 } from '@meerkat/api';
 import { connect, readAcl, type ZooKeeper } from '@meerkat/client';
 import { Check } from 'typebox/value';
+import { until } from '../support/until.ts';
 import { type AdminServer, startAdminServer } from './support/admin-servers.ts';
 import { ApiUser, accepted, refused } from './support/api-user.ts';
 
@@ -90,6 +93,8 @@ describe('znodes over HTTP', () => {
     await refused(api.create('/bad', { data: 'x'.repeat(2 ** 20) }), 413, 'TOOLARGE');
     await refused(api.create('/bad/child'), 404, 'NONODE');
     await accepted(api.create('/bad', { data: 'x'.repeat(1_000_000) }), 201);
+    const headers = { 'if-match': '*' };
+    await refused(api.send('PUT', '/znodes/bad', { headers }), 415, 'BADCONTENTTYPE');
     await refused(api.delete('/bad?dryrun'), 400, 'BADARGUMENTS');
     await refused(api.delete('/?recursive'), 400, 'BADARGUMENTS');
     assert.notEqual(await zk.exists('/bad'), null);
@@ -164,6 +169,19 @@ describe('znodes over HTTP', () => {
     await refused(api.create('/limited/b'), 409, 'QUOTAEXCEEDED');
     const { quota } = await api.get<Znode>('/znodes/limited/a');
     assert.deepEqual([quota?.path, quota?.count, quota?.countHardLimit], ['/limited', 2, 2]);
+  });
+
+  test('an abandoned export makes room for the next one', async () => {
+    await createChildren('/long', 5000);
+    for (let count = 0; count < 6; count++) {
+      await until('room for an export', async () => {
+        const sent = get(`${admin.url}/api/v1/export?path=/long`, { agent: false });
+        const [response] = (await once(sent, 'response')) as [IncomingMessage];
+        return response.destroy().statusCode === 200;
+      });
+    }
+    await until('a preview', async () => (await api.delete('/long/n0?dryRun')).status === 200);
+    assert.doesNotMatch(admin.server.log, /internal error/);
   });
 
   test('an export is imported elsewhere after a dry run', async () => {

@@ -15,6 +15,8 @@ export type PeerName =
   | 'zkCli.sh'
   | 'curator'
   | 'curator-x-discovery'
+  | 'curl'
+  | 'python'
   | 'kazoo'
   | 'pure-sasl'
   | 'krb5kdc'
@@ -84,6 +86,8 @@ const detectors: Record<PeerName, () => boolean> = {
   curator: () => existsSync(`${javaLibraries}/curator-recipes.jar`),
   'curator-x-discovery': () => existsSync(`${javaLibraries}/curator-x-discovery.jar`),
   mariadb: () => existsSync('/usr/sbin/mariadbd'),
+  curl: () => runs('curl', ['--version']),
+  python: () => existsSync(pythonPath),
   kazoo: () => existsSync(pythonPath) && runs(pythonPath, ['-c', 'import kazoo']),
   'pure-sasl': () => runs(pythonPath, ['-c', 'import puresasl, kerberos']),
   krb5kdc: () =>
