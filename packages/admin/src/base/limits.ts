@@ -161,6 +161,8 @@ export const adminLimits = {
   closeSessionMs: 10_000,
   /** Total length of the paths after which a list of ephemerals or watches is cut. */
   listedPathBytesMax: 1_000_000,
+  /** Number of unanswered requests for locks. More are answered with 429. */
+  lockRequestsMax: 16,
   /** Number of znodes of the locks in one request. */
   lockNodesMax: 100_000,
   /** Number of characters in their paths. */

@@ -31,7 +31,7 @@ export function lockRoutes(
   const times = new HoldingTimes(main, log);
   // One search at a time has all lock nodes in memory.
   const searches = new Sequence();
-  api.get('/locks', { schema }, async ({ visitor, query }) => {
+  const list = async (visitor: Visitor, query: LocksQuery): Promise<LockList> => {
     const { items, ...counts } = await searches.run(() => searchLocks(main, visitor, query));
     const [clients] = await Promise.all([
       items.length === 0 ? null : open.list().catch(unlessTooLarge),
@@ -49,6 +49,18 @@ export function lockRoutes(
       locks,
       unlistedMembers: clients?.unlistedMembers ?? [],
     };
+  };
+  let running = 0;
+  api.get('/locks', { schema }, async ({ visitor, query }) => {
+    if (running >= adminLimits.lockRequestsMax) {
+      throw new ApiError(
+        'THROTTLEDOP',
+        'Too many requests for the list of locks are waiting.',
+        'Try again later.',
+      );
+    }
+    running++;
+    return list(visitor, query).finally(() => running--);
   });
 }
 

@@ -40,7 +40,7 @@ export interface SessionNotices {
   };
 }
 
-/** The settings that decide which conclusions are valid. Other members are taken to have the same. */
+/** The settings that decide which conclusions are valid. All members should have the same. */
 export interface SessionSettings {
   /** `cons` on the plain port does not list the clients of the secure port. */
   readonly hasSecurePort: boolean;

@@ -18,8 +18,8 @@ export interface EnsembleSessions {
 }
 
 /**
- * Lists the open sessions of the ensemble. Every member knows their ids and ephemerals, but only its
- * own connections, so the other members are asked with `cons`.
+ * Lists the open sessions of the ensemble. Every member knows their ids and ephemerals, but only
+ * its own connections, so the other members are asked with `cons`.
  */
 export class OpenSessions {
   readonly #main: MainThread;
@@ -48,7 +48,8 @@ export class OpenSessions {
     for (const remote of listed) {
       const own = known.get(remote.id) ?? (hasLocalSessions ? localSession : undefined);
       if (own === undefined || !isLater(remote, own)) continue;
-      const session = { ...own, ...remote, watches: null };
+      const silentMs = own.connectedAtMs === null ? own.silentMs : null;
+      const session = { ...own, ...remote, silentMs, watches: null };
       known.set(session.id, session);
       this.#directory.remember(session.id, session);
     }

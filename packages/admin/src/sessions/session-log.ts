@@ -8,8 +8,8 @@ import type { SessionClient } from '../queries/session-queries.ts';
 
 /**
  * A file with a line of JSON for each connection of a session, because the transaction log has only
- * session ids. A full file replaces `<path>.1`. Lines are not synced, and are dropped with a warning
- * if the disk fails or does not keep up.
+ * session ids. A full file replaces `<path>.1`. Lines are not synced, and are dropped with a
+ * warning if the disk fails or does not keep up.
  */
 export class SessionLog {
   readonly #path: string;

@@ -109,7 +109,10 @@ function holderSentence(lock: LockFacts, nowMs: number, wording: Wording): strin
     return { en: `No client holds ${path}.`, zh: `没有客户端持有 ${path}。` }[language];
   }
   const names = holdersText(lock, language);
-  const since = sinceText(holders[0], nowMs, wording);
+  const { sinceMs, isSinceExact } = holders[0];
+  const since = isSinceExact
+    ? `${wording.time(sinceMs)} (${elapsedText(nowMs - sinceMs, language)})`
+    : sinceText(holders[0], nowMs, wording);
   const isElection = lock.kind === 'election';
   if (language === 'zh') {
     const role = isElection ? '领导者' : '持有者';

@@ -132,7 +132,7 @@ function connectionSentence(session: Ended, wording: Wording): string {
     return { en: 'Its connection was still open.', zh: '其连接当时仍未关闭。' }[language];
   }
   if (disconnection === null) {
-    const none = { en: 'This member saw no connection of it.', zh: '本成员未见过它的连接。' };
+    const none = { en: 'It was not connected to this member.', zh: '它当时未连接到本成员。' };
     const ask = {
       en: `Member ${memberId} may know more.`,
       zh: `成员 ${memberId} 可能有更多信息。`,
@@ -159,7 +159,8 @@ function connectionSentence(session: Ended, wording: Wording): string {
 
 function stallSentence({ stalledMs }: Ended, language: Language): string | null {
   if (stalledMs === null) return null;
-  if (stalledMs === 0) {
+  // Shorter delays are no stalls.
+  if (stalledMs < 100) {
     return { en: 'This member did not stall meanwhile.', zh: '其间本成员没有停顿。' }[language];
   }
   const stall = elapsedText(stalledMs, language);

@@ -53,7 +53,7 @@ Examples:
 function locksCommand(): Command {
   return new Command('locks')
     .description('Show the holders of locks, and the clients that wait')
-    .argument('[path]', 'a lock, or a subtree with locks')
+    .argument('[path]', 'a lock, or a subtree with locks', znodePath)
     .option('-w, --waiting', 'only locks with waiters')
     .option('-n, --limit <count>', 'number of locks', wholeNumber(1, 1000), 200)
     .addHelpText('after', locksHelp)
@@ -79,7 +79,7 @@ function sessionsCommand(): Command {
     .option('-e, --ended', 'ended sessions, newest first')
     .option('--address <text>', 'only clients whose address:port contains the text')
     .option('--user <text>', 'only clients with an identity that contains the text')
-    .option('--path <path>', 'only owners of ephemerals in this subtree')
+    .option('--path <path>', 'only owners of ephemerals in this subtree', znodePath)
     .addOption(sortOption().conflicts('ended'))
     .option('-n, --limit <count>', 'number of sessions', wholeNumber(1, 10_000), 1000)
     .option('--close', 'close the session <id>: its client loses ephemerals and locks')
@@ -119,6 +119,11 @@ function adminUrl(text: string): string {
   const origin = adminOrigin(text);
   if (origin !== undefined) return origin;
   throw new InvalidArgumentError('Expected a host, host:port, or a URL with http or https.');
+}
+
+function znodePath(text: string): string {
+  if (text.startsWith('/')) return text.replace(/(?<=.)\/$/, '');
+  throw new InvalidArgumentError('Expected a path that starts with /.');
 }
 
 function sessionId(text: string): string {

@@ -41,11 +41,17 @@ export async function printReport(
 /** Prints an `AdminError` and sets the exit status. Throws other errors. */
 export function printFailure(error: unknown, options: AdminOptions): void {
   if (!(error instanceof AdminError)) throw error;
-  const { code, message, hint } = error;
+  const { code, message } = error;
+  const hint = error.hint + (commandHints.get(code) ?? '');
   const lines = options.json ? jsonLines({ code, message, hint }) : [message, hint].map(printable);
   console.error(lines.join('\n'));
   process.exitCode = code === 'UNKNOWNSESSION' ? ExitStatus.no : ExitStatus.noAnswer;
 }
+
+const commandHints = new Map([
+  ['CONNECTIONLOSS', ' Use --url to ask another member.'],
+  ['NOTSIGNEDIN', " For this command, set MEERKAT_AUTH='digest user:password'."],
+]);
 
 /** The credential is no option, because other users of the machine can see the command line. */
 export function targetOf({ url, timeout }: AdminOptions): AdminTarget {

@@ -6,7 +6,7 @@ import type { Display } from './table.ts';
 export function proseLines(text: string, display: Display, tone?: Tone): string[] {
   const { style, columns = Number.POSITIVE_INFINITY } = display;
   const lines: string[] = [];
-  for (const word of printable(text).split(' ')) {
+  for (const word of printable(text).split(spaceBeforeWord)) {
     const last = lines.at(-1);
     if (last === undefined || widthOf(`${last} ${word}`) > columns) lines.push(word);
     else lines[lines.length - 1] = `${last} ${word}`;
@@ -18,3 +18,6 @@ export function proseLines(text: string, display: Display, tone?: Tone): string[
 export function joinBlocks(...blocks: (readonly string[])[]): string[] {
   return blocks.flatMap((block) => (block.length === 0 ? [] : ['', ...block])).slice(1);
 }
+
+/** A unit stays with its number. */
+const spaceBeforeWord = / (?!(?:ms|s|min|h|d)\b)/;

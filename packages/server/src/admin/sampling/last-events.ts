@@ -1,7 +1,6 @@
 import { adminLimits } from '@meerkat/admin';
 import type { ClusterEvent } from '@meerkat/api';
 import type { Clock, EnsembleEvents, MemberRole, ReplicaEvents, RoleDetail } from '@meerkat/engine';
-import { formatLong } from '@meerkat/protocol';
 
 type Details = Partial<Pick<ClusterEvent, 'member' | 'session' | 'durationMs'>>;
 
@@ -58,10 +57,6 @@ export class LastEvents {
       onSnapshotFailed: (error) => {
         this.add('snapshotFailed');
         events.onSnapshotFailed(error);
-      },
-      onSessionExpired: (idHi, idLo, timeoutMs) => {
-        this.add('sessionExpired', { session: formatLong(idHi, idLo) });
-        events.onSessionExpired(idHi, idLo, timeoutMs);
       },
       ...(events.ensemble && { ensemble: this.#observeEnsemble(events.ensemble) }),
     };

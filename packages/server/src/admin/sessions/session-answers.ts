@@ -20,6 +20,9 @@ export function sessionAnswers(context: AdminContext): Answers<SessionQueries> {
       ]),
     ),
   );
+  recorder.onEnded(({ id, endedBy }) => {
+    if (endedBy === 'timeout') context.events.add('sessionExpired', { session: id });
+  });
   context.onClose(() => recorder.flush());
   return {
     admitToSessions: (visitor) => access.requireAdmitted(visitor),

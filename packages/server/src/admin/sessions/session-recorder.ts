@@ -94,7 +94,8 @@ export class SessionRecorder implements SessionObserver, TimerListener {
       zxid: transaction === null ? null : `0x${transaction.zxid.toString(16)}`,
       operator: endedBy === 'operator' ? operator : null,
       wasConnected: replica.intake.connections.bySession(session) !== undefined,
-      disconnection,
+      // A connection from before a move to another member explains nothing.
+      disconnection: learnerIdOf(session) === null ? disconnection : null,
       ...(endedBy === 'timeout' ? this.#silenceOf(session) : { silentMs: null, stalledMs: null }),
       ...this.#ephemeralsOf(session),
     };
