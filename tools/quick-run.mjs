@@ -88,6 +88,11 @@ const slowTests = {
   'tests/peers/security/limits': ['packages/engine/src/connections/'],
   'tests/peers/admin/hostile-requests': ['packages/admin/src/listener/'],
   'tests/peers/admin/commands': ['packages/server/src/admin/commands/'],
+  'tests/peers/admin/locks': ['packages/admin/src/locks/', 'packages/api/src/locks/'],
+  'tests/peers/admin/sessions': [
+    'packages/admin/src/sessions/',
+    'packages/server/src/admin/sessions/',
+  ],
   'tests/peers/admin/backup': ['packages/server/src/admin/backup/'],
   'tests/peers/shell': ['packages/cli/src/shell/'],
   'tests/peers/recipes-curator': ['packages/client/src/recipes/'],
