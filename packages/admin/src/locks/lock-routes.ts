@@ -11,6 +11,7 @@ import { isWithin } from '@meerkat/api/transfer';
 import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
 import { Sequence } from '../base/sequence.ts';
+import { Slots } from '../base/slots.ts';
 import type { Visitor } from '../base/visitor.ts';
 import type { MainThread } from '../channel/main-thread.ts';
 import type { Api } from '../http/api.ts';
@@ -50,18 +51,8 @@ export function lockRoutes(
       unlistedMembers: clients?.unlistedMembers ?? [],
     };
   };
-  let running = 0;
-  api.get('/locks', { schema }, async ({ visitor, query }) => {
-    if (running >= adminLimits.lockRequestsMax) {
-      throw new ApiError(
-        'THROTTLEDOP',
-        'Too many requests for the list of locks are waiting.',
-        'Try again later.',
-      );
-    }
-    running++;
-    return list(visitor, query).finally(() => running--);
-  });
+  const slots = new Slots(adminLimits.lockRequestsMax, 'searches for locks');
+  api.get('/locks', { schema }, ({ visitor, query }) => slots.run(() => list(visitor, query)));
 }
 
 async function searchLocks(main: MainThread, visitor: Visitor, query: LocksQuery) {

@@ -1,5 +1,5 @@
 import { createReadStream } from 'node:fs';
-import { open, rename } from 'node:fs/promises';
+import { appendFile, rename, stat } from 'node:fs/promises';
 import type { Client } from '@meerkat/api';
 import type { AdminLog } from '../base/admin-log.ts';
 import { adminLimits } from '../base/limits.ts';
@@ -61,11 +61,8 @@ export class SessionLog {
     const text = this.#unwritten;
     this.#unwritten = '';
     if (text === '') return;
-    const file = await open(this.#path, 'a', 0o600);
-    const { size } = await file
-      .appendFile(text)
-      .then(() => file.stat())
-      .finally(() => file.close());
+    await appendFile(this.#path, text, { mode: 0o600 });
+    const { size } = await stat(this.#path);
     if (size >= this.#fileBytesMax) await rename(this.#path, `${this.#path}.1`);
   }
 

@@ -36,7 +36,7 @@ export class AdminClient {
   ): Promise<Static<Schema>> {
     const { body } = await this.#request('GET', path, query);
     if (!Check(schema, body)) throw this.#foreignAnswer('unexpected content');
-    return body as Static<Schema>;
+    return body;
   }
 
   /** Sends a DELETE that has no answer. */
