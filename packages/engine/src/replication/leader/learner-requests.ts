@@ -80,8 +80,8 @@ export class LearnerRequests {
     if (session !== undefined && !session.closing && !session.isLocal) {
       // If the client is still connected here, that connection is the older one.
       intake.onSessionEnding(sessionHi, sessionLo);
-      session.owner = link;
       session.heardMs = clock.monotonicMs();
+      session.owner = link;
       state.sessions.expiry.touch(
         session,
         clock.monotonicMs(),
