@@ -271,13 +271,7 @@ const folders = {
     ],
     'admin/sessions': ['admin/base'],
     'admin/backup': ['base', 'admin/base', 'ports'],
-    'admin/commands': [
-      'admin/base',
-      'configuration',
-      'configuration/settings',
-      'four-letter-words',
-      'listener',
-    ],
+    'admin/commands': ['admin/base', 'configuration/settings', 'four-letter-words', 'listener'],
     'admin/znodes': ['admin/access', 'admin/base', 'listener'],
     admin: [
       'base',

@@ -126,9 +126,10 @@ test('a long list arrives completely, also after many readers have left early', 
   await withClients(server, 1, async (zk) => {
     const paths = Array.from({ length: 1000 }, (_, index) => `/${'x'.repeat(4000)}${index}`);
     await Promise.all(paths.map((path) => zk.exists(path, { watch() {} })));
-    for (let i = 0; i < 40; i++) {
+    for (let i = 0; i < 80; i++) {
       const { socket, closed } = openRaw(url, 'GET /commands/wchp HTTP/1.0\r\n\r\n');
       socket.once('data', () => socket.destroy());
+      if (i % 2 === 0) socket.end();
       await closed;
     }
     const listed = (await command('wchp')).json<{ path_to_session_ids: object }>();

@@ -1,15 +1,13 @@
+import type { Property } from '@meerkat/engine';
 import { findKey } from './key-table.ts';
 import { isMembershipKey } from './membership.ts';
-import { readPropertiesFile } from './read-configuration.ts';
 
 /**
  * Returns the lines of a zoo.cfg with `***` for secrets. Comments and unknown keys are left out,
  * because they can be old or misspelt passwords.
- *
- * @throws ConfigurationError
  */
-export function maskedConfiguration(path: string): string {
-  const lines = readPropertiesFile(path).map(({ key, value }) => {
+export function maskedConfiguration(properties: readonly Property[]): string {
+  const lines = properties.map(({ key, value }) => {
     const known = findKey(key);
     if (known === null && !isMembershipKey(key)) return '';
     const line = `${key}=${value}`;

@@ -305,7 +305,7 @@ test('arguments are port, directory, tick time and maxClientCnxns, which has no 
 test('findKey() accepts a key with or without its prefix, and finds the longest match', () => {
   assert.equal(findKey('zookeeper.snapCount')?.name, 'snapCount');
   assert.equal(findKey('ssl.quorum.crl')?.name, 'ssl.quorum.crl');
-  assert.equal(findKey('metricsProvider.httpPort')?.name, 'metricsProvider.*');
+  assert.equal(findKey('metricsProvider.exportJvmInfo')?.name, 'metricsProvider.*');
   assert.equal(findKey('ssl.'), null);
   assert.equal(findKey('toString'), null);
 });

@@ -5,6 +5,7 @@ import { finishClientAddresses } from './client-addresses.ts';
 import { type Defaults, withDefaults } from './defaults.ts';
 import { checkJavaFlags } from './java-flags.ts';
 import { findKey, withoutPrefix } from './key-table.ts';
+import { maskedConfiguration } from './masked-configuration.ts';
 import {
   isMembershipKey,
   type MembershipLine,
@@ -48,7 +49,9 @@ export function readConfigurationFile(
   const draft = emptyDraft();
   draft.server.file = path;
   const reading = new ConfigurationReader(draft, path);
-  reading.applyAll(withDefaults(readPropertiesFile(path), defaults));
+  const properties = readPropertiesFile(path);
+  draft.server.maskedText = maskedConfiguration(properties);
+  reading.applyAll(withDefaults(properties, defaults));
   reading.checkFlags(environment);
   if (draft.dynamicConfigFile !== null) reading.applyDynamicFile(draft.dynamicConfigFile);
   const membership = readMembership(reading.membershipLines, draft.standaloneEnabled, path);
@@ -217,7 +220,7 @@ class ConfigurationReader {
 }
 
 /** @param advice the remedy when the file cannot be read */
-export function readPropertiesFile(
+function readPropertiesFile(
   path: string,
   advice = 'pass the path of a zoo.cfg',
 ): readonly Property[] {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { appendFileSync, cpSync, readdirSync, readFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect, type ZooKeeper } from '@meerkat/client';
 import { temporaryDirectory } from '../../support/paths.ts';
@@ -31,7 +31,9 @@ export class InitEnsemble {
     await this.init('--members', members.join(), '--user', 'orders');
     for (const id of memberIds) {
       cpSync(join(this.folder, `zk${id}`), this.machine(id), { recursive: true });
-      appendFileSync(join(this.machine(id), 'zoo.cfg'), `admin.serverPort=0\n${settings}`);
+      const file = join(this.machine(id), 'zoo.cfg');
+      const text = readFileSync(file, 'utf8').replace(/^admin.serverPort=.*/m, '');
+      writeFileSync(file, `${text}admin.serverPort=0\n${settings}`);
     }
     await Promise.all(memberIds.map((id) => this.restart(id)));
   }

@@ -6,7 +6,6 @@ import {
   commandResponse,
   type SlicedParts,
 } from '@meerkat/admin';
-import { maskedConfiguration } from '../../configuration/masked-configuration.ts';
 import { conf, dirs, envi } from '../../four-letter-words/machine-words.ts';
 import { mntr } from '../../four-letter-words/monitor-word.ts';
 import { cons, srvr, stat } from '../../four-letter-words/status-words.ts';
@@ -20,8 +19,6 @@ import * as server from './server-commands.ts';
 
 /** Answers the commands of ZooKeeper's AdminServer, except `snapshot` and `restore`. */
 export function commandAnswers(context: AdminContext): Answers<CommandQueries> {
-  const { file } = context.config;
-  const commands = createCommands(file === null ? null : maskedConfiguration(file));
   const words = { srvr, stat, mntr, conf, envi, cons, wchs, dirs };
   return {
     command(name, input) {
@@ -61,39 +58,37 @@ const alwaysAnswered: readonly CommandName[] = [
   'zabstate',
 ];
 
-function createCommands(configurationText: string | null): Record<CommandName, Command> {
-  return {
-    configuration: server.configuration,
-    connection_stat_reset: action(({ view }) => view.resetConnectionStatistics()),
-    connections: (context) => clients.connections(context, 'full'),
-    dirs: (_, { files }) => ({ datadir_size: files.dataDirBytes, logdir_size: files.logDirBytes }),
-    dump: clients.dump,
-    environment: server.environment,
-    get_trace_mask: ({ words }) => ({ tracemask: words.traceMask }),
-    hash: ({ view }) => ({ digests: view.digests() }),
-    initial_configuration: () => ({ initial_configuration: configurationText }),
-    is_read_only: ({ view }) => ({ read_only: view.state === 'read-only' }),
-    last_snapshot: server.lastSnapshot,
-    leader: ensemble.leader,
-    monitor: server.monitor,
-    observer_connection_stat_reset: action(ensemble.resetObservers),
-    observers: ensemble.observers,
-    ruok: () => ({}),
-    server_stats: server.serverStats,
-    set_trace_mask: server.setTraceMask,
-    stat_reset: action(({ view }) => view.resetStatistics()),
-    stats: (context, input) => ({
-      ...server.serverStats(context, input),
-      ...clients.connections(context, 'brief'),
-    }),
-    system_properties: server.systemProperties,
-    voting_view: ensemble.votingView,
-    watch_summary: clients.watchSummary,
-    watches: clients.watches,
-    watches_by_path: clients.watchesByPath,
-    zabstate: ensemble.zabState,
-  };
-}
+const commands: Readonly<Record<CommandName, Command>> = {
+  configuration: server.configuration,
+  connection_stat_reset: action(({ view }) => view.resetConnectionStatistics()),
+  connections: (context) => clients.connections(context, 'full'),
+  dirs: (_, { files }) => ({ datadir_size: files.dataDirBytes, logdir_size: files.logDirBytes }),
+  dump: clients.dump,
+  environment: server.environment,
+  get_trace_mask: ({ words }) => ({ tracemask: words.traceMask }),
+  hash: ({ view }) => ({ digests: view.digests() }),
+  initial_configuration: ({ config }) => ({ initial_configuration: config.maskedText }),
+  is_read_only: ({ view }) => ({ read_only: view.state === 'read-only' }),
+  last_snapshot: server.lastSnapshot,
+  leader: ensemble.leader,
+  monitor: server.monitor,
+  observer_connection_stat_reset: action(ensemble.resetObservers),
+  observers: ensemble.observers,
+  ruok: () => ({}),
+  server_stats: server.serverStats,
+  set_trace_mask: server.setTraceMask,
+  stat_reset: action(({ view }) => view.resetStatistics()),
+  stats: (context, input) => ({
+    ...server.serverStats(context, input),
+    ...clients.connections(context, 'brief'),
+  }),
+  system_properties: server.systemProperties,
+  voting_view: ensemble.votingView,
+  watch_summary: clients.watchSummary,
+  watches: clients.watches,
+  watches_by_path: clients.watchesByPath,
+  zabstate: ensemble.zabState,
+};
 
 function action(run: (context: AdminContext) => void): Command {
   return (context) => {

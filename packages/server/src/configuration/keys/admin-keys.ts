@@ -83,7 +83,13 @@ export const adminKeys: readonly ConfigurationKey[] = [
     'true opens the [admin server](admin-server.md) on all addresses, false disables it; if not set, it listens on 127.0.0.1',
   ),
   admin('admin.serverAddress', 'host', listeningHost, null, 'address of the admin server'),
-  admin('admin.serverPort', 'port', port, '8080', 'port of the admin server'),
+  admin(
+    'admin.serverPort',
+    'port',
+    port,
+    null,
+    'port of the admin server; if not set, 8080, which may be in use unless `admin.enableServer` is true',
+  ),
   option('admin.commandURL', 'commandPath', commandPath, '/commands', 'path of the commands'),
   option(
     'admin.idleTimeout',

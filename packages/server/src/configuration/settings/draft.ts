@@ -65,6 +65,7 @@ export function emptyDraft(): ConfigurationDraft {
   return {
     server: {
       file: null,
+      maskedText: null,
       listener: {
         host: null,
         port: 0,

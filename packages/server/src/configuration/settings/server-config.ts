@@ -9,6 +9,8 @@ import type { SaslSettings } from './sasl-settings.ts';
 export interface ServerConfig {
   /** The path of zoo.cfg; null when the settings are command-line arguments. */
   readonly file: string | null;
+  /** The lines of that file at the start, without secrets. */
+  readonly maskedText: string | null;
   readonly listener: ClientPortConfig;
   readonly clientTls: TlsSettings;
   /** Time between two checks for changed files, ms. `security.reloadIntervalMs`. */
