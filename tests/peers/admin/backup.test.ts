@@ -61,7 +61,7 @@ test('a restore brings back the data, ends all sessions, and survives a crash', 
     assert.ok((await zk.getData('/next')).stat.czxid > laterZxid);
   });
   assert.equal((await request(`${url}/commands/mntr`)).json().digest_mismatches_count, 0);
-  const previous = readdirSync(server.dataDirectory).find((name) => /^before-restore/.test(name));
+  const previous = readdirSync(server.dataDirectory).find((name) => name.startsWith('before-'));
   assert.ok(readdirSync(join(server.dataDirectory, previous ?? '')).includes('log.1'));
 });
 
@@ -141,6 +141,8 @@ test('restored members wait for a restart, and a member that was down takes thei
   await ensemble.start();
   for (const member of ensemble.members) {
     const reader = await connect(member.connectString);
-    assert.deepEqual(await namesOf(reader).finally(() => reader.close()), ['kept', 'zookeeper']);
+    const names = await namesOf(reader);
+    await reader.close();
+    assert.deepEqual(names, ['kept', 'zookeeper']);
   }
 });

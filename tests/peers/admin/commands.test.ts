@@ -50,7 +50,7 @@ async function connectionAddresses(): Promise<string[]> {
 test("the commands of a standalone server have Java's keys, order and spaces", async (t) => {
   const own = await startAdminServer();
   const zk = await connect(own.server.connectString, { sessionTimeoutMs: 30_000 });
-  t.after(() => zk.close().finally(() => own.server.stop()));
+  t.after(() => zk.close().then(() => own.server.stop()));
   await zk.create('/lock-0', 'x', { mode: 'ephemeral' });
   await zk.getData('/lock-0', { watch() {} });
   const get = (name: string) => request(`${own.url}/commands/${name}`);

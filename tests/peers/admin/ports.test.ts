@@ -88,7 +88,7 @@ test('a thread that dies is replaced on the same port, and clients notice nothin
   const { config } = readConfigurationFile(configure(['admin.serverPort=0']));
   const server = await startServer(config, { ...silentLog, error: (text) => errors.push(text) });
   const zk = await connect(`127.0.0.1:${server.port}`);
-  t.after(() => zk.close().finally(() => server.close()));
+  t.after(() => zk.close().then(() => server.close()));
   const [thread] = await created;
   await thread.terminate();
   await zk.create('/meanwhile', '');

@@ -1,8 +1,8 @@
 import type { ServerResponse } from 'node:http';
 
 /**
- * Resolves when a response is sent or its connection is lost; it is `destroyed` then. Neither
- * fastify's reply nor a pipelined response that waits for its turn reports the loss.
+ * Resolves when a response is sent or its connection is lost; it is `destroyed` then. Fastify's
+ * reply does not report the loss.
  */
 export function responseEnd(response: ServerResponse): Promise<void> {
   const { socket } = response.req;
