@@ -43,7 +43,8 @@ status() {
     echo "Cannot ask the server: $configuration has no client port without TLS. Use /health/ready."
     return 1
   fi
-  (exec 3<>"/dev/tcp/${host:=localhost}/$port" && printf srvr >&3 && timeout 10 cat <&3) 2>&1 |
+  host=${host:-localhost}
+  (exec 3<>"/dev/tcp/$host/$port" && printf srvr >&3 && timeout 10 cat <&3) 2>&1 |
     grep '^Mode: ' && return
   echo "Error contacting service: the server at $host:$port is not running, or has no leader."
   return 1
