@@ -1,9 +1,9 @@
 // Measures what one scrape a second and three open pages of the console cost a saturated server.
 //
-// The speed of a machine drifts by more than 1 % between two runs. So one server is measured in six
-// windows per second, and all HTTP requests of a second are sent in one of them. That window has
-// six times the effect, and is compared with its two neighbours. A control window, treated in the
-// same way but without requests, shows the noise.
+// The speed of a machine drifts by more than 1 % between two runs. So one server is measured in
+// hundreds of short windows. A window gets all HTTP requests of one second, and the time that it
+// loses against its two neighbours is the cost per second. Control windows, treated in the same way
+// but without requests, show the noise.
 import { readFileSync } from 'node:fs';
 import { get } from 'node:http';
 import { join } from 'node:path';
@@ -13,8 +13,8 @@ import { fourLetterWord, freePort, ServerProcess, withDirectory } from './server
 import { fixed, median, printTable, targetResult, whole } from './table.mjs';
 
 const lossPercentMax = 1;
-const windowMs = 1000 / 6;
-const idleMs = 4000;
+const windowMs = 30;
+const idleSeconds = 7;
 const charts = 'requestsPerSecond,latencyP50Ms,latencyP99Ms,fsyncP99Ms,outstanding,connections';
 
 /** The requests of the console's overview, each with its interval in seconds. */
@@ -56,7 +56,7 @@ export async function monitoring(settings) {
 async function compare(server, port, mix, settings) {
   const { connections, warmUpSeconds, generator } = settings;
   const seconds = 5 * settings.seconds;
-  const load = { address: server.address, mix, depth: 50, connections, warmUpSeconds };
+  const load = { address: server.address, mix, depth: 10, connections, warmUpSeconds };
   const running = measure({ ...load, seconds: seconds + 2 }, generator);
   const startMs = performance.now() + 1000 * warmUpSeconds;
   // A server that is monitored has long compiled its routes.
@@ -149,10 +149,13 @@ function mainThreadMs({ pid }) {
 
 /** @param {ServerProcess} server */
 async function idlePercent(server) {
-  await delay(1500);
-  const beforeMs = mainThreadMs(server);
-  await delay(idleMs);
-  return (100 * (mainThreadMs(server) - beforeMs)) / idleMs;
+  const percents = [];
+  for (let second = 0; second < idleSeconds; second++) {
+    const beforeMs = mainThreadMs(server);
+    await delay(1000);
+    percents.push((mainThreadMs(server) - beforeMs) / 10);
+  }
+  return median(percents);
 }
 
 /**
@@ -169,7 +172,9 @@ function visit(port, second) {
         else reject(new Error(`Cannot measure: ${path} has the status ${response.statusCode}`));
       }).on('error', reject);
     });
-  return Promise.all(['/metrics', ...page, ...page, ...page].map(download));
+  // Another member with an open page sends mntr every two seconds.
+  const survey = second % 2 === 1 ? ['/api/v1/words/mntr'] : [];
+  return Promise.all(['/metrics', ...survey, ...page, ...page, ...page].map(download));
 }
 
 /**
@@ -185,6 +190,10 @@ function withServer({ data }, config, use) {
       dataDirectory: join(directory, 'data'),
       config,
     });
-    return await use(server).finally(() => server.stop());
+    try {
+      return await use(server);
+    } finally {
+      await server.stop();
+    }
   });
 }
