@@ -132,7 +132,10 @@ peerTest(
 peerTest('a standalone server is described with its limits and files', [], async (t) => {
   const { server, url } = await startAdminServer({ 'jute.maxbuffer': 100_000 });
   const zk = await connect(server.connectString, { sessionTimeoutMs: 40_000 });
-  t.after(() => zk.close().finally(() => server.stop()));
+  t.after(async () => {
+    await zk.close();
+    await server.stop();
+  });
   await zk.create('/tasks');
   const names = Array.from({ length: 1000 }, (_, i) => String(i).padStart(70, '0'));
   await Promise.all(names.map((name) => zk.create(`/tasks/${name}`)));

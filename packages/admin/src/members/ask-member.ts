@@ -1,5 +1,7 @@
+import type { LookupAddress } from 'node:dns';
 import { lookup } from 'node:dns/promises';
-import { connect, type LookupFunction } from 'node:net';
+import { connect } from 'node:net';
+import { callbackify } from 'node:util';
 import { adminLimits } from '../base/limits.ts';
 import type { Endpoint } from './member-places.ts';
 
@@ -31,7 +33,12 @@ export function askMember(
   const { timeoutMs = adminLimits.memberTimeoutMs, bytesMax = adminLimits.memberAnswerBytesMax } =
     options;
   return new Promise((resolve) => {
-    const socket = connect({ host, port, lookup: sharedLookup, autoSelectFamily: true });
+    const socket = connect({
+      host,
+      port,
+      lookup: callbackify(sharedLookup),
+      autoSelectFamily: true,
+    });
     const finish = (answer: MemberAnswer | null): void => {
       clearTimeout(timer);
       socket.destroy();
@@ -58,18 +65,15 @@ export function isRefusal(text: string): boolean {
 }
 
 /** The running lookups by host: at most one for each member. */
-const lookups = new Map<string, Promise<{ address: string; family: number }[]>>();
+const lookups = new Map<string, Promise<LookupAddress[]>>();
 
 /**
  * Resolves a host once at a time. A lookup cannot be cancelled, so with a silent name server they
  * would pile up in front of those that an election needs.
  */
-const sharedLookup: LookupFunction = (host, _options, done) => {
+function sharedLookup(host: string, _options: unknown): Promise<LookupAddress[]> {
   const running =
     lookups.get(host) ?? lookup(host, { all: true }).finally(() => lookups.delete(host));
   lookups.set(host, running);
-  running.then(
-    (addresses) => done(null, addresses),
-    (error: Error) => done(error, []),
-  );
-};
+  return running;
+}

@@ -7,7 +7,10 @@ import type { AdminContext } from './base/admin-context.ts';
 /** Answers the queries about this member of the cluster. */
 export function clusterAnswers(context: AdminContext): Answers<ClusterQueries> {
   const { monitor, replica, words } = context;
-  const textOf = (word: Word): string => [...word(words, 'client')].join('');
+  const textOf = (word: Word): string => {
+    const answer = word(words, 'client');
+    return typeof answer === 'string' ? answer : [...answer].join('');
+  };
   return {
     ownReport: () => ({
       facts: monitor.facts(),
