@@ -42,7 +42,8 @@ async function compare(address, port, roundMs) {
   for (const call of Object.values(calls)) await latencies(call, roundMs);
   for (let round = 0; round < 2 * rounds; round++) {
     const streams = round % 2 === 0 ? [] : await openStreams(port);
-    await delay(300);
+    // Refused connections stay open for a second.
+    await delay(1200);
     for (const [name, call] of Object.entries(calls)) {
       const row = `${name}, ${streams.length} streams`;
       results[row] = [...(results[row] ?? []), await latencies(call, roundMs)];
