@@ -40,12 +40,14 @@ export class MemberProbe {
     const srvr = await askMember(client, 'srvr');
     if (srvr === null) return bareReport('unreachable');
     const { clientHost, clientPort } = this.#facts;
-    if (isOwn(srvr.from, clientHost, clientPort) || !this.#claim(srvr.from, id)) return unknown;
+    const mayBeOwn = isOwn(srvr.from, clientHost, clientPort);
+    if (!this.#claim(srvr.from, id)) return unknown;
     const report = parseSrvr(srvr.text);
-    if (report.zxid === null) return report;
+    if (report.zxid === null) return mayBeOwn ? unknown : report;
     const mntr = await askMember(srvr.from, 'mntr');
     if (mntr === null) return bareReport('unreachable');
     const figures = new Map([...parseMntr(mntr.text), ...report.figures]);
+    if (mayBeOwn && !figures.has('meerkat_server_id')) return unknown;
     // The connection of the word itself is no client.
     figures.set(
       'num_alive_connections',

@@ -53,6 +53,11 @@ test('a server with another id does not count', async (t) => {
   assert.deepEqual(await statesAt(port), ['unknown', 'unknown']);
 });
 
+test('a server that names its id counts at an address that might be the own one', async (t) => {
+  const port = await memberWith(t, `${follower}zk_meerkat_server_id\t2\n`);
+  assert.deepEqual(await statesAt(port, { clientPort: port }), ['follower', 'unknown']);
+});
+
 test('a silent member has no answer', async (t) => {
   const answer = askMember({ host: '127.0.0.1', port: await memberWith(t, null) }, 'srvr');
   t.mock.timers.tick(1000);
