@@ -18,8 +18,8 @@ export const sessionMutants: readonly Mutant[] = [
     fault: 'the leader does not note to which learner a session has moved',
     package: 'engine',
     file: 'replication/leader/learner-requests.js',
-    find: 'session.owner = link;\n            session.heardMs',
-    replace: 'session.heardMs',
+    find: 'session.owner = link;\n            state',
+    replace: 'state',
   },
   {
     name: 'any-password-resumes',
