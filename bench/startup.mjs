@@ -19,13 +19,17 @@ const setups = [
 
 /** @param {import('./run.mjs').BenchSettings} settings */
 export async function startup(settings) {
-  const rows = [];
-  for (const [name, config] of setups) {
-    /** @type {Awaited<ReturnType<typeof measure>>[]} */
-    const runs = [];
-    for (let i = 0; i < starts; i++) {
+  const results = setups.map(([name, config]) => {
+    return { name, config, runs: /** @type {Awaited<ReturnType<typeof measure>>[]} */ ([]) };
+  });
+  // The setups take turns, so that a slow minute of the machine affects all of them.
+  for (let i = 0; i < starts; i++) {
+    for (const { config, runs } of results) {
       runs.push(await withDirectory(settings.data, (directory) => measure(directory, config)));
     }
+  }
+  const rows = [];
+  for (const { name, runs } of results) {
     const timesMs = runs.map((run) => run.startMs);
     const cell = (/** @type {keyof (typeof runs)[0]} */ field, unit = 'ms') => {
       const value = median(runs.map((run) => run[field]));
