@@ -7,7 +7,10 @@ import { type OddRequest, oddRequests } from './differential/odd-requests.ts';
 import type { MemberKind } from './support/ensemble-member.ts';
 import { Ensemble } from './support/ensemble-of.ts';
 import { peerTest } from './support/peers.ts';
+import { pingRequest } from './support/requests.ts';
 import { defaultTarget, ServerUnderTest, type Target } from './support/server-under-test.ts';
+import { inTime } from './support/until.ts';
+import { RawConnection } from './support/wire.ts';
 
 /*
  * Replaces each value of each request record by null, an empty value or an invalid length, or
@@ -43,6 +46,8 @@ peerTest(
     const start = async (kind: MemberKind): Promise<number> => {
       const ensemble = await Ensemble.of(t, { voters: [kind, kind], config });
       await ensemble.start(2);
+      if (kind === 'java')
+        for (const { place } of ensemble.members) await keepAwake(t, place.clientPort);
       return ensemble.member(1).place.clientPort;
     };
     // Without truncated records, which test nothing new here, since each request takes a round trip
@@ -77,6 +82,20 @@ function stopsJavaEnsemble(text: string): boolean {
   return text.endsWith('in a multi: path null') || /^reconfig: .* of length/.test(text);
 }
 
+/**
+ * Pings a Java member until the test ends. Its `CommitProcessor` can miss a notification, and then
+ * sleeps until the next request arrives (ZOOKEEPER-4537, fixed in 3.8.1). A probe sends no pings,
+ * so it would wait forever.
+ */
+async function keepAwake(t: TestContext, port: number): Promise<void> {
+  const connection = await RawConnection.connect(port);
+  const timer = setInterval(() => connection.send(pingRequest), 200);
+  t.after(() => {
+    clearInterval(timer);
+    connection.destroy();
+  });
+}
+
 async function compare(
   t: TestContext,
   javaPort: number,
@@ -88,7 +107,10 @@ async function compare(
   const tolerated = new Map<string, number>();
   try {
     for (const request of requests) {
-      const [expected, found] = await Promise.all([java.run(request), subject.run(request)]);
+      const [expected, found] = await Promise.all([
+        inTime(`Java answers ${request.text}`, java.run(request)),
+        inTime(`${defaultTarget} answers ${request.text}`, subject.run(request)),
+      ]);
       if (JSON.stringify(expected) === JSON.stringify(found)) continue;
       const known = oddDifferences.find(({ applies }) => applies(request, expected, found));
       if (known === undefined) disagreements.push(describe(request, expected, found));

@@ -26,3 +26,18 @@ export async function until<T>(
     await delay(20);
   }
 }
+
+/**
+ * Returns the result of `promise`. Unlike the timeout of a test, the error names the step.
+ *
+ * @throws Error after `patienceMs`
+ */
+export function inTime<T>(what: string, promise: Promise<T>): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const timer = setTimeout(
+      () => reject(new Error(`never within ${patienceMs} ms: ${what}`)),
+      patienceMs,
+    );
+    promise.finally(() => clearTimeout(timer)).then(resolve, reject);
+  });
+}
