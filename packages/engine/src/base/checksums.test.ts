@@ -26,7 +26,7 @@ test('checksums of known texts have their known values', () => {
 });
 
 test('the largest possible sums stay exact', () => {
-  for (const length of [3839, 3840, 3841, 5552, 65521, 1_000_003]) {
+  for (const length of [1023, 1024, 3839, 3840, 3841, 5552, 65521, 1_000_003]) {
     const bytes = new Uint8Array(length).fill(255);
     assert.equal(adler32(bytes), adler32OfNode(bytes));
     assert.equal(crc32(bytes), crc32OfNode(bytes));
@@ -35,12 +35,14 @@ test('the largest possible sums stay exact', () => {
 
 test('random bytes have the checksums of zlib, whole and in two parts', () => {
   fc.assert(
-    fc.property(fc.uint8Array({ maxLength: 9000 }), fc.nat(), (bytes, cut) => {
+    fc.property(fc.uint8Array({ maxLength: 3000, size: 'max' }), fc.nat(), (bytes, cut) => {
       const middle = cut % (bytes.length + 1);
       assert.equal(adler32(bytes), adler32OfNode(bytes));
       assert.equal(crc32(bytes), crc32OfNode(bytes));
       const first = adler32(bytes, 0, middle);
       assert.equal(adler32(bytes, middle, bytes.length, first), adler32OfNode(bytes));
+      const rest = bytes.subarray(middle);
+      assert.deepEqual([adler32(rest), crc32(rest)], [adler32OfNode(rest), crc32OfNode(rest)]);
       const register = crc32Update(crc32Initial, bytes, 0, middle);
       const finished = crc32Finish(crc32Update(register, bytes, middle, bytes.length));
       assert.equal(finished, crc32OfNode(bytes));

@@ -8,9 +8,15 @@ const adlerModulus = 65521;
 
 /**
  * Number of bytes before the modulus is needed, so that the second sum stays below 2^31, where V8
- * keeps it a small integer: 255 n (n + 1) / 2 + (n + 1) 65520 < 2^31. A multiple of 8.
+ * keeps it a small integer: 255 n (n + 1) / 2 + (n + 1) 65520 < 2^31. A multiple of a block.
  */
 const adlerRunBytes = 3840;
+
+/** Length from which reading whole words pays for the `DataView` that it needs, bytes. */
+const longInputBytes = 1024;
+
+/** Long inputs are read in blocks of 16 words. Sums of sums of 16 bytes fit in 16 bits. */
+const blockBytes = 64;
 
 /** Adler-32 of no bytes. */
 export const adler32Seed = 1;
@@ -26,32 +32,62 @@ export function adler32(
   end: number = bytes.length,
   seed: number = adler32Seed,
 ): number {
+  if (end - start >= longInputBytes) return adler32OfLong(bytes, start, end, seed);
   let low = seed & 0xffff;
   let high = (seed >>> 16) & 0xffff;
   let at = start;
-  while (at < end) {
-    const runEnd = Math.min(end, at + adlerRunBytes);
-    for (const wide = runEnd - 7; at < wide; at += 8) {
-      const b0 = bytes[at] as number;
-      const b1 = bytes[at + 1] as number;
-      const b2 = bytes[at + 2] as number;
-      const b3 = bytes[at + 3] as number;
-      const b4 = bytes[at + 4] as number;
-      const b5 = bytes[at + 5] as number;
-      const b6 = bytes[at + 6] as number;
-      const b7 = bytes[at + 7] as number;
-      // Each byte is weighted by its position among the eight, which keeps dependency chains short.
-      high += 8 * (low + b0) + 7 * b1 + 6 * b2 + 5 * b3 + 4 * b4 + 3 * b5 + 2 * b6 + b7;
-      low += b0 + b1 + b2 + b3 + b4 + b5 + b6 + b7;
-    }
-    for (; at < runEnd; at++) {
-      low += bytes[at] as number;
-      high += low;
+  for (const wide = end - 7; at < wide; at += 8) {
+    const b0 = bytes[at] as number;
+    const b1 = bytes[at + 1] as number;
+    const b2 = bytes[at + 2] as number;
+    const b3 = bytes[at + 3] as number;
+    const b4 = bytes[at + 4] as number;
+    const b5 = bytes[at + 5] as number;
+    const b6 = bytes[at + 6] as number;
+    const b7 = bytes[at + 7] as number;
+    // Each byte is weighted by its position among the eight, which keeps dependency chains short.
+    high += 8 * (low + b0) + 7 * b1 + 6 * b2 + 5 * b3 + 4 * b4 + 3 * b5 + 2 * b6 + b7;
+    low += b0 + b1 + b2 + b3 + b4 + b5 + b6 + b7;
+  }
+  for (; at < end; at++) {
+    low += bytes[at] as number;
+    high += low;
+  }
+  return (((high % adlerModulus) << 16) | (low % adlerModulus)) >>> 0;
+}
+
+/** Adds two bytes at once, in the halves of an integer: bytes 0 and 2 of a word, and 1 and 3. */
+function adler32OfLong(bytes: Uint8Array, start: number, end: number, seed: number): number {
+  const length = end - start - ((end - start) % blockBytes);
+  const words = new DataView(bytes.buffer, bytes.byteOffset + start, length);
+  let low = seed & 0xffff;
+  let high = seed >>> 16;
+  for (let at = 0; at < length; ) {
+    for (const runEnd = Math.min(length, at + adlerRunBytes); at < runEnd; ) {
+      let even = 0;
+      let odd = 0;
+      let evenSums = 0;
+      let oddSums = 0;
+      for (const blockEnd = at + blockBytes; at < blockEnd; at += 4) {
+        const word = words.getInt32(at, true);
+        even = (even + (word & 0xff00ff)) | 0;
+        odd = (odd + ((word >>> 8) & 0xff00ff)) | 0;
+        evenSums = (evenSums + even) | 0;
+        oddSums = (oddSums + odd) | 0;
+      }
+      // The sums weight each byte like the first one of its word.
+      const excess = (odd & 0xffff) + 2 * (even >>> 16) + 3 * (odd >>> 16);
+      high += blockBytes * low + 4 * (addHalves(evenSums) + addHalves(oddSums)) - excess;
+      low += addHalves(even) + addHalves(odd);
     }
     low %= adlerModulus;
     high %= adlerModulus;
   }
-  return ((high << 16) | low) >>> 0;
+  return adler32(bytes, start + length, end, (high << 16) | low);
+}
+
+function addHalves(value: number): number {
+  return (value & 0xffff) + (value >>> 16);
 }
 
 /** The CRC-32 register before the first byte. */
@@ -68,6 +104,7 @@ export function crc32Update(
   start: number,
   end: number,
 ): number {
+  if (end - start >= longInputBytes) return crc32OfLong(register, bytes, start, end);
   let crc = register;
   let at = start;
   for (const wide = end - 7; at < wide; at += 8) {
@@ -90,6 +127,16 @@ export function crc32Update(
     crc = (crc >>> 8) ^ (crcTable[(crc ^ (bytes[at] as number)) & 0xff] as number);
   }
   return crc;
+}
+
+function crc32OfLong(register: number, bytes: Uint8Array, start: number, end: number): number {
+  const length = end - start - ((end - start) % 8);
+  const words = new DataView(bytes.buffer, bytes.byteOffset + start, length);
+  let crc = register;
+  for (let at = 0; at < length; at += 8) {
+    crc = crc32UpdateLong(crc, words.getInt32(at), words.getInt32(at + 4));
+  }
+  return crc32Update(crc, bytes, start + length, end);
 }
 
 /**
