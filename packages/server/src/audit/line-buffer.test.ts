@@ -17,12 +17,17 @@ test('numbers have the digits that toString gives', () => {
   }
 });
 
-test('only bytes that no format escapes are copied directly', () => {
+test('only bytes that no format escapes are copied directly, with any padding', () => {
   for (let byte = 0; byte < 256; byte++) {
-    const path = `/${String.fromCharCode(byte)}`;
-    const isPlain =
-      byte < 128 && Object.values(lineFormats).every((format) => format.escape(path) === path);
-    assert.equal(buffer.clear().appendPlain(Buffer.from(path, 'latin1'), 0, 2), isPlain);
-    assert.equal(text(), isPlain ? path : '');
+    for (let position = 0; position < 8; position++) {
+      const source = Buffer.alloc(8, '/ ~a!]#[');
+      source[position] = byte;
+      const path = source.toString('latin1', 0, 6);
+      const isAscii = byte < 128 || position >= path.length;
+      const isPlain =
+        isAscii && Object.values(lineFormats).every((format) => format.escape(path) === path);
+      assert.equal(buffer.clear().appendPlain(new DataView(source.buffer), 0, 6), isPlain);
+      assert.equal(text(), isPlain ? path : '');
+    }
   }
 });

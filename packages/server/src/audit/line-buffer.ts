@@ -12,19 +12,23 @@ export class LineBuffer extends JuteWriter {
     this.append(Buffer.from(text));
   }
 
-  /** Appends `source[start, end)` and returns true, if no format has to escape any of it. */
-  appendPlain(source: Uint8Array, start: number, end: number): boolean {
-    const at = this.reserve(end - start);
-    const { bytes } = this;
-    for (let from = start, to = at; from < end; from++, to++) {
-      const byte = source[from] as number;
-      if (byte < 0x20 || byte > 0x7e || byte === 0x22 || byte === 0x5c) {
-        this.length = at;
-        return false;
-      }
-      bytes[to] = byte;
+  /**
+   * Appends `source[start, end)` and returns true, if no format has to escape any of it. The source
+   * must be padded to a multiple of four bytes.
+   */
+  appendPlain(source: DataView, start: number, end: number): boolean {
+    const length = end - start;
+    const at = this.reserve(length + 3);
+    const { view } = this;
+    let special = 0;
+    for (let i = 0; i < length; i += 4) {
+      const word = source.getInt32(start + i, true);
+      view.setInt32(at + i, word, true);
+      const paddingBits = 8 * Math.max(0, i + 4 - length);
+      special |= specialBytes(word) << paddingBits;
     }
-    return true;
+    this.length = special === 0 ? at + length : at;
+    return special === 0;
   }
 
   /** Appends a signed 32-bit integer. */
@@ -53,4 +57,16 @@ export class LineBuffer extends JuteWriter {
       this.bytes[at + --count] = digit + (digit < 10 ? 0x30 : 0x57);
     }
   }
+}
+
+/**
+ * Returns the top bit of each byte that is a quote, a backslash or no printable ASCII character.
+ * Bytes above a marked one may be marked too.
+ */
+function specialBytes(word: number): number {
+  const control = word - 0x20202020;
+  const high = word | (word + 0x01010101);
+  const quote = (word ^ 0x22222222) - 0x01010101;
+  const backslash = (word ^ 0x5c5c5c5c) - 0x01010101;
+  return (control | high | quote | backslash) & 0x80808080;
 }

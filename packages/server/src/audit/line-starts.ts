@@ -1,46 +1,80 @@
 import { formatLong, type JuteReader, readId } from '@meerkat/protocol';
 import { serverLimits } from '../base/limits.ts';
-import { LineBuffer } from './line-buffer.ts';
+import type { LineBuffer } from './line-buffer.ts';
 import type { LineFormat } from './line-format.ts';
 
-/** Formats origin records. That takes as long as dozens of lines, so their parts are cached. */
+/** Formats the start of lines. That takes as long as dozens of lines, so its parts are cached. */
 export class LineStarts {
   readonly #format: LineFormat;
   readonly #serverUser: string;
-  readonly #start = new LineBuffer();
   #timeMs = Number.NaN;
-  #time = Buffer.alloc(0);
-  /** By the bytes of session and identities. Cleared when it is full. */
-  readonly #clients = new Map<string, Uint8Array>();
+  #time: Uint8Array = empty;
+  /** By the low half of the session id. Cleared when it is full. */
+  readonly #clients = new Map<number, Client>();
+  #client = newClient(empty, empty);
 
   constructor(format: LineFormat, serverUser: string) {
     this.#format = format;
     this.#serverUser = serverUser;
   }
 
-  /** Reads an origin. Returns its lines up to the operation, valid until the next call. */
-  read(origin: JuteReader): Uint8Array {
+  /** Reads the origin of the next lines. */
+  read(origin: JuteReader): void {
     const timeMs = origin.readLongAsDouble();
     if (timeMs !== this.#timeMs) this.#time = Buffer.from(this.#format.begin(timeMs));
     this.#timeMs = timeMs;
-    this.#start.clear().append(this.#time);
-    this.#start.append(this.#readClient(origin));
-    return this.#start.written();
+    this.#client = this.#readClient(origin);
   }
 
-  #readClient(origin: JuteReader): Uint8Array {
+  /** Appends time, client and `operation`. */
+  appendTo(lines: LineBuffer, operation: Uint8Array): void {
+    const client = this.#client;
+    const time = this.#time;
+    if (operation === client.operation && time.length === client.time.length) {
+      if (time !== client.time) client.start.set(time);
+    } else {
+      client.start = Buffer.concat([time, client.text, operation]);
+      client.operation = operation;
+    }
+    client.time = time;
+    lines.append(client.start);
+  }
+
+  #readClient(origin: JuteReader): Client {
     const { bytes, position, remaining } = origin;
-    const key = Buffer.from(bytes.buffer, bytes.byteOffset + position, remaining).toString(
-      'latin1',
-    );
-    const known = this.#clients.get(key);
-    if (known !== undefined) return known;
-    const session = formatLong(origin.readInt(), origin.readInt());
+    const sessionHi = origin.readInt();
+    const sessionLo = origin.readInt();
+    const known = this.#clients.get(sessionLo);
+    if (known?.record.length === remaining && isAt(known.record, bytes, position)) return known;
     const ids = Array.from({ length: origin.readInt() }, () => readId(origin));
     const user = ids.length === 0 ? this.#serverUser : ids;
-    const text = Buffer.from(this.#format.origin({ session, user }));
+    const text = this.#format.origin({ session: formatLong(sessionHi, sessionLo), user });
+    const record = Buffer.from(bytes.subarray(position, position + remaining));
+    const client = newClient(record, Buffer.from(text));
     if (this.#clients.size >= serverLimits.auditClientsMax) this.#clients.clear();
-    this.#clients.set(key, text);
-    return text;
+    this.#clients.set(sessionLo, client);
+    return client;
   }
 }
+
+interface Client {
+  /** Its session and identities, as recorded and as printed. */
+  readonly record: Uint8Array;
+  readonly text: Uint8Array;
+  /** The start of its last line, and the parts before and after `text`. */
+  start: Uint8Array;
+  time: Uint8Array;
+  operation: Uint8Array;
+}
+
+function newClient(record: Uint8Array, text: Uint8Array): Client {
+  return { record, text, start: empty, time: empty, operation: empty };
+}
+
+/** Faster than `Buffer.compare` for a few dozen bytes. */
+function isAt(part: Uint8Array, bytes: Uint8Array, position: number): boolean {
+  for (let i = 0; i < part.length; i++) if (part[i] !== bytes[position + i]) return false;
+  return true;
+}
+
+const empty = Buffer.alloc(0);

@@ -23,11 +23,9 @@ export class RecordPrinter {
   readonly #lines = new LineBuffer();
   readonly #reader = new JuteReader();
   /** The last template of each type. */
-  readonly #templates = new Map<number, ChangeTemplate>();
+  readonly #templates = new Array<ChangeTemplate | undefined>(AuditType.line);
   #bytes: Uint8Array = new Uint8Array(0);
   #view: DataView = new DataView(this.#bytes.buffer);
-  /** The start of the lines of the current origin. */
-  #origin: Uint8Array = Buffer.alloc(0);
   #lastAcl = { bytes: Buffer.alloc(0), entries: [] as readonly string[] };
 
   /**
@@ -59,8 +57,7 @@ export class RecordPrinter {
   }
 
   #readOrigin(at: number, end: number): void {
-    const reader = this.#reader.reset(this.#bytes, at + AuditField.content, end);
-    this.#origin = this.#starts.read(reader);
+    this.#starts.read(this.#reader.reset(this.#bytes, at + AuditField.content, end));
   }
 
   /**
@@ -88,8 +85,7 @@ export class RecordPrinter {
   #printChange(at: number): void {
     const lines = this.#lines;
     const template = this.#templateOf(at);
-    lines.append(this.#origin);
-    lines.append(template.beforePath);
+    this.#starts.appendTo(lines, template.beforePath);
     if (template.hasPath) this.#printPath(at, template);
     lines.append(template.afterPath);
     if (template.afterZxid !== null) {
@@ -107,7 +103,7 @@ export class RecordPrinter {
     const lines = this.#lines;
     const start = at + AuditField.path;
     const end = start + this.#view.getInt32(at + AuditField.pathLength);
-    if (!lines.appendPlain(this.#bytes, start, end)) {
+    if (!lines.appendPlain(this.#view, start, end)) {
       lines.appendText(this.#format.escape(decodeUtf8(this.#bytes, start, end)));
     }
     if (error !== ErrorCode.ok || !hasSequentialFlag(flags)) return;
@@ -127,12 +123,12 @@ export class RecordPrinter {
     const showsAcl = this.#format.isDetailed || type === OpCode.setACL;
     const aclAt = at + AuditField.path + ((pathLength + 3) & ~3);
     const acl = showsAcl ? this.#readAcl(aclAt, this.#endOf(at)) : null;
-    const last = this.#templates.get(type);
+    const last = this.#templates[type];
     if (last?.error === error && last.flags === flags && last.acl === acl) {
       if (last.hasPath === hasPath && last.hasZxid === hasZxid) return last;
     }
     const template = changeTemplate(this.#format, { type, error, flags, hasPath, hasZxid, acl });
-    this.#templates.set(type, template);
+    this.#templates[type] = template;
     return template;
   }
 
