@@ -29,7 +29,7 @@ Scenarios (default: throughput):
   sessions    many sessions: bytes each, watches, all reconnecting, all expiring
   client      the client library beside the C client and npm's, locks, a tree cache
   ensemble    three members beside three Java members: operations per second, failover
-  audit       pipelined writes with and without an audit log, in alternating rounds
+  audit       writes with and without an audit log, in short alternating windows
   flood       latency of 20 clients while another one floods a server, or a follower
   tls-speed   reads and handshakes over TLS beside the Java server and beside plain reads
   tls-storm   many TLS clients return after a change of leader: the delay for plain clients
