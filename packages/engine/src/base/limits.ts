@@ -166,8 +166,6 @@ export const amplificationLimits = { factor: 16, extraBytes: 65_536 } as const;
 
 /** The proportions of fair service. Its rates follow from `Limits.quotaUnits`. */
 export const fairServiceLimits = {
-  /** Number of quotas that the heavy connections of an address share. */
-  addressQuotas: 4,
   /** A light connection, and the long requests of an address, may use a quota divided by this. */
   lightDivisor: 16,
   /** Time for which a connection counts as active, or as heavy, ms. */

@@ -11,7 +11,8 @@ import { type ClientConnection, ConnectionPhase } from './client-connection.ts';
  * interrupted or refused: it runs, and the next one of its connection waits until it is paid for.
  *
  * A connection gets at most one quota per turn, which keeps turns short on a slow machine, and one
- * per millisecond, which leaves most turns to the others on a fast one.
+ * per millisecond, which leaves most turns to the others on a fast one. The heavy connections of
+ * an address share one quota, so that more connections do not make a flood stronger.
  */
 export class FairService {
   readonly #limits: Limits;
@@ -70,11 +71,11 @@ export class FairService {
 
   /** Starts a turn: releases the connections that have paid, or are no longer in the way. */
   releaseDue(): void {
-    for (const { address } of this.#held) address.released = 0;
+    for (const { address } of this.#held) address.hasReleased = false;
     for (const account of this.#held) {
       const { connection, address } = account;
       if (this.#mustWait(account)) continue;
-      address.released++;
+      address.hasReleased = true;
       connection.isHeld = false;
       this.#held.delete(account);
     }
@@ -99,7 +100,9 @@ export class FairService {
     const { address } = account;
     const costMs = units / this.#quota;
     // Many connections must not multiply the burst that a light one is allowed.
-    const isFurtherBurst = nowMs === account.settledMs && nowMs < address.heavyUntilMs;
+    const isFurtherBurst =
+      nowMs === account.settledMs &&
+      (nowMs < address.heavyUntilMs || address.bursts.spend(costMs * lightDivisor, nowMs, 1) > 0);
     account.settledMs = nowMs;
     const isOverdrawn = account.light.spend(costMs * lightDivisor, nowMs, 1) > 0;
     if (isOverdrawn || isFurtherBurst || longUnits > 0) {
@@ -109,7 +112,7 @@ export class FairService {
     address.heavyUntilMs = nowMs + activeMs;
     let waitMs = account.quota.spend(costMs, nowMs, debtMsMax);
     if (this.#isAddressContended(connection)) {
-      waitMs = Math.max(waitMs, address.quota.spend(costMs / addressQuotas, nowMs, debtMsMax));
+      waitMs = Math.max(waitMs, address.quota.spend(costMs, nowMs, debtMsMax));
     }
     if (longUnits > 0) {
       const longMs = (longUnits / this.#quota) * lightDivisor;
@@ -140,7 +143,7 @@ export class FairService {
     const { nowMs } = this.#clock;
     if (nowMs >= deadlineMs || !this.#isContended(connection)) return false;
     if (nowMs < dueMs) return true;
-    return address.released >= addressQuotas && this.#isAddressContended(connection);
+    return address.hasReleased && this.#isAddressContended(connection);
   }
 
   #isAddressContended({ address }: ClientConnection): boolean {
@@ -155,8 +158,9 @@ export class FairService {
   #open(connection: ClientConnection): Account {
     const address = this.#addresses.get(connection.address) ?? {
       connections: 0,
-      released: 0,
+      hasReleased: false,
       heavyUntilMs: never,
+      bursts: new Budget(activeMs),
       quota: new Budget(burstMs),
       long: new Budget(this.#limits.longRequestCreditMs),
     };
@@ -178,7 +182,7 @@ export class FairService {
   }
 }
 
-const { activeMs, addressQuotas, burstMs, debtMsMax, lightDivisor } = fairServiceLimits;
+const { activeMs, burstMs, debtMsMax, lightDivisor } = fairServiceLimits;
 const never = Number.NEGATIVE_INFINITY;
 
 interface Account {
@@ -199,10 +203,12 @@ interface Account {
 interface AddressAccount {
   /** Number of accounts that refer to it. */
   connections: number;
-  /** Number of those that were released in this turn. */
-  released: number;
+  /** Whether one of those was released in this turn. */
+  hasReleased: boolean;
   /** Until when it counts as having a heavy connection. */
   heavyUntilMs: number;
+  /** For its light connections that use several quotas at once. */
+  readonly bursts: Budget;
   readonly quota: Budget;
   /** For long requests. */
   readonly long: Budget;

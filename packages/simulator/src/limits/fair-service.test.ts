@@ -175,14 +175,14 @@ test('a client is released a second after the last request of the others', () =>
   assert.equal(flooder.received.length, 3);
 });
 
-test('heavy connections of an address share four quotas equally, and a light one never waits', () => {
+test('heavy connections of an address share one quota equally, and a light one never waits', () => {
   const server = single();
-  const flooders = Array.from({ length: 8 }, () => open(server));
+  const flooders = Array.from({ length: 4 }, () => open(server));
   const neighbour = open(server);
   flooders[0]?.call(...setData('/', new Uint8Array(4000)));
   openLight(server);
   for (const flooder of flooders) flood(flooder, 200, getData('/'));
-  for (const answers of answersIn100Ms(server, ...flooders)) assertAbout(answers, 50);
+  for (const answers of answersIn100Ms(server, ...flooders)) assertAbout(answers, 25);
   for (let ms = 0; ms < 10; ms++) {
     flood(neighbour, 10, exists('/'));
     server.settle();
@@ -191,7 +191,17 @@ test('heavy connections of an address share four quotas equally, and a light one
   }
 });
 
-test('after a slow turn, an address gets four quotas and does not catch up at once', () => {
+test('connections of an address that start a flood together share one burst', () => {
+  const server = single();
+  const flooders = Array.from({ length: 10 }, () => open(server));
+  openLight(server);
+  for (const flooder of flooders) flood(flooder, 900, exists('/'));
+  server.settle();
+  const answers = flooders.flatMap((flooder) => flooder.take());
+  assertAbout(answers.length, 1000 + flooders.length * 2 * quotaUnits);
+});
+
+test('after a slow turn, an address gets one quota and does not catch up at once', () => {
   const server = single();
   const flooders = Array.from({ length: 12 }, () => open(server));
   openLight(server);
@@ -200,7 +210,7 @@ test('after a slow turn, an address gets four quotas and does not catch up at on
   const { counters } = server.replica.intake;
   const before = counters.received;
   server.pause(20);
-  assert.equal(counters.received - before, 4 * quotaUnits);
+  assert.equal(counters.received - before, quotaUnits);
 });
 
 test('the requests of other clients give a flood no further quotas', () => {
