@@ -8,11 +8,15 @@ import { connect } from '@meerkat/client';
 import { EnsembleProcesses } from './ensembles.mjs';
 import { floods } from './floods.mjs';
 import { ServerProcess, withDirectory } from './servers.mjs';
-import { megabytes, milliseconds, printTable, targetResult, whole } from './table.mjs';
+import { median, megabytes, milliseconds, printTable, targetResult, whole } from './table.mjs';
 
 /** @typedef {import('@meerkat/client').ZooKeeper} ZooKeeper */
 
 /** @typedef {import('./run.mjs').BenchSettings} BenchSettings */
+
+/** @typedef {{ readUs: number, writeUs: number }} Latency */
+
+/** @typedef {Latency & { perSecond: number, resident: number[] }} Round */
 
 /** @param {BenchSettings} settings */
 export async function flood(settings) {
@@ -43,36 +47,53 @@ export async function flood(settings) {
 async function measureAll(title, server, settings) {
   await createZnodes(server);
   const clients = await Promise.all(Array.from({ length: 20 }, () => connect(server.address)));
-  await measureLatency(clients, settings.warmUpSeconds);
-  const quiet = await measureLatency(clients, settings.seconds);
+  const names = settings.floods ?? floods.map((each) => each.name);
+  const results = names.map((name) => ({ name, rounds: /** @type {Round[]} */ ([]) }));
+  const quietRounds = [];
+  for (let round = 0; round < settings.rounds; round++) {
+    await measureLatency(clients, settings.warmUpSeconds);
+    quietRounds.push(await measureLatency(clients, settings.seconds));
+    for (const { name, rounds } of results)
+      rounds.push(await measureFlood(name, server, clients, settings));
+  }
+  const quiet = medianLatency(quietRounds);
   const rows = [
     ['none', '', milliseconds(quiet.readUs), '', milliseconds(quiet.writeUs), '', '', ''],
+    ...results.map(({ name, rounds }) => [name, ...cellsOf(rounds, quiet)]),
   ];
-  for (const name of settings.floods ?? floods.map((each) => each.name)) {
-    const { readUs, writeUs, perSecond, resident } = await measureFlood(
-      name,
-      server,
-      clients,
-      settings,
-    );
-    const [reads, writes] = [readUs / quiet.readUs, writeUs / quiet.writeUs];
-    rows.push([
-      name,
-      perSecond < 100 ? perSecond.toFixed(1) : whole(perSecond),
-      milliseconds(readUs),
-      `${reads.toFixed(1)} x`,
-      milliseconds(writeUs),
-      `${writes.toFixed(1)} x`,
-      targetResult(reads <= 2 && writes <= 2),
-      resident.map(megabytes).join(' to '),
-    ]);
-  }
   await Promise.all(clients.map((client) => client.close()));
   printTable(
-    `Latency of 20 clients of ${title} during ${settings.seconds} s of a flood`,
+    `Latency of 20 clients of ${title} during ${settings.seconds} s of a flood, median of ${settings.rounds} rounds`,
     ['flood', 'its requests/s', 'p99 reads', '', 'p99 writes', '', 'under 2 x', 'resident memory'],
     rows,
   );
+}
+
+/**
+ * @param {readonly Round[]} rounds
+ * @param {Latency} quiet
+ */
+function cellsOf(rounds, quiet) {
+  const { readUs, writeUs } = medianLatency(rounds);
+  const perSecond = median(rounds.map((round) => round.perSecond));
+  const [reads, writes] = [readUs / quiet.readUs, writeUs / quiet.writeUs];
+  return [
+    perSecond < 100 ? perSecond.toFixed(1) : whole(perSecond),
+    milliseconds(readUs),
+    `${reads.toFixed(1)} x`,
+    milliseconds(writeUs),
+    `${writes.toFixed(1)} x`,
+    targetResult(reads <= 2 && writes <= 2),
+    rounds.at(-1)?.resident.map(megabytes).join(' to ') ?? '',
+  ];
+}
+
+/** @param {readonly Latency[]} rounds */
+function medianLatency(rounds) {
+  return {
+    readUs: median(rounds.map(({ readUs }) => readUs)),
+    writeUs: median(rounds.map(({ writeUs }) => writeUs)),
+  };
 }
 
 /**
