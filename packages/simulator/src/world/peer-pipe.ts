@@ -107,7 +107,7 @@ export interface Arrival {
 }
 
 /** The network that a pipe belongs to. */
-interface PipeFabric {
+export interface PipeFabric {
   readonly clock: ManualClock;
   readonly random: Random;
   drawLatencyMs(sender: string, receiver: string): number;
