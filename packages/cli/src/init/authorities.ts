@@ -80,13 +80,22 @@ export async function promoteAuthorities(folder: InitFolder): Promise<void> {
 export function expiryAfter(days: number, authorities: Authorities): Date {
   const expires = new Date(Date.now() + days * dayMs);
   for (const purpose of purposes) {
-    const { validTo } = new X509Certificate(authorities[purpose].issuer.cert);
+    const validTo = validToOf(authorities[purpose]);
     if (new Date(validTo) >= expires) continue;
     throw new InitError(
       `Cannot issue certificates for ${days} days: their authority expires on ${validTo}. Replace it with --renew --new-authority, or use fewer --days`,
     );
   }
   return expires;
+}
+
+/** Whether an authority has expired, and with it all of its certificates. */
+export function hasExpired(authorities: Authorities): boolean {
+  return purposes.some((purpose) => Date.parse(validToOf(authorities[purpose])) < Date.now());
+}
+
+function validToOf({ issuer }: Authority): string {
+  return new X509Certificate(issuer.cert).validTo;
 }
 
 function pathOf(folder: InitFolder, purpose: Purpose, generation: Generation): string {

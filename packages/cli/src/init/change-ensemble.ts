@@ -4,6 +4,7 @@ import {
   type Authorities,
   createAuthorities,
   expiryAfter,
+  hasExpired,
   promoteAuthorities,
   readAuthorities,
 } from './authorities.ts';
@@ -73,11 +74,20 @@ export const RotationStep = { trustBoth: 1, useNew: 2, forgetOld: 3 } as const;
 
 /**
  * Writes the files of the next step that replaces the authorities, unless the latest step is not
- * confirmed yet.
+ * confirmed yet. With expired authorities no member can confirm the first step, so the second one
+ * follows at once.
  *
  * @returns the step whose files the members have to load
  */
 export async function beginRotationStep(folder: InitFolder, days: number): Promise<number> {
+  const step = await writeNextStep(folder, days);
+  if (step !== RotationStep.trustBoth) return step;
+  if (!hasExpired(await readAuthorities(folder, 'current'))) return step;
+  await confirmRotationStep(folder, step);
+  return writeNextStep(folder, days);
+}
+
+async function writeNextStep(folder: InitFolder, days: number): Promise<number> {
   const before = await folder.readManifest();
   if (before.rotation !== null && !before.rotation.isConfirmed) return before.rotation.step;
   await authoritiesOf(folder, before);

@@ -79,6 +79,16 @@ test('a step that is not confirmed is repeated with the same files', async (t) =
   assert.deepEqual(await folder.readManifest(), manifest);
 });
 
+test('expired authorities are replaced without a step that needs their certificates', async (t) => {
+  const folder = await created(t);
+  t.mock.method(Date, 'now', () => Date.parse('2200-01-01'));
+  const begin = async () => assert.equal(await beginRotationStep(folder, 30), 2);
+  const changed = await changedBy(folder, begin);
+  for (const name of ['clients/admin/ca.pem', 'clients/admin/client.pem', 'zk1/member.pem']) {
+    assert.ok(changed.includes(name), name);
+  }
+});
+
 test('an outdated or missing copy of the authorities changes nothing', async (t) => {
   const folder = await created(t);
   await confirmRotationStep(folder, await beginRotationStep(folder, 30));

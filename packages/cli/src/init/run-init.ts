@@ -106,7 +106,7 @@ async function rotate(folder: InitFolder, { days, server, wait }: InitOptions): 
     onProgress: (line) => print(`  ${line}`),
   });
   await confirmRotationStep(folder, step);
-  const files = step === RotationStep.useNew ? 'client.pem and client.p12' : 'ca.pem';
+  const files = step === RotationStep.useNew ? 'ca.pem, client.pem and client.p12' : 'ca.pem';
   print(`Step ${step} is done on all members. Give each user its ${files}.`);
   print(
     step === RotationStep.forgetOld
