@@ -60,10 +60,15 @@ export async function verifyPeer(
 
 /** Whether OpenSSL has checked a chain of the peer and found an error. False once closed. */
 export function hasInvalidChain(socket: TLSSocket): boolean {
-  if (socket.destroyed || !(socket as unknown as SocketInternals).ssl.verifyError()) return false;
+  if (socket.destroyed) return false;
+  // Node also reports an error while there is no certificate.
+  const hasError = (): boolean => Boolean((socket as unknown as SocketInternals).ssl.verifyError());
+  const hasCertificate = (): boolean => 'raw' in socket.getPeerCertificate();
   try {
-    // Node also reports an error while there is no certificate.
-    return 'raw' in socket.getPeerCertificate();
+    // `verifyError` is the cheaper call, but it crashes the process with a segmentation fault while
+    // a handshake has neither a certificate nor a cipher.
+    const hasCipher = Boolean(socket.getCipher());
+    return hasCipher ? hasError() && hasCertificate() : hasCertificate() && hasError();
   } catch {
     return true;
   }
