@@ -15,8 +15,12 @@ rmSync(join(folder, 'inputs.json'), { force: true });
 // Recorded before the modules are read, so that later changes make the bundle outdated.
 const inputs = modificationTimes();
 await build({
-  entryPoints: [join(dist, 'run-server.js')],
-  outfile,
+  entryPoints: [
+    join(dist, 'run-server.js'),
+    join(dist, 'security', 'tls-threads', 'tls-worker.js'),
+  ],
+  entryNames: '[name]',
+  outdir: folder,
   bundle: true,
   // Loaded only by servers whose settings need them.
   external: ['@meerkat/sasl', '@meerkat/tls'],

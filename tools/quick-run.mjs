@@ -54,6 +54,8 @@ const slowTests = {
   'tests/peers/security/tls-': [
     'packages/tls/',
     'packages/server/src/security/tls/',
+    'packages/server/src/security/tls-threads/',
+    'packages/server/src/io-threads/',
     'packages/server/src/listener/',
   ],
   'tests/peers/differential': [

@@ -38,13 +38,14 @@ export async function runServer(
 ): Promise<ExitCode> {
   const format = options.logFormat ?? (process.stdout.isTTY ? 'pretty' : 'json');
   let log = silentLog;
-  raiseInliningBudget();
   // Java's clients and members connect to the IPv4 address of a host that has both.
   setDefaultResultOrder('ipv4first');
   // The server continues when the reader of its output has exited.
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => {});
   try {
     const { config, notices } = readConfiguration(args);
+    // The budget doubles the work of compiling Node's TLS, just when all clients reconnect.
+    if (config.listener.secure === null && !config.listener.portUnification) raiseInliningBudget();
     // On a terminal, the messages of an ensemble are useful: they show its leader.
     const isQuiet = format === 'pretty' && config.replica.ensemble === null;
     log = createLog({ format, level: options.logLevel ?? (isQuiet ? 'warn' : 'info') });

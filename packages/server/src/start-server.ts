@@ -25,8 +25,8 @@ import { Reconfiguration } from './reconfiguration.ts';
 import { memberMetrics } from './security/members/member-metrics.ts';
 import { checkRequiredSchemes } from './security/sasl/required-schemes.ts';
 import { loadedCertificates } from './security/tls/loaded-certificates.ts';
-import { TlsAcceptor } from './security/tls/tls-acceptor.ts';
-import { tlsMetrics } from './security/tls/tls-metrics.ts';
+import { ClientTls } from './security/tls-threads/client-tls.ts';
+import { tlsMetrics } from './security/tls-threads/tls-metrics.ts';
 
 /** A server that accepts clients. */
 export interface RunningServer {
@@ -92,7 +92,7 @@ class Server implements RunningServer {
   readonly #throttle: ConnectionThrottle;
   readonly #network: NodeNetwork;
   readonly #peers: NodePeerNetwork;
-  readonly #tls: TlsAcceptor | null;
+  readonly #tls: ClientTls | null;
   readonly #listener: ClientListener;
   readonly #view: ReplicaView;
   readonly #words: FourLetterWords;
@@ -120,7 +120,7 @@ class Server implements RunningServer {
     const { connectionThrottle } = config.replica;
     this.#throttle = new ConnectionThrottle(connectionThrottle, this.#clock, this.#random);
     this.#network = this.#createNetwork();
-    this.#tls = this.#createTlsAcceptor();
+    this.#tls = this.#createClientTls();
     this.#listener = new ClientListener(
       config.listener,
       this.#network,
@@ -148,6 +148,7 @@ class Server implements RunningServer {
 
   async start(): Promise<void> {
     try {
+      await this.#tls?.start();
       await this.#listener.listen();
       const report = this.replica.start();
       this.#purge = new PurgeTask(
@@ -158,6 +159,7 @@ class Server implements RunningServer {
       );
     } catch (error) {
       this.#closePorts();
+      await this.#tls?.close();
       throw error;
     }
     this.#purge.start();
@@ -205,10 +207,10 @@ class Server implements RunningServer {
     });
   }
 
-  #createTlsAcceptor(): TlsAcceptor | null {
+  #createClientTls(): ClientTls | null {
     const { clientTls } = this.#security;
     if (clientTls === null) return null;
-    return new TlsAcceptor(clientTls, {
+    return new ClientTls(clientTls, {
       config: this.#config.listener,
       clock: this.#clock,
       log: this.#log,
@@ -299,6 +301,7 @@ class Server implements RunningServer {
   async #release(): Promise<void> {
     this.#closePorts();
     this.replica.state.audit?.stop();
+    await this.#tls?.close();
     await this.#audit?.close();
     for (const lock of this.#locks) lock.release();
   }

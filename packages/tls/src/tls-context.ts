@@ -1,5 +1,5 @@
-import type { X509Certificate } from 'node:crypto';
-import type { Socket } from 'node:net';
+import { X509Certificate } from 'node:crypto';
+import type { Duplex } from 'node:stream';
 import {
   type ConnectionOptions,
   connect,
@@ -24,6 +24,7 @@ export class TlsContext {
   readonly chain: KeyAndChain['chain'];
   /** The certificates of the trust store. */
   readonly trusted: readonly X509Certificate[];
+  readonly #material: TlsMaterial;
   readonly #settings: TlsSettings;
   readonly #revocation: Revocation;
   readonly #secureContext: SecureContext;
@@ -51,7 +52,12 @@ export class TlsContext {
     if (await isReadableByAll(keyStore.location ?? ''))
       warn(`${setting}, which all users of this machine can read; protect it with chmod o-r`);
     try {
-      return new TlsContext(settings, revocation, protocols, own, trusted);
+      return new TlsContext(settings, revocation, {
+        protocols,
+        key: own.key,
+        chain: own.chain.map(String),
+        trusted: trusted.map(String),
+      });
     } catch (error) {
       throw new TlsSettingError(
         `${setting}, which OpenSSL rejects (${(error as Error).message}); create a new key and certificate`,
@@ -59,22 +65,20 @@ export class TlsContext {
     }
   }
 
-  private constructor(
-    settings: TlsSettings,
-    revocation: Revocation,
-    protocols: SecureContextOptions,
-    { key, chain }: KeyAndChain,
-    trusted: readonly X509Certificate[],
-  ) {
-    this.chain = chain;
-    this.trusted = trusted;
+  /** @throws the error of OpenSSL when it rejects the material */
+  constructor(settings: TlsSettings, revocation: Revocation, material: TlsMaterial) {
+    const { protocols, key, chain, trusted } = material;
+    const decode = (pem: string): X509Certificate => new X509Certificate(pem);
+    this.chain = [decode(chain[0] ?? ''), ...chain.slice(1).map(decode)];
+    this.trusted = trusted.map(decode);
+    this.#material = material;
     this.#settings = settings;
     this.#revocation = revocation;
     const own = { key, cert: chain.join('') };
     this.#secureContext = createSecureContext({
       ...protocols,
       ...own,
-      ca: trusted.map(String),
+      ca: [...trusted],
       // As in Java, a trusted certificate does not have to be a root.
       allowPartialTrustChain: true,
     });
@@ -86,6 +90,11 @@ export class TlsContext {
     return Math.min(...this.chain.map(({ validTo }) => Date.parse(validTo)));
   }
 
+  /** Returns the arguments for an equal context in another thread, including the private key. */
+  revealMaterial(): TlsMaterial {
+    return this.#material;
+  }
+
   /** Whether the server's certificate is valid at a time, in ms since 1970. */
   isValidAt(ms: number): boolean {
     return isValidAt(this.chain[0], ms);
@@ -95,11 +104,11 @@ export class TlsContext {
    * Starts the server's side of a handshake. It emits `secure` for invalid certificates too, so
    * `verify` has to follow.
    *
-   * @param received all bytes that were read from the socket; they must not change any more
+   * @param received bytes that were read from the socket; they must not change any more
    */
-  accept(socket: Socket, received: Uint8Array): TLSSocket {
+  accept(socket: Duplex, received?: Uint8Array): TLSSocket {
+    if (received !== undefined) socket.pause().unshift(received);
     const { clientAuth } = this.#settings;
-    socket.pause().unshift(received);
     const secured = new TLSSocket(socket, {
       isServer: true,
       secureContext: this.#secureContext,
@@ -107,6 +116,7 @@ export class TlsContext {
       requestCert: clientAuth !== 'none',
       rejectUnauthorized: clientAuth === 'need',
     });
+    secured.allowHalfOpen = false;
     // Without a tls.Server, Node reports errors after the handshake only by this event, and goes on
     // buffering all that the peer sends.
     return secured.on('_tlsError', (error: Error) => secured.destroy(error));
@@ -146,4 +156,12 @@ export class TlsContext {
       answer(null, response() as Buffer);
     });
   }
+}
+
+/** The content of a context, as JSON can represent it. Key and certificates are in PEM. */
+export interface TlsMaterial {
+  readonly protocols: SecureContextOptions;
+  readonly key: string;
+  readonly chain: readonly string[];
+  readonly trusted: readonly string[];
 }

@@ -84,11 +84,18 @@ test("a client's certificate, another member's id and a missing certificate are 
 });
 
 test('an address that has sent a long invalid chain is refused on both ports', async (t) => {
-  const leader = await start(t);
+  const leader = await start(t, { 'ssl.quorum.handshakeBytesMax': 131_072 });
   const { tls } = new TestAuthority('Other').issue('mallory');
   leader.dial('quorum', observerInfo(3), { ...tls, cert: tls.cert + tls.ca.repeat(200) });
   await leader.untilLogged(/refusing TLS handshakes from 127.0.0.1/);
   await leader.assertRefuses(3, as('zk3.example'), /its address has sent long certificate chains/);
+});
+
+test('a handshake above the limit is refused on both ports', async (t) => {
+  const leader = await start(t);
+  const tls = as('zk3.example');
+  const long = { ...tls, cert: tls.cert + tls.ca.repeat(200) };
+  await leader.assertRefuses(3, long, /raise ssl.quorum.handshakeBytesMax/);
 });
 
 test('the ninth unfinished handshake of an address closes an earlier one', async (t) => {

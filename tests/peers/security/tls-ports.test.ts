@@ -98,7 +98,7 @@ peerTest(
   ['openssl'],
   async (t) => {
     const leaking = t.mock.method(TLSSocket.prototype, 'getPeerX509Certificate');
-    await (await TlsServer.start(t)).admits();
+    await (await TlsServer.start(t, { ioThreads: 0 })).admits();
     assert.equal(leaking.mock.callCount(), 0);
   },
 );

@@ -208,8 +208,11 @@ peerTest(
       await server.refuses((await clientOf(() => bytes)).tls, reason);
     }
     await timedOut;
+    // The clock can be replaced only in this thread.
+    const local = await TlsServer.start(t, { 'ssl.ocsp': true, ioThreads: 0 });
+    await local.admits(good.tls);
     t.mock.method(Date, 'now', () => Date.parse('2090-01-01'));
-    await server.refuses(good.tls, /out of date/);
+    await local.refuses(good.tls, /out of date/);
   },
 );
 

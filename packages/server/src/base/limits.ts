@@ -17,18 +17,54 @@ export interface ServerLimits {
   readonly tlsQueueLengthMax: number;
   /** The fraction of the time for TLS handshakes while there are requests in every turn. */
   readonly tlsHandshakeShare: number;
-  /** Interval at which suspended TLS handshakes receive slots, ms. */
-  readonly tlsSlotRotationMs: number;
+  /** Steps of started TLS handshakes after which a new one starts, even if more steps wait. */
+  readonly tlsStepsPerStartMax: number;
+  /** Time for TLS handshakes in one turn after which all of them take a break, ms. */
+  readonly tlsLongTurnMs: number;
+  /** Length of that break, ms. */
+  readonly tlsBreakMs: number;
   /** Bytes of a failed TLS handshake that cause no debt: a hello and an ordinary chain. */
   readonly tlsFreeBytes: number;
   /** The debt of an address for each further KB, ms: over ten times the work for a forged chain. */
   readonly tlsDebtPerKilobyteMs: number;
   /** The debt above which the TLS handshakes of an address are refused, ms. */
   readonly tlsToleratedDebtMs: number;
-  /** Number of addresses whose debt is remembered. */
+  /** Number of addresses whose debt is remembered, and number of suspects. */
   readonly tlsDebtorsMax: number;
   /** Interval at which unfinished TLS handshakes are checked for invalid chains, ms. */
   readonly tlsChainCheckMs: number;
+  /** Duration from which a failing step of a TLS handshake makes its address a suspect, ms. */
+  readonly tlsSlowStepMs: number;
+  /** The pause for all suspects after that step, as a multiple of its duration. */
+  readonly tlsPauseFactor: number;
+  /** Length of that pause, ms. */
+  readonly tlsPauseMsMax: number;
+  /** Number of I/O threads with `ioThreads=auto`. */
+  readonly ioAutoThreadsMax: number;
+  /** File descriptors that are reserved for each I/O thread. */
+  readonly ioThreadDescriptors: number;
+  /** Size of each of the two rings of an I/O thread, bytes: 8 times `readBufferBytes`. */
+  readonly ioRingBytes: number;
+  /** Bytes of one client that may wait for the engine before its I/O thread stops reading. */
+  readonly ioWindowBytes: number;
+  /** The unit in which threads confirm the bytes of a stream. At most `ioWindowBytes`. */
+  readonly ioCreditBytes: number;
+  /** A shorter read counts as this many bytes of the window, because holding it costs an object. */
+  readonly ioRecordBytesMin: number;
+  /** Time per turn of the engine's thread for the records of one I/O thread, ms. */
+  readonly ioSliceMs: number;
+  /** The nice value of I/O threads, relative to that of the engine's thread. */
+  readonly ioNiceness: number;
+  /** Interval at which I/O threads are checked for progress, ms. */
+  readonly ioCheckMs: number;
+  /** Number of checks without progress after which an I/O thread is ended. */
+  readonly ioIdleChecksMax: number;
+  /** The same during its start. */
+  readonly ioStartChecksMax: number;
+  /** Number of failed I/O threads that are replaced. Each leaves one descriptor open. */
+  readonly ioReplacementsMax: number;
+  /** Time limit for an I/O thread to send the last replies at a shutdown, ms. */
+  readonly ioExitTimeoutMs: number;
   /** Number of TLS handshakes in progress with one address on the ports for members. */
   readonly peerTlsHandshakesPerAddressMax: number;
   /** Interval at which the expiry of certificates and revocation lists is checked, ms. */
@@ -108,12 +144,30 @@ export const serverLimits: ServerLimits = {
   tlsHelloBytesMax: 17 * 1024,
   tlsQueueLengthMax: 10_000,
   tlsHandshakeShare: 0.25,
-  tlsSlotRotationMs: 1,
+  tlsStepsPerStartMax: 4,
+  tlsLongTurnMs: 30,
+  tlsBreakMs: 10,
   tlsFreeBytes: 4096,
   tlsDebtPerKilobyteMs: 200,
   tlsToleratedDebtMs: 3000,
   tlsDebtorsMax: 10_000,
   tlsChainCheckMs: 50,
+  tlsSlowStepMs: 5,
+  tlsPauseFactor: 9,
+  tlsPauseMsMax: 2000,
+  ioAutoThreadsMax: 4,
+  ioThreadDescriptors: 12,
+  ioRingBytes: 512 * 1024,
+  ioWindowBytes: 64 * 1024,
+  ioCreditBytes: 32 * 1024,
+  ioRecordBytesMin: 128,
+  ioSliceMs: 1,
+  ioNiceness: 5,
+  ioCheckMs: 1000,
+  ioIdleChecksMax: 10,
+  ioStartChecksMax: 60,
+  ioReplacementsMax: 8,
+  ioExitTimeoutMs: 1000,
   peerTlsHandshakesPerAddressMax: 8,
   certificateCheckMs: 10_000,
   lookupTimeoutMs: 500,

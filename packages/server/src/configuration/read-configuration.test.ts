@@ -45,6 +45,7 @@ test('dataDir and clientPort are enough, with the defaults of ZooKeeper for all 
     secure: null,
     portUnification: false,
     tlsHandshakesMax: 8,
+    ioThreads: 'auto',
     dropsTlsWhenNotServing: false,
     backlog: -1,
     maxClientCnxns: 60,

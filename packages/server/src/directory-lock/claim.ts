@@ -3,8 +3,8 @@ import { readdirSync, renameSync, rmSync, utimes, writeFileSync } from 'node:fs'
 import { createServer, type Server, type Socket } from 'node:net';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
+import { withSocketPath } from '../base/socket-path.ts';
 import type { LockEnvironment } from './lock-environment.ts';
-import { withSocketPath } from './socket-path.ts';
 
 /**
  * Claims are named `meerkat.lock.<kernel>.<random>`. A name is never used twice, so stale claims

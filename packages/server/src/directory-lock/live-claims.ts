@@ -2,9 +2,9 @@ import { lstatSync, readdirSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { withSocketPath } from '../base/socket-path.ts';
 import { claimPrefix, heldLine } from './claim.ts';
 import type { LockEnvironment } from './lock-environment.ts';
-import { withSocketPath } from './socket-path.ts';
 
 /** The process of a claim, as it describes itself. */
 export interface LockOwner {

@@ -7,7 +7,7 @@ import { ClientConnection } from '../listener/client-connection.ts';
 import type { ClientStream } from '../listener/client-stream.ts';
 import type { WordAnswer } from '../listener/long-answers.ts';
 import { silentLog } from '../logging/log.ts';
-import { tlsMetrics } from '../security/tls/tls-metrics.ts';
+import { tlsMetrics } from '../security/tls-threads/tls-metrics.ts';
 import { codeOf, FourLetterWords } from './four-letter-words.ts';
 import type { ConnectionStatistics, ServerView, SessionIdView } from './server-view.ts';
 import { javaDouble } from './status-words.ts';

@@ -14,7 +14,9 @@ import type { ClientStream } from './client-stream.ts';
 import { descriptorsMax } from './descriptors.ts';
 import type { ListenerCounters } from './listener-counters.ts';
 import { ListeningSocket } from './listening-socket.ts';
+import { NegotiatingStream } from './negotiating-stream.ts';
 import type { NodeNetwork } from './node-network.ts';
+import { PortUnification } from './port-unification.ts';
 import { SocketStream } from './socket-stream.ts';
 import { adoptSocket } from './static-buffer-socket.ts';
 
@@ -25,12 +27,14 @@ export type ListenerConfig = ServerConfig['listener'];
 export interface TlsLayer {
   /** Whether new connections to the secure port are to be closed without a handshake. */
   readonly isDropping: boolean;
+  /** Number of descriptors that it needs besides those of the sockets. */
+  readonly descriptors: number;
   /**
-   * Takes over a socket that has not been read from.
+   * Takes over a socket whose client has to use TLS.
    *
-   * @param allowsPlain whether the client may do without TLS
+   * @param received the bytes that were read from it; they must not change any more
    */
-  accept(socket: Socket, address: string, allowsPlain: boolean): ClientStream;
+  accept(socket: Socket, address: string, received: Buffer): ClientStream;
 }
 
 /** Accepts clients on both ports, within common limits, and passes their streams to the network. */
@@ -64,7 +68,8 @@ export class ClientListener {
     this.#config = config;
     this.#network = network;
     this.#log = log;
-    this.#connectionsMax = Math.max(1, descriptorsMax() - serverLimits.reservedDescriptors);
+    const reserved = serverLimits.reservedDescriptors + (tls?.descriptors ?? 0);
+    this.#connectionsMax = Math.max(1, descriptorsMax() - reserved);
     const socketFor = (kind: PortKind): ListeningSocket =>
       new ListeningSocket(config, clock, log, {
         onConnection: (socket) => this.#onConnection(socket, kind),
@@ -158,15 +163,21 @@ export class ClientListener {
       return;
     }
     this.#countByAddress.set(address, count + 1);
-    const stream = this.#streamOf(adoptSocket(socket), address, portKind);
+    const stream = this.#streamOf(socket, address, portKind);
     this.#network.adopt(stream, { address, port: remotePort, portKind });
   }
 
-  #streamOf(socket: Socket, address: string, portKind: PortKind): ClientStream {
+  #streamOf(accepted: Socket, address: string, portKind: PortKind): ClientStream {
     const allowsPlain = portKind === 'client';
-    if (allowsPlain && !this.#config.portUnification) return new SocketStream(socket);
-    assert(this.#tls !== null, 'a port accepts TLS only with certificates');
-    return this.#tls.accept(socket, address, allowsPlain);
+    if (allowsPlain && !this.#config.portUnification)
+      return new SocketStream(adoptSocket(accepted));
+    const tls = this.#tls;
+    assert(tls !== null, 'a port accepts TLS only with certificates');
+    if (!allowsPlain) return tls.accept(accepted, address, noBytes);
+    const socket = adoptSocket(accepted);
+    return new NegotiatingStream(
+      new PortUnification(socket, (received) => tls.accept(socket, address, received)),
+    );
   }
 
   #admits(address: string, count: number): boolean {
@@ -213,6 +224,8 @@ export class ClientListener {
     });
   }
 }
+
+const noBytes = Buffer.alloc(0);
 
 function ignoreError(): void {}
 

@@ -31,6 +31,11 @@ export interface StreamReceiver {
   onBytes(bytes: Uint8Array, end: number): void;
   /** A full stream has sent everything. */
   onDrain(): void;
+  /**
+   * The client has closed its half of the connection, and the receiver has to close the stream
+   * after its last reply. Without this method, and in remote streams, the stream closes itself.
+   */
+  onEnd?(): void;
   /** The stream is closed. Called once, for every cause. */
   onClose(): void;
 }

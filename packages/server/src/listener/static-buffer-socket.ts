@@ -10,7 +10,7 @@ import type { StreamReceiver } from './client-stream.ts';
 const readBuffer: Uint8Array = new Uint8Array(serverLimits.readBufferBytes);
 
 /** The undocumented handle of an accepted socket, which `new Socket` accepts. */
-interface StreamHandle {
+export interface StreamHandle {
   useUserBuffer?: (buffer: Uint8Array) => void;
   reading?: boolean;
 }
@@ -29,9 +29,15 @@ interface ReadingSocket extends Socket {
  */
 export function adoptSocket(accepted: Socket): Socket {
   const holder = accepted as ReadingSocket;
+  if (holder.hasStaticBuffer === true) return accepted;
   const handle = holder._handle;
   if (handle === null || typeof handle?.useUserBuffer !== 'function') return accepted;
   holder._handle = null;
+  return socketOver(handle);
+}
+
+/** Creates a socket that reads from a handle into the shared buffer. */
+export function socketOver(handle: StreamHandle): Socket {
   handle.reading = false;
   const options = { handle, onread: { buffer: readBuffer, callback: onBytes } };
   return Object.assign(new Socket(options as SocketConstructorOpts), { hasStaticBuffer: true });
@@ -57,17 +63,21 @@ export function shareReadBuffer(socket: Socket): Socket {
   });
 }
 
-/** Starts reading, and passes the events of the socket to a receiver. */
+/** Starts reading, and passes the events of the socket to a receiver instead of an earlier one. */
 export function startReading(socket: Socket, receiver: StreamReceiver): void {
+  const { receiver: earlier, hasStaticBuffer } = socket as ReadingSocket;
+  if (earlier === undefined) {
+    socket.on('error', ignoreError).on('drain', onDrain).on('end', onEnd).on('close', onClose);
+    if (hasStaticBuffer !== true) socket.on('data', onData);
+  }
   setReceiver(socket, receiver);
-  socket.on('error', ignoreError).on('drain', onDrain).on('close', onClose);
-  if ((socket as ReadingSocket).hasStaticBuffer !== true) socket.on('data', onData);
   socket.resume();
 }
 
 /** Replaces the receiver of a socket; null discards its events. */
 export function setReceiver(socket: Socket, receiver: StreamReceiver | null): void {
   (socket as ReadingSocket).receiver = receiver;
+  socket.allowHalfOpen = receiver?.onEnd !== undefined;
 }
 
 function onBytes(this: ReadingSocket, length: number, bytes: Uint8Array): boolean {
@@ -81,6 +91,10 @@ function onData(this: ReadingSocket, bytes: Uint8Array): void {
 
 function onDrain(this: ReadingSocket): void {
   this.receiver?.onDrain();
+}
+
+function onEnd(this: ReadingSocket): void {
+  this.receiver?.onEnd?.();
 }
 
 function onClose(this: ReadingSocket): void {

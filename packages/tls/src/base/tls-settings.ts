@@ -31,6 +31,8 @@ export interface TlsSettings {
   readonly ocspStapling: boolean;
   /** Time limit for a handshake, ms. */
   readonly handshakeTimeoutMs: number;
+  /** Number of bytes that a peer which connects may send in its handshake. */
+  readonly handshakeBytesMax: number;
   /** Whether changed stores are used without a restart. */
   readonly reload: boolean;
 }

@@ -26,6 +26,7 @@ export class Revocation {
   readonly #lists = new Map<string, Renewed<RevocationList>>();
   readonly #answers = new Map<string, Renewed<OcspAnswer>>();
   #fileLists: readonly RevocationList[] = [];
+  #fileContent: Buffer | null = null;
 
   /** @param wallMs returns the time in ms since 1970 */
   constructor(settings: TlsSettings, wallMs: () => number) {
@@ -44,12 +45,23 @@ export class Revocation {
     if (crlFile === null) return;
     const bytes = await readSettingFile(`${prefix}crlFile`, crlFile);
     try {
-      this.#fileLists = RevocationList.parse(bytes);
+      this.useFile(bytes);
     } catch (error) {
       throw new TlsSettingError(
         `${prefix}crlFile is ${crlFile}, but ${(error as Error).message}; set it to a file with complete revocation lists in PEM or DER`,
       );
     }
+  }
+
+  /** The content of `crlFile` that is in use; null without one. */
+  get fileContent(): Buffer | null {
+    return this.#fileContent;
+  }
+
+  /** Uses this content of `crlFile` instead of reading it. Throws if it is malformed. */
+  useFile(content: Buffer): void {
+    this.#fileLists = RevocationList.parse(content);
+    this.#fileContent = content;
   }
 
   /** Downloads the lists that are past half of their lifetime. Returns the reasons of failures. */

@@ -142,6 +142,8 @@ const defaults: Settings = {
   secureClientPort: 0,
   secureClientPortAddress: '127.0.0.1',
   maxClientCnxns: 0,
+  // Each thread has its own penalties and downloads, so all machines use the same number.
+  ioThreads: 1,
   preAllocSize: 256,
   '4lw.commands.whitelist': '*',
   'security.reloadIntervalMs': 20,

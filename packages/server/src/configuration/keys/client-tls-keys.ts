@@ -1,14 +1,27 @@
+import { invalidValue } from '../settings/configuration-error.ts';
 import { type ConfigurationKey, supported } from '../values/configuration-key.ts';
 import {
   decodedInteger,
   integer,
   lenientBoolean,
   orDefault,
+  type Reader,
   strictBoolean,
   text,
 } from '../values/readers.ts';
 import { listeningHost, port } from './basic-keys.ts';
 import { tlsKeys, unlessEmpty } from './tls-keys.ts';
+
+const threadsMax = 16;
+
+const threadCount: Reader<number | 'auto'> = {
+  type: 'number or `auto`',
+  read(value) {
+    if (value === 'auto') return value;
+    if (/^\d+$/.test(value) && Number(value) <= threadsMax) return Number(value);
+    throw invalidValue(value, `auto, or a whole number from 0 to ${threadsMax}`);
+  },
+};
 
 /** TLS for clients. */
 export const clientTlsKeys: readonly ConfigurationKey[] = [
@@ -72,10 +85,19 @@ export const clientTlsKeys: readonly ConfigurationKey[] = [
     },
   ),
   supported(
+    'ioThreads',
+    threadCount,
+    'auto',
+    'threads for the TLS of clients: `auto` is one less than the cores, from 1 to 4; 0 uses the main thread; only in Meerkat',
+    (draft, value) => {
+      draft.server.listener.ioThreads = value;
+    },
+  ),
+  supported(
     'netty.server.outstandingHandshake.limit',
     orDefault(decodedInteger({ unit: 'handshakes' })),
     '-1',
-    'maximum number of handshakes that advance at a time; others wait. Below 1, it is 8',
+    'maximum number of handshakes that advance at a time in each thread; others wait. Below 1, it is 8',
     (draft, value) => {
       if (value > 0) draft.server.listener.tlsHandshakesMax = value;
     },

@@ -75,6 +75,11 @@ export function tlsKeys(
       'time limit for the first message of a handshake, and again for the rest',
       'handshakeDetectionTimeoutMillis',
     ),
+    key(
+      'handshakeBytesMax',
+      integer({ min: 1024, unit: 'bytes' }),
+      'limit for the handshake of a peer that connects, including its certificate chain; only in Meerkat',
+    ),
     fixedKey(`${prefix}context.supplier.class`, null, 'Java classes cannot be loaded'),
     fixedKey(`${prefix}sslProvider`, 'JDK', "TLS is always provided by Node's OpenSSL"),
     fixedKey(

@@ -70,6 +70,7 @@ export function emptyDraft(): ConfigurationDraft {
         secure: null,
         portUnification: false,
         tlsHandshakesMax: 8,
+        ioThreads: 'auto',
         dropsTlsWhenNotServing: false,
         backlog: -1,
         maxClientCnxns: 60,

@@ -34,6 +34,8 @@ export interface ClientPortConfig {
   readonly portUnification: boolean;
   /** Number of TLS handshakes that advance at a time. `netty.server.outstandingHandshake.limit`. */
   readonly tlsHandshakesMax: number;
+  /** Number of threads for the TLS of clients; 0 means the main thread. `ioThreads`. */
+  readonly ioThreads: number | 'auto';
   /** `netty.server.earlyDropSecureConnectionHandshakes`. */
   readonly dropsTlsWhenNotServing: boolean;
   /** `clientPortListenBacklog`; -1 means the default of `serverLimits`. */

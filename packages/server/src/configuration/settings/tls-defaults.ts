@@ -18,6 +18,7 @@ export function defaultTlsSettings(prefix: TlsSettings['prefix']): TlsSettings {
     ocsp: false,
     ocspStapling: false,
     handshakeTimeoutMs: 5000,
+    handshakeBytesMax: 12_288,
     reload: true,
   };
 }

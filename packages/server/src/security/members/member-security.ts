@@ -197,11 +197,12 @@ export class MemberSecurity implements PeerSecurity {
   }
 
   async #startTls(handshake: PeerHandshake, link: Link, tls: TlsEndpoint): Promise<void> {
+    const { address } = link;
     link.stage = 'tls';
     const { certificate, refusal } = await handshake.startTls(
       (socket, received) =>
         link.direction === 'accepted'
-          ? tls.accept(socket, received, link.address)
+          ? tls.accept(socket, received, { address, isSuspect: !this.#pending.isKnown(address) })
           : tls.connect({ socket }),
       (socket) => {
         this.#tlsDeadlines.remove(handshake);

@@ -4,9 +4,9 @@ import { serverLimits } from '../../base/limits.ts';
 /**
  * Refuses addresses that send long certificate chains which are not valid.
  *
- * Node checks every signature of such a chain, and the peer chooses keys that make this slow. The
- * work can be neither prevented nor timed, so it is estimated afterwards from the received bytes.
- * They add to a debt of the address, which runs off with time.
+ * Node checks every signature of such a chain, and the peer chooses keys that make this slow. A
+ * refusal must not depend on the load of the machine, so the work is estimated from the received
+ * bytes. They add to a debt of the address, which runs off with time.
  */
 export class ChainPenalties implements TimerListener {
   readonly #clock: Clock;
@@ -93,7 +93,7 @@ export class ChainPenalties implements TimerListener {
 export interface WatchedHandshake {
   /** The address of the peer. */
   readonly address: string;
-  /** All bytes of the connection so far. */
+  /** The bytes that OpenSSL has processed. */
   receivedBytes(): number;
   /** False while the chain is incomplete. */
   hasInvalidChain(): boolean;

@@ -8,51 +8,50 @@ import {
   tlsFirstByte,
 } from '../../listener/client-stream.ts';
 import type { DeadlineQueue } from '../../listener/deadline-queue.ts';
+import type { Negotiation } from '../../listener/negotiating-stream.ts';
 import { SocketStream } from '../../listener/socket-stream.ts';
-import { setReceiver } from '../../listener/static-buffer-socket.ts';
 import type { HandshakeQueue, QueuedHandshake } from './handshake-queue.ts';
+import type { Handshaker } from './handshaker.ts';
 import { refusalFor, refusals } from './refusals.ts';
-import type { TlsEndpoint } from './tls-endpoint.ts';
 import { TlsStream } from './tls-stream.ts';
 
 /** Takes a connection from its first byte to a verified peer, or closes it. */
-export class ClientHandshake implements StreamReceiver, QueuedHandshake {
+export class ClientHandshake implements Negotiation, StreamReceiver, QueuedHandshake {
   readonly address: string;
   /** The plain socket, and TLS over it from the start of the handshake. */
   stream: ClientStream;
   readonly #host: HandshakeHost;
-  readonly #allowsPlain: boolean;
-  #socket: Socket;
+  readonly #socket: Socket;
   #receiver: StreamReceiver | null = null;
-  #phase: 'firstByte' | 'hello' | 'queued' | 'handshake' | 'open' | 'closed' = 'firstByte';
-  #hello = noBytes;
+  #phase: 'hello' | 'queued' | 'handshake' | 'open' | 'closed' = 'hello';
+  #hello: Buffer;
+  #nextStep: (() => void) | null = null;
 
-  /** @param allowsPlain whether the client may do without TLS */
-  constructor(host: HandshakeHost, socket: Socket, address: string, allowsPlain: boolean) {
+  /** @param received the bytes that were read from the socket before */
+  constructor(host: HandshakeHost, socket: Socket, address: string, received: Buffer) {
     this.#host = host;
     this.#socket = socket;
     this.stream = new SocketStream(socket);
     this.address = address;
-    this.#allowsPlain = allowsPlain;
+    this.#hello = received;
   }
 
   /** Waits for the first byte. The receiver gets only the bytes of an admitted client. */
   listen(receiver: StreamReceiver): void {
     this.#receiver = receiver;
-    if (!this.#allowsPlain) this.#host.deadlines.add(this);
+    this.#host.deadlines.add(this);
     this.stream.start(this);
+    if (this.#hello.length > 0) this.#checkHello();
   }
 
+  /** Reading continues in the queue, so that no work is done for a client that has left. */
   onBytes(bytes: Uint8Array, end: number): void {
-    if (this.#phase === 'firstByte') this.#onFirstByte(bytes[0]);
-    if (this.#phase === 'open') this.#receiver?.onBytes(bytes, end);
-    else if (this.#phase === 'hello' || this.#phase === 'queued')
-      this.#onHello(bytes.subarray(0, end));
+    if (this.#phase !== 'hello' && this.#phase !== 'queued') return;
+    this.#hello = Buffer.concat([this.#hello, bytes.subarray(0, end)]);
+    this.#checkHello();
   }
 
-  onDrain(): void {
-    this.#receiver?.onDrain();
-  }
+  onDrain(): void {}
 
   onClose(): void {
     this.#phase = 'closed';
@@ -63,23 +62,26 @@ export class ClientHandshake implements StreamReceiver, QueuedHandshake {
   start(): void {
     // The client has just left, and `onClose` follows.
     if (!this.#socket.readable) return;
-    if (this.#host.endpoint.refuses(this.address)) return this.refuse(refusals.penalty);
+    if (this.#host.handshaker.refuses(this.address)) return this.refuse(refusals.penalty);
     this.#phase = 'handshake';
     this.#host.deadlines.add(this);
-    setReceiver(this.#socket, null);
-    const socket = this.#host.endpoint.accept(this.#socket, this.#hello, this.address);
+    const socket = this.#host.handshaker.accept(this.#socket, this.#hello, {
+      address: this.address,
+      schedule: (step) => {
+        this.#nextStep = step;
+        this.#host.queue.onReady(this);
+      },
+    });
     const stream = new TlsStream(socket);
     this.#hello = noBytes;
-    this.#socket = socket;
     this.stream = stream;
     socket.on('error', (error: Error) => this.refuse(refusalFor(error)));
     socket.once('secure', () => void this.#verify(socket, stream));
     stream.start(this);
   }
 
-  setReading(reading: boolean): void {
-    if (reading) this.#socket.resume();
-    else this.#socket.pause();
+  step(): void {
+    this.#nextStep?.();
   }
 
   /** Closes the connection and reports the reason, unless the handshake has ended. */
@@ -91,22 +93,9 @@ export class ClientHandshake implements StreamReceiver, QueuedHandshake {
     this.stream.destroy();
   }
 
-  #onFirstByte(byte: number | undefined): void {
-    if (byte === tlsFirstByte) {
-      this.#phase = 'hello';
-      this.#host.deadlines.add(this);
-    } else if (this.#allowsPlain) {
-      this.#phase = 'open';
-    } else {
-      this.refuse(refusals.plain);
-    }
-  }
-
-  /** Reading continues in the queue, so that no work is done for a client that has left. */
-  #onHello(bytes: Uint8Array): void {
-    if (this.#hello.length + bytes.length > serverLimits.tlsHelloBytesMax)
-      return this.refuse(refusals.longHello);
-    this.#hello = Buffer.concat([this.#hello, bytes]);
+  #checkHello(): void {
+    if (this.#hello[0] !== tlsFirstByte) return this.refuse(refusals.plain);
+    if (this.#hello.length > serverLimits.tlsHelloBytesMax) return this.refuse(refusals.longHello);
     if (this.#phase === 'queued' || !hasWholeRecord(this.#hello)) return;
     this.#phase = 'queued';
     this.#host.deadlines.remove(this);
@@ -114,19 +103,19 @@ export class ClientHandshake implements StreamReceiver, QueuedHandshake {
   }
 
   async #verify(socket: TLSSocket, stream: TlsStream): Promise<void> {
-    // Revocation checks need no slot, and have their own time limit.
+    // Revocation checks have their own time limit.
     this.#leaveQueues();
-    const { certificate, refusal } = await this.#host.endpoint.verify(socket);
+    const { certificate, refusal } = await this.#host.handshaker.verify(socket);
     const subject = certificate?.subject;
     if (refusal !== null) return this.refuse(refusal, subject);
     if (!this.#fitsAddress(certificate)) return this.refuse(refusals.otherHost, subject);
     if (this.#phase === 'closed') return;
     this.#phase = 'open';
-    stream.admit(subject === undefined ? [] : [{ scheme: 'x509', id: subject }]);
+    stream.admit(this.#receiver, subject === undefined ? [] : [{ scheme: 'x509', id: subject }]);
   }
 
   #fitsAddress(certificate: PeerCertificate | null): boolean {
-    const { hostnameVerification, clientHostnameVerification } = this.#host.endpoint.settings;
+    const { hostnameVerification, clientHostnameVerification } = this.#host.handshaker.settings;
     if (certificate === null || !hostnameVerification || !clientHostnameVerification) return true;
     return certificate.hasHost(this.address);
   }
@@ -139,7 +128,7 @@ export class ClientHandshake implements StreamReceiver, QueuedHandshake {
 
 /** The parts that all handshakes share. */
 export interface HandshakeHost {
-  readonly endpoint: TlsEndpoint;
+  readonly handshaker: Handshaker;
   readonly queue: HandshakeQueue;
   readonly deadlines: DeadlineQueue<ClientHandshake>;
   /** @param subject the name that the client's certificate claims */

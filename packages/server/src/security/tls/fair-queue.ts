@@ -8,9 +8,10 @@ export class FairQueue<Item extends { readonly address: string }> {
     return this.#size;
   }
 
-  /** Adds an item that is not in the queue. */
+  /** Adds an item, unless it is in the queue. */
   add(item: Item): void {
     const items = this.#byAddress.get(item.address) ?? new Set();
+    if (items.has(item)) return;
     this.#byAddress.set(item.address, items.add(item));
     this.#size += 1;
   }

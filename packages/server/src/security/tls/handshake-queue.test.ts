@@ -10,17 +10,19 @@ function setUp({ costMs = 0, busyTurns = (): number => 0 } = {}) {
   const clock = new ManualClock();
   const queue = new HandshakeQueue(clock, 8, busyTurns);
   const started: string[] = [];
-  const reading = new Set<string>();
+  const stepped: string[] = [];
   const named = (name: string): QueuedHandshake => ({
     address: name.charAt(0),
     start() {
       started.push(name);
-      reading.add(name);
       clock.advance(costMs);
     },
-    setReading: (isReading) => (isReading ? reading.add(name) : reading.delete(name)),
+    step() {
+      stepped.push(name);
+      clock.advance(costMs);
+    },
   });
-  return { clock, queue, started, reading, named };
+  return { clock, queue, started, stepped, named };
 }
 
 test('one handshake starts per turn, and addresses take turns', async () => {
@@ -33,34 +35,52 @@ test('one handshake starts per turn, and addresses take turns', async () => {
   assert.deepEqual(started, ['a1', 'b1', 'c1', 'a2', 'b2', 'a3']);
 });
 
-test('silent handshakes lose their slots to others, and all get one again', async () => {
-  const { clock, queue, started, reading, named } = setUp();
-  for (let count = 1; count <= 40; count++) {
-    queue.add(named(`a${count}`));
+test('a turn runs eight quick steps, or one slow one', async () => {
+  for (const [costMs, steps] of [
+    [0, 8],
+    [serverLimits.turnMs, 1],
+  ] as const) {
+    const { queue, started, stepped, named } = setUp({ costMs });
+    const all = Array.from({ length: 20 }, () => named('a'));
+    for (const handshake of all) queue.add(handshake);
+    while (started.length < all.length) await nextTurn();
+    for (const handshake of all) queue.onReady(handshake);
     await nextTurn();
-    assert.deepEqual([started.length, reading.size], [count, Math.min(count, 8)]);
+    assert.equal(stepped.length, steps);
   }
-  const resumed = new Set<string>();
-  for (let round = 0; round < 10; round++) {
-    clock.advance(serverLimits.tlsSlotRotationMs);
-    assert.equal(reading.size, 8);
-    for (const name of reading) resumed.add(name);
-  }
-  assert.equal(resumed.size, 40);
+});
+
+test('started handshakes come first, but cannot keep a new one out', async () => {
+  const { queue, started, stepped, named } = setUp({ costMs: serverLimits.turnMs });
+  const all = Array.from({ length: 20 }, () => named('a'));
+  for (const handshake of all) queue.add(handshake);
+  while (started.length < all.length) await nextTurn();
+  for (const handshake of all) queue.onReady(handshake);
+  queue.add(named('b'));
+  while (!started.includes('b')) await nextTurn();
+  assert.equal(stepped.length, serverLimits.tlsStepsPerStartMax);
 });
 
 test('handshakes get a quarter of the time of a busy server, and all of an idle one', async () => {
   let busyTurns = 0;
-  const { clock, queue, started, named } = setUp({ costMs: 1, busyTurns: () => busyTurns });
+  const { clock, queue, started, named } = setUp({ costMs: 2, busyTurns: () => busyTurns });
   for (let count = 0; count < 20; count++) queue.add(named('a'));
   for (const endMs = clock.monotonicMs() + 80; clock.monotonicMs() < endMs; clock.advance(1)) {
     busyTurns += 1;
     await nextTurn();
   }
-  // A whole handshake counts as twice its start.
   assert.equal(started.length, 10);
   for (let turn = 0; turn < 10; turn++) await nextTurn();
   assert.equal(started.length, 20);
+});
+
+test('after a very long step, all handshakes take a break', async () => {
+  const { clock, queue, started, named } = setUp({ costMs: serverLimits.tlsLongTurnMs });
+  for (const name of ['a', 'b']) queue.add(named(name));
+  for (let turn = 0; turn < 5; turn++) await nextTurn();
+  assert.deepEqual(started, ['a']);
+  clock.advance(serverLimits.tlsBreakMs);
+  assert.deepEqual(started, ['a', 'b']);
 });
 
 test('a full queue refuses handshakes, and removed ones never start', async () => {

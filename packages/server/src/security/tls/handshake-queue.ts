@@ -3,61 +3,69 @@ import { serverLimits } from '../../base/limits.ts';
 import { FairQueue } from './fair-queue.ts';
 
 /**
- * Schedules TLS handshakes, each of which takes as long as a hundred requests.
+ * Schedules the steps of TLS handshakes, each of which takes as long as a hundred requests.
  *
- * At most one starts in a turn of the event loop. A handshake reads from its socket only while it
- * has one of a few slots, which limits the work in a turn. It cannot keep the slot: when another
- * one needs it, the oldest is suspended until it is next. So a peer that is slow or silent delays
- * only itself.
+ * A turn of the event loop continues a few handshakes whose bytes have arrived, and starts at most
+ * one. A handshake that waits for its peer holds no place, so a slow or silent peer delays only
+ * itself.
  */
 export class HandshakeQueue implements TimerListener {
+  /** Called when `size` may have changed. */
+  onResize: () => void = () => {};
   readonly #clock: Clock;
-  readonly #slots: number;
+  readonly #stepsMax: number;
   readonly #busyTurns: () => number;
-  readonly #waiting = new FairQueue<QueuedHandshake>();
-  /** In the order in which they have received their slots. */
-  readonly #active = new Set<QueuedHandshake>();
-  readonly #suspended = new FairQueue<QueuedHandshake>();
+  readonly #all = new Set<QueuedHandshake>();
+  readonly #new = new FairQueue<QueuedHandshake>();
+  readonly #ready = new FairQueue<QueuedHandshake>();
+  #stepsSinceStart = 0;
   #lastBusyTurns = 0;
-  /** Until this time, a handshake starts only in a turn without other work. */
+  /** Until this time, handshakes advance only in turns without other work. */
   #yieldUntilMs = 0;
   #isScheduled = false;
-  #timer = 0;
 
-  /** @param busyTurns returns the number of turns so far in which the replica had input */
-  constructor(clock: Clock, slots: number, busyTurns: () => number) {
+  /**
+   * @param stepsMax number of steps in a turn
+   * @param busyTurns returns a number that changes in each turn with work for connected clients
+   */
+  constructor(clock: Clock, stepsMax: number, busyTurns: () => number) {
     this.#clock = clock;
-    this.#slots = slots;
+    this.#stepsMax = stepsMax;
     this.#busyTurns = busyTurns;
   }
 
   /** Number of handshakes that wait or are in progress. */
   get size(): number {
-    return this.#waiting.size + this.#active.size + this.#suspended.size;
+    return this.#all.size;
   }
 
   /** Adds a handshake whose first message has arrived. Returns false if the queue is full. */
   add(handshake: QueuedHandshake): boolean {
     if (this.size >= serverLimits.tlsQueueLengthMax) return false;
-    this.#waiting.add(handshake);
+    this.#all.add(handshake);
+    this.#new.add(handshake);
+    this.onResize();
     this.#schedule();
     return true;
   }
 
-  /** Removes a handshake that has ended, if it is in the queue. */
-  remove(handshake: QueuedHandshake): void {
-    this.#waiting.remove(handshake);
-    this.#active.delete(handshake);
-    this.#suspended.remove(handshake);
+  /** Schedules the next step of a handshake that has started and has bytes to process. */
+  onReady(handshake: QueuedHandshake): void {
+    if (this.#all.has(handshake)) this.#ready.add(handshake);
+    this.#schedule();
   }
 
-  /** Passes up to half of the slots to suspended handshakes. */
+  /** Removes a handshake that has ended, if it is in the queue. */
+  remove(handshake: QueuedHandshake): void {
+    this.#all.delete(handshake);
+    this.#new.remove(handshake);
+    this.#ready.remove(handshake);
+    this.onResize();
+  }
+
+  /** Ends the break after a long turn. */
   onTimer(): void {
-    this.#timer = 0;
-    for (let left = Math.min(this.#suspended.size, this.#slots / 2); left > 0; left--) {
-      this.#activateNext(this.#suspended)?.setReading(true);
-    }
-    this.#schedule();
+    this.#onTurn();
   }
 
   readonly #onTurn = (): void => {
@@ -65,35 +73,36 @@ export class HandshakeQueue implements TimerListener {
     const busyTurns = this.#busyTurns();
     const startMs = this.#clock.monotonicMs();
     if (busyTurns === this.#lastBusyTurns || startMs >= this.#yieldUntilMs) {
-      this.#activateNext(this.#waiting)?.start();
-      // Node answers the first message in a tick before this one. That is about half of the work;
-      // the other half runs in a callback of the socket, where it cannot be measured.
-      process.nextTick(() => {
-        const costMs = 2 * (this.#clock.monotonicMs() - startMs);
-        this.#yieldUntilMs = startMs + costMs / serverLimits.tlsHandshakeShare;
-      });
+      this.#advance(startMs + serverLimits.turnMs);
+      const costMs = this.#clock.monotonicMs() - startMs;
+      this.#yieldUntilMs = startMs + costMs / serverLimits.tlsHandshakeShare;
+      if (costMs >= serverLimits.tlsLongTurnMs) this.#takeBreak();
     }
     this.#lastBusyTurns = busyTurns;
     this.#schedule();
   };
 
-  #activateNext(queue: FairQueue<QueuedHandshake>): QueuedHandshake | undefined {
-    const next = queue.take();
-    if (next === undefined) return undefined;
-    const [oldest] = this.#active;
-    if (oldest !== undefined && this.#active.size >= this.#slots) {
-      this.#active.delete(oldest);
-      this.#suspended.add(oldest);
-      oldest.setReading(false);
+  #advance(endMs: number): void {
+    for (let left = this.#stepsMax; left > 0 && this.#ready.size > 0; left--) {
+      this.#ready.take()?.step();
+      this.#stepsSinceStart += 1;
+      if (this.#clock.monotonicMs() >= endMs) break;
     }
-    this.#active.add(next);
-    return next;
+    // The time limit of a handshake runs from its start, so started ones come first. Peers that
+    // always have another byte must not keep new ones out, though.
+    if (this.#ready.size > 0 && this.#stepsSinceStart < serverLimits.tlsStepsPerStartMax) return;
+    this.#stepsSinceStart = 0;
+    this.#new.take()?.start();
+  }
+
+  /** In an I/O thread, a request needs several turns. Each could wait for another forged chain. */
+  #takeBreak(): void {
+    this.#isScheduled = true;
+    this.#clock.startTimer(serverLimits.tlsBreakMs, this, 0);
   }
 
   #schedule(): void {
-    if (this.#suspended.size > 0 && this.#timer === 0)
-      this.#timer = this.#clock.startTimer(serverLimits.tlsSlotRotationMs, this, 0);
-    if (this.#waiting.size === 0 || this.#isScheduled) return;
+    if (this.#new.size + this.#ready.size === 0 || this.#isScheduled) return;
     this.#isScheduled = true;
     setImmediate(this.#onTurn);
   }
@@ -103,8 +112,8 @@ export class HandshakeQueue implements TimerListener {
 export interface QueuedHandshake {
   /** The address of the peer. */
   readonly address: string;
-  /** Answers the first message, and reads from then on. */
+  /** Sets up TLS. The handshake calls `onReady` from then on, also for its first message. */
   start(): void;
-  /** Suspends or resumes the handshake. */
-  setReading(reading: boolean): void;
+  /** Processes the bytes that have arrived. */
+  step(): void;
 }

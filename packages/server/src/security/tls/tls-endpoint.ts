@@ -1,28 +1,21 @@
-import type { Socket } from 'node:net';
-import type { TLSSocket } from 'node:tls';
-import type { TimerListener } from '@meerkat/engine';
-import type { PeerVerification, Revocation, TlsContext, TlsSettings } from '@meerkat/tls';
-import { serverLimits } from '../../base/limits.ts';
+import type { Revocation, TlsContext, TlsSettings } from '@meerkat/tls';
 import { ConfigurationError } from '../../configuration/settings/configuration-error.ts';
 import { recordReload } from '../../logging/security-events.ts';
 import type { SecurityEnvironment } from '../security-environment.ts';
-import { ChainPenalties, type WatchedHandshake } from './chain-penalties.ts';
 import { ExpiryWarnings } from './expiry-warnings.ts';
-import { refusals } from './refusals.ts';
+import { Handshaker } from './handshaker.ts';
 
 /**
  * The server's end of TLS with clients or with members. New connections use the newest valid
  * certificates; open connections are not affected by a reload.
  */
-export class TlsEndpoint implements TimerListener {
-  readonly settings: TlsSettings;
+export class TlsEndpoint extends Handshaker {
+  /** Called when changed files have come into use. */
+  onReload: () => void = () => {};
   readonly #environment: SecurityEnvironment;
-  readonly #revocation: Revocation;
   readonly #expiry: ExpiryWarnings;
-  readonly #penalties: ChainPenalties;
   /** The groups of files whose last reload has failed. */
   readonly #failed = new Set<FileGroup>();
-  #context: TlsContext;
 
   /**
    * Reads the files of the settings and starts watching them.
@@ -57,23 +50,9 @@ export class TlsEndpoint implements TimerListener {
     revocation: Revocation,
     context: TlsContext,
   ) {
-    this.settings = settings;
+    super(settings, environment, revocation, context);
     this.#environment = environment;
-    this.#revocation = revocation;
-    this.#context = context;
     this.#expiry = new ExpiryWarnings(settings, environment.log);
-    this.#penalties = new ChainPenalties(environment.clock, (address, durationMs) => {
-      environment.log.warnRateLimited(
-        `${settings.prefix}penalty`,
-        `refusing TLS handshakes from ${address} for ${Math.ceil(durationMs / 1000)} s: it has sent long certificate chains that were not valid`,
-        { address },
-      );
-    });
-  }
-
-  /** The certificates in use. */
-  get context(): TlsContext {
-    return this.#context;
   }
 
   /** Whether files have changed that cannot be used. */
@@ -83,56 +62,13 @@ export class TlsEndpoint implements TimerListener {
 
   /** Time until the certificate or one of its issuers expires, ms; negative afterwards. */
   get remainingMs(): number {
-    return this.#context.expiresMs - this.#environment.clock.wallMs();
+    return this.context.expiresMs - this.#environment.clock.wallMs();
   }
 
-  /** Whether an address has a penalty. Ask immediately before `accept`. */
-  refuses(address: string): boolean {
-    return this.#penalties.refuses(address);
-  }
-
-  /** See `TlsContext.accept`. The handshake fails if the address gets a penalty meanwhile. */
-  accept(socket: Socket, received: Uint8Array, address: string): TLSSocket {
-    const secured = this.#context.accept(socket, received);
-    if (this.settings.clientAuth === 'none') return secured;
-    const handshake: WatchedHandshake = {
-      address,
-      receivedBytes: () => socket.bytesRead,
-      hasInvalidChain: () => this.#context.hasInvalidChain(secured),
-      drop: () => secured.destroy(new Error(refusals.penalty.reason)),
-    };
-    const onFailed = (): void => this.#penalties.onFailed(handshake);
-    this.#penalties.watch(handshake);
-    secured.on('error', onFailed).on('close', onFailed);
-    return secured.once('secure', () => {
-      secured.off('error', onFailed).off('close', onFailed);
-      this.#penalties.onCompleted(handshake);
-    });
-  }
-
-  /** See `TlsContext.connect`. */
-  connect(target: Parameters<TlsContext['connect']>[0]): TLSSocket {
-    return this.#context.connect(target);
-  }
-
-  /** See `TlsContext.verify`. */
-  verify(socket: TLSSocket): Promise<PeerVerification> {
-    return this.#context.verify(socket);
-  }
-
-  /** Warns of the expiry of the certificate, and renews revocation lists. */
-  onTimer(): void {
-    const { clock, log } = this.#environment;
-    this.#expiry.check(this.#context.expiresMs, clock.wallMs());
-    void this.#revocation.renewLists().then((reasons) => {
-      if (reasons.length === 0) return;
-      log.warnRateLimited(
-        `${this.settings.prefix}crl`,
-        'a revocation list cannot be downloaded; the previous one is used until it expires',
-        { reasons },
-      );
-    });
-    clock.startTimer(serverLimits.certificateCheckMs, this, 0);
+  /** Also warns of the expiry of the certificate. */
+  override onTimer(): void {
+    this.#expiry.check(this.context.expiresMs, this.#environment.clock.wallMs());
+    super.onTimer();
   }
 
   /** Returns false if the same files may be usable later. */
@@ -140,8 +76,9 @@ export class TlsEndpoint implements TimerListener {
     const { log } = this.#environment;
     const files = pathsOf(group, this.settings);
     try {
-      await (group === 'certificates' ? this.#replaceContext() : this.#revocation.loadFile());
+      await (group === 'certificates' ? this.#replaceContext() : this.revocation.loadFile());
       this.#failed.delete(group);
+      this.onReload();
       log.info(`reloaded the ${group}; new connections use them`, { files });
       recordReload(log, files, 'success');
       return true;
@@ -160,7 +97,7 @@ export class TlsEndpoint implements TimerListener {
   async #replaceContext(): Promise<void> {
     const { clock, log } = this.#environment;
     const tls = await import('@meerkat/tls');
-    const context = await tls.TlsContext.load(this.settings, this.#revocation, (text) =>
+    const context = await tls.TlsContext.load(this.settings, this.revocation, (text) =>
       log.warn(text),
     );
     if (!context.isValidAt(clock.wallMs())) {
@@ -168,7 +105,7 @@ export class TlsEndpoint implements TimerListener {
       const problem = `the certificate in ${this.settings.prefix}keyStore.location is valid only from ${validFrom} to ${validTo}; check it and the clock of this machine`;
       throw context.expiresMs > clock.wallMs() ? new NotYetValidError(problem) : new Error(problem);
     }
-    this.#context = context;
+    this.context = context;
   }
 }
 

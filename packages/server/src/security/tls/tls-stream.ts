@@ -13,6 +13,8 @@ export class TlsStream extends SocketStream implements ClientStream, StreamRecei
   /** Node decrypts all of a read even if the socket is paused meanwhile. The rest waits here. */
   readonly #held: Uint8Array[] = [];
   #isPaused = true;
+  /** Whether the end of the client's bytes waits behind held ones. */
+  #isEndHeld = false;
   readonly #records: RecordPerFrame;
 
   constructor(socket: TLSSocket) {
@@ -25,8 +27,9 @@ export class TlsStream extends SocketStream implements ClientStream, StreamRecei
     super.start(this);
   }
 
-  /** Starts delivering the bytes of a peer that has passed all checks. */
-  admit(identities: readonly Id[]): void {
+  /** Starts delivering the bytes of a peer that has passed all checks, to a new receiver. */
+  admit(receiver: StreamReceiver | null, identities: readonly Id[]): void {
+    this.#receiver = receiver;
     this.identities = identities;
     this.setReading(true);
   }
@@ -41,7 +44,7 @@ export class TlsStream extends SocketStream implements ClientStream, StreamRecei
 
   override setReading(reading: boolean): void {
     this.#isPaused = !reading;
-    if (this.#held.length === 0) super.setReading(reading);
+    if (this.#held.length === 0 && !this.#isEndHeld) super.setReading(reading);
     else if (reading) setImmediate(() => this.#deliverHeld());
   }
 
@@ -59,15 +62,24 @@ export class TlsStream extends SocketStream implements ClientStream, StreamRecei
     this.#receiver?.onDrain();
   }
 
+  onEnd(): void {
+    this.#isEndHeld = this.#held.length > 0;
+    if (this.#isEndHeld) return;
+    if (this.#receiver?.onEnd === undefined) setImmediate(() => this.close());
+    else this.#receiver.onEnd();
+  }
+
   onClose(): void {
+    this.#isEndHeld = false;
     this.#held.length = 0;
     this.#receiver?.onClose();
+    this.#receiver = null;
   }
 
   #deliverHeld(): void {
     while (!this.#isPaused) {
       const bytes = this.#held.shift();
-      if (bytes === undefined) return super.setReading(true);
+      if (bytes === undefined) return this.#isEndHeld ? this.onEnd() : super.setReading(true);
       this.#receiver?.onBytes(bytes, bytes.length);
     }
   }

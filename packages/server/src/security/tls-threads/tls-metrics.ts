@@ -1,20 +1,22 @@
-import type { TlsAcceptor } from './tls-acceptor.ts';
-import type { TlsEndpoint } from './tls-endpoint.ts';
+import type { TlsEndpoint } from '../tls/tls-endpoint.ts';
+import type { ClientTls } from './client-tls.ts';
 
 /** The values of `mntr` about handshakes with clients, and about all certificates of the server. */
 export function tlsMetrics(
-  acceptor: TlsAcceptor | null,
+  clients: ClientTls | null,
   endpoints: readonly TlsEndpoint[],
 ): [string, number][] {
   const handshakes: [string, number][] = [
-    ['outstanding_tls_handshake', acceptor?.queue.size ?? 0],
-    ['tls_handshake_exceeded', acceptor?.counters.queueFull ?? 0],
-    ['unsuccessful_handshake', acceptor?.counters.failed ?? 0],
+    ['outstanding_tls_handshake', clients?.handshakeCount ?? 0],
+    ['tls_handshake_exceeded', clients?.counters.queueFull ?? 0],
+    ['unsuccessful_handshake', clients?.counters.failed ?? 0],
   ];
   if (endpoints.length === 0) return handshakes;
   const remainingMs = Math.min(...endpoints.map((endpoint) => endpoint.remainingMs));
   return [
     ...handshakes,
+    ['meerkat_io_threads', clients?.threads.size ?? 0],
+    ['meerkat_io_thread_failures', clients?.threads.failures ?? 0],
     ['meerkat_tls_reload_failed', endpoints.some((endpoint) => endpoint.hasReloadFailed) ? 1 : 0],
     ['meerkat_certificate_expires_seconds', Math.floor(remainingMs / 1000)],
   ];

@@ -1,0 +1,174 @@
+import type { Socket } from 'node:net';
+import { Worker } from 'node:worker_threads';
+import type { Clock, TimerListener } from '@meerkat/engine';
+import { assert } from '@meerkat/protocol';
+import { serverLimits } from '../base/limits.ts';
+import type { ClientStream } from '../listener/client-stream.ts';
+import { Link } from './link.ts';
+import { type Command, Kind, type Notice, type ProgramTypes, type ThreadData } from './records.ts';
+import { RemoteStream } from './remote-stream.ts';
+import { Ring } from './ring.ts';
+import { SocketChannel } from './socket-channel.ts';
+
+/** One I/O thread, as the engine's thread sees it. When it ends, all its streams are closed. */
+export class IoThread<Types extends ProgramTypes> implements TimerListener {
+  /** Resolves when the thread accepts sockets, or to false if it ends before. */
+  readonly started: Promise<boolean>;
+  /** Resolves to the reason of the end, after the streams were closed. */
+  readonly ended: Promise<Error>;
+  readonly #options: IoThreadOptions<Types>;
+  readonly #memory = {
+    toThread: Ring.allocate(serverLimits.ioRingBytes),
+    fromThread: Ring.allocate(serverLimits.ioRingBytes),
+    gauge: new Int32Array(new SharedArrayBuffer(4)),
+  };
+  readonly #link: Link<Command<Types>, Notice<Types['report']>>;
+  readonly #streams = new Map<number, RemoteStream>();
+  readonly #end = new AbortController();
+  #worker: Worker | null = null;
+  /** Null unless the thread is ready. */
+  #channel: SocketChannel | null = null;
+  #onReady: () => void = () => {};
+  #lastId = 0;
+  #timer = 0;
+  #lastProgress = 0;
+  #idleChecks = 0;
+
+  constructor(options: IoThreadOptions<Types>) {
+    this.#options = options;
+    this.#link = new Link({
+      outgoing: this.#memory.toThread,
+      incoming: this.#memory.fromThread,
+      receiver: this,
+      sliceMs: serverLimits.ioSliceMs,
+      wake: () => this.#worker?.postMessage(null),
+      // The engine sends all replies of a turn in one callback.
+      afterBatch: (callback) => process.nextTick(callback),
+    });
+    const { signal } = this.#end;
+    this.ended = new Promise((resolve) => {
+      signal.addEventListener('abort', () => {
+        this.#release();
+        resolve(signal.reason as Error);
+      });
+    });
+    this.onTimer();
+    this.started = this.#start();
+  }
+
+  /** Whether `adopt` may be called. */
+  get isReady(): boolean {
+    return this.#channel !== null;
+  }
+
+  /** Number of open streams. */
+  get streamCount(): number {
+    return this.#streams.size;
+  }
+
+  /** The number that the program has published last. */
+  get gauge(): number {
+    return Atomics.load(this.#memory.gauge, 0);
+  }
+
+  /** Moves a socket to the thread. The stream has to be started in the same turn. */
+  adopt(socket: Socket, origin: Types['origin']): ClientStream {
+    assert(this.#channel !== null, 'only a thread that is ready receives sockets');
+    do this.#lastId = (this.#lastId + 1) | 0;
+    while (this.#streams.has(this.#lastId));
+    const stream = new RemoteStream(this.#lastId, this.#link);
+    this.#streams.set(this.#lastId, stream);
+    this.#link.post({ type: 'open', stream: this.#lastId, origin });
+    this.#channel.pass(socket);
+    return stream;
+  }
+
+  /** Sends a value to the program. It arrives before all sockets that are adopted later. */
+  update(update: Types['update']): void {
+    this.#link.post({ type: 'update', update });
+  }
+
+  /** Ends the thread after the records sent so far, or after `ioExitTimeoutMs`. */
+  async close(): Promise<void> {
+    this.#link.post({ type: 'exit' });
+    const timer = setTimeout(() => this.#end.abort(), serverLimits.ioExitTimeoutMs);
+    await Promise.all([this.started, this.ended]);
+    clearTimeout(timer);
+  }
+
+  onRecord(kind: number, id: number, bytes: Uint8Array, end: number): void {
+    const stream = this.#streamOf(id);
+    if (kind !== Kind.close) return stream.onRecord(kind, bytes, end);
+    this.#streams.delete(id);
+    stream.onSocketClosed();
+  }
+
+  onMessage(notice: Notice<Types['report']>): void {
+    if (notice.type === 'ready') return this.#onReady();
+    if (notice.type === 'report') return this.#options.onReport(notice.report);
+    const stream = this.#streamOf(notice.stream);
+    stream.secure = notice.secure;
+    stream.identities = notice.identities;
+  }
+
+  /** Ends a stuck thread. It counts checks instead of time, so a pause of the process ends none. */
+  onTimer(): void {
+    const { ioCheckMs, ioIdleChecksMax, ioStartChecksMax } = serverLimits;
+    const { progress } = this.#link;
+    this.#idleChecks = progress === this.#lastProgress ? this.#idleChecks + 1 : 0;
+    this.#lastProgress = progress;
+    if (this.#idleChecks >= (this.isReady ? ioIdleChecksMax : ioStartChecksMax))
+      return this.#end.abort(new Error(`no response for ${this.#idleChecks * ioCheckMs} ms`));
+    this.#link.post({ type: 'ping' });
+    this.#timer = this.#options.clock.startTimer(ioCheckMs, this, 0);
+  }
+
+  async #start(): Promise<boolean> {
+    const ready = new Promise<void>((resolve) => {
+      this.#onReady = resolve;
+    });
+    try {
+      const channel = await SocketChannel.open((path) => this.#startWorker(path), this.#end);
+      await Promise.race([ready, this.ended]);
+      if (!this.#end.signal.aborted) this.#channel = channel;
+    } catch (error) {
+      this.#end.abort(error);
+    }
+    return this.isReady;
+  }
+
+  #startWorker(channelPath: string): void {
+    this.#end.signal.throwIfAborted();
+    const { program, settings } = this.#options;
+    const workerData: ThreadData<Types> = { ...this.#memory, channelPath, settings };
+    this.#worker = new Worker(program, { workerData, execArgv: [] })
+      .on('message', () => this.#link.onWake())
+      .on('error', (error) => this.#end.abort(error))
+      .on('exit', (code) => this.#end.abort(new Error(`exit with code ${code}`)));
+  }
+
+  #streamOf(id: number): RemoteStream {
+    const stream = this.#streams.get(id);
+    assert(stream !== undefined, 'a thread sends nothing for a stream that it has closed', id);
+    return stream;
+  }
+
+  #release(): void {
+    this.#channel = null;
+    this.#link.close();
+    this.#options.clock.cancelTimer(this.#timer);
+    // Node closes the sockets of a worker with it.
+    void this.#worker?.terminate();
+    for (const stream of this.#streams.values()) stream.onSocketClosed();
+    this.#streams.clear();
+  }
+}
+
+/** The program of a thread, and its collaborators in the engine's thread. */
+export interface IoThreadOptions<Types extends ProgramTypes> {
+  /** A module that creates a `ThreadHost`. */
+  readonly program: URL;
+  readonly settings: Types['settings'];
+  readonly clock: Clock;
+  readonly onReport: (report: Types['report']) => void;
+}

@@ -1,0 +1,43 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { Worker } from 'node:worker_threads';
+import { Link } from './link.ts';
+import { Kind } from './records.ts';
+import { Ring } from './ring.ts';
+
+const total = Number(process.env.RING_RECORDS ?? 20_000);
+
+test('records and long messages return from another thread in order, through full rings', async (t) => {
+  const [outgoing, incoming] = [Ring.allocate(16_384), Ring.allocate(16_384)];
+  const worker = new Worker(new URL('./testing/echo-worker.js', import.meta.url), {
+    workerData: [outgoing, incoming],
+  });
+  t.after(() => worker.terminate());
+  const payloadOf = (number: number): Buffer => Buffer.alloc(number % 131, `${number},`);
+  const last = 'é€'.repeat(10_000);
+  let [sent, received] = [0, 0];
+  const message = await new Promise((onMessage, reject) => {
+    const sendNext = (): void => {
+      if (sent < total) link.send(Kind.bytes, sent, payloadOf(sent));
+      if (sent++ === total) link.post(last);
+    };
+    const link = new Link<string, string>({
+      outgoing,
+      incoming,
+      receiver: {
+        onMessage,
+        onRecord(_kind, stream, bytes, end) {
+          assert.equal(stream, received++);
+          assert.ok(payloadOf(stream).equals(bytes.subarray(0, end)));
+          sendNext();
+        },
+      },
+      sliceMs: 0,
+      wake: () => worker.postMessage(null),
+      afterBatch: queueMicrotask,
+    });
+    worker.on('message', () => link.onWake()).on('error', reject);
+    while (sent < 1000) sendNext();
+  });
+  assert.deepEqual([received, message], [total, last]);
+});

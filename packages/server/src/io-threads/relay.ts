@@ -1,0 +1,86 @@
+import { serverLimits } from '../base/limits.ts';
+import type { ClientStream, StreamReceiver } from '../listener/client-stream.ts';
+import type { RecordSender } from './link.ts';
+import { Kind, type Notice } from './records.ts';
+
+const { ioCreditBytes, ioWindowBytes, ioRecordBytesMin } = serverLimits;
+
+/** Connects a stream of an I/O thread to its `RemoteStream` in the engine's thread. */
+export class Relay implements StreamReceiver {
+  readonly #id: number;
+  readonly #link: RelayLink;
+  readonly #onClosed: () => void;
+  #stream: ClientStream | null = null;
+  /** Records that have overtaken the socket. */
+  readonly #early: [kind: number, bytes: Uint8Array][] = [];
+  /** Bytes received from the client for which no credit has arrived. */
+  #receivedBytes = 0;
+  /** Bytes given to the stream for which no credit was returned. */
+  #sentBytes = 0;
+  #isPeerKnown = false;
+
+  constructor(id: number, link: RelayLink, onClosed: () => void) {
+    this.#id = id;
+    this.#link = link;
+    this.#onClosed = onClosed;
+  }
+
+  /** Starts the stream, once its socket has arrived. */
+  start(stream: ClientStream): void {
+    this.#stream = stream;
+    stream.start(this);
+    for (const [kind, bytes] of this.#early.splice(0)) this.onRecord(kind, bytes, bytes.length);
+  }
+
+  /** Handles a record of the remote stream. */
+  onRecord(kind: number, bytes: Uint8Array, end: number): void {
+    const stream = this.#stream;
+    if (stream === null) {
+      this.#early.push([kind, Buffer.from(bytes.subarray(0, end))]);
+    } else if (kind === Kind.bytes) {
+      this.#sentBytes += end;
+      stream.send(Buffer.from(bytes.subarray(0, end)));
+      // Only a full stream reports when it has sent the rest.
+      this.#returnCredit(stream.isFull ? stream.unsentBytes : 0);
+    } else if (kind === Kind.credit) {
+      this.#receivedBytes -= ioCreditBytes;
+      if (this.#receivedBytes < ioWindowBytes) stream.setReading(true);
+    } else if (kind === Kind.end) {
+      stream.close();
+    } else {
+      stream.destroy();
+    }
+  }
+
+  onBytes(bytes: Uint8Array, end: number): void {
+    const stream = this.#stream as ClientStream;
+    if (!this.#isPeerKnown) {
+      this.#isPeerKnown = true;
+      const { secure, identities } = stream;
+      this.#link.post({ type: 'peer', stream: this.#id, secure, identities });
+    }
+    this.#link.send(Kind.bytes, this.#id, bytes, end);
+    this.#receivedBytes += Math.max(end, ioRecordBytesMin);
+    if (this.#receivedBytes >= ioWindowBytes) stream.setReading(false);
+  }
+
+  onDrain(): void {
+    this.#returnCredit(0);
+  }
+
+  onEnd(): void {
+    this.#link.send(Kind.end, this.#id);
+  }
+
+  onClose(): void {
+    this.#link.send(Kind.close, this.#id);
+    this.#onClosed();
+  }
+
+  #returnCredit(unsentBytes: number): void {
+    for (; this.#sentBytes - unsentBytes >= ioCreditBytes; this.#sentBytes -= ioCreditBytes)
+      this.#link.send(Kind.credit, this.#id);
+  }
+}
+
+type RelayLink = RecordSender & { post(notice: Notice<never>): void };

@@ -1,0 +1,11 @@
+import { ThreadHost } from '../thread-host.ts';
+import { localStream, type TestProgram } from './transports.ts';
+
+const host: ThreadHost<TestProgram> = new ThreadHost<TestProgram>({
+  open(socket, origin) {
+    if (origin === 'plain' || origin === 'TLS') return localStream(socket, origin);
+    if (origin === 'hang') Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+    throw new Error('a deliberate fault');
+  },
+  onUpdate: (update) => host.report(update),
+});

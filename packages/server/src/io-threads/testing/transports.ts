@@ -1,0 +1,63 @@
+import { once } from 'node:events';
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import type { TestContext } from 'node:test';
+import { connect as connectTls, TLSSocket } from 'node:tls';
+import type { ClientStream, StreamReceiver } from '../../listener/client-stream.ts';
+import { NegotiatingStream } from '../../listener/negotiating-stream.ts';
+import { SocketStream } from '../../listener/socket-stream.ts';
+import { adoptSocket } from '../../listener/static-buffer-socket.ts';
+import { HandshakeGate } from '../../security/tls/handshake-gate.ts';
+import { TlsStream } from '../../security/tls/tls-stream.ts';
+
+/** TLS uses a shared key here, which needs no certificates. */
+export type Transport = 'plain' | 'TLS';
+
+/** The values of `test-worker.ts`. It reports each update, and fails when a socket asks for it. */
+export interface TestProgram {
+  readonly settings: null;
+  readonly origin: Transport | 'throw' | 'hang';
+  readonly update: string;
+  readonly report: string;
+}
+
+/** The module of that program. */
+export const testProgram = new URL('./test-worker.js', import.meta.url);
+
+/** The identities of every TLS client. */
+export const tlsIdentities = [{ scheme: 'x509', id: 'CN=Zoë' }];
+
+const psk = Buffer.alloc(32, 1);
+
+/** Returns the client's socket and the accepted one. */
+export async function socketPair(t: TestContext, transport: Transport): Promise<[Socket, Socket]> {
+  const server = createServer({ pauseOnConnect: true, noDelay: true }).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const target = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
+  const tls = { pskCallback: () => ({ psk, identity: 'test' }), rejectUnauthorized: false };
+  const client = transport === 'plain' ? connect(target) : connectTls({ ...target, ...tls });
+  const [accepted] = (await once(server, 'connection')) as [Socket];
+  server.close();
+  t.after(() => client.destroy());
+  return [client.setNoDelay().on('error', () => {}), accepted];
+}
+
+/** Makes a stream in this thread. */
+export function localStream(accepted: Socket, transport: Transport): ClientStream {
+  const socket = adoptSocket(accepted);
+  if (transport === 'plain') return new SocketStream(socket);
+  const gate: HandshakeGate = new HandshakeGate(socket, Buffer.alloc(0), 4096, {
+    onWaiting: () => gate.feed(),
+    onTooLong: () => gate.destroy(),
+  });
+  const options = { isServer: true, pskCallback: () => psk, ciphers: 'TLS_AES_128_GCM_SHA256' };
+  const secured = new TLSSocket(gate, options);
+  const stream = new TlsStream(secured);
+  const listen = (receiver: StreamReceiver): void => {
+    stream.start(receiver);
+    secured.once('secure', () => {
+      gate.open();
+      stream.admit(receiver, tlsIdentities);
+    });
+  };
+  return new NegotiatingStream({ stream, listen });
+}

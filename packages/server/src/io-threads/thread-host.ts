@@ -1,0 +1,110 @@
+import type { Socket } from 'node:net';
+import { constants, getPriority, setPriority } from 'node:os';
+import { parentPort, workerData } from 'node:worker_threads';
+import { serverLimits } from '../base/limits.ts';
+import type { ClientStream } from '../listener/client-stream.ts';
+import { type StreamHandle, socketOver } from '../listener/static-buffer-socket.ts';
+import { Link } from './link.ts';
+import type { Command, Notice, ProgramTypes, ThreadData } from './records.ts';
+import { Relay } from './relay.ts';
+import { receiveSockets } from './socket-channel.ts';
+
+/** The inside of an I/O thread: receives sockets, and relays the streams that a program makes. */
+export class ThreadHost<Types extends ProgramTypes> {
+  /** Number of records for streams so far. It changes while connected clients are served. */
+  recordCount = 0;
+  readonly #data = workerData as ThreadData<Types>;
+  readonly #program: ThreadProgram<Types>;
+  readonly #link: Link<Notice<Types['report']>, Command<Types>>;
+  readonly #relays = new Map<number, Relay>();
+  /** Sockets and their descriptions come separately, in the same order. One waits for the other. */
+  readonly #sockets: (StreamHandle | null)[] = [];
+  readonly #described: [Relay, Types['origin']][] = [];
+
+  constructor(program: ThreadProgram<Types>) {
+    this.#program = program;
+    this.#link = new Link({
+      outgoing: this.#data.fromThread,
+      incoming: this.#data.toThread,
+      receiver: this,
+      // Replies come before new requests and handshakes.
+      sliceMs: Number.POSITIVE_INFINITY,
+      wake: () => parentPort?.postMessage(null),
+      // Immediates run after the callbacks of all sockets that are ready.
+      afterBatch: setImmediate,
+    });
+    parentPort?.on('message', () => this.#link.onWake());
+    const onReady = (): void => {
+      this.#link.post({ type: 'ready' });
+      lowerPriority();
+    };
+    receiveSockets(this.#data.channelPath, onReady, (socket) => {
+      this.#sockets.push(socket);
+      this.#openNext();
+    });
+  }
+
+  /** See `IoThreadOptions`. */
+  get settings(): Types['settings'] {
+    return this.#data.settings;
+  }
+
+  /** Sends a value to the engine's thread, in order with the events of streams. */
+  report(report: Types['report']): void {
+    this.#link.post({ type: 'report', report });
+  }
+
+  /** Publishes a number without waking the engine's thread. */
+  setGauge(value: number): void {
+    Atomics.store(this.#data.gauge, 0, value);
+  }
+
+  onRecord(kind: number, id: number, bytes: Uint8Array, end: number): void {
+    this.recordCount += 1;
+    // The stream may have closed while the record was on its way.
+    this.#relays.get(id)?.onRecord(kind, bytes, end);
+  }
+
+  onMessage(command: Command<Types>): void {
+    if (command.type === 'open') {
+      const { stream: id, origin } = command;
+      const relay = new Relay(id, this.#link, () => this.#relays.delete(id));
+      this.#relays.set(id, relay);
+      this.#described.push([relay, origin]);
+      this.#openNext();
+    } else if (command.type === 'update') {
+      this.#program.onUpdate(command.update);
+    } else if (command.type === 'exit') {
+      // In a worker, this ends only the thread.
+      process.exit();
+    }
+  }
+
+  #openNext(): void {
+    const [socket] = this.#sockets;
+    const [described] = this.#described;
+    if (socket === undefined || described === undefined) return;
+    this.#sockets.shift();
+    this.#described.shift();
+    const [relay, origin] = described;
+    if (socket === null) relay.onClose();
+    else relay.start(this.#program.open(socketOver(socket), origin));
+  }
+}
+
+/** The part of an I/O thread that knows the transport. */
+export interface ThreadProgram<Types extends ProgramTypes> {
+  /** Makes a stream of a socket that has just arrived. */
+  open(socket: Socket, origin: Types['origin']): ClientStream;
+  onUpdate(update: Types['update']): void;
+}
+
+/** Lets the engine run first when cores are scarce. Only Linux has a priority for each thread. */
+function lowerPriority(): void {
+  if (process.platform !== 'linux') return;
+  try {
+    setPriority(Math.min(getPriority() + serverLimits.ioNiceness, constants.priority.PRIORITY_LOW));
+  } catch {
+    // A sandbox may forbid the call. The thread also works at the engine's priority.
+  }
+}

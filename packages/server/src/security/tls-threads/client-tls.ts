@@ -1,0 +1,108 @@
+import type { Socket } from 'node:net';
+import { availableParallelism } from 'node:os';
+import type { Clock } from '@meerkat/engine';
+import { serverLimits } from '../../base/limits.ts';
+import type { ClientPortConfig } from '../../configuration/settings/server-config.ts';
+import { IoThreadPool } from '../../io-threads/io-thread-pool.ts';
+import type { TlsLayer } from '../../listener/client-listener.ts';
+import type { ClientStream } from '../../listener/client-stream.ts';
+import type { Log } from '../../logging/log.ts';
+import { logRefusal } from '../../logging/security-events.ts';
+import { HandshakeQueue } from '../tls/handshake-queue.ts';
+import { refusals } from '../tls/refusals.ts';
+import { TlsAcceptor } from '../tls/tls-acceptor.ts';
+import type { TlsEndpoint } from '../tls/tls-endpoint.ts';
+import type { RefusedClient, TlsProgram } from './tls-program.ts';
+
+/** Runs the TLS of clients in I/O threads, or in this thread while there is none. */
+export class ClientTls implements TlsLayer {
+  readonly threads: IoThreadPool<TlsProgram>;
+  /** Numbers of refused clients: because the queue was full, and for all other reasons. */
+  readonly counters = { queueFull: 0, failed: 0 };
+  readonly #endpoint: TlsEndpoint;
+  readonly #options: ClientTlsOptions;
+  readonly #local: TlsAcceptor;
+
+  constructor(endpoint: TlsEndpoint, options: ClientTlsOptions) {
+    const { clock, config, log, busyTurns } = options;
+    this.#endpoint = endpoint;
+    this.#options = options;
+    const queue = new HandshakeQueue(clock, config.tlsHandshakesMax, busyTurns);
+    this.#local = new TlsAcceptor(endpoint, queue, clock, (address, refusal, subject) => {
+      this.#onRefused({ address, refusal, subject });
+    });
+    this.threads = new IoThreadPool<TlsProgram>(
+      {
+        // The bundle of the server has a file of this name beside it too.
+        program: new URL('./tls-worker.js', import.meta.url),
+        settings: { tls: endpoint.settings, handshakesMax: config.tlsHandshakesMax },
+        clock,
+        onReport: (report) =>
+          'warning' in report ? log.warnRateLimited(...report.warning) : this.#onRefused(report),
+      },
+      log,
+    );
+  }
+
+  get isDropping(): boolean {
+    return this.#options.config.dropsTlsWhenNotServing && !this.#options.isServing();
+  }
+
+  get descriptors(): number {
+    return threadCountOf(this.#options.config) * serverLimits.ioThreadDescriptors;
+  }
+
+  /** Number of handshakes that wait or are in progress, in all threads. */
+  get handshakeCount(): number {
+    return this.#local.queue.size + this.threads.gauge;
+  }
+
+  /** Starts the threads. Never rejects. */
+  start(): Promise<void> {
+    this.#endpoint.onReload = () => this.#shareFiles();
+    this.#shareFiles();
+    return this.threads.start(threadCountOf(this.#options.config));
+  }
+
+  accept(socket: Socket, address: string, received: Buffer): ClientStream {
+    return (
+      this.threads.adopt(socket, { address, received: received.toString('base64') }) ??
+      this.#local.accept(socket, address, received)
+    );
+  }
+
+  /** Ends the threads. */
+  close(): Promise<void> {
+    return this.threads.close();
+  }
+
+  #shareFiles(): void {
+    const { context, revocation } = this.#endpoint;
+    const crlFile = revocation.fileContent?.toString('base64') ?? null;
+    this.threads.update({ material: context.revealMaterial(), crlFile });
+  }
+
+  #onRefused({ address, refusal, subject }: RefusedClient): void {
+    this.counters[refusal.code === refusals.queueFull.code ? 'queueFull' : 'failed'] += 1;
+    logRefusal(this.#options.log, `tls-${refusal.code}`, `client refused: ${refusal.reason}`, {
+      address,
+      subject,
+    });
+  }
+}
+
+function threadCountOf({ ioThreads }: ClientPortConfig): number {
+  if (ioThreads !== 'auto') return ioThreads;
+  return Math.max(1, Math.min(availableParallelism() - 1, serverLimits.ioAutoThreadsMax));
+}
+
+/** The collaborators of `ClientTls`. */
+export interface ClientTlsOptions {
+  readonly config: ClientPortConfig;
+  readonly clock: Clock;
+  readonly log: Log;
+  /** Returns the number of turns so far in which the replica had input. */
+  readonly busyTurns: () => number;
+  /** Returns whether the server accepts sessions. */
+  readonly isServing: () => boolean;
+}

@@ -1,0 +1,39 @@
+// The program of an I/O thread: TLS with the clients that `ClientTls` passes to it.
+import { assert } from '@meerkat/protocol';
+import { Revocation, TlsContext } from '@meerkat/tls';
+import { ThreadHost } from '../../io-threads/thread-host.ts';
+import { NodeClock } from '../../ports/node-clock.ts';
+import { HandshakeQueue } from '../tls/handshake-queue.ts';
+import { Handshaker, type HandshakerEnvironment } from '../tls/handshaker.ts';
+import { TlsAcceptor } from '../tls/tls-acceptor.ts';
+import type { TlsProgram } from './tls-program.ts';
+
+const host: ThreadHost<TlsProgram> = new ThreadHost<TlsProgram>({
+  open(socket, { address, received }) {
+    assert(acceptor !== null, 'the certificates arrive before the first socket');
+    return acceptor.accept(socket, address, Buffer.from(received, 'base64'));
+  },
+  onUpdate({ material, crlFile }) {
+    if (crlFile !== null) revocation.useFile(Buffer.from(crlFile, 'base64'));
+    const context = new TlsContext(host.settings.tls, revocation, material);
+    acceptor ??= createAcceptor(context);
+    acceptor.handshaker.context = context;
+  },
+});
+const clock = new NodeClock();
+const revocation = new Revocation(host.settings.tls, () => clock.wallMs());
+let acceptor: TlsAcceptor | null = null;
+
+function createAcceptor(context: TlsContext): TlsAcceptor {
+  const { tls, handshakesMax } = host.settings;
+  const log: HandshakerEnvironment['log'] = {
+    warnRateLimited: (...warning) => host.report({ warning }),
+  };
+  const handshaker = new Handshaker(tls, { clock, log }, revocation, context);
+  handshaker.onTimer();
+  const queue = new HandshakeQueue(clock, handshakesMax, () => host.recordCount);
+  queue.onResize = () => host.setGauge(queue.size);
+  return new TlsAcceptor(handshaker, queue, clock, (address, refusal, subject) => {
+    host.report({ address, refusal, subject });
+  });
+}
