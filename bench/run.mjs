@@ -33,7 +33,8 @@ Scenarios (default: throughput):
   flood       latency of 20 clients while another one floods a server, or a follower
   tls-speed   reads and handshakes over TLS beside the Java server and beside plain reads
   tls-storm   many TLS clients return after a change of leader: the delay for plain clients
-  tls         both of these
+  tls-chains  forged certificate chains on client and member ports: the delay for clients
+  tls         these three
   startup     from the start of node to the first answer
   all         all of these
 
@@ -99,7 +100,8 @@ async function runScenarios(names) {
   const { client } = await import('./client.mjs');
   const { tlsSpeed } = await import('./tls-speed.mjs');
   const { tlsStorm } = await import('./tls-storm.mjs');
-  const tls = { 'tls-speed': tlsSpeed, 'tls-storm': tlsStorm };
+  const { tlsChains } = await import('./tls-chains.mjs');
+  const tls = { 'tls-speed': tlsSpeed, 'tls-storm': tlsStorm, 'tls-chains': tlsChains };
   const chosen = names.flatMap((name) => (name === 'tls' ? Object.keys(tls) : name));
   /** @type {Record<string, (settings: BenchSettings) => Promise<void>>} */
   const scenarios = {

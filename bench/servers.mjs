@@ -177,7 +177,9 @@ export class ServerProcess {
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     const keep = (/** @type {Buffer} */ chunk) => {
-      this.#output = (this.#output + chunk.toString('utf8')).slice(-100_000);
+      this.#output += chunk.toString('utf8');
+      // Cutting copies the text, which is too slow for every line during a measurement.
+      if (this.#output.length > 200_000) this.#output = this.#output.slice(-100_000);
     };
     child.stdout.on('data', keep);
     child.stderr.on('data', keep);

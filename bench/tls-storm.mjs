@@ -7,10 +7,10 @@ import { performance } from 'node:perf_hooks';
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { Histogram } from '@meerkat/cli';
 import { EnsembleProcesses } from './ensembles.mjs';
 import { RawSession } from './raw-session.mjs';
 import { withDirectory } from './servers.mjs';
+import { readUntil } from './steady-reads.mjs';
 import { median, milliseconds, printTable, ratio, targetResult, whole } from './table.mjs';
 import { createTlsFiles } from './tls-files.mjs';
 
@@ -33,7 +33,9 @@ export async function tlsStorm({ data, rounds, tlsClients, warmUpSeconds }) {
       const leader = await ensemble.leader();
       const ports = ensemble.securePorts.filter((_, index) => index !== leader);
       const args = [join(user, 'client.pem'), tlsClients, ...ports].map(String);
-      const herd = spawn(compileHerd(user), args, { stdio: ['pipe', 'pipe', 'inherit'] });
+      const herd = spawn(compileHerd(user), args, {
+        stdio: ['pipe', 'pipe', 'inherit'],
+      });
       const lines = createInterface(herd.stdout);
       const message = () => once(lines, 'line', { signal: AbortSignal.timeout(herdTimeoutMs) });
       try {
@@ -59,7 +61,7 @@ export async function tlsStorm({ data, rounds, tlsClients, warmUpSeconds }) {
 function compileHerd(directory) {
   const source = fileURLToPath(new URL('./programs/tls_herd.c', import.meta.url));
   const program = join(directory, 'tls_herd');
-  execFileSync('gcc', ['-O2', '-o', program, source, '-lssl', '-lcrypto']);
+  execFileSync('gcc', ['-O2', '-o', program, source, '-lcrypto']);
   return program;
 }
 
@@ -109,28 +111,6 @@ async function failOver(ensemble, warmUpSeconds, untilOver) {
   const expired = herd.expired + sessions.filter((session) => session.hasExpired).length;
   const [p50Us, p99Us] = [latencies.percentileUs(50), latencies.percentileUs(99)];
   return { ...herd, p50Us, p99Us, backMs, periodMs, expired };
-}
-
-/**
- * Sends a read every millisecond without waiting for replies, so that a stall counts in full.
- * @param {RawSession[]} sessions
- * @param {Promise<unknown>} end
- */
-async function readUntil(sessions, end) {
-  const latencies = new Histogram();
-  /** @type {Promise<void>[]} */
-  const reads = [];
-  const read = async () => {
-    const sentMs = performance.now();
-    await sessions[reads.length % sessions.length]?.watch('/');
-    latencies.record(1000 * (performance.now() - sentMs));
-  };
-  const timer = setInterval(() => reads.push(read()), 1);
-  await end.finally(() => clearInterval(timer));
-  const answered = await Promise.race([Promise.all(reads), delay(10_000, null, { ref: false })]);
-  if (answered === null) throw new Error('Cannot measure: a plain client has lost its connection');
-  if (reads.length === 0) throw new Error('Cannot measure: the plain clients returned last');
-  return latencies;
 }
 
 /**

@@ -7,21 +7,21 @@
 // new one, prints the number of expired sessions and the processor time since "open" as JSON.
 #include <arpa/inet.h>
 #include <netinet/tcp.h>
-#include <openssl/err.h>
-#include <openssl/ssl.h>
 #include <signal.h>
 #include <string.h>
 #include <sys/epoll.h>
 #include <time.h>
 #include <unistd.h>
 
-enum { SESSION_TIMEOUT_MS = 10000, RETRY_DELAY_MS = 50, OPENED_AT_ONCE = 50, EVENTS_MAX = 64 };
+#include "bare_tls.h"
+
+enum { SESSION_TIMEOUT_MS = 10000, RETRY_MS_MAX = 1000, OPENED_AT_ONCE = 50, EVENTS_MAX = 64 };
 // Session id, length of the password, password; and their offsets in request and response.
 enum { IDENTITY_BYTES = 28, IDENTITY_IN_REQUEST = 20, IDENTITY_IN_RESPONSE = 12 };
 
 struct session {
-  enum { DISCONNECTED, HANDSHAKING, CONNECTING, CONNECTED, EXPIRED } state;
-  SSL *ssl;
+  enum { DISCONNECTED, DIALLING, HANDSHAKING, CONNECTING, CONNECTED, EXPIRED } state;
+  struct tls *tls;
   int port;
   int responses;
   // Time of the next connection attempt or ping.
@@ -29,7 +29,6 @@ struct session {
   unsigned char identity[IDENTITY_BYTES];
 };
 
-static SSL_CTX *context;
 static int poller, opened, returned, expired;
 
 static long now_ms(clockid_t clock) {
@@ -47,24 +46,25 @@ static void dial(struct session *session) {
   setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
   struct sockaddr_in server = {AF_INET, htons(session->port), {htonl(INADDR_LOOPBACK)}};
   connect(fd, (struct sockaddr *)&server, sizeof server);
-  session->ssl = SSL_new(context);
-  SSL_set_fd(session->ssl, fd);
-  session->state = HANDSHAKING;
+  session->tls = malloc(sizeof *session->tls);
+  session->tls->fd = fd;
+  session->state = DIALLING;
   struct epoll_event event = {EPOLLIN | EPOLLOUT | EPOLLET, {session}};
   epoll_ctl(poller, EPOLL_CTL_ADD, fd, &event);
 }
 
 static void disconnect(struct session *session) {
-  close(SSL_get_fd(session->ssl));
-  SSL_free(session->ssl);
+  close(session->tls->fd);
+  free(session->tls);
   if (session->state != EXPIRED) session->state = DISCONNECTED;
-  session->due_ms = now_ms(CLOCK_MONOTONIC) + RETRY_DELAY_MS;
+  // The Java client waits for a random time of this length too.
+  session->due_ms = now_ms(CLOCK_MONOTONIC) + random() % RETRY_MS_MAX;
 }
 
 static void send_connect_request(struct session *session) {
   unsigned char request[49] = {[3] = 45, [18] = SESSION_TIMEOUT_MS / 256, SESSION_TIMEOUT_MS % 256};
   memcpy(request + IDENTITY_IN_REQUEST, session->identity, IDENTITY_BYTES);
-  SSL_write(session->ssl, request, sizeof request);
+  tls_write(session->tls, request, sizeof request);
   session->state = CONNECTING;
 }
 
@@ -80,21 +80,22 @@ static void on_connect_response(struct session *session, const unsigned char *re
 }
 
 static void on_ready(struct session *session) {
-  unsigned char record[256];
-  int result = 1;
-  ERR_clear_error();
-  if (session->state == HANDSHAKING && (result = SSL_connect(session->ssl)) == 1)
-    send_connect_request(session);
-  while (result > 0 && (result = SSL_read(session->ssl, record, sizeof record)) > 0)
-    if (session->state == CONNECTING) on_connect_response(session, record);
-  int error = SSL_get_error(session->ssl, result);
-  if (error != SSL_ERROR_WANT_READ && error != SSL_ERROR_WANT_WRITE) disconnect(session);
+  if (session->state == DIALLING) {
+    tls_start(session->tls);
+    session->state = HANDSHAKING;
+  }
+  unsigned char record[BUFFER];
+  for (enum tls_event event; (event = tls_read(session->tls, record)) != TLS_WAITING;) {
+    if (event == TLS_CLOSED) return disconnect(session);
+    if (event == TLS_ESTABLISHED) send_connect_request(session);
+    else if (session->state == CONNECTING) on_connect_response(session, record);
+  }
 }
 
 static void on_due(struct session *session, long time_ms) {
   static const unsigned char ping[] = {0, 0, 0, 8, 255, 255, 255, 254, 0, 0, 0, 11};
   if (session->state == DISCONNECTED) dial(session);
-  else if (session->state == CONNECTED) SSL_write(session->ssl, ping, sizeof ping);
+  else if (session->state == CONNECTED) tls_write(session->tls, ping, sizeof ping);
   session->due_ms = time_ms + SESSION_TIMEOUT_MS / 3;
 }
 
@@ -110,10 +111,7 @@ static void run_until_all(const int *done, struct session *sessions, int count) 
 }
 
 int main(int argc, char **argv) {
-  context = SSL_CTX_new(TLS_client_method());
-  SSL_CTX_set_max_proto_version(context, TLS1_2_VERSION);
-  if (argc < 4 || SSL_CTX_use_certificate_chain_file(context, argv[1]) != 1 ||
-      SSL_CTX_use_PrivateKey_file(context, argv[1], SSL_FILETYPE_PEM) != 1) {
+  if (argc < 4 || !tls_load(argv[1])) {
     fputs("Usage: tls_herd <PEM file with key and certificate> <sessions> <port>...\n", stderr);
     return 2;
   }
