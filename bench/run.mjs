@@ -30,12 +30,13 @@ Scenarios (default: throughput):
   client      the client library beside the C client and npm's, locks, a tree cache
   ensemble    three members beside three Java members: operations per second, failover
   streams     latency of a client with and without idle event streams of the HTTP API
-  audit       pipelined writes with and without an audit log, in alternating rounds
+  audit       writes with and without an audit log, in short alternating windows
   monitoring  the cost of a scrape per second and three open pages, for 5 times --seconds
   flood       latency of 20 clients while another one floods a server, or a follower
   tls-speed   reads and handshakes over TLS beside the Java server and beside plain reads
   tls-storm   many TLS clients return after a change of leader: the delay for plain clients
-  tls         both of these
+  tls-chains  forged certificate chains on client and member ports: the delay for clients
+  tls         these three
   startup     from the start of node to the first answer
   all         all of these
 
@@ -103,7 +104,8 @@ async function runScenarios(names) {
   const { client } = await import('./client.mjs');
   const { tlsSpeed } = await import('./tls-speed.mjs');
   const { tlsStorm } = await import('./tls-storm.mjs');
-  const tls = { 'tls-speed': tlsSpeed, 'tls-storm': tlsStorm };
+  const { tlsChains } = await import('./tls-chains.mjs');
+  const tls = { 'tls-speed': tlsSpeed, 'tls-storm': tlsStorm, 'tls-chains': tlsChains };
   const chosen = names.flatMap((name) => (name === 'tls' ? Object.keys(tls) : name));
   /** @type {Record<string, (settings: BenchSettings) => Promise<void>>} */
   const scenarios = {

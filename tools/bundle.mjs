@@ -30,7 +30,8 @@ const options = {
     js: "import { createRequire as makeRequire } from 'node:module';\nconst require = makeRequire(import.meta.url);",
   },
 };
-await build({ ...options, entryPoints: [join(dist, 'run-server.js')], outfile });
+const programs = [join(dist, 'run-server.js'), join(dist, 'security/tls-threads/tls-worker.js')];
+await build({ ...options, entryPoints: programs, entryNames: '[name]', outdir: folder });
 // The routes of the admin thread become a file of their own, which the first request loads.
 const adminDist = join(root, 'packages', 'admin', 'dist');
 const outdir = join(adminDist, 'bundle');

@@ -67,7 +67,7 @@ export class AdminServer {
       if (tls === null) continue;
       const { prefix } = tls.settings;
       const endpoint = await TlsEndpoint.load(tls.settings, security);
-      endpoint.onReloaded = (files) => this.#context.notify('tlsReloaded', { prefix, files });
+      endpoint.onReload = (files) => this.#context.notify('tlsReloaded', { prefix, files });
     }
     this.#heartbeat = setInterval(() => this.#beat(), adminLimits.heartbeatMs);
     this.url = this.#openPorts();
