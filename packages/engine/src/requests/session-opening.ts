@@ -120,7 +120,7 @@ export class SessionOpening {
       this.#host.clock.refresh();
       this.#renew(connection, session);
       if (this.#isOpen(connection) && connection.deferredCount > 0) {
-        this.#dispatcher.waiting.drain(connection);
+        this.#dispatcher.waiting.drainApplied(connection);
       }
       return;
     }

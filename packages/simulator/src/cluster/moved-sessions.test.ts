@@ -27,3 +27,16 @@ test('a request on an older connection is not executed after a revalidation of i
   assert.equal(back.call(...exists('/moved')).err, ErrorCode.ok);
   assert.equal(back.call(...exists('/late')).err, ErrorCode.noNode);
 });
+
+test('a read waits for a write if both arrive before their session is revalidated', () => {
+  const cluster = new ScriptedCluster({ observers: 1 }).start();
+  const { session } = ScriptedClient.open(cluster.server(cluster.leader));
+  for (const member of cluster.members) {
+    const client = new ScriptedClient(cluster.server(member));
+    client.sendHandshake({ session });
+    client.send(...create(`/${member.id}`));
+    client.send(...exists(`/${member.id}`));
+    cluster.advance(100);
+    assert.deepEqual(client.takeSummary(), ['session 10000', '#1', '#2'], member.role);
+  }
+});
