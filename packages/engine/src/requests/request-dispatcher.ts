@@ -113,6 +113,8 @@ export class RequestDispatcher implements WaitingHost, RequestOrder {
       // A closing session gets no answers to new requests, as in Java. Reads from before its
       // closeSession are answered, because the closeSession waits for them.
       if (wasDeferred && !isWrite(type)) this.reads.dispatch(connection, request);
+      // An answer behind a dropped write would reach the client out of order.
+      else if (wasDeferred) this.waiting.remove(connection);
       return;
     }
     this.touchSession(connection, session);

@@ -278,7 +278,9 @@ export class ForwardedWrites implements WriteRoute {
     const xid = int32At(bytes, start + 8);
     const endsSession = typeIn(bytes, start) === OpCode.closeSession;
     if (endsSession) reportSessionEnd(this.#sessions, bytes, start);
-    if (!this.#isOldest(sessionHi, sessionLo, xid)) {
+    // The xid of an expiry or of an operator's close can also be that of a client's write.
+    const isOldest = this.#isOldest(sessionHi, sessionLo, xid);
+    if (!isOldest || (endsSession && this.pending.type !== OpCode.closeSession)) {
       this.#observerRequests.onCommitted(sessionHi, sessionLo, xid);
       if (endsSession) this.#intake.onSessionEnding(sessionHi, sessionLo);
       this.#applier.apply(bytes, start, end, null);
