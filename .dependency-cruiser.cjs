@@ -434,7 +434,7 @@ const directions = Object.entries(mayImport).map(([name, allowed]) => {
 
 // dependency-cruiser does not tell its parser which files have JSX.
 const parser = require('@swc/core').Compiler.prototype;
-parser.parseFileSync = new Proxy(parser.parseFileSync, {
+parser.parseFileSync = new Proxy(Reflect.get(parser, 'parseFileSync'), {
   apply: (parse, compiler, [file, options]) =>
     parse.call(compiler, file, { ...options, tsx: file.endsWith('.tsx') }),
 });

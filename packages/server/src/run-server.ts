@@ -20,7 +20,9 @@ import { type Log, silentLog } from './logging/log.ts';
 import { withDiskAdvice } from './messages/disk-advice.ts';
 import { type RunningServer, startServer } from './start-server.ts';
 
-/** Options of `runServer`. The defaults of the log depend on whether standard output is a terminal. */
+/**
+ * Options of `runServer`. The defaults of the log depend on whether standard output is a terminal.
+ */
 export interface RunServerOptions {
   /** `pretty` on a terminal, otherwise `json`. */
   readonly logFormat?: LogFormat;

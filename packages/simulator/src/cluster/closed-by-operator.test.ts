@@ -57,7 +57,7 @@ test('the replies to a session that is closed have no gap, in all roles and at a
         cluster.advance(50);
         const replies = client.takeSummary().slice(1);
         const place = `client on ${home.role}, operator on ${asked.role} after ${delayMs} ms`;
-        assert.deepEqual(replies, expected.slice(0, replies.length), `${place}: ${replies}`);
+        assert.deepEqual(replies, expected.slice(0, replies.length), `${place}: ${replies.join()}`);
         assert.ok(client.isClosed, place);
         assert.equal(other.call(...create(`/${paths++}`)).err, ErrorCode.ok, place);
       }
