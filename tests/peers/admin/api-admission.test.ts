@@ -68,6 +68,23 @@ peerTest(
   },
 );
 
+peerTest(
+  'a plain client port on loopback does not spare remote visitors the certificate',
+  ['openssl'],
+  async (t) => {
+    const port = await quietPort();
+    await TlsServer.start(t, {
+      ...permissive,
+      ...adminKeys(port),
+      'admin.openTo': 'all',
+      'IPAuthenticationProvider.usexforwardedfor': true,
+    });
+    const local = new ApiUser(`http://127.0.0.1:${port}`).as(root);
+    await local.get('/znodes/');
+    await assertShutOut(local.with({ headers: { 'x-forwarded-for': '10.0.0.7' } }));
+  },
+);
+
 const root = 'root:password';
 const permissive = {
   'admin.writes': 'open',

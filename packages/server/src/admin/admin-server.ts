@@ -5,6 +5,7 @@ import {
   type HttpPort,
   SharedHealth,
 } from '@meerkat/admin';
+import { isLoopback } from '../base/loopback.ts';
 import { fullVersion } from '../four-letter-words/version.ts';
 import type { SecurityEnvironment } from '../security/security-environment.ts';
 import { TlsEndpoint } from '../security/tls/tls-endpoint.ts';
@@ -41,8 +42,8 @@ export class AdminServer {
   private constructor(parts: ServerParts, ports: readonly HttpPort[]) {
     this.#ports = ports;
     this.monitor = new Monitor(parts);
-    const hasPlainPort = (): boolean => parts.listener.portOf('client') !== null;
-    const access = new VisitorAccess(parts.config, parts.replica, hasPlainPort);
+    const needsTls = (address: string): boolean => parts.listener.requiresTls(isLoopback(address));
+    const access = new VisitorAccess(parts.config, parts.replica, needsTls);
     this.#stateListeners.push(() => access.onStateChange());
     this.#context = {
       ...parts,

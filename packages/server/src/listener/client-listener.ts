@@ -83,6 +83,13 @@ export class ClientListener {
     return this.#sockets[kind].port;
   }
 
+  /** Whether a client on this machine, or on another one, can reach only the secure port. */
+  requiresTls(isLocal: boolean): boolean {
+    const { client, secureClient } = this.#sockets;
+    if (client.port === null) return true;
+    return secureClient.port !== null && !isLocal && !client.isRemotelyReachable;
+  }
+
   /**
    * Opens the configured ports.
    *

@@ -1,6 +1,7 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Clock, TimerListener } from '@meerkat/engine';
 import { serverLimits } from '../base/limits.ts';
+import { isLoopback } from '../base/loopback.ts';
 import type {
   ClientPortConfig,
   ListeningAddress,
@@ -25,6 +26,7 @@ export class ListeningSocket implements TimerListener {
   #address: ListeningAddress | null = null;
   #server: Server | null = null;
   #port: number | null = null;
+  #isRemotelyReachable = false;
   #timer = 0;
   #isClosed = false;
 
@@ -38,6 +40,11 @@ export class ListeningSocket implements TimerListener {
   /** The port in use, or the one that it tries to listen on; null without an address. */
   get port(): number | null {
     return this.#port;
+  }
+
+  /** Whether it has been opened on an address other than a loopback address. */
+  get isRemotelyReachable(): boolean {
+    return this.#isRemotelyReachable;
   }
 
   /**
@@ -66,6 +73,7 @@ export class ListeningSocket implements TimerListener {
     this.#server?.close();
     this.#server = null;
     this.#port = null;
+    this.#isRemotelyReachable = false;
     this.#reopen();
   }
 
@@ -121,7 +129,10 @@ export class ListeningSocket implements TimerListener {
       // Resolving a host name takes time, in which the socket can be closed or replaced.
       if (this.#isClosed || this.#server !== server) return void server.close();
       const address = server.address();
-      if (address !== null && typeof address === 'object') this.#port = address.port;
+      if (address !== null && typeof address === 'object') {
+        this.#port = address.port;
+        this.#isRemotelyReachable = !isLoopback(address.address);
+      }
       onOpen();
     });
   }

@@ -2,7 +2,7 @@ import { ApiError, type Visitor } from '@meerkat/admin';
 import { isLoopback } from '../../base/loopback.ts';
 import type { ServerConfig } from '../../configuration/settings/server-config.ts';
 
-/** Returns why a server without a plain client port would not even connect with this visitor. */
+/** Returns why the secure client port would not even connect with this visitor. */
 export function tlsRefusal(
   { clientTls }: ServerConfig,
   { ids, secure, address }: Visitor,

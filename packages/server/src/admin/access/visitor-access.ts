@@ -19,16 +19,16 @@ export class VisitorAccess implements TreeObserver {
   readonly commits: CommitPoint;
   readonly #config: ServerConfig;
   readonly #state: ReplicaState;
-  readonly #hasPlainPort: () => boolean;
+  readonly #needsTls: (address: string) => boolean;
   readonly #refusals = new WeakMap<Visitor, ApiError | null>();
   #formerAcls = new FormerAcls();
 
   /** Becomes the observer of the replica's tree. */
-  constructor(config: ServerConfig, replica: Replica, hasPlainPort: () => boolean) {
+  constructor(config: ServerConfig, replica: Replica, needsTls: (address: string) => boolean) {
     this.commits = new CommitPoint(replica);
     this.#config = config;
     this.#state = replica.state;
-    this.#hasPlainPort = hasPlainPort;
+    this.#needsTls = needsTls;
     replica.state.tree.observer = this;
   }
 
@@ -43,7 +43,7 @@ export class VisitorAccess implements TreeObserver {
 
   /** The part of {@link refusalOf} that no credential can change. */
   connectionRefusalOf(visitor: Visitor): ApiError | null {
-    return this.#hasPlainPort() ? null : tlsRefusal(this.#config, visitor);
+    return this.#needsTls(visitor.address) ? tlsRefusal(this.#config, visitor) : null;
   }
 
   /** @throws ApiError of {@link refusalOf} */
