@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { after, test } from 'node:test';
 import { withClients } from '../support/clients.ts';
 import { startAdminServer } from './support/admin-servers.ts';
+import { ApiUser, accepted } from './support/api-user.ts';
 import { type RequestOptions, request } from './support/http.ts';
 import { openRaw } from './support/raw-connection.ts';
 
@@ -131,4 +132,21 @@ test('a forwarded address counts only if zoo.cfg says so', async (t) => {
     assert.match((await request(`${proxied.url}/api/v1/cluster`, { headers })).text, /openTo=all/);
     assert.equal((await request(`${proxied.url}/commands/ruok`, { headers })).status, 200);
   }
+});
+
+test('a write with a wrong type, an unknown option or two conditions changes nothing', async () => {
+  const api = new ApiUser(url, { headers: { 'if-match': '*' } });
+  await accepted(new ApiUser(url).create('/exact'), 201);
+  const json = { data: 'new' };
+  const deletion = { op: 'delete', path: '/exact' };
+  const cases: [string, string, RequestOptions][] = [
+    ['PUT', '/znodes/exact', { json: { data: 2 ** 64 } }],
+    ['PUT', '/znodes/exact', { json: { data: ['a'] } }],
+    ['PUT', '/znodes/exact', { json, headers: { 'if-none-match': '*' } }],
+    ['PUT', '/znodes/exact?dryRun', { json }],
+    ['POST', '/multi', { json: [{ ...deletion, version: null }] }],
+    ['POST', '/multi?dryRun', { json: [{ ...deletion, version: 0 }] }],
+  ];
+  for (const each of cases) await accepted(api.send(...each), 400);
+  assert.equal((await api.send('GET', '/znodes/exact')).headers.etag, '"0"');
 });

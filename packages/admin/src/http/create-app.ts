@@ -1,3 +1,4 @@
+import { Ajv } from 'ajv';
 import { type FastifyError, type FastifyReply, type FastifyRequest, fastify } from 'fastify';
 import type { AdminLog } from '../base/admin-log.ts';
 import { ApiError, internalError } from '../base/api-error.ts';
@@ -26,10 +27,15 @@ export function createApp(log: AdminLog): Api {
     bodyLimit: adminLimits.bodyBytesMax,
     pluginTimeout: 0,
     frameworkErrors: onError,
-    ajv: { customOptions: { allowUnionTypes: true, removeAdditional: false } },
     // Compiling a serializer for each response would delay the first request.
     schemaController: { compilersFactory: { buildSerializer: () => () => JSON.stringify } },
   }).withTypeProvider<SchemaTypes>();
+  // URLs and headers have only text. In a body, coercion would turn the version null into 0.
+  const exact = new Ajv({ allowUnionTypes: true });
+  const coercing = new Ajv({ allowUnionTypes: true, coerceTypes: 'array', useDefaults: true });
+  app.setValidatorCompiler(({ schema, httpPart }) =>
+    (httpPart === 'body' ? exact : coercing).compile(schema),
+  );
   app.decorateRequest('visitor');
   app.addHook('onRequest', (request, _reply, done) => {
     request.visitor = visitorOf(request.raw);

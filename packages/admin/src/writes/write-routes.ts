@@ -9,6 +9,7 @@ import {
   isSet,
   MultiBody,
   MultiResults,
+  noOtherFields,
   Written,
   ZnodeBody,
   ZnodeParams,
@@ -69,6 +70,9 @@ interface WriteParts {
   readonly jsonBytesMax: number;
 }
 
+/** A request with `?dryRun` must not write, also if its route has no such option. */
+const noQuery = Type.Object({}, noOtherFields);
+
 function putRoute(
   api: Api,
   { sessions, onRequest, requestBytesMax, jsonBytesMax }: WriteParts,
@@ -76,6 +80,7 @@ function putRoute(
   const schema = {
     summary: 'Creates a znode, or sets its data',
     params: ZnodeParams,
+    querystring: noQuery,
     headers: Conditions,
     body: { content: { 'application/json': { schema: ZnodeBody } } },
     consumes: [bytesType],
@@ -89,7 +94,11 @@ function putRoute(
       throw new ApiError('TOOLARGE', message, 'Store less, or raise jute.maxbuffer.');
     }
     const { 'if-match': ifMatch, 'if-none-match': ifNoneMatch } = request.headers;
-    if (ifNoneMatch === '*' && ifMatch === undefined) {
+    if (ifNoneMatch === '*') {
+      if (ifMatch !== undefined) {
+        const message = 'If-Match and If-None-Match contradict each other.';
+        throw new ApiError('BADARGUMENTS', message, 'Send only one of them.');
+      }
       const options = createOptionsOf(fields);
       const created = await sessions.run(request, (zk) => zk.createWithStat(path, data, options));
       reply.code(201).header('ETag', '"0"');
@@ -149,6 +158,7 @@ function deleteRoute(api: Api, { reader, sessions, onRequest, requestBytesMax }:
 function multiRoute(api: Api, { sessions, onRequest, jsonBytesMax }: WriteParts): void {
   const schema = {
     summary: 'Applies all operations or none',
+    querystring: noQuery,
     body: MultiBody,
     response: { 200: MultiResults },
   };
