@@ -34,6 +34,8 @@ export const adminLimits = {
   sliceMs: 2,
   /** Time between two slices, ms. */
   restMs: 1,
+  /** A slice that takes too long adds its excess to the rest, up to this time, ms. */
+  restMsMax: 100,
   /** Time between two heartbeats of the main thread, ms. */
   heartbeatMs: 200,
   /** Time without a heartbeat of the main thread after which it counts as stuck, ms. */

@@ -9,6 +9,7 @@ import { QueryRunner } from './query-runner.ts';
 interface TestQueries {
   /** Each step takes 1 ms. */
   work(steps: number): number;
+  block(ms: number): number;
   count(): Parts<number>;
   fail(isExpected: boolean): void;
 }
@@ -26,6 +27,7 @@ function connect(state: HealthState = 'leader') {
       }
       return steps;
     },
+    block: (ms) => (nowMs += ms),
     *count() {
       try {
         for (;;) yield trace.push('part');
@@ -42,7 +44,7 @@ function connect(state: HealthState = 'leader') {
     send: (message) => main.onMessage(structuredClone(message)),
     nowMs: () => nowMs,
     schedule(run, delayMs) {
-      if (delayMs > 0) trace.push('rest');
+      if (delayMs > 0) trace.push(delayMs === 1 ? 'rest' : `rest of ${delayMs} ms`);
       queueMicrotask(run);
     },
     onError: (error) => trace.push(String(error)),
@@ -55,6 +57,12 @@ test('queries take turns, and rest after 2 ms of work', async () => {
   const { main, trace } = connect();
   assert.deepEqual(await Promise.all([main.ask('work', 3), main.ask('work', 1)]), [3, 1]);
   assert.deepEqual(trace, ['step of 3', 'step of 1', 'rest', 'step of 3', 'step of 3', 'rest']);
+});
+
+test('a step that exceeds its slice is followed by a longer rest', async () => {
+  const { main, trace } = connect();
+  await Promise.all([40, 5000, 1].map((ms) => main.ask('block', ms)));
+  assert.deepEqual(trace, ['rest of 39 ms', 'rest of 100 ms']);
 });
 
 test('8 queries run and 64 wait; a further one is refused', async () => {

@@ -56,9 +56,12 @@ export class QueryRunner<Set> {
   #schedule(): void {
     if (this.#isScheduled || this.#ready.length === 0) return;
     this.#isScheduled = true;
-    const needsRest = this.#spentMs >= adminLimits.sliceMs;
-    if (needsRest) this.#spentMs = 0;
-    this.#host.schedule(() => this.#runSlice(), needsRest ? adminLimits.restMs : 0);
+    const { sliceMs, restMs, restMsMax } = adminLimits;
+    // Some steps are longer than a slice. A series of them must not keep the thread from clients.
+    const excessMs = Math.floor(this.#spentMs - sliceMs);
+    const delayMs = excessMs < 0 ? 0 : Math.min(restMs + excessMs, restMsMax);
+    if (delayMs > 0) this.#spentMs = 0;
+    this.#host.schedule(() => this.#runSlice(), delayMs);
   }
 
   #runSlice(): void {
