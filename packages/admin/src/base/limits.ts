@@ -2,6 +2,8 @@
 export const adminLimits = {
   /** Size of the heap. A thread that needs more is replaced by a new one. */
   heapMegabytesMax: 256,
+  /** With a large `jute.maxbuffer`, the heap can grow to this multiple of it. */
+  heapFramesMax: 128,
   /** Size of its part for new objects. */
   youngHeapMegabytesMax: 6,
   /** Number of open connections of a port. Further ones are answered with 429. */
@@ -22,6 +24,10 @@ export const adminLimits = {
   bodyTimeoutMs: 30_000,
   /** Length of a body, unless its route has another limit. */
   bodyBytesMax: 65_536,
+  /** Size of the large bodies, or responses, in transit at which further ones get 429. */
+  transitBytesMax: 33_554_432,
+  /** Size up to which a body or a response does not count as large. */
+  uncountedBytesMax: 131_072,
   /** Number of queries that the main thread has at a time. */
   runningQueriesMax: 8,
   /** Number of further queries that wait in the admin thread. More are answered with 429. */
@@ -161,7 +167,7 @@ export const adminLimits = {
   sessionLogBacklogMax: 4_000_000,
   /** Time that an operator waits for the end of a session, ms. */
   closeSessionMs: 10_000,
-  /** Total length of the paths after which a list of ephemerals or watches is cut. */
+  /** Total length of the paths after which a list in a response is cut. */
   listedPathBytesMax: 1_000_000,
   /** Number of unanswered requests for locks. More are answered with 429. */
   lockRequestsMax: 16,

@@ -28,6 +28,7 @@ export class ChangeSearch {
     const head = await this.#log.settledHead();
     const page: ChangesPage = { changes: [], next: null, zxid: formatZxid(head.zxid) };
     const addresses: Addresses = new Map();
+    let lengthLeft: number = adminLimits.listedPathBytesMax;
     let bytesLeft: number = adminLimits.logSearchBytesMax;
     for await (const { block } of this.#log.backwards(head, selection.afterZxid)) {
       if (block === null || !selection.overlaps(block)) continue;
@@ -39,10 +40,11 @@ export class ChangeSearch {
       for (const entry of entries) {
         const change = changeOf(entry, addresses);
         if (address !== undefined && change.address !== address) continue;
-        if (page.changes.length === limit) {
+        if (page.changes.length === limit || lengthLeft <= 0) {
           return { ...page, next: cursorAt(entry.transaction.zxid, entry.index + 1) };
         }
         page.changes.push(change);
+        lengthLeft -= change.path.length;
       }
     }
     return page;

@@ -7,6 +7,7 @@ import { badContentType, binaryTypes } from '../listener/request-rules.ts';
 import { jsonType, setRetryAfter } from '../listener/responses.ts';
 import { visitorOf } from '../listener/visitors.ts';
 import type { Api, SchemaTypes } from './api.ts';
+import { limitMemory } from './memory-limits.ts';
 
 /** Creates an application without routes. It parses bodies, and gives all errors one format. */
 export function createApp(log: AdminLog): Api {
@@ -41,6 +42,7 @@ export function createApp(log: AdminLog): Api {
     request.visitor = visitorOf(request.raw);
     done();
   });
+  limitMemory(app);
   app.removeContentTypeParser('text/plain');
   app.addContentTypeParser([...binaryTypes], { parseAs: 'buffer' }, (_request, body, done) => {
     done(null, body);
@@ -57,7 +59,10 @@ function expectedError(error: FastifyError, request: FastifyRequest): ApiError |
   if (error instanceof ApiError) return error;
   const { statusCode = 500 } = error;
   if (statusCode >= 500) return null;
-  if (statusCode === 415) return badContentType();
+  if (statusCode === 415) {
+    const { body, consumes } = request.routeOptions.schema ?? {};
+    return badContentType(body === undefined ? consumes : undefined);
+  }
   if (statusCode === 413) {
     return new ApiError(
       'TOOLARGE',

@@ -67,12 +67,12 @@ export const binaryTypes: readonly string[] = ['application/octet-stream', 'appl
 
 const bodyTypes = ['application/json', ...binaryTypes];
 
-/** The error for a body that no route accepts. */
-export function badContentType(): ApiError {
+/** The error for a body that has none of the accepted types. */
+export function badContentType(types: readonly string[] = bodyTypes): ApiError {
   return new ApiError(
     'BADCONTENTTYPE',
     'The content type of the request is missing or not supported.',
-    `Set the header Content-Type to one of ${bodyTypes.join(', ')}.`,
+    `Set the header Content-Type to one of ${types.join(', ')}.`,
   );
 }
 

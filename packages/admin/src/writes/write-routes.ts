@@ -24,6 +24,7 @@ import type { Api } from '../http/api.ts';
 import type { Identities } from '../identity/identities.ts';
 import { requireWriter } from '../identity/require-writer.ts';
 import { badContentType } from '../listener/request-rules.ts';
+import { firstNames } from '../znodes/first-names.ts';
 import { bytesType, linesType } from '../znodes/read-routes.ts';
 import { statOf } from '../znodes/stats.ts';
 import type { TreeReader } from '../znodes/tree-reader.ts';
@@ -57,7 +58,7 @@ export function writeRoutes(
   putRoute(api, parts);
   deleteRoute(api, parts);
   multiRoute(api, parts);
-  importRoute(api, parts);
+  void api.register(async (scope: Api) => importRoute(scope, parts));
 }
 
 interface WriteParts {
@@ -139,7 +140,7 @@ function deleteRoute(api: Api, { reader, sessions, onRequest, requestBytesMax }:
       const all = await reader.walk(visitor, reply.raw, (tree) =>
         listSubtree(tree, path, isRecursive),
       );
-      return { ...all, paths: all.paths.slice(0, apiLimits.listedPathsMax) };
+      return { ...all, paths: firstNames(all.paths.slice(0, apiLimits.listedPathsMax)) };
     }
     await onRequest(request);
     const version = expectedVersion(request.headers['if-match']);
@@ -174,7 +175,9 @@ function multiRoute(api: Api, { sessions, onRequest, jsonBytesMax }: WriteParts)
   });
 }
 
+/** @param api a scope of its own, because JSON of this length could fill the heap in one step */
 function importRoute(api: Api, parts: WriteParts): void {
+  api.removeContentTypeParser('application/json');
   const { reader, sessions, onRequest, requestBytesMax, jsonBytesMax } = parts;
   const schema = {
     summary: 'Writes an export below a path, unless a znode is in conflict',

@@ -1,7 +1,9 @@
 import { apiLimits, type ChildrenPage, isSet, type ZnodeQuery } from '@meerkat/api';
+import { firstNames } from './first-names.ts';
 
-/** Selects a page from sorted names. */
+/** Selects a page from the sorted names of the children of `path`. */
 export function pageOf(
+  path: string,
   names: readonly string[],
   { prefix = '', after = '', offset = 0, limit = defaultLimit, stat }: ZnodeQuery,
 ): Pick<ChildrenPage, 'children' | 'total' | 'offset' | 'next'> {
@@ -10,8 +12,8 @@ export function pageOf(
   const following = firstIndex(names, (name) => name > after);
   const from = Math.min(end, Math.max(first, following) + offset);
   const to = Math.min(end, from + (isSet(stat) ? Math.min(limit, apiLimits.statsPageMax) : limit));
-  const children = names.slice(from, to);
-  const next = to < end ? (children.at(-1) ?? null) : null;
+  const children = firstNames(names.slice(from, to), isSet(stat) ? path.length : 0);
+  const next = from + children.length < end ? (children.at(-1) ?? null) : null;
   return { children, total: end - first, offset: from - first, next };
 }
 

@@ -78,7 +78,7 @@ async function childrenPage(
   query: ZnodeQuery,
 ): Promise<ChildrenPage> {
   const { names, pzxid, zxid } = found(path, await reader.lists.get(visitor, path));
-  const page = { ...pageOf(names, query), pzxid: formatZxid(pzxid), zxid: formatZxid(zxid) };
+  const page = { ...pageOf(path, names, query), pzxid: formatZxid(pzxid), zxid: formatZxid(zxid) };
   if (!isSet(query.stat)) return page;
   const paths = page.children.map((name) => joinPaths(path, `/${name}`));
   const stats = await reader.stats(visitor, paths);

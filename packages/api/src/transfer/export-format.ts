@@ -137,6 +137,7 @@ function isPath(path: string): boolean {
 function isAclEntry(value: unknown): value is AclEntry {
   return (
     isObject(value) &&
+    Object.keys(value).length === 3 &&
     typeof value.scheme === 'string' &&
     typeof value.id === 'string' &&
     typeof value.permissions === 'string' &&

@@ -27,7 +27,10 @@ export class AdminThread {
       workerData: settings,
       execArgv: [],
       resourceLimits: {
-        maxOldGenerationSizeMb: adminLimits.heapMegabytesMax,
+        maxOldGenerationSizeMb: Math.max(
+          adminLimits.heapMegabytesMax,
+          Math.ceil((adminLimits.heapFramesMax * settings.frameBytesMax) / 2 ** 20),
+        ),
         maxYoungGenerationSizeMb: adminLimits.youngHeapMegabytesMax,
       },
     });
