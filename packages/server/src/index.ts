@@ -21,4 +21,5 @@ export { NodeDisk } from './ports/node-disk.ts';
 export { NodePeerNetwork } from './ports/node-peer-network.ts';
 export { NodeRandom } from './ports/node-random.ts';
 export { type RunServerOptions, runServer } from './run-server.ts';
-export { type RunningServer, startServer } from './start-server.ts';
+export type { RunningServer } from './running-server.ts';
+export { startServer } from './start-server.ts';

@@ -18,7 +18,8 @@ import { formatAddress } from './listener/listening-socket.ts';
 import { createLog, type LogFormat, type LogLevel } from './logging/create-log.ts';
 import { type Log, silentLog } from './logging/log.ts';
 import { withDiskAdvice } from './messages/disk-advice.ts';
-import { type RunningServer, startServer } from './start-server.ts';
+import type { RunningServer } from './running-server.ts';
+import { startServer } from './start-server.ts';
 
 /**
  * Options of `runServer`. The defaults of the log depend on whether standard output is a terminal.

@@ -7,7 +7,8 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { emptyDraft } from './configuration/settings/draft.ts';
 import { silentLog } from './logging/log.ts';
-import { type RunningServer, startServer } from './start-server.ts';
+import type { RunningServer } from './running-server.ts';
+import { startServer } from './start-server.ts';
 import { temporaryDirectory } from './testing/temporary-directory.ts';
 
 function configIn(directory: string) {

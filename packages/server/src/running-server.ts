@@ -1,0 +1,19 @@
+import type { Replica } from '@meerkat/engine';
+import type { ExitCode } from './exit-codes.ts';
+
+/** A server that accepts clients. */
+export interface RunningServer {
+  /** The client port, or the secure one if it is the only one. For 0, the system chooses it. */
+  readonly port: number;
+  /** The port that accepts only TLS; null if there is none. */
+  readonly securePort: number | null;
+  /** Resolves when the admin port is open; with null if the server runs without it. */
+  readonly consoleUrl: Promise<string | null>;
+  readonly replica: Replica;
+  /** Resolves when the server has to stop because of an error; never after `close`. */
+  readonly failed: Promise<ExitCode>;
+  /** Resolves when a restore has replaced the files: close this server and start a new one. */
+  readonly restored: Promise<'restored'>;
+  /** Disconnects clients, makes the log durable and releases the data directories. Idempotent. */
+  close(): Promise<void>;
+}

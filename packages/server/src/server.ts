@@ -1,0 +1,306 @@
+import { type DiskError, Replica, type ReplicaEvents } from '@meerkat/engine';
+import { AdminServer } from './admin/admin-server.ts';
+import { LastEvents } from './admin/sampling/last-events.ts';
+import type { AuditLog } from './audit/audit-log.ts';
+import { Turn } from './base/turn.ts';
+import type { ServerConfig } from './configuration/settings/server-config.ts';
+import { ConnectionThrottle } from './connection-throttle.ts';
+import type { DataDirectoryLock } from './directory-lock/data-directory-lock.ts';
+import { ExitCode } from './exit-codes.ts';
+import { FourLetterWords } from './four-letter-words/four-letter-words.ts';
+import { ReplicaView } from './four-letter-words/replica-view.ts';
+import type { WordContext } from './four-letter-words/word-context.ts';
+import { ClientListener } from './listener/client-listener.ts';
+import { NodeNetwork } from './listener/node-network.ts';
+import type { Security } from './load-security.ts';
+import type { Log } from './logging/log.ts';
+import { withDiskAdvice } from './messages/disk-advice.ts';
+import { logEnsemble } from './messages/ensemble-log.ts';
+import { logReplica } from './messages/replica-log.ts';
+import { NodeClock } from './ports/node-clock.ts';
+import { NodeDisk } from './ports/node-disk.ts';
+import { NodePeerNetwork } from './ports/node-peer-network.ts';
+import { NodeRandom } from './ports/node-random.ts';
+import { PurgeTask } from './purge-task.ts';
+import { Reconfiguration } from './reconfiguration.ts';
+import type { RunningServer } from './running-server.ts';
+import { memberMetrics } from './security/members/member-metrics.ts';
+import { loadedCertificates } from './security/tls/loaded-certificates.ts';
+import { ClientTls } from './security/tls-threads/client-tls.ts';
+import { tlsMetrics } from './security/tls-threads/tls-metrics.ts';
+
+/** Connects a replica to the ports of this machine. */
+export class Server implements RunningServer {
+  readonly #config: ServerConfig;
+  readonly #log: Log;
+  readonly #security: Security;
+  readonly #audit: AuditLog | null;
+  readonly #locks: readonly DataDirectoryLock[];
+  readonly #clock = new NodeClock();
+  readonly #disk = new NodeDisk((bytes) => this.#admin?.health.onRead(bytes));
+  readonly #events = new LastEvents(this.#clock);
+  readonly #random = new NodeRandom();
+  readonly #turn = new Turn(() => this.replica.onTurnEnd());
+  readonly #throttle: ConnectionThrottle;
+  readonly #network: NodeNetwork;
+  readonly #peers: NodePeerNetwork;
+  readonly #tls: ClientTls | null;
+  readonly #listener: ClientListener;
+  readonly #view: ReplicaView;
+  readonly #words: FourLetterWords;
+  readonly #admin: AdminServer | null;
+  #purge: PurgeTask | null = null;
+  #resolveFailed: (code: ExitCode) => void = () => {};
+  #resolveRestored: () => void = () => {};
+  #stopped: Promise<void> | null = null;
+  #closed: Promise<void> | null = null;
+  readonly replica: Replica;
+  readonly failed: Promise<ExitCode>;
+  readonly restored: Promise<'restored'> = new Promise((resolve) => {
+    this.#resolveRestored = () => resolve('restored');
+  });
+
+  constructor(
+    config: ServerConfig,
+    log: Log,
+    security: Security,
+    audit: AuditLog | null,
+    locks: readonly DataDirectoryLock[],
+  ) {
+    this.#config = config;
+    this.#log = log;
+    this.#security = security;
+    this.#audit = audit;
+    this.#locks = locks;
+    this.failed = new Promise((resolve) => {
+      this.#resolveFailed = resolve;
+    });
+    const { connectionThrottle } = config.replica;
+    this.#throttle = new ConnectionThrottle(connectionThrottle, this.#clock, this.#random);
+    this.#network = this.#createNetwork();
+    this.#tls = this.#createClientTls();
+    this.#listener = new ClientListener(
+      config.listener,
+      this.#network,
+      this.#clock,
+      log,
+      this.#tls,
+    );
+    this.#peers = new NodePeerNetwork(
+      config.peers.keepAlive,
+      () => this.#turn.scheduleEnd(),
+      security.members,
+    );
+    this.replica = this.#createReplica();
+    this.#view = new ReplicaView(this.replica, this.#clock);
+    const words = this.#createWordContext();
+    this.#words = new FourLetterWords(words, log);
+    this.#admin = AdminServer.create({
+      config,
+      log,
+      words,
+      replica: this.replica,
+      view: this.#view,
+      events: this.#events,
+      listener: this.#listener,
+      network: this.#network,
+      clock: this.#clock,
+      endTurn: () => this.#turn.scheduleEnd(),
+      stopServing: () => this.#stopServing(),
+      restart: () => this.#resolveRestored(),
+    });
+  }
+
+  get consoleUrl(): Promise<string | null> {
+    return this.#admin?.url ?? Promise.resolve(null);
+  }
+
+  get port(): number {
+    return this.#listener.portOf('client') ?? this.securePort ?? 0;
+  }
+
+  get securePort(): number | null {
+    return this.#listener.portOf('secureClient');
+  }
+
+  async start(): Promise<void> {
+    try {
+      await this.#admin?.start(this.#security.environment);
+      await this.#tls?.start();
+      await this.#listener.listen();
+      const report = this.replica.start();
+      this.#purge = new PurgeTask(
+        { clock: this.#clock, disk: this.#disk },
+        this.#config.replica.snapshot,
+        report.directories,
+        this.#log,
+      );
+    } catch (error) {
+      this.#closePorts();
+      await this.#admin?.close();
+      await this.#tls?.close();
+      throw error;
+    }
+    this.#purge.start();
+    this.#admin?.monitor.start();
+    this.#setUp(true);
+  }
+
+  close(): Promise<void> {
+    this.#closed ??= this.#stopServing().then(() => this.#release());
+    return this.#closed;
+  }
+
+  #stopServing(): Promise<void> {
+    this.#stopped ??= new Promise((resolve) => {
+      this.#setUp(false);
+      this.#listener.close();
+      this.#purge?.close();
+      this.replica.close(() => resolve(this.#closePorts()));
+    });
+    return this.#stopped;
+  }
+
+  /** Stops the server: another one writes the same files, so no write is safe any more. */
+  onDirectoryLost(): void {
+    this.#log.fatal(
+      'the server stops: its lock on the data directory timed out, and a server on another machine has taken it. Check the network file system',
+    );
+    this.#failWith(ExitCode.dataDirectory);
+  }
+
+  #setUp(isUp: boolean): void {
+    this.#view.isUp = isUp;
+    this.#admin?.onStateChange();
+  }
+
+  #createNetwork(): NodeNetwork {
+    return new NodeNetwork({
+      clock: this.#clock,
+      turn: this.#turn,
+      events: {
+        onClientOpened: (id, info) => this.replica.onClientOpened(id, info),
+        onClientBytes: (id, bytes, start, end) => {
+          this.replica.onClientBytes(id, bytes, start, end);
+        },
+        onClientClosed: (id) => this.replica.onClientClosed(id),
+      },
+      words: {
+        isWord: (code) => this.#words.isWord(code),
+        argumentBytes: (code) => this.#words.argumentBytes(code),
+        onWord: (connection, code, argument) => this.#words.onWord(connection, code, argument),
+      },
+      handshakeTimeoutMs: this.#config.listener.handshakeTimeoutMs,
+      onClosed: (connection) => this.#listener.onClosed(connection),
+      onHandshakeTimeout: (connection) => this.#listener.onHandshakeTimeout(connection),
+      onUnexpectedTls: (connection) => this.#listener.onUnexpectedTls(connection),
+    });
+  }
+
+  #createClientTls(): ClientTls | null {
+    const { clientTls } = this.#security;
+    if (clientTls === null) return null;
+    return new ClientTls(clientTls, {
+      config: this.#config.listener,
+      clock: this.#clock,
+      log: this.#log,
+      busyTurns: () => this.#turn.count,
+      isServing: () => this.#view.serving,
+    });
+  }
+
+  #createReplica(): Replica {
+    const { replica: config } = this.#config;
+    const newSessionKind = config.ensemble?.localSessionsEnabled === true ? 'local' : 'global';
+    return new Replica(
+      {
+        clock: this.#clock,
+        network: this.#network,
+        disk: this.#disk,
+        random: this.#random,
+        peers: this.#peers,
+      },
+      config,
+      this.#events.observe(this.#createEvents()),
+      {
+        authenticator: this.#security.clientSasl?.authenticator ?? null,
+        ...this.#security.schemes,
+        audit: this.#audit?.writes,
+        admitSession: (isRenewal) => this.#throttle.admit(isRenewal ? 'renew' : newSessionKind),
+      },
+    );
+  }
+
+  #createWordContext(): WordContext {
+    return {
+      view: this.#view,
+      config: this.#config,
+      portOf: (kind) => this.#listener.portOf(kind),
+      securityMetrics: () => [
+        ...tlsMetrics(this.#tls, this.#security.tlsEndpoints),
+        ...(this.#security.clientSasl?.metrics ?? []),
+        ...(this.#audit?.metrics() ?? []),
+        ...memberMetrics(this.#config, this.#peers, this.#security.members),
+      ],
+      figures: () => this.#admin?.monitor.figures() ?? [],
+      securitySettings: () => loadedCertificates(this.#security.tlsEndpoints),
+      connections: () => this.#network.connections,
+      listenerCounters: () => this.#listener.counters,
+      dropProbability: () => this.#throttle.dropProbability,
+      traceMask: defaultTraceMask,
+    };
+  }
+
+  #createEvents(): ReplicaEvents {
+    const { serverId } = this.#config.replica;
+    const reconfiguration = new Reconfiguration(this.#config, this.#listener, this.#log);
+    return logReplica(this.#log, {
+      onLogFailed: (error) => this.#onLogFailed(error),
+      ensemble: logEnsemble(this.#log, serverId, {
+        onRole: (role, detail) => {
+          this.#view.member?.onRole(role, detail);
+          this.#admin?.onStateChange();
+        },
+        onEnsembleFailed: (exitCode) => this.#failWith(exitCode as ExitCode),
+        onMembersChanged: (text, version) => {
+          reconfiguration.apply(text, version);
+          this.#admin?.publishMembers();
+        },
+      }),
+    });
+  }
+
+  /** Stops the server. Nothing is lost: the writes that failed were not acknowledged. */
+  #onLogFailed(error: DiskError): void {
+    this.#log.fatal('the server stops: the transaction log cannot be written', {
+      error: withDiskAdvice(error.message),
+    });
+    this.#failWith(ExitCode.unexpected);
+  }
+
+  #failWith(code: ExitCode): void {
+    this.#setUp(false);
+    void this.#release().then(() => this.#resolveFailed(code));
+  }
+
+  #closePorts(): void {
+    this.#listener.close();
+    this.#network.destroyAll();
+    this.#peers.destroyAll();
+    this.#security.close();
+    this.#clock.cancelAll();
+  }
+
+  /** Closes the ports at once, then the audit log, and releases the data directories. */
+  async #release(): Promise<void> {
+    this.#closePorts();
+    await this.#admin?.close();
+    this.replica.state.audit?.stop();
+    await this.#tls?.close();
+    await this.#audit?.close();
+    for (const lock of this.#locks) lock.release();
+  }
+}
+
+/** `ZooTrace.java`: client requests, sessions and warnings. It is only reported, never used. */
+const defaultTraceMask = 306n;
