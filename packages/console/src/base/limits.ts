@@ -42,6 +42,8 @@ export const limits = {
   unpackedBytes: 4_194_304,
   /** Texts that differ in more lines are shown as replaced completely. */
   diffEdits: 500,
+  /** Equal lines that are shown on each side of a difference. */
+  contextLines: 2,
   /** Operations of one multi request, as the server limits them. */
   multiOperations: 1000,
   /** Height of a virtual list. Firefox ignores heights above about 17 million pixels. */

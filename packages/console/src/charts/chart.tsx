@@ -9,7 +9,7 @@ import { Scroller } from '../widgets/layout.tsx';
 import { type Column, Table } from '../widgets/table.tsx';
 import { Time } from '../widgets/values.tsx';
 import type { ChartDefinition } from './definitions.ts';
-import type { Plot } from './plot.ts';
+import { createPlot, type Plot } from './plot.ts';
 
 interface ChartProps {
   chart: ChartDefinition;
@@ -26,14 +26,10 @@ export function Chart({ chart, history }: ChartProps) {
   const lines = Object.keys(chart.series).map((name) => history.series[name] ?? []);
   const peak = highest(lines.flat());
   useEffect(() => {
-    const created = import('./plot.ts').then(({ createPlot }) => {
-      const made = element.current
-        ? createPlot(element.current, lines.length, setPointed)
-        : undefined;
-      setPlot(made);
-      return made;
-    });
-    return () => void created.then((old) => old?.close());
+    if (element.current === null) return undefined;
+    const created = createPlot(element.current, chart, setPointed);
+    setPlot(created);
+    return () => created.close();
   }, [colours]);
   useEffect(() => plot?.show(timesMs, lines), [plot, history]);
   return (

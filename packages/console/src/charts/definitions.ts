@@ -6,16 +6,18 @@ import type { PlainText } from '../language/translate.ts';
 export interface ChartDefinition {
   readonly title: PlainText;
   readonly format: (value: number | null | undefined) => string;
+  /** The scale reaches at least this value, so that noise looks small. Default: 1. */
+  readonly scaleMin?: number;
   readonly series: Readonly<Partial<Record<SeriesName, string>>>;
 }
 
 /** The charts of the overview. */
 export const mainCharts: readonly ChartDefinition[] = [
-  { title: 'Requests/s', format: formatNumber, series: { requestsPerSecond: '' } },
+  { title: 'Requests/s', format: formatNumber, scaleMin: 10, series: { requestsPerSecond: '' } },
   { title: 'Latency', format: formatLatency, series: { latencyP99Ms: 'p99', latencyP50Ms: 'p50' } },
   { title: 'Fsync', format: formatLatency, series: { fsyncP99Ms: 'p99', fsyncP50Ms: 'p50' } },
-  { title: 'Outstanding', format: formatNumber, series: { outstanding: '' } },
-  { title: 'Connections', format: formatNumber, series: { connections: '' } },
+  { title: 'Outstanding', format: formatNumber, scaleMin: 10, series: { outstanding: '' } },
+  { title: 'Connections', format: formatNumber, scaleMin: 10, series: { connections: '' } },
 ];
 
 /** The charts of a member. */

@@ -1,4 +1,5 @@
 import uPlot from 'uplot';
+import type { ChartDefinition } from './definitions.ts';
 
 /** Lines on a canvas. The scale begins at zero, and missing values are gaps. */
 export interface Plot {
@@ -12,12 +13,12 @@ export interface Plot {
  */
 export function createPlot(
   element: HTMLElement,
-  lineCount: number,
+  chart: ChartDefinition,
   onPoint: (index: number | undefined) => void,
 ): Plot {
   const style = getComputedStyle(element);
   const size = () => ({ width: element.clientWidth, height: element.clientHeight });
-  const series = Array.from({ length: lineCount }, (_, index) =>
+  const series = Object.keys(chart.series).map((_, index) =>
     line(style.getPropertyValue(`--series-${index + 1}`).trim()),
   );
   const options: uPlot.Options = {
@@ -26,7 +27,10 @@ export function createPlot(
     pxAlign: false,
     legend: { show: false },
     axes: [{ show: false }, { show: false }],
-    scales: { x: { time: false }, y: { range: (_plot, _min, max) => [0, (max || 1) * 1.05] } },
+    scales: {
+      x: { time: false },
+      y: { range: (_plot, _min, max) => [0, Math.max(max ?? 0, chart.scaleMin ?? 1) * 1.05] },
+    },
     cursor: { y: false, drag: { x: false }, sync: { key: 'history' }, points: { size: 6 } },
     hooks: { setCursor: [({ cursor }) => onPoint(cursor.idx ?? undefined)] },
     series: [{}, ...series],

@@ -57,6 +57,13 @@ function Sessions() {
               <Tabs label={t('Sessions')} tabs={tabs} />
               {list.total === 0 && (address || user || path) ? <NoMatch /> : <List list={list} />}
             </div>
+            {list.sessions.some(({ memberId }) => memberId !== null) && (
+              <small>
+                {t(
+                  'Users, watches and times of silence are known on the member of each connection.',
+                )}
+              </small>
+            )}
             <Pager next={list.next} />
             {areOpen(list) && <UnlistedMembers members={list.unlistedMembers} />}
           </div>

@@ -10,26 +10,34 @@ export function SessionEnd({ session }: { session: EndedSession }) {
     session,
     localWording(language.value, useServerNow()),
   );
-  const { endedBy, silentMs, endedAtMs } = session;
+
   return (
-    <div class={`session-end ${endedBy === 'timeout' ? 'warning' : 'neutral'}`}>
+    <div class={`session-end ${session.endedBy === 'timeout' ? 'warning' : 'neutral'}`}>
       <h2>{cause}</h2>
       <p>{paragraph(evidence, language.value)}</p>
-      {endedBy === 'timeout' && silentMs !== null && (
-        <ol class="timeline">
-          <li>
-            <strong>{t('Last heard')}</strong>
-            <Time ms={endedAtMs - silentMs} />
-          </li>
-          <li class="silence">
-            {t('silent for {span}', { span: elapsedText(silentMs, language.value) })}
-          </li>
-          <li>
-            <strong>{t('Expired')}</strong>
-            <Time ms={endedAtMs} />
-          </li>
-        </ol>
-      )}
+      {session.endedBy === 'timeout' && <Timeline {...session} />}
     </div>
+  );
+}
+
+/** Without a measured silence, the timeout is its lower bound. */
+function Timeline({ silentMs, timeoutMs, endedAtMs }: EndedSession) {
+  const span = elapsedText(silentMs ?? timeoutMs, language.value);
+  return (
+    <ol class="timeline">
+      <li>
+        <strong>{silentMs === null ? t('Last heard before') : t('Last heard')}</strong>
+        <Time ms={endedAtMs - (silentMs ?? timeoutMs)} />
+      </li>
+      <li class="silence">
+        {silentMs === null
+          ? t('silent for at least {span}', { span })
+          : t('silent for {span}', { span })}
+      </li>
+      <li>
+        <strong>{t('Expired')}</strong>
+        <Time ms={endedAtMs} />
+      </li>
+    </ol>
   );
 }

@@ -47,7 +47,7 @@ export function SessionPage({ id }: { id: string }) {
       <ScreenHeading
         title={
           <span class="controls">
-            {t('Session')} <span class="id">{id}</span> {data && <SessionState session={data} />}
+            {t('Session {id}', { id })} {data && <SessionState session={data} />}
           </span>
         }
         note={data && data.state !== 'ended' && explainSession(data, language.value)}

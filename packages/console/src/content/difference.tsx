@@ -2,6 +2,7 @@ import type { ZnodeData } from '@meerkat/api';
 import { diffLines } from 'diff';
 import { useMemo } from 'preact/hooks';
 import { limits } from '../base/limits.ts';
+import { t } from '../language/translate.ts';
 import { Scroller } from '../widgets/layout.tsx';
 import { decode, hexDump } from './bytes.ts';
 import { indentJson, isJson } from './json.ts';
@@ -13,10 +14,10 @@ export function Difference({ label, from, to }: { label: string; from: string; t
     <Scroller label={label}>
       <pre class="code difference">
         {blocks.map(({ value, added, removed }, index) => {
-          const signed = (sign: string) => value.replace(/\n$/, '').replace(/^/gm, `${sign} `);
-          if (added) return <ins key={index}>{signed('+')}</ins>;
-          if (removed) return <del key={index}>{signed('−')}</del>;
-          return <span key={index}>{signed(' ')}</span>;
+          const lines = value.replace(/\n$/, '').split('\n');
+          if (added) return <ins key={index}>{signed('+', lines)}</ins>;
+          if (removed) return <del key={index}>{signed('−', lines)}</del>;
+          return <span key={index}>{signed(' ', folded(lines))}</span>;
         })}
       </pre>
     </Scroller>
@@ -36,4 +37,15 @@ function compare(from: string, to: string) {
     { value: to, added: true, removed: false },
   ];
   return diffLines(from, to, { maxEditLength: limits.diffEdits }) ?? replaced;
+}
+
+function signed(sign: string, lines: readonly string[]): string {
+  return lines.map((line) => `${sign} ${line}`).join('\n');
+}
+
+/** Leaves out the middle of many equal lines, so that no difference is far below the others. */
+function folded(lines: readonly string[]): readonly string[] {
+  const count = lines.length - 2 * limits.contextLines;
+  if (count < 2) return lines;
+  return lines.toSpliced(limits.contextLines, count, t('… {count} equal lines', { count }));
 }

@@ -8,12 +8,13 @@ import { formatMoment } from '../language/format.ts';
 import { language, t } from '../language/translate.ts';
 import { Failure } from '../widgets/failure.tsx';
 import { Notice } from '../widgets/status.tsx';
-import { Prose } from '../widgets/values.tsx';
+import { ConsoleLink, Prose } from '../widgets/values.tsx';
 
 /** The conditions that affect every screen: no connection, no leader, an unknown identity. */
 export function Banners({ cluster: { data, error } }: { cluster: Query<Cluster> }) {
   const { visitor } = useContext(Visit);
   const leader = data?.members.find(({ id }) => id === data.leaderId);
+  const other = data?.members.find(({ self, adminUrl }) => !self && adminUrl !== null);
   const isCritical = data?.health.level === 'critical' && route.value.screen !== 'overview';
   return (
     <>
@@ -21,7 +22,7 @@ export function Banners({ cluster: { data, error } }: { cluster: Query<Cluster> 
         {leader && t('{name} leads.', { name: leader.name })}
         {data?.health.state === 'noLeader' && t('No leader')}
       </p>
-      {data && <Failure error={error} />}
+      {data && <Failure error={error} action={other && <ConsoleLink member={other} />} />}
       {isCritical && !error && <Outage cluster={data} />}
       {visitor?.identity && !visitor.proved && (
         <Notice tone="warning" isAlert>

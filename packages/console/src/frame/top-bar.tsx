@@ -25,7 +25,7 @@ import { Brand } from './brand.tsx';
 import { screenLabels } from './screens.ts';
 
 /**
- * Shows on every screen which cluster this is, who is signed in, and whether changes are allowed.
+ * Shows on every screen the cluster, the user, and whether changes are allowed.
  */
 export function TopBar({ cluster }: { cluster: Query<Cluster> }) {
   const { server } = useContext(Visit);

@@ -37,6 +37,10 @@ export const clientsTexts = {
   'Last heard': '最后一次消息',
   '{span} before': '结束前 {span}',
   'silent for {span}': '静默 {span}',
+  'silent for at least {span}': '静默至少 {span}',
+  'Last heard before': '最后一次消息早于',
+  'Users, watches and times of silence are known on the member of each connection.':
+    '用户、监听和静默时间仅在连接所在的成员上可见。',
   Expired: '已过期',
   Deleted: '已删除',
   '{count} {count|ephemeral|ephemerals}': '{count} 个临时节点',

@@ -74,6 +74,7 @@ export const treeTexts = {
   '`{path}` changed {age} (version {theirs}; you edited version {yours}). Compare, then save again.':
     '`{path}` {age}被修改（现为版本 {theirs}，你编辑的是版本 {yours}）。请比较后再次保存。',
   'Replace version {version}': '覆盖版本 {version}',
+  '… {count} equal lines': '… {count} 行相同',
   Original: '原始内容',
   Theirs: '对方的修改',
   Yours: '你的修改',

@@ -18,7 +18,7 @@ export function formatLatency(ms: number | null | undefined): string {
   return ms === null || ms === undefined ? unknown : latencyText(ms);
 }
 
-/** A size in binary units: `412 B`, `1.5 MiB`. */
+/** A size: `412 B`, `1.5 MB`. */
 export function formatBytes(bytes: number | null | undefined): string {
   return bytes === null || bytes === undefined ? unknown : bytesText(bytes);
 }

@@ -47,9 +47,9 @@ export function Comparison({ members }: { members: readonly ClusterMember[] }) {
         </span>
       ),
     },
-    bars('Time to acknowledge a write', 'ackMs'),
+    bars('Acknowledges in', 'ackMs'),
     bars('Disk: fsync', 'fsyncMs'),
-    bars('Network: ping from the leader', 'pingMs'),
+    bars('Network: ping', 'pingMs'),
     bars('Load: main thread busy', 'busyRatio'),
   ];
   return (

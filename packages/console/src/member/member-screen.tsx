@@ -10,6 +10,7 @@ import { language, t } from '../language/translate.ts';
 import { Choice } from '../widgets/buttons.tsx';
 import { Empty, Facts, ScreenHeading } from '../widgets/layout.tsx';
 import { Notice } from '../widgets/status.tsx';
+import { ConsoleLink } from '../widgets/values.tsx';
 import { Comparison } from './comparison.tsx';
 import { Role, toneOf } from './role.tsx';
 import { Settings } from './settings.tsx';
@@ -85,15 +86,10 @@ function MemberFacts({ member }: { member: ClusterMember }) {
   );
 }
 
-function OwnConsole({ member: { name, adminUrl } }: { member: ClusterMember }) {
-  const link = /^https?:/.test(adminUrl ?? '') && (
-    <a class="button" href={`${adminUrl}/ui/${linkTo('member')}`}>
-      {t('Open its console')}
-    </a>
-  );
+function OwnConsole({ member }: { member: ClusterMember }) {
   return (
-    <Notice tone="info" action={link}>
-      {t('The charts and files of {name} are in its own console.', { name })}
+    <Notice tone="info" action={<ConsoleLink member={member} />}>
+      {t('The charts and files of {name} are in its own console.', member)}
     </Notice>
   );
 }

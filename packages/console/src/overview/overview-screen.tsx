@@ -1,10 +1,11 @@
 import type { Cluster } from '@meerkat/api';
-import { healthText } from '@meerkat/api/text';
+import { healthText, limitText } from '@meerkat/api/text';
 import { Charts } from '../charts/charts.tsx';
 import { mainCharts } from '../charts/definitions.ts';
 import { language, t } from '../language/translate.ts';
 import { CopyButton } from '../widgets/buttons.tsx';
 import { Icon } from '../widgets/icon.tsx';
+import { Notice } from '../widgets/status.tsx';
 import { EnsembleDiagram } from './ensemble-diagram.tsx';
 import { Events, RecentElection } from './events.tsx';
 import { Limits } from './limits.tsx';
@@ -34,6 +35,13 @@ export function OverviewScreen({ cluster }: { cluster: Cluster }) {
         </div>
         <MembersTable members={cluster.members} />
       </div>
+      {cluster.limits
+        .filter((limit) => limit.level !== 'ok')
+        .map((limit) => (
+          <Notice key={`${limit.kind} ${limit.path}`} tone={limit.level}>
+            {limitText(limit, language.value)}
+          </Notice>
+        ))}
       <Charts charts={mainCharts} name={cluster.members.find(({ self }) => self)?.name ?? ''} />
       <div class="columns">
         <Limits limits={cluster.limits} />

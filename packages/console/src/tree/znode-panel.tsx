@@ -40,6 +40,7 @@ export function ZnodePanel({ znode }: { znode: Znode }) {
     undefined,
     `${stat.czxid} ${stat.aversion}`,
   );
+  const isEditing = useStore(draft)?.original.path === path && tab === 'data';
   const watches = useWatches({ path });
   const tabs = Object.entries(titles).map(([name, title]) => ({
     text: t(title),
@@ -51,7 +52,7 @@ export function ZnodePanel({ znode }: { znode: Znode }) {
   return (
     <div class="stack">
       <Summary znode={znode} />
-      <Actions znode={znode} />
+      {!isEditing && <Actions znode={znode} />}
       <Tabs label={t('Views of the znode')} tabs={tabs} />
       {tab === 'data' && <Data znode={znode} />}
       {tab === 'stat' && <StatTable stat={stat} />}

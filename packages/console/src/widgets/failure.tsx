@@ -1,3 +1,4 @@
+import type { ComponentChildren } from 'preact';
 import { openDialog } from '../data/access.ts';
 import type { RequestError } from '../data/request.ts';
 import { type PlainText, t } from '../language/translate.ts';
@@ -18,7 +19,13 @@ const titles: Readonly<Record<number, PlainText>> = {
 };
 
 /** Says what failed, why, and what to do. Shows nothing without an error. */
-export function Failure({ error }: { error: RequestError | undefined }) {
+export function Failure({
+  error,
+  action,
+}: {
+  error: RequestError | undefined;
+  action?: ComponentChildren;
+}) {
   if (error === undefined) return null;
   const { status, body } = error;
   const title = body.code === undefined ? undefined : titles[status];
@@ -27,7 +34,7 @@ export function Failure({ error }: { error: RequestError | undefined }) {
     <Notice
       tone={error.isTemporary ? 'warning' : 'critical'}
       isAlert
-      action={status === 401 && signIn}
+      action={status === 401 ? signIn : action}
     >
       {title && <strong>{t(title)} </strong>}
       <span lang={body.code && 'en'}>

@@ -1,4 +1,5 @@
 import { type ComponentChildren, Fragment } from 'preact';
+import { unknown } from '../language/format.ts';
 
 /** A column of a {@link Table}. */
 export interface Column<Row> {
@@ -53,11 +54,18 @@ export function Table<Row>({ label, columns, rows, keyOf, detailOf }: TableProps
           return (
             <Fragment key={keyOf(row)}>
               <tr>
-                {columns.map(({ title, kind, cell }) => (
-                  <td key={title} class={kind} data-title={title}>
-                    {cell(row)}
-                  </td>
-                ))}
+                {columns.map(({ title, kind = '', cell }) => {
+                  const content = cell(row);
+                  return (
+                    <td
+                      key={title}
+                      class={content === unknown ? `${kind} unknown muted` : kind}
+                      data-title={title}
+                    >
+                      {content}
+                    </td>
+                  );
+                })}
               </tr>
               {detail && (
                 <tr class="detail">

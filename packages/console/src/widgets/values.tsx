@@ -1,6 +1,9 @@
+import type { ClusterMember } from '@meerkat/api';
 import { useServerNow } from '../base/clock.ts';
+import { linkWith } from '../base/navigation.ts';
 import { linkTo } from '../base/route.ts';
 import { formatAge, formatMoment, formatUtc, unknown } from '../language/format.ts';
+import { t } from '../language/translate.ts';
 
 /** A time of the server, as local time or as age. The tooltip has it in UTC. */
 export function Time({ ms, as }: { ms: number | null | undefined; as?: 'age' }) {
@@ -38,5 +41,15 @@ export function Prose({ text }: { text: string }) {
   const parts = text.split(/`([^`]+)`/);
   return (
     <>{parts.map((part, index) => (index % 2 === 0 ? part : <code key={index}>{part}</code>))}</>
+  );
+}
+
+/** Opens the current view in the console of another member, if it has one. */
+export function ConsoleLink({ member: { name, adminUrl } }: { member: ClusterMember }) {
+  if (!/^https?:/.test(adminUrl ?? '')) return null;
+  return (
+    <a class="button" href={`${adminUrl}/ui/${linkWith({})}`}>
+      {t('Console of {name}', { name })}
+    </a>
   );
 }

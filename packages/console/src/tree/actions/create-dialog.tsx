@@ -17,7 +17,7 @@ const acls = {
   private: [creator],
 };
 
-/** Creates a child. Znodes do not inherit ACLs, so the dialog states who gets access. */
+/** Creates a child. Znodes do not inherit ACLs, so the dialog states the new one. */
 export function CreateDialog({ znode, onClose }: { znode: Znode; onClose: () => void }) {
   const isSignedIn = Boolean(useContext(Visit).visitor?.identity);
   const [name, setName] = useState('');

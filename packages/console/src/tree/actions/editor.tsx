@@ -29,7 +29,8 @@ export function Editor({ edited }: { edited: Draft }) {
   const onKeyDown = (event: KeyboardEvent) => {
     if (event.isComposing) return;
     if (event.key === 'Escape') discardDraft();
-    if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) submit();
+    // A repeated key must not replace the other version unseen.
+    if (!theirs && event.key === 'Enter' && (event.ctrlKey || event.metaKey)) submit();
   };
   useLayoutEffect(() => field.current?.focus(), []);
   return (
@@ -43,7 +44,7 @@ export function Editor({ edited }: { edited: Draft }) {
         class="code"
         aria-label={t('Data')}
         spellcheck={false}
-        rows={theirs ? 7 : 14}
+        rows={theirs ? 6 : 12}
         readOnly={action.isRunning}
         value={text}
         onInput={(event) => setText(event.currentTarget.value)}
