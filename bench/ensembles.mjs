@@ -136,7 +136,7 @@ async function stateOf(member) {
  * @param {number} count
  * @returns {Promise<readonly number[]>}
  */
-async function freePorts(count) {
+export async function freePorts(count) {
   const probes = Array.from({ length: count }, () => createServer());
   const ports = await Promise.all(probes.map((probe) => portOf(probe)));
   await Promise.all(probes.map((probe) => new Promise((done) => probe.close(done))));

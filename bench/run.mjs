@@ -33,6 +33,7 @@ Scenarios (default: throughput):
   audit       writes with and without an audit log, in short alternating windows
   monitoring  the cost of a scrape per second and three open pages, for 5 times --seconds
   flood       latency of 20 clients while another one floods a server, or a follower
+  console     the web console in Chromium: start, 100,000 children, a change of the leader
   tls-speed   reads and handshakes over TLS beside the Java server and beside plain reads
   tls-storm   many TLS clients return after a change of leader: the delay for plain clients
   tls-chains  forged certificate chains on client and member ports: the delay for clients
@@ -102,6 +103,7 @@ async function runScenarios(names) {
   const { ensemble } = await import('./ensemble.mjs');
   const { flood } = await import('./flood.mjs');
   const { client } = await import('./client.mjs');
+  const { webConsole } = await import('./console.mjs');
   const { tlsSpeed } = await import('./tls-speed.mjs');
   const { tlsStorm } = await import('./tls-storm.mjs');
   const { tlsChains } = await import('./tls-chains.mjs');
@@ -119,6 +121,7 @@ async function runScenarios(names) {
     flood,
     ensemble,
     client,
+    console: webConsole,
     ...tls,
   };
   const settings = readSettings();

@@ -1,0 +1,99 @@
+import assert from 'node:assert/strict';
+import { after, type TestContext } from 'node:test';
+import {
+  type Browser,
+  type BrowserContextOptions,
+  chromium,
+  type Locator,
+  type Page,
+} from 'playwright-core';
+import { chromiumPath } from '../../support/peers.ts';
+import { patienceMs } from '../../support/until.ts';
+
+let browser: Promise<Browser> | undefined;
+after(async () => (await browser)?.close());
+
+/**
+ * Opens `url` in a new profile of the browser that the tests of a file share. The test fails if the
+ * page throws an error, opens a dialog or violates its content security policy.
+ */
+export async function openPage(
+  t: TestContext,
+  url: string,
+  options: BrowserContextOptions = {},
+): Promise<Page> {
+  browser ??= chromium.launch({
+    executablePath: chromiumPath,
+    // Resolves no names, so that the browser's own services cannot reach the network.
+    args: [
+      '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.*',
+      '--no-proxy-server',
+      '--disable-gpu',
+      '--font-render-hinting=none',
+    ],
+  });
+  const context = await (await browser).newContext({
+    locale: 'en-GB',
+    viewport: { width: 1440, height: 900 },
+    reducedMotion: 'reduce',
+    ...options,
+  });
+  context.setDefaultTimeout(patienceMs);
+  const problems: string[] = [];
+  context.on('weberror', (event) => problems.push(String(event.error().stack)));
+  context.on('dialog', (dialog) => {
+    problems.push(`dialog: ${dialog.message()}`);
+    void dialog.dismiss();
+  });
+  await context.addInitScript(
+    "addEventListener('securitypolicyviolation', (event) => reportError(new Error(event.violatedDirective)))",
+  );
+  t.after(async () => {
+    await context.close();
+    assert.deepEqual(problems, []);
+  });
+  const page = await context.newPage();
+  await page.goto(url);
+  return page;
+}
+
+/** Waits until `text` is visible in `scope`. A failure includes the text of the page. */
+export async function see(scope: Page | Locator, text: string | RegExp): Promise<void> {
+  try {
+    await scope.getByText(text).filter({ visible: true }).first().waitFor();
+  } catch (cause) {
+    const page = 'page' in scope ? scope.page() : scope;
+    throw new Error(`never saw ${text} in:\n${await page.textContent('body')}`, { cause });
+  }
+}
+
+/** The button with exactly this name. */
+export function button(scope: Page | Locator, name: string): Locator {
+  return scope.getByRole('button', { name, exact: true });
+}
+
+/** The rows that contain `text`. */
+export function row(page: Page, text: string): Locator {
+  return page.getByRole('row').filter({ hasText: text });
+}
+
+/** Opens a route such as `tree?path=/app` without loading the page again. */
+export async function visit(page: Page, route: string): Promise<void> {
+  await page.evaluate(`new Promise((resolve) => {
+    const before = location.href;
+    location.hash = ${JSON.stringify(`#/${route}`)};
+    if (location.href === before) resolve();
+    addEventListener('hashchange', () => setTimeout(resolve), { once: true });
+  })`);
+}
+
+/** Signs in through the top bar, and waits until it shows the user. */
+export async function signIn(page: Page, user: string, password: string): Promise<void> {
+  await page.locator('.access > .quiet').click();
+  const dialog = page.getByRole('dialog');
+  await dialog.getByLabel('User').fill(user);
+  await dialog.getByLabel('Password').fill(password);
+  await button(dialog, 'Sign in').click();
+  await dialog.waitFor({ state: 'detached' });
+  await see(page.getByRole('banner'), user);
+}
