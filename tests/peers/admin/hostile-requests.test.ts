@@ -134,14 +134,14 @@ test('a forwarded address counts only if zoo.cfg says so', async (t) => {
   }
 });
 
-test('a write with a wrong type, an unknown option or two conditions changes nothing', async () => {
+test('a write with a wrong type, encoding, option or condition changes nothing', async () => {
   const api = new ApiUser(url, { headers: { 'if-match': '*' } });
   await accepted(new ApiUser(url).create('/exact'), 201);
   const json = { data: 'new' };
   const deletion = { op: 'delete', path: '/exact' };
   const cases: [string, string, RequestOptions][] = [
     ['PUT', '/znodes/exact', { json: { data: 2 ** 64 } }],
-    ['PUT', '/znodes/exact', { json: { data: ['a'] } }],
+    ['PUT', '/znodes/exact', { json, body: Buffer.from('{"data":"é"}', 'latin1') }],
     ['PUT', '/znodes/exact', { json, headers: { 'if-none-match': '*' } }],
     ['PUT', '/znodes/exact?dryRun', { json }],
     ['POST', '/multi', { json: [{ ...deletion, version: null }] }],

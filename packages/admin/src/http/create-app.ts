@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer';
 import { Ajv } from 'ajv';
 import { type FastifyError, type FastifyReply, type FastifyRequest, fastify } from 'fastify';
 import type { AdminLog } from '../base/admin-log.ts';
@@ -43,15 +44,24 @@ export function createApp(log: AdminLog): Api {
     done();
   });
   limitMemory(app);
-  app.removeContentTypeParser('text/plain');
-  app.addContentTypeParser([...binaryTypes], { parseAs: 'buffer' }, (_request, body, done) => {
-    done(null, body);
-  });
+  setBodyParsers(app);
   app.setErrorHandler(onError);
   app.setNotFoundHandler((request, reply) => {
     throw missingRoute(app, request, reply);
   });
   return app;
+}
+
+function setBodyParsers(app: Api): void {
+  const parseJson = app.getDefaultJsonParser('error', 'error');
+  const options = { parseAs: 'buffer' } as const;
+  app.removeAllContentTypeParsers();
+  app.addContentTypeParser([...binaryTypes], options, (_request, body, done) => done(null, body));
+  app.addContentTypeParser<Buffer>('application/json', options, (request, body, done) => {
+    // Decoding would replace the invalid bytes, and a write would store the result.
+    if (isUtf8(body)) void parseJson(request, body.toString(), done);
+    else done(new ApiError('BADARGUMENTS', 'The body is not UTF-8.', 'Encode JSON as UTF-8.'));
+  });
 }
 
 /** Returns null for an internal error. */
