@@ -5,6 +5,7 @@ import { wordRoutes } from './commands/word-routes.ts';
 import type { Api } from './http/api.ts';
 import { consoleRoutes } from './http/console-routes.ts';
 import { createApp } from './http/create-app.ts';
+import { endWithVisitor } from './http/end-with-visitor.ts';
 import { openApiRoute } from './http/open-api.ts';
 import { Identities } from './identity/identities.ts';
 import { signInRoutes } from './identity/sign-in-routes.ts';
@@ -36,6 +37,7 @@ export async function createRoutes(services: Services): Promise<Api> {
   cluster.addProbe(root);
   metricsRoute(root, admin, services.samples);
   const addApi = async (api: Api): Promise<void> => {
+    endWithVisitor(api);
     openApiRoute(api, admin.settings.version);
     cluster.addApi(api);
     historyRoute(api, services.samples);

@@ -150,3 +150,13 @@ test('a write with a wrong type, encoding, option or condition changes nothing',
   for (const each of cases) await accepted(api.send(...each), 400);
   assert.equal((await api.send('GET', '/znodes/exact')).headers.etag, '"0"');
 });
+
+test('a visitor that closes its side gets the answer to a command, but keeps no stream', async () => {
+  const ask = (path: string): Promise<string> => {
+    const { socket, closed } = openRaw(url, `GET ${path} HTTP/1.1\r\nHost: localhost\r\n\r\n`);
+    socket.end();
+    return closed;
+  };
+  assert.match(await ask('/commands/ruok'), /"error" : null/);
+  assert.doesNotMatch(await ask('/api/v1/events'), /: alive/);
+});

@@ -42,6 +42,8 @@ export class HttpListener {
       connectionsCheckingInterval: adminLimits.headersTimeoutMs / 5,
     });
     this.#http.headersTimeout = adminLimits.headersTimeoutMs;
+    // Tools like nc close their side of the connection after the request, and wait for the answer.
+    Object.assign(this.#http, { httpAllowHalfOpen: true });
     this.#http.timeout = idleTimeoutMs;
     this.#http.on('request', (request, response) => this.#onRequest(request, response));
     this.#http.on('clientError', (error, socket) => {
@@ -57,7 +59,8 @@ export class HttpListener {
       const { TlsGate } = await import('./tls-gate.ts');
       this.#tls = await TlsGate.load(tls, this.#admin);
     }
-    const server = net.createServer({ noDelay: true }, (socket) => this.#onConnection(socket));
+    const options = { noDelay: true, allowHalfOpen: true };
+    const server = net.createServer(options, (socket) => this.#onConnection(socket));
     try {
       // As in Java, 0.0.0.0 includes the addresses of IPv6.
       await once(server.listen(host === '0.0.0.0' ? { port } : { host, port }), 'listening');
