@@ -6,6 +6,7 @@ import { Slots } from '../base/slots.ts';
 import type { Visitor } from '../base/visitor.ts';
 import type { MainThread } from '../channel/main-thread.ts';
 import { ChildLists } from './child-lists.ts';
+import { firstNames } from './first-names.ts';
 import { statOf } from './stats.ts';
 
 /** Reads many znodes for visitors, with their rights. */
@@ -21,7 +22,7 @@ export class TreeReader {
 
   /** Returns a result for each path. */
   async stats(visitor: Visitor, paths: readonly string[]): Promise<(ZnodeStat | Unread)[]> {
-    const stats = await this.#main.ask('stats', visitor, paths);
+    const stats = await askInParts(paths, (part) => this.#main.ask('stats', visitor, part));
     return stats.map((stat) => (typeof stat === 'string' ? stat : statOf(stat)));
   }
 
@@ -52,10 +53,7 @@ export class TreeReader {
   }
 
   async #contents(visitor: Visitor, paths: readonly string[]): Promise<(SourceZnode | Unread)[]> {
-    const contents = await this.#main.ask('contents', visitor, paths);
-    while (contents.length < paths.length) {
-      contents.push(...(await this.#main.ask('contents', visitor, paths.slice(contents.length))));
-    }
+    const contents = await askInParts(paths, (part) => this.#main.ask('contents', visitor, part));
     return contents.map((content) => {
       if (typeof content === 'string') return content;
       const { version, numChildren, ephemeralOwner } = statOf(content.stat);
@@ -68,4 +66,16 @@ export class TreeReader {
 /** The tree as one visitor may read it. */
 export interface VisitorTree extends TreeSource {
   stats(paths: readonly string[]): Promise<readonly (ZnodeStat | Unread)[]>;
+}
+
+/** Keeps messages short, since each is copied in one step. An answer can cover fewer paths. */
+async function askInParts<Result>(
+  paths: readonly string[],
+  ask: (part: readonly string[]) => Promise<Result[]>,
+): Promise<Result[]> {
+  const results: Result[] = [];
+  while (results.length < paths.length) {
+    results.push(...(await ask(firstNames(paths.slice(results.length)))));
+  }
+  return results;
 }
