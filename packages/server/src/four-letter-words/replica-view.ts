@@ -59,7 +59,7 @@ export class ReplicaView implements ServerView {
       latencyMaxMs: Math.floor(latency.max),
       packetsReceived: counters.received,
       packetsSent: intake.replies.framesSent,
-      outstandingRequests: intake.inProcess,
+      outstandingRequests: this.serving ? intake.inProcess : 0,
       lastProcessedZxid: state.lastProcessedZxid,
       nodeCount: tree.znodes.count,
       watchCount: watches.watchCount,
