@@ -35,6 +35,7 @@ const listeners = settings.ports.map((port) => new HttpListener(port, admin, rou
 
 // In a thread, `exit` ends only the thread.
 main.on('close', () => void services.close().finally(() => process.exit()));
+main.on('ping', () => main.tell('pong'));
 channel.on('message', (message: ToAdmin) => main.onMessage(message));
 main.tell('onListening', await Promise.all(listeners.map((listener) => listener.listen())));
 

@@ -76,6 +76,8 @@ export const adminLimits = {
   comparedSurveyAgeMs: 15_000,
   /** Time before a survey asks a member again, ms. */
   surveyPauseMs: 100,
+  /** Number of heartbeats without an answer after which the thread is ended: one minute. */
+  missedBeatsMax: 300,
   /** Time before a thread is replaced, ms. It doubles while new threads keep failing. */
   restartDelayMs: 100,
   /** Limit of that time, ms. */

@@ -5,10 +5,14 @@ export interface ServerQueries {
   log(level: 'info' | 'warn', message: string, fields?: AdminLogFields): void;
   /** Reports the result for each of `AdminSettings.ports`. */
   onListening(results: readonly ListenResult[]): void;
+  /** Answers the notice `ping`. */
+  pong(): void;
 }
 
 /** The notices that the admin thread needs for itself. */
 export interface ServerNotices {
+  /** Checks that the thread reads its notices. */
+  ping: null;
   /** The host names in the current configuration of the ensemble. */
   memberHosts: readonly string[];
   /** The files of the TLS keys with a prefix have changed, and are valid. */

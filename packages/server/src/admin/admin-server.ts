@@ -70,7 +70,10 @@ export class AdminServer {
       const endpoint = await TlsEndpoint.load(tls.settings, security);
       endpoint.onReload = (files) => this.#context.notify('tlsReloaded', { prefix, files });
     }
-    this.#heartbeat = setInterval(() => this.#beat(), adminLimits.heartbeatMs);
+    this.#heartbeat = setInterval(() => {
+      this.#beat();
+      this.#thread?.onHeartbeat();
+    }, adminLimits.heartbeatMs);
     this.url = this.#openPorts();
     if (this.#ports.some(({ isRequired }) => isRequired)) await this.url;
   }

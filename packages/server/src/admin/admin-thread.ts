@@ -20,6 +20,8 @@ export class AdminThread {
   /** Resolves with the reason when the thread has ended. */
   readonly ended: Promise<string>;
   readonly #worker: Worker;
+  #missedBeats = 0;
+  #isStuck = false;
 
   constructor(settings: AdminSettings, answers: RouteAnswers, log: Log) {
     this.#worker = new Worker(programUrl(), {
@@ -37,17 +39,34 @@ export class AdminThread {
     this.ended = new Promise((resolve) => {
       let reason = 'the thread has exited';
       this.#worker.on('error', (error) => (reason = errorText(error)));
-      this.#worker.once('exit', () => resolve(reason));
+      this.#worker.once('exit', () =>
+        resolve(this.#isStuck ? 'the thread did not answer' : reason),
+      );
     });
     this.listening = new Promise((onListening) => {
       void this.ended.then((errorCode) => onListening(settings.ports.map(() => ({ errorCode }))));
-      this.#answerQueries({ ...answers, onListening, log: logAnswer(log) }, log);
+      const pong = (): void => {
+        this.#missedBeats = 0;
+      };
+      this.#answerQueries({ ...answers, onListening, pong, log: logAnswer(log) }, log);
     });
   }
 
   /** Sends a notice. It waits if the thread is still starting. */
   notify<Name extends keyof Notices>(name: Name, payload: Notices[Name]): void {
+    if (this.#isStuck) return;
     this.#worker.postMessage({ kind: 'notice', name, payload } satisfies ToAdmin);
+  }
+
+  /**
+   * Ends a thread that does not answer, so that its notices cannot fill the memory. Counts calls
+   * instead of time, because the main thread can be the one that has paused.
+   */
+  onHeartbeat(): void {
+    if (this.#missedBeats === 0) this.notify('ping', null);
+    if (++this.#missedBeats !== adminLimits.missedBeatsMax) return;
+    this.#isStuck = true;
+    void this.#worker.terminate();
   }
 
   /** Lets the thread finish its files, for a limited time, and waits for its end. */
