@@ -7,8 +7,8 @@ import { responseEnd } from './response-end.ts';
 /**
  * Limits the total size of the large bodies, and of the large responses, that are in transit.
  *
- * The limit of the heap is no substitute: buffers do not count, and a large allocation in a full
- * heap ends the whole process instead of the thread.
+ * The limit of the heap is no substitute: buffers do not count, and a full heap ends the thread
+ * with all its requests and probes.
  */
 export function limitMemory(app: Api): void {
   const bodies = new ByteBudget('requests');
