@@ -156,13 +156,23 @@ export class AdminServer {
       const { restartDelayMs, restartDelayMsMax } = adminLimits;
       const keepsFailing = lastDelayMs > 0 && clock.monotonicMs() - startMs < restartDelayMsMax;
       const delayMs = keepsFailing ? Math.min(2 * lastDelayMs, restartDelayMsMax) : restartDelayMs;
-      log.error('the admin server has failed and starts again; clients are not affected', {
-        reason,
-        delayMs,
-      });
-      this.#restart = setTimeout(() => void this.#replaceThread(delayMs), delayMs);
+      this.#scheduleRestart(reason, delayMs);
     });
     return thread;
+  }
+
+  #scheduleRestart(reason: string, delayMs: number): void {
+    const { log } = this.#context;
+    log.error('the admin server has failed and starts again; clients are not affected', {
+      reason,
+      delayMs,
+    });
+    this.#restart = setTimeout(() => {
+      // The system can refuse a new thread, for example at the limit of a container.
+      this.#replaceThread(delayMs).catch((error: unknown) => {
+        this.#scheduleRestart(String(error), adminLimits.restartDelayMsMax);
+      });
+    }, delayMs);
   }
 
   async #replaceThread(delayMs: number): Promise<void> {
