@@ -20,17 +20,10 @@ export async function webConsole(settings) {
     const members = await startMembers(directory);
     try {
       const page = await browser.newPage({ locale: 'en', viewport: { width: 1440, height: 900 } });
-      const zk = await connect(members.map(({ server }) => server.address).join());
-      await zk.create('/tasks');
-      for (let first = 100_000; first < 200_000; first += 1000) {
-        await zk.multi(
-          Array.from({ length: 1000 }, (_, n) => ({
-            op: 'create',
-            path: `/tasks/task-${first + n}`,
-          })),
-        );
-      }
-      await zk.close();
+      // A new browser loads its fonts and starts its processes with the first page.
+      await page.setContent('Meerkat');
+      await page.screenshot();
+      for (const { server } of members) await (await connect(server.address)).close();
       const states = await Promise.all(
         members.map(({ server }) => server.monitoredText('zk_server_state')),
       );
@@ -74,6 +67,7 @@ async function measure(page, url, leader) {
   };
   const open = (/** @type {string} */ route) => () => page.evaluate(`location.hash = '/${route}'`);
   const startMs = await timeUntil(/members serve/, () => page.goto(url));
+  await createTasks(leader.address);
   await timeUntil(/tasks100,000/, open('tree'));
   const firstRowsMs = await timeUntil(/task-100000/, open('tree?path=/tasks'));
   const lastRowMs = await timeUntil(/task-199999/, () => page.keyboard.press('End'));
@@ -122,4 +116,19 @@ async function startMembers(directory) {
     const server = new ServerProcess({ target: 'meerkat', dataDirectory, config }, ports[n] ?? 0);
     return { server, url: `http://127.0.0.1:${adminPort}` };
   });
+}
+
+/** Creates 100,000 children. @param {string} address */
+async function createTasks(address) {
+  const zk = await connect(address);
+  await zk.create('/tasks');
+  for (let first = 100_000; first < 200_000; first += 1000) {
+    await zk.multi(
+      Array.from({ length: 1000 }, (_, n) => ({
+        op: 'create',
+        path: `/tasks/task-${first + n}`,
+      })),
+    );
+  }
+  await zk.close();
 }

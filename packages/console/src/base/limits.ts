@@ -22,6 +22,8 @@ export const limits = {
   changesAllowedMs: 600_000,
   /** Pause in typing after which a filter is applied. */
   typingMs: 200,
+  /** Pause in scrolling after which the stats of the visible rows are loaded. */
+  scrollRestMs: 80,
   /** Duration of a confirmation such as "Copied". */
   confirmationMs: 2000,
   /** Names of children in one request. */

@@ -43,7 +43,8 @@ export function OutlineView({ selected }: { selected: string }) {
     };
     return (
       <RowView
-        key={index}
+        // The elements are reused while the list scrolls.
+        key={offset}
         {...{ row, index, isExpanded, onToggle }}
         isSelected={path === selected}
         hasCursor={index === cursor}

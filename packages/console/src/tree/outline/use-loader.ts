@@ -29,7 +29,13 @@ export function useLoader(outline: Outline, first: number, end: number) {
     render();
     if (!job.isRunning) void work();
   };
-  useEffect(load, [first, end]);
+  // While the list scrolls, missing names are loaded at once, and stats when it rests.
+  const lacksNames = outline.rows(first, end).some(({ path }) => path === undefined);
+  useEffect(() => {
+    if (lacksNames) return load();
+    const timer = setTimeout(load, limits.scrollRestMs);
+    return () => clearTimeout(timer);
+  }, [first, end]);
   useEffect(() => {
     if (!isVisible.value) return undefined;
     const refresh = () => {
