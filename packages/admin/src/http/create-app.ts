@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import { Ajv } from 'ajv';
+import { Ajv, type ValidateFunction } from 'ajv';
 import { type FastifyError, type FastifyReply, type FastifyRequest, fastify } from 'fastify';
 import type { AdminLog } from '../base/admin-log.ts';
 import { ApiError, internalError } from '../base/api-error.ts';
@@ -32,12 +32,7 @@ export function createApp(log: AdminLog): Api {
     // Compiling a serializer for each response would delay the first request.
     schemaController: { compilersFactory: { buildSerializer: () => () => JSON.stringify } },
   }).withTypeProvider<SchemaTypes>();
-  // URLs and headers have only text. In a body, coercion would turn the version null into 0.
-  const exact = new Ajv({ allowUnionTypes: true });
-  const coercing = new Ajv({ allowUnionTypes: true, coerceTypes: 'array', useDefaults: true });
-  app.setValidatorCompiler(({ schema, httpPart }) =>
-    (httpPart === 'body' ? exact : coercing).compile(schema),
-  );
+  setValidators(app);
   app.decorateRequest('visitor');
   app.addHook('onRequest', (request, _reply, done) => {
     request.visitor = visitorOf(request.raw);
@@ -50,6 +45,21 @@ export function createApp(log: AdminLog): Api {
     throw missingRoute(app, request, reply);
   });
   return app;
+}
+
+/** Compiles each schema at its first use, so that the first page does not wait for all of them. */
+function setValidators(app: Api): void {
+  // URLs and headers have only text. In a body, coercion would turn the version null into 0.
+  const options = { allowUnionTypes: true, meta: false, validateSchema: false };
+  const exact = new Ajv(options);
+  const coercing = new Ajv({ ...options, coerceTypes: 'array', useDefaults: true });
+  app.setValidatorCompiler(({ schema, httpPart }) => {
+    let validate: ValidateFunction | undefined;
+    return (data: unknown) => {
+      validate ??= (httpPart === 'body' ? exact : coercing).compile(schema);
+      return validate(data) || { error: validate.errors ?? [] };
+    };
+  });
 }
 
 function setBodyParsers(app: Api): void {
