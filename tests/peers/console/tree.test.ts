@@ -3,11 +3,10 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { TestContext } from 'node:test';
-import type { Page } from 'playwright-core';
 import { startAdminServer } from '../admin/support/admin-servers.ts';
 import { request } from '../admin/support/http.ts';
 import { peerTest } from '../support/peers.ts';
-import { button, openPage, row, see, signIn, visit } from './support/browser.ts';
+import { button, openPage, row, see, signIn, untilOpen, visit } from './support/browser.ts';
 import { connectFrom, createSampleTree, createTasks } from './support/sample-data.ts';
 
 peerTest(
@@ -157,23 +156,6 @@ peerTest(
       }
     });
 
-    await suite.test('a move does not lose a write that follows its preview', async () => {
-      await zk.create('/old/leaf', 'early', { parents: 'persistent' });
-      await openZnode('/old');
-      await button(page, 'Move').click();
-      await dialog.getByLabel('New path').fill('/new');
-      await button(dialog, 'Preview').click();
-      await see(dialog, '2 to create');
-      await zk.setData('/old/leaf', 'late');
-      await button(dialog, 'Move').click();
-      await see(dialog, 'The znode has changed meanwhile.');
-      assert.equal(await zk.exists('/new'), null);
-      await button(dialog, 'Preview').click();
-      await button(dialog, 'Move').click();
-      await untilOpen(page, '/new');
-      assert.deepEqual([await dataOf('/new/leaf'), await zk.exists('/old')], ['late', null]);
-    });
-
     await suite.test('a deletion shows its size and needs the name of the cluster', async () => {
       await zk.create('/trash/owner', '', { parents: 'persistent', mode: 'ephemeral' });
       await openZnode('/trash');
@@ -273,8 +255,3 @@ peerTest(
     await see(page, 'You cannot read /orders/secrets.');
   },
 );
-
-async function untilOpen(page: Page, path: string): Promise<void> {
-  await page.getByRole('heading', { name: path, exact: true }).waitFor();
-  await button(page, 'Export').waitFor();
-}

@@ -15,8 +15,8 @@ export async function getJson<T>(url: string, closing?: AbortSignal): Promise<T>
 }
 
 /**
- * Sends a changing request. A string is sent as JSON lines, other bodies as JSON. @throws
- * RequestError
+ * Sends a changing request. Text and bytes are sent as JSON lines, other bodies as JSON.
+ * @throws RequestError
  */
 export async function send<T>(
   method: 'POST' | 'PUT' | 'DELETE',
@@ -24,7 +24,7 @@ export async function send<T>(
   body: object | string = {},
   headers: Record<string, string> = {},
 ): Promise<T> {
-  const isLines = typeof body === 'string';
+  const isLines = typeof body === 'string' || body instanceof ArrayBuffer;
   const text = await request(url, {
     method,
     headers: { 'content-type': isLines ? 'application/x-ndjson' : 'application/json', ...headers },

@@ -7,6 +7,7 @@ import {
   type Locator,
   type Page,
 } from 'playwright-core';
+import { temporaryDirectory } from '../../support/paths.ts';
 import { chromiumPath } from '../../support/peers.ts';
 import { patienceMs } from '../../support/until.ts';
 
@@ -24,6 +25,8 @@ export async function openPage(
 ): Promise<Page> {
   browser ??= chromium.launch({
     executablePath: chromiumPath,
+    // Chromium needs a writable home, and must not depend on the user's settings and fonts.
+    env: { ...process.env, HOME: temporaryDirectory('browser') },
     // Resolves no names, so that the browser's own services cannot reach the network.
     args: [
       '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.*',
@@ -96,4 +99,10 @@ export async function signIn(page: Page, user: string, password: string): Promis
   await button(dialog, 'Sign in').click();
   await dialog.waitFor({ state: 'detached' });
   await see(page.getByRole('banner'), user);
+}
+
+/** Waits until the panel of a znode has its actions. */
+export async function untilOpen(page: Page, path: string): Promise<void> {
+  await page.getByRole('heading', { name: path, exact: true }).waitFor();
+  await button(page, 'Export').waitFor();
 }

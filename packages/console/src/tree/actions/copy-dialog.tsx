@@ -3,13 +3,19 @@ import { useState } from 'preact/hooks';
 import { navigate } from '../../base/navigation.ts';
 import { normalisePath } from '../../base/paths.ts';
 import { linkTo } from '../../base/route.ts';
-import { send } from '../../data/request.ts';
 import { t } from '../../language/translate.ts';
 import { WriteDialog } from '../../widgets/dialog.tsx';
 import { Field } from '../../widgets/fields.tsx';
 import { Notice } from '../../widgets/status.tsx';
 import { Report } from './report.tsx';
-import { type Export, exportSubtree, importSubtree, planMove, skippedText } from './transfer.ts';
+import {
+  applyMove,
+  type Export,
+  exportSubtree,
+  importSubtree,
+  planMove,
+  skippedText,
+} from './transfer.ts';
 
 interface Plan {
   readonly path: string;
@@ -40,7 +46,7 @@ export function CopyDialog(props: { znode: Znode; isMove: boolean; onClose: () =
   const apply = async (ready: Plan) => {
     // After a failure, the next step is a new preview.
     setPlan(undefined);
-    if (ready.move) await send('POST', '/multi', ready.move);
+    if (ready.move) await applyMove(ready.move, from, path);
     else {
       const report = await importSubtree(ready.source.text, { path });
       if (!report.applied) return setPlan({ ...ready, report });

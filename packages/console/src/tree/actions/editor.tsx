@@ -72,16 +72,20 @@ async function save(edited: Draft): Promise<void> {
   const { original, text } = edited;
   const { czxid, version } = (edited.theirs ?? original).stat;
   const url = znodeUrl(original.path);
+  // The user can cancel this edit, and begin another one, before the server answers.
+  const finish = (next?: Draft): void => {
+    if (draft.value === edited) draft.set(next);
+  };
   // A znode that was deleted and created again can have the same version.
   const current = await getJson<Znode>(url);
-  if (current.stat.czxid !== czxid) return draft.set({ ...edited, theirs: current });
+  if (current.stat.czxid !== czxid) return finish({ ...edited, theirs: current });
   try {
     const body = fromEditable({ ...toEditable(original), text });
     await send('PUT', url, body, { 'if-match': `"${version}"` });
-    if (draft.value === edited) draft.set(undefined);
+    finish();
   } catch (error) {
     if (RequestError.of(error).body.code !== 'BADVERSION') throw error;
-    draft.set({ ...edited, theirs: await getJson<Znode>(url) });
+    finish({ ...edited, theirs: await getJson<Znode>(url) });
   }
 }
 

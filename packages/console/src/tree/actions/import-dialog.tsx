@@ -27,7 +27,9 @@ export function ImportDialog({ znode, onClose }: { znode: Znode; onClose: () => 
   const submit = async () => {
     const { file, ...options } = form;
     const path = normalisePath(form.path);
-    const result = await importSubtree((await file?.text()) ?? '', { ...options, path, dryRun });
+    // Reading the file as text would replace the bytes that are not UTF-8.
+    const lines = (await file?.arrayBuffer()) ?? '';
+    const result = await importSubtree(lines, { ...options, path, dryRun });
     if (!result.applied) return setTried({ form, report: result });
     onClose();
     navigate(linkTo('tree', { path }));

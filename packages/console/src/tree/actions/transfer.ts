@@ -21,8 +21,11 @@ export async function exportSubtree(path: string): Promise<Export> {
 }
 
 /** Imports the lines of an export, with the parameters of `POST /import`. */
-export function importSubtree(text: string, parameters: Parameters): Promise<ImportReport> {
-  return send('POST', withQuery('/import', parameters), text);
+export function importSubtree(
+  lines: string | ArrayBuffer,
+  parameters: Parameters,
+): Promise<ImportReport> {
+  return send('POST', withQuery('/import', parameters), lines);
 }
 
 /** Names the parts that an export has left out; empty if it is complete. */
@@ -69,4 +72,15 @@ export async function planMove(
     deletions.unshift({ op: 'delete', path: source, version: stat.version });
   }
   return [...creations, ...deletions];
+}
+
+/**
+ * Applies a planned move if a new plan is the same. A preview can be open for minutes, and versions
+ * reveal neither a new ACL nor a znode that was deleted and created again.
+ */
+export async function applyMove(plan: MultiOperation[], from: string, to: string): Promise<void> {
+  const current = await planMove(await exportSubtree(from), from, to);
+  if (JSON.stringify(current) !== JSON.stringify(plan))
+    throw new Error(t('The znode has changed meanwhile.'));
+  await send('POST', '/multi', plan);
 }
