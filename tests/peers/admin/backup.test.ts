@@ -72,9 +72,10 @@ test('a snapshot that is taken during writes has each multi completely or not at
     await zk.create('/first', '');
     for (let i = 0; i < 20; i++) await zk.create(`/between-${i}`, new Uint8Array(500_000));
     await zk.create('/last', '');
+    const both = ['/first', '/last'].map((path) => ({ op: 'setData', path, data: '' }) as const);
+    await zk.multi(both);
     const progress = { isDone: false };
     const response = snapshot(url).finally(() => (progress.isDone = true));
-    const both = ['/first', '/last'].map((path) => ({ op: 'setData', path, data: '' }) as const);
     while (!progress.isDone) await zk.multi(both);
     return response;
   });

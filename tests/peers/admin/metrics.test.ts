@@ -18,6 +18,9 @@ const officialSeries = [
   ...read('tests/peers/admin/testdata/dashboard-10465.tsv').matchAll(/^(.*)\t(.*)\t(.*)$/gm),
 ].map(([, panel = '', series = '', type = '']) => ({ panel, series, type }));
 
+/** A panel also plots the past. A quantile is NaN again a minute after its last value. */
+const atAnyTime = (query: string): string => `max_over_time((${query})[5m:1s])`;
+
 peerTest('Prometheus reads the metrics of an ensemble', ['prometheus'], async (t) => {
   const { ensemble, urlOf } = await startAdminEnsemble(t, {
     config: { snapCount: 500, syncLimit: 600 },
@@ -49,7 +52,7 @@ peerTest('Prometheus reads the metrics of an ensemble', ['prometheus'], async (t
         // A panel plots a series, or the rate of one that is no quantile.
         const selector = `${series}{instance=~".+"}`;
         const isQuantile = type === 'summary' && name === series;
-        await untilData(isQuantile ? [selector] : [selector, `rate(${selector}[5m])`]);
+        await untilData(isQuantile ? [atAnyTime(selector)] : [selector, `rate(${selector}[5m])`]);
       }
       await untilData(
         ['election_time', 'fsynctime', 'snapshottime'].map((name) => `${name}_sum / ${name}_count`),
@@ -73,7 +76,9 @@ peerTest('Prometheus reads the metrics of an ensemble', ['prometheus'], async (t
     const { panels } = JSON.parse(read('deploy/monitoring/dashboard.json')) as {
       panels: { targets?: { expr: string }[] }[];
     };
-    const queries = panels.flatMap(({ targets = [] }) => targets.map(({ expr }) => expr));
+    const queries = panels.flatMap(({ targets = [] }) =>
+      targets.map(({ expr }) => atAnyTime(expr)),
+    );
     await untilData(
       queries.map((query) =>
         query

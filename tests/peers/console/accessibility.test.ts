@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import type { Page } from 'playwright-core';
 import { startAdminServer } from '../admin/support/admin-servers.ts';
 import { peerTest } from '../support/peers.ts';
+import { until } from '../support/until.ts';
 import { button, openPage, row, see, visit } from './support/browser.ts';
 import { connectFrom, createSampleTree, joinQueue } from './support/sample-data.ts';
 
@@ -117,10 +118,16 @@ async function checkPage(page: Page): Promise<void> {
     .run({ preload: false, resultTypes: ['violations'], rules: { 'target-size': { enabled: true } } })
     .then(({ violations }) => violations.flatMap(({ id, nodes }) =>
       nodes.map(({ html, failureSummary }) => [id, html, failureSummary].join(' '))))`);
-  // The page is live and can change during a run, so a finding counts only if it is repeated.
-  const first = await findings();
-  if (first.length > 0) assert.deepEqual(await findings(), [], page.url());
-  assert.ok(await page.evaluate('document.documentElement.scrollWidth <= innerWidth'), page.url());
+  // The page is live and can change during a run, so a finding counts only if it stays.
+  let last: string[] = [];
+  const hasNone = async () => {
+    last = await findings();
+    return last.length === 0;
+  };
+  await until(`${page.url()} has no finding`, hasNone, { detail: () => last.join('\n') });
+  await until(`${page.url()} fits its window`, () =>
+    page.evaluate<boolean>('document.documentElement.scrollWidth <= innerWidth'),
+  );
 }
 
 /** Presses Tab until an element is reached again. Each one must have an outline. */
