@@ -44,7 +44,7 @@ class World {
         revalidated: ({ id }: ClientConnection, session: object | null) =>
           this.seen.push(`${id} ${session === null ? 'gone' : 'lives'}`),
       },
-      state: { sessions: { track: () => ({}) } },
+      state: { sessions: { track: () => ({}), get: () => undefined } },
       config: { extendedTypesEnabled: false, limits: defaultLimits },
       ensemble: { limits: defaultEnsembleLimits },
     };

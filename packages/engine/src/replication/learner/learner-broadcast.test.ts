@@ -24,6 +24,8 @@ class World {
     const log = { beginRecord: () => 0, endRecord: () => {}, writer: new JuteWriter(1024) };
     const context = {
       ensemble: { limits: defaultEnsembleLimits },
+      counters: {},
+      countAge: () => {},
       storage: { log, committed: () => {} },
       recent: new Proxy(recent, {
         get: (target, key) => {
