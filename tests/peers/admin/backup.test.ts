@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { connect, parsePerms, type ZooKeeper } from '@meerkat/client';
@@ -61,8 +61,8 @@ test('a restore brings back the data, ends all sessions, and survives a crash', 
     assert.ok((await zk.getData('/next')).stat.czxid > laterZxid);
   });
   assert.equal((await request(`${url}/commands/mntr`)).json().digest_mismatches_count, 0);
-  const previous = readdirSync(server.dataDirectory).find((name) => name.startsWith('before-'));
-  assert.ok(readdirSync(join(server.dataDirectory, previous ?? '')).includes('log.1'));
+  const previous = previousFilesIn(server.dataDirectory);
+  assert.ok(readdirSync(join(server.dataDirectory, previous)).includes('log.1'));
 });
 
 test('a snapshot that is taken during writes has each multi completely or not at all', async (t) => {
@@ -123,7 +123,28 @@ test('a backup needs all permissions on the root by name, and has a rate limit',
 });
 
 test('restored members wait for a restart, and a member that was down takes their data', async (t) => {
-  const { ensemble, urlOf } = await startAdminEnsemble(t, { config: superuserKey });
+  await checkRestoredEnsemble(t, () => {});
+});
+
+test('a restore is complete if members crash before they have moved their old files', async (t) => {
+  await checkRestoredEnsemble(t, (dataDirectory) => {
+    const previous = join(dataDirectory, previousFilesIn(dataDirectory));
+    cpSync(previous, join(dataDirectory, 'version-2'), { recursive: true });
+  });
+});
+
+function previousFilesIn(dataDirectory: string): string {
+  return readdirSync(dataDirectory).find((name) => name.startsWith('before-')) ?? assert.fail();
+}
+
+/** Restores two of three members. The third one returns when they have logged a new transaction. */
+async function checkRestoredEnsemble(
+  t: TestContext,
+  changeFiles: (dataDirectory: string) => void,
+): Promise<void> {
+  // A leader then prefers its logs to a snapshot.
+  const config = { ...superuserKey, snapshotSizeFactor: 1_000_000 };
+  const { ensemble, urlOf } = await startAdminEnsemble(t, { config });
   const { id, connectString } = await ensemble.leader();
   const zk = await connect(connectString);
   await zk.create('/kept', '');
@@ -139,6 +160,12 @@ test('restored members wait for a restart, and a member that was down takes thei
   await ensemble.member(1).stop();
   assert.equal(ensemble.member(1).ending, 0);
   await ensemble.kill();
+  for (const member of ensemble.members.slice(0, 2)) {
+    changeFiles(member.dataDirectory);
+    member.start();
+  }
+  await ensemble.untilServing();
+  await (await connect(ensemble.member(1).connectString)).close();
   await ensemble.start();
   for (const member of ensemble.members) {
     const reader = await connect(member.connectString);
@@ -146,4 +173,4 @@ test('restored members wait for a restart, and a member that was down takes thei
     await reader.close();
     assert.deepEqual(names, ['kept', 'zookeeper']);
   }
-});
+}
