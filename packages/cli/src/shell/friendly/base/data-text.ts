@@ -45,10 +45,5 @@ export function formatText(text: string, style: Style): string {
   return result;
 }
 
-/** A number with its noun: `1 znode`, `1,200 znodes`. */
-export function counted(count: number, noun: string): string {
-  return `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
-}
-
 /** A string, an empty object or array, another value, or punctuation. */
 const jsonToken = /"[^"\\]*(?:\\.[^"\\]*)*"|[[{]\s*[\]}]|[\w.+-]+|\S/g;

@@ -1,3 +1,4 @@
+import { counted } from '@meerkat/api/text';
 import {
   type ExportCounts,
   type ExportedZnode,
@@ -9,7 +10,6 @@ import type { CommandContext } from '../../base/command.ts';
 import { shellLimits } from '../../base/limits.ts';
 import { checkPath } from '../../base/znode-path.ts';
 import { clientTree } from './client-tree.ts';
-import { counted } from './data-text.ts';
 
 /** The persistent znodes of a subtree, parents first. */
 export interface Subtree {

@@ -1,4 +1,5 @@
 import type { ImportEntry, ImportReport } from '@meerkat/api';
+import { counted } from '@meerkat/api/text';
 import {
   type ExportedZnode,
   type ImportOptions,
@@ -7,7 +8,6 @@ import {
 } from '@meerkat/api/transfer';
 import { NoAuthError } from '@meerkat/client';
 import { CliError } from '../../base/cli-error.ts';
-import { counted } from './data-text.ts';
 import { plainError } from './plain-error.ts';
 
 /**

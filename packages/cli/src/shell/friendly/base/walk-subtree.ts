@@ -1,10 +1,10 @@
+import { counted } from '@meerkat/api/text';
 import type { Unread } from '@meerkat/api/transfer';
 import type { ChildrenAndStat, Stat } from '@meerkat/client';
 import type { CommandContext } from '../../base/command.ts';
 import { shellLimits } from '../../base/limits.ts';
 import { checkPath, childPath } from '../../base/znode-path.ts';
 import { asUnread } from './client-tree.ts';
-import { counted } from './data-text.ts';
 
 /** The position of a znode in a walk. */
 interface Place {

@@ -2,6 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import { createReadStream } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
+import { counted } from '@meerkat/api/text';
 import {
   type ExportedZnode,
   formatEnd,
@@ -14,7 +15,6 @@ import { noOptions } from '../../base/command.ts';
 import { shellLimits } from '../../base/limits.ts';
 import { checkPath } from '../../base/znode-path.ts';
 import { clientTree } from '../base/client-tree.ts';
-import { counted } from '../base/data-text.ts';
 import type { FriendlyCommand } from '../base/friendly-command.ts';
 import { loadSubtree, reportEphemerals } from '../base/load-subtree.ts';
 import { storeSubtree } from '../base/store-subtree.ts';
