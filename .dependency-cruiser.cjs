@@ -185,6 +185,7 @@ const folders = {
     language: ['base'],
     data: ['base', 'language'],
     widgets: ['base', 'language', 'data'],
+    shared: ['base', 'language', 'widgets'],
     content: view(),
     charts: view(),
     frame: view(),

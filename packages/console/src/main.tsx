@@ -3,7 +3,8 @@ import { render } from 'preact';
 import { App } from './app.tsx';
 import { languagePreference } from './base/preferences.ts';
 import { followTheme } from './base/theme.ts';
-import { chooseLanguage, language, setLanguage } from './language/translate.ts';
+import { chooseLanguage } from './language/choose-language.ts';
+import { language, setLanguage } from './language/translate.ts';
 
 followTheme();
 languagePreference.subscribe(() => void applyLanguage());

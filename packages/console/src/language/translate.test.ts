@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { chinese } from './chinese.ts';
-import { chooseLanguage, t } from './translate.ts';
+import { chooseLanguage } from './choose-language.ts';
+import { t } from './translate.ts';
 
 test('every translation has the placeholders of its English text', () => {
   const placeholders = (text: string) => new Set(text.match(/\{\w+\}/g));

@@ -39,8 +39,3 @@ export async function setLanguage(next: Language): Promise<void> {
   translations = next === 'zh' ? (await import('./chinese.ts')).chinese : undefined;
   language.set(next);
 }
-
-/** The first of the browser's languages that the console has; otherwise English. */
-export function chooseLanguage(tags: readonly string[]): Language {
-  return tags.map((tag) => tag.split('-')[0]).find((tag) => tag === 'en' || tag === 'zh') ?? 'en';
-}

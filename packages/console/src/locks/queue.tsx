@@ -3,7 +3,7 @@ import { contenderText, elapsedText, lockWarnings, sessionStateText } from '@mee
 import { linkTo } from '../base/route.ts';
 import { formatSpan } from '../language/format.ts';
 import { language, t } from '../language/translate.ts';
-import { CopyButton } from '../widgets/buttons.tsx';
+import { CopyButton } from '../widgets/copy-button.tsx';
 import { Icon } from '../widgets/icon.tsx';
 import { Badge, Meter, Notice } from '../widgets/status.tsx';
 import { SessionLink, Time } from '../widgets/values.tsx';

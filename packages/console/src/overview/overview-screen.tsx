@@ -3,7 +3,7 @@ import { healthText, limitText } from '@meerkat/api/text';
 import { Charts } from '../charts/charts.tsx';
 import { mainCharts } from '../charts/definitions.ts';
 import { language, t } from '../language/translate.ts';
-import { CopyButton } from '../widgets/buttons.tsx';
+import { CopyButton } from '../widgets/copy-button.tsx';
 import { Icon } from '../widgets/icon.tsx';
 import { Notice } from '../widgets/status.tsx';
 import { EnsembleDiagram } from './ensemble-diagram.tsx';

@@ -1,7 +1,4 @@
 import type { ComponentChildren } from 'preact';
-import { useState } from 'preact/hooks';
-import { limits } from '../base/limits.ts';
-import { t } from '../language/translate.ts';
 import { Icon, type IconName } from './icon.tsx';
 
 interface ButtonProps {
@@ -30,35 +27,6 @@ export function Button({ icon, label, look = 'normal', children, ...rest }: Butt
       {children}
     </button>
   );
-}
-
-/** Copies `text` to the clipboard, and confirms it. */
-export function CopyButton(props: { text: string; label: string }) {
-  const [isCopied, setCopied] = useState(false);
-  const confirm = () => {
-    setCopied(true);
-    setTimeout(() => setCopied(false), limits.confirmationMs);
-  };
-  return (
-    <Button
-      look="quiet"
-      icon={isCopied ? 'check' : 'copy'}
-      label={isCopied ? t('Copied') : props.label}
-      onClick={() => copy(props.text) && confirm()}
-    />
-  );
-}
-
-/** `navigator.clipboard` is not used, because pages that are served over plain HTTP lack it. */
-function copy(text: string): boolean {
-  const fill = (event: ClipboardEvent) => {
-    event.clipboardData?.setData('text/plain', text);
-    event.preventDefault();
-  };
-  document.addEventListener('copy', fill);
-  const isCopied = document.execCommand('copy');
-  document.removeEventListener('copy', fill);
-  return isCopied;
 }
 
 interface ChoiceProps<T> {

@@ -1,42 +1,16 @@
 import type { ComponentChildren } from 'preact';
-import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import { useWriteButton } from '../data/access.ts';
 import { useAction } from '../data/use-action.ts';
 import { t } from '../language/translate.ts';
 import { Button } from './buttons.tsx';
 import { Failure } from './failure.tsx';
+import { type DialogProps, Modal } from './modal.tsx';
 import { Notice } from './status.tsx';
 
-interface DialogProps {
-  title: string;
-  onClose: () => void;
-  children: ComponentChildren;
-}
-
-/** A modal dialog. The browser keeps the focus inside, closes it on Esc and restores the focus. */
-export function Dialog({ title, onClose, children }: DialogProps) {
-  const element = useRef<HTMLDialogElement>(null);
-  const titleId = useId();
-  useLayoutEffect(() => {
-    const dialog = element.current;
-    dialog?.showModal();
-    dialog?.querySelector('input')?.focus();
-    return () => dialog?.close();
-  }, []);
-  return (
-    <dialog
-      ref={element}
-      aria-labelledby={titleId}
-      // A file input sends the same event when its picker is cancelled.
-      onCancel={(event) => event.target === element.current && onClose()}
-    >
-      <div class="dialog-title">
-        <h2 id={titleId}>{title}</h2>
-        <Button look="quiet" icon="close" label={t('Close')} onClick={onClose} />
-      </div>
-      <div class="stack">{children}</div>
-    </dialog>
-  );
+/** A modal dialog in the language of the console. */
+export function Dialog(props: DialogProps) {
+  return <Modal {...props} closeLabel={t('Close')} />;
 }
 
 interface FormDialogProps extends DialogProps {

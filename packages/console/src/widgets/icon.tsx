@@ -30,6 +30,15 @@ const outlines = {
   remove: 'M2.5 4.25h11M6 4V2.25h4V4M4 4.5l.6 9.25h6.8L12 4.5',
   download: 'M8 2.25v8M4.75 7L8 10.25 11.25 7M2.5 13.5h11',
   upload: 'M8 10.5v-8M4.75 5.75L8 2.5l3.25 3.25M2.5 13.5h11',
+  play: 'M4.5 2.75v10.5L13 8z',
+  pause: 'M4 3h2.25v10H4zM9.75 3H12v10H9.75z',
+  next: 'M3.5 3.5v9L10 8zM12.5 3.5v9',
+  previous: 'M12.5 3.5v9L6 8zM3.5 3.5v9',
+  skip: 'M2 4v8l5.5-4zM8.5 4v8L14 8z',
+  branch: 'M1.5 11.5h13M3.5 11.5c4 0 2.5-7 7-7h4M12.5 2.5l2 2-2 2',
+  power: 'M9 1.75L3.5 9H8l-1 5.25L12.5 7H8z',
+  cut: 'M1.5 8H5M11 8h3.5M9.5 3l-3 10',
+  link: 'M6 10l4-4M7.5 4L9 2.7A3 3 0 0 1 13.3 7L12 8.5M8.5 12L7 13.3A3 3 0 0 1 2.7 9L4 7.5',
 };
 
 /** The name of an icon. */
