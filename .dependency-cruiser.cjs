@@ -307,7 +307,7 @@ const folders = {
     admin: ['base', 'terminal'],
     'shell/base': [],
     'test-server': [],
-    'shell/commands': ['base', 'shell/base'],
+    'shell/commands': ['shell/base'],
     'shell/friendly/base': ['admin', 'shell/base', 'shell/commands', 'terminal'],
     'shell/friendly/commands': [
       'admin',
@@ -324,6 +324,7 @@ const folders = {
       'terminal',
     ],
     shell: [
+      'base',
       'shell/base',
       'shell/commands',
       'shell/friendly',
@@ -460,6 +461,15 @@ module.exports = {
       severity: 'error',
       from: { path: '^packages/(protocol|api|engine)/src/', pathNot: testSource },
       to: { dependencyTypes: ['core'] },
+    },
+    {
+      name: 'client-and-shell-in-browsers',
+      comment: 'The playground runs these in a browser: they must not lead to a module of Node',
+      severity: 'error',
+      from: {
+        path: '^packages/(client/src/(browser|core|recipes/index)|cli/src/shell/index)[.]ts$',
+      },
+      to: { path: '^[a-z_:/]+$|^packages/(client|sasl|tls)/dist/index[.]js$', reachable: true },
     },
     {
       name: 'no-npm-dependency',

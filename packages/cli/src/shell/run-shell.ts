@@ -5,6 +5,7 @@ import { CliError } from './base/cli-error.ts';
 import { Cluster } from './friendly/base/cluster.ts';
 import { additionalCommands } from './friendly/command-table.ts';
 import { friendlyDialect } from './friendly/friendly-dialect.ts';
+import { nodePlatform } from './node-platform.ts';
 import { Shell, type ShellPorts } from './shell.ts';
 import { shellHelp } from './shell-help.ts';
 import { parseStartOptions, type StartOptions } from './start-options.ts';
@@ -42,6 +43,7 @@ async function start(options: StartOptions): Promise<number> {
     ? friendlyDialect({ cluster, terminal, write, display: displayOf(stdout) })
     : zkCliDialect;
   const ports: ShellPorts = {
+    platform: nodePlatform,
     open: (target) => open(target, client),
     ...(waitForConnection ? { waitForConnectionMs: client.sessionTimeoutMs ?? 30_000 } : {}),
     write,

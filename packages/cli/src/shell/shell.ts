@@ -1,6 +1,12 @@
-import { type ConnectionState, isFinal, type WatchEvent } from '@meerkat/client';
+import { type ConnectionState, isFinal, type WatchEvent } from '@meerkat/client/browser';
 import { CliError, describeError } from './base/cli-error.ts';
-import { type CommandContext, parseWhole, runCommand, type ShellClient } from './base/command.ts';
+import {
+  type CommandContext,
+  parseWhole,
+  runCommand,
+  type ShellClient,
+  type ShellPlatform,
+} from './base/command.ts';
 import type { Dialect } from './base/dialect.ts';
 import { ownCommands } from './commands/command-table.ts';
 import { splitWords } from './words.ts';
@@ -10,6 +16,7 @@ const historyLines = 10;
 
 /** Connects a shell to its client and output. */
 export interface ShellPorts {
+  readonly platform: ShellPlatform;
   /**
    * Creates a client that connects in the background. Throws when the connect string is invalid.
    */
@@ -164,6 +171,7 @@ export class Shell {
   #context(): CommandContext {
     return {
       client: this.#client as ShellClient,
+      platform: this.#ports.platform,
       watcher: this.#watcher,
       out: (line) => this.#out(line),
       write: (text) => this.#ports.write(this.dialect.output(text)),

@@ -1,4 +1,4 @@
-import type { ConnectionState } from '@meerkat/client';
+import type { ConnectionState } from '@meerkat/client/browser';
 import type { Dialect } from './base/dialect.ts';
 import { shellCommands, usageText } from './commands/command-table.ts';
 

@@ -6,6 +6,7 @@ import { TestEnsemble } from '@meerkat/testing';
 import { Cluster } from '../shell/friendly/base/cluster.ts';
 import type { Dialogue } from '../shell/friendly/base/friendly-command.ts';
 import { friendlyDialect } from '../shell/friendly/friendly-dialect.ts';
+import { nodePlatform } from '../shell/node-platform.ts';
 import { Shell } from '../shell/shell.ts';
 import { plainStyle } from '../terminal/style.ts';
 
@@ -28,7 +29,11 @@ export async function friendlyScript(
   const cluster = new Cluster({ connectString: 'zoo:2181', name: 'orders' }, () => {});
   t.mock.method(cluster, 'adminServerOf', async () => 'No admin server.');
   const dialect = friendlyDialect({ cluster, terminal, write, display: { style: plainStyle } });
-  const shell = new Shell('zoo:2181', { open: () => client, write, writeError: write }, dialect);
+  const shell = new Shell(
+    'zoo:2181',
+    { platform: nodePlatform, open: () => client, write, writeError: write },
+    dialect,
+  );
   await shell.connect();
   return {
     shell,

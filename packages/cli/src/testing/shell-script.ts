@@ -1,3 +1,4 @@
+import { nodePlatform } from '../shell/node-platform.ts';
 import { Shell } from '../shell/shell.ts';
 import { zkCliDialect } from '../shell/zkcli-dialect.ts';
 import { connectedState, ScriptedClient } from './scripted-client.ts';
@@ -14,6 +15,7 @@ export class ShellScript {
     this.shell = new Shell(
       'zoo:2181',
       {
+        platform: nodePlatform,
         open: () => {
           const client = new ScriptedClient();
           this.clients.push(client);

@@ -1,4 +1,4 @@
-import type { AclEntry } from '@meerkat/client';
+import type { AclEntry } from '@meerkat/client/browser';
 import { Perms } from '@meerkat/protocol';
 
 const bits: Readonly<Record<string, number>> = {

@@ -1,4 +1,4 @@
-import type { WatchEvent, ZooKeeper } from '@meerkat/client';
+import type { WatchEvent, ZooKeeper } from '@meerkat/client/browser';
 import { CliError, describeError, UsageError } from './cli-error.ts';
 import {
   describeOptions,
@@ -35,9 +35,18 @@ export type ShellClient = Pick<
   | 'whoAmI'
 >;
 
+/** The services that differ between Node and a browser. */
+export interface ShellPlatform {
+  /** The version of Meerkat. */
+  readonly version: () => string;
+  /** Reads a local file as UTF-8, or throws. */
+  readonly readFile: (file: string) => string;
+}
+
 /** The client and the output of a command. */
 export interface CommandContext {
   readonly client: ShellClient;
+  readonly platform: ShellPlatform;
   /** Prints watch events. Commands with a watch option pass it to the client. */
   readonly watcher: (event: WatchEvent) => void;
   /** Writes a line to stdout. */

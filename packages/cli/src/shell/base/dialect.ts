@@ -1,4 +1,4 @@
-import type { ConnectionState, WatchEvent } from '@meerkat/client';
+import type { ConnectionState, WatchEvent } from '@meerkat/client/browser';
 import type { CliError } from './cli-error.ts';
 import type { ShellClient, ShellCommand } from './command.ts';
 

@@ -1,5 +1,5 @@
 /** Formats values as Java's zkCli does, for programs that parse its output. */
-import type { StatFields } from '@meerkat/client';
+import type { StatFields } from '@meerkat/client/browser';
 
 /** Formats a Stat (`StatPrinter.java`): several lines, each with a newline. */
 export function formatStat(stat: StatFields): string {

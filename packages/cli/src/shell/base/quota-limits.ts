@@ -1,3 +1,5 @@
+import { decodeText } from './encodings.ts';
+
 /** The parent of all quotas (`Quotas.java`). */
 export const quotaRoot = '/zookeeper/quota';
 export const limitName = 'zookeeper_limits';
@@ -24,7 +26,7 @@ export class QuotaLimits {
   /** Parses the data of a znode. */
   static parse(data: Uint8Array | null): QuotaLimits {
     const limits = new QuotaLimits();
-    const text = Buffer.from(data ?? []).toString('utf8');
+    const text = decodeText(data);
     for (const pair of text.split(/[,;]+/)) {
       const [name = '', value = ''] = pair.split('=');
       if (name !== '') limits.#values.set(name, value === '' ? -1 : Number(value));

@@ -1,4 +1,4 @@
-import type { WatchOptions } from '@meerkat/client';
+import type { WatchOptions } from '@meerkat/client/browser';
 import { isNoNode } from './cli-error.ts';
 import type { ShellClient } from './command.ts';
 import { shellLimits } from './limits.ts';

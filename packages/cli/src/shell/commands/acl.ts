@@ -1,4 +1,4 @@
-import { formatPerms } from '@meerkat/client';
+import { formatPerms } from '@meerkat/client/browser';
 import { parseAcl } from '../base/acl-text.ts';
 import { isCodedError, keeperMessage } from '../base/cli-error.ts';
 import { intOption, noOptions, type ShellCommand } from '../base/command.ts';

@@ -1,4 +1,4 @@
-import type { CreateMode } from '@meerkat/client';
+import type { CreateMode } from '@meerkat/client/browser';
 import { ErrorCode } from '@meerkat/protocol';
 import { parseAcl } from '../base/acl-text.ts';
 import { CliError, isCodedError, keeperMessage } from '../base/cli-error.ts';

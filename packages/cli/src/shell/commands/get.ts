@@ -1,5 +1,7 @@
-import { NoNodeError } from '@meerkat/client';
+import { NoNodeError } from '@meerkat/client/browser';
+import { utf8 } from '@meerkat/protocol';
 import { acceptOldWatch, type ShellCommand } from '../base/command.ts';
+import { decodeText, encodeBase64 } from '../base/encodings.ts';
 import { formatHexDump, formatStat } from '../base/java-text.ts';
 import { checkPath } from '../base/znode-path.ts';
 
@@ -21,9 +23,9 @@ export const getCommand: ShellCommand = {
     const [, path = ''] = args;
     checkPath(path);
     const { data, stat } = await client.getData(path, options.has('w') ? { watch: watcher } : {});
-    const bytes = Buffer.from(data ?? 'null');
+    const bytes = data ?? utf8('null');
     if (options.has('x')) out(formatHexDump(bytes));
-    else out(bytes.toString(options.has('b') ? 'base64' : 'utf8'));
+    else out(options.has('b') ? encodeBase64(bytes) : decodeText(bytes));
     if (options.has('s')) write(formatStat(stat));
   },
 };

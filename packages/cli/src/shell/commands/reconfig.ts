@@ -1,7 +1,7 @@
-import { readFileSync } from 'node:fs';
 import { CliError } from '../base/cli-error.ts';
-import { type ShellCommand, usageOf } from '../base/command.ts';
+import { type ShellCommand, type ShellPlatform, usageOf } from '../base/command.ts';
 import type { ParsedCommandLine } from '../base/command-line.ts';
+import { decodeText } from '../base/encodings.ts';
 import { formatStat } from '../base/java-text.ts';
 import { parseProperties } from '../base/properties.ts';
 
@@ -18,7 +18,7 @@ export const configCommand: ShellCommand = {
   argsMin: 0,
   async run({ options }, { client, watcher, out, write }) {
     const { data, stat } = await client.getConfig(options.has('w') ? { watch: watcher } : {});
-    const text = Buffer.from(data ?? 'null').toString('utf8');
+    const text = data === null ? 'null' : decodeText(data);
     out(options.has('c') ? clientConnectString(text) : text);
     if (options.has('s')) write(formatStat(stat));
   },
@@ -40,24 +40,24 @@ export const reconfigCommand: ShellCommand = {
     ],
   },
   argsMin: 0,
-  async run(parsed, { client, out, write }) {
+  async run(parsed, { client, platform, out, write }) {
     const { options } = parsed;
     const joining = options.get('add')?.toLowerCase();
     const leaving = options.get('remove')?.toLowerCase();
-    const newMembers = membersOf(parsed);
+    const newMembers = membersOf(parsed, platform);
     const { data, stat } = await client.reconfig({
       ...(joining === undefined ? {} : { joining }),
       ...(leaving === undefined ? {} : { leaving }),
       ...(newMembers === undefined ? {} : { newMembers }),
       fromConfig: versionOf(parsed),
     });
-    out(`Committed new configuration:\n${Buffer.from(data ?? []).toString('utf8')}`);
+    out(`Committed new configuration:\n${decodeText(data)}`);
     if (options.has('s')) write(formatStat(stat));
   },
 };
 
 /** The new list of members from the command line or a file; undefined for an incremental change. */
-function membersOf({ options }: ParsedCommandLine): string | undefined {
+function membersOf({ options }: ParsedCommandLine, platform: ShellPlatform): string | undefined {
   const file = options.get('file');
   const isWhole = file !== undefined || options.has('members');
   const isBySteps = options.has('add') || options.has('remove');
@@ -73,12 +73,12 @@ function membersOf({ options }: ParsedCommandLine): string | undefined {
   if (options.has('members')) {
     throw new CliError("Can't use -file and -members together (conflicting non-incremental modes)");
   }
-  return membersInFile(file);
+  return membersInFile(file, platform);
 }
 
-function membersInFile(file: string): string {
+function membersInFile(file: string, platform: ShellPlatform): string {
   try {
-    const entries = [...parseProperties(readFileSync(file, 'utf8'))];
+    const entries = [...parseProperties(platform.readFile(file))];
     return entries
       .filter(([key]) => /^(server|group|weight)\./.test(key))
       .map(([key, value]) => `${key}=${value}`)

@@ -1,4 +1,3 @@
-import { packageVersion } from '../../base/package-version.ts';
 import { CliError, isCodedError } from '../base/cli-error.ts';
 import { noOptions, type ShellCommand, usageOf } from '../base/command.ts';
 import { formatList } from '../base/java-text.ts';
@@ -64,8 +63,8 @@ export const versionCommand: ShellCommand = {
   syntax: '',
   options: noOptions,
   argsMin: 0,
-  run({ args }, { out }) {
+  run({ args }, { out, platform }) {
     if (args.length > 1) throw new CliError(usageOf(versionCommand));
-    out(`ZooKeeper CLI version: Meerkat ${packageVersion()}`);
+    out(`ZooKeeper CLI version: Meerkat ${platform.version()}`);
   },
 };

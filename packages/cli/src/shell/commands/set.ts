@@ -1,5 +1,6 @@
 import { CliError } from '../base/cli-error.ts';
 import { intOption, type ShellCommand } from '../base/command.ts';
+import { decodeBase64 } from '../base/encodings.ts';
 import { formatStat } from '../base/java-text.ts';
 import { checkPath } from '../base/znode-path.ts';
 
@@ -18,16 +19,10 @@ export const setCommand: ShellCommand = {
   async run(parsed, { client, write }) {
     const [, path = '', text = ''] = parsed.args;
     const data = parsed.options.has('b') ? decodeBase64(text) : text;
+    if (data === undefined) throw new CliError('Cannot run set: the data is not valid base64');
     const version = intOption(parsed, 'v', -1);
     checkPath(path);
     const stat = await client.setData(path, data, { version });
     if (parsed.options.has('s')) write(formatStat(stat));
   },
 };
-
-/** Decodes base64 as strictly as Java: without white space and with complete groups. */
-function decodeBase64(text: string): Uint8Array {
-  const isBase64 = /^[A-Za-z0-9+/]*={0,2}$/.test(text) && text.replace(/=+$/, '').length % 4 !== 1;
-  if (!isBase64) throw new CliError('Cannot run set: the data is not valid base64');
-  return Buffer.from(text, 'base64');
-}

@@ -1,4 +1,4 @@
-import type { WatchSelection } from '@meerkat/client';
+import type { WatchSelection } from '@meerkat/client/browser';
 import { CliError } from '../base/cli-error.ts';
 import { type ShellCommand, usageOf } from '../base/command.ts';
 import { checkPath } from '../base/znode-path.ts';
