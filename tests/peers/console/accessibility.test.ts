@@ -1,13 +1,11 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import type { Page } from 'playwright-core';
 import { startAdminServer } from '../admin/support/admin-servers.ts';
+import { checkPage } from '../support/accessibility.ts';
+import { button, openPage, row, see } from '../support/browser.ts';
 import { peerTest } from '../support/peers.ts';
-import { until } from '../support/until.ts';
-import { button, openPage, row, see, visit } from './support/browser.ts';
+import { visit } from './support/console-page.ts';
 import { connectFrom, createSampleTree, joinQueue } from './support/sample-data.ts';
-
-const axe = readFileSync(new URL(import.meta.resolve('axe-core/axe.min.js')), 'utf8');
 
 peerTest(
   'the console is accessible',
@@ -109,26 +107,6 @@ peerTest(
   },
   { timeoutMs: 400_000 },
 );
-
-/** Expects no finding of axe-core, and no horizontal scroll bar. */
-async function checkPage(page: Page): Promise<void> {
-  if (!(await page.evaluate('"axe" in window'))) await page.evaluate(axe);
-  const findings = () =>
-    page.evaluate<string[]>(`axe
-    .run({ preload: false, resultTypes: ['violations'], rules: { 'target-size': { enabled: true } } })
-    .then(({ violations }) => violations.flatMap(({ id, nodes }) =>
-      nodes.map(({ html, failureSummary }) => [id, html, failureSummary].join(' '))))`);
-  // The page is live and can change during a run, so a finding counts only if it stays.
-  let last: string[] = [];
-  const hasNone = async () => {
-    last = await findings();
-    return last.length === 0;
-  };
-  await until(`${page.url()} has no finding`, hasNone, { detail: () => last.join('\n') });
-  await until(`${page.url()} fits its window`, () =>
-    page.evaluate<boolean>('document.documentElement.scrollWidth <= innerWidth'),
-  );
-}
 
 /** Presses Tab until an element is reached again. Each one must have an outline. */
 async function checkFocus(page: Page): Promise<void> {

@@ -2,9 +2,10 @@ import assert from 'node:assert/strict';
 import { readAcl } from '@meerkat/client';
 import type { Page, Route } from 'playwright-core';
 import { startAdminServer } from '../admin/support/admin-servers.ts';
+import { button, openPage, see } from '../support/browser.ts';
 import { peerTest } from '../support/peers.ts';
 import { until } from '../support/until.ts';
-import { button, openPage, see, untilOpen, visit } from './support/browser.ts';
+import { untilOpen, visit } from './support/console-page.ts';
 import { connectFrom } from './support/sample-data.ts';
 
 peerTest(

@@ -4,13 +4,14 @@ import { join } from 'node:path';
 import { startAdminEnsemble } from '../admin/support/admin-servers.ts';
 import { request } from '../admin/support/http.ts';
 import { openClient, sessionKeys } from '../admin/support/session-api.ts';
+import { button, openPage, row, see } from '../support/browser.ts';
 import { track } from '../support/child-processes.ts';
 import { javaArguments } from '../support/java-programs.ts';
 import { Partner } from '../support/partner.ts';
 import { programsDirectory, repositoryRoot } from '../support/paths.ts';
 import { peerTest, pythonPath } from '../support/peers.ts';
 import { until } from '../support/until.ts';
-import { button, openPage, row, see, signIn, visit } from './support/browser.ts';
+import { signIn, visit } from './support/console-page.ts';
 
 const peers = ['chromium', 'java', 'javac', 'zookeeper.jar', 'curator', 'kazoo'] as const;
 

@@ -14,7 +14,8 @@ import type { Page } from 'playwright-core';
 import { EnsembleMember } from '../support/ensemble-member.ts';
 import { repositoryRoot, temporaryDirectory } from '../support/paths.ts';
 import './support/member-hosts.ts';
-import { button, openPage, see, signIn, visit } from './support/browser.ts';
+import { button, openPage, see } from '../support/browser.ts';
+import { signIn, visit } from './support/console-page.ts';
 import {
   connectFrom,
   createSampleTree,

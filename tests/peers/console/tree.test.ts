@@ -5,8 +5,9 @@ import type { AddressInfo } from 'node:net';
 import type { TestContext } from 'node:test';
 import { startAdminServer } from '../admin/support/admin-servers.ts';
 import { request } from '../admin/support/http.ts';
+import { button, openPage, row, see } from '../support/browser.ts';
 import { peerTest } from '../support/peers.ts';
-import { button, openPage, row, see, signIn, untilOpen, visit } from './support/browser.ts';
+import { signIn, untilOpen, visit } from './support/console-page.ts';
 import { connectFrom, createSampleTree, createTasks } from './support/sample-data.ts';
 
 peerTest(

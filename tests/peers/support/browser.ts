@@ -1,15 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, type TestContext } from 'node:test';
-import {
-  type Browser,
-  type BrowserContextOptions,
-  chromium,
-  type Locator,
-  type Page,
-} from 'playwright-core';
-import { temporaryDirectory } from '../../support/paths.ts';
-import { chromiumPath } from '../../support/peers.ts';
-import { patienceMs } from '../../support/until.ts';
+import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core';
+import { launchChromium } from './chromium.ts';
+import { patienceMs } from './until.ts';
 
 let browser: Promise<Browser> | undefined;
 after(async () => (await browser)?.close());
@@ -23,18 +16,7 @@ export async function openPage(
   url: string,
   options: BrowserContextOptions = {},
 ): Promise<Page> {
-  browser ??= chromium.launch({
-    executablePath: chromiumPath,
-    // Chromium needs a writable home, and must not depend on the user's settings and fonts.
-    env: { ...process.env, HOME: temporaryDirectory('browser') },
-    // Resolves no names, so that the browser's own services cannot reach the network.
-    args: [
-      '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.*',
-      '--no-proxy-server',
-      '--disable-gpu',
-      '--font-render-hinting=none',
-    ],
-  });
+  browser ??= launchChromium();
   const context = await (await browser).newContext({
     locale: 'en-GB',
     viewport: { width: 1440, height: 900 },
@@ -78,31 +60,4 @@ export function button(scope: Page | Locator, name: string): Locator {
 /** The rows that contain `text`. */
 export function row(page: Page, text: string): Locator {
   return page.getByRole('row').filter({ hasText: text });
-}
-
-/** Opens a route such as `tree?path=/app` without loading the page again. */
-export async function visit(page: Page, route: string): Promise<void> {
-  await page.evaluate(`new Promise((resolve) => {
-    const before = location.href;
-    location.hash = ${JSON.stringify(`#/${route}`)};
-    if (location.href === before) resolve();
-    addEventListener('hashchange', () => setTimeout(resolve), { once: true });
-  })`);
-}
-
-/** Signs in through the top bar, and waits until it shows the user. */
-export async function signIn(page: Page, user: string, password: string): Promise<void> {
-  await page.locator('.access > .quiet').click();
-  const dialog = page.getByRole('dialog');
-  await dialog.getByLabel('User').fill(user);
-  await dialog.getByLabel('Password').fill(password);
-  await button(dialog, 'Sign in').click();
-  await dialog.waitFor({ state: 'detached' });
-  await see(page.getByRole('banner'), user);
-}
-
-/** Waits until the panel of a znode has its actions. */
-export async function untilOpen(page: Page, path: string): Promise<void> {
-  await page.getByRole('heading', { name: path, exact: true }).waitFor();
-  await button(page, 'Export').waitFor();
 }
