@@ -1,0 +1,24 @@
+// Builds the static files of the playground. Run after tsc. They go into the package of the
+// console, which is published and installed with every server.
+import { join } from 'node:path';
+import { build } from 'esbuild';
+import { root } from './set-up.mjs';
+import { licenses, pageOptions, replaceFiles } from './static-files.mjs';
+
+const outdir = join(root, 'packages', 'console', 'dist', 'playground');
+
+const { outputFiles } = await build({
+  ...pageOptions,
+  absWorkingDir: join(root, 'packages', 'playground'),
+  entryPoints: [
+    { in: 'src/page/index.html', out: 'index' },
+    { in: 'src/page/main.tsx', out: 'playground' },
+    { in: 'src/page/playground.css', out: 'playground' },
+    { in: 'src/worker/main.ts', out: 'worker' },
+  ],
+  outdir,
+});
+replaceFiles(outdir, [
+  ...outputFiles,
+  { path: join(outdir, 'licenses.txt'), contents: licenses() },
+]);
