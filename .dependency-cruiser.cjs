@@ -15,7 +15,7 @@ const mayImport = {
   admin: ['protocol', 'tls', 'engine', 'client', 'api'],
   server: ['protocol', 'tls', 'sasl', 'engine', 'api', 'admin'],
   client: ['protocol', 'tls', 'sasl'],
-  cli: ['protocol', 'api', 'sasl', 'client', 'server', 'testing'],
+  cli: ['protocol', 'api', 'sasl', 'client', 'admin', 'server', 'testing'],
   simulator: ['protocol', 'engine', 'client'],
   testing: ['protocol', 'engine', 'server', 'client', 'simulator'],
 };
@@ -214,7 +214,8 @@ const folders = {
     queries: ['base'],
     channel: ['base', 'queries'],
     listener: ['base', 'queries', 'channel'],
-    http: ['base', 'listener'],
+    static: [],
+    http: ['base', 'listener', 'static'],
     members: ['base'],
     metrics: ['base', 'channel', 'http'],
     cluster: ['base', 'channel', 'http', 'members', 'metrics'],
@@ -307,6 +308,7 @@ const folders = {
     admin: ['base', 'terminal'],
     'shell/base': [],
     'test-server': [],
+    playground: ['base'],
     'shell/commands': ['shell/base'],
     'shell/friendly/base': ['admin', 'shell/base', 'shell/commands', 'terminal'],
     'shell/friendly/commands': [

@@ -6,6 +6,7 @@ import { benchCommand } from './bench/bench-command.ts';
 import { completionCommand } from './completion/completion-command.ts';
 import { ensembleCommand } from './ensemble/ensemble-command.ts';
 import { initCommand } from './init/init-command.ts';
+import { playgroundCommand } from './playground/playground-command.ts';
 import { importServer } from './server-module.ts';
 import { testServerCommand } from './test-server/test-server-command.ts';
 
@@ -17,6 +18,7 @@ Examples:
   meerkat shell                            open a shell on localhost:2181
   meerkat shell -server zoo1:2181 ls /     run one command
   meerkat status                           show the health of the ensemble
+  meerkat playground                       learn ZooKeeper in your browser
   meerkat bench --mix set --depth 50       measure durable writes per second
   meerkat test-server                      run a server for tests in any language
 `;
@@ -50,6 +52,7 @@ export async function runProgram(argv: readonly string[]): Promise<void> {
     .addCommand(ensembleCommand())
     .addCommand(initCommand())
     .addCommand(shellCommand())
+    .addCommand(playgroundCommand())
     .addCommand(benchCommand())
     .addCommand(testServerCommand());
   for (const command of adminCommands()) program.addCommand(command);

@@ -1,0 +1,2 @@
+export { consoleSite, playgroundSite } from './sites.ts';
+export type { StaticSite } from './static-site.ts';

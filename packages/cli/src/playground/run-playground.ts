@@ -1,0 +1,47 @@
+import { openBrowser } from './open-browser.ts';
+import { startPlaygroundServer } from './playground-server.ts';
+
+/** The options of `meerkat playground`. */
+export interface PlaygroundOptions {
+  readonly seed?: number;
+  /** A link of a playground at any address, or only its fragment. */
+  readonly link?: string;
+  /** 0 chooses a free port. */
+  readonly port: number;
+  /** Whether to start a browser. */
+  readonly open: boolean;
+}
+
+/**
+ * Serves the playground until a signal arrives.
+ *
+ * @returns the exit code: 0 when it was stopped, 1 when it could not start
+ */
+export async function runPlayground(options: PlaygroundOptions): Promise<number> {
+  const { seed, link = '', port, open } = options;
+  const stopped = new Promise((resolve) => {
+    for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const) process.once(signal, resolve);
+  });
+  try {
+    const server = await startPlaygroundServer(port);
+    const url = new URL(server.url);
+    url.hash = seed === undefined ? link.replace(/^(https?:[^#]*)?#?/, '') : `seed=${seed}`;
+    process.stdout.write(`The playground is at ${url.href}\nPress Ctrl-C to stop.\n`);
+    if (open) {
+      openBrowser(url, () =>
+        process.stderr.write('Cannot start a browser: open the address yourself.\n'),
+      );
+    }
+    await stopped;
+    await server.close();
+    return 0;
+  } catch (error) {
+    process.stderr.write(`Cannot serve the playground: ${reasonOf(error, port)}\n`);
+    return 1;
+  }
+}
+
+function reasonOf(error: unknown, port: number): string {
+  const { code, message } = error as NodeJS.ErrnoException;
+  return code === 'EADDRINUSE' ? `port ${port} is in use. Use another --port` : message;
+}
