@@ -17,6 +17,7 @@ const mayImport = {
   client: ['protocol', 'tls', 'sasl'],
   cli: ['protocol', 'api', 'sasl', 'client', 'admin', 'server', 'testing'],
   simulator: ['protocol', 'engine', 'client'],
+  playground: ['protocol', 'engine', 'client', 'simulator'],
   testing: ['protocol', 'engine', 'server', 'client', 'simulator'],
 };
 
@@ -197,6 +198,14 @@ const folders = {
     'tree/outline': view(),
     'tree/actions': view('content'),
     tree: view('changes', 'clients', 'content', 'tree/actions', 'tree/outline'),
+  },
+  playground: {
+    recording: [],
+    playback: ['recording'],
+    programs: ['recording'],
+    recorder: ['recording'],
+    world: ['recording', 'programs', 'recorder'],
+    worker: ['recording', 'programs', 'world'],
   },
   protocol: {
     base: [],
