@@ -18,6 +18,7 @@ export { clientPortService, type DigestService } from './sasl/digest-md5.ts';
 export * from './sasl/digest-md5-client.ts';
 export * from './sasl/digest-md5-server.ts';
 export * from './sasl/kerberos-name.ts';
+export { toHex } from './sasl/md5.ts';
 export * from './sasl/principal-mapping.ts';
 export * from './sasl/quorum-auth-packet.ts';
 export * from './sasl/steps.ts';

@@ -1,3 +1,4 @@
+export { nodeGzip } from './base/node-gzip.ts';
 export { Workload } from './clients/workload.ts';
 export { type ElectionReport, ElectionSimulation } from './election/election-simulation.ts';
 export type { ModelRead } from './model/model-reads.ts';

@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Disk } from '@meerkat/engine';
-import { SimulatedDisk } from '@meerkat/simulator';
+import { nodeGzip, SimulatedDisk } from '@meerkat/simulator';
 import type { EnsembleTime } from './ensemble-time.ts';
 import type { ProcessDisk } from './process-disk.ts';
 
@@ -24,7 +24,7 @@ export class MemoryStorage implements Storage {
   #disk: SimulatedDisk;
 
   constructor(time: EnsembleTime) {
-    this.#disk = new SimulatedDisk(time.clock);
+    this.#disk = new SimulatedDisk(time.clock, { gzip: nodeGzip });
   }
 
   get disk(): Disk {

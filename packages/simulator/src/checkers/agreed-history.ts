@@ -1,4 +1,5 @@
-import { formatZxid } from '@meerkat/protocol';
+import { formatZxid, toHex } from '@meerkat/protocol';
+import { isSameBytes } from '../base/bytes.ts';
 import { ByteArena } from '../world/byte-arena.ts';
 import { demand } from '../world/violation.ts';
 
@@ -56,8 +57,8 @@ export class AgreedHistory {
       this.#known.set(zxid, { zxid, bytes: this.#arena.copy(bytes), before });
       return;
     }
-    demand(Buffer.compare(known.bytes, bytes) === 0, 'one zxid, one transaction', () => {
-      const [one, other] = [known.bytes, bytes].map((each) => Buffer.from(each).toString('hex'));
+    demand(isSameBytes(known.bytes, bytes), 'one zxid, one transaction', () => {
+      const [one, other] = [known.bytes, bytes].map(toHex);
       return `${who} has another ${formatZxid(zxid)}\n  ${one}\n  ${other}`;
     });
     if (before === -1) return;

@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from 'node:util';
 import {
   ErrorCode,
   FrameDecoder,
@@ -15,6 +14,7 @@ import {
   readWatcherEvent,
   SpecialXid,
 } from '@meerkat/protocol';
+import { isDeepEqual } from '../base/deep-equal.ts';
 import type { ConnectionTap } from '../members/client-ports.ts';
 import { describeReply } from '../model/describe-reply.ts';
 import { isSameMembersText } from '../model/model-members.ts';
@@ -366,7 +366,7 @@ export class ConnectionChecker implements ConnectionTap {
       answer.body,
     );
     demand(
-      isDeepStrictEqual(this.#caughtUp, answer.events ?? []),
+      isDeepEqual(this.#caughtUp, answer.events ?? []),
       'restored watches report missed changes',
       () => {
         return `${what()}: [${this.#caughtUp.join()}], expected [${answer.events?.join() ?? ''}]`;
@@ -432,7 +432,7 @@ export class ConnectionChecker implements ConnectionTap {
     });
     if (err !== 0) return;
     const body = describe();
-    demand(isDeepStrictEqual(body, modelBody ?? {}), 'replies match the history', () => {
+    demand(isDeepEqual(body, modelBody ?? {}), 'replies match the history', () => {
       return `${what()}\n  ${JSON.stringify(body)}, the model says\n  ${JSON.stringify(modelBody)}`;
     });
   }

@@ -1,5 +1,6 @@
 import type { MemberRole, RoleDetail } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
+import { textOf } from '../base/bytes.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { demand } from '../world/violation.ts';
 import type { AgreedHistory } from './agreed-history.ts';
@@ -114,5 +115,5 @@ export class LeadershipChecker {
 function readEpoch(member: EnsembleMember, name: string): number {
   const path = `${member.snapshotDirectory}/${name}`;
   if (member.disk.sizeBytes(path) < 0) return 0;
-  return Number(Buffer.from(member.disk.contentOf(path)).toString().trim());
+  return Number(textOf(member.disk.contentOf(path)).trim());
 }

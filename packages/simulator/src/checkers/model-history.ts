@@ -7,6 +7,7 @@ import {
   readTxnHeader,
   type TxnHeader,
 } from '@meerkat/protocol';
+import { textOf } from '../base/bytes.ts';
 import { isSameMembersText } from '../model/model-members.ts';
 import { withQuotas } from '../model/model-quotas.ts';
 import { applyReconfig, configPath, configured } from '../model/model-reconfig.ts';
@@ -411,7 +412,7 @@ function unchanged(before: ModelVersion, header: TxnHeader, session: string): Mo
 /** Servers may list the members in any order; everything else must match the model. */
 function withTextOf(reader: JuteReader, outcome: ModelOutcome, what: () => string): ModelOutcome {
   const path = reader.readString();
-  const text = Buffer.from(reader.readBuffer() ?? []).toString();
+  const text = textOf(reader.readBuffer());
   const { data } = outcome.body as { data: string };
   const isSo = path === configPath && isSameMembersText(data, text);
   demand(isSo, 'the result of a reconfiguration follows from the previous configuration', () => {

@@ -1,6 +1,7 @@
-import { isDeepStrictEqual } from 'node:util';
 import { noNode, type Replica } from '@meerkat/engine';
 import { formatZxid, JuteReader, JuteWriter, readStat } from '@meerkat/protocol';
+import { textOf } from '../base/bytes.ts';
+import { isDeepEqual } from '../base/deep-equal.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { describeStat, sessionName } from '../model/describe-reply.ts';
 import { isSameMembersText } from '../model/model-members.ts';
@@ -43,7 +44,7 @@ export function compareReplica(
   compareTrees(at, state.tree, version.tree);
   const global = [...state.sessions.all()].filter(({ isLocal }) => !isLocal);
   const alive = new Set(global.map(({ idHi, idLo }) => sessionName(idHi, idLo)));
-  demand(isDeepStrictEqual(alive, version.sessions), 'sessions agree', () => {
+  demand(isDeepEqual(alive, version.sessions), 'sessions agree', () => {
     return `${at}: ${[...alive].join()}, the model says ${[...version.sessions].join()}`;
   });
 }
@@ -60,7 +61,7 @@ function compareTrees(at: string, tree: EngineTree, model: ModelTree): void {
     // The open ACL is in no table.
     if (tree.znodes.aclId(id) > 0) aclsInUse.add(tree.znodes.aclId(id));
     const data = tree.znodes.copyData(id);
-    const text = data === null ? null : Buffer.from(data).toString();
+    const text = data === null ? null : textOf(data);
     if (path === configPath) {
       // Members may activate it at different times. The model does not track it when membership is
       // fixed.
@@ -74,7 +75,7 @@ function compareTrees(at: string, tree: EngineTree, model: ModelTree): void {
     const stat = describeStat(readStat(reader.reset(writer.bytes, 0, writer.length)));
     const found = { data: text, acl: tree.acls.get(tree.znodes.aclId(id)), stat };
     const expected = { data: node.data, acl: node.acl, stat: statOf(model, path) };
-    demand(isDeepStrictEqual(found, expected), 'trees agree', () => {
+    demand(isDeepEqual(found, expected), 'trees agree', () => {
       return `${at}: ${path} is\n  ${JSON.stringify(found)}, the model says\n  ${JSON.stringify(expected)}`;
     });
   }

@@ -1,5 +1,4 @@
-import { createHash } from 'node:crypto';
-import type { HostPort, Random } from '@meerkat/client';
+import type { HostPort, Random } from '@meerkat/client/browser';
 import {
   type PendingRequest,
   Session,
@@ -9,6 +8,7 @@ import {
 } from '@meerkat/client/core';
 import type { PeerStreamId } from '@meerkat/engine';
 import { type JuteReader, type JuteWriter, OpCode } from '@meerkat/protocol';
+import { digestIdOf } from '../base/sha1.ts';
 import {
   type CheckerHost,
   ConnectionChecker,
@@ -309,12 +309,6 @@ class SimulatedRequest implements PendingRequest {
     this.isSettled = true;
     this.#onSettled(code);
   }
-}
-
-/** Returns the identity of `user:password` (`DigestAuthenticationProvider.generateDigest`). */
-function digestIdOf(auth: string): string {
-  const user = auth.slice(0, auth.indexOf(':'));
-  return `${user}:${createHash('sha1').update(auth).digest('base64')}`;
 }
 
 /** Whether an error says nothing about the request, but about the connection or the session. */

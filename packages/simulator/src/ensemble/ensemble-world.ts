@@ -2,7 +2,7 @@
  * The members and clients of an ensemble, their network and their clock, with all checkers. A
  * subclass controls the faults, at random or from a script.
  */
-import type { HostPort } from '@meerkat/client';
+import type { HostPort } from '@meerkat/client/browser';
 import { type RoleDetail, zxidIn } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
 import { AgreedHistory } from '../checkers/agreed-history.ts';

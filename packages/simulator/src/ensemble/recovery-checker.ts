@@ -1,5 +1,5 @@
-import { createHash } from 'node:crypto';
 import { type Network, type Random, Replica } from '@meerkat/engine';
+import { sha1 } from '../base/sha1.ts';
 import type { ModelHistory } from '../checkers/model-history.ts';
 import { compareReplica } from '../checkers/state-comparison.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
@@ -83,7 +83,7 @@ function recoverCopy(member: EnsembleMember): Replica {
       onWriteRefused: () => {},
     },
     {
-      digestHash: (bytes) => createHash('sha1').update(bytes).digest(),
+      digestHash: sha1,
       admitSession: () => true,
     },
   );

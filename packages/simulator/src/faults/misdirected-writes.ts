@@ -1,4 +1,5 @@
 import { fileHeaderBytes, recordHeadBytes } from '@meerkat/engine';
+import { isSameBytes, textOf } from '../base/bytes.ts';
 import type { SeededRandom } from '../world/seeded-random.ts';
 import type { SimulatedDisk } from '../world/simulated-disk.ts';
 
@@ -46,8 +47,8 @@ export function misdirectWrite(
   const after = before.slice();
   after.set(bytes.subarray(0, length), aim.start);
   // Digits that overwrite digits yield another valid epoch.
-  if (aim.name.endsWith('Epoch') && /^\d+$/.test(Buffer.from(after).toString().trim())) return null;
-  if (Buffer.compare(before, after) === 0) return null;
+  if (aim.name.endsWith('Epoch') && /^\d+$/.test(textOf(after).trim())) return null;
+  if (isSameBytes(before, after)) return null;
   write(disk, `${directory}/${aim.name}`, aim.start, bytes.subarray(0, length));
   const isMissed =
     records.includes(source) &&

@@ -7,7 +7,7 @@ import type {
   StreamHandler,
   TimerHandle,
   Transport,
-} from '@meerkat/client';
+} from '@meerkat/client/browser';
 import type { PeerStreamEvents, PeerStreamId } from '@meerkat/engine';
 import type { ManualClock } from '../world/manual-clock.ts';
 import { ProcessClock } from '../world/process-clock.ts';

@@ -1,5 +1,6 @@
 import { parseQuorumConfig, type QuorumConfig } from '@meerkat/engine';
 import { utf8 } from '@meerkat/protocol';
+import { textOf } from '../base/bytes.ts';
 import type { SimulatedDisk } from '../world/simulated-disk.ts';
 
 /** The configurations that a member starts with. */
@@ -36,13 +37,13 @@ export class ConfigurationFiles {
 
   /** Returns the members in the files; null when there are none. */
   read(disk: SimulatedDisk): StoredMembers | null {
-    const text = textOf(disk, this.#path);
+    const text = readText(disk, this.#path);
     if (text === null) return null;
     if (!text.startsWith(pointer)) return { members: parseQuorumConfig(text), proposed: null };
     const path = text.slice(pointer.length);
     const version = path.slice(path.lastIndexOf('.') + 1);
-    const members = parseQuorumConfig(`${textOf(disk, path)}\nversion=${version}`);
-    const proposed = textOf(disk, `${this.dynamicFile}.next`);
+    const members = parseQuorumConfig(`${readText(disk, path)}\nversion=${version}`);
+    const proposed = readText(disk, `${this.dynamicFile}.next`);
     return { members, proposed: proposed === null ? null : parseQuorumConfig(proposed) };
   }
 
@@ -60,9 +61,9 @@ export class ConfigurationFiles {
   }
 }
 
-function textOf(disk: SimulatedDisk, path: string): string | null {
+function readText(disk: SimulatedDisk, path: string): string | null {
   if (disk.sizeBytes(path) < 0) return null;
-  return Buffer.from(disk.contentOf(path)).toString();
+  return textOf(disk.contentOf(path));
 }
 
 const pointer = 'dynamicConfigFile=';

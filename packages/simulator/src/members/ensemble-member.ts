@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import {
   DiskError,
   type MemberRole,
@@ -10,6 +9,7 @@ import {
   StorageError,
 } from '@meerkat/engine';
 import { assert, formatLong, formatZxid } from '@meerkat/protocol';
+import { sha1 } from '../base/sha1.ts';
 import type { ManualClock } from '../world/manual-clock.ts';
 import { ProcessClock, type ProcessClockOptions } from '../world/process-clock.ts';
 import { SeededRandom } from '../world/seeded-random.ts';
@@ -393,7 +393,7 @@ export class EnsembleMember {
       },
       {
         audit: discardedAudit,
-        digestHash: (bytes) => createHash('sha1').update(bytes).digest(),
+        digestHash: sha1,
         authenticator: this.config.access.saslEnabled ? new SimulatedAuthenticator(process) : null,
         admitSession: () => true,
       },

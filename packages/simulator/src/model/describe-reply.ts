@@ -1,5 +1,4 @@
-import assert from 'node:assert/strict';
-import { formatLong, OpCode, readStat, type Stat } from '@meerkat/protocol';
+import { assert, formatLong, OpCode, readStat, type Stat } from '@meerkat/protocol';
 import type { Reply } from '../standalone/scripted-client.ts';
 import type { ModelRead } from './model-reads.ts';
 import type { ModelWrite } from './model-tree.ts';
@@ -44,7 +43,7 @@ export function describeReply(request: ModelRead | ModelWrite, reply: Reply): un
         ),
       };
     default:
-      assert.equal(body.remaining, 0, 'no body');
+      assert(body.remaining === 0, 'the reply has no body', body.remaining);
       return {};
   }
 }

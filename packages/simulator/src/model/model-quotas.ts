@@ -1,3 +1,4 @@
+import { byteLength } from '../base/bytes.ts';
 import type { ModelNode, ModelTree } from './model-tree.ts';
 
 /**
@@ -28,7 +29,7 @@ function sumUp(tree: ModelTree, subject: string): string {
   for (const [path, { data }] of tree) {
     if (path !== subject && !path.startsWith(prefix)) continue;
     count += 1;
-    bytes += Buffer.byteLength(data ?? '');
+    bytes += byteLength(data ?? '');
   }
   return `count=${count},bytes=${bytes}`;
 }

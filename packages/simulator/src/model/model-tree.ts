@@ -1,4 +1,5 @@
 import { type Acl, CreateFlag, ErrorCode, OpCode } from '@meerkat/protocol';
+import { byteLength } from '../base/bytes.ts';
 
 /**
  * ZooKeeper's data in the simplest form: a map of paths to immutable records, copied with every
@@ -361,7 +362,7 @@ export function statOf(tree: ModelTree, path: string): Record<string, unknown> {
     cversion: node.created * 2 - numChildren,
     aversion: node.aversion,
     owner: node.owner,
-    dataLength: Buffer.byteLength(node.data ?? ''),
+    dataLength: byteLength(node.data ?? ''),
     numChildren,
     pzxid: node.pzxid,
   };

@@ -15,6 +15,7 @@ import {
   writeMultiHeader,
   writeSetWatches2,
 } from '@meerkat/protocol';
+import { textOf } from '../base/bytes.ts';
 import type { Reply } from '../standalone/scripted-client.ts';
 
 /**
@@ -244,7 +245,7 @@ export function reconfig(request: {
 /** A buffer as text. */
 export function readText(body: JuteReader): string | null {
   const bytes = body.readBuffer();
-  return bytes === null ? null : Buffer.from(bytes).toString();
+  return bytes === null ? null : textOf(bytes);
 }
 
 /** An ACL of one entry. */

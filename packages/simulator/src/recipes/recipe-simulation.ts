@@ -4,6 +4,7 @@
  * then every process must be served, and the final state must satisfy the guarantee of the recipe.
  */
 
+import { onUnhandledRejection } from '../base/event-loop.ts';
 import type { Fault } from '../faults/fault.ts';
 import { FaultSchedule } from '../faults/fault-schedule.ts';
 import { networkFaults } from '../faults/network-faults.ts';
@@ -59,12 +60,11 @@ export class RecipeSimulation extends RecipeWorld implements ScenarioHost {
    * Runs the simulation to its end. @throws Violation if a guarantee was broken; or any other error
    */
   async run(): Promise<RecipeReport> {
-    const onUnhandled = (error: unknown): void => this.fail(error);
-    process.on('unhandledRejection', onUnhandled);
+    const stopReporting = onUnhandledRejection((error) => this.fail(error));
     try {
       return await this.#run();
     } finally {
-      process.off('unhandledRejection', onUnhandled);
+      stopReporting();
     }
   }
 

@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import {
   type JuteReader,
   OpCode,
@@ -12,6 +11,7 @@ import {
   readSetACLRequest,
   readSetDataRequest,
 } from '@meerkat/protocol';
+import { digestIdOf } from '../base/sha1.ts';
 import type { SentRequest } from '../checkers/connection-checker.ts';
 import type { ModelRead } from '../model/model-reads.ts';
 import type { ModelWrite } from '../model/model-tree.ts';
@@ -32,9 +32,7 @@ export function readSentRequest(type: number, reader: JuteReader): SentRequest {
 export function readDigestId(reader: JuteReader): string {
   const { scheme, auth } = readAuthPacket(reader);
   if (scheme !== 'digest' || auth === null) return '';
-  const proof = Buffer.from(auth).toString();
-  const user = proof.slice(0, proof.indexOf(':'));
-  return `${user}:${createHash('sha1').update(proof).digest('base64')}`;
+  return digestIdOf(Buffer.from(auth).toString());
 }
 
 function readWrite(type: number, reader: JuteReader): ModelWrite | null {

@@ -11,6 +11,7 @@ import {
   type ReplicaConfig,
 } from '@meerkat/engine';
 import { formatLong, formatZxid } from '@meerkat/protocol';
+import { nodeGzip } from '../base/node-gzip.ts';
 import { ManualClock } from '../world/manual-clock.ts';
 import { ProcessClock } from '../world/process-clock.ts';
 import { SeededRandom } from '../world/seeded-random.ts';
@@ -66,7 +67,7 @@ export class InProcessServer {
     this.#options = options;
     this.clock = options.clock ?? new ManualClock();
     this.random = new SeededRandom(options.seed ?? 1);
-    this.disk = new SimulatedDisk(this.clock, options.disk);
+    this.disk = new SimulatedDisk(this.clock, { gzip: nodeGzip, ...options.disk });
     const limits = { ...defaultLimits, ...options.limits };
     this.config = {
       ...defaultReplicaConfig,

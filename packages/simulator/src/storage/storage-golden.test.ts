@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { recover, StorageError } from '@meerkat/engine';
 import { formatLong, formatZxid, JuteReader, readTxnHeader } from '@meerkat/protocol';
+import { nodeGzip } from '../base/node-gzip.ts';
 import { ModelState } from '../testing/model-state.ts';
 import { ManualClock } from '../world/manual-clock.ts';
 import { SimulatedDisk } from '../world/simulated-disk.ts';
@@ -27,7 +28,7 @@ class JavaState extends ModelState {
 }
 
 function load(name: string): SimulatedDisk {
-  const disk = new SimulatedDisk(new ManualClock());
+  const disk = new SimulatedDisk(new ManualClock(), { gzip: nodeGzip });
   const directory = new URL(`${name}/version-2/`, golden);
   for (const file of readdirSync(directory)) {
     disk.place(`/data/version-2/${file}`, readFileSync(new URL(file, directory)));

@@ -10,6 +10,7 @@ import {
   type WrittenSnapshot,
 } from '@meerkat/engine';
 import { asZxid, type Zxid } from '@meerkat/protocol';
+import { nodeGzip } from '../base/node-gzip.ts';
 import { expectedNodes, ModelState } from '../testing/model-state.ts';
 import { ManualClock } from '../world/manual-clock.ts';
 import { SimulatedDisk } from '../world/simulated-disk.ts';
@@ -80,7 +81,7 @@ test('a new database has its first snapshot before its first transaction', () =>
 
 test('logged transactions are recovered, with or without snapshots', () => {
   const clock = new ManualClock();
-  const disk = new SimulatedDisk(clock);
+  const disk = new SimulatedDisk(clock, { gzip: nodeGzip });
   const state = new ModelState();
   recover(disk, options, state);
   const events = new Events();

@@ -9,6 +9,7 @@ import {
   type TransactionLogListener,
 } from '@meerkat/engine';
 import { asZxid, formatZxid, type Zxid } from '@meerkat/protocol';
+import { nodeGzip } from '../base/node-gzip.ts';
 import { ManualClock } from '../world/manual-clock.ts';
 import type { SeededRandom } from '../world/seeded-random.ts';
 import { SimulatedDisk } from '../world/simulated-disk.ts';
@@ -54,6 +55,7 @@ export class CrashingStore implements TransactionLogListener {
     this.#options = options;
     const { capacityBytes } = options;
     this.disk = new SimulatedDisk(this.clock, {
+      gzip: nodeGzip,
       latencyMs: 1,
       ...(capacityBytes === undefined ? {} : { capacityBytes }),
     });

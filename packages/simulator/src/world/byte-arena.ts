@@ -9,7 +9,8 @@ export class ByteArena {
   /** Copies `bytes[start, end)`. Nothing else uses the copy. */
   copy(bytes: Uint8Array, start = 0, end: number = bytes.length): Uint8Array {
     const length = end - start;
-    if (length > copyBytesMax) return bytes.slice(start, end);
+    // The `slice` of a `Buffer` would not copy.
+    if (length > copyBytesMax) return new Uint8Array(bytes.subarray(start, end));
     if (this.#used + length > blockBytes) {
       this.#block = new Uint8Array(blockBytes);
       this.#used = 0;

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { DiskError } from '@meerkat/engine';
+import { nodeGzip } from '../base/node-gzip.ts';
 import { diskContract } from './disk-contract.ts';
 import { ManualClock } from './manual-clock.ts';
 import { SeededRandom } from './seeded-random.ts';
@@ -9,7 +10,7 @@ import { SimulatedDisk } from './simulated-disk.ts';
 for (const { name, check } of diskContract) {
   test(`the simulated disk: ${name}`, async () => {
     const clock = new ManualClock();
-    const disk = new SimulatedDisk(clock, { latencyMs: 1 });
+    const disk = new SimulatedDisk(clock, { latencyMs: 1, gzip: nodeGzip });
     disk.makeDirectory('/data');
     const settle = async (): Promise<void> => clock.runToEnd();
     await check({ disk, directory: '/data', snappy: false, settle });

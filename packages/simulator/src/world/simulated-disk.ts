@@ -1,4 +1,3 @@
-import { gunzipSync, gzipSync } from 'node:zlib';
 import {
   type Compression,
   type CreateOptions,
@@ -10,6 +9,8 @@ import {
   type WritableFile,
 } from '@meerkat/engine';
 import { assert } from '@meerkat/protocol';
+import { concatBytes } from '../base/bytes.ts';
+import { decompress, type Gzip, gzipFor } from '../base/compression.ts';
 import type { ManualClock } from './manual-clock.ts';
 import type { ProcessClock } from './process-clock.ts';
 import { SimulatedFile } from './simulated-file.ts';
@@ -36,14 +37,15 @@ export interface SimulatedDiskOptions {
   readonly latencyMs?: number;
   /** Bytes that fit; files beyond fail with `ENOSPC`. */
   readonly capacityBytes?: number;
+  /** Default: compressed files fail with `ENOTSUP`. */
+  readonly gzip?: Gzip;
 }
 
 /**
  * A disk in memory that loses unsynced data. Owns files, names, and their state after a crash:
  * `crash` gives the disk as it is after the power was cut, `endProcess` as the next process finds
  * it. A name is durable once its directory was synced, content once its file was. Faults come from
- * one predicate, `fault`. Compresses with gzip; snappy is refused, it needs a library that
- * `server/` has.
+ * one predicate, `fault`. Snappy is refused: it needs a library that `server/` has.
  */
 export class SimulatedDisk implements Disk {
   /** Returns the error code of an operation; null for success. */
@@ -250,17 +252,19 @@ export class SimulatedDisk implements Disk {
 
   openForReading(path: string, compression: Compression): ReadableFile {
     this.#beginOperation('read', path);
-    return new SimulatedReader(decompress(this.#file(path, 'open').content(), path, compression));
+    const content = this.#file(path, 'open').content();
+    const gzip = gzipFor(path, compression, this.#options.gzip);
+    return new SimulatedReader(decompress(content, path, gzip));
   }
 
   create(path: string, options: CreateOptions): WritableFile {
     this.#beginOperation('create', path);
-    if (options.compression === 'snappy') throw new DiskError('ENOTSUP', path, 'create');
+    const gzip = gzipFor(path, options.compression, this.#options.gzip);
     if (!options.replace && this.#names.has(path)) throw new DiskError('EEXIST', path, 'create');
     if (!this.#directories.has(directoryOf(path))) throw new DiskError('ENOENT', path, 'create');
     const file = new SimulatedFile();
     this.#change({ kind: 'set', path, file });
-    return new SimulatedWriter(this, file, path, options.compression);
+    return new SimulatedWriter(this, file, path, gzip);
   }
 
   freeBytes(): number {
@@ -403,15 +407,15 @@ class SimulatedWriter implements WritableFile {
   readonly #disk: SimulatedDisk;
   readonly #file: SimulatedFile;
   readonly #path: string;
-  readonly #compression: Compression;
+  readonly #gzip: Gzip | null;
   readonly #uncompressed: Uint8Array[] = [];
   #busy = false;
 
-  constructor(disk: SimulatedDisk, file: SimulatedFile, path: string, compression: Compression) {
+  constructor(disk: SimulatedDisk, file: SimulatedFile, path: string, gzip: Gzip | null) {
     this.#disk = disk;
     this.#file = file;
     this.#path = path;
-    this.#compression = compression;
+    this.#gzip = gzip;
   }
 
   write(
@@ -423,7 +427,7 @@ class SimulatedWriter implements WritableFile {
     done: DiskDone,
   ): void {
     const content = bytes.subarray(start, end);
-    if (this.#compression === 'none') {
+    if (this.#gzip === null) {
       this.#disk.writeInto(this.#file, this.#path, content, position, sync, this.#once(done));
       return;
     }
@@ -436,8 +440,7 @@ class SimulatedWriter implements WritableFile {
   }
 
   close(done: DiskDone): void {
-    const compressed =
-      this.#compression === 'none' ? nothing : gzipSync(Buffer.concat(this.#uncompressed));
+    const compressed = this.#gzip?.compress(concatBytes(this.#uncompressed)) ?? nothing;
     this.#disk.writeInto(this.#file, this.#path, compressed, 0, false, this.#once(done));
   }
 
@@ -469,16 +472,6 @@ class SimulatedReader implements ReadableFile {
 
   close(): void {
     this.#position = this.#content.length;
-  }
-}
-
-function decompress(content: Uint8Array, path: string, compression: Compression): Uint8Array {
-  if (compression === 'none') return content.slice();
-  if (compression === 'snappy') throw new DiskError('ENOTSUP', path, 'open');
-  try {
-    return gunzipSync(content);
-  } catch {
-    throw new DiskError('EBADMSG', path, 'unpack');
   }
 }
 

@@ -1,10 +1,13 @@
 import type { Random } from '@meerkat/engine';
+import { ByteArena } from './byte-arena.ts';
 
 /**
  * Disks write a sector as a whole or not at all; only the last one of a write may be cut anywhere.
  */
 const sectorBytes = 512;
 const blockBytes = 4096;
+/** Stores the unsynced writes of all files. */
+const arena = new ByteArena();
 
 /**
  * The content of a simulated file, independent of its name: the visible bytes, the durable bytes,
@@ -54,8 +57,7 @@ export class SimulatedFile {
   /** Writes into the system's cache. */
   write(bytes: Uint8Array, position: number): void {
     if (bytes.length === 0) return;
-    // Small copies share the memory that Node keeps for them.
-    const own = Buffer.from(bytes);
+    const own = arena.copy(bytes);
     this.#seen = withRoom(this.#seen, position + own.length);
     this.#seen.set(own, position);
     this.#seenBytes = Math.max(this.#seenBytes, position + own.length);

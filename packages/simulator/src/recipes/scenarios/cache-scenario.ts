@@ -1,4 +1,4 @@
-import { ZooKeeperError } from '@meerkat/client';
+import { ZooKeeperError } from '@meerkat/client/browser';
 import {
   type CacheChange,
   type CachedNode,

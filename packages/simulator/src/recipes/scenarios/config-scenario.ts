@@ -1,4 +1,4 @@
-import { BadVersionError } from '@meerkat/client';
+import { BadVersionError } from '@meerkat/client/browser';
 import {
   ConfigCenter,
   type ConfigSnapshot,

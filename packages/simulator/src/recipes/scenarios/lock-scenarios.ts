@@ -1,4 +1,4 @@
-import { ConnectionLossError, NoNodeError } from '@meerkat/client';
+import { ConnectionLossError, NoNodeError } from '@meerkat/client/browser';
 import {
   type Lease,
   LeaseLostError,

@@ -1,5 +1,6 @@
-import { NoNodeError, type ZooKeeper } from '@meerkat/client';
+import { NoNodeError, type ZooKeeper } from '@meerkat/client/browser';
 import { GroupMember, PersistentNode } from '@meerkat/client/recipes';
+import { textOf } from '../../base/bytes.ts';
 import { isInterruption, isSessionEnd, type RecipeProcess } from '../world/recipe-process.ts';
 import type { TreeState } from '../world/tree-history.ts';
 import { TurnScenario } from './turn-scenario.ts';
@@ -41,7 +42,7 @@ export class GroupScenario extends TurnScenario {
   async #follow(process: RecipeProcess, member: GroupMember): Promise<void> {
     for await (const members of member.changes()) {
       this.count('groups');
-      const words = [...members].map(([id, data]) => `${id} ${Buffer.from(data ?? []).toString()}`);
+      const words = [...members].map(([id, data]) => `${id} ${textOf(data)}`);
       const group = words.sort().join();
       this.demand(this.#groups().includes(group), 'each reported group existed', () => {
         return `${process.alias}: ${group}`;
@@ -59,7 +60,7 @@ export class GroupScenario extends TurnScenario {
       const members = this.#members.get(alias)?.members ?? new Map<string, Uint8Array>();
       for (const name of names) {
         const data = this.host.truth.get(`${groupPath}/${name}`)?.data;
-        const seen = Buffer.from(members.get(name) ?? []).toString();
+        const seen = textOf(members.get(name));
         this.demand(
           data === seen,
           'all processes see the same state',

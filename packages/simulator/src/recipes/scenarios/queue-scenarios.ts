@@ -8,6 +8,7 @@ import {
   WorkQueue,
   type WorkSource,
 } from '@meerkat/client/recipes';
+import { textOf } from '../../base/bytes.ts';
 import { exclusive, LeaseLedger } from '../world/lease-ledger.ts';
 import { isInterruption, type RecipeProcess } from '../world/recipe-process.ts';
 import { RecipeScenario } from '../world/recipe-scenario.ts';
@@ -221,7 +222,7 @@ export class SimpleQueueScenario extends TakeOnceScenario {
       const timeoutMs = 100 + process.random.below(2000);
       const isTried = process.random.percent(30);
       const bytes = await (isTried ? queue.tryTake() : nullOnTimeout(queue.take({ timeoutMs })));
-      if (bytes !== null) this.onTaken(process, Buffer.from(bytes).toString());
+      if (bytes !== null) this.onTaken(process, textOf(bytes));
       await process.sleep(process.random.below(100));
     }
   }
@@ -259,5 +260,5 @@ async function nullOnTimeout<T>(taking: Promise<T>): Promise<T | null> {
 }
 
 function nameOf(work: Work): string {
-  return Buffer.from(work.items[0] ?? []).toString();
+  return textOf(work.items[0]);
 }

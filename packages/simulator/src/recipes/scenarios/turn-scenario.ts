@@ -1,4 +1,4 @@
-import { ZooKeeperError } from '@meerkat/client';
+import { ZooKeeperError } from '@meerkat/client/browser';
 import { isSessionEnd, type RecipeProcess } from '../world/recipe-process.ts';
 import { RecipeScenario } from '../world/recipe-scenario.ts';
 

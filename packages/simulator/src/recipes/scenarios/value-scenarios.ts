@@ -171,7 +171,7 @@ export class CounterScenario extends TurnScenario {
 
   checkEnd(): void {
     const data = this.host.truth.get(this.#path)?.bytes ?? new Uint8Array(8);
-    const count = Buffer.from(data).readBigInt64BE();
+    const count = new DataView(data.buffer, data.byteOffset, data.length).getBigInt64(0);
     const most = this.#acknowledged + this.#unknown;
     const isRight = count >= this.#acknowledged && count <= most;
     this.demand(isRight, 'an acknowledged addition counts once', () => {

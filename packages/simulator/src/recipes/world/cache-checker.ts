@@ -1,4 +1,5 @@
 import type { CacheChange, CachedNode, CacheSnapshot, ZnodeCache } from '@meerkat/client/recipes';
+import { byteLength, textOf } from '../../base/bytes.ts';
 import type { RecipeProcess } from './recipe-process.ts';
 import type { RecipeScenario } from './recipe-scenario.ts';
 import type { TreeHistory, TreeState } from './tree-history.ts';
@@ -148,13 +149,13 @@ export class CacheChecker {
 
 function isSame({ data, stat }: CachedNode, znode: TrueZnode): boolean {
   return (
-    Buffer.from(data ?? []).toString() === znode.data &&
+    textOf(data) === znode.data &&
     Number(stat.czxid) === znode.czxid &&
     Number(stat.mzxid) === znode.mzxid &&
     stat.version === znode.version &&
     stat.ctimeMs === znode.ctimeMs &&
     stat.mtimeMs === znode.mtimeMs &&
     BigInt.asIntN(64, stat.ephemeralOwner) === znode.owner &&
-    stat.dataLength === Buffer.byteLength(znode.data)
+    stat.dataLength === byteLength(znode.data)
   );
 }

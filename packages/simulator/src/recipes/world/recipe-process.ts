@@ -1,4 +1,4 @@
-import { isFinal, open, type ZooKeeper, ZooKeeperError } from '@meerkat/client';
+import { type ClientOptions, isFinal, ZooKeeper, ZooKeeperError } from '@meerkat/client/browser';
 import type { FaultyClient } from '../../faults/fault.ts';
 import { SimulatedClientPorts } from '../../members/client-ports.ts';
 import type { ManualClock } from '../../world/manual-clock.ts';
@@ -87,13 +87,13 @@ export class RecipeProcess implements FaultyClient {
     const ports = new RecipeClientPorts(this.host, host, this.random);
     this.#ports = ports;
     host.touch();
-    const zk = open(servers, {
-      ports,
+    const options: ClientOptions = {
       sessionTimeoutMs: sessionTimeoutMs(),
       retryDelayMs: 300,
       reconnectJitterMs: 200,
       onListenerError: (error) => host.fail(error),
-    });
+    };
+    const zk = new ZooKeeper(servers, options, ports);
     this.#zk = zk;
     host.logEvent(`${this.alias} starts`);
     zk.onState((state) => {

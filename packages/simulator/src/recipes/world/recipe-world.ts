@@ -3,7 +3,7 @@
  * each event of a process all its promises settle before the next event. This makes a seed
  * repeatable.
  */
-import { setImmediate } from 'node:timers/promises';
+import { settlePromises } from '../../base/event-loop.ts';
 import type { FaultHost } from '../../faults/fault.ts';
 import { clientPort, EnsembleMember } from '../../members/ensemble-member.ts';
 import { type EnsembleSettings, memberConfig } from '../../members/ensemble-settings.ts';
@@ -110,7 +110,7 @@ export class RecipeWorld extends MemberWorld implements FaultHost, RecipeProcess
   async #settle(): Promise<void> {
     do {
       this.#isTouched = false;
-      await setImmediate();
+      await settlePromises();
       const ends = this.#endOfTurnCallbacks;
       this.#endOfTurnCallbacks = [];
       for (const { process, callback } of ends) if (!process.isStopped) callback();

@@ -1,4 +1,5 @@
 import { noNode } from '@meerkat/engine';
+import { textOf } from '../../base/bytes.ts';
 import type { EnsembleMember } from '../../members/ensemble-member.ts';
 
 /** A znode of a member's tree. */
@@ -35,7 +36,7 @@ export function readZnode(tree: EngineTree, path: string): TrueZnode | null {
   const bytes = tree.znodes.copyData(id) ?? new Uint8Array(0);
   return {
     bytes,
-    data: Buffer.from(bytes).toString(),
+    data: textOf(bytes),
     czxid: tree.znodes.czxid(id),
     mzxid: tree.znodes.mzxid(id),
     version: tree.znodes.version(id),

@@ -1,0 +1,27 @@
+/** The parts of the simulator that also run in a browser. They use nothing of Node. */
+
+export { concatBytes, textOf } from './base/bytes.ts';
+export { isDeepEqual } from './base/deep-equal.ts';
+export { settlePromises } from './base/event-loop.ts';
+export { EnsembleSimulation } from './ensemble/ensemble-simulation.ts';
+export { SimulatedClientPorts } from './members/client-ports.ts';
+export { describeReason } from './members/describe-reason.ts';
+export { plainLimits } from './members/drawn-limits.ts';
+export { plainRoles } from './members/drawn-roles.ts';
+export { plainStorage } from './members/drawn-storage.ts';
+export {
+  clientPort,
+  EnsembleMember,
+  type EnsembleMemberEvents,
+  electionPort,
+  quorumPort,
+} from './members/ensemble-member.ts';
+export { type EnsembleSettings, memberConfig } from './members/ensemble-settings.ts';
+export { MemberWorld } from './members/member-world.ts';
+export { recipeScenarios } from './recipes/recipe-scenarios.ts';
+export { RecipeSimulation } from './recipes/recipe-simulation.ts';
+export { ManualClock } from './world/manual-clock.ts';
+export { ProcessClock } from './world/process-clock.ts';
+export { SeededRandom } from './world/seeded-random.ts';
+export { PeerFabric } from './world/simulated-peer-network.ts';
+export { Violation } from './world/violation.ts';
