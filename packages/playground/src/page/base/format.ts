@@ -1,0 +1,16 @@
+import { t } from './language.ts';
+
+/** A simulated time to the millisecond: `2.149 s`. */
+export function formatTime(timeMs: number): string {
+  return `${(Math.floor(timeMs) / 1000).toFixed(3)} ${t('s', '秒')}`;
+}
+
+/** A duration without trailing zeros: `0.5 s`. */
+export function formatDuration(durationMs: number): string {
+  return `${Math.round(durationMs) / 1000} ${t('s', '秒')}`;
+}
+
+/** Names as an enumeration. */
+export function formatList(names: readonly string[]): string {
+  return names.join(t(', ', '、'));
+}

@@ -1,0 +1,11 @@
+/** The bounds of the page. */
+export const pageLimits = {
+  /** Labels of messages in flight. With more messages, each link shows a count. */
+  labelsMax: 60,
+  /** Transactions on the card of a member. */
+  logEntriesMax: 4,
+  /** Events that are searched for the caption, backwards from the position. */
+  captionEventsMax: 2000,
+  /** Interval at which texts and tables follow the playback, ms. */
+  calmFrameMs: 100,
+} as const;
