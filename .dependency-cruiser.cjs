@@ -17,7 +17,7 @@ const mayImport = {
   client: ['protocol', 'tls', 'sasl'],
   cli: ['protocol', 'api', 'sasl', 'client', 'admin', 'server', 'testing'],
   simulator: ['protocol', 'engine', 'client'],
-  playground: ['protocol', 'engine', 'client', 'simulator'],
+  playground: ['console', 'protocol', 'engine', 'client', 'simulator'],
   testing: ['protocol', 'engine', 'server', 'client', 'simulator'],
 };
 
@@ -206,6 +206,10 @@ const folders = {
     recorder: ['recording'],
     world: ['recording', 'programs', 'recorder'],
     worker: ['recording', 'programs', 'world'],
+    'page/base': ['recording', 'playback'],
+    'page/frame': ['page/base'],
+    'page/stage': ['recording', 'page/base'],
+    'page/timeline': ['recording', 'playback', 'page/base'],
   },
   protocol: {
     base: [],
