@@ -203,6 +203,8 @@ const folders = {
     recording: [],
     playback: ['recording'],
     programs: ['recording'],
+    lessons: ['recording', 'playback'],
+    'lessons/course': ['lessons'],
     recorder: ['recording'],
     world: ['recording', 'programs', 'recorder'],
     worker: ['recording', 'programs', 'world'],
