@@ -1,0 +1,99 @@
+import { useStore } from '@meerkat/console/shared';
+import type { ComponentChildren } from 'preact';
+import { useMemo } from 'preact/hooks';
+import { memberIdOf, type NodeName } from '../../recording/names.ts';
+import { language } from '../base/language.ts';
+import type { Frame } from '../base/playback.ts';
+import { stateOf, stateTones } from '../base/state-texts.ts';
+import { selectedClient, selectedMember } from '../base/view.ts';
+import { ClientCard, clientTone } from './client-card.tsx';
+import type { Editor } from './editor.ts';
+import { styleOf } from './geometry.ts';
+import type { Layout } from './layout.ts';
+import { MemberCard } from './member-card.tsx';
+
+interface Surroundings {
+  layout: Layout;
+  editor: Editor | undefined;
+}
+
+/** The cards of members, clients, and the resources that clients use. */
+export function Cards({ frame, ...around }: Surroundings & { frame: Frame }) {
+  const { moment, recording } = frame;
+  const { layout, editor } = around;
+  const selected = useStore(selectedMember);
+  const members = useMemo(
+    () =>
+      moment.members.map((member) => {
+        const state = stateOf(member);
+        const look = `member ${stateTones[state]} ${member.id === selected ? 'chosen' : ''}`;
+        return (
+          <Card key={member.name} name={member.name} state={state} look={look} {...around}>
+            <MemberCard member={member} recording={recording} />
+          </Card>
+        );
+      }),
+    [moment.members, recording, layout, editor, selected, language.value],
+  );
+  return (
+    <>
+      {members}
+      {moment.clients.map((client) => {
+        const { name, status, report } = client;
+        const text = report && status !== 'down' ? editor?.describeReport(report) : '';
+        return (
+          <Card
+            key={name}
+            name={name}
+            state={status}
+            look={`client ${clientTone(client)}`}
+            {...around}
+          >
+            <ClientCard client={client} moment={moment} report={text ?? ''} />
+          </Card>
+        );
+      })}
+      {[...moment.resources].map(([name, report]) => {
+        const box = layout.boxes.get(name);
+        return (
+          <p key={name} class="node resource neutral" style={box && styleOf(box)}>
+            <strong>{name}</strong>
+            <b>{editor?.describeReport(report)}</b>
+          </p>
+        );
+      })}
+    </>
+  );
+}
+
+/** A click selects the node for the panels, and opens its menu. */
+function Card(
+  props: Surroundings & {
+    name: NodeName;
+    state: string;
+    look: string;
+    children: ComponentChildren;
+  },
+) {
+  const { name, editor } = props;
+  const box = props.layout.boxes.get(name);
+  const choose = (card: HTMLElement) => {
+    const id = memberIdOf(name);
+    if (id === null) selectedClient.set(name);
+    else selectedMember.set(id);
+    editor?.openMenu({ node: name, anchor: card.getBoundingClientRect() });
+  };
+  return (
+    <button
+      type="button"
+      class={`node ${props.look}`}
+      style={box && styleOf(box)}
+      data-node={name}
+      data-state={props.state}
+      aria-haspopup={editor && 'dialog'}
+      onClick={(event) => choose(event.currentTarget)}
+    >
+      {props.children}
+    </button>
+  );
+}

@@ -1,0 +1,64 @@
+import { useStore } from '@meerkat/console/shared';
+import type { Message } from '../../recording/events.ts';
+import { messageLabel, messageTone } from '../base/message-texts.ts';
+import type { Playback } from '../base/playback.ts';
+import { hiddenChannels, selectedEvent, showsClients, showsPings } from '../base/view.ts';
+import { pointOn } from './geometry.ts';
+import { labelsOf } from './labels.ts';
+import type { Layout } from './layout.ts';
+import { routeOf } from './routes.ts';
+
+/**
+ * The messages in flight, as labels that pass below the cards. They are the only
+ * part of the page that is rendered for every frame. The table of messages is their text form.
+ */
+export function Flights({ playback, layout }: { playback: Playback; layout: Layout }) {
+  const { moment, stepEvent } = useStore(playback.frame);
+  const isPlaying = useStore(playback.isPlaying);
+  const selected = useStore(selectedEvent);
+  useStore(showsPings);
+  useStore(showsClients);
+  const hidden = hiddenChannels();
+  const messages = moment.inFlight.filter(
+    (one) => one === selected || !hidden.includes(one.channel),
+  );
+  const labels = labelsOf(messages);
+  return (
+    <div class={`flights ${labels.length > 20 ? 'crowded' : ''}`} aria-hidden="true">
+      {labels.map(({ key, messages, count }) => {
+        const message =
+          messages.find((one) => one === selected || one === stepEvent) ?? messages[0];
+        const route = routeOf(layout, message.from, message.to);
+        if (route === null) return null;
+        const share = shareOfWay(message, moment.timeMs, isPlaying);
+        const { x, y } = pointOn(route, share);
+        const angle = Math.atan2(route[2].y - route[0].y, route[2].x - route[0].x);
+        // Keeps to the right, so that the two directions of a link do not cover each other.
+        const place = `${x - 9 * Math.sin(angle)}px,${y + 9 * Math.cos(angle)}px`;
+        return (
+          <span
+            key={key}
+            class={`flight ${messageTone(message)}`}
+            data-blocked={message.isBlocked}
+            data-selected={message === selected}
+            style={{ transform: `translate(${place})` }}
+          >
+            <i style={{ rotate: `${angle}rad` }} />
+            {messageLabel(message) + (count > 1 ? ` +${count - 1}` : '')}
+          </span>
+        );
+      })}
+    </div>
+  );
+}
+
+const reducedMotion = matchMedia('(prefers-reduced-motion: reduce)');
+/** A label that does not move is this far from the cards, which would cover it. */
+const restingShare = 0.4;
+
+function shareOfWay(message: Message, timeMs: number, isPlaying: boolean): number {
+  if (reducedMotion.matches) return restingShare;
+  const share = (timeMs - message.timeMs) / (message.arrivesMs - message.timeMs);
+  if (message.isBlocked) return isPlaying ? Math.min(share, restingShare) : restingShare;
+  return isPlaying ? share : restingShare + share * (1 - 2 * restingShare);
+}

@@ -1,0 +1,79 @@
+import { useStore } from '@meerkat/console/shared';
+import type { ComponentChildren } from 'preact';
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { t } from '../base/language.ts';
+import type { Playback } from '../base/playback.ts';
+import { Caption } from './caption.tsx';
+import { Cards } from './cards.tsx';
+import type { Editor } from './editor.ts';
+import { Flights } from './flights.tsx';
+import { Headline } from './headline.tsx';
+import { layOut, leastSize } from './layout.ts';
+import { Network } from './network.tsx';
+
+interface StageProps {
+  playback: Playback;
+  editor?: Editor | undefined;
+  /** Controls above the picture. */
+  children?: ComponentChildren;
+}
+
+/** The picture of an ensemble, between a headline with its state and a caption with its last event. */
+export function Stage({ playback, editor, children }: StageProps) {
+  const frame = useStore(playback.calmFrame);
+  const { moment } = frame;
+  const { ref, space } = useSpace();
+  const members = moment.members.map(({ name }) => name);
+  const clients = [...moment.clients.map(({ name }) => name), ...moment.resources.keys()];
+  const layout = useMemo(() => layOut(members, clients, space), [[members, clients].join(), space]);
+  const least = leastSize(members.length, clients.length, space.width);
+  const fullHeight = Math.round(least.height * Math.min(1, space.width / least.width));
+  return (
+    <section class="stage" aria-label={t('Ensemble', '集群')}>
+      <header>
+        <Headline moment={moment} />
+        {children}
+      </header>
+      <div class="picture" ref={ref} style={{ '--full-height': `${fullHeight}px` }}>
+        <div
+          class="plane"
+          style={{
+            width: `${layout.width}px`,
+            height: `${layout.height}px`,
+            scale: `${layout.scale}`,
+          }}
+        >
+          <Network
+            state={moment}
+            layout={layout}
+            editor={editor}
+            onPartition={(partition) => playback.act(partition)}
+          />
+          <Flights playback={playback} layout={layout} />
+          <div class="cards">
+            <Cards frame={frame} layout={layout} editor={editor} />
+          </div>
+        </div>
+      </div>
+      <Caption frame={frame} editor={editor} />
+    </section>
+  );
+}
+
+/** Follows the size of the element `ref`, in pixels. */
+function useSpace() {
+  const ref = useRef<HTMLDivElement>(null);
+  const [space, setSpace] = useState({ width: 640, height: 480 });
+  useLayoutEffect(() => {
+    const element = ref.current;
+    if (element === null) return undefined;
+    const measure = () =>
+      setSpace({ width: element.clientWidth || 1, height: element.clientHeight || 1 });
+    // The width determines the least height, which must not change while observers run.
+    const observer = new ResizeObserver(() => requestAnimationFrame(measure));
+    observer.observe(element);
+    measure();
+    return () => observer.disconnect();
+  }, []);
+  return { ref, space };
+}
