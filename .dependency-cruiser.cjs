@@ -17,7 +17,7 @@ const mayImport = {
   client: ['protocol', 'tls', 'sasl'],
   cli: ['protocol', 'api', 'sasl', 'client', 'admin', 'server', 'testing'],
   simulator: ['protocol', 'engine', 'client'],
-  playground: ['console', 'protocol', 'engine', 'client', 'simulator'],
+  playground: ['console', 'protocol', 'engine', 'client', 'cli', 'simulator'],
   testing: ['protocol', 'engine', 'server', 'client', 'simulator'],
 };
 
@@ -209,6 +209,7 @@ const folders = {
     world: ['recording', 'programs', 'recorder'],
     worker: ['recording', 'programs', 'world'],
     'page/base': ['recording', 'playback'],
+    'page/panels': ['recording', 'page/base'],
     'page/frame': ['page/base'],
     'page/stage': ['recording', 'page/base'],
     'page/timeline': ['recording', 'playback', 'page/base'],

@@ -18,8 +18,12 @@ export interface ProgramContext {
   readonly argument: string;
   /** The current client. It may still be connecting. Its servers are `zk1:2181` and so on. */
   readonly zk: ZooKeeper;
-  /** Closes `zk` and replaces it with a client that has a new session. */
-  reopen(): ZooKeeper;
+  /**
+   * Closes `zk` and replaces it with a client that has a new session.
+   *
+   * @param member the id of the member that it connects to first. Default: as in `addClient`
+   */
+  reopen(member?: number): ZooKeeper;
   /** Waits for the line of the next `input` action. Lines are queued, and are not echoed. */
   readLine(): Promise<string>;
   /** Adds lines to the terminal of the client. Default stream: `output`. */

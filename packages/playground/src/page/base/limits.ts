@@ -8,4 +8,8 @@ export const pageLimits = {
   captionEventsMax: 2000,
   /** Interval at which texts and tables follow the playback, ms. */
   calmFrameMs: 100,
+  /** Rows of the table of messages, and of a member's log. */
+  tableRowsMax: 60,
+  /** Typed lines that the arrow keys of the shell recall. */
+  historyLinesMax: 100,
 } as const;
