@@ -33,6 +33,8 @@ export * from './replica.ts';
 export type { LearnerState } from './replication/learner-master/learner-state.ts';
 export type { Member } from './replication/member.ts';
 export { MemberCounters } from './replication/state/member-counters.ts';
+export { PacketReader, type PacketReceiver } from './replication/wire/packet-reader.ts';
+export { dataReader, PacketType, type ReceivedPacket } from './replication/wire/quorum-packet.ts';
 export { ClientIntake } from './requests/client-intake.ts';
 export { operationName } from './requests/operations.ts';
 export { Session } from './sessions/session.ts';

@@ -81,6 +81,20 @@ export class Member implements RoleEvents, TimerListener {
     return this.#role;
   }
 
+  /** The phase of ZAB (`QuorumPeer.ZabState`). */
+  get phase(): 'election' | 'discovery' | 'synchronization' | 'broadcast' {
+    const running = this.#leader ?? this.#learner;
+    if (running === null) return 'election';
+    if (this.#role !== 'looking') return 'broadcast';
+    return running.isDiscovering ? 'discovery' : 'synchronization';
+  }
+
+  /** The candidate that this member votes for, and the round; null outside of elections. */
+  get proposal(): (Candidate & { readonly electionEpoch: number }) | null {
+    const { state, proposal, electionEpoch } = this.#elector;
+    return state === PeerState.looking ? { ...proposal, electionEpoch } : null;
+  }
+
   /** The id of the leader; null when there is none. */
   get leaderId(): number | null {
     return this.#leaderId;

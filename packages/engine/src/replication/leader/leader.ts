@@ -85,6 +85,11 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     return this.#startedMs;
   }
 
+  /** Whether the new epoch still has to be accepted by a quorum. */
+  get isDiscovering(): boolean {
+    return this.#phase === 'epoch' || this.#phase === 'promise';
+  }
+
   /** Number of proposals that are not committed. */
   get outstandingCount(): number {
     return this.#phase === 'broadcast' ? this.#context.recent.outstandingCount : 0;

@@ -139,6 +139,11 @@ export class Learner
     return this.#broadcast.observerMaster;
   }
 
+  /** Whether the leader's epoch still has to be accepted. */
+  get isDiscovering(): boolean {
+    return this.#phase === 'dialling' || this.#phase === 'registering';
+  }
+
   get isSynchronising(): boolean {
     return this.#phase !== 'serving';
   }
