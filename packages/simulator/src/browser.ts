@@ -4,6 +4,9 @@ export { concatBytes, textOf } from './base/bytes.ts';
 export { isDeepEqual } from './base/deep-equal.ts';
 export { settlePromises } from './base/event-loop.ts';
 export { EnsembleSimulation } from './ensemble/ensemble-simulation.ts';
+export { fullDisk } from './faults/disk-faults.ts';
+export { purgeFiles } from './faults/purge.ts';
+export { type AsyncClientHost, AsyncClientPorts } from './members/async-client-ports.ts';
 export { SimulatedClientPorts } from './members/client-ports.ts';
 export { describeReason } from './members/describe-reason.ts';
 export { plainLimits } from './members/drawn-limits.ts';
@@ -14,13 +17,16 @@ export {
   EnsembleMember,
   type EnsembleMemberEvents,
   electionPort,
+  observerMasterPort,
   quorumPort,
 } from './members/ensemble-member.ts';
-export { type EnsembleSettings, memberConfig } from './members/ensemble-settings.ts';
+export { type EnsembleSettings, memberConfig, memberLine } from './members/ensemble-settings.ts';
 export { MemberWorld } from './members/member-world.ts';
+export { superCredentials } from './model/model-reconfig.ts';
 export { recipeScenarios } from './recipes/recipe-scenarios.ts';
 export { RecipeSimulation } from './recipes/recipe-simulation.ts';
 export { ManualClock } from './world/manual-clock.ts';
+export type { Departure } from './world/peer-stream.ts';
 export { ProcessClock } from './world/process-clock.ts';
 export { SeededRandom } from './world/seeded-random.ts';
 export { PeerFabric } from './world/simulated-peer-network.ts';

@@ -22,6 +22,7 @@ export {
   ScriptedClient,
 } from './standalone/scripted-client.ts';
 export { type DiskRule, type DiskUnderTest, diskContract } from './world/disk-contract.ts';
+export type { PeerFabricOptions } from './world/fabric-options.ts';
 export { ManualClock } from './world/manual-clock.ts';
 export { ProcessClock } from './world/process-clock.ts';
 export { SeededRandom } from './world/seeded-random.ts';
@@ -38,7 +39,6 @@ export {
 } from './world/simulated-network.ts';
 export {
   PeerFabric,
-  type PeerFabricOptions,
   SimulatedPeerNetwork,
 } from './world/simulated-peer-network.ts';
 export { Violation } from './world/violation.ts';

@@ -1,4 +1,5 @@
 import { DiskError } from '@meerkat/engine';
+import type { PeerFabricOptions } from '../world/fabric-options.ts';
 import { ManualClock } from '../world/manual-clock.ts';
 import { SeededRandom } from '../world/seeded-random.ts';
 import { PeerFabric } from '../world/simulated-peer-network.ts';
@@ -19,11 +20,15 @@ export abstract class MemberWorld {
   /** Called when a member is down, for any reason. It stays down until it is started. */
   protected onDown: (member: EnsembleMember) => void = () => {};
 
-  constructor(settings: EnsembleSettings, random: SeededRandom) {
+  constructor(
+    settings: EnsembleSettings,
+    random: SeededRandom,
+    options: Partial<PeerFabricOptions> = {},
+  ) {
     this.settings = settings;
     const { latencyMs, systemBytesMax } = settings;
     const network = new SeededRandom(random.below(2 ** 32));
-    this.fabric = new PeerFabric(this.clock, network, { latencyMs, systemBytesMax });
+    this.fabric = new PeerFabric(this.clock, network, { latencyMs, systemBytesMax, ...options });
   }
 
   get tickTimeMs(): number {

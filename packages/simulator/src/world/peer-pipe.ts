@@ -1,4 +1,5 @@
 import type { PeerStreamId, Random } from '@meerkat/engine';
+import type { PeerFabricOptions } from './fabric-options.ts';
 import type { ManualClock } from './manual-clock.ts';
 
 /** One direction of a stream. Owns its bytes in flight, in order. */
@@ -26,6 +27,12 @@ export class Pipe {
   /** Bytes in flight. */
   get bytes(): number {
     return this.#bytes;
+  }
+
+  /** Its hosts and port, and when the latest bytes arrive unless it is blocked. */
+  get route(): Route {
+    const [from, to] = [this.#from.network.host, this.#to.network.host];
+    return { from, to, port: this.#port, arrivesMs: this.#lastArrivalMs };
   }
 
   push(item: Uint8Array | 'end'): void {
@@ -67,9 +74,12 @@ export class Pipe {
     this.#bytes = 0;
     for (const item of this.#items) if (item !== 'end') this.#bytes += item.length;
     this.deliver();
-    this.#fabric.clock.after(this.#fabric.random.below(1000), () => {
-      this.#to.ended('reset by the peer');
-    });
+    this.#fabric.clock.after(
+      this.#fabric.options.resetMs ?? this.#fabric.random.below(1000),
+      () => {
+        this.#to.ended('reset by the peer');
+      },
+    );
   }
 
   #launch(item: Uint8Array | 'end', isWhole: boolean): void {
@@ -106,10 +116,16 @@ export interface Arrival {
   readonly sentMs: number;
 }
 
+/** The way of bytes in flight. */
+export interface Route extends Pick<Arrival, 'from' | 'to' | 'port'> {
+  readonly arrivesMs: number;
+}
+
 /** The network that a pipe belongs to. */
 export interface PipeFabric {
   readonly clock: ManualClock;
   readonly random: Random;
+  readonly options: PeerFabricOptions;
   drawLatencyMs(sender: string, receiver: string): number;
   reaches(from: string, to: string): boolean;
 }

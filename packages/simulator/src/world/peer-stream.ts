@@ -1,5 +1,5 @@
 import type { PeerNetwork, PeerStreamEvents, PeerStreamId } from '@meerkat/engine';
-import { type Arrival, Pipe, type PipeFabric } from './peer-pipe.ts';
+import { type Arrival, Pipe, type PipeFabric, type Route } from './peer-pipe.ts';
 
 /** A stream between two ends: two directions. */
 export class Stream {
@@ -31,7 +31,11 @@ export class Stream {
   }
 
   send(from: StreamEnd, bytes: Uint8Array): void {
-    this.#pipeFrom(from).push(bytes);
+    if (this.isCut) return;
+    const pipe = this.#pipeFrom(from);
+    pipe.push(bytes);
+    const isFromDialler = from === this.#ends[0];
+    this.#fabric.onSent?.({ ...pipe.route, stream: this, isFromDialler }, bytes);
   }
 
   /** Closes one end. The other end notices after the bytes already sent. */
@@ -156,9 +160,16 @@ export class StreamEnd {
   }
 }
 
+/** Bytes that leave a process. */
+export interface Departure extends Route {
+  /** The same object for both directions of a stream. */
+  readonly stream: object;
+  readonly isFromDialler: boolean;
+}
+
 /** The part of `PeerFabric` that a stream uses. */
 interface StreamFabric extends PipeFabric {
-  readonly options: { readonly systemBytesMax: number };
+  readonly onSent: ((departure: Departure, bytes: Uint8Array) => void) | null;
   forget(stream: Stream): void;
 }
 

@@ -11,18 +11,11 @@ import type {
 } from '@meerkat/engine';
 import { assert } from '@meerkat/protocol';
 import { ByteArena } from './byte-arena.ts';
+import type { PeerFabricOptions } from './fabric-options.ts';
 import type { ManualClock } from './manual-clock.ts';
 import type { Arrival } from './peer-pipe.ts';
-import { Stream, StreamEnd } from './peer-stream.ts';
+import { type Departure, Stream, StreamEnd } from './peer-stream.ts';
 import type { ProcessClock } from './process-clock.ts';
-
-/** How the network between members behaves. */
-export interface PeerFabricOptions {
-  /** Minimum and maximum latency, ms. */
-  readonly latencyMs: readonly [number, number];
-  /** Size of a sender's socket buffer, bytes. */
-  readonly systemBytesMax: number;
-}
 
 /**
  * The network between the members of a simulated ensemble, with all streams and bytes in flight.
@@ -32,6 +25,8 @@ export interface PeerFabricOptions {
 export class PeerFabric {
   /** Called for each message once it has arrived completely. */
   onArrived: ((arrival: Arrival) => void) | null = null;
+  /** Called for each write to a stream that is not broken. Must not change the bytes. */
+  onSent: ((departure: Departure, bytes: Uint8Array) => void) | null = null;
   readonly clock: ManualClock;
   readonly random: Random;
   readonly options: PeerFabricOptions;
@@ -78,6 +73,11 @@ export class PeerFabric {
     this.#slow.clear();
     this.onFreed();
     for (const stream of this.#streams) stream.deliver();
+  }
+
+  /** The directions that are blocked or slow, as `from>to`. */
+  get impaired(): Set<string> {
+    return new Set([...this.#blocked, ...this.#slow.keys()]);
   }
 
   /** Whether bytes go from one host to the other. */
@@ -169,7 +169,11 @@ export class PeerFabric {
     const to = { host: address.host.replace(/^(host\d+)\..*$/, '$1'), port: address.port };
     const isOpen = this.reaches(from.host, to.host) && this.reaches(to.host, from.host);
     if (!isOpen) {
-      this.clock.after(timeoutMs, () => end.ended('timed out'));
+      const waitMs = Math.min(timeoutMs, this.options.redialMs ?? timeoutMs);
+      this.clock.after(waitMs, () => {
+        if (waitMs === timeoutMs || end.isOver) end.ended('timed out');
+        else this.connect(from, address, timeoutMs - waitMs, end);
+      });
       return;
     }
     this.clock.after(this.drawLatencyMs(from.host, to.host), () => {

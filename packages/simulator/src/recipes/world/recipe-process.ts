@@ -1,20 +1,11 @@
 import { type ClientOptions, isFinal, ZooKeeper, ZooKeeperError } from '@meerkat/client/browser';
 import type { FaultyClient } from '../../faults/fault.ts';
-import { SimulatedClientPorts } from '../../members/client-ports.ts';
-import type { ManualClock } from '../../world/manual-clock.ts';
-import { ProcessClock } from '../../world/process-clock.ts';
+import { type AsyncClientHost, AsyncClientPorts } from '../../members/async-client-ports.ts';
 import type { SeededRandom } from '../../world/seeded-random.ts';
-import type { PeerFabric } from '../../world/simulated-peer-network.ts';
 import { Violation } from '../../world/violation.ts';
 
 /** The environment of a process. */
-export interface RecipeProcessHost {
-  readonly clock: ManualClock;
-  readonly fabric: PeerFabric;
-  /** The client's process runs: its promises may have to settle before the next event. */
-  touch(): void;
-  /** Runs at the end of the turn, after the promises of the current event have settled. */
-  atEndOfTurn(process: ProcessClock, callback: () => void): void;
+export interface RecipeProcessHost extends AsyncClientHost {
   logEvent(text: string): void;
   fail(error: unknown): void;
 }
@@ -35,7 +26,7 @@ export class RecipeProcess implements FaultyClient {
   interruptions = 0;
   readonly #host: RecipeProcessHost;
   readonly #options: { servers: string; sessionTimeoutMs: () => number; life: Life };
-  #ports: RecipeClientPorts | null = null;
+  #ports: AsyncClientPorts | null = null;
   #zk: ZooKeeper | null = null;
   #isEnding = false;
 
@@ -84,7 +75,7 @@ export class RecipeProcess implements FaultyClient {
     const { servers, sessionTimeoutMs, life } = this.#options;
     this.lives += 1;
     this.#isEnding = false;
-    const ports = new RecipeClientPorts(this.host, host, this.random);
+    const ports = new AsyncClientPorts(this.host, host, this.random);
     this.#ports = ports;
     host.touch();
     const options: ClientOptions = {
@@ -182,42 +173,3 @@ export function isInterruption(error: unknown): boolean {
 export function isSessionEnd(error: unknown): boolean {
   return error instanceof ZooKeeperError && error.name === 'SessionExpiredError';
 }
-
-/** A clock that reports when its process runs. */
-class TouchingClock extends ProcessClock {
-  readonly #touch: () => void;
-
-  constructor(clock: ManualClock, touch: () => void) {
-    super(clock);
-    this.#touch = touch;
-  }
-
-  override after(delayMs: number, action: () => void): number {
-    return super.after(delayMs, () => {
-      this.#touch();
-      action();
-    });
-  }
-}
-
-/**
- * Like the ports of a client in the ensemble simulation, but a turn ends after the promises have
- * settled.
- */
-class RecipeClientPorts extends SimulatedClientPorts {
-  readonly #host: RecipeProcessHost;
-
-  constructor(name: string, host: RecipeProcessHost, random: SeededRandom) {
-    const process = new TouchingClock(host.clock, () => host.touch());
-    const { clock, fabric } = host;
-    super(name, { clock, fabric, random, process }, () => ignoreAll);
-    this.#host = host;
-    this.network.onTurnEnd = null;
-  }
-
-  override endOfTurn(callback: () => void): void {
-    this.#host.atEndOfTurn(this.process, callback);
-  }
-}
-
-const ignoreAll = { onSent: () => {}, onReceived: () => {}, onEnded: () => {} };
