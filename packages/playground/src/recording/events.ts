@@ -8,6 +8,7 @@ import type {
   Report,
   SessionState,
   Vote,
+  Watch,
   Znode,
 } from './states.ts';
 
@@ -80,7 +81,14 @@ export interface MessageContent {
   readonly path?: string;
   /** The error of a reply, for example `BADVERSION`. */
   readonly error?: string;
+  /** Missing in the VOTE of an observer, which only asks for the leader. */
   readonly vote?: Vote;
+  /** The session of a transaction, or the one that the reply to `connect` grants. */
+  readonly sessionId?: string;
+  /** The kind of watch that was set with a reply. */
+  readonly watch?: Watch['kind'];
+  /** The kinds of watches that were removed with a reply. */
+  readonly removedWatches?: readonly Watch['kind'][];
 }
 
 interface MessageBody extends MessageContent {

@@ -1,0 +1,56 @@
+import type { Notification } from '@meerkat/engine';
+import { JuteError } from '@meerkat/protocol';
+import { type Departure, electionPort, observerMasterPort } from '@meerkat/simulator/browser';
+import type { MessageContent } from '../recording/events.ts';
+import { limits } from '../recording/limits.ts';
+import type { Vote } from '../recording/states.ts';
+import { ClientDecoder } from './client-decoder.ts';
+import { ElectionDecoder } from './election-decoder.ts';
+import { QuorumDecoder } from './quorum-decoder.ts';
+import type { StreamDecoder } from './stream-decoder.ts';
+
+/** Decodes all streams of a network. A stream that breaks its protocol is ignored from then on. */
+export class Traffic {
+  readonly #decoders = new WeakMap<object, StreamDecoder>();
+  readonly #explain: (host: string, notification: Notification) => Vote | null;
+
+  /** @param explain adds the reason to the vote of the member on a host */
+  constructor(explain: (host: string, notification: Notification) => Vote | null) {
+    this.#explain = explain;
+  }
+
+  /** Returns the messages that a write completes. */
+  decode(departure: Departure, bytes: Uint8Array): MessageContent[] {
+    const decoder = this.#decoders.get(departure.stream) ?? this.#newDecoder(departure);
+    this.#decoders.set(departure.stream, decoder);
+    try {
+      return decoder.decode(bytes, departure.isFromDialler);
+    } catch (error) {
+      if (!(error instanceof JuteError)) throw error;
+      this.#decoders.set(departure.stream, { decode: () => [] });
+      return [];
+    }
+  }
+
+  /** A reconfiguration moves a port up, but never as far as the next kind of port. */
+  #newDecoder(first: Departure): StreamDecoder {
+    if (first.port < observerMasterPort) return new ClientDecoder();
+    if (first.port < electionPort) return new QuorumDecoder();
+    return new ElectionDecoder((notification, isFromDialler) =>
+      this.#explain(isFromDialler === first.isFromDialler ? first.from : first.to, notification),
+    );
+  }
+}
+
+/** Counts the messages of one write. Of a burst, only the last message of each type remains. */
+export function summarise(messages: readonly MessageContent[]): CountedMessage[] {
+  if (messages.length <= limits.singleMessagesMax)
+    return messages.map((message) => ({ ...message, count: 1 }));
+  const byType = new Map<string, CountedMessage>();
+  for (const message of messages) {
+    byType.set(message.type, { ...message, count: (byType.get(message.type)?.count ?? 0) + 1 });
+  }
+  return [...byType.values()];
+}
+
+type CountedMessage = MessageContent & { readonly count: number };
