@@ -38,6 +38,18 @@ export class Player {
     return new Player(runner, scenario, recording, { ...end, eventCount });
   }
 
+  /** Plays a finished recording. It has no world, so it takes no actions. */
+  static of(recording: Recording): Player {
+    const runner: WorldRunner = {
+      run: async ({ type }) => {
+        if (type === 'open' || type === 'act')
+          throw new Error('A finished recording cannot change');
+        return { events: [], endMs: recording.endMs };
+      },
+    };
+    return new Player(runner, { seed: 0, voters: 0 }, recording, recording.positionAt(0));
+  }
+
   private constructor(
     runner: WorldRunner,
     scenario: Scenario,
