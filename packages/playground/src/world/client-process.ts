@@ -67,9 +67,9 @@ export class ClientProcess implements ProgramContext {
     }
   }
 
-  readonly reopen = (): ZooKeeper => {
+  readonly reopen = (member?: number): ZooKeeper => {
     this.zk.close().catch(this.#printError);
-    this.zk = this.#open();
+    this.zk = this.#open(member);
     return this.zk;
   };
 
@@ -100,8 +100,8 @@ export class ClientProcess implements ProgramContext {
   readonly #printError = (error: unknown): void =>
     this.print(error instanceof Error ? error.message : String(error), 'error');
 
-  #open(): ZooKeeper {
-    const { member, isPinned, sessionTimeoutMs = 6000 } = this.#options;
+  #open(member = this.#options.member): ZooKeeper {
+    const { isPinned, sessionTimeoutMs = 6000 } = this.#options;
     const others = isPinned ? [] : this.#ensemble.members.map(({ id }) => id);
     const servers = [...new Set([member, ...others])].map(
       (id) => `${memberName(id)}:${clientPort}`,

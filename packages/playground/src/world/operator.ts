@@ -46,7 +46,8 @@ export class Operator {
     const known = [...this.#wanted].filter(([other]) => !this.#pending.has(other));
     const lines = [...known.map((entry) => serverLine(...entry)), serverLine(member, type)];
     member.files.write(member.disk, lines.join('\n'));
-    ensemble.start(member);
+    // A new voter may be needed for the quorum that adds it. An observer starts afterwards.
+    if (type === 'participant') ensemble.start(member);
     this.#wanted.set(member, type);
     this.#request(member);
   }
@@ -82,13 +83,14 @@ export class Operator {
   async #attempt(member: EnsembleMember): Promise<void> {
     const leader = leaderAmong(this.#ensemble.members);
     const type = this.#wanted.get(member);
-    if (leader === undefined || (type !== undefined && !member.isServing)) return;
+    if (leader === undefined || (type === 'participant' && !member.isServing)) return;
     const change =
       type === undefined ? { leaving: String(member.id) } : { joining: serverLine(member, type) };
     if (!(await this.#reconfigure(leader, change))) return this.#sleep(retryMs);
     // The member may have been removed while it joined.
     if (type === this.#wanted.get(member)) this.#pending.delete(member);
     if (type === undefined) this.#discard(member);
+    if (type === 'observer') this.#ensemble.start(member);
   }
 
   async #reconfigure(leader: EnsembleMember, change: Reconfiguration): Promise<boolean> {
