@@ -209,6 +209,7 @@ const folders = {
     world: ['recording', 'programs', 'recorder'],
     worker: ['recording', 'programs', 'world'],
     'page/base': ['recording', 'playback'],
+    'page/lesson': ['lessons', 'lessons/course', 'page/base'],
     'page/panels': ['recording', 'page/base'],
     'page/frame': ['page/base'],
     'page/stage': ['recording', 'page/base'],

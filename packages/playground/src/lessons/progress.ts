@@ -12,6 +12,7 @@ export class ProgressTracker {
   readonly #lesson: Lesson;
   readonly #recording: Recording;
   readonly #ends: Position[] = [];
+  readonly #actions: (Position & { readonly action: Action })[] = [];
   #state = emptyState;
   #eventCount = 0;
   /** Index of the condition that the first unfinished step waits for. */
@@ -23,48 +24,45 @@ export class ProgressTracker {
   }
 
   /** The progress at a position of the recording. */
-  at({ eventCount }: Position): Progress {
+  at({ eventCount, timeMs }: Position): Progress {
     const { events } = this.#recording;
     for (const event of events.slice(this.#eventCount, eventCount)) this.#test(event);
     const ends = this.#ends.filter((end) => end.eventCount <= eventCount);
-    return { doneCount: ends.length, step: this.#lesson.steps[ends.length], since: ends.at(-1) };
-  }
-
-  /** The actions of the current step that the user has not taken yet. */
-  remainingActions(position: Position): Action[] {
-    const { step, since } = this.at(position);
-    const remaining = [...(step?.actions ?? [])];
-    for (const event of this.#recording.events.slice(since?.eventCount, position.eventCount)) {
-      if (event.kind !== 'action' || event.isSetUp) continue;
-      const index = remaining.findIndex((action) => keyOf(action) === keyOf(event.action));
-      if (index >= 0) remaining.splice(index, 1);
-    }
-    return remaining;
+    const start = ends.at(-1) ?? { timeMs: 0, eventCount: 0 };
+    const taken = this.#actions.filter(
+      (each) => each.eventCount > start.eventCount && each.eventCount <= eventCount,
+    );
+    return {
+      ends,
+      step: this.#lesson.steps[ends.length],
+      taken: taken.map(({ action }) => action),
+      waitedMs: timeMs - (taken.at(-1) ?? start).timeMs,
+    };
   }
 
   #test(event: RecordedEvent): void {
     const { steps, scenario } = this.#lesson;
-    this.#eventCount++;
+    const position = { timeMs: event.timeMs, eventCount: ++this.#eventCount };
+    if (event.kind === 'action' && !event.isSetUp)
+      this.#actions.push({ ...position, action: event.action });
     this.#state = stateAfter(this.#state, event);
     const step = steps[this.#ends.length];
     if (step === undefined || event.timeMs < (scenario.startMs ?? 0)) return;
     while (step.until[this.#conditionIndex]?.(this.#state, event)) this.#conditionIndex++;
     if (this.#conditionIndex < step.until.length) return;
-    this.#ends.push({ timeMs: event.timeMs, eventCount: this.#eventCount });
+    this.#ends.push(position);
     this.#conditionIndex = 0;
   }
 }
 
 /** The state of a lesson at one moment. */
 export interface Progress {
-  readonly doneCount: number;
+  /** The end of each finished step. */
+  readonly ends: readonly Position[];
   /** The first unfinished step; undefined after the last one. */
   readonly step: LessonStep | undefined;
-  /** The end of the previous step; undefined during the first one. */
-  readonly since: Position | undefined;
-}
-
-/** Ignores the order of the fields, and thereby of the two ends of a link. */
-function keyOf(action: Action): string {
-  return Object.values(action).map(String).sort().join('\n');
+  /** The actions of the user since the last finished step. */
+  readonly taken: readonly Action[];
+  /** Simulated time since the last action or finished step. */
+  readonly waitedMs: number;
 }

@@ -124,9 +124,9 @@ export class Player {
     });
   }
 
-  /** Moves to the next step. Returns false if nothing happens for `limits.searchMsMax`. */
-  stepForward(): Promise<boolean> {
-    return this.#inTurn(() => this.#advanceToStep(limits.searchMsMax));
+  /** Moves to the next step. Returns false if nothing happens for `withinMs`. */
+  stepForward(withinMs: number = limits.searchMsMax): Promise<boolean> {
+    return this.#inTurn(() => this.#advanceToStep(withinMs));
   }
 
   /** Moves to the previous step, or to the start. */

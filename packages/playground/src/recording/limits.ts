@@ -31,6 +31,8 @@ export const limits = {
   delayMsMax: 10_000,
   /** Simulated time in which the next event is searched, ms. */
   searchMsMax: 30_000,
+  /** Simulated time after which the result of a lesson's step is overdue, ms. */
+  lessonStepMsMax: 15_000,
   /** Real time that one frame can account for, ms. A hidden tab does not catch up. */
   frameMsMax: 100,
   /** Length of a shared link, characters. */

@@ -27,7 +27,7 @@ export const sessionsLesson: Lesson = {
     {
       task: {
         en: 'Select the link between zkCli and zk1, and *Cut* it. Watch the ring.',
-        zh: '选中 zkCli 与 zk1 之间的连线，*切断*它，留意圆环。',
+        zh: '选中 zkCli 与 zk1 之间的链路，*切断*它，留意圆环。',
       },
       actions: [{ type: 'cut', a: 'zkCli', b: 'zk1' }],
       until: [all(client('zkCli', { connection: 'disconnected' }), znode('/online'))],
@@ -39,7 +39,7 @@ export const sessionsLesson: Lesson = {
     {
       task: {
         en: '*Heal* the link before the ring is empty.',
-        zh: '在圆环耗尽之前*修复*连线。',
+        zh: '在圆环耗尽之前*修复*链路。',
       },
       actions: [{ type: 'restore', a: 'zkCli', b: 'zk1' }],
       until: [all(client('zkCli', { connection: 'connected' }), znode('/online'))],
@@ -51,7 +51,7 @@ export const sessionsLesson: Lesson = {
     {
       task: {
         en: '*Cut* the link again, and let the ring run out.',
-        zh: '再次*切断*连线，这次等到圆环耗尽。',
+        zh: '再次*切断*链路，这次等到圆环耗尽。',
       },
       actions: [{ type: 'cut', a: 'zkCli', b: 'zk1' }],
       until: [(_, { kind }) => kind === 'sessionExpired', all(not(znode('/online')), upToDate(3))],

@@ -15,7 +15,7 @@ export const leaderDiesLesson: Lesson = {
     {
       task: {
         en: 'Select the link between zk5 and zk4, and *Cut* it.',
-        zh: '选中 zk5 与 zk4 之间的连线，*切断*它。',
+        zh: '选中 zk5 与 zk4 之间的链路，*切断*它。',
       },
       actions: [{ type: 'cut', a: 'zk5', b: 'zk4' }],
       until: [all(separated(['zk5'], ['zk4']), member('zk4', { phase: 'election' }))],
@@ -66,7 +66,7 @@ export const leaderDiesLesson: Lesson = {
     {
       task: {
         en: '*Heal* the link, and *Start* zk5. It has every write and the highest myid: will it win?',
-        zh: '*修复*连线，再*启动* zk5。它拥有全部写入，myid 也最大，会当选吗？',
+        zh: '*修复*链路，再*启动* zk5。它拥有全部写入，myid 也最大，会当选吗？',
       },
       actions: [
         { type: 'restore', a: 'zk5', b: 'zk4' },

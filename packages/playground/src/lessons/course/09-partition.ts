@@ -108,7 +108,7 @@ export const partitionLesson: Lesson = {
     {
       task: {
         en: 'Reads promise less than writes. *Slow down* the link between zk3 and zk2, then write.',
-        zh: '读取的保证比写入弱。给 zk3 与 zk2 之间的连线*减速*，然后写入。',
+        zh: '读取的保证比写入弱。给 zk3 与 zk2 之间的链路*减速*，然后写入。',
       },
       actions: [
         { type: 'slow', a: 'zk3', b: 'zk2', delayMs: 500 },

@@ -22,6 +22,9 @@ export class Playback {
   readonly frame: Store<Frame>;
   /** Like `frame`, but changes only a few times a second during playback. */
   readonly calmFrame: Store<Frame>;
+  /** Called for each `act`. */
+  onAct: () => void = () => {};
+  #pendingJumps = 0;
   #calmAtMs = 0;
   #frameRequest = 0;
   #pendingCalls = 0;
@@ -62,6 +65,19 @@ export class Playback {
   /** Applies an action. A paused playback stays paused, so that its effects can be stepped to. */
   act(action: Action): void {
     this.run((player) => player.act(action));
+    this.onAct();
+  }
+
+  /** Pauses, and shows only the last position of a call that moves the player several times. */
+  jump(call: () => Promise<unknown>): void {
+    this.pause();
+    this.#pendingJumps++;
+    this.run(() =>
+      call().finally(() => {
+        this.#pendingJumps--;
+        this.#publish();
+      }),
+    );
   }
 
   /** Makes any other call to the player. */
@@ -93,6 +109,7 @@ export class Playback {
   }
 
   #publish(): void {
+    if (this.#pendingJumps > 0) return;
     this.frame.set(frameOf(this.player));
     const nowMs = performance.now();
     if (this.isPlaying.value && nowMs - this.#calmAtMs < pageLimits.calmFrameMs) return;
