@@ -6,12 +6,14 @@ import { formatTime } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { pageLimits } from '../base/limits.ts';
 import { explainMessage, messageLabel, messageTone } from '../base/message-texts.ts';
-import type { Frame } from '../base/playback.ts';
+import type { Frame, Playback } from '../base/playback.ts';
+import { describeReport } from '../base/program-texts.ts';
 import { hiddenChannels, selectedEvent } from '../base/view.ts';
-import type { Editor } from './editor.ts';
 
 /** Explains the latest event in a sentence. */
-export function Caption({ frame, editor }: { frame: Frame; editor: Editor | undefined }) {
+export function Caption({ playback }: { playback: Playback }) {
+  const frame = useStore(playback.calmFrame);
+  const isPlaying = useStore(playback.isPlaying);
   const selected = useStore(selectedEvent);
   const event =
     frame.stepEvent ?? (selected?.timeMs === frame.moment.timeMs ? selected : latestEvent(frame));
@@ -21,7 +23,17 @@ export function Caption({ frame, editor }: { frame: Frame; editor: Editor | unde
       {event.kind === 'message' && (
         <span class={`badge ${messageTone(event)}`}>{messageLabel(event)}</span>
       )}
-      <span class="caption-text">{explain(event, editor)}</span>
+      <span class="caption-text">
+        {explain(event)}
+        {event.kind === 'action' && !isPlaying && (
+          <small>
+            {t(
+              'Time is paused. Press Play or Next event to see the effect.',
+              '时间已暂停。点击“播放”或“下一事件”查看效果。',
+            )}
+          </small>
+        )}
+      </span>
       <time>{formatTime(event.timeMs)}</time>
     </p>
   );
@@ -34,7 +46,7 @@ function latestEvent({ recording, moment: { eventCount } }: Frame): RecordedEven
     .findLast((event) => isStep(event, hidden));
 }
 
-function explain(event: RecordedEvent, editor: Editor | undefined): string {
+function explain(event: RecordedEvent): string {
   switch (event.kind) {
     case 'message':
       return (
@@ -50,7 +62,7 @@ function explain(event: RecordedEvent, editor: Editor | undefined): string {
       );
     }
     case 'resource':
-      return `${event.name}: ${editor?.describeReport(event.report) ?? event.report.code}`;
+      return `${event.name}: ${describeReport(event.report)?.text ?? event.report.code}`;
     case 'notice':
       return event.text;
     default:

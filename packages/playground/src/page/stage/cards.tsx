@@ -4,23 +4,24 @@ import { useMemo } from 'preact/hooks';
 import { memberIdOf, type NodeName } from '../../recording/names.ts';
 import { language } from '../base/language.ts';
 import type { Frame } from '../base/playback.ts';
+import { describeReport } from '../base/program-texts.ts';
 import { stateOf, stateTones } from '../base/state-texts.ts';
 import { selectedClient, selectedMember } from '../base/view.ts';
 import { ClientCard, clientTone } from './client-card.tsx';
-import type { Editor } from './editor.ts';
 import { styleOf } from './geometry.ts';
 import type { Layout } from './layout.ts';
 import { MemberCard } from './member-card.tsx';
+import type { OnMenu } from './menu-target.ts';
 
 interface Surroundings {
   layout: Layout;
-  editor: Editor | undefined;
+  onMenu: OnMenu | undefined;
 }
 
 /** The cards of members, clients, and the resources that clients use. */
 export function Cards({ frame, ...around }: Surroundings & { frame: Frame }) {
   const { moment, recording } = frame;
-  const { layout, editor } = around;
+  const { layout, onMenu } = around;
   const selected = useStore(selectedMember);
   const members = useMemo(
     () =>
@@ -33,14 +34,13 @@ export function Cards({ frame, ...around }: Surroundings & { frame: Frame }) {
           </Card>
         );
       }),
-    [moment.members, recording, layout, editor, selected, language.value],
+    [moment.members, recording, layout, onMenu, selected, language.value],
   );
   return (
     <>
       {members}
       {moment.clients.map((client) => {
-        const { name, status, report } = client;
-        const text = report && status !== 'down' ? editor?.describeReport(report) : '';
+        const { name, status } = client;
         return (
           <Card
             key={name}
@@ -49,16 +49,17 @@ export function Cards({ frame, ...around }: Surroundings & { frame: Frame }) {
             look={`client ${clientTone(client)}`}
             {...around}
           >
-            <ClientCard client={client} moment={moment} report={text ?? ''} />
+            <ClientCard client={client} moment={moment} />
           </Card>
         );
       })}
       {[...moment.resources].map(([name, report]) => {
         const box = layout.boxes.get(name);
+        const note = describeReport(report);
         return (
           <p key={name} class="node resource neutral" style={box && styleOf(box)}>
             <strong>{name}</strong>
-            <b>{editor?.describeReport(report)}</b>
+            <span class={`node-note ${note?.tone}`}>{note?.text}</span>
           </p>
         );
       })}
@@ -75,13 +76,13 @@ function Card(
     children: ComponentChildren;
   },
 ) {
-  const { name, editor } = props;
+  const { name, onMenu } = props;
   const box = props.layout.boxes.get(name);
   const choose = (card: HTMLElement) => {
     const id = memberIdOf(name);
     if (id === null) selectedClient.set(name);
     else selectedMember.set(id);
-    editor?.openMenu({ node: name, anchor: card.getBoundingClientRect() });
+    onMenu?.({ node: name, anchor: card.getBoundingClientRect() });
   };
   return (
     <button
@@ -90,7 +91,7 @@ function Card(
       style={box && styleOf(box)}
       data-node={name}
       data-state={props.state}
-      aria-haspopup={editor && 'dialog'}
+      aria-haspopup={onMenu && 'dialog'}
       onClick={(event) => choose(event.currentTarget)}
     >
       {props.children}

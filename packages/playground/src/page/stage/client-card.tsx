@@ -1,17 +1,18 @@
 import type { Moment } from '../../recording/recording.ts';
 import type { ClientState } from '../../recording/states.ts';
 import { t } from '../base/language.ts';
+import { describeReport } from '../base/program-texts.ts';
 import { connectionText } from '../base/state-texts.ts';
 
 /** The content of a client's card: its session, its connection, and the report of its program. */
-export function ClientCard(props: { client: ClientState; moment: Moment; report: string }) {
-  const { client, moment } = props;
+export function ClientCard({ client, moment }: { client: ClientState; moment: Moment }) {
   const session = moment.sessions.find(({ id }) => id === client.sessionId);
   const leftMs = (session?.expiresMs ?? Number.POSITIVE_INFINITY) - moment.timeMs;
   const share = session === undefined ? 0 : Math.max(0, Math.min(1, leftMs / session.timeoutMs));
   const sessionText = session ? t('Session alive', '会话有效') : t('No session', '没有会话');
   const watched = client.watches[0]?.path;
-  const note = props.report || (watched ? t(`Watches ${watched}`, `监听 ${watched}`) : sessionText);
+  const report = client.report && client.status !== 'down' ? describeReport(client.report) : null;
+  const note = report?.text ?? (watched ? t(`Watches ${watched}`, `监听 ${watched}`) : sessionText);
   return (
     <>
       <span class="node-line">
@@ -24,9 +25,9 @@ export function ClientCard(props: { client: ClientState; moment: Moment; report:
         />
       </span>
       <span class="node-connection">{connectionText(client)}</span>
-      <b class="node-note" title={note}>
+      <span class={`node-note ${report?.tone ?? 'neutral'}`} title={note}>
         {note}
-      </b>
+      </span>
     </>
   );
 }

@@ -1,15 +1,15 @@
 import { useMemo, useRef, useState } from 'preact/hooks';
 import type { WorldState } from '../../recording/world-state.ts';
-import type { Editor } from './editor.ts';
 import { between, distance, isLeftOf, type Point, pathOf } from './geometry.ts';
 import type { Layout } from './layout.ts';
 import { Links } from './links.tsx';
+import type { OnMenu } from './menu-target.ts';
 import { type Partition, partitionBy } from './partition.ts';
 
 interface NetworkProps {
   state: WorldState;
   layout: Layout;
-  editor: Editor | undefined;
+  onMenu: OnMenu | undefined;
   onPartition: (partition: Partition) => void;
 }
 
@@ -17,7 +17,7 @@ interface NetworkProps {
  * The ground of the stage with its links. A drag draws a partition, and a click on a link opens its
  * menu. The keyboard has both in the menus of the cards and in the toolbar.
  */
-export function Network({ state, layout, editor, onPartition }: NetworkProps) {
+export function Network({ state, layout, onMenu, onPartition }: NetworkProps) {
   const press = useRef<{ start: Point; link: string | undefined } | null>(null);
   const [line, setLine] = useState<Line | null>(null);
   const lineTo = (event: GroundEvent): Line | null => {
@@ -31,7 +31,7 @@ export function Network({ state, layout, editor, onPartition }: NetworkProps) {
     press.current = null;
     setLine(null);
   };
-  const handlers = editor && {
+  const handlers = onMenu && {
     onPointerDown(event: GroundEvent) {
       if (event.button !== 0 || !(event.target instanceof Element)) return;
       const link = event.target.closest<SVGElement>('[data-link]')?.dataset.link;
@@ -43,7 +43,7 @@ export function Network({ state, layout, editor, onPartition }: NetworkProps) {
       const partition = partitionAt(lineTo(event));
       const [node, peer] = press.current?.link?.split(' ') ?? [];
       if (partition !== null) onPartition(partition);
-      else if (node && peer) editor.openMenu({ node, peer, anchor: new DOMRect(event.x, event.y) });
+      else if (node && peer) onMenu({ node, peer, anchor: new DOMRect(event.x, event.y) });
       endPress();
     },
     onPointerCancel: endPress,
@@ -53,7 +53,7 @@ export function Network({ state, layout, editor, onPartition }: NetworkProps) {
     [state.members, state.clients, state.links, layout, line],
   );
   return (
-    <svg class={`network ${editor ? 'editable' : ''}`} aria-hidden="true" {...handlers}>
+    <svg class={`network ${onMenu ? 'editable' : ''}`} aria-hidden="true" {...handlers}>
       {links}
       {line && <path class="drawn-line" d={endlessPath(line, layout)} />}
     </svg>

@@ -5,21 +5,22 @@ import { t } from '../base/language.ts';
 import type { Playback } from '../base/playback.ts';
 import { Caption } from './caption.tsx';
 import { Cards } from './cards.tsx';
-import type { Editor } from './editor.ts';
 import { Flights } from './flights.tsx';
 import { Headline } from './headline.tsx';
 import { layOut, leastSize } from './layout.ts';
+import type { OnMenu } from './menu-target.ts';
 import { Network } from './network.tsx';
 
 interface StageProps {
   playback: Playback;
-  editor?: Editor | undefined;
+  /** Without it, the stage is read-only. */
+  onMenu?: OnMenu | undefined;
   /** Controls above the picture. */
   children?: ComponentChildren;
 }
 
 /** The picture of an ensemble, between a headline with its state and a caption with its last event. */
-export function Stage({ playback, editor, children }: StageProps) {
+export function Stage({ playback, onMenu, children }: StageProps) {
   const frame = useStore(playback.calmFrame);
   const { moment } = frame;
   const { ref, space } = useSpace();
@@ -46,16 +47,16 @@ export function Stage({ playback, editor, children }: StageProps) {
           <Network
             state={moment}
             layout={layout}
-            editor={editor}
+            onMenu={onMenu}
             onPartition={(partition) => playback.act(partition)}
           />
           <Flights playback={playback} layout={layout} />
           <div class="cards">
-            <Cards frame={frame} layout={layout} editor={editor} />
+            <Cards frame={frame} layout={layout} onMenu={onMenu} />
           </div>
         </div>
       </div>
-      <Caption frame={frame} editor={editor} />
+      <Caption playback={playback} />
     </section>
   );
 }

@@ -1,0 +1,48 @@
+import { Notice } from '@meerkat/console/shared';
+import { useState } from 'preact/hooks';
+import { course } from '../lessons/course/course.ts';
+import { decodeLink } from '../playback/share-link.ts';
+import { t } from './base/language.ts';
+import { Contents } from './frame/top-bar.tsx';
+import { Workbench } from './frame/workbench.tsx';
+import { ScreenList } from './screen-list.tsx';
+import { WorldScreen } from './world-screen.tsx';
+
+/** The screen that the address names: a lesson, a seed, the fault lab, or else the free mode. */
+export function App() {
+  const [fragment] = useState(location.hash.slice(1));
+  const fields = new URLSearchParams(fragment);
+  return (
+    <Contents.Provider value={<ScreenList current={course[Number(fields.get('lesson')) - 1]} />}>
+      <LinkedWorld fragment={fragment} />
+    </Contents.Provider>
+  );
+}
+
+function LinkedWorld({ fragment }: { fragment: string }) {
+  const [link, setLink] = useState(() => decodeLink(fragment));
+  const lesson = course[Number(link?.lesson) - 1];
+  if (link === null || (link.lesson !== null && lesson === undefined)) {
+    return (
+      <DeadEnd
+        reason={t(
+          'The link is damaged or incomplete. Copy all of it again, or choose a lesson.',
+          '链接已损坏或不完整。请重新完整复制，或选择一节课。',
+        )}
+      />
+    );
+  }
+  const restart = () => setLink({ ...link, version: null, history: { actions: [], timeMs: 0 } });
+  return <WorldScreen link={link} lesson={lesson} onRestart={restart} />;
+}
+
+function DeadEnd({ reason }: { reason: string }) {
+  const guide = (
+    <div class="stack">
+      <h1>{t('Cannot open this link', '无法打开这个链接')}</h1>
+      <Notice tone="warning">{reason}</Notice>
+      <ScreenList />
+    </div>
+  );
+  return <Workbench title={t('All lessons', '全部课程')} guide={guide} />;
+}

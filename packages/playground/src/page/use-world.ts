@@ -1,0 +1,39 @@
+import { useLayoutEffect, useState } from 'preact/hooks';
+import type { Lesson } from '../lessons/lesson.ts';
+import { Player } from '../playback/player.ts';
+import type { SharedLink } from '../playback/share-link.ts';
+import { WorkerRunner } from '../playback/worker-runner.ts';
+import { Playback } from './base/playback.ts';
+import { resetView } from './base/view.ts';
+import { freeScenario, playOpening } from './free-mode/free-scenario.ts';
+
+/**
+ * Runs the world of a link in a worker while the component is shown. Lessons and shared moments open
+ * paused. Returns null while the world starts, and an error if it cannot.
+ */
+export function useWorld(link: SharedLink, lesson: Lesson | undefined): Playback | Error | null {
+  const [world, setWorld] = useState<Playback | Error | null>(null);
+  useLayoutEffect(() => {
+    const runner = new WorkerRunner(new Worker('worker.js', { type: 'module' }));
+    let playback: Playback | undefined;
+    let isClosed = false;
+    const open = async () => {
+      const scenario = lesson?.scenario ?? freeScenario(link.voters, link.observers);
+      const player = await Player.open(runner, scenario, link.history);
+      const isOpening = lesson === undefined && link.history.timeMs === 0;
+      if (isOpening) await player.seek(0);
+      playback = new Playback(player);
+      if (isOpening) playOpening(playback);
+      setWorld(playback);
+    };
+    resetView();
+    setWorld(null);
+    open().catch((error: Error) => isClosed || setWorld(error));
+    return () => {
+      isClosed = true;
+      playback?.pause();
+      runner.close();
+    };
+  }, [link, lesson]);
+  return world;
+}
