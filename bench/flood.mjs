@@ -18,6 +18,9 @@ import { median, megabytes, milliseconds, printTable, targetResult, whole } from
 
 /** @typedef {Latency & { perSecond: number, resident: number[] }} Round */
 
+/** Time in which the server finishes the requests of the previous flood. */
+const settleSeconds = 0.5;
+
 /** @param {BenchSettings} settings */
 export async function flood(settings) {
   const config = settings.quota === undefined ? {} : { fairServiceQuota: settings.quota };
@@ -50,11 +53,14 @@ async function measureAll(title, server, settings) {
   const names = settings.floods ?? floods.map((each) => each.name);
   const results = names.map((name) => ({ name, rounds: /** @type {Round[]} */ ([]) }));
   const quietRounds = [];
+  // While servers and clients are being compiled, the base is up to ten times too high.
+  for (const name of names) await measureFlood(name, server, clients, { ...settings, seconds: 1 });
   for (let round = 0; round < settings.rounds; round++) {
-    await measureLatency(clients, settings.warmUpSeconds);
-    quietRounds.push(await measureLatency(clients, settings.seconds));
-    for (const { name, rounds } of results)
+    for (const { name, rounds } of results) {
+      await measureLatency(clients, settleSeconds);
+      quietRounds.push(await measureLatency(clients, settings.seconds / 2));
       rounds.push(await measureFlood(name, server, clients, settings));
+    }
   }
   const quiet = medianLatency(quietRounds);
   const rows = [
