@@ -1,9 +1,11 @@
 import { serverLimits } from '../base/limits.ts';
 import type { ClientStream, StreamReceiver } from '../listener/client-stream.ts';
+import { CopyingSender } from './copying-sender.ts';
 import type { RecordSender } from './link.ts';
 import { Kind, type Notice } from './records.ts';
 
 const { ioCreditBytes, ioWindowBytes, ioRecordBytesMin } = serverLimits;
+const sender = new CopyingSender();
 
 /** Connects a stream of an I/O thread to its `RemoteStream` in the engine's thread. */
 export class Relay implements StreamReceiver {
@@ -39,7 +41,7 @@ export class Relay implements StreamReceiver {
       this.#early.push([kind, Buffer.from(bytes.subarray(0, end))]);
     } else if (kind === Kind.bytes) {
       this.#sentBytes += end;
-      stream.send(Buffer.from(bytes.subarray(0, end)));
+      sender.send(stream, bytes, end);
       // Only a full stream reports when it has sent the rest.
       this.#returnCredit(stream.isFull ? stream.unsentBytes : 0);
     } else if (kind === Kind.credit) {

@@ -73,9 +73,15 @@ export class HandshakeGate extends Duplex implements StreamReceiver {
 
   override _read(): void {}
 
+  override _write(chunk: Buffer, _encoding: string, done: (error?: Error | null) => void): void {
+    this.#socket.write(chunk, done);
+  }
+
   override _writev(chunks: { chunk: Buffer }[], done: (error?: Error | null) => void): void {
-    const parts = chunks.map(({ chunk }) => chunk);
-    this.#socket.write(parts.length === 1 ? (parts[0] as Buffer) : Buffer.concat(parts), done);
+    this.#socket.cork();
+    for (const entry of chunks)
+      this.#socket.write(entry.chunk, entry === chunks.at(-1) ? done : undefined);
+    this.#socket.uncork();
   }
 
   override _final(done: () => void): void {
