@@ -25,49 +25,62 @@ const settleSeconds = 0.5;
 export async function flood(settings) {
   const config = settings.quota === undefined ? {} : { fairServiceQuota: settings.quota };
   await withDirectory(settings.data, async (directory) => {
-    const dataDirectory = join(directory, 'single');
-    const server = await ServerProcess.start({ target: 'meerkat', dataDirectory, config });
+    /** @param {string} name */
+    const start = (name) =>
+      ServerProcess.start({ target: 'meerkat', dataDirectory: join(directory, name), config });
+    const [server, other] = await Promise.all([start('single'), start('other')]);
+    /** @type {EnsembleProcesses | undefined} */
+    let ensemble;
     try {
-      await measureAll('a single server', server, settings);
+      await createZnodes(other);
+      await measureAll('a single server', { server, other }, settings).finally(() => server.stop());
+      ensemble = await EnsembleProcesses.start('meerkat', directory, config);
+      const follower = ensemble.member(((await ensemble.leader()) + 1) % 3);
+      await measureAll('a follower', { server: follower, other }, settings);
     } finally {
-      await server.stop();
-    }
-    const ensemble = await EnsembleProcesses.start('meerkat', directory, config);
-    const follower = ensemble.member(((await ensemble.leader()) + 1) % 3);
-    try {
-      await measureAll('a follower', follower, settings);
-    } finally {
-      await ensemble.stop();
+      await Promise.all([other.stop(), ensemble?.stop()]);
     }
   });
 }
 
 /**
+ * Each flood is also sent to an unrelated server. The delay during that control comes from sharing
+ * processors and the disk, and no rule of the measured server can prevent it.
  * @param {string} title
- * @param {ServerProcess} server
+ * @param {{ server: ServerProcess, other: ServerProcess }} servers
  * @param {BenchSettings} settings
  */
-async function measureAll(title, server, settings) {
+async function measureAll(title, { server, other }, settings) {
   await createZnodes(server);
   const clients = await Promise.all(Array.from({ length: 20 }, () => connect(server.address)));
   const names = settings.floods ?? floods.map((each) => each.name);
-  const results = names.map((name) => ({ name, rounds: /** @type {Round[]} */ ([]) }));
+  const results = names.flatMap((name) =>
+    [server, other].map((target) => ({ name, target, rounds: /** @type {Round[]} */ ([]) })),
+  );
+  // A light client makes the other server slow the flood down in the same way.
+  const bystander = await connect(other.address);
+  const timer = setInterval(() => void bystander.exists('/'), 200);
   const quietRounds = [];
   // While servers and clients are being compiled, the base is up to ten times too high.
-  for (const name of names) await measureFlood(name, server, clients, { ...settings, seconds: 1 });
+  for (const { name, target } of results)
+    await measureFlood(name, target, clients, { ...settings, seconds: 1 });
   for (let round = 0; round < settings.rounds; round++) {
-    for (const { name, rounds } of results) {
+    for (const { name, target, rounds } of results) {
       await measureLatency(clients, settleSeconds);
       quietRounds.push(await measureLatency(clients, settings.seconds / 2));
-      rounds.push(await measureFlood(name, server, clients, settings));
+      rounds.push(await measureFlood(name, target, clients, settings));
     }
   }
   const quiet = medianLatency(quietRounds);
   const rows = [
     ['none', '', milliseconds(quiet.readUs), '', milliseconds(quiet.writeUs), '', '', ''],
-    ...results.map(({ name, rounds }) => [name, ...cellsOf(rounds, quiet)]),
+    ...results.map(({ name, target, rounds }) => [
+      target === server ? name : '  to another server',
+      ...cellsOf(rounds, quiet),
+    ]),
   ];
-  await Promise.all(clients.map((client) => client.close()));
+  clearInterval(timer);
+  await Promise.all([...clients, bystander].map((client) => client.close()));
   printTable(
     `Latency of 20 clients of ${title} during ${settings.seconds} s of a flood, median of ${settings.rounds} rounds`,
     ['flood', 'its requests/s', 'p99 reads', '', 'p99 writes', '', 'under 2 x', 'resident memory'],

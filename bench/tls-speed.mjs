@@ -25,6 +25,8 @@ const reads = {
 const warmUpHandshakes = 2000;
 const measuredHandshakes = 1000;
 const handshakesAtOnce = 8;
+/** Plain and TLS reads alternate, because the speed of a shared machine changes within seconds. */
+const pairsPerServer = 5;
 
 /** @param {BenchSettings} settings */
 export async function tlsSpeed(settings) {
@@ -36,7 +38,7 @@ export async function tlsSpeed(settings) {
     for (let round = 0; round < settings.rounds; round++) {
       for (const target of round % 2 === 0 ? targets : targets.toReversed()) {
         console.error(`round ${round + 1} of ${settings.rounds}: ${target}`);
-        rounds[target].push(await measureServer(target, files, settings));
+        rounds[target].push(...(await measureServer(target, files, settings)));
       }
     }
   });
@@ -47,7 +49,7 @@ export async function tlsSpeed(settings) {
  * @param {import('./servers.mjs').Target} target
  * @param {import('./tls-files.mjs').TlsFiles} files
  * @param {BenchSettings} settings
- * @returns {Promise<Figures>}
+ * @returns {Promise<Figures[]>}
  */
 function measureServer(target, { config, user, clientConfiguration }, settings) {
   return withDirectory(settings.data, async (dataDirectory) => {
@@ -61,10 +63,18 @@ function measureServer(target, { config, user, clientConfiguration }, settings) 
       await shakeHands(port, tls, measuredHandshakes);
       const handshakes = (1000 * measuredHandshakes) / (server.cpuMs() - beforeMs);
       const dial = await dialOf(clientConfiguration);
-      const [plain, plainCores] = await measureReads(server, server.port, dialPlain, settings);
-      const [secure, secureCores] = await measureReads(server, port, dial, settings);
-      const perCore = { plainPerCore: plain / plainCores, securePerCore: secure / secureCores };
-      return { handshakes, plain, plainCores, secure, secureCores, ...perCore };
+      /** @param {number} seconds */
+      const measurePair = async (seconds) => {
+        const load = { ...settings, seconds };
+        const [plain, plainCores] = await measureReads(server, server.port, dialPlain, load);
+        const [secure, secureCores] = await measureReads(server, port, dial, load);
+        const perCore = { plainPerCore: plain / plainCores, securePerCore: secure / secureCores };
+        return { handshakes, plain, plainCores, secure, secureCores, ...perCore };
+      };
+      await measurePair(settings.warmUpSeconds);
+      const pairs = [];
+      while (pairs.length < pairsPerServer) pairs.push(await measurePair(settings.seconds));
+      return pairs;
     } finally {
       await server.stop();
     }
@@ -80,9 +90,8 @@ function measureServer(target, { config, user, clientConfiguration }, settings) 
  * @param {BenchSettings} settings
  * @returns {Promise<[number, number]>}
  */
-async function measureReads(server, port, dial, { connections, seconds, warmUpSeconds }) {
+async function measureReads(server, port, dial, { connections, seconds }) {
   const load = { ...reads, connections, hosts: [{ host: '127.0.0.1', port }] };
-  await runLoad({ ...load, durationMs: 1000 * warmUpSeconds }, { dial });
   const beforeMs = server.cpuMs();
   const result = await runLoad({ ...load, durationMs: 1000 * seconds }, { dial });
   const failed = result.errorCount + result.requestsLost;
@@ -123,7 +132,7 @@ function report(java, ours, { connections, rounds, seconds }) {
   const cores = (name) => [java, ours].map((all) => fixed(of(all, name), 2));
   printTable(
     `TLS 1.2, P-256, client certificates: ${connections} connections with ${reads.depth} reads in ` +
-      `flight, median of ${rounds} rounds of ${seconds} s`,
+      `flight, median of ${rounds * pairsPerServer} periods of ${seconds} s`,
     ['', 'Java (Netty)', 'Meerkat'],
     [
       ['TLS reads per second', ...counts('secure')],
