@@ -199,3 +199,11 @@ test('a new version of the same members is sent to looking members', () => {
 });
 
 const newConfigNoQuorum = -13;
+
+test('a running server that is added as an observer stops following and observes', () => {
+  const ensemble = new ScriptedMembership({ spares: 1 }).begin();
+  const added = ensemble.join('observer');
+  ensemble.runFor(2 * ensemble.tickTimeMs);
+  assert.equal(added.role, 'observing');
+  ensemble.finish();
+});

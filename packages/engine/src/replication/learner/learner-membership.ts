@@ -40,10 +40,9 @@ export class LearnerMembership {
    * @returns whether leader and role stay the same
    */
   activate(text: string, leader: number): boolean {
-    const { membership, view, ensemble } = this.#context;
     const config = readConfigText(text);
-    const typeBefore = view.member(ensemble.myId)?.type ?? 'participant';
-    const change = config === null ? null : membership.activate(config);
+    const typeBefore = this.#ownType;
+    const change = config === null ? null : this.#context.membership.activate(config);
     if (change !== null) this.#events.onMembersChanged(change);
     return leader === this.#leader && this.#ownType === typeBefore;
   }
