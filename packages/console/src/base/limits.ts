@@ -50,4 +50,7 @@ export const limits = {
   multiOperations: 1000,
   /** Height of a virtual list. Firefox ignores heights above about 17 million pixels. */
   listHeightPx: 15_000_000,
+  /** The smallest and the largest ensemble that the playground can simulate. */
+  copiedVotersMin: 3,
+  copiedMembersMax: 7,
 } as const;

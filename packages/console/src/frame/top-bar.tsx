@@ -4,6 +4,7 @@ import { useContext } from 'preact/hooks';
 import { useNow } from '../base/clock.ts';
 import { limits } from '../base/limits.ts';
 import { route } from '../base/navigation.ts';
+import { linkToLessons } from '../base/playground-link.ts';
 import { themePreference } from '../base/preferences.ts';
 import { linkTo, screens } from '../base/route.ts';
 import { theme } from '../base/theme.ts';
@@ -36,6 +37,12 @@ export function TopBar({ cluster }: { cluster: Query<Cluster> }) {
     link: linkTo(screen),
     isCurrent: screen === route.value.screen,
   }));
+  const learn = {
+    text: t('Learn'),
+    icon: 'learn',
+    link: linkToLessons(language.value),
+    isCurrent: false,
+  } as const;
   const switchTheme = () => themePreference.set(theme.value === 'dark' ? 'light' : 'dark');
   return (
     <header class="top-bar">
@@ -67,7 +74,7 @@ export function TopBar({ cluster }: { cluster: Query<Cluster> }) {
         </div>
       </div>
       <div class="tab-line">
-        <Tabs label={t('Screens')} tabs={tabs} />
+        <Tabs label={t('Screens')} tabs={[...tabs, learn]} />
         {cluster.data && isLive && route.value.screen !== 'overview' && (
           <Status tone={cluster.data.health.level}>
             {healthText(cluster.data, language.value).headline}

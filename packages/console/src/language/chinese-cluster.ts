@@ -4,6 +4,9 @@ export const clusterTexts = {
   Version: '版本',
   Behind: '落后',
   '{count} txn': '{count} 个事务',
+  'Try this on a copy': '在模拟集群上试一试',
+  'Simulates as many voters and observers in your browser, without their data.':
+    '在浏览器中模拟相同数量的投票成员和 Observer，不包含数据。',
   'Stop now?': '现在能停止吗？',
   here: '当前',
   slow: '较慢',

@@ -6,6 +6,7 @@ export const frameTexts = {
   Clients: '客户端',
   Changes: '变更',
   Members: '成员',
+  Learn: '学习',
   Screens: '页面',
   'member {id}': '成员 {id}',
   live: '实时',

@@ -15,6 +15,7 @@ import { Comparison } from './comparison.tsx';
 import { Role, toneOf } from './role.tsx';
 import { Settings } from './settings.tsx';
 import { Storage } from './storage.tsx';
+import { TryOnCopy } from './try-on-copy.tsx';
 import { Words } from './words.tsx';
 
 /** One member beside the others. Only the member that serves the console has charts and files. */
@@ -35,7 +36,11 @@ export function MemberScreen({ cluster }: { cluster: Cluster }) {
             {member.name} <Role member={member} />
           </span>
         }
-        note={stopText(member, language.value).sentence}
+        note={
+          <>
+            {stopText(member, language.value).sentence} <TryOnCopy members={members} />
+          </>
+        }
         actions={
           hasOthers && (
             <Choice

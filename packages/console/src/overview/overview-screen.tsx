@@ -3,6 +3,7 @@ import { healthText, limitText } from '@meerkat/api/text';
 import { Charts } from '../charts/charts.tsx';
 import { mainCharts } from '../charts/definitions.ts';
 import { language, t } from '../language/translate.ts';
+import { TryOnCopy } from '../member/try-on-copy.tsx';
 import { CopyButton } from '../widgets/copy-button.tsx';
 import { Icon } from '../widgets/icon.tsx';
 import { Notice } from '../widgets/status.tsx';
@@ -34,6 +35,7 @@ export function OverviewScreen({ cluster }: { cluster: Cluster }) {
           <EnsembleDiagram members={cluster.members} />
         </div>
         <MembersTable members={cluster.members} />
+        <TryOnCopy members={cluster.members} />
       </div>
       {cluster.limits
         .filter((limit) => limit.level !== 'ok')
