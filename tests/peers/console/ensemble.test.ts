@@ -103,6 +103,19 @@ peerTest(
       await see(page, /operator .*closed it/);
     });
 
+    await suite.test('the overview leads to a simulated copy and to the lessons', async (t) => {
+      const overview = await openPage(t, url);
+      const [copy] = await Promise.all([
+        overview.context().waitForEvent('page'),
+        overview.getByRole('link', { name: 'Try this on a copy' }).click(),
+      ]);
+      await copy.locator('[data-node=zk3]').waitFor();
+      assert.equal(copy.url(), `${url}/ui/playground/#voters=3&observers=0&lang=en`);
+      await copy.close();
+      await overview.getByRole('link', { name: 'Learn' }).click();
+      await see(overview, 'A tree of small data');
+    });
+
     await suite.test(
       'the overview follows the loss of the leader, the quorum and its own member',
       async () => {

@@ -21,7 +21,9 @@ export async function shell(context: ProgramContext): Promise<void> {
       return zk;
     },
     write: (text) => context.print(text.replace(/\n$/, '')),
-    writeError: (text) => context.print(text.replace(/\n$/, ''), 'error'),
+    // zkCli also writes successes to stderr, like `Created /a`.
+    writeError: (text) =>
+      context.print(text.replace(/\n$/, ''), zkCli.exitCode === 0 ? 'output' : 'error'),
   };
   const zkCli: Shell = new Shell('', ports, {
     ...zkCliDialect,
@@ -36,6 +38,7 @@ export async function shell(context: ProgramContext): Promise<void> {
     context.print(`${zkCli.prompt}${line}`, 'input');
     isIdle = false;
     reportPrompt();
+    zkCli.exitCode = 0;
     await zkCli.executeLine(line);
   }
 }

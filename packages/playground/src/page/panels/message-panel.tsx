@@ -139,7 +139,7 @@ function detailsOf({
     count > 1 && `×${count}`,
     isBlocked && t('(link cut)', '（链路已切断）'),
     zxid !== undefined && zxidText(zxid),
-    vote && voteReason(vote),
+    vote && vote.reason !== 'established' && `· ${voteReason(vote)}`,
     operation === 'connect' ? t('connect', '连接') : operation,
     path,
   ]

@@ -5,7 +5,7 @@ import { formatDuration, formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { Pane } from './pane.tsx';
 import type { ViewProps } from './view-props.ts';
-import { shortName } from './znodes.ts';
+import { shortPath } from './znodes.ts';
 
 /** The sessions, each with the time until it expires and with its ephemeral znodes. */
 export function SessionsView({ moment, member }: ViewProps) {
@@ -26,7 +26,7 @@ export function SessionsView({ moment, member }: ViewProps) {
               {owned.length > 0 && (
                 <small>
                   {t('Ephemeral znodes: ', '临时节点：')}
-                  <code>{formatList(owned.map(({ path }) => shortName(path)))}</code>
+                  <code>{formatList(owned.map(({ path }) => shortPath(path)))}</code>
                 </small>
               )}
             </li>

@@ -60,7 +60,11 @@ function Output({ lines }: { lines: readonly OutputLine[] | undefined }) {
 function promptOf({ status, program, report }: ClientState, isPlaying: boolean) {
   if (status !== 'running') return { prompt: '', placeholder: stateText(status) };
   if (program !== 'shell') return { prompt: '> ', placeholder: '' };
-  if (report !== null) return { prompt: String(report.values?.text), placeholder: 'ls /' };
+  if (report !== null)
+    return {
+      prompt: String(report.values?.text),
+      placeholder: t('Type here: ls /', '在此输入：ls /'),
+    };
   const placeholder = isPlaying
     ? t('Waiting for the reply…', '等待响应…')
     : t('Press Play or Next event for the reply', '点击“播放”或“下一事件”以得到响应');

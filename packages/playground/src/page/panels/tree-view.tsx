@@ -6,7 +6,7 @@ import { language, t } from '../base/language.ts';
 import { selectedPanel, selectedPath } from '../base/view.ts';
 import { Pane } from './pane.tsx';
 import type { ViewProps } from './view-props.ts';
-import { outlineOf, shortName } from './znodes.ts';
+import { outlineOf, shortPath } from './znodes.ts';
 
 /** The znodes of a member with their data, kinds and watchers. A click opens the Stat. */
 export function TreeView({ moment: { trees, clients }, member }: ViewProps) {
@@ -52,7 +52,7 @@ function ZnodeLine({ znode, clients }: { znode: Znode; clients: readonly ClientS
       style={{ '--depth': depth }}
       onClick={openStat}
     >
-      <code>{shortName(path)}</code>
+      <code>{shortPath(path.slice(path.lastIndexOf('/')))}</code>
       <code class="muted znode-data">{data}</code>
       {watchers.length > 0 && (
         <span class="badge warning">

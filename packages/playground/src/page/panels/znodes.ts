@@ -15,9 +15,9 @@ export function outlineOf(tree: ZnodeTree | undefined): Znode[] {
     .map(({ znode }) => znode);
 }
 
-/** The last part of a path. The random id in the name of a protected znode is left out. */
-export function shortName(path: string): string {
-  return path.slice(path.lastIndexOf('/')).replace(/^\/_c_[\da-f-]{36}-/, '/…');
+/** A path without the random id in the name of a protected znode. */
+export function shortPath(path: string): string {
+  return path.replace(/\/_c_[\da-f-]{36}-/, '/…');
 }
 
 /** The state of a znode at a member before its last change; undefined for a new znode. */
