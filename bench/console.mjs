@@ -1,52 +1,35 @@
 // Measures the web console in Chromium: its start, a long child list, and a change of the leader.
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from '@meerkat/client';
-import { chromium } from 'playwright-core';
+import { measureInBrowser } from './browser.mjs';
 import { freePorts } from './ensembles.mjs';
 import { ServerProcess, withDirectory } from './servers.mjs';
-import { printTable, targetResult, whole } from './table.mjs';
 
 /** @import { Page } from 'playwright-core' */
-/** @typedef {[name: string, ms: number, targetMs: number]} Result */
-
-const executablePath = process.env.CHROMIUM ?? '/usr/bin/chromium';
+/** @import { Result } from './browser.mjs' */
 
 /** @param {import('./run.mjs').BenchSettings} settings */
 export async function webConsole(settings) {
-  if (!existsSync(executablePath)) return console.log(`console: skipped without ${executablePath}`);
-  await withDirectory(settings.data, async (directory) => {
-    const browser = await chromium.launch({ executablePath, args: ['--disable-gpu'] });
-    const members = await startMembers(directory);
-    try {
-      const page = await browser.newPage({ locale: 'en', viewport: { width: 1440, height: 900 } });
-      // A new browser loads its fonts and starts its processes with the first page.
-      await page.setContent('Meerkat');
-      await page.screenshot();
-      for (const { server } of members) await (await connect(server.address)).close();
-      const states = await Promise.all(
-        members.map(({ server }) => server.monitoredText('zk_server_state')),
-      );
-      const [leader, follower] = ['leader', 'follower'].map(
-        (state) => members[states.indexOf(state)],
-      );
-      if (!leader || !follower) throw new Error(`Cannot measure: the states are ${states.join()}`);
-      const results = await measure(page, follower.url, leader.server);
-      printTable(
-        'The console of a follower in Chromium',
-        ['', 'measured', 'target', ''],
-        results.map(([name, ms, targetMs]) => [
-          name,
-          `${whole(ms)} ms`,
-          `${whole(targetMs)} ms`,
-          targetResult(ms <= targetMs),
-        ]),
-      );
-    } finally {
-      await browser.close();
-      for (const { server } of members) await server.stop();
-    }
-  });
+  await measureInBrowser('The console of a follower in Chromium', (page) =>
+    withDirectory(settings.data, async (directory) => {
+      const members = await startMembers(directory);
+      try {
+        for (const { server } of members) await (await connect(server.address)).close();
+        const states = await Promise.all(
+          members.map(({ server }) => server.monitoredText('zk_server_state')),
+        );
+        const [leader, follower] = ['leader', 'follower'].map(
+          (state) => members[states.indexOf(state)],
+        );
+        if (!leader || !follower)
+          throw new Error(`Cannot measure: the states are ${states.join()}`);
+        return await measure(page, follower.url, leader.server);
+      } finally {
+        for (const { server } of members) await server.stop();
+      }
+    }),
+  );
 }
 
 /**

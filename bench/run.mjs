@@ -34,6 +34,7 @@ Scenarios (default: throughput):
   monitoring  the cost of a scrape per second and three open pages, for 5 times --seconds
   flood       latency of 20 clients while another one floods a server, or a follower
   console     the web console in Chromium: start, 100,000 children, a change of the leader
+  playground  the playground in Chromium: first drawing, first leader, time of a frame
   tls-speed   reads and handshakes over TLS beside the Java server and beside plain reads
   tls-storm   many TLS clients return after a change of leader: the delay for plain clients
   tls-chains  forged certificate chains on client and member ports: the delay for clients
@@ -104,6 +105,7 @@ async function runScenarios(names) {
   const { flood } = await import('./flood.mjs');
   const { client } = await import('./client.mjs');
   const { webConsole } = await import('./console.mjs');
+  const { playground } = await import('./playground.mjs');
   const { tlsSpeed } = await import('./tls-speed.mjs');
   const { tlsStorm } = await import('./tls-storm.mjs');
   const { tlsChains } = await import('./tls-chains.mjs');
@@ -122,6 +124,7 @@ async function runScenarios(names) {
     ensemble,
     client,
     console: webConsole,
+    playground,
     ...tls,
   };
   const settings = readSettings();
