@@ -110,7 +110,8 @@ export class MutationRun {
       const seeds = Number(failure[1]) - from + 1;
       return { seeds, isCaught: true, finding: failure[2] as string };
     }
-    if (status !== 0) return { seeds: 1, isCaught: true, finding: `the run ended with ${status}` };
+    // A copy that cannot even start must not count as a success of the checkers.
+    if (status !== 0) return { ...unnoticed, finding: `the run ended with ${status}` };
     return recipe === undefined ? this.runScripts() : unnoticed;
   }
 
