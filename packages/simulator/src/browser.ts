@@ -3,6 +3,7 @@
 export { concatBytes, textOf } from './base/bytes.ts';
 export { isDeepEqual } from './base/deep-equal.ts';
 export { settlePromises } from './base/event-loop.ts';
+export { chosenSettings } from './ensemble/chosen-settings.ts';
 export { EnsembleSimulation } from './ensemble/ensemble-simulation.ts';
 export { fullDisk } from './faults/disk-faults.ts';
 export { purgeFiles } from './faults/purge.ts';

@@ -1,8 +1,11 @@
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
+import { chosenSettings } from './ensemble/chosen-settings.ts';
 import { EnsembleSimulation } from './ensemble/ensemble-simulation.ts';
 import { runSeries, type SeedOutcome } from './ensemble/seed-series.ts';
 import { summarize } from './ensemble/series-summary.ts';
+import { mutants } from './mutants/mutants.ts';
+import { MutationRun } from './mutants/mutation-run.ts';
 import { simulateRecipe, simulateRecipes } from './recipes/simulate-recipes.ts';
 
 // `npm run simulate -- --seed N` runs one ensemble and prints its trace; `--seeds 1000 --from K`
@@ -15,6 +18,8 @@ const { values } = parseArgs({
     jobs: { type: 'string', default: String(availableParallelism()) },
     voters: { type: 'string' },
     spares: { type: 'string' },
+    plain: { type: 'boolean', default: false },
+    fault: { type: 'string' },
     recipes: { type: 'boolean', default: false },
     recipe: { type: 'string' },
     'until-failure': { type: 'boolean', default: false },
@@ -23,23 +28,38 @@ const { values } = parseArgs({
 });
 
 const usage = `npm run simulate -- --seed N              runs one seed and prints what happens
+  --open                                   then shows it in a browser
 npm run simulate -- --seeds 1000 --from K  runs many, with a line for each that fails and a summary
   --jobs N                                 so many seeds at a time; as many as there are cores by default
   --recipes                                processes that use recipes, each seed one of them
   --recipe NAME                            all seeds this one
   --until-failure                          ends with the first that fails
   --voters N                               so many voting members; 1 is a server that is alone
-  --spares N                               members that may be added; 0 where the members never change`;
+  --spares N                               members that may be added; 0 where the members never change
+  --plain                                  three voters and three clients with the usual settings
+  --fault NAME                             with one of the deliberate faults of docs/proof.md`;
 
-const overrides = {
-  ...(values.voters === undefined ? {} : { voters: Number(values.voters), observers: 0 }),
-  ...(values.spares === undefined ? {} : { spares: Number(values.spares) }),
-};
+const overrides = chosenSettings(values);
 
 if (values.help) console.log(usage);
+else if (values.fault !== undefined) process.exitCode = runWithFault(values.fault);
 else if (values.recipes || values.recipe !== undefined) await runRecipes();
 else if (values.seed !== undefined) runOne(Number(values.seed));
 else await runMany(Number(values.from), Number(values.seeds));
+
+function runWithFault(name: string): number {
+  const mutant = mutants.find((each) => each.name === name);
+  if (mutant === undefined) {
+    console.error(`Cannot simulate: --fault is ${name}, expected a name from docs/proof.md`);
+    return 2;
+  }
+  const options = { recipe: mutant.recipe, ...values, fault: undefined };
+  const args = Object.entries(options).flatMap(([key, value]) => {
+    if (typeof value === 'string') return `--${key}=${value}`;
+    return value === true ? `--${key}` : [];
+  });
+  return MutationRun.simulate(mutant, args);
+}
 
 async function runRecipes(): Promise<void> {
   const { seed, recipe } = values;
@@ -68,6 +88,7 @@ function runOne(seed: number): void {
     );
   } catch (error) {
     console.log(`seed ${seed} fails: ${error instanceof Error ? error.stack : String(error)}`);
+    console.log(`hash ${simulation.trace.hash}`);
     process.exitCode = 1;
   }
 }

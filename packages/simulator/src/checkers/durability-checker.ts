@@ -33,7 +33,7 @@ export class DurabilityChecker {
         }
       }
       demand(voters.isQuorum(having), 'committed transactions are durable on a quorum', () => {
-        return `${formatZxid(zxid)} is on the disks of ${having.join()}, of ${[...voters.ids].join()}`;
+        return `${formatZxid(zxid)} is on the disks of [${having.join()}], the voters are [${[...voters.ids].join()}]`;
       });
     }
   }

@@ -106,8 +106,8 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost {
     const untilMs = this.nowMs() + this.settings.stormMs;
     while (this.nowMs() < untilMs) {
       this.runFor(1 + this.#actionRandom.below(this.settings.faultGapMs));
-      this.catchCrash(() => this.#faults.injectFault());
-      this.catchCrash(() => this.#replacedDisks.act());
+      this.inject(() => this.#faults.injectFault());
+      this.inject(() => this.#replacedDisks.act());
     }
     const healedAfterMs = this.#heal();
     this.#settle();

@@ -189,7 +189,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     this.clock.after(ms, () => {
       isOver = true;
     });
-    while (!isOver) this.#step();
+    while (!isOver) this.step();
   }
 
   /**
@@ -300,12 +300,6 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     const isServing = this.members.some((each) => each.host === arrival.to && each.isServing);
     if (isServing) heard.moves.arrived(arrival.stream);
     this.deadlines.onHeard(heard, this.nowMs());
-  }
-
-  #step(): void {
-    this.catchCrash(() => {
-      if (!this.clock.step()) throw new Error('virtual time does not advance');
-    });
   }
 
   #observe(): void {

@@ -17,6 +17,10 @@ export abstract class MemberWorld {
   readonly settings: EnsembleSettings;
   readonly fabric: PeerFabric;
   abstract readonly members: readonly EnsembleMember[];
+  /** Called after each event of the clock and each injected fault. It must only observe. */
+  onStep: (() => void) | null = null;
+  /** Whether a fault is being injected. The lines of the trace describe it meanwhile. */
+  isInjecting = false;
   /** Called when a member is down, for any reason. It stays down until it is started. */
   protected onDown: (member: EnsembleMember) => void = () => {};
 
@@ -53,6 +57,22 @@ export abstract class MemberWorld {
     this.logEvent(`${member.id} crashes by ${how}`);
     member.crash(how);
     this.onDown(member);
+  }
+
+  /** Runs the next event of the clock. */
+  protected step(): void {
+    this.catchCrash(() => {
+      if (!this.clock.step()) throw new Error('virtual time does not advance');
+    });
+    this.onStep?.();
+  }
+
+  /** Runs an action that injects a fault. */
+  protected inject(action: () => void): void {
+    this.isInjecting = true;
+    this.catchCrash(action);
+    this.isInjecting = false;
+    this.onStep?.();
   }
 
   /** Runs an action during which a member may crash. Only that member is affected. */

@@ -12,3 +12,15 @@ export interface Mutant {
   /** The recipe whose simulation must detect it; default: the ensemble simulation. */
   readonly recipe?: string;
 }
+
+/**
+ * Returns the content of a mutant's file with the fault in it.
+ * @throws Error when the text to replace does not occur exactly once
+ */
+export function mutate(source: string, { name, file, find, replace }: Mutant): string {
+  const parts = source.split(find);
+  if (parts.length === 2) return parts.join(replace);
+  throw new Error(
+    `Cannot make mutant ${name}: ${file} has ${parts.length - 1} matching places, expected one`,
+  );
+}

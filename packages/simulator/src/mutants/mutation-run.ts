@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import {
   cpSync,
   mkdirSync,
@@ -11,7 +11,7 @@ import {
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Mutant } from './mutant.ts';
+import { type Mutant, mutate } from './mutant.ts';
 
 /** The outcome of a mutant. */
 export interface MutantOutcome {
@@ -29,6 +29,18 @@ export interface MutantOutcome {
  */
 export class MutationRun {
   readonly #folder: string;
+
+  /** Runs `npm run simulate` with a mutant and the output of this process. Returns the exit code. */
+  static simulate(mutant: Mutant, args: readonly string[]): number {
+    const run = new MutationRun();
+    try {
+      const path = run.#pathOf(mutant);
+      writeFileSync(path, mutate(readFileSync(path, 'utf8'), mutant));
+      return spawnSync(process.execPath, [run.#main, ...args], { stdio: 'inherit' }).status ?? 1;
+    } finally {
+      run.close();
+    }
+  }
 
   constructor() {
     const packages = fileURLToPath(new URL('../../../', import.meta.url));
@@ -60,16 +72,7 @@ export class MutationRun {
   ): Promise<MutantOutcome> {
     const path = this.#pathOf(mutant);
     const source = readFileSync(path, 'utf8');
-    const places = this.placesOf(mutant);
-    if (places !== 1) {
-      throw new Error(
-        `Cannot make mutant ${mutant.name}: ${mutant.file} has ${places} matching places, expected one`,
-      );
-    }
-    writeFileSync(
-      path,
-      source.replace(mutant.find, () => mutant.replace),
-    );
+    writeFileSync(path, mutate(source, mutant));
     try {
       if (seedsMax === 0) return await this.runScripts(script);
       return await this.#simulate(mutant.recipe, seedsMax, from);
@@ -93,7 +96,6 @@ export class MutationRun {
     seedsMax: number,
     from: number,
   ): Promise<MutantOutcome> {
-    const main = join(this.#packageFolder('simulator'), 'dist/simulate.js');
     const limits = [
       '--seeds',
       String(seedsMax),
@@ -104,7 +106,7 @@ export class MutationRun {
       '1',
     ];
     if (recipe !== undefined) limits.push('--recipe', recipe);
-    const { stdout, status } = await runNode([main, ...limits]);
+    const { stdout, status } = await runNode([this.#main, ...limits]);
     const failure = /seed (\d+)(?: \(.*?\))? fails: (.*)/.exec(stdout);
     if (failure !== null) {
       const seeds = Number(failure[1]) - from + 1;
@@ -136,6 +138,10 @@ export class MutationRun {
         return { seeds: null, isCaught: true, finding: `the script of ${failed[1]}` };
     }
     return unnoticed;
+  }
+
+  get #main(): string {
+    return join(this.#packageFolder('simulator'), 'dist/simulate.js');
   }
 
   #pathOf(mutant: Mutant): string {

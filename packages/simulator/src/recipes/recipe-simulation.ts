@@ -77,7 +77,7 @@ export class RecipeSimulation extends RecipeWorld implements ScenarioHost {
     const untilMs = this.nowMs() + stormMs;
     while (this.nowMs() < untilMs) {
       await this.runFor(1 + this.random.below(faultGapMs));
-      this.catchCrash(() => this.#faults.injectFault());
+      this.inject(() => this.#faults.injectFault());
     }
     const healedAfterMs = await this.#heal();
     await this.#finish();

@@ -28,6 +28,7 @@ export async function simulateRecipe(
     return true;
   } catch (error) {
     print(`seed ${seed} fails: ${error instanceof Error ? error.stack : String(error)}`);
+    print(`hash ${simulation.trace.hash}`);
     return false;
   }
 }

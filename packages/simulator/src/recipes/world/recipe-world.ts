@@ -77,7 +77,7 @@ export class RecipeWorld extends MemberWorld implements FaultHost, RecipeProcess
       isOver = true;
     });
     while (!isOver) {
-      this.#step();
+      this.step();
       // Members do not use promises: most events need no waiting.
       if (this.#isTouched) await this.#settle();
       if (this.#failure !== null) throw this.#failure.error;
@@ -98,12 +98,6 @@ export class RecipeWorld extends MemberWorld implements FaultHost, RecipeProcess
       if (afterMs >= withinMs) throw new Violation(rule, `after ${afterMs} ms ${detail()}`);
     }
     return this.nowMs() - beganMs;
-  }
-
-  #step(): void {
-    this.catchCrash(() => {
-      if (!this.clock.step()) throw new Error('no event is left');
-    });
   }
 
   /** Waits until all promises of an event have settled. */

@@ -1,0 +1,37 @@
+import { plainLimits } from '../members/drawn-limits.ts';
+import { plainRoles } from '../members/drawn-roles.ts';
+import { plainStorage } from '../members/drawn-storage.ts';
+import type { EnsembleSettings } from '../members/ensemble-settings.ts';
+
+/** The settings that the user has chosen, on the command line or in a link. A seed draws the rest. */
+export function chosenSettings({ plain, voters, spares }: Choices): Partial<EnsembleSettings> {
+  return {
+    ...(plain === true ? plainEnsemble : {}),
+    ...(voters === undefined ? {} : { voters: Number(voters), observers: 0 }),
+    ...(spares === undefined ? {} : { spares: Number(spares) }),
+  };
+}
+
+interface Choices {
+  /** Whether the ensemble is small and has the usual settings, so that a run is easy to read. */
+  readonly plain?: boolean | undefined;
+  readonly voters?: string | undefined;
+  readonly spares?: string | undefined;
+}
+
+const plainEnsemble: Partial<EnsembleSettings> = {
+  ...plainRoles,
+  ...plainStorage,
+  ...plainLimits,
+  voters: 3,
+  spares: 0,
+  firstId: 1,
+  clients: 3,
+  tickTimeMs: 500,
+  latencyMs: [4, 8],
+  systemBytesMax: 100_000,
+  diskLatencyMs: 2,
+  epochTransactionsMax: 0xffff0000,
+  stormMs: 20_000,
+  faultGapMs: 3000,
+};
