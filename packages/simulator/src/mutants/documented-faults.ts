@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 
 /** How a deliberate fault is noticed, according to docs/proof.md. */
 export interface DocumentedFault {
-  /** Number of seeds that it takes; 0 if only a script notices it. */
-  readonly seeds: number;
+  /** A seed that notices it; 0 if only a script notices it. */
+  readonly seed: number;
   /** File name of the script, for example `sync.test.ts`; null if seeds notice the fault. */
   readonly script: string | null;
 }
@@ -15,7 +15,7 @@ export function documentedFaults(): Map<string, DocumentedFault> {
   for (const [, name = '', count, script] of page.matchAll(
     /^\| `([a-z-]+)` \| .* \| (?:(\d+)|none.*scripts in `(.*)`) \|$/gm,
   )) {
-    faults.set(name, { seeds: Number(count ?? 0), script: script ?? null });
+    faults.set(name, { seed: Number(count ?? 0), script: script ?? null });
   }
   return faults;
 }

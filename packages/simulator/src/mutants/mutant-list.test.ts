@@ -20,6 +20,6 @@ test('every deliberate fault applies to the compiled packages', () => {
   }
 });
 
-test('docs/proof.md says of every deliberate fault how many seeds it takes', () => {
+test('docs/proof.md says of every deliberate fault which seed or script notices it', () => {
   assert.deepEqual([...documentedFaults().keys()].sort(), mutants.map(({ name }) => name).sort());
 });

@@ -7,6 +7,8 @@ export interface MutantTrial {
   readonly mutant: Mutant;
   /** Maximum number of seeds; 0 runs only the scripts. */
   readonly seedsMax: number;
+  /** The first seed of this fault; default: that of the series. */
+  readonly from?: number;
   /** The file of the script that notices the fault; all scripts are tried by default. */
   readonly script?: string | null;
 }
@@ -32,7 +34,12 @@ export async function runMutants(series: MutantSeries): Promise<Map<string, Muta
     const run = new MutationRun();
     try {
       for (let trial = waiting.pop(); trial !== undefined; trial = waiting.pop()) {
-        const outcome = await run.run(trial.mutant, trial.seedsMax, from, trial.script);
+        const outcome = await run.run(
+          trial.mutant,
+          trial.seedsMax,
+          trial.from ?? from,
+          trial.script,
+        );
         outcomes.set(trial.mutant.name, outcome);
         series.onOutcome?.(trial.mutant, outcome);
       }

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { documentedFaults } from './documented-faults.ts';
+import type { Mutant } from './mutant.ts';
 import { runMutants } from './mutant-series.ts';
 import { mutants } from './mutants.ts';
 import { MutationRun } from './mutation-run.ts';
@@ -25,12 +26,19 @@ test('no script fails in a copy without a fault', { skip: isShort }, async () =>
   }
 });
 
+test('a copy that cannot start counts as no finding', async () => {
+  const broken = { ...(mutants[0] as Mutant), replace: '(' };
+  const outcomes = await runMutants({ trials: [{ mutant: broken, seedsMax: 1 }] });
+  assert.equal(outcomes.get(broken.name)?.isCaught, false);
+});
+
 test(`the simulation notices ${wanted.length} deliberate faults about as soon as docs/proof.md says`, async (t) => {
   assert.ok(wanted.length >= quick.length);
   const documented = documentedFaults();
   const trials = wanted.map((mutant) => {
-    const { seeds = 0, script = null } = documented.get(mutant.name) ?? {};
-    return { mutant, script, seedsMax: seeds === 0 ? 0 : seeds * 2 + seedsMore };
+    const { seed = 0, script = null } = documented.get(mutant.name) ?? {};
+    // The documented seed is usually the only one that has to run.
+    return { mutant, script, from: seed, seedsMax: seed === 0 ? 0 : seed * 2 + seedsMore };
   });
   const missed: string[] = [];
   const outcomes = await runMutants({ trials });

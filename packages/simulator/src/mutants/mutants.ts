@@ -11,7 +11,7 @@ import { storageMutants } from './storage-mutants.ts';
 
 /**
  * Deliberate faults, each of which the simulation has to catch. They are applied to a copy of the
- * compiled packages, so the shipped code has no trace of them, not even a switch.
+ * compiled packages, so the server has no trace of them, not even a switch.
  */
 export const mutants: readonly Mutant[] = [
   {
