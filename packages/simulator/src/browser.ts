@@ -24,7 +24,7 @@ export {
 export { type EnsembleSettings, memberConfig, memberLine } from './members/ensemble-settings.ts';
 export { MemberWorld } from './members/member-world.ts';
 export { superCredentials } from './model/model-reconfig.ts';
-export { recipeScenarios } from './recipes/recipe-scenarios.ts';
+export { factoryOf } from './recipes/recipe-scenarios.ts';
 export { RecipeSimulation } from './recipes/recipe-simulation.ts';
 export { ManualClock } from './world/manual-clock.ts';
 export type { Departure } from './world/peer-stream.ts';

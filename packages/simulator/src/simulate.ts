@@ -7,25 +7,11 @@ import { summarize } from './ensemble/series-summary.ts';
 import { mutants } from './mutants/mutants.ts';
 import { MutationRun } from './mutants/mutation-run.ts';
 import { simulateRecipe, simulateRecipes } from './recipes/simulate-recipes.ts';
+import { simulateOptions } from './simulate-options.ts';
 
 // `npm run simulate -- --seed N` runs one ensemble and prints its trace; `--seeds 1000 --from K`
 // runs many.
-const { values } = parseArgs({
-  options: {
-    seed: { type: 'string' },
-    seeds: { type: 'string', default: '100' },
-    from: { type: 'string', default: '1' },
-    jobs: { type: 'string', default: String(availableParallelism()) },
-    voters: { type: 'string' },
-    spares: { type: 'string' },
-    plain: { type: 'boolean', default: false },
-    fault: { type: 'string' },
-    recipes: { type: 'boolean', default: false },
-    recipe: { type: 'string' },
-    'until-failure': { type: 'boolean', default: false },
-    help: { type: 'boolean', default: false },
-  },
-});
+const { values } = parseArgs({ options: simulateOptions });
 
 const usage = `npm run simulate -- --seed N              runs one seed and prints what happens
   --open                                   then shows it in a browser
@@ -96,7 +82,7 @@ function runOne(seed: number): void {
 async function runMany(from: number, count: number): Promise<void> {
   const beganMs = performance.now();
   const secondsPassed = (): number => (performance.now() - beganMs) / 1000;
-  const jobs = Number(values.jobs);
+  const jobs = Number(values.jobs ?? availableParallelism());
   const untilFailure = values['until-failure'];
   let failed = 0;
   const onDone = ({ seed, failure }: SeedOutcome, done: number): void => {

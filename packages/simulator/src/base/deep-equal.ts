@@ -18,9 +18,13 @@ export function isDeepEqual(one: unknown, other: unknown): boolean {
     return one.size === other.size && [...one].every((item) => other.has(item));
   }
   assert(prototype === Object.prototype, 'only plain data is compared');
-  const keys = Object.keys(one);
-  if (keys.length !== Object.keys(other).length) return false;
-  return keys.every((key) => Object.hasOwn(other, key) && isDeepEqual(one[key], other[key]));
+  let count = 0;
+  for (const key in one) {
+    const value = other[key];
+    if (!isDeepEqual(one[key], value) || (value === undefined && !(key in other))) return false;
+    count++;
+  }
+  return count === Object.keys(other).length;
 }
 
 function isObject(value: unknown): value is Record<string, unknown> {

@@ -1,4 +1,4 @@
-import type { HostPort, Random } from '@meerkat/client/browser';
+import type { ConnectionState, HostPort, Random } from '@meerkat/client/browser';
 import {
   type PendingRequest,
   Session,
@@ -91,6 +91,15 @@ export class SimulatedClient {
   /** Returns the session of a connection, including those from before a restart. */
   recordOf(stream: PeerStreamId): SessionRecord | undefined {
     return this.#records.get(stream);
+  }
+
+  /** The state of its connection; null while it is down. */
+  get state(): ConnectionState | null {
+    return this.#session?.state ?? null;
+  }
+
+  get isPaused(): boolean {
+    return this.#ports?.process.isPaused ?? false;
   }
 
   /** Whether a server serves the session now. */

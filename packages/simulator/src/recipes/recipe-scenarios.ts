@@ -62,3 +62,11 @@ export function scenarioOf(seed: number): string {
   const names = Object.keys(recipeScenarios);
   return names[seed % names.length] as string;
 }
+
+/** The scenario with a name. @throws Error if there is none */
+export function factoryOf(name: string): ScenarioFactory {
+  const maker = recipeScenarios[name];
+  if (maker !== undefined) return maker;
+  const known = Object.keys(recipeScenarios).join(', ');
+  throw new Error(`Cannot simulate a recipe: --recipe is ${name}, expected one of ${known}`);
+}

@@ -1,4 +1,4 @@
-import { recipeScenarios, scenarioOf } from './recipe-scenarios.ts';
+import { factoryOf, scenarioOf } from './recipe-scenarios.ts';
 import { type RecipeReport, RecipeSimulation } from './recipe-simulation.ts';
 
 /** The seeds to run, and the output. */
@@ -70,13 +70,6 @@ export async function simulateRecipes(runs: RecipeRuns): Promise<number> {
   );
   for (const [rule, seeds] of failures) print(`${seeds.length} x ${rule}: ${seeds.join(' ')}`);
   return failed;
-}
-
-function factoryOf(name: string): (typeof recipeScenarios)[string] {
-  const maker = recipeScenarios[name];
-  if (maker !== undefined) return maker;
-  const known = Object.keys(recipeScenarios).join(', ');
-  throw new Error(`Cannot simulate a recipe: --recipe is ${name}, expected one of ${known}`);
 }
 
 function describe({

@@ -1,4 +1,10 @@
-import { type ClientOptions, isFinal, ZooKeeper, ZooKeeperError } from '@meerkat/client/browser';
+import {
+  type ClientOptions,
+  type ConnectionState,
+  isFinal,
+  ZooKeeper,
+  ZooKeeperError,
+} from '@meerkat/client/browser';
 import type { FaultyClient } from '../../faults/fault.ts';
 import { type AsyncClientHost, AsyncClientPorts } from '../../members/async-client-ports.ts';
 import type { SeededRandom } from '../../world/seeded-random.ts';
@@ -47,6 +53,15 @@ export class RecipeProcess implements FaultyClient {
   get zk(): ZooKeeper {
     if (this.#zk === null) throw new Error(`${this.name} is not running`);
     return this.#zk;
+  }
+
+  /** The state of its connection; null while it is down. */
+  get state(): ConnectionState | null {
+    return this.#zk?.state ?? null;
+  }
+
+  get isPaused(): boolean {
+    return this.#ports?.process.isPaused ?? false;
   }
 
   get isUp(): boolean {

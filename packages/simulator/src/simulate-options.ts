@@ -1,0 +1,15 @@
+/** The options of `npm run simulate`, for `parseArgs`. */
+export const simulateOptions = {
+  seed: { type: 'string' },
+  seeds: { type: 'string', default: '100' },
+  from: { type: 'string', default: '1' },
+  jobs: { type: 'string' },
+  voters: { type: 'string' },
+  spares: { type: 'string' },
+  plain: { type: 'boolean', default: false },
+  fault: { type: 'string' },
+  recipes: { type: 'boolean', default: false },
+  recipe: { type: 'string' },
+  'until-failure': { type: 'boolean', default: false },
+  help: { type: 'boolean', default: false },
+} as const;
