@@ -1,11 +1,17 @@
 // Builds the static files of the playground. Run after tsc. They go into the package of the
 // console, which is published and installed with every server.
 import { join } from 'node:path';
+import { parseArgs } from 'node:util';
 import { build } from 'esbuild';
+import { buildSeedWorkers } from './seeds/build-seed-workers.mjs';
 import { root } from './set-up.mjs';
 import { licenses, pageOptions, replaceFiles } from './static-files.mjs';
 
-const outdir = join(root, 'packages', 'console', 'dist', 'playground');
+// The options are for `npm run simulate -- --open`.
+const { values } = parseArgs({
+  options: { outdir: { type: 'string' }, fault: { type: 'string' }, recipe: { type: 'string' } },
+});
+const outdir = values.outdir ?? join(root, 'packages', 'console', 'dist', 'playground');
 
 const { outputFiles } = await build({
   ...pageOptions,
@@ -20,5 +26,6 @@ const { outputFiles } = await build({
 });
 replaceFiles(outdir, [
   ...outputFiles,
+  ...(await buildSeedWorkers(outdir, values)),
   { path: join(outdir, 'licenses.txt'), contents: licenses() },
 ]);

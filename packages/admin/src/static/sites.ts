@@ -6,8 +6,8 @@ export function consoleSite(): StaticSite {
 }
 
 /** The files of the playground. Its package is not published, so that of the console has them. */
-export function playgroundSite(): StaticSite {
-  return new StaticSite('@meerkat/console/playground', {
+export function playgroundSite(folder = '@meerkat/console/playground'): StaticSite {
+  return new StaticSite(folder, {
     'Content-Security-Policy': playgroundPolicy,
     'X-Content-Type-Options': 'nosniff',
   });

@@ -8,10 +8,11 @@ import { cliLimits } from '../base/limits.ts';
  * Serves the files of the playground on 127.0.0.1.
  *
  * @param port 0 chooses a free one
+ * @param folder the URL of another build's folder
  * @throws when the files are missing or the port cannot be used
  */
-export async function startPlaygroundServer(port = 0): Promise<PlaygroundServer> {
-  const site = playgroundSite();
+export async function startPlaygroundServer(port = 0, folder?: string): Promise<PlaygroundServer> {
+  const site = playgroundSite(folder);
   if ((await site.respond('index.html', {})) === undefined) {
     throw new Error('its files are missing. In a clone of the repository, run npm run build');
   }

@@ -10,6 +10,8 @@ export interface PlaygroundOptions {
   readonly port: number;
   /** Whether to start a browser. */
   readonly open: boolean;
+  /** The URL of a folder with a build. Default: the installed build. */
+  readonly folder?: string;
 }
 
 /**
@@ -23,7 +25,7 @@ export async function runPlayground(options: PlaygroundOptions): Promise<number>
     for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const) process.once(signal, resolve);
   });
   try {
-    const server = await startPlaygroundServer(port);
+    const server = await startPlaygroundServer(port, options.folder);
     const url = new URL(server.url);
     url.hash = seed === undefined ? link.replace(/^(https?:[^#]*)?#?/, '') : `seed=${seed}`;
     process.stdout.write(`The playground is at ${url.href}\nPress Ctrl-C to stop.\n`);

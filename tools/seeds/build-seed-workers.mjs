@@ -1,0 +1,47 @@
+// Builds the workers of the seed player. Deliberate faults are in workers of their own.
+import { join } from 'node:path';
+import { build } from 'esbuild';
+import { experiments } from '#packages/playground/dist/seeds/lab.js';
+import { workerNameOf } from '#packages/playground/dist/seeds/seed-run.js';
+import { root } from '../set-up.mjs';
+import { pageOptions } from '../static-files.mjs';
+import { faultsPlugin } from './faults-plugin.mjs';
+
+/** @typedef {{ fault?: string | undefined, recipe?: string | undefined }} Variant */
+
+/**
+ * Returns the workers for ensembles, for recipes, and for the experiments of the fault lab.
+ * @param {string} outdir
+ * @param {Variant} extra one more simulation that the build must be able to run
+ */
+export async function buildSeedWorkers(outdir, extra) {
+  const faults = [...experiments, extra].flatMap(({ fault }) => fault ?? []);
+  const withFaults = extra.fault === undefined ? experiments : [...experiments, extra];
+  const results = await Promise.all([
+    build({
+      ...pageOptions,
+      outdir,
+      entryPoints: entriesOf([{}, { recipe: 'mutex' }]),
+      chunkNames: 'seed-[hash]',
+    }),
+    build({
+      ...pageOptions,
+      outdir,
+      entryPoints: entriesOf(withFaults),
+      splitting: false,
+      plugins: [faultsPlugin(faults)],
+    }),
+  ]);
+  return results.flatMap(({ outputFiles }) => outputFiles);
+}
+
+/** @param {readonly Variant[]} variants */
+function entriesOf(variants) {
+  const folder = join(root, 'packages', 'playground', 'dist', 'seeds', 'runner');
+  return Object.fromEntries(
+    variants.map((variant) => [
+      workerNameOf(variant),
+      join(folder, variant.recipe === undefined ? 'ensemble-worker.js' : 'recipe-worker.js'),
+    ]),
+  );
+}
