@@ -1,5 +1,6 @@
 import { Notice } from '@meerkat/console/shared';
-import { useState } from 'preact/hooks';
+import type { VNode } from 'preact';
+import { useEffect, useState } from 'preact/hooks';
 import { course } from '../lessons/course/course.ts';
 import { decodeLink } from '../playback/share-link.ts';
 import { t } from './base/language.ts';
@@ -14,7 +15,7 @@ export function App() {
   const fields = new URLSearchParams(fragment);
   return (
     <Contents.Provider value={<ScreenList current={course[Number(fields.get('lesson')) - 1]} />}>
-      <LinkedWorld fragment={fragment} />
+      {fields.has('seed') || fields.has('lab') ? <Seeds /> : <LinkedWorld fragment={fragment} />}
     </Contents.Provider>
   );
 }
@@ -34,6 +35,29 @@ function LinkedWorld({ fragment }: { fragment: string }) {
   }
   const restart = () => setLink({ ...link, version: null, history: { actions: [], timeMs: 0 } });
   return <WorldScreen link={link} lesson={lesson} onRestart={restart} />;
+}
+
+/** Lessons do not need the code of the seed player, so it is loaded on demand. */
+function Seeds() {
+  const [{ Screen }, setLoaded] = useState<{ Screen?: () => VNode }>({});
+  useEffect(() => {
+    import('./seed-player/seed-screen.tsx').then(
+      ({ SeedScreen }) => setLoaded({ Screen: SeedScreen }),
+      () => setLoaded({ Screen: NotLoaded }),
+    );
+  }, []);
+  return Screen ? <Screen /> : null;
+}
+
+function NotLoaded() {
+  return (
+    <DeadEnd
+      reason={t(
+        'A part of the page has not loaded. Reload the page.',
+        '页面的一部分未能加载，请刷新页面。',
+      )}
+    />
+  );
 }
 
 function DeadEnd({ reason }: { reason: string }) {

@@ -2,7 +2,12 @@ import { t } from './language.ts';
 
 /** A simulated time to the millisecond: `2.149 s`. */
 export function formatTime(timeMs: number): string {
-  return `${(Math.floor(timeMs) / 1000).toFixed(3)} ${t('s', '秒')}`;
+  return `${formatSeconds(timeMs)} ${t('s', '秒')}`;
+}
+
+/** Like {@link formatTime}, without the unit. */
+export function formatSeconds(timeMs: number): string {
+  return (Math.floor(timeMs) / 1000).toFixed(3);
 }
 
 /** A duration without trailing zeros: `0.5 s`. */

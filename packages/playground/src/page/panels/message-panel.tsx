@@ -1,15 +1,15 @@
-import { Button, Icon, useStore } from '@meerkat/console/shared';
+import { Button, useStore } from '@meerkat/console/shared';
 import { useMemo, useState } from 'preact/hooks';
 import type { Message } from '../../recording/events.ts';
 import { zxidText } from '../../recording/names.ts';
-import { formatTime } from '../base/format.ts';
+import { formatSeconds, formatTime } from '../base/format.ts';
 import { language, t } from '../base/language.ts';
 import { pageLimits } from '../base/limits.ts';
 import { explainMessage, messageLabel, messageTone, voteReason } from '../base/message-texts.ts';
 import type { Playback } from '../base/playback.ts';
 import { hiddenChannels, selectedEvent, showsClients, showsPings } from '../base/view.ts';
 import { type FoundMessage, MessageSearch, matchesFilter } from './message-search.ts';
-import { Pane, Rows } from './pane.tsx';
+import { Filter, Pane, Rows } from './pane.tsx';
 
 /** The latest messages up to the current moment: the text form of the stage. */
 export function MessagePanel({ playback }: { playback: Playback }) {
@@ -27,17 +27,12 @@ export function MessagePanel({ playback }: { playback: Playback }) {
     <section class="panel message-panel" aria-label={title}>
       <header>
         <h2>{title}</h2>
-        <span class="filter">
-          <Icon name="search" />
-          <input
-            type="search"
-            aria-label={t('Filter messages', '筛选消息')}
-            placeholder={t('Filter: zk2 ACK 1.4', '筛选：zk2 ACK 1.4')}
-            spellcheck={false}
-            value={filter}
-            onInput={({ currentTarget }) => setFilter(currentTarget.value)}
-          />
-        </span>
+        <Filter
+          label={t('Filter messages', '筛选消息')}
+          example="zk2 ACK 1.4"
+          value={filter}
+          onChange={setFilter}
+        />
       </header>
       <Pane
         label={t('Latest messages', '最近的消息')}
@@ -88,7 +83,7 @@ function MessageRow({ playback, message, isInFlight, isSelected }: RowProps) {
         aria-current={isSelected}
         onClick={() => select(playback, isSelected ? null : message)}
       >
-        <td class="muted">{(Math.floor(message.timeMs) / 1000).toFixed(3)}</td>
+        <td class="muted">{formatSeconds(message.timeMs)}</td>
         <td>{`${message.from} → ${message.to}`}</td>
         <td class="muted">
           <strong>{messageLabel(message)}</strong> {detailsOf(message)}

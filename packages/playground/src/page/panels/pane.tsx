@@ -1,5 +1,7 @@
+import { Icon } from '@meerkat/console/shared';
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
+import { t } from '../base/language.ts';
 
 /** The scrolling part of a panel. The keyboard can reach it. */
 export function Pane<Row>({ label, followsEnd, selection, children }: PaneProps<Row>) {
@@ -40,6 +42,28 @@ export function Rows(props: {
       </thead>
       <tbody>{props.children}</tbody>
     </table>
+  );
+}
+
+/** The search field in the header of a panel. */
+export function Filter(props: {
+  label: string;
+  example: string;
+  value: string;
+  onChange: (value: string) => void;
+}) {
+  return (
+    <span class="filter">
+      <Icon name="search" />
+      <input
+        type="search"
+        aria-label={props.label}
+        placeholder={t(`Filter: ${props.example}`, `筛选：${props.example}`)}
+        spellcheck={false}
+        value={props.value}
+        onInput={({ currentTarget }) => props.onChange(currentTarget.value)}
+      />
+    </span>
   );
 }
 

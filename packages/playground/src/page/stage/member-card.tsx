@@ -26,7 +26,7 @@ export function MemberCard({ member, recording }: { member: MemberState; recordi
         <span>
           epoch <b>{member.epoch}</b>
         </span>
-        <span>
+        <span hidden={member.epoch > shortEpochMax}>
           zxid <b class="node-zxid">{zxidText(Math.max(member.durableZxid, member.appliedZxid))}</b>
         </span>
       </span>
@@ -87,3 +87,5 @@ function PhaseBar({ phase, sync }: { phase: Phase; sync: MemberState['sync'] }) 
 const phases: readonly Phase[] = ['election', 'discovery', 'synchronization', 'broadcast'];
 /** The characters that fit into the line of the log. */
 const logCharacters = 18;
+/** Seeds have epochs that leave no room for the zxid. The log below still shows it. */
+const shortEpochMax = 99;
