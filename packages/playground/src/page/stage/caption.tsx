@@ -15,8 +15,8 @@ export function Caption({ playback }: { playback: Playback }) {
   const frame = useStore(playback.calmFrame);
   const isPlaying = useStore(playback.isPlaying);
   const selected = useStore(selectedEvent);
-  const event =
-    frame.stepEvent ?? (selected?.timeMs === frame.moment.timeMs ? selected : latestEvent(frame));
+  const isSelected = frame.stepEvent === null && selected?.timeMs === frame.moment.timeMs;
+  const event = isSelected ? selected : mainEvent(frame);
   if (event === undefined) return <p class="caption" />;
   return (
     <p class="caption">
@@ -37,6 +37,15 @@ export function Caption({ playback }: { playback: Playback }) {
       <time>{formatTime(event.timeMs)}</time>
     </p>
   );
+}
+
+/** Of the votes of one instant, a vote for another member explains the most. */
+function mainEvent(frame: Frame): RecordedEvent | undefined {
+  const event = frame.stepEvent ?? latestEvent(frame);
+  if (event?.kind !== 'message' || event.vote === undefined) return event;
+  const votes = frame.moment.inFlight.filter(({ timeMs }) => timeMs === event.timeMs);
+  const withReason = (reason: string) => votes.findLast(({ vote }) => vote?.reason === reason);
+  return withReason('epoch') ?? withReason('zxid') ?? withReason('id') ?? event;
 }
 
 function latestEvent({ recording, moment: { eventCount } }: Frame): RecordedEvent | undefined {

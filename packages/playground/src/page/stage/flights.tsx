@@ -1,5 +1,6 @@
 import { useStore } from '@meerkat/console/shared';
 import type { Message } from '../../recording/events.ts';
+import { memberName } from '../../recording/names.ts';
 import { messageLabel, messageTone } from '../base/message-texts.ts';
 import type { Playback } from '../base/playback.ts';
 import { hiddenChannels, selectedEvent, showsClients, showsPings } from '../base/view.ts';
@@ -24,7 +25,7 @@ export function Flights({ playback, layout }: { playback: Playback; layout: Layo
   );
   const labels = labelsOf(messages);
   return (
-    <div class={`flights ${labels.length > 20 ? 'crowded' : ''}`} aria-hidden="true">
+    <div class={`flights ${labels.length > smallLabelsAbove ? 'crowded' : ''}`} aria-hidden="true">
       {labels.map(({ key, messages, count }) => {
         const message =
           messages.find((one) => one === selected || one === stepEvent) ?? messages[0];
@@ -33,8 +34,12 @@ export function Flights({ playback, layout }: { playback: Playback; layout: Layo
         const share = shareOfWay(message, moment.timeMs, isPlaying);
         const { x, y } = pointOn(route, share);
         const angle = Math.atan2(route[2].y - route[0].y, route[2].x - route[0].x);
-        // Keeps to the right, so that the two directions of a link do not cover each other.
-        const place = `${x - 9 * Math.sin(angle)}px,${y + 9 * Math.cos(angle)}px`;
+        // The two directions of a link must not cover each other.
+        const place = `${x}px,${y + (angle >= 0 && angle < Math.PI ? -7 : 7)}px`;
+        const text =
+          message.vote && labels.length > shortVotesAbove
+            ? memberName(message.vote.leaderId)
+            : messageLabel(message);
         return (
           <span
             key={key}
@@ -44,7 +49,7 @@ export function Flights({ playback, layout }: { playback: Playback; layout: Layo
             style={{ transform: `translate(${place})` }}
           >
             <i style={{ rotate: `${angle}rad` }} />
-            {messageLabel(message) + (count > 1 ? ` +${count - 1}` : '')}
+            {count > 1 ? `${text} +${count - 1}` : text}
           </span>
         );
       })}
@@ -52,9 +57,12 @@ export function Flights({ playback, layout }: { playback: Playback; layout: Layo
   );
 }
 
+/** Numbers of labels above which votes show only their candidate, and labels get smaller. */
+const shortVotesAbove = 6;
+const smallLabelsAbove = 20;
 const reducedMotion = matchMedia('(prefers-reduced-motion: reduce)');
 /** A label that does not move is this far from the cards, which would cover it. */
-const restingShare = 0.4;
+const restingShare = 0.38;
 
 function shareOfWay(message: Message, timeMs: number, isPlaying: boolean): number {
   if (reducedMotion.matches) return restingShare;

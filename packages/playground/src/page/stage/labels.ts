@@ -24,7 +24,9 @@ function groupBy(messages: readonly Message[], keyOf: (message: Message) => stri
   for (const message of messages) {
     const key = keyOf(message);
     const label = labels.get(key);
-    if (label === undefined) labels.set(key, { key, messages: [message], count: message.count });
+    // A vote replaces the earlier votes of its sender.
+    if (label === undefined || message.vote !== undefined)
+      labels.set(key, { key, messages: [message], count: message.count });
     else {
       label.messages.push(message);
       label.count += message.count;

@@ -11,15 +11,16 @@ export function layOut(
   space: Size,
 ): Layout {
   const least = leastSize(members.length, clients.length, space.width);
-  const scale = Math.min(1.25, space.width / least.width, space.height / least.height);
+  const scaleMax = Math.max(1.1, space.width / 800);
+  const scale = Math.min(scaleMax, space.width / least.width, space.height / least.height);
   const width = space.width / scale;
   const height = space.height / scale;
   const rowsHeight = least.rows * rowHeight;
-  const ringHeight = Math.min(height - rowsHeight, (least.height - rowsHeight) * 1.2);
+  const ringHeight = Math.min(height - rowsHeight, (least.height - rowsHeight) * 1.3);
   const top = (height - rowsHeight - ringHeight) / 2;
   const centre = { x: width / 2, y: top + ringHeight / 2 - margin / 2 };
   const reach = {
-    width: Math.min(width - memberSize.width - margin, ringHeight * 1.4),
+    width: Math.min(width - memberSize.width - margin, ringHeight * 1.5),
     height: ringHeight - memberSize.height - 2 * margin,
   };
   const boxes = new Map<NodeName, Box>();
@@ -31,7 +32,7 @@ export function layOut(
   for (const [index, name] of clients.entries()) {
     const row = Math.floor(index / columns);
     const inRow = Math.min(columns, clients.length - row * columns);
-    const pitch = Math.min(200, (width - gap) / columns);
+    const pitch = Math.min(176, (width - gap) / columns);
     const x = centre.x + ((index % columns) - (inRow - 1) / 2) * pitch;
     const y = top + ringHeight + (row + 0.5) * rowHeight;
     boxes.set(name, { x, y, width: pitch - gap, height: rowHeight - gap });
@@ -67,7 +68,10 @@ function placeOnRing(index: number, count: number, reach: Size): Point {
   const level = Math.floor(Math.min(Math.abs(place), count - place));
   const lastLevel = Math.ceil(count / 2) - 1;
   const side = Math.sin((2 * Math.PI * place) / count);
-  const distance = Math.max((Math.abs(side) * reach.width) / 2, memberSize.width / 2 + margin);
+  const distance = Math.max(
+    (Math.abs(side) * reach.width) / 2,
+    Math.min(reach.width / 2, memberSize.width * 0.85),
+  );
   return {
     x: Math.sign(side) * distance,
     y: lastLevel === 0 ? 0 : (level / lastLevel - 0.5) * reach.height,

@@ -12,18 +12,24 @@ export function routeOf(layout: Layout, from: NodeName, to: NodeName): Curve | n
     const [end, control, start] = clientRoute(layout, b, a);
     return [start, control, end];
   }
-  // Bent inwards, so that it avoids the cards between its ends.
+  // Bent inwards, and far inwards if another card can lie between its ends.
   const middle = between(a, b, 0.5);
-  const control = between(middle, layout.centre, layout.width < layout.height ? 0.6 : 0.2);
+  const isStacked = Math.abs(a.x - b.x) < a.width && Math.abs(a.y - b.y) > 2.5 * a.height;
+  const control = between(middle, layout.centre, isStacked ? 0.9 : 0.1);
   return [edgeOf(a, control), control, edgeOf(b, control)];
 }
 
-/** Leads through the opening of the ring. */
-function clientRoute({ centre }: Layout, client: Box, member: Box): Curve {
+/** Leads directly to the lowest members, and to the others through the opening of the ring. */
+function clientRoute({ centre, boxes }: Layout, client: Box, member: Box): Curve {
   const start = { x: client.x, y: client.y - client.height / 2 };
-  const control = {
-    x: centre.x - (client.x + member.x - 2 * centre.x) / 5,
-    y: between(start, member, 0.35).y,
-  };
+  const isBehindOthers = [...boxes].some(
+    ([name, { y }]) => memberIdOf(name) !== null && y > member.y,
+  );
+  const control = isBehindOthers
+    ? {
+        x: centre.x - (client.x - centre.x) / 10,
+        y: between(start, member, member.x === centre.x ? 0.15 : 0.7).y,
+      }
+    : between(start, member, 0.2);
   return [start, control, edgeOf(member, control)];
 }

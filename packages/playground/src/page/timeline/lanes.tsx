@@ -91,7 +91,7 @@ function Lane({ id, spans, shown }: { id: number; spans: readonly LaneSpan[]; sh
             data-span={state}
             style={{ left: `${left}%`, width: `${width}%` }}
           >
-            {width > 12 && stateText(state)}
+            {width > 9 && stateText(state)}
           </span>
         );
       })}
@@ -105,7 +105,7 @@ function Marks(props: { recording: Recording; shown: TimeWindow; playback: Playb
   const marks = [
     ...recording
       .eventsOf('action')
-      .filter(({ isSetUp, action }) => !isSetUp || isFault(action))
+      .filter(({ isSetUp }) => !isSetUp)
       .map(({ timeMs, action }) => ({
         timeMs,
         level: isFault(action) ? 'fault' : 'action',

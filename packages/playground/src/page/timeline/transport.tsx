@@ -15,15 +15,7 @@ export function Transport({ playback }: { playback: Playback }) {
   const offered = speeds.includes(speed) ? speeds : [...speeds, speed];
   return (
     <div class="controls transport">
-      <button
-        type="button"
-        class="button"
-        aria-label={t('Previous event', '上一事件')}
-        onClick={back}
-      >
-        <Icon name="previous" />
-        {t('Event', '上一事件')}
-      </button>
+      <Button icon="previous" label={t('Previous event', '上一事件')} onClick={back} />
       <Button look="primary" icon={isPlaying ? 'pause' : 'play'} onClick={toggle}>
         {isPlaying ? t('Pause', '暂停') : t('Play', '播放')}
       </Button>
