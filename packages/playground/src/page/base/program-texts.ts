@@ -16,6 +16,11 @@ export function programTitles(): Readonly<Record<string, string>> {
   };
 }
 
+/** The title of a resource that programs use. */
+export function resourceTitle(name: string): string {
+  return name === 'storage' ? t(name, '存储') : name;
+}
+
 /** A few words on the state of a program or resource; null for a report that is not drawn. */
 export function describeReport({ code, values = {} }: Report): ReportText | null {
   const value = String(values.value);

@@ -1,6 +1,6 @@
 import { Icon, type IconName } from '@meerkat/console/shared';
 import type { ComponentChildren } from 'preact';
-import { useLayoutEffect, useRef } from 'preact/hooks';
+import { useId, useLayoutEffect, useRef } from 'preact/hooks';
 
 interface MenuProps {
   title: string;
@@ -46,12 +46,15 @@ export function MenuItem(props: {
   onClick: () => void;
 }) {
   const { icon, text, note, ...rest } = props;
+  const noteId = useId();
   return (
-    <button type="button" class="menu-item" aria-label={text} title={note} {...rest}>
-      <Icon name={icon} />
-      {text}
-      <small>{note}</small>
-    </button>
+    <div class="menu-item">
+      <button type="button" aria-describedby={noteId} {...rest}>
+        <Icon name={icon} />
+        {text}
+      </button>
+      <small id={noteId}>{note}</small>
+    </div>
   );
 }
 

@@ -7,7 +7,7 @@ import { t } from '../base/language.ts';
 import { pageLimits } from '../base/limits.ts';
 import { explainMessage, messageLabel, messageTone } from '../base/message-texts.ts';
 import type { Frame, Playback } from '../base/playback.ts';
-import { describeReport } from '../base/program-texts.ts';
+import { describeReport, resourceTitle } from '../base/program-texts.ts';
 import { hiddenChannels, selectedEvent } from '../base/view.ts';
 
 /** Explains the latest event in a sentence. */
@@ -71,7 +71,7 @@ function explain(event: RecordedEvent): string {
       );
     }
     case 'resource':
-      return `${event.name}: ${describeReport(event.report)?.text ?? event.report.code}`;
+      return `${resourceTitle(event.name)}: ${describeReport(event.report)?.text ?? event.report.code}`;
     case 'notice':
       return event.text;
     default:

@@ -4,7 +4,7 @@ import { useMemo } from 'preact/hooks';
 import { memberIdOf, type NodeName } from '../../recording/names.ts';
 import { language } from '../base/language.ts';
 import type { Frame } from '../base/playback.ts';
-import { describeReport } from '../base/program-texts.ts';
+import { describeReport, resourceTitle } from '../base/program-texts.ts';
 import { stateOf, stateTones } from '../base/state-texts.ts';
 import { selectedClient, selectedMember } from '../base/view.ts';
 import { ClientCard, clientTone } from './client-card.tsx';
@@ -58,7 +58,7 @@ export function Cards({ frame, ...around }: Surroundings & { frame: Frame }) {
         const note = describeReport(report);
         return (
           <p key={name} class="node resource neutral" style={box && styleOf(box)}>
-            <strong>{name}</strong>
+            <strong>{resourceTitle(name)}</strong>
             <span class={`node-note ${note?.tone}`}>{note?.text}</span>
           </p>
         );
