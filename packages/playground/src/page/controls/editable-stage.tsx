@@ -3,6 +3,7 @@ import { useState } from 'preact/hooks';
 import type { Action } from '../../recording/actions.ts';
 import { t } from '../base/language.ts';
 import type { Playback } from '../base/playback.ts';
+import { selectedMember } from '../base/view.ts';
 import type { MenuTarget } from '../stage/menu-target.ts';
 import { Stage } from '../stage/stage.tsx';
 import { AddItems } from './add-menu.tsx';
@@ -57,6 +58,8 @@ function TargetMenu(props: {
     state: playback.calmFrame.value.moment,
     act: (action: Action) => {
       setTarget(null);
+      // The click on the card was for its menu. The panels must not stay with a killed member.
+      selectedMember.set(null);
       playback.act(action);
     },
   };

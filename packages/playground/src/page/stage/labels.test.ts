@@ -14,6 +14,15 @@ test('more than 60 labels become one count for each link', () => {
   assert.equal(labelsOf(Array.from({ length: 99 }, (_, id) => ack(`zk${id}`, 0))).length, 60);
 });
 
+test('a label shows the last vote, unless a packet travels with it', () => {
+  const vote = (leaderId: number): Message => ({
+    ...ack('zk2', 0),
+    vote: { leaderId, epoch: 1, zxid: 0, round: 1, reason: 'id' },
+  });
+  assert.deepEqual(labelsOf([vote(3), vote(4)])[0]?.messages, [vote(4)]);
+  assert.deepEqual(labelsOf([vote(3), ack('zk2', 0), vote(4)])[0]?.messages, [ack('zk2', 0)]);
+});
+
 function counts(messages: readonly Message[]): number[] {
   return labelsOf(messages).map(({ count }) => count);
 }

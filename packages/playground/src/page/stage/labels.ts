@@ -24,10 +24,10 @@ function groupBy(messages: readonly Message[], keyOf: (message: Message) => stri
   for (const message of messages) {
     const key = keyOf(message);
     const label = labels.get(key);
-    // A vote replaces the earlier votes of its sender.
-    if (label === undefined || message.vote !== undefined)
+    // A vote gives way to a later vote, and to any packet.
+    if (label === undefined || label.messages[0].vote !== undefined)
       labels.set(key, { key, messages: [message], count: message.count });
-    else {
+    else if (message.vote === undefined) {
       label.messages.push(message);
       label.count += message.count;
     }

@@ -44,7 +44,8 @@ export function layOut(
 export function leastSize(members: number, clients: number, spaceWidth: number) {
   const isNarrow = spaceWidth < 480;
   const width = isNarrow ? 420 : members > 4 || clients > 3 ? 640 : 560;
-  const rows = Math.ceil(clients / (isNarrow ? 3 : 4));
+  // One row is reserved, so that the ring does not jump when the first client starts.
+  const rows = Math.max(1, Math.ceil(clients / (isNarrow ? 3 : 4)));
   const levels = Math.max(2.3, Math.ceil(members / 2));
   return { width, height: levels * (isNarrow ? 150 : 138) + rows * rowHeight, rows };
 }

@@ -86,6 +86,6 @@ function PhaseBar({ phase, sync }: { phase: Phase; sync: MemberState['sync'] }) 
 
 const phases: readonly Phase[] = ['election', 'discovery', 'synchronization', 'broadcast'];
 /** The characters that fit into the line of the log. */
-const logCharacters = 18;
+const logCharacters = 17;
 /** Seeds have epochs that leave no room for the zxid. The log below still shows it. */
 const shortEpochMax = 99;

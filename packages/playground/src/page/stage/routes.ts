@@ -14,7 +14,7 @@ export function routeOf(layout: Layout, from: NodeName, to: NodeName): Curve | n
   }
   // Bent inwards, and far inwards if another card can lie between its ends.
   const middle = between(a, b, 0.5);
-  const isStacked = Math.abs(a.x - b.x) < a.width && Math.abs(a.y - b.y) > 2.5 * a.height;
+  const isStacked = Math.abs(a.x - b.x) < a.width / 2 && Math.abs(a.y - b.y) > 2.5 * a.height;
   const control = between(middle, layout.centre, isStacked ? 0.9 : 0.1);
   return [edgeOf(a, control), control, edgeOf(b, control)];
 }
