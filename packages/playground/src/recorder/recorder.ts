@@ -50,7 +50,7 @@ export class Recorder {
 
   /** Records an event at the current time. */
   add(body: EventBody): void {
-    const event = { ...body, timeMs: this.#world.clock.monotonicMs() - this.#originMs };
+    const event = { timeMs: this.#world.clock.monotonicMs() - this.#originMs, ...body };
     this.#events.push(event);
     this.#count++;
     this.onEvent(event);

@@ -45,7 +45,7 @@ export class Traffic {
 /** Counts the messages of one write. Of a burst, only the last message of each type remains. */
 export function summarise(messages: readonly MessageContent[]): CountedMessage[] {
   if (messages.length <= limits.singleMessagesMax)
-    return messages.map((message) => ({ ...message, count: 1 }));
+    return messages.map((message) => ({ count: 1, ...message }));
   const byType = new Map<string, CountedMessage>();
   for (const message of messages) {
     byType.set(message.type, { ...message, count: (byType.get(message.type)?.count ?? 0) + 1 });

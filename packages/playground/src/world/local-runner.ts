@@ -18,11 +18,14 @@ export class LocalRunner implements WorldRunner {
   }
 
   async run(command: Command): Promise<Batch> {
-    if (command.type === 'open')
-      this.#world = new World(command.scenario, this.#programs, this.#limits);
-    const world = this.#world;
+    const world =
+      command.type === 'open'
+        ? new World(command.scenario, this.#programs, this.#limits)
+        : this.#world;
     assert(world !== null, 'the first command opens a world');
     await execute(world, command);
+    // The previous world remains if a new one fails.
+    this.#world = world;
     return world.take();
   }
 }

@@ -35,7 +35,7 @@ export class Stream {
     const pipe = this.#pipeFrom(from);
     pipe.push(bytes);
     const isFromDialler = from === this.#ends[0];
-    this.#fabric.onSent?.({ ...pipe.route, stream: this, isFromDialler }, bytes);
+    this.#fabric.onSent?.({ stream: this, isFromDialler, ...pipe.route }, bytes);
   }
 
   /** Closes one end. The other end notices after the bytes already sent. */
