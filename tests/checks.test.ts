@@ -1,5 +1,15 @@
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import {
+  copyFileSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
@@ -72,6 +82,29 @@ test('the style check reports forbidden words and wide lines in documents, excep
   const source = `Asks ${word} listens.\n${wide}\n| ${wide} |\n\`\`\`\n${word}\n\`\`\`\n`;
   const lines = findDocumentErrors(source).map(({ line }) => line);
   assert.deepEqual(lines, [1, 2]);
+});
+
+test('the linter forbids real time and randomness in the world of the playground', (t) => {
+  const cwd = mkdtempSync(join(tmpdir(), 'meerkat-lint-'));
+  t.after(() => rmSync(cwd, { recursive: true }));
+  copyFileSync(join(repositoryRoot, '.oxlintrc.json'), join(cwd, '.oxlintrc.json'));
+  for (const name of ['world', 'programs', 'page']) {
+    const folder = join(cwd, 'packages/playground/src', name);
+    mkdirSync(folder, { recursive: true });
+    writeFileSync(
+      join(folder, `${name}.ts`),
+      'Date.now();\nMath.random();\ncrypto.randomUUID();\n',
+    );
+  }
+  const linter = join(repositoryRoot, 'node_modules/oxlint/bin/oxlint');
+  const { stdout } = spawnSync(process.execPath, [linter, '--format=unix'], {
+    cwd,
+    encoding: 'utf8',
+  });
+  const expected = ['programs', 'world'].flatMap((name) =>
+    [1, 2, 3].map((line) => `${name}.ts:${line}`),
+  );
+  assert.deepEqual(stdout.match(/\w+\.ts:\d/g)?.sort(), expected);
 });
 
 test('a commit title names a package and has at most 72 characters', () => {

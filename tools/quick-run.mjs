@@ -44,6 +44,7 @@ const slowTests = {
     'packages/client/',
     'packages/simulator/src/recipes/',
   ],
+  'packages/playground/src/world/': ['packages/playground/', 'packages/simulator/'],
   'tests/api-reference': ['packages/client/', 'tools/'],
   'tests/client-document': ['packages/client/', 'docs/client.md'],
   'tests/recipes-document': ['packages/client/', 'docs/recipes.md'],
