@@ -41,10 +41,11 @@ test('a reply names its request and its error', async () => {
 
 test('a watch is recorded until it fires or is removed', async () => {
   const watch = () => {};
-  const player = await run(async ({ zk, readLine }) => {
+  const player = await run(async (context) => {
+    const { zk } = context;
     await zk.exists('/a', { watch });
     await zk.getChildren('/zookeeper', { watch });
-    await readLine();
+    await context.readLine();
     await zk.removeWatches('/zookeeper');
   });
   const watches = () =>

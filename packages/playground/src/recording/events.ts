@@ -70,8 +70,8 @@ export type Channel = 'election' | 'sync' | 'broadcast' | 'client' | 'watch' | '
 export interface MessageContent {
   readonly channel: Channel;
   /**
-   * Between members: `VOTE`, or the packet (`PROPOSAL`, `ACK`, `SNAP`). From a client: `connect`, or
-   * the operation (`setData`). To a client: `reply`, or the watch event (`NodeDataChanged`).
+   * Between members: `VOTE`, or the packet (`PROPOSAL`, `ACK`, `SNAP`). From a client: `connect`,
+   * or the operation (`setData`). To a client: `reply`, or the watch event (`NodeDataChanged`).
    */
   readonly type: string;
   /** The zxid of a packet, or of the write that a reply answers. */

@@ -38,8 +38,8 @@ export interface Vote {
   readonly zxid: number;
   readonly round: number;
   /**
-   * `self`: the voter knows no better candidate. `epoch`, `zxid`, `id`: the first value in which the
-   * candidate beats the voter. `established`: the voter reports the result of a finished election.
+   * `self`: the voter knows no better candidate. `epoch`, `zxid`, `id`: the first value in which
+   * the candidate beats the voter. `established`: the result of a finished election.
    */
   readonly reason: 'self' | 'epoch' | 'zxid' | 'id' | 'established';
 }

@@ -67,35 +67,39 @@ export class ClientProcess implements ProgramContext {
     }
   }
 
-  readonly reopen = (member?: number): ZooKeeper => {
+  reopen(member?: number): ZooKeeper {
     this.zk.close().catch(this.#printError);
     this.zk = this.#open(member);
     return this.zk;
-  };
+  }
 
-  readonly readLine = async (): Promise<string> =>
-    this.#lines.shift() ?? new Promise((resolve) => this.#readers.push(resolve));
+  async readLine(): Promise<string> {
+    return this.#lines.shift() ?? new Promise((resolve) => this.#readers.push(resolve));
+  }
 
-  readonly print = (lines: string, stream: OutputLine['stream'] = 'output'): void => {
+  print(lines: string, stream: OutputLine['stream'] = 'output'): void {
     for (const text of lines.split('\n')) {
       const line = { stream, text: text.slice(0, limits.lineLengthMax) };
       this.#ensemble.recorder.add({ kind: 'output', client: this.name, line });
     }
-  };
+  }
 
-  readonly report = (report: Report | null): void => {
+  report(report: Report | null): void {
     this.latestReport = report;
-  };
+  }
 
-  readonly sleep = (ms: number): Promise<void> =>
-    new Promise((resolve) => this.ports.process.after(ms, resolve));
+  sleep(ms: number): Promise<void> {
+    return new Promise((resolve) => this.ports.process.after(ms, resolve));
+  }
 
-  readonly readResource = (name: string): Report | undefined => this.#options.resources.get(name);
+  readResource(name: string): Report | undefined {
+    return this.#options.resources.get(name);
+  }
 
-  readonly writeResource = (name: string, report: Report): void => {
+  writeResource(name: string, report: Report): void {
     this.#options.resources.set(name, report);
     this.#ensemble.recorder.add({ kind: 'resource', name, client: this.name, report });
-  };
+  }
 
   readonly #printError = (error: unknown): void =>
     this.print(error instanceof Error ? error.message : String(error), 'error');

@@ -28,7 +28,7 @@ export class Ensemble extends MemberWorld implements AsyncClientHost {
   constructor(scenario: Scenario) {
     const random = new SeededRandom(scenario.seed);
     const settings = settingsOf(scenario);
-    // The end of a process and the repair of a link are noticed soon, so cause and effect are close.
+    // The end of a process and the repair of a link are noticed soon: effects follow causes.
     super(settings, random, { resetMs: settings.latencyMs[1], redialMs: 100 });
     this.#random = random;
     const nameOf = (host: string) => (host === operatorHost ? null : nodeOn(host));

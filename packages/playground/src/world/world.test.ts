@@ -230,8 +230,8 @@ test('a client whose link returns before the timeout keeps its session', async (
 });
 
 test('a paused client gets its input after it resumes', async () => {
-  const echo: Program = async ({ print, readLine }) => {
-    for (;;) print(await readLine());
+  const echo: Program = async (context) => {
+    for (;;) context.print(await context.readLine());
   };
   const player = await openServing(3, { program: 'echo' }, { echo });
   const input = (line: string): Action => ({ type: 'input', node: 'app', line });

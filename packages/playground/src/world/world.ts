@@ -26,7 +26,7 @@ export class World {
     for (const timeMs of [0, limits.durationMsMax]) this.#ensemble.after(timeMs, () => {});
   }
 
-  /** Runs up to a time, or to the end of the millisecond of the first event that `isLast` accepts. */
+  /** Runs up to a time, or through the millisecond of the first event that `isLast` accepts. */
   async advance(untilMs: number, isLast?: (event: RecordedEvent) => boolean): Promise<void> {
     if (this.#isOver) return;
     const ensemble = this.#ensemble;
