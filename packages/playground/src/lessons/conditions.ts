@@ -69,6 +69,12 @@ export function sent(values: Partial<Message>): Condition {
   return (_, event) => event.kind === 'message' && has(event, values);
 }
 
+/** A member sends a vote for a candidate. */
+export function votes(name: NodeName, leaderId: number): Condition {
+  return (_, event) =>
+    event.kind === 'message' && event.from === name && event.vote?.leaderId === leaderId;
+}
+
 /** A client prints a line that contains `text`. The echo of a command does not count. */
 export function prints(name: NodeName, text: string): Condition {
   return (_, event) =>

@@ -62,7 +62,7 @@ export class LessonPlayer {
     }
   }
 
-  /** Starts the current step again in a new future, or the previous one if this one is untouched. */
+  /** Starts the current step again in a new future, or the previous one if it is untouched. */
   async undoStep(): Promise<void> {
     const { ends, taken } = this.progress;
     await this.player.seek(ends.at(taken.length > 0 ? -1 : -2) ?? { timeMs: 0, eventCount: 0 });

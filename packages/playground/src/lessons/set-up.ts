@@ -10,7 +10,7 @@ export function ensemble(voters: number, ...groups: readonly (readonly Action[])
   return { seed: 1, voters, setUp, startMs: (groups.length + 1) * groupMs };
 }
 
-/** Starts a shell that stays with one member. Its session lasts 10 s, which outlives an election. */
+/** Starts a shell that stays with one member. Its session of 10 s outlives an election. */
 export function shell(node: NodeName, member: number): AddClient {
   return {
     type: 'addClient',
@@ -23,8 +23,8 @@ export function shell(node: NodeName, member: number): AddClient {
 }
 
 /** Starts a program. Its session lasts 4 s, which keeps the wait for its expiry short. */
-export function program(node: NodeName, name: string, argument = ''): AddClient {
-  return { type: 'addClient', node, program: name, argument, sessionTimeoutMs: 4000 };
+export function program(node: NodeName, member: number, name: string, argument = ''): AddClient {
+  return { type: 'addClient', node, program: name, argument, member, sessionTimeoutMs: 4000 };
 }
 
 /** Adds a client for the user to start. */

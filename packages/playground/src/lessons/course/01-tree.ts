@@ -14,14 +14,14 @@ export const treeLesson: Lesson = {
   steps: [
     {
       task: {
-        en: 'Create a znode in the shell.',
-        zh: '在命令行中创建一个节点。',
+        en: 'Type this into the shell to create a znode. Time stops after each step, so there is no hurry.',
+        zh: '在命令行中输入下面的命令，创建一个节点。每完成一步，时间都会暂停，不必着急。',
       },
       actions: [command('zkCli', 'create /app shop')],
       until: [znode('/app'), prints('zkCli', 'Created')],
       result: {
-        en: '`/app` is in the tree. It is *persistent*: it stays until a client deletes it.',
-        zh: '`/app` 出现在树上。它是*持久节点*：只要不删除，就一直存在。',
+        en: '`/app` is in the tree. It is *persistent*: it stays until a client deletes it. The messages that you saw copied it to all members; lesson 7 explains them.',
+        zh: '`/app` 出现在树上。它是*持久节点*：只要不删除，就一直存在。刚才那些消息把它复制到了所有成员，第 7 课会详细讲解。',
       },
     },
     {

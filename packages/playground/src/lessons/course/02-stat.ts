@@ -1,4 +1,4 @@
-import { prints, sent, upToDate, written, znode } from '../conditions.ts';
+import { prints, reports, sent, written, znode } from '../conditions.ts';
 import type { Lesson } from '../lesson.ts';
 import { command, ensemble, shell } from '../set-up.ts';
 
@@ -30,7 +30,7 @@ export const statLesson: Lesson = {
         zh: 'bob 抢先一步。`-v 0` 表示：仅当版本仍为 0 时才写入。',
       },
       actions: [command('bob', 'set -v 0 /stock 9')],
-      until: [written('/stock', 1), upToDate(3)],
+      until: [written('/stock', 1), reports('bob', 'prompt')],
       result: {
         en: '`version` is now 1. Every write gets a serial number, its *zxid*; `mzxid` names the last write to this data.',
         zh: '`version` 变成了 1。每次写入都有一个流水号，叫作 *zxid*；`mzxid` 就是最后修改这份数据的那次写入。',
@@ -45,7 +45,7 @@ export const statLesson: Lesson = {
       until: [sent({ to: 'alice', error: 'BADVERSION' }), prints('alice', '/stock')],
       result: {
         en: 'The reply is BADVERSION, and the znode is unchanged. alice knows that another writer came first.',
-        zh: '回复是 BADVERSION，节点没有变化。alice 由此得知有人先改过了。',
+        zh: '响应是 BADVERSION，节点没有变化。alice 由此得知有人先改过了。',
       },
     },
     {
@@ -54,7 +54,7 @@ export const statLesson: Lesson = {
         zh: '重新读取，用新版本重试。',
       },
       actions: [command('alice', 'get -s /stock'), command('alice', 'set -v 1 /stock 8')],
-      until: [znode('/stock', { data: '8' }), upToDate(3)],
+      until: [znode('/stock', { data: '8' }), reports('alice', 'prompt')],
       result: {
         en: 'The stock is 8. Both sales count, and neither client held a lock.',
         zh: '库存是 8。两笔都记上了，而且谁都没有加锁。',
@@ -66,7 +66,7 @@ export const statLesson: Lesson = {
         zh: '添加一个子节点，看看哪些字段亮起。',
       },
       actions: [command('alice', 'create /stock/returns 0')],
-      until: [znode('/stock', { numChildren: 1 }), upToDate(3)],
+      until: [znode('/stock', { numChildren: 1 }), reports('alice', 'prompt')],
       result: {
         en: '`cversion` and `pzxid` follow the list of children. `version` and `mzxid` follow only the data, so they are unchanged.',
         zh: '`cversion` 和 `pzxid` 跟踪子节点列表；`version` 和 `mzxid` 只跟踪数据，所以没有变。',

@@ -1,4 +1,4 @@
-import { prints, upToDate, watches, znode } from '../conditions.ts';
+import { prints, reports, watches, znode } from '../conditions.ts';
 import type { Lesson } from '../lesson.ts';
 import { command, ensemble, shell } from '../set-up.ts';
 
@@ -22,7 +22,7 @@ export const watchesLesson: Lesson = {
         zh: '加上 `-w` 读取节点，同时注册监听。',
       },
       actions: [command('alice', 'get -w /light')],
-      until: [watches('alice', '/light')],
+      until: [watches('alice', '/light'), prints('alice', 'red')],
       result: {
         en: 'alice has read `red`, and zk1 remembers her watch.',
         zh: 'alice 读到了 `red`，zk1 记下了她的监听。',
@@ -46,7 +46,7 @@ export const watchesLesson: Lesson = {
         zh: '再改一次。alice 还会收到通知吗？',
       },
       actions: [command('bob', 'set /light green')],
-      until: [znode('/light', { data: 'green' }), upToDate(3)],
+      until: [znode('/light', { data: 'green' }), reports('bob', 'prompt')],
       result: {
         en: 'No event this time: the first one has used up the watch.',
         zh: '这次没有事件：监听触发一次之后就失效了。',

@@ -1,4 +1,4 @@
-import { member } from '../conditions.ts';
+import { member, votes } from '../conditions.ts';
 import type { Lesson } from '../lesson.ts';
 
 /** The election in a new ensemble. */
@@ -29,10 +29,7 @@ export const firstLeaderLesson: Lesson = {
         zh: '*启动* zk2，留意 zk1 的选票。',
       },
       actions: [{ type: 'start', node: 'zk2' }],
-      until: [
-        (_, event) =>
-          event.kind === 'message' && event.from === 'zk1' && event.vote?.leaderId === 2,
-      ],
+      until: [votes('zk1', 2)],
       result: {
         en: 'zk1 has changed its vote. A member always backs the best candidate that it has heard of. Neither has any data yet, so the higher myid is better.',
         zh: 'zk1 改票了。成员总是支持自己所知的最佳候选者。两者都还没有数据，所以 myid 大的更优。',

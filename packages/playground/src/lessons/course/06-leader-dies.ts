@@ -1,4 +1,4 @@
-import { all, member, members, sent, separated, upToDate } from '../conditions.ts';
+import { all, member, members, sent, separated, upToDate, votes } from '../conditions.ts';
 import type { Lesson } from '../lesson.ts';
 import { command, ensemble, shell } from '../set-up.ts';
 
@@ -42,10 +42,22 @@ export const leaderDiesLesson: Lesson = {
         zh: '*终止* Leader zk5。先猜一猜：谁会当选？',
       },
       actions: [{ type: 'kill', node: 'zk5' }],
+      until: [votes('zk4', 3)],
+      result: {
+        en: 'zk4 has the highest myid left, yet it votes for zk3: a newer *zxid* counts for more. zk1, zk2 and zk3 have the same zxid, so the *myid* decides among them.',
+        zh: '剩下的成员中 zk4 的 myid 最大，它却投给了 zk3：更新的 *zxid* 优先。zk1、zk2、zk3 的 zxid 相同，才由 *myid* 决定。',
+      },
+    },
+    {
+      task: {
+        en: 'Let the election finish.',
+        zh: '等待选举结束。',
+      },
+      actions: [],
       until: [member('zk3', { role: 'leading' }), upToDate(4)],
       result: {
-        en: 'zk3 leads. zk4 has the higher myid, but its *zxid* was older. zk1, zk2 and zk3 were equal, so *myid* decided among them. zk4 has now copied the missing write.',
-        zh: 'zk3 当选。zk4 的 myid 更大，但 *zxid* 较旧。zk1、zk2、zk3 的历史相同，才由 *myid* 决定。现在 zk4 也补上了错过的写入。',
+        en: 'zk3 leads in epoch 2, and zk4 has copied the missing write from it. Under zk4, that write would have been lost.',
+        zh: 'zk3 成为 epoch 2 的 Leader，zk4 从它那里补上了错过的写入。假如 zk4 当选，这次写入就丢了。',
       },
     },
     {
@@ -72,10 +84,22 @@ export const leaderDiesLesson: Lesson = {
         { type: 'restore', a: 'zk5', b: 'zk4' },
         { type: 'start', node: 'zk5' },
       ],
+      until: [votes('zk5', 4)],
+      result: {
+        en: 'No, it votes for zk4. Their zxids are equal, but zk5 is still in *epoch* 1 and zk4 in epoch 2. The epoch is compared first.',
+        zh: '不会，它投给了 zk4。两者的 zxid 相同，但 zk5 还停留在 *epoch* 1，zk4 已是 epoch 2。最先比较的正是 epoch。',
+      },
+    },
+    {
+      task: {
+        en: 'Let the election finish.',
+        zh: '等待选举结束。',
+      },
+      actions: [],
       until: [member('zk5', { role: 'following', leaderId: 4 })],
       result: {
-        en: 'No, zk4 leads. zk5 came back from *epoch* 1, while zk4 had reached epoch 2, and the epoch is compared first.',
-        zh: '不会，当选的是 zk4。zk5 还停留在 *epoch* 1，而 zk4 已进入 epoch 2，最先比较的正是 epoch。',
+        en: 'Three of five are a majority again. zk4 leads in epoch 3, and the former leader follows.',
+        zh: '5 个成员中有了 3 个，再次过半。zk4 成为 epoch 3 的 Leader，原来的 Leader 成了 Follower。',
       },
     },
   ],

@@ -67,21 +67,24 @@ export const writeLesson: Lesson = {
     {
       task: {
         en: 'Step to the reply.',
-        zh: '继续，直到发出回复。',
+        zh: '继续，直到发出响应。',
       },
       actions: [],
       until: [sent({ type: 'reply', operation: 'setData' })],
       result: {
         en: 'zk1 changes its tree and answers the client. The proposal has not even reached zk2.',
-        zh: 'zk1 更新数据树并回复客户端。此时提议甚至还没有到达 zk2。',
+        zh: 'zk1 更新数据树并响应客户端。此时提议甚至还没有到达 zk2。',
       },
     },
     {
       task: {
-        en: 'Put it to the test: select the leader, and choose *Power cut*.',
-        zh: '检验一下：选中 Leader，让它*断电*。',
+        en: 'Put it to the test: *Cut* the slow link, so that zk2 misses the write. Then choose *Power cut* at the leader.',
+        zh: '检验一下：*切断*那条慢链路，让 zk2 收不到这次写入，再让 Leader *断电*。',
       },
-      actions: [{ type: 'powerCut', node: 'zk3' }],
+      actions: [
+        { type: 'cut', a: 'zk3', b: 'zk2' },
+        { type: 'powerCut', node: 'zk3' },
+      ],
       until: [member('zk3', { status: 'down' }), all(written('/x', 1), upToDate(2))],
       result: {
         en: 'The new leader has the write. A majority stored it, a majority votes, and two majorities always share a member.',
@@ -96,11 +99,11 @@ export const writeLesson: Lesson = {
   quiz: {
     question: {
       en: 'A client loses its connection before the reply. Has its write happened?',
-      zh: '客户端在收到回复之前断开了连接。它的写入生效了吗？',
+      zh: '客户端在收到响应之前断开了连接。它的写入生效了吗？',
     },
     answer: {
       en: 'It cannot know: the write may or may not have reached a majority. Only a successful reply proves that a write is safe. Without one, `sync` and read before trying again.',
-      zh: '无法确定：写入可能已经过半落盘，也可能没有。只有成功的回复才能证明写入安全。没有回复时，应先 `sync` 并读取，再决定是否重试。',
+      zh: '无法确定：写入可能已经过半落盘，也可能没有。只有成功的响应才能证明写入安全。没有响应时，应先 `sync` 并读取，再决定是否重试。',
     },
   },
   javaNote: {

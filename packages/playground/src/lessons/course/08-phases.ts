@@ -69,8 +69,8 @@ export const phasesLesson: Lesson = {
     },
     {
       task: {
-        en: '*Kill* zk1 again, and let the client write 5,000 times.',
-        zh: '再次*终止* zk1，然后让客户端写入 5,000 次。',
+        en: '*Kill* zk1 again, then select zkCli and *Write 5,000 times*.',
+        zh: '再次*终止* zk1，然后选中 zkCli，*写入 5,000 次*。',
       },
       actions: [
         { type: 'kill', node: 'zk1' },

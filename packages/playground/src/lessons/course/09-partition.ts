@@ -68,6 +68,7 @@ export const partitionLesson: Lesson = {
           upToDate(3),
           member('zk5', { role: 'looking' }),
           client('alice', { connection: 'disconnected' }),
+          client('bob', { connection: 'connected' }),
         ),
       ],
       result: {

@@ -2,6 +2,9 @@ import { all, members, sent, upToDate } from '../conditions.ts';
 import type { Condition, Lesson } from '../lesson.ts';
 import { command, ensemble, shell } from '../set-up.ts';
 
+/** The client that changes the members has closed its session, which is a write too. */
+const isReconfigured: Condition = ({ sessions }) => sessions.every(({ client }) => client !== null);
+
 function hasVoters(count: number): Condition {
   return (state) => state.members.every(({ voters }) => voters.length === count);
 }
@@ -34,14 +37,14 @@ export const rolesLesson: Lesson = {
     },
     {
       task: {
-        en: 'Add two voters.',
-        zh: '添加两个投票成员。',
+        en: '*Add* two voters.',
+        zh: '*添加*两个投票成员。',
       },
       actions: [
         { type: 'addMember', isObserver: false },
         { type: 'addMember', isObserver: false },
       ],
-      until: [all(hasVoters(5), members(4, { role: 'following' }), upToDate(5))],
+      until: [all(isReconfigured, hasVoters(5), members(4, { role: 'following' }), upToDate(5))],
       result: {
         en: 'The ensemble now survives two failures instead of one.',
         zh: '集群现在能容忍两个成员故障，而不只是一个。',
@@ -72,7 +75,7 @@ export const rolesLesson: Lesson = {
         { type: 'removeMember', node: 'zk5' },
         { type: 'removeMember', node: 'zk4' },
       ],
-      until: [all(hasVoters(3), members(3, {}), upToDate(3))],
+      until: [all(isReconfigured, members(3, {}), upToDate(3))],
       result: {
         en: 'Three voters are left.',
         zh: '又只剩三个投票成员了。',
@@ -80,14 +83,14 @@ export const rolesLesson: Lesson = {
     },
     {
       task: {
-        en: 'Add two observers instead.',
-        zh: '改为添加两个 Observer。',
+        en: '*Add* two observers instead.',
+        zh: '改为*添加*两个 Observer。',
       },
       actions: [
         { type: 'addMember', isObserver: true },
         { type: 'addMember', isObserver: true },
       ],
-      until: [all(members(2, { role: 'observing' }), upToDate(5))],
+      until: [all(isReconfigured, members(2, { role: 'observing' }), upToDate(5))],
       result: {
         en: 'Five members answer reads again, but only three vote.',
         zh: '又有五个成员处理读请求，但只有三个参与投票。',

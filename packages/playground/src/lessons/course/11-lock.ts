@@ -14,11 +14,15 @@ export const lockLesson: Lesson = {
     en: 'Only one client at a time may write to a storage outside ZooKeeper. Each creates an ephemeral, sequential znode below `/lock`, and the lowest number holds the lock. At present, that is alice.',
     zh: 'ZooKeeper 之外有一个存储，同一时刻只允许一个客户端写入。每个客户端在 `/lock` 下创建临时顺序节点，序号最小者持有锁。现在持锁的是 alice。',
   },
-  scenario: ensemble(3, [
-    program('alice', 'lock', 'keep'),
-    ...stopped(program('bob', 'lock', 'keep')),
-    ...stopped(program('carol', 'lock', 'keep')),
-  ]),
+  scenario: {
+    ...ensemble(3, [
+      program('alice', 3, 'lock', 'keep'),
+      ...stopped(program('bob', 1, 'lock', 'keep')),
+      ...stopped(program('carol', 2, 'lock', 'keep')),
+    ]),
+    // After the first write to the storage.
+    startMs: 2000,
+  },
   view: { panel: 'tree', showsClients: false },
   steps: [
     {
@@ -41,8 +45,8 @@ export const lockLesson: Lesson = {
       actions: [{ type: 'start', node: 'carol' }],
       until: [watches('carol', '/lock/')],
       result: {
-        en: 'carol watches only the znode before hers, that of bob. A release therefore wakes one client, not the whole queue.',
-        zh: 'carol 只监听排在她前面的 bob。这样释放锁时只会唤醒一个客户端，避免了羊群效应。',
+        en: 'Besides her own znode, carol watches only the one before it, that of bob. A release therefore wakes one client, not the whole queue.',
+        zh: '除了自己的节点，carol 只监听排在她前面的 bob。这样释放锁时只会唤醒一个客户端，避免了羊群效应。',
       },
     },
     {

@@ -1,15 +1,14 @@
 import assert from 'node:assert/strict';
 import { Player } from '../../playback/player.ts';
-import { programs } from '../../programs/programs.ts';
 import type { Message } from '../../recording/events.ts';
 import type { Moment } from '../../recording/recording.ts';
-import { LocalRunner } from '../../world/local-runner.ts';
+import { newRunner } from '../../testing/players.ts';
 import type { Lesson } from '../lesson.ts';
 import { LessonPlayer } from '../lesson-player.ts';
 
 /** Opens a lesson as the page does. */
 export async function openLesson(lesson: Lesson): Promise<LessonPlayer> {
-  const player = await Player.open(new LocalRunner(programs), lesson.scenario);
+  const player = await Player.open(newRunner(), lesson.scenario);
   if (!lesson.view.showsClients) player.hidden = ['ping', 'client'];
   return new LessonPlayer(lesson, player);
 }

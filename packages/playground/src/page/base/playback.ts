@@ -64,7 +64,10 @@ export class Playback {
 
   /** Applies an action. A paused playback stays paused, so that its effects can be stepped to. */
   act(action: Action): void {
-    this.run((player) => player.act(action));
+    this.run(async (player) => {
+      await player.act(action);
+      this.calmFrame.set(this.frame.value);
+    });
     this.onAct();
   }
 

@@ -17,7 +17,7 @@ export class Guide {
     this.#playback = playback;
   }
 
-  /** Opens the view of the lesson, and follows the playback until the returned function is called. */
+  /** Opens the lesson's view and follows the playback. Returns the function that stops it. */
   start(): () => void {
     const { steps } = this;
     const playback = this.#playback;
@@ -25,6 +25,7 @@ export class Guide {
     selectedPanel.set(view.panel);
     selectedPath.set(view.path ?? null);
     showsClients.set(view.showsClients);
+    selectedClient.set(steps.player.moment.clients[0]?.name ?? null);
     let doneCount = steps.progress.ends.length;
     playback.onAct = () => playback.play();
     return playback.frame.subscribe(() => {

@@ -8,7 +8,7 @@ import { Guide } from './guide.ts';
 import { Prose } from './prose.tsx';
 import { StepList } from './step-list.tsx';
 
-/** The text of a lesson, which grows with each finished step, and the buttons that lead through it. */
+/** The text of a lesson, which grows with each finished step, and its buttons. */
 export function LessonPanel({ lesson, playback }: { lesson: Lesson; playback: Playback }) {
   const guide = useMemo(() => new Guide(lesson, playback), [lesson, playback]);
   useLayoutEffect(() => guide.start(), [guide]);

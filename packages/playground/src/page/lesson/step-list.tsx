@@ -1,6 +1,7 @@
-import { Icon } from '@meerkat/console/shared';
+import { Button, Icon, useStore } from '@meerkat/console/shared';
 import type { LessonStep } from '../../lessons/lesson.ts';
 import { t } from '../base/language.ts';
+import { selectedClient } from '../base/view.ts';
 import { Prose } from './prose.tsx';
 
 /** The finished steps with their results, and the current one. Later ones would reveal answers. */
@@ -36,11 +37,22 @@ function Step(props: { step: LessonStep; number: number; doneCount: number }) {
           <small>{node}</small> <code>{line}</code>
         </p>
       ))}
+      {!isDone && inputs[0] && <ShellSwitch name={inputs[0].node} />}
       {isDone && (
         <div class={number === doneCount ? 'lesson-result' : undefined}>
           <Prose text={step.result} />
         </div>
       )}
     </li>
+  );
+}
+
+/** The shell does not switch by itself, because it shows the output of the previous step. */
+function ShellSwitch({ name }: { name: string }) {
+  if (useStore(selectedClient) === name) return null;
+  return (
+    <Button icon="clients" onClick={() => selectedClient.set(name)}>
+      {t(`Open the shell of ${name}`, `打开 ${name} 的命令行`)}
+    </Button>
   );
 }
