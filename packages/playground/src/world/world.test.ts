@@ -144,6 +144,15 @@ test('a slow link delays one follower, but not the write', async () => {
   assert.deepEqual([zxidsOf(player), player.moment.links], [['1.2', '1.2', '1.2'], []]);
 });
 
+test('proposals on a slow link are lost when the leader is killed', async () => {
+  const player = await openServing(3);
+  await perform(player, { type: 'slow', a: 'zk2', b: 'zk3', delayMs: 500 }, write(3), 300);
+  await perform(player, { type: 'kill', node: 'zk3' }, 1000);
+  assert.equal(leaderOf(player.moment)?.id, 1);
+  const votes = messagesSince(player, 1300).filter(({ from, vote }) => from === 'zk2' && vote);
+  assert.equal(votes[0]?.vote?.zxid, 0x1_0000_0001);
+});
+
 test('a paused leader is replaced, and follows after it resumes', async () => {
   const player = await openServing(3);
   await perform(player, { type: 'pause', node: 'zk3' }, 4000);

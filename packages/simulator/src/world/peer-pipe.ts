@@ -62,7 +62,7 @@ export class Pipe {
   }
 
   cut(): void {
-    const kept = this.#isFree() ? this.#fabric.random.below(this.#items.length + 1) : 0;
+    const kept = this.#isFree() ? this.#survivorCount() : 0;
     this.#isCut = true;
     const torn = kept > 0 ? this.#items[kept] : undefined;
     this.#items = this.#items.slice(0, kept);
@@ -80,6 +80,13 @@ export class Pipe {
         this.#to.ended('reset by the peer');
       },
     );
+  }
+
+  /** How many items of a broken stream are delivered: with `resetMs`, none that is due later. */
+  #survivorCount(): number {
+    const { clock, random, options } = this.#fabric;
+    if (options.resetMs === undefined) return random.below(this.#items.length + 1);
+    return this.#lastArrivalMs <= clock.monotonicMs() + options.resetMs ? this.#items.length : 0;
   }
 
   #launch(item: Uint8Array | 'end', isWhole: boolean): void {
