@@ -17,20 +17,11 @@ import { faultsPlugin } from './faults-plugin.mjs';
 export async function buildSeedWorkers(outdir, extra) {
   const faults = [...experiments, extra].flatMap(({ fault }) => fault ?? []);
   const withFaults = extra.fault === undefined ? experiments : [...experiments, extra];
+  // A shared chunk would get the code of both kinds of simulations, and a page needs only one.
+  const options = { ...pageOptions, outdir, splitting: false };
   const results = await Promise.all([
-    build({
-      ...pageOptions,
-      outdir,
-      entryPoints: entriesOf([{}, { recipe: 'mutex' }]),
-      chunkNames: 'seed-[hash]',
-    }),
-    build({
-      ...pageOptions,
-      outdir,
-      entryPoints: entriesOf(withFaults),
-      splitting: false,
-      plugins: [faultsPlugin(faults)],
-    }),
+    build({ ...options, entryPoints: entriesOf([{}, { recipe: 'mutex' }]) }),
+    build({ ...options, entryPoints: entriesOf(withFaults), plugins: [faultsPlugin(faults)] }),
   ]);
   return results.flatMap(({ outputFiles }) => outputFiles);
 }

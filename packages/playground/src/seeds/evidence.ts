@@ -44,7 +44,7 @@ export function messageBefore(recording: Recording, line: TraceLine): Message | 
   return last;
 }
 
-/** The first line of the receiver shortly after a message; else the last line before the message. */
+/** The first line of the receiver shortly after a message; else the last line before it. */
 export function lineOf(recording: Recording, message: Message): TraceLine | undefined {
   const lines = recording.eventsOf('notice');
   return (

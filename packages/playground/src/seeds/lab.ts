@@ -36,8 +36,8 @@ export const experiments: readonly Experiment[] = [
       zh: '已提交的事务已在过半成员上落盘',
     },
     harm: {
-      en: 'The leader counts a majority that exists only in memory. A power cut now can erase a committed write.',
-      zh: 'Leader 数到的“过半”只存在于内存中。此时断电，已提交的写入就可能丢失。',
+      en: 'The ACK is a lie: the change is not in the log of its sender yet. A power cut now can erase a committed write.',
+      zh: '这个 ACK 在说谎：发送方的日志里还没有这次变更。此时断电，已提交的写入就可能丢失。',
     },
     culprit: 'ACK',
   },

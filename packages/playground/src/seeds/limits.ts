@@ -10,6 +10,8 @@ export const seedLimits = {
   effectMsMax: 1000,
   /** Zxids, znodes and sessions of a violation that are offered. */
   subjectsMax: 4,
+  /** Length of a checker's report that is shown without a click, characters. */
+  openReportLengthMax: 300,
   /** Messages in the history of a zxid, znode or session. */
   historyRowsMax: 40,
   /** Lines of the trace that are drawn before and after the current one, at least. */

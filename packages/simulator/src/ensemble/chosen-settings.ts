@@ -3,7 +3,7 @@ import { plainRoles } from '../members/drawn-roles.ts';
 import { plainStorage } from '../members/drawn-storage.ts';
 import type { EnsembleSettings } from '../members/ensemble-settings.ts';
 
-/** The settings that the user has chosen, on the command line or in a link. A seed draws the rest. */
+/** The settings that are chosen on the command line or in a link. A seed draws the rest. */
 export function chosenSettings({ plain, voters, spares }: Choices): Partial<EnsembleSettings> {
   return {
     ...(plain === true ? plainEnsemble : {}),

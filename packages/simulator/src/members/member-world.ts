@@ -61,9 +61,13 @@ export abstract class MemberWorld {
 
   /** Runs the next event of the clock. */
   protected step(): void {
+    // Some injections let time pass. Its events are not part of the fault.
+    const { isInjecting } = this;
+    this.isInjecting = false;
     this.catchCrash(() => {
       if (!this.clock.step()) throw new Error('virtual time does not advance');
     });
+    this.isInjecting = isInjecting;
     this.onStep?.();
   }
 

@@ -30,7 +30,7 @@ export interface MutantOutcome {
 export class MutationRun {
   readonly #folder: string;
 
-  /** Runs `npm run simulate` with a mutant and the output of this process. Returns the exit code. */
+  /** Runs `npm run simulate` with a mutant and prints its output. Returns the exit code. */
   static simulate(mutant: Mutant, args: readonly string[]): number {
     const run = new MutationRun();
     try {

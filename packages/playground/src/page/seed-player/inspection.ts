@@ -44,7 +44,7 @@ export class Inspection {
     else this.playback.seek(openingPosition(this.recording, this.link ?? {}));
   }
 
-  /** Pauses at an event and selects it. For a line of the trace, it selects the message before it. */
+  /** Pauses at an event and selects it. A line of the trace selects the message before it. */
   goTo(event: RecordedEvent | undefined): void {
     if (event === undefined) return;
     const { recording, playback } = this;

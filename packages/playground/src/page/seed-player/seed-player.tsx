@@ -13,9 +13,9 @@ import { Timeline } from '../timeline/timeline.tsx';
 import { Inspection } from './inspection.ts';
 import { Jumps } from './jumps.tsx';
 import { Origin, OtherBuildWarning } from './origin.tsx';
+import { RunResult } from './run-result.tsx';
 import { SubjectHistory } from './subject-history.tsx';
 import { TracePanel } from './trace-panel.tsx';
-import { Verdict } from './verdict.tsx';
 
 /** Shows a finished run. `link` is null for a run from a file. */
 export function SeedPlayer({ run, link }: { run: SeedRun; link: SeedLink | null }) {
@@ -43,7 +43,7 @@ export function SeedPlayer({ run, link }: { run: SeedRun; link: SeedLink | null 
             <p class="muted">{experiment ? say(experiment.change) : summaryOf(inspection)}</p>
           </header>
           <OtherBuildWarning inspection={inspection} />
-          <Verdict inspection={inspection} />
+          <RunResult inspection={inspection} />
           <SubjectHistory inspection={inspection} />
           <Jumps inspection={inspection} />
           <Origin inspection={inspection} />

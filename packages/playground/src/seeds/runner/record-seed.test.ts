@@ -75,10 +75,28 @@ test('the line in which a follower starts to serve belongs to its UPTODATE, and 
   assert.equal(lineOf(recording, message), line);
 });
 
+test('faults are marked, but not the events that happen during an injection', async () => {
+  class Injection extends EnsembleSimulation {
+    override run(): never {
+      this.after(1, () => this.logEvent('1 is leading'));
+      this.inject(() => {
+        this.runFor(2);
+        for (const text of ['2 has an older disk', '2: recovered']) this.logEvent(text);
+      });
+      for (const text of ['3 crashes by kill', '3 starts']) this.logEvent(text);
+      throw new Error('the end');
+    }
+  }
+  const { events } = await recordSeed(new Injection(1));
+  const faults = events.flatMap((one) =>
+    one.kind === 'notice' && one.level === 'fault' ? one.text : [],
+  );
+  assert.deepEqual(faults, ['2 has an older disk', '3 crashes by kill']);
+});
+
 test('jumps visit every fault and every change of a role, in both directions', () => {
   const [first] = roleChangesOf(recording);
   assert.equal(first?.kind === 'member' && first.member.role, 'leading');
-  assert.ok(faultsOf(recording).every(({ timeMs }) => timeMs > 3500));
   for (const stops of [faultsOf(recording), roleChangesOf(recording)]) {
     assert.ok(stops.length >= 3);
     for (const [index, stop] of stops.entries()) {

@@ -70,8 +70,10 @@ function recordTrace(simulation: Simulation, recorder: Recorder): void {
     const text = line.slice(line.indexOf(' ') + 1, limits.lineLengthMax);
     const [, id, client = null] = /^(?:(\d+)|([cp]\d+))\b/.exec(text) ?? [];
     const node = id === undefined ? client : memberName(Number(id));
+    // Members (`3:`) and connections (`c1.2@`) may react during an injection.
+    const isInjected = simulation.isInjecting && !/^\S+[:@]/.test(text);
     // A crash in the middle of an operation happens later than its injection.
-    const isFault = simulation.isInjecting || text.startsWith(`${id} crashes`);
+    const isFault = isInjected || text.startsWith(`${id} crashes`);
     if (isFault) recorder.add({ kind: 'notice', level: 'fault', node: null, text });
     else recorder.add({ kind: 'notice', level: 'info', node, text });
   };

@@ -1,18 +1,20 @@
 import { Button, Notice, Status } from '@meerkat/console/shared';
+import { seedLimits } from '../../seeds/limits.ts';
 import { formatTime } from '../base/format.ts';
 import { say, t } from '../base/language.ts';
 import type { Inspection } from './inspection.ts';
 
 /** The result of the checkers. */
-export function Verdict({ inspection }: { inspection: Inspection }) {
+export function RunResult({ inspection }: { inspection: Inspection }) {
   const { run, experiment } = inspection;
   if (run.violation === null) {
     return <Notice tone="ok">{t('All promises were kept.', '所有承诺都得到了遵守。')}</Notice>;
   }
   const title = t('Broken promise', '被打破的承诺');
   const time = formatTime(run.endMs);
+  const isShort = run.violation.detail.length <= seedLimits.openReportLengthMax;
   return (
-    <section class="verdict critical" aria-label={title}>
+    <section class="run-result critical" aria-label={title}>
       <div class="controls apart">
         <Status tone="critical">{title}</Status>
         <Button
@@ -24,7 +26,7 @@ export function Verdict({ inspection }: { inspection: Inspection }) {
       </div>
       <h2>{experiment ? say(experiment.promise) : <span lang="en">{run.violation.rule}</span>}</h2>
       {experiment && <p>{say(experiment.harm)}</p>}
-      <details open={experiment === undefined}>
+      <details open={experiment === undefined && isShort}>
         <summary>{t('Report of the checker', '检查器的报告')}</summary>
         <code lang="en">{run.violation.detail}</code>
       </details>
