@@ -33,12 +33,13 @@ export async function flood(settings) {
     let ensemble;
     try {
       await createZnodes(other);
-      await measureAll('a single server', { server, other }, settings).finally(() => server.stop());
+      await measureAll('a single server', { server, other }, settings);
+      await server.stop();
       ensemble = await EnsembleProcesses.start('meerkat', directory, config);
       const follower = ensemble.member(((await ensemble.leader()) + 1) % 3);
       await measureAll('a follower', { server: follower, other }, settings);
     } finally {
-      await Promise.all([other.stop(), ensemble?.stop()]);
+      await Promise.all([server.stop(), other.stop(), ensemble?.stop()]);
     }
   });
 }
