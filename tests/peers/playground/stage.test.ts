@@ -171,6 +171,20 @@ peerTest('labels move unless the user prefers reduced motion', ['chromium'], asy
   assert.notEqual(await placeAt(242), await placeAt(248));
 });
 
+peerTest('a link can name a moment of the first election', ['chromium'], async (t) => {
+  const page = await openPlayground(t, '#t=25');
+  await see(page.getByRole('timer'), '0.025 s');
+  await see(page, 'No leader');
+});
+
+peerTest('a full recording offers to start again', ['chromium'], async (t) => {
+  const page = await openPlayground(t, '#voters=7&t=3600000');
+  await see(page.getByRole('alert'), 'The recording is full');
+  await button(page.getByRole('alert'), 'Start again').click();
+  await page.getByRole('alert').waitFor({ state: 'detached' });
+  await see(page, 'zk7 leads in epoch 1');
+});
+
 function zxids(page: Page): Promise<string[]> {
   return page.locator('.node-zxid').allTextContents();
 }

@@ -8,8 +8,8 @@ import { resetView } from './base/view.ts';
 import { freeScenario, playOpening } from './free-mode/free-scenario.ts';
 
 /**
- * Runs the world of a link in a worker while the component is shown. Lessons and shared moments open
- * paused. Returns null while the world starts, and an error if it cannot.
+ * Runs the world of a link in a worker while the component is shown. Lessons and shared moments
+ * open paused. Returns null while the world starts, and an error if it cannot.
  */
 export function useWorld(link: SharedLink, lesson: Lesson | undefined): Playback | Error | null {
   const [world, setWorld] = useState<Playback | Error | null>(null);

@@ -33,7 +33,8 @@ export class Player {
   ): Promise<Player> {
     const timeMs = Math.max(history.timeMs, scenario.startMs ?? 0);
     const recording = await record(runner, scenario, { ...history, timeMs });
-    const end = recording.positionAt(Math.min(timeMs, recording.endMs));
+    // A link can name a moment within the set-up.
+    const end = recording.positionAt(Math.min(history.timeMs || timeMs, recording.endMs));
     const eventCount = Math.min(history.eventCount ?? end.eventCount, end.eventCount);
     return new Player(runner, scenario, recording, { ...end, eventCount });
   }

@@ -27,7 +27,9 @@ export async function step(page: Page, direction: 'Next' | 'Previous' = 'Next'):
   await settled(page);
 }
 
-/** Steps until `wanted` exists. Unlike playing, this does not depend on the speed of the machine. */
+/**
+ * Steps until `wanted` exists. Unlike playing, this does not depend on the speed of the machine.
+ */
 export async function stepUntil(wanted: Locator): Promise<void> {
   const page = wanted.page();
   await page.locator('.transport button').first().focus();

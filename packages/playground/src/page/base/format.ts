@@ -19,3 +19,8 @@ export function formatDuration(durationMs: number): string {
 export function formatList(names: readonly string[]): string {
   return names.join(t(', ', '、'));
 }
+
+/** A path without the random id in the name of a protected znode. */
+export function shortPath(path: string): string {
+  return path.replace(/\/_c_[\da-f-]{36}-/, '/…');
+}

@@ -6,7 +6,9 @@ export const pageLimits = {
   logEntriesMax: 4,
   /** Events that are searched for the caption, backwards from the position. */
   captionEventsMax: 2000,
-  /** Interval at which texts and tables follow the playback, ms. */
+  /** Simulated time without events after which texts and tables are out of date, ms. */
+  calmLagMs: 20,
+  /** Real time for which they can be out of date during playback, ms. */
   calmFrameMs: 100,
   /** Rows of the table of messages, and of a member's log. */
   tableRowsMax: 60,

@@ -2,11 +2,13 @@
 import type { Message } from '../../recording/events.ts';
 import { memberName, zxidText } from '../../recording/names.ts';
 import type { Vote } from '../../recording/states.ts';
+import { shortPath } from './format.ts';
 import { t } from './language.ts';
 
 /** One or two sentences that explain a message to a beginner. */
 export function explainMessage(message: Message): string {
-  const { from, to, vote, path = '' } = message;
+  const { from, to, vote } = message;
+  const path = shortPath(message.path ?? '');
   if (vote !== undefined) return explainVote(from, vote);
   switch (message.channel) {
     case 'ping':
@@ -91,7 +93,7 @@ function explainVote(from: string, vote: Vote): string {
 }
 
 function explainClientMessage({ from, to, type, operation, path, error }: Message): string {
-  const request = [operation ?? type, path].join(' ').trim();
+  const request = [operation ?? type, shortPath(path ?? '')].join(' ').trim();
   if (type === 'connect')
     return t(
       `${from} asks ${to} to open or continue its session.`,
@@ -156,8 +158,8 @@ function explainBroadcast({ from, to, type, zxid = 0 }: Message): string {
       `${from} 提议变更 ${change}。Follower 先落盘，暂不应用。`,
     ),
     ACK: t(
-      `${from} has change ${change} on its disk. ${to} needs that from a majority.`,
-      `${from} 已将变更 ${change} 落盘。${to} 需要过半成员确认。`,
+      `${from} reports that change ${change} is on its disk. ${to} needs that from a majority.`,
+      `${from} 报告变更 ${change} 已落盘。${to} 需要过半成员确认。`,
     ),
     COMMIT: t(
       `${from} has committed change ${change}. Followers now apply it to their trees.`,

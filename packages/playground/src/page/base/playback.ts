@@ -25,7 +25,7 @@ export class Playback {
   /** Called for each `act`. */
   onAct: () => void = () => {};
   #pendingJumps = 0;
-  #calmAtMs = 0;
+  #staleSinceMs: number | null = null;
   #frameRequest = 0;
   #pendingCalls = 0;
 
@@ -98,7 +98,7 @@ export class Playback {
   /** Skips the frames in which the world still works on an earlier one. */
   #requestFrame(sinceMs: number): void {
     this.#frameRequest = requestAnimationFrame((nowMs) => {
-      const isDue = !this.isBusy.value && nowMs > sinceMs;
+      const isDue = !this.isBusy.value && nowMs - sinceMs >= 1;
       this.#requestFrame(isDue ? nowMs : sinceMs);
       if (isDue) this.run(() => this.#playFrame(nowMs - sinceMs));
     });
@@ -114,10 +114,19 @@ export class Playback {
   #publish(): void {
     if (this.#pendingJumps > 0) return;
     this.frame.set(frameOf(this.player));
-    const nowMs = performance.now();
-    if (this.isPlaying.value && nowMs - this.#calmAtMs < pageLimits.calmFrameMs) return;
-    this.#calmAtMs = nowMs;
+    if (this.isPlaying.value && !this.#isCalmFrameDue()) return;
+    this.#staleSinceMs = null;
     this.calmFrame.set(this.frame.value);
+  }
+
+  /** Nothing is due while labels only move. An arrival and its answers are published together. */
+  #isCalmFrameDue(): boolean {
+    const shown = this.calmFrame.value.moment;
+    const { eventCount, timeMs } = this.frame.value.moment;
+    if (eventCount === shown.eventCount && timeMs - shown.timeMs < pageLimits.calmLagMs)
+      return false;
+    this.#staleSinceMs ??= performance.now();
+    return performance.now() - this.#staleSinceMs >= pageLimits.calmFrameMs;
   }
 }
 

@@ -5,7 +5,13 @@ import type { Playback } from '../base/playback.ts';
 /** An ensemble with one shell, which starts after the first election. */
 export function freeScenario(voters: number, observers: number): Scenario {
   const startMs = 200;
-  const action = { type: 'addClient', node: 'zkCli', program: 'shell', member: 1, sessionTimeoutMs: 10_000 } as const;
+  const action = {
+    type: 'addClient',
+    node: 'zkCli',
+    program: 'shell',
+    member: 1,
+    sessionTimeoutMs: 10_000,
+  } as const;
   return { seed: 1, voters, observers, setUp: [{ timeMs: startMs, action }], startMs };
 }
 

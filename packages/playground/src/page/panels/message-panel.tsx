@@ -19,12 +19,20 @@ export function MessagePanel({ playback }: { playback: Playback }) {
     () => new MessageSearch(recording.events, messageTest(filter)),
     [recording, filter, useStore(showsPings), useStore(showsClients), language.value],
   );
-  const rows = search.latest(moment.eventCount, pageLimits.tableRowsMax);
+  const [isInUse, setInUse] = useState(false);
+  // Rows that are out of view would take most of the time of a frame.
+  const isPassing = useStore(playback.isPlaying) && !isInUse;
+  const rows = search.latest(moment.eventCount, isPassing ? rowsInView() : pageLimits.tableRowsMax);
   const event = useStore(selectedEvent);
   const selected = rows.find(({ message }) => message === event) ?? null;
   const title = t('Messages', '消息');
   return (
-    <section class="panel message-panel" aria-label={title}>
+    <section
+      class="panel message-panel"
+      aria-label={title}
+      onPointerEnter={() => setInUse(true)}
+      onPointerLeave={({ pointerType }) => setInUse(pointerType === 'touch')}
+    >
       <header>
         <h2>{title}</h2>
         <Filter
@@ -65,6 +73,11 @@ export function MessagePanel({ playback }: { playback: Playback }) {
       {selected && <Explanation playback={playback} {...selected} />}
     </section>
   );
+}
+
+/** The panel has up to half of the window, and a row has about 24 pixels. */
+function rowsInView(): number {
+  return Math.min(Math.ceil(innerHeight / 2 / 24), pageLimits.tableRowsMax);
 }
 
 interface RowProps {

@@ -1,11 +1,10 @@
 import { Meter } from '@meerkat/console/shared';
 import type { Moment } from '../../recording/recording.ts';
 import type { SessionState } from '../../recording/states.ts';
-import { formatDuration, formatList } from '../base/format.ts';
+import { formatDuration, formatList, shortPath } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { Pane } from './pane.tsx';
 import type { ViewProps } from './view-props.ts';
-import { shortPath } from './znodes.ts';
 
 /** The sessions, each with the time until it expires and with its ephemeral znodes. */
 export function SessionsView({ moment, member }: ViewProps) {

@@ -1,12 +1,12 @@
 import { Badge, Icon, useStore } from '@meerkat/console/shared';
 import { useMemo } from 'preact/hooks';
 import type { ClientState, Znode } from '../../recording/states.ts';
-import { formatList } from '../base/format.ts';
+import { formatList, shortPath } from '../base/format.ts';
 import { language, t } from '../base/language.ts';
 import { selectedPanel, selectedPath } from '../base/view.ts';
 import { Pane } from './pane.tsx';
 import type { ViewProps } from './view-props.ts';
-import { outlineOf, shortPath } from './znodes.ts';
+import { outlineOf } from './znodes.ts';
 
 /** The znodes of a member with their data, kinds and watchers. A click opens the Stat. */
 export function TreeView({ moment: { trees, clients }, member }: ViewProps) {

@@ -15,11 +15,6 @@ export function outlineOf(tree: ZnodeTree | undefined): Znode[] {
     .map(({ znode }) => znode);
 }
 
-/** A path without the random id in the name of a protected znode. */
-export function shortPath(path: string): string {
-  return path.replace(/\/_c_[\da-f-]{36}-/, '/…');
-}
-
 /** The state of a znode at a member before its last change; undefined for a new znode. */
 export function stateBefore(
   znode: Znode,

@@ -1,6 +1,5 @@
 import { useStore } from '@meerkat/console/shared';
 import type { Message } from '../../recording/events.ts';
-import { memberName } from '../../recording/names.ts';
 import { messageLabel, messageTone } from '../base/message-texts.ts';
 import type { Playback } from '../base/playback.ts';
 import { hiddenChannels, selectedEvent, showsClients, showsPings } from '../base/view.ts';
@@ -35,11 +34,9 @@ export function Flights({ playback, layout }: { playback: Playback; layout: Layo
         const { x, y } = pointOn(route, share);
         const angle = Math.atan2(route[2].y - route[0].y, route[2].x - route[0].x);
         // The two directions of a link must not cover each other.
-        const place = `${x}px,${y + (angle >= 0 && angle < Math.PI ? -7 : 7)}px`;
-        const text =
-          message.vote && labels.length > shortVotesAbove
-            ? memberName(message.vote.leaderId)
-            : messageLabel(message);
+        const place = `${x}px,${y + (angle >= 0 && angle < Math.PI ? -8 : 8)}px`;
+        const text = messageLabel(message);
+        const hasArrow = message.vote === undefined || labels.length <= shortVotesAbove;
         return (
           <span
             key={key}
@@ -48,7 +45,7 @@ export function Flights({ playback, layout }: { playback: Playback; layout: Layo
             data-selected={message === selected}
             style={{ transform: `translate(${place})` }}
           >
-            <i style={{ rotate: `${angle}rad` }} />
+            {hasArrow && <i style={{ rotate: `${angle - Math.PI / 2}rad` }} />}
             {count > 1 ? `${text} +${count - 1}` : text}
           </span>
         );
@@ -57,7 +54,7 @@ export function Flights({ playback, layout }: { playback: Playback; layout: Layo
   );
 }
 
-/** Numbers of labels above which votes show only their candidate, and labels get smaller. */
+/** Numbers of labels above which votes have no arrow, and labels get smaller. */
 const shortVotesAbove = 6;
 const smallLabelsAbove = 20;
 const reducedMotion = matchMedia('(prefers-reduced-motion: reduce)');

@@ -5,7 +5,9 @@ import { t } from '../base/language.ts';
 import { stateOf, stateText } from '../base/state-texts.ts';
 import { sidesOf } from './partition.ts';
 
-/** Names the leader and the majority. Screen readers announce changes of roles, and nothing else. */
+/**
+ * Names the leader and the majority. Screen readers announce changes of roles, and nothing else.
+ */
 export function Headline({ moment }: { moment: Moment }) {
   const { members } = moment;
   const leader = leaderOf(moment);

@@ -3,7 +3,8 @@ import type { Box, Point, Size } from './geometry.ts';
 
 /**
  * Places members on a ring and clients in rows below it. The ring is open at the bottom, where the
- * links of the clients enter. If `space` is too small, the layout is larger, and has a scale below 1.
+ * links of the clients enter. If `space` is too small, the layout is larger, and has a scale below
+ * 1.
  */
 export function layOut(
   members: readonly NodeName[],

@@ -55,7 +55,8 @@ export function MemberCard({ member, recording }: { member: MemberState; recordi
 /** The end of the log. An entry is hollow while it is only on disk, and solid once committed. */
 function Log({ member, recording }: { member: MemberState; recording: Recording }) {
   const log = recording.logOf(member, pageLimits.logEntriesMax);
-  if (log.length === 0) return <span>{t('No changes yet', '尚无变更')}</span>;
+  if (log.length === 0 && member.appliedZxid === 0)
+    return <span>{t('No changes yet', '尚无变更')}</span>;
   const fitting = Math.floor(
     logCharacters / Math.max(...log.map(({ zxid }) => zxidText(zxid).length)),
   );

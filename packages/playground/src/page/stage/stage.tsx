@@ -19,7 +19,9 @@ interface StageProps {
   children?: ComponentChildren;
 }
 
-/** The picture of an ensemble, between a headline with its state and a caption with its last event. */
+/**
+ * The picture of an ensemble, between a headline with its state and a caption with its last event.
+ */
 export function Stage({ playback, onMenu, children }: StageProps) {
   const frame = useStore(playback.calmFrame);
   const { moment } = frame;
