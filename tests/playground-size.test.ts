@@ -1,0 +1,47 @@
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { gzipSync } from 'node:zlib';
+
+/* The compressed size of the files that a browser loads for a screen of the playground. */
+
+const folder = new URL('.', import.meta.resolve('@meerkat/console/playground/index.html'));
+const page = ['index.html', 'playground.css', 'playground.js'];
+
+test('a lesson loads at most 240 KB of code and 40 KB of fonts', (t) => {
+  const codeBytes = loadedBytes([...page, 'worker.js']);
+  const fontBytes = loadedBytes(filesLike(/\.woff2$/));
+  t.diagnostic(
+    `code: ${codeBytes} bytes, without the worker: ${loadedBytes(page)}; fonts: ${fontBytes}`,
+  );
+  assert.ok(codeBytes <= 240_000, `the code has ${codeBytes} bytes`);
+  assert.ok(fontBytes <= 40_000, `the fonts have ${fontBytes} bytes`);
+});
+
+test('a seed or a deliberate fault loads at most 40 KB more than a lesson', (t) => {
+  const lessonBytes = loadedBytes([...page, 'worker.js']);
+  for (const worker of filesLike(/^seed-(ensemble|recipe)/)) {
+    const moreBytes = loadedBytes([...page, ...filesLike(/^seed-screen-/), worker]) - lessonBytes;
+    t.diagnostic(`${worker}: ${moreBytes} bytes more`);
+    assert.ok(moreBytes <= 40_000, `${worker} needs ${moreBytes} bytes more`);
+  }
+});
+
+function filesLike(pattern: RegExp): string[] {
+  const names = readdirSync(folder).filter((name) => pattern.test(name));
+  assert.ok(names.length > 0, `no file matches ${pattern}`);
+  return names;
+}
+
+/** The size of these files and of all their static imports. */
+function loadedBytes(entries: readonly string[]): number {
+  const names = new Set(entries);
+  let bytes = 0;
+  for (const name of names) {
+    const contents = readFileSync(new URL(name, folder));
+    bytes += gzipSync(contents).length;
+    for (const [, imported = ''] of String(contents).matchAll(/(?:from|import)\s*"\.\/([^"]+)"/g))
+      names.add(imported);
+  }
+  return bytes;
+}
