@@ -1,6 +1,6 @@
 /**
- * The client without the modules of Node. A browser has no sockets, so there is no `connect`: create
- * a `ZooKeeper` with your own `ClientPorts`.
+ * The client without the modules of Node. A browser has no sockets, so there is no `connect`:
+ * create a `ZooKeeper` with your own `ClientPorts`.
  */
 export {
   AddWatchMode,
