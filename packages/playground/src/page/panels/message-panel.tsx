@@ -22,7 +22,10 @@ export function MessagePanel({ playback }: { playback: Playback }) {
   const [isInUse, setInUse] = useState(false);
   // Rows that are out of view would take most of the time of a frame.
   const isPassing = useStore(playback.isPlaying) && !isInUse;
-  const rows = search.latest(moment.eventCount, isPassing ? rowsInView() : pageLimits.tableRowsMax);
+  const rows = search.latest(
+    moment.eventCount,
+    isPassing ? rowsInView(moment.clients.length > 0 ? 3 : 2) : pageLimits.tableRowsMax,
+  );
   const event = useStore(selectedEvent);
   const selected = rows.find(({ message }) => message === event) ?? null;
   const title = t('Messages', '消息');
@@ -75,9 +78,9 @@ export function MessagePanel({ playback }: { playback: Playback }) {
   );
 }
 
-/** The panel has up to half of the window, and a row has about 24 pixels. */
-function rowsInView(): number {
-  return Math.min(Math.ceil(innerHeight / 2 / 24), pageLimits.tableRowsMax);
+/** Panels share the window equally. A row takes about 26 pixels, with its share of the headers. */
+function rowsInView(panels: number): number {
+  return Math.min(Math.ceil(innerHeight / panels / 26), pageLimits.tableRowsMax);
 }
 
 interface RowProps {

@@ -2,6 +2,8 @@ import { useStore } from '@meerkat/console/shared';
 import type { ComponentChildren } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { memberIdOf, type NodeName } from '../../recording/names.ts';
+import type { Recording } from '../../recording/recording.ts';
+import type { MemberState } from '../../recording/states.ts';
 import { language } from '../base/language.ts';
 import type { Frame } from '../base/playback.ts';
 import { describeReport, resourceTitle } from '../base/program-texts.ts';
@@ -21,24 +23,12 @@ interface Surroundings {
 /** The cards of members, clients, and the resources that clients use. */
 export function Cards({ frame, ...around }: Surroundings & { frame: Frame }) {
   const { moment, recording } = frame;
-  const { layout, onMenu } = around;
-  const selected = useStore(selectedMember);
-  const members = useMemo(
-    () =>
-      moment.members.map((member) => {
-        const state = stateOf(member);
-        const look = `member ${stateTones[state]} ${member.id === selected ? 'chosen' : ''}`;
-        return (
-          <Card key={member.name} name={member.name} state={state} look={look} {...around}>
-            <MemberCard member={member} recording={recording} />
-          </Card>
-        );
-      }),
-    [moment.members, recording, layout, onMenu, selected, language.value],
-  );
+  const { layout } = around;
   return (
     <>
-      {members}
+      {moment.members.map((member) => (
+        <Member key={member.name} member={member} recording={recording} {...around} />
+      ))}
       {moment.clients.map((client) => {
         const { name, status } = client;
         return (
@@ -64,6 +54,25 @@ export function Cards({ frame, ...around }: Surroundings & { frame: Frame }) {
         );
       })}
     </>
+  );
+}
+
+/** Is rendered again only when its member has changed. */
+function Member({
+  member,
+  recording,
+  ...around
+}: Surroundings & { member: MemberState; recording: Recording }) {
+  const state = stateOf(member);
+  const isChosen = useStore(selectedMember) === member.id;
+  const look = `member ${stateTones[state]} ${isChosen ? 'chosen' : ''}`;
+  return useMemo(
+    () => (
+      <Card name={member.name} state={state} look={look} {...around}>
+        <MemberCard member={member} recording={recording} />
+      </Card>
+    ),
+    [member, recording, around.layout, around.onMenu, look, language.value],
   );
 }
 
