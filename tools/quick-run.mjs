@@ -102,6 +102,7 @@ const slowTests = {
   'tests/peers/shell': ['packages/cli/src/shell/'],
   'tests/peers/recipes-curator': ['packages/client/src/recipes/'],
   'tests/peers/': [],
+  'tests/release/': [],
 };
 
 /**

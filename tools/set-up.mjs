@@ -13,15 +13,16 @@ const onWindows = process.platform === 'win32';
 
 /**
  * Runs `npm ci` unless node_modules is up to date with the lock file.
+ * @param {string} folder has the lock file
  * @throws when npm fails
  */
-export function installWhenNeeded() {
-  if (isInstalled()) return;
+export function installWhenNeeded(folder = root) {
+  if (isInstalled(folder)) return;
   console.error('Installing dependencies (npm ci) ...');
   const npm = process.env.npm_execpath;
   const status = npm?.endsWith('.js')
-    ? runToEnd(process.execPath, [npm, 'ci', '--no-progress'])
-    : runToEnd('npm', ['ci', '--no-progress'], onWindows);
+    ? runToEnd(process.execPath, [npm, 'ci', '--no-progress'], false, folder)
+    : runToEnd('npm', ['ci', '--no-progress'], onWindows, folder);
   if (status !== 0) throw new Error(`Cannot install: npm ci ended with ${status}`);
 }
 
@@ -74,11 +75,12 @@ export function runTool(name, args) {
  * @param {string} command
  * @param {readonly string[]} args
  * @param {boolean} [shell] Windows starts .cmd files only through a shell
+ * @param {string} [cwd]
  * @returns {number}
  */
-function runToEnd(command, args, shell = false) {
+function runToEnd(command, args, shell = false, cwd = root) {
   const result = spawnSync(command, args, {
-    cwd: root,
+    cwd,
     stdio: ['ignore', 'inherit', 'inherit'],
     shell,
   });
@@ -86,15 +88,18 @@ function runToEnd(command, args, shell = false) {
   return result.status ?? 1;
 }
 
-/** Compares the lock file with npm's record of the installed packages in node_modules. */
-function isInstalled() {
-  const installedLock = join(root, 'node_modules', '.package-lock.json');
+/**
+ * Compares the lock file with npm's record of the installed packages in node_modules.
+ * @param {string} folder
+ */
+function isInstalled(folder) {
+  const installedLock = join(folder, 'node_modules', '.package-lock.json');
   if (!existsSync(installedLock)) return false;
-  const wanted = lockedPackages(join(root, 'package-lock.json'));
+  const wanted = lockedPackages(join(folder, 'package-lock.json'));
   const installed = lockedPackages(installedLock);
   return Object.entries(wanted).every(
     ([path, { version, optional }]) =>
-      path === '' || optional || (path in installed && installed[path]?.version === version),
+      path === '' || (path in installed ? installed[path]?.version === version : optional),
   );
 }
 

@@ -1,0 +1,56 @@
+// The files of a release. `node tools/release/artifacts.mjs <kind> ...` builds those of some kinds.
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { repositoryFiles } from '../checks/source-files.mjs';
+import { buildCommandWhenNeeded, root } from '../set-up.mjs';
+
+/**
+ * The kinds of artifacts. Each function fills an empty folder with the files to publish. The
+ * modules are imported late, because they need the installed dependencies.
+ * @type {Readonly<Record<string, (folder: string) => Promise<unknown>>>}
+ */
+export const builders = {};
+
+/**
+ * Builds the artifacts of one kind, unless no source has changed since their last build.
+ * @param {string} kind a key of `builders`
+ * @returns {Promise<string>} their folder, `.build/release/<kind>`
+ */
+export async function buildArtifacts(kind) {
+  const build = builders[kind];
+  if (build === undefined) {
+    const kinds = Object.keys(builders).join(', ');
+    throw new Error(`Cannot build artifacts: the kind is ${kind}, expected one of ${kinds}`);
+  }
+  const folder = join(root, '.build', 'release', kind);
+  const stamp = join(root, '.build', `release-${kind}-sources`);
+  const sources = sourcesFingerprint();
+  if ([folder, stamp].every(existsSync) && readFileSync(stamp, 'utf8') === sources) return folder;
+  for (const path of [stamp, folder]) rmSync(path, { recursive: true, force: true });
+  mkdirSync(folder, { recursive: true });
+  buildCommandWhenNeeded();
+  await build(folder);
+  if (sources !== undefined) writeFileSync(stamp, sources);
+  return folder;
+}
+
+/** A hash of path, size and modification time of the sources; undefined outside a git clone. */
+function sourcesFingerprint() {
+  const files = repositoryFiles(['.'])?.filter((file) => !/^(bench|docs|tests)\//.test(file));
+  if (files === undefined) return undefined;
+  const hash = createHash('sha1');
+  for (const file of files) {
+    const { mtimeMs, size } = statSync(join(root, file));
+    hash.update(`${file} ${mtimeMs} ${size}\n`);
+  }
+  return hash.digest('hex');
+}
+
+if (process.argv[1] === fileURLToPath(import.meta.url)) {
+  // Not awaited, so that builders can import this module.
+  void (async () => {
+    for (const kind of process.argv.slice(2)) await buildArtifacts(kind);
+  })();
+}
