@@ -1,6 +1,7 @@
 import type { RunServerOptions } from '@meerkat/server';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { adminCommands } from './admin/admin-commands.ts';
+import { commandName } from './base/invocation.ts';
 import { packageVersion } from './base/package-version.ts';
 import { benchCommand } from './bench/bench-command.ts';
 import { completionCommand } from './completion/completion-command.ts';
@@ -81,7 +82,7 @@ function serverCommand(): Command {
     .addHelpText('after', serverHelp)
     .action(async (args: string[], options: RunServerOptions) => {
       const { runServer } = await importServer();
-      process.exit(await runServer(args, options));
+      process.exit(await runServer(args, { ...options, commandName }));
     });
 }
 

@@ -31,6 +31,8 @@ export interface RunServerOptions {
   readonly logLevel?: LogLevel;
   /** Values for the keys that the configuration does not set: the options `-Dkey=value`. */
   readonly define?: Defaults;
+  /** The name of the command in hints. Default `npx meerkat`. */
+  readonly commandName?: string;
 }
 
 /**
@@ -61,7 +63,7 @@ export async function runServer(
     process.once('uncaughtException', (error) => exitOnError(error, log));
     for (;;) {
       const server = await startServer(config, log);
-      announce(server, config, format, log);
+      announce(server, config, format, log, options.commandName);
       void announceConsole(server, format, log);
       const cause = await Promise.race([signal, server.failed, server.restored]);
       if (typeof cause === 'number') return cause;
@@ -125,14 +127,20 @@ function exitOnError(error: Error, log: Log): never {
 }
 
 /** Prints the address of the server and the next command to try. */
-function announce(server: RunningServer, config: ServerConfig, format: LogFormat, log: Log): void {
+function announce(
+  server: RunningServer,
+  config: ServerConfig,
+  format: LogFormat,
+  log: Log,
+  commandName = 'npx meerkat',
+): void {
   const { listener } = config;
   const isSecureOnly = listener.port === null;
   const host = (isSecureOnly ? listener.secure?.host : listener.host) ?? '0.0.0.0';
   const address = formatAddress({ host, port: server.port });
   const isUsual = server.port === 2181 && ['0.0.0.0', '127.0.0.1', 'localhost'].includes(host);
   const shellHost = host === '0.0.0.0' ? `127.0.0.1:${server.port}` : address;
-  const shell = isUsual ? 'npx meerkat shell' : `npx meerkat shell -server ${shellHost}`;
+  const shell = isUsual ? `${commandName} shell` : `${commandName} shell -server ${shellHost}`;
   const next = isSecureOnly ? `${shell} -client-configuration <file>` : shell;
   const { ensemble, dataDir } = config.replica;
   const text = `Meerkat listens on ${describePorts(server, config)}, data in ${dataDir}`;

@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
-import { fileURLToPath } from 'node:url';
+import { launcherArguments } from '../base/invocation.ts';
 import type { MemberPlan } from './ensemble-plan.ts';
 
 /** Receives the events of a member's process. */
@@ -14,8 +14,6 @@ export interface MemberListener {
   onExited(id: number, ending: string, restartMs: number | null): void;
 }
 
-/** The `meerkat` command. */
-const launcher = fileURLToPath(new URL('../../bin/meerkat.js', import.meta.url));
 /** Delay before a restart, ms. */
 const restartMs = 1000;
 /** A process that exits earlier than this has failed to start, ms. */
@@ -53,8 +51,8 @@ export class MemberProcess {
   start(): void {
     this.#restart = null;
     this.#startedMs = performance.now();
-    const args = ['server', '--log-format', 'pretty', '--log-level', 'info'];
-    const child = spawn(process.execPath, [launcher, ...args, this.#plan.configurationPath], {
+    const args = [...launcherArguments, 'server', '--log-format', 'pretty', '--log-level', 'info'];
+    const child = spawn(process.execPath, [...args, this.#plan.configurationPath], {
       // In a process group of its own, so that Ctrl-C reaches only this process. The variable of
       // npx makes the member exit with its parent.
       detached: true,

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ConnectOptions } from '@meerkat/client';
+import { commandName } from '../base/invocation.ts';
 import { InitFolder } from '../init/init-folder.ts';
 import { superuser } from '../init/manifest.ts';
 import { writeFirstDatabase } from '../init/root-acl.ts';
@@ -61,7 +62,7 @@ async function writeMembers(options: EnsembleOptions, port: number): Promise<Pre
   const count = options.members + options.observers;
   const plan = planEnsemble(options, await choosePorts(port, count));
   writeEnsemble(plan);
-  const shellCommand = `npx meerkat shell -server ${plan.connectString}`;
+  const shellCommand = `${commandName} shell -server ${plan.connectString}`;
   return { options, plan, client: {}, shellCommand };
 }
 

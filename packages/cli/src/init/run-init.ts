@@ -1,3 +1,4 @@
+import { commandName } from '../base/invocation.ts';
 import {
   addUsers,
   beginRotationStep,
@@ -53,7 +54,7 @@ async function create(folder: InitFolder, options: InitOptions): Promise<void> {
   const expires = await createEnsemble(folder, { members, users, rotation: null }, options.days);
   const places = new Map<string, string>();
   for (const { id, host } of members) {
-    places.set(folder.member(id), `copy to ${host}, and run in it: npx meerkat server zoo.cfg`);
+    places.set(folder.member(id), `copy to ${host}, and run in it: meerkat server zoo.cfg`);
   }
   for (const name of users) {
     places.set(folder.user(name), `the user CN=${name}: see connect.txt`);
@@ -63,8 +64,10 @@ async function create(folder: InitFolder, options: InitOptions): Promise<void> {
   const width = Math.max(...[...places.keys()].map((path) => path.length));
   print(`Created ${folder.path}:`);
   for (const [path, advice] of places) print(`  ${path.padEnd(width)}  ${advice}`);
-  print(`Certificates expire on ${dayOf(expires)}. Renew: npx meerkat init --renew ${folder.path}`);
-  print(`Try it here: npx meerkat ensemble --folder ${folder.path}`);
+  print(
+    `Certificates expire on ${dayOf(expires)}. Renew: ${commandName} init --renew ${folder.path}`,
+  );
+  print(`Try it here: ${commandName} ensemble --folder ${folder.path}`);
 }
 
 async function add(

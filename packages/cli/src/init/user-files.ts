@@ -61,7 +61,7 @@ function instructions(name: string, connectString: string): string {
 Run the examples in this directory.
 
 Shell:
-  npx meerkat shell -server ${connectString} -client-configuration client.properties
+  meerkat shell -server ${connectString} -client-configuration client.properties
 
 Java:
   zkCli.sh -server ${connectString} -client-configuration client.properties
