@@ -11,7 +11,13 @@ import { buildCommandWhenNeeded, root } from '../set-up.mjs';
  * modules are imported late, because they need the installed dependencies.
  * @type {Readonly<Record<string, (folder: string) => Promise<unknown>>>}
  */
-export const builders = {};
+export const builders = {
+  executable: async (folder) => (await import('./linux/executables.mjs')).buildExecutables(folder),
+  deb: async (folder) => {
+    const { buildDebianPackages } = await import('./linux/debian-packages.mjs');
+    return buildDebianPackages(folder, await buildArtifacts('executable'));
+  },
+};
 
 /**
  * Builds the artifacts of one kind, unless no source has changed since their last build.
