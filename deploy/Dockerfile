@@ -9,6 +9,7 @@ RUN npm ci \
  && npx tsc -b packages/*/tsconfig.json \
  && node tools/bundle.mjs \
  && node tools/build-console.mjs \
+ && node tools/build-playground.mjs \
  && npm prune --omit=dev \
  && find packages -name '*.tsbuildinfo' -delete
 

@@ -65,6 +65,8 @@ const slowTests = {
   ],
   'tests/peers/kill-9': ['packages/engine/src/storage/', 'packages/server/src/ports/'],
   'tests/peers/console/tree': ['packages/console/'],
+  'tests/peers/playground/command': ['packages/cli/src/playground/', 'packages/admin/src/static/'],
+  'tests/peers/playground/panels': ['packages/playground/src/page/panels/'],
   'tests/peers/handover': ['packages/engine/src/storage/', 'packages/engine/src/database/'],
   'tests/peers/ensemble.': ['packages/engine/src/replication/wire/'],
   'tests/peers/election': ['packages/engine/src/election/'],

@@ -9,6 +9,10 @@ import { fileURLToPath } from 'node:url';
 /** The repository's top folder. */
 export const root = dirname(dirname(fileURLToPath(import.meta.url)));
 
+/** These files hold the fingerprint of the sources at the last build. */
+const commandStamp = join(root, '.build', 'command-sources');
+const playgroundStamp = join(root, '.build', 'playground-sources');
+
 const onWindows = process.platform === 'win32';
 
 /**
@@ -31,17 +35,36 @@ export function installWhenNeeded(folder = root) {
  * @throws when the compiler reports errors
  */
 export function buildCommandWhenNeeded() {
-  const stamp = join(root, '.build', 'command-sources');
   const sources = sourcesFingerprint();
   const built = existsSync(join(root, 'packages/cli/dist/main.js'));
-  if (built && existsSync(stamp) && readFileSync(stamp, 'utf8') === sources) return;
+  if (built && readStamp(commandStamp) === sources) return;
   console.error('Building (tsc -b packages/cli) ...');
   const status = runTool('tsc', ['-b', 'packages/cli']);
   if (status !== 0) throw new Error(`Cannot build: tsc ended with ${status}`);
   bundleServer();
   if (!buildConsole()) console.error('Cannot build the console: servers will run without it');
-  mkdirSync(dirname(stamp), { recursive: true });
-  writeFileSync(stamp, sources);
+  mkdirSync(dirname(commandStamp), { recursive: true });
+  writeFileSync(commandStamp, sources);
+}
+
+/** Whether the playground was built from the same sources as the command. */
+export function isPlaygroundBuilt() {
+  const page = join(root, 'packages/console/dist/playground/index.html');
+  return existsSync(page) && readStamp(playgroundStamp) === readStamp(commandStamp);
+}
+
+/**
+ * Builds the command and the playground, if a source has changed.
+ * @throws when a build fails
+ */
+export function buildPlaygroundWhenNeeded() {
+  buildCommandWhenNeeded();
+  if (isPlaygroundBuilt()) return;
+  const sources = readStamp(commandStamp);
+  console.error('Building (tsc -b packages/playground) ...');
+  if (runTool('tsc', ['-b', 'packages/playground']) !== 0 || !buildPlayground())
+    throw new Error('Cannot build the playground: see the errors above');
+  writeFileSync(playgroundStamp, sources);
 }
 
 /**
@@ -59,6 +82,14 @@ export function bundleServer() {
  */
 export function buildConsole() {
   return runToEnd(process.execPath, [join(root, 'tools', 'build-console.mjs')]) === 0;
+}
+
+/**
+ * Builds the static files of the playground.
+ * @returns {boolean} whether that succeeded
+ */
+export function buildPlayground() {
+  return runToEnd(process.execPath, [join(root, 'tools', 'build-playground.mjs')]) === 0;
 }
 
 /**
@@ -114,6 +145,11 @@ function lockedPackages(file) {
   return lock.packages;
 }
 
+/** @param {string} file */
+function readStamp(file) {
+  return existsSync(file) ? readFileSync(file, 'utf8') : '';
+}
+
 /** A hash of path, size and modification time of all sources of the command. */
 function sourcesFingerprint() {
   const hash = createHash('sha1');
@@ -138,6 +174,7 @@ function sourcesFingerprint() {
     'simulator',
     'testing',
     'cli',
+    'playground',
   ]) {
     const folder = join(root, 'packages', name);
     add(join(folder, 'tsconfig.json'));

@@ -1,8 +1,9 @@
 // `npm start`: installs and builds if necessary, then runs a standalone server in this process, so
 // that signals and the exit code are those of the server.
+import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { buildCommandWhenNeeded, installWhenNeeded, root } from './set-up.mjs';
+import { buildCommandWhenNeeded, installWhenNeeded, isPlaygroundBuilt, root } from './set-up.mjs';
 
 const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
 if (major < 20 || (major === 20 && minor < 19)) {
@@ -21,6 +22,7 @@ try {
 }
 
 process.chdir(root);
+if (!isPlaygroundBuilt()) buildPlaygroundInBackground();
 const launcher = join(root, 'packages', 'cli', 'bin', 'meerkat.js');
 process.argv = [
   process.execPath,
@@ -30,3 +32,14 @@ process.argv = [
   ...process.argv.slice(2),
 ];
 await import(pathToFileURL(launcher).href);
+
+/**
+ * The server does not wait for the playground, because it reads the files only when they are
+ * requested. While they are missing, its response says how to build them.
+ */
+function buildPlaygroundInBackground() {
+  const args = ['--import', './tools/low-priority.mjs', 'tools/set-up-playground.mjs'];
+  const build = spawn(process.execPath, args, { stdio: 'ignore' });
+  build.on('error', ({ message }) => console.error(`Cannot build the playground: ${message}`));
+  process.once('exit', () => build.kill());
+}

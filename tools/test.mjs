@@ -10,7 +10,14 @@ import { run } from 'node:test';
 import { spec } from 'node:test/reporters';
 import { check } from './check.mjs';
 import { changedFiles, isInQuickRun, isWholeRun, shortenSeries } from './quick-run.mjs';
-import { buildConsole, bundleServer, installWhenNeeded, root, runTool } from './set-up.mjs';
+import {
+  buildConsole,
+  buildPlayground,
+  bundleServer,
+  installWhenNeeded,
+  root,
+  runTool,
+} from './set-up.mjs';
 import { groupTests } from './test-groups.mjs';
 
 /** @typedef {import('./test-groups.mjs').TestGroup} TestGroup */
@@ -28,9 +35,9 @@ const isQuick = parts.length === 0 && !args.includes('--all') && !isWholeRun(pro
 installWhenNeeded();
 if (parts.length > 0) {
   if (runTool('tsc', ['-b']) !== 0) process.exitCode = 1;
-  if (!buildConsole()) process.exitCode = 1;
+  if (!buildConsole() || !buildPlayground()) process.exitCode = 1;
   await runTests();
-} else if (check() && buildConsole()) {
+} else if (check() && buildConsole() && buildPlayground()) {
   bundleServer();
   if (isQuick) shortenSeries(process.env);
   await runTests();
