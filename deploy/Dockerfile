@@ -1,35 +1,26 @@
 # Run this in the root of the repository: docker build -f deploy/Dockerfile -t meerkat .
 # The variables, volumes, ports, user id and command are those of the official image `zookeeper`.
-FROM node:22-slim AS build
-WORKDIR /meerkat
+FROM node:22-bookworm-slim AS executable
+RUN apt-get update && apt-get install -y --no-install-recommends libatomic1 zip
+WORKDIR /source
 COPY . .
-# The server compares the times of the .tsbuildinfo files with those recorded in its bundle. Layers
-# round these times, so the bundle would count as outdated.
-RUN npm ci \
- && npx tsc -b packages/*/tsconfig.json \
- && node tools/bundle.mjs \
- && node tools/build-console.mjs \
- && node tools/build-playground.mjs \
- && npm prune --omit=dev \
- && find packages -name '*.tsbuildinfo' -delete
+RUN npm ci && node tools/release/linux/executables.mjs /executable
 
-FROM node:22-slim
-# Kerberos, and the programs that health checks for the official image use.
+FROM debian:bookworm-slim AS system
 RUN apt-get update \
- && apt-get install -y --no-install-recommends libgssapi-krb5-2 curl netcat-openbsd wget \
- && rm -rf /var/lib/apt/lists/* \
- && groupmod --new-name zookeeper node \
- && usermod --login zookeeper node \
- && install -d -o zookeeper -g zookeeper /conf /data /datalog /logs
+ && apt-get upgrade -y \
+ && apt-get install -y --no-install-recommends \
+      busybox curl libatomic1 libgssapi-krb5-2 netcat-openbsd tini wget
+COPY deploy/docker /scripts
+RUN /scripts/assemble-root.sh /image
 
+FROM scratch
+LABEL org.opencontainers.image.title=Meerkat org.opencontainers.image.licenses=Apache-2.0
+COPY --from=system /image /
+COPY --from=executable /executable /meerkat
 WORKDIR /meerkat
-COPY --from=build /meerkat/package.json /meerkat/LICENSE ./
-COPY --from=build /meerkat/node_modules ./node_modules
-COPY --from=build /meerkat/packages ./packages
-COPY deploy/docker/bin ./bin
-COPY deploy/docker/docker-entrypoint.sh /
 
-ENV PATH=$PATH:/meerkat/bin:/meerkat/node_modules/.bin
+ENV PATH=/usr/bin:/meerkat:/meerkat/bin
 ENV ZOO_CONF_DIR=/conf \
     ZOO_DATA_DIR=/data \
     ZOO_DATA_LOG_DIR=/datalog \
@@ -45,5 +36,10 @@ ENV ZOO_CONF_DIR=/conf \
 
 VOLUME /data /datalog /logs
 EXPOSE 2181 2888 3888 8080
-ENTRYPOINT ["/docker-entrypoint.sh"]
+# Numeric, so that Kubernetes can verify runAsNonRoot.
+USER 1000:1000
+# Loading a large database from disk can take minutes.
+HEALTHCHECK --interval=10s --timeout=15s --start-period=10m --retries=6 CMD ["zkServer.sh", "live"]
+# tini forwards signals and reaps orphans, with -s also below another init.
+ENTRYPOINT ["tini", "-s", "--", "/docker-entrypoint.sh"]
 CMD ["zkServer.sh", "start-foreground"]

@@ -1,88 +1,135 @@
-# An ensemble of three members. Each pod keeps its name and its disk when it moves to another node.
+# An ensemble of three members. Generated from the Helm chart by render.sh.
+---
+# Source: meerkat/templates/network-policy.yaml
+# Members may use all ports, clients only the client ports and the admin server.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: meerkat
+  labels: { app.kubernetes.io/name: meerkat, app.kubernetes.io/instance: "meerkat" }
+spec:
+  podSelector:
+    matchLabels: { app.kubernetes.io/name: meerkat, app.kubernetes.io/instance: "meerkat" }
+  ingress:
+    - from:
+        - podSelector:
+            matchLabels: { app.kubernetes.io/name: meerkat, app.kubernetes.io/instance: "meerkat" }
+    - ports:
+        - port: 2181
+        - port: 8080
+      from:
+        - podSelector: {}
+
+---
+# Source: meerkat/templates/disruption-budget.yaml
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: meerkat
+  labels: { app.kubernetes.io/name: meerkat, app.kubernetes.io/instance: "meerkat" }
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: { app.kubernetes.io/name: meerkat, app.kubernetes.io/instance: "meerkat" }
+
+---
+# Source: meerkat/templates/configmap.yaml
 apiVersion: v1
 kind: ConfigMap
 metadata:
   name: meerkat
-  labels: { app: meerkat }
+  labels: { app.kubernetes.io/name: meerkat, app.kubernetes.io/instance: "meerkat" }
 data:
-  # Host names are resolved for each connection attempt, so the addresses of pods may change.
-  # quorumListenOnAllIPs is needed because a pod cannot always resolve its own name when it starts.
   zoo.cfg: |
     dataDir=/data
-    clientPort=2181
-    tickTime=2000
-    initLimit=10
-    syncLimit=5
-    quorumListenOnAllIPs=true
-    maxClientCnxns=0
-    autopurge.purgeInterval=24
-    4lw.commands.whitelist=srvr,stat,mntr,ruok,conf,isro
     admin.enableServer=true
+    4lw.commands.whitelist=srvr,stat,mntr,ruok,conf,isro
+    autopurge.purgeInterval=24
+    clientPort=2181
+    initLimit=10
+    maxClientCnxns=0
+    syncLimit=5
+    tickTime=2000
+    # A pod cannot always resolve its own name when it starts.
+    quorumListenOnAllIPs=true
     server.1=meerkat-0.meerkat-peers:2888:3888
     server.2=meerkat-1.meerkat-peers:2888:3888
     server.3=meerkat-2.meerkat-peers:2888:3888
+  # The id of a member is the number of its pod plus one.
+  start.sh: |
+    export ZOO_MY_ID=$((${HOSTNAME##*-} + 1))
+    exec /docker-entrypoint.sh zkServer.sh start-foreground
   # Waits up to a minute until the other members are a quorum without this one.
-  before-stop.mjs: |
-    import { setTimeout } from 'node:timers/promises';
-    const signal = AbortSignal.timeout(60_000);
-    while (!(await fetch('http://127.0.0.1:8080/health/safe-to-stop', { signal })).ok) {
-      await setTimeout(1000);
-    }
+  before-stop.sh: |
+    until curl -fsS --max-time 10 http://127.0.0.1:8080/health/safe-to-stop; do
+      ((SECONDS < 60)) || exit 1
+      sleep 1
+    done
+
 ---
-# Host names of the members. They are published before the members are ready, because the members need
-# them to elect a leader.
-apiVersion: v1
-kind: Service
-metadata:
-  name: meerkat-peers
-  labels: { app: meerkat }
-spec:
-  clusterIP: None
-  publishNotReadyAddresses: true
-  selector: { app: meerkat }
-  ports:
-    - { name: client, port: 2181 }
-    - { name: followers, port: 2888 }
-    - { name: elections, port: 3888 }
----
+# Source: meerkat/templates/services.yaml
 # The service for clients: all members that are ready.
 apiVersion: v1
 kind: Service
 metadata:
   name: meerkat
-  labels: { app: meerkat }
+  labels: { app.kubernetes.io/name: meerkat, app.kubernetes.io/instance: "meerkat" }
 spec:
-  selector: { app: meerkat }
+  selector: { app.kubernetes.io/name: meerkat, app.kubernetes.io/instance: "meerkat" }
   ports:
     - { name: client, port: 2181 }
 ---
-# At most one member may be unavailable.
-apiVersion: policy/v1
-kind: PodDisruptionBudget
+# Source: meerkat/templates/services.yaml
+# Host names of the members. They are published before the members are ready, because the members
+# need them to elect a leader.
+apiVersion: v1
+kind: Service
 metadata:
-  name: meerkat
+  name: meerkat-peers
+  labels: { app.kubernetes.io/name: meerkat, app.kubernetes.io/instance: "meerkat" }
 spec:
-  maxUnavailable: 1
-  selector:
-    matchLabels: { app: meerkat }
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: { app.kubernetes.io/name: meerkat, app.kubernetes.io/instance: "meerkat" }
+  ports:
+    - { name: client, port: 2181 }
+    - { name: followers, port: 2888 }
+    - { name: elections, port: 3888 }
+    - { name: admin, port: 8080 }
+
 ---
+# Source: meerkat/templates/statefulset.yaml
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: meerkat
-  labels: { app: meerkat }
+  labels: { app.kubernetes.io/name: meerkat, app.kubernetes.io/instance: "meerkat" }
+  # The number of members in zoo.cfg, which kubectl scale does not change.
+  annotations: { meerkat/members: "3" }
 spec:
   serviceName: meerkat-peers
   replicas: 3
   # Start all pods at once: a single member never becomes ready.
   podManagementPolicy: Parallel
   selector:
-    matchLabels: { app: meerkat }
+    matchLabels: { app.kubernetes.io/name: meerkat, app.kubernetes.io/instance: "meerkat" }
   template:
     metadata:
-      labels: { app: meerkat }
+      labels: { app.kubernetes.io/name: meerkat, app.kubernetes.io/instance: "meerkat" }
+      annotations:
+        checksum/config: 16836dd542aebb737a19d4e39699138ec9d1f55a216b3cf056073a4fba1a42fa
     spec:
       terminationGracePeriodSeconds: 90
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext:
+        fsGroup: 1000
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 1000
+        runAsNonRoot: true
+        runAsUser: 1000
+        seccompProfile:
+          type: RuntimeDefault
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -90,23 +137,20 @@ spec:
               podAffinityTerm:
                 topologyKey: kubernetes.io/hostname
                 labelSelector:
-                  matchLabels: { app: meerkat }
-      securityContext: { runAsNonRoot: true, runAsUser: 1000, fsGroup: 1000 }
+                  matchLabels: { app.kubernetes.io/name: meerkat, app.kubernetes.io/instance: "meerkat" }
       containers:
         - name: meerkat
-          image: meerkat
-          # The id of the member is the number of the pod plus one.
-          command:
-            - sh
-            - -c
-            - |
-              echo $((${HOSTNAME##*-} + 1)) > /data/myid
-              exec node packages/cli/bin/meerkat.js server /config/zoo.cfg
+          image: meerkat:latest
+          imagePullPolicy: IfNotPresent
+          command: [tini, --, bash, /conf/start.sh]
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
           ports:
             - { name: client, containerPort: 2181 }
             - { name: followers, containerPort: 2888 }
             - { name: elections, containerPort: 3888 }
-            # The console: kubectl port-forward meerkat-0 8080
             - { name: admin, containerPort: 8080 }
           # Loading a large database from disk can take minutes.
           startupProbe:
@@ -125,16 +169,22 @@ spec:
             timeoutSeconds: 5
           lifecycle:
             preStop:
-              exec: { command: [node, /config/before-stop.mjs] }
+              exec: { command: [bash, /conf/before-stop.sh] }
           resources:
-            requests: { cpu: 500m, memory: 1Gi }
-            limits: { memory: 2Gi }
+            limits:
+              memory: 2Gi
+            requests:
+              cpu: 500m
+              memory: 1Gi
           volumeMounts:
             - { name: data, mountPath: /data }
-            - { name: config, mountPath: /config }
+            - { name: conf, mountPath: /conf }
+            - { name: tmp, mountPath: /tmp }
+            # Kerberos keeps its replay cache here.
+            - { name: tmp, mountPath: /var/tmp }
       volumes:
-        - name: config
-          configMap: { name: meerkat }
+        - { name: conf, configMap: { name: meerkat } }
+        - { name: tmp, emptyDir: {} }
   volumeClaimTemplates:
     - metadata:
         name: data

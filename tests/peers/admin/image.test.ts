@@ -13,7 +13,7 @@ import { until } from '../support/until.ts';
 
 /* Runs the scripts of the image with the variables of the Dockerfile, without a container. */
 
-const peers = ['bash', 'util-linux'] as const;
+const peers = ['bash', 'nc', 'util-linux'] as const;
 const dockerfile = readFileSync(join(repositoryRoot, 'deploy/Dockerfile'), 'utf8');
 const imageCommand = JSON.parse(/^CMD (.*)/m.exec(dockerfile)?.[1] ?? '') as string[];
 

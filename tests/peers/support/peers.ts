@@ -31,6 +31,9 @@ export type PeerName =
   | 'jks-js'
   | 'node-zookeeper-client'
   | 'bash'
+  | 'nc'
+  | 'image-programs'
+  | 'network-namespaces'
   | 'zsh'
   | 'fish'
   | 'util-linux'
@@ -109,6 +112,12 @@ const detectors: Record<PeerName, () => boolean> = {
   'jks-js': () => resolves('jks-js'),
   'node-zookeeper-client': () => resolves('node-zookeeper-client'),
   bash: () => runs('bash', ['--version']),
+  nc: () => existsSync('/usr/bin/nc.openbsd'),
+  'image-programs': () =>
+    ['busybox', 'curl', 'dpkg-query', 'nc.openbsd', 'tini', 'wget'].every((name) =>
+      existsSync(`/usr/bin/${name}`),
+    ),
+  'network-namespaces': () => runs('unshare', ['--net', 'ip', 'link', 'add', 'type', 'veth']),
   zsh: () => runs('zsh', ['--version']),
   fish: () => runs('fish', ['--version']),
   'util-linux': () => ['script', 'setpriv'].every((program) => runs(program, ['--version'])),
