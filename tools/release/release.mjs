@@ -1,10 +1,15 @@
-// `npm run release -- --dry-run`: builds the files of a release and tests their installation.
-// No step publishes anything.
+// `npm run release`: rehearses, prepares or checks a release, but never publishes it.
 import { execFileSync } from 'node:child_process';
 import { readdirSync, rmSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { installWhenNeeded, root } from '../set-up.mjs';
 import { buildArtifacts, builders } from './artifacts.mjs';
+import { checkRelease, prepareRelease } from './versions/prepare-release.mjs';
+
+const usage = `Usage:
+  npm run release -- --dry-run       build all files and test their installation
+  npm run release -- <version>       set the version, date the changelog, commit and tag
+  npm run release -- --check <tag>   check a prepared release and print its notes`;
 
 const output = join(root, '.build', 'release');
 
@@ -20,13 +25,30 @@ const steps = [
   { title: 'Files of the release', run: listFiles },
 ];
 
-if (process.argv.slice(2).join(' ') !== '--dry-run') {
-  console.error('Usage: npm run release -- --dry-run');
-  process.exit(2);
+const args = process.argv.slice(2);
+const [first = '', second = ''] = args;
+if (args.length === 1 && first === '--dry-run') {
+  for (const { title, run } of steps) {
+    console.log(`\n== ${title}`);
+    await run();
+  }
+} else if (args.length === 1 && !first.startsWith('-')) {
+  reportProblems(first, prepareRelease(first));
+} else if (args.length === 2 && first === '--check') {
+  reportProblems(second, checkRelease(second));
+} else {
+  console.error(usage);
+  process.exitCode = 2;
 }
-for (const { title, run } of steps) {
-  console.log(`\n== ${title}`);
-  await run();
+
+/**
+ * @param {string} release
+ * @param {readonly string[]} problems
+ */
+function reportProblems(release, problems) {
+  if (problems.length === 0) return;
+  console.error([`Cannot release ${release}:`, ...problems].join('\n- '));
+  process.exitCode = 1;
 }
 
 function installTools() {
