@@ -6,8 +6,16 @@ import { DiskError } from '@meerkat/engine';
  * @param action the failed action, as in "Cannot <action> <path>"
  */
 export function toDiskError(cause: unknown, path: string, action: string): DiskError {
-  const code = cause instanceof Error && 'code' in cause ? String(cause.code) : String(cause);
+  const code = errorCodeOf(cause) ?? String(cause);
   const error = new DiskError(code, path, action);
   error.cause = cause;
   return error;
+}
+
+/**
+ * The code of an error of Node, such as `ENOENT`; null if it has none. In Jest, where the test kit
+ * may run, these errors come from another realm and are not instances of `Error`.
+ */
+export function errorCodeOf(error: unknown): string | null {
+  return typeof error === 'object' && error !== null && 'code' in error ? String(error.code) : null;
 }

@@ -1,5 +1,6 @@
 import { mkdirSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { errorCodeOf } from './disk-error.ts';
 import { fileModes } from './file-modes.ts';
 
 /**
@@ -14,7 +15,7 @@ export function createDirectories(path: string): string | null {
     mkdirSync(path, fileModes.directory);
     return path;
   } catch (error) {
-    const code = error instanceof Error && 'code' in error ? error.code : null;
+    const code = errorCodeOf(error);
     if (code === 'EEXIST' && statSync(path).isDirectory()) return null;
     const parent = dirname(path);
     if (code !== 'ENOENT' || parent === path) throw error;

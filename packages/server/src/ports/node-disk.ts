@@ -10,7 +10,7 @@ import {
   type WritableFile,
 } from '@meerkat/engine';
 import { CompressedWritableFile } from './compressed-writable-file.ts';
-import { toDiskError } from './disk-error.ts';
+import { errorCodeOf, toDiskError } from './disk-error.ts';
 import { fileModes } from './file-modes.ts';
 import { createDirectories } from './make-directories.ts';
 import { PlainWritableFile } from './plain-writable-file.ts';
@@ -195,5 +195,5 @@ function attempt<Result>(path: string, action: string, run: () => Result): Resul
 }
 
 function isMissing(error: unknown): boolean {
-  return error instanceof Error && 'code' in error && error.code === 'ENOENT';
+  return errorCodeOf(error) === 'ENOENT';
 }
