@@ -174,7 +174,7 @@ test('a test server exits when its standard input ends', async (t) => {
 
 for (const [how, command] of [
   ['its parent', [process.execPath, launcher]],
-  ['the parent of npx', ['npx', 'meerkat']],
+  ['the parent of npx', ['npx', '--no-install', 'meerkat']],
 ] as const) {
   test(`a test server exits with ${how}, independent of its standard input`, async (t) => {
     await endsWithParent(t, command);
