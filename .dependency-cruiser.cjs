@@ -552,8 +552,11 @@ module.exports = {
     includeOnly: {
       path: '^(packages/[^/]+/(src|dist|bin)|tests|bench|node_modules|@meerkat)/|^[a-z_:/]+$',
     },
-    // The dependencies of tests/runners are installed in that folder.
-    exclude: { path: '^tests/runners/|^(packages/[^/]+|tests)/dist/.*(?<!index[.]js)$' },
+    // The dependencies of tests/runners are installed in that folder, those of the programs in
+    // tests/release/npm/testdata in a temporary project.
+    exclude: {
+      path: '^tests/(runners|release/npm/testdata)/|^(packages/[^/]+|tests)/dist/.*(?<!index[.]js)$',
+    },
     doNotFollow: { path: 'node_modules|/dist/' },
     enhancedResolveOptions: { exportsFields: ['exports'], conditionNames: ['import', 'default'] },
   },

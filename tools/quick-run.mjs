@@ -50,7 +50,6 @@ const slowTests = {
   'tests/examples.': ['packages/client/', 'packages/testing/', 'docs/', 'README'],
   'tests/example-folders': ['examples/'],
   'tests/fuzz/fuzz': ['tests/fuzz/'],
-  'tests/package-size': ['packages/client/package.json', 'tools/slim-package.mjs'],
   'tests/peers/security/tls-': [
     'packages/tls/',
     'packages/server/src/security/tls/',

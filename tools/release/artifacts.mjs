@@ -12,6 +12,7 @@ import { buildCommandWhenNeeded, root } from '../set-up.mjs';
  * @type {Readonly<Record<string, (folder: string) => Promise<unknown>>>}
  */
 export const builders = {
+  npm: async (folder) => (await import('./npm/packages.mjs')).buildPackages(folder),
   executable: async (folder) => (await import('./linux/executables.mjs')).buildExecutables(folder),
   deb: async (folder) => {
     const { buildDebianPackages } = await import('./linux/debian-packages.mjs');

@@ -15,6 +15,9 @@ export const programsDirectory: string = join(repositoryRoot, 'tests/peers/progr
  */
 export const runnersPath: string = join(repositoryRoot, 'tests/runners');
 
+/** The runtimes, compilers and linters that the npm packages are tested with. */
+export const consumersPath: string = join(repositoryRoot, 'tools/release/downloads/consumers');
+
 /** Debian's source package of ZooKeeper, as `.ci/run` unpacks it. */
 export const zooKeeperSourcePath: string = join(repositoryRoot, '.build/debian/zookeeper');
 

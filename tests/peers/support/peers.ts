@@ -2,7 +2,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { type TestContext, test } from 'node:test';
-import { runnersPath, zooKeeperSourcePath } from './paths.ts';
+import { consumersPath, runnersPath, zooKeeperSourcePath } from './paths.ts';
 
 /**
  * The programs that the tests use, with their paths as installed by Debian or npm. A test names its
@@ -30,6 +30,7 @@ export type PeerName =
   | 'openssl'
   | 'jks-js'
   | 'node-zookeeper-client'
+  | 'npm-consumers'
   | 'bash'
   | 'nc'
   | 'image-programs'
@@ -111,6 +112,7 @@ const detectors: Record<PeerName, () => boolean> = {
   openssl: () => runs('openssl', ['version']),
   'jks-js': () => resolves('jks-js'),
   'node-zookeeper-client': () => resolves('node-zookeeper-client'),
+  'npm-consumers': () => existsSync(`${consumersPath}/node_modules/node-20-${process.arch}`),
   bash: () => runs('bash', ['--version']),
   nc: () => existsSync('/usr/bin/nc.openbsd'),
   'image-programs': () =>

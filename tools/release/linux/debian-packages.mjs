@@ -3,7 +3,8 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { root } from '../../set-up.mjs';
-import { architectures, archiveName, manifestOf, run, stagingFolder } from './targets.mjs';
+import { manifestOf, run, stagingFolder } from '../staging.mjs';
+import { architectures, archiveName } from './targets.mjs';
 
 const documents = 'usr/share/doc/meerkat';
 const programs = ['usr/bin/meerkat', 'DEBIAN/postinst', 'DEBIAN/prerm', 'DEBIAN/postrm'];

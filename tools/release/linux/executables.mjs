@@ -5,8 +5,9 @@ import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { installWhenNeeded, root } from '../../set-up.mjs';
+import { manifestOf, run, stagingFolder } from '../staging.mjs';
 import { writeEmbeddedFiles } from './embedded-files.mjs';
-import { architectures, archiveName, manifestOf, run, stagingFolder } from './targets.mjs';
+import { architectures, archiveName } from './targets.mjs';
 import { thirdPartyLicenses } from './third-party-licenses.mjs';
 
 const runtimes = join(root, 'tools/release/downloads/runtimes');

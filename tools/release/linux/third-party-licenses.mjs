@@ -1,7 +1,7 @@
 // The licenses that must accompany the copies of Node.js and the libraries in the executable.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { manifestOf, run } from './targets.mjs';
+import { manifestOf, run } from '../staging.mjs';
 
 /**
  * Returns the licenses of all packages that the command depends on.

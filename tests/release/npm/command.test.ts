@@ -1,0 +1,129 @@
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { repositoryRoot } from '../../peers/support/paths.ts';
+import { peerTest } from '../../peers/support/peers.ts';
+import { nodePath, nodeVersions } from './support/consumers.ts';
+import { Project } from './support/project.ts';
+
+/* `npx meerkat` in a folder where nothing is installed, and the installed command. */
+
+const empty = await Project.create();
+const installed = await Project.create('meerkat');
+const npx = ['npx', '--yes', 'meerkat'];
+const command = 'node_modules/.bin/meerkat';
+const serverArguments = [
+  'server',
+  '--log-format',
+  'pretty',
+  '-D',
+  'clientPortAddress=127.0.0.1',
+  '-D',
+  'admin.serverPort=0',
+  '0',
+];
+const serverAddress = /Meerkat listens on (127[\d.:]+)\D/;
+
+test('npx downloads the command and starts a server and a shell', async (t) => {
+  const startMs = performance.now();
+  await using server = empty.start(...npx, ...serverArguments, 'data');
+  const address = await server.printed(serverAddress);
+  t.diagnostic(
+    `installed meerkat and started a server in ${Math.round(performance.now() - startMs)} ms`,
+  );
+  const { stdout } = await empty.run(...npx, 'shell', '-server', address, 'ls', '/');
+  assert.match(stdout, /^\[zookeeper\]$/m);
+});
+
+test('npx starts an ensemble', async (t) => {
+  await using ensemble = empty.start(...npx, 'ensemble', '--port', '0');
+  const servers = await ensemble.printed(/the ensemble is ready at (\S+) /);
+  t.diagnostic(`started an ensemble at ${servers}`);
+  await assertAcceptsWrites(servers);
+});
+
+test('npx starts a test server', async (t) => {
+  await using server = empty.start(...npx, 'test-server');
+  const address = await server.printed(/"connectString":"(.+?)"/);
+  t.diagnostic(`started a test server at ${address}`);
+  await assertAcceptsWrites(address);
+});
+
+test('npx serves all files of the playground', async (t) => {
+  await using playground = empty.start(...npx, 'playground', '--port', '0', '--no-open');
+  const url = await playground.printed(/The playground is at (\S+)\n/);
+  t.diagnostic(`started the playground at ${url}`);
+  await assertServes(url, 'playground');
+});
+
+for (const version of nodeVersions) {
+  peerTest(
+    `Node ${version} runs the server, its console and the shell`,
+    ['npm-consumers'],
+    async (t) => {
+      const node = nodePath(version);
+      await using server = installed.start(node, command, ...serverArguments, `data-${version}`);
+      const address = await server.printed(serverAddress);
+      t.diagnostic(`started a server at ${address} from ${installed.installed().join(', ')}`);
+      await assertAcceptsWrites(address, node);
+      await assertServes(await server.printed(/Console: (\S+)\n/), 'static');
+    },
+  );
+}
+
+peerTest('the oldest Node runs an ensemble with TLS', ['npm-consumers'], async (t) => {
+  const meerkat = [nodePath(20), command];
+  await installed.run(
+    ...meerkat,
+    'init',
+    '--members',
+    'a.example,b.example,c.example',
+    '--user',
+    'orders',
+    '--folder',
+    'secure',
+  );
+  await using ensemble = installed.start(
+    ...meerkat,
+    'ensemble',
+    '--folder',
+    'secure',
+    '--port',
+    '0',
+  );
+  const hint = await ensemble.printed(/to connect, run: (.*)\n/);
+  t.diagnostic(`started a secure ensemble for: ${hint}`);
+  const { stdout } = await installed.run('sh', '-c', `${hint} whoami`);
+  assert.match(stdout, /^x509: CN=orders$/m);
+});
+
+peerTest('the command finds the native library for Kerberos', ['krb5kdc'], async () => {
+  const program =
+    "require('./node_modules/meerkat/dist/node_modules/koffi').load('libgssapi_krb5.so.2')";
+  await installed.run('node', '--eval', program);
+});
+
+async function assertAcceptsWrites(servers: string, node = 'node'): Promise<void> {
+  const { stderr } = await installed.run(
+    node,
+    command,
+    'shell',
+    '-server',
+    servers,
+    'create',
+    '/a',
+  );
+  assert.equal(stderr, 'Created /a\n');
+}
+
+/** Compares the responses with the built files in a folder of the console's package. */
+async function assertServes(url: string, name: string): Promise<void> {
+  const folder = join(repositoryRoot, 'packages/console/dist', name);
+  const page = await fetch(url, { headers: { accept: 'text/html' } });
+  assert.equal(await page.text(), readFileSync(join(folder, 'index.html'), 'utf8'));
+  for (const file of readdirSync(folder)) {
+    const body = await (await fetch(new URL(file, page.url))).arrayBuffer();
+    assert.ok(readFileSync(join(folder, file)).equals(Buffer.from(body)), file);
+  }
+}

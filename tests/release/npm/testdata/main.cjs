@@ -1,0 +1,4 @@
+const packages = require('./required.cjs');
+const scenario = require('./scenario.cjs');
+
+scenario(packages).then(console.log);

@@ -1,0 +1,56 @@
+// The steps that the builders of all artifacts share.
+import { execFile } from 'node:child_process';
+import { mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { root } from '../set-up.mjs';
+
+/**
+ * @typedef {object} Manifest
+ * @property {string} name
+ * @property {string} version
+ * @property {string} [description]
+ * @property {string[]} [keywords]
+ * @property {string} [license]
+ * @property {string} [type]
+ * @property {object} [repository]
+ * @property {object} [engines]
+ * @property {object} [exports]
+ * @property {object} [imports]
+ * @property {Record<string, string>} [dependencies]
+ * @property {Record<string, string>} [peerDependencies]
+ */
+
+/**
+ * Reads the package.json of a folder.
+ * @param {string} folder
+ */
+export function manifestOf(folder) {
+  return /** @type {Manifest} */ (JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')));
+}
+
+/**
+ * Creates an empty folder for intermediate files.
+ * @param {string} path below .build/staging
+ */
+export function stagingFolder(path) {
+  const folder = join(root, '.build', 'staging', path);
+  rmSync(folder, { recursive: true, force: true });
+  mkdirSync(folder, { recursive: true });
+  return folder;
+}
+
+/**
+ * Runs a program and returns its output.
+ * @param {string} program
+ * @param {readonly string[]} args
+ * @throws when the program is missing or fails
+ */
+export async function run(program, args, cwd = root) {
+  try {
+    return (await promisify(execFile)(program, args, { cwd })).stdout;
+  } catch (cause) {
+    if (/** @type {NodeJS.ErrnoException} */ (cause).code !== 'ENOENT') throw cause;
+    throw new Error(`Cannot build the release: ${program} is missing. Install it`, { cause });
+  }
+}
