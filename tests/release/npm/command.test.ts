@@ -27,7 +27,7 @@ const serverAddress = /Meerkat listens on (127[\d.:]+)\D/;
 
 test('npx downloads the command and starts a server and a shell', async (t) => {
   const startMs = performance.now();
-  await using server = empty.start(...npx, ...serverArguments, 'data');
+  const server = empty.start(t, ...npx, ...serverArguments, 'data');
   const address = await server.printed(serverAddress);
   t.diagnostic(
     `installed meerkat and started a server in ${Math.round(performance.now() - startMs)} ms`,
@@ -37,21 +37,21 @@ test('npx downloads the command and starts a server and a shell', async (t) => {
 });
 
 test('npx starts an ensemble', async (t) => {
-  await using ensemble = empty.start(...npx, 'ensemble', '--port', '0');
+  const ensemble = empty.start(t, ...npx, 'ensemble', '--port', '0');
   const servers = await ensemble.printed(/the ensemble is ready at (\S+) /);
   t.diagnostic(`started an ensemble at ${servers}`);
   await assertAcceptsWrites(servers);
 });
 
 test('npx starts a test server', async (t) => {
-  await using server = empty.start(...npx, 'test-server');
+  const server = empty.start(t, ...npx, 'test-server');
   const address = await server.printed(/"connectString":"(.+?)"/);
   t.diagnostic(`started a test server at ${address}`);
   await assertAcceptsWrites(address);
 });
 
 test('npx serves all files of the playground', async (t) => {
-  await using playground = empty.start(...npx, 'playground', '--port', '0', '--no-open');
+  const playground = empty.start(t, ...npx, 'playground', '--port', '0', '--no-open');
   const url = await playground.printed(/The playground is at (\S+)\n/);
   t.diagnostic(`started the playground at ${url}`);
   await assertServes(url, 'playground');
@@ -63,7 +63,7 @@ for (const version of nodeVersions) {
     ['npm-consumers'],
     async (t) => {
       const node = nodePath(version);
-      await using server = installed.start(node, command, ...serverArguments, `data-${version}`);
+      const server = installed.start(t, node, command, ...serverArguments, `data-${version}`);
       const address = await server.printed(serverAddress);
       t.diagnostic(`started a server at ${address} from ${installed.installed().join(', ')}`);
       await assertAcceptsWrites(address, node);
@@ -84,14 +84,7 @@ peerTest('the oldest Node runs an ensemble with TLS', ['npm-consumers'], async (
     '--folder',
     'secure',
   );
-  await using ensemble = installed.start(
-    ...meerkat,
-    'ensemble',
-    '--folder',
-    'secure',
-    '--port',
-    '0',
-  );
+  const ensemble = installed.start(t, ...meerkat, 'ensemble', '--folder', 'secure', '--port', '0');
   const hint = await ensemble.printed(/to connect, run: (.*)\n/);
   t.diagnostic(`started a secure ensemble for: ${hint}`);
   const { stdout } = await installed.run('sh', '-c', `${hint} whoami`);

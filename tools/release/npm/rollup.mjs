@@ -1,5 +1,5 @@
-// Rollup bundles the libraries, because it can share chunks between CommonJS entry points and remove
-// unused declarations. Only releases need it, so it is installed on demand.
+// Rollup bundles the libraries, because it can share chunks between CommonJS entry points and
+// remove unused declarations. Only releases need it, so it is installed on demand.
 import { createRequire } from 'node:module';
 import { isAbsolute, join } from 'node:path';
 import { fileURLToPath } from 'node:url';

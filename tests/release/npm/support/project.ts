@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { cpSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
+import type { TestContext } from 'node:test';
 import { type ProgramResult, runProgramOk } from '../../../peers/support/child-processes.ts';
 import { repositoryRoot, temporaryDirectory } from '../../../peers/support/paths.ts';
 import { startRegistry } from './registry.ts';
@@ -35,9 +36,12 @@ export class Project {
     return runProgramOk('env', this.#isolated(command), { cwd: this.folder });
   }
 
-  /** Starts a command that runs until it is closed. */
-  start(...command: readonly string[]): Service {
-    return new Service(spawn('env', this.#isolated(command), { cwd: this.folder, detached: true }));
+  /** Starts a command that runs until the end of a test. */
+  start(t: TestContext, ...command: readonly string[]): Service {
+    const child = spawn('env', this.#isolated(command), { cwd: this.folder, detached: true });
+    const service = new Service(child);
+    t.after(() => service.close());
+    return service;
   }
 
   /** Reads a file of the project. */

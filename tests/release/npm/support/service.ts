@@ -2,7 +2,7 @@ import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { inTime, until } from '../../../peers/support/until.ts';
 
 /** A running command in a process group of its own, as a terminal starts it. */
-export class Service implements AsyncDisposable {
+export class Service {
   readonly #child: ChildProcessWithoutNullStreams;
   readonly #closed: Promise<void>;
   #isClosed = false;
@@ -41,7 +41,7 @@ export class Service implements AsyncDisposable {
   }
 
   /** Presses Ctrl-C, and waits until all processes have closed the output. */
-  [Symbol.asyncDispose](): Promise<void> {
+  close(): Promise<void> {
     this.#signal('SIGINT');
     return inTime('the command ends after Ctrl-C', this.#closed);
   }
