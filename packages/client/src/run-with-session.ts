@@ -1,3 +1,4 @@
+import { addAbortListener, removeAbortListener } from './base/abort-listeners.ts';
 import { badArgument, isWholeNumber, wholeNumberFrom } from './base/arguments.ts';
 import { AuthFailedError } from './base/errors.ts';
 import type { ClientPorts, TimerHandle } from './base/ports.ts';
@@ -112,7 +113,7 @@ async function runOnce<T>(
     timer = clock.startTimer(stopWithinMs, () => void zk.close());
     controller.abort(stopSignal?.reason);
   };
-  stopSignal?.addEventListener('abort', onStop);
+  addAbortListener(stopSignal, onStop);
   const stopListening = zk.onState((state) => {
     if (isFinal(state)) controller.abort(endedError(state));
   });
@@ -136,7 +137,7 @@ async function runOnce<T>(
     return { reason: error };
   } finally {
     stopListening();
-    stopSignal?.removeEventListener('abort', onStop);
+    removeAbortListener(stopSignal, onStop);
     if (timer !== null) clock.cancelTimer(timer);
     await zk.close();
   }
@@ -213,11 +214,11 @@ function sleep(
   return new Promise((resolve) => {
     const finish = (): void => {
       clock.cancelTimer(timer);
-      stopSignal?.removeEventListener('abort', finish);
+      removeAbortListener(stopSignal, finish);
       resolve();
     };
     const timer = clock.startTimer(random.below(delayMaxMs + 1), finish);
-    stopSignal?.addEventListener('abort', finish);
+    addAbortListener(stopSignal, finish);
     if (stopSignal?.aborted === true) finish();
   });
 }

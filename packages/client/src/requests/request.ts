@@ -1,4 +1,5 @@
 import { ErrorCode, type JuteReader, type JuteWriter } from '@meerkat/protocol';
+import { addAbortListener, removeAbortListener } from '../base/abort-listeners.ts';
 import {
   ConnectionLossError,
   errorOf,
@@ -235,13 +236,13 @@ class Limiter {
     this.#request = request;
     this.#signal = signal;
     this.#clock = clock;
-    signal?.addEventListener('abort', this.#onAbort);
+    addAbortListener(signal, this.#onAbort);
     const onTimeout = (): void => request.reject(timeoutError(request, timeoutMs ?? 0));
     this.#timer = timeoutMs === undefined ? null : clock.startTimer(timeoutMs, onTimeout);
   }
 
   close(): void {
-    this.#signal?.removeEventListener('abort', this.#onAbort);
+    removeAbortListener(this.#signal, this.#onAbort);
     if (this.#timer !== null) this.#clock.cancelTimer(this.#timer);
   }
 }

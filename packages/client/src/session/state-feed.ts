@@ -1,3 +1,4 @@
+import { addAbortListener, removeAbortListener } from '../base/abort-listeners.ts';
 import type { Dispatcher } from '../base/listeners.ts';
 import { type ConnectionState, isFinal } from '../base/states.ts';
 
@@ -44,7 +45,7 @@ export class StateFeed {
       queued.push(state);
       wake();
     });
-    signal?.addEventListener('abort', onAbort);
+    addAbortListener(signal, onAbort);
     try {
       while (signal?.aborted !== true) {
         const state = queued.shift();
@@ -59,7 +60,7 @@ export class StateFeed {
       }
     } finally {
       unsubscribe();
-      signal?.removeEventListener('abort', onAbort);
+      removeAbortListener(signal, onAbort);
     }
   }
 }

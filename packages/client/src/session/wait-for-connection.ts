@@ -1,3 +1,4 @@
+import { addAbortListener, removeAbortListener } from '../base/abort-listeners.ts';
 import { ConnectionLossError } from '../base/errors.ts';
 import type { Clock } from '../base/ports.ts';
 import { sessionEndedError } from '../base/session-ended.ts';
@@ -22,7 +23,7 @@ export function waitForConnection(
   return new Promise((resolve, reject) => {
     const onAbort = (): void => finish(() => reject(signal?.reason));
     const stopListening = session.feed.listen(onState);
-    signal?.addEventListener('abort', onAbort);
+    addAbortListener(signal, onAbort);
     const timer =
       timeoutMs === undefined
         ? null
@@ -42,7 +43,7 @@ export function waitForConnection(
 
     function finish(settle: () => void): void {
       stopListening();
-      signal?.removeEventListener('abort', onAbort);
+      removeAbortListener(signal, onAbort);
       if (timer !== null) clock.cancelTimer(timer);
       settle();
     }

@@ -1,3 +1,4 @@
+import { addAbortListener, removeAbortListener } from '../base/abort-listeners.ts';
 import { badArgument, oneOf } from '../base/arguments.ts';
 import { NoNodeError } from '../base/errors.ts';
 import type { Zxid } from '../base/ids.ts';
@@ -115,7 +116,7 @@ export class WatchStream implements AsyncIterableIterator<WatchStreamEvent>, Asy
       this.#finish(null);
       throw error;
     }
-    this.#signal?.addEventListener('abort', this.#onAbort);
+    addAbortListener(this.#signal, this.#onAbort);
     if (this.#signal?.aborted === true) this.#onAbort();
     return this;
   }
@@ -278,7 +279,7 @@ export class WatchStream implements AsyncIterableIterator<WatchStreamEvent>, Asy
   #finish(error: Error | null): void {
     if (this.#result !== null) return;
     this.#stopListening();
-    this.#signal?.removeEventListener('abort', this.#onAbort);
+    removeAbortListener(this.#signal, this.#onAbort);
     const [first, ...others] = this.#readers;
     this.#readers = [];
     this.#result = { error: first === undefined ? error : null };

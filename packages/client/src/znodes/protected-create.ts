@@ -1,3 +1,4 @@
+import { addAbortListener, removeAbortListener } from '../base/abort-listeners.ts';
 import { NoAuthError, NoNodeError, NotReadOnlyError, RequestTimeoutError } from '../base/errors.ts';
 import { childPath, nameOf, parentOf } from '../base/paths.ts';
 import type { ClientPorts } from '../base/ports.ts';
@@ -116,7 +117,7 @@ export async function withTimeLimit<T, Options extends RequestOptions>(
   const { signal, timeoutMs, ...others } = options;
   const controller = new AbortController();
   const onAbort = (): void => controller.abort(signal?.reason);
-  signal?.addEventListener('abort', onAbort);
+  addAbortListener(signal, onAbort);
   const message = `Cannot ${action}: timed out after ${timeoutMs} ms, the request may still take effect`;
   const onTimeout = (): void => controller.abort(new RequestTimeoutError({ message }));
   const timer = timeoutMs === undefined ? null : clock.startTimer(timeoutMs, onTimeout);
@@ -127,7 +128,7 @@ export async function withTimeLimit<T, Options extends RequestOptions>(
     });
     return await Promise.race([run({ ...others, signal: controller.signal }), aborted]);
   } finally {
-    signal?.removeEventListener('abort', onAbort);
+    removeAbortListener(signal, onAbort);
     if (timer !== null) clock.cancelTimer(timer);
   }
 }

@@ -1,3 +1,4 @@
+import { addAbortListener, removeAbortListener } from '../../base/abort-listeners.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { MultiOperation } from '../../operations/multi.ts';
 import type { Acquirable, Lease } from '../primitives/lease.ts';
@@ -70,7 +71,8 @@ class LeaseGroup implements MultiLease {
     for (const { lost } of leases) {
       const onLost = (): void => this.#lost.abort(lost.reason);
       if (lost.aborted) onLost();
-      else lost.addEventListener('abort', onLost, { signal: this.#released.signal });
+      else addAbortListener(lost, onLost);
+      addAbortListener(this.#released.signal, () => removeAbortListener(lost, onLost));
     }
   }
 

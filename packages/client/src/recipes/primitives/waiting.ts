@@ -1,3 +1,4 @@
+import { addAbortListener, removeAbortListener } from '../../base/abort-listeners.ts';
 import { validateTimeout } from '../../base/arguments.ts';
 import { isConnected } from '../../base/states.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
@@ -37,7 +38,7 @@ export async function withTimeout<T>(
   const { clock } = zk.ports;
   const controller = new AbortController();
   const onAbort = (): void => controller.abort(signal?.reason);
-  signal?.addEventListener('abort', onAbort);
+  addAbortListener(signal, onAbort);
   const onTimeout = (): void => {
     controller.abort(new WaitTimeoutError(`${unfinished} within ${timeoutMs} ms`));
   };
@@ -45,7 +46,7 @@ export async function withTimeout<T>(
   try {
     return await run(controller.signal);
   } finally {
-    signal?.removeEventListener('abort', onAbort);
+    removeAbortListener(signal, onAbort);
     if (timer !== null) clock.cancelTimer(timer);
   }
 }
@@ -65,11 +66,11 @@ export async function waitForCallback<T>(
   try {
     return await new Promise<T>((resolve, reject) => {
       onAbort = () => reject(signal.reason);
-      signal.addEventListener('abort', onAbort);
+      addAbortListener(signal, onAbort);
       cleanUp = start(resolve, reject);
     });
   } finally {
-    signal.removeEventListener('abort', onAbort);
+    removeAbortListener(signal, onAbort);
     cleanUp();
   }
 }
