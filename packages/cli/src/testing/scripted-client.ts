@@ -92,7 +92,7 @@ export class ScriptedClient implements ShellClient {
   getData: ShellClient['getData'] = async (path, options): Promise<NodeData> => {
     const { data } = this.#znode(path);
     this.#watch(path, options?.watch);
-    return { data, stat: this.#stat(path) };
+    return { data, text: Buffer.from(data ?? []).toString(), stat: this.#stat(path) };
   };
 
   setData: ShellClient['setData'] = async (path, value, options) => {
@@ -169,7 +169,7 @@ export class ScriptedClient implements ShellClient {
     this.calls.push(
       `reconfig ${JSON.stringify({ ...change, fromConfig: String(change.fromConfig) })}`,
     );
-    return { data: Buffer.from('version=5'), stat: this.#stat('/') };
+    return { data: Buffer.from('version=5'), text: 'version=5', stat: this.#stat('/') };
   };
 
   #failWhenScripted(path: string): void {

@@ -246,7 +246,7 @@ export class ZooKeeper implements AsyncDisposable {
     return this.#calls.read(data.exists, path, options);
   }
 
-  /** Returns a znode's data and Stat. @throws NoNodeError | NoAuthError */
+  /** Returns a znode's data, as bytes and as text, and its Stat. @throws NoNodeError | NoAuthError */
   getData(path: string, options?: WatchOptions): Promise<data.NodeData> {
     return this.#calls.read(data.getData, path, options);
   }
@@ -468,7 +468,7 @@ export class ZooKeeper implements AsyncDisposable {
   }
 
   /**
-   * Returns the ensemble's configuration as text in `data`. Its path is independent of the chroot.
+   * Returns the ensemble's configuration in `text`. Its path is independent of the chroot.
    */
   getConfig(options?: WatchOptions): Promise<data.NodeData> {
     const target = { path: configPath, serverPath: configPath, chroot: '' };

@@ -1,7 +1,7 @@
 import { type JuteReader, type JuteWriter, OpCode } from '@meerkat/protocol';
 import { readStat, type Stat } from '../base/stat.ts';
 import { decodeNothing, type Operation, type WatchFlag } from './operation.ts';
-import { type Data, toBytes, validateData, validateVersion } from './values.ts';
+import { type Data, toBytes, toText, validateData, validateVersion } from './values.ts';
 
 /** A znode's data and Stat. */
 export interface NodeData {
@@ -10,7 +10,27 @@ export interface NodeData {
    * small value without the memory of the whole reply.
    */
   readonly data: Uint8Array | null;
+  /**
+   * The data as UTF-8, decoded on access: '' for null, and U+FFFD for malformed bytes. The codec
+   * `utf8()` rejects both instead.
+   */
+  readonly text: string;
   readonly stat: Stat;
+}
+
+/** Implements `NodeData` with a getter, so that readers of bytes do not pay for the text. */
+export class LazyNodeData implements NodeData {
+  readonly data: Uint8Array | null;
+  readonly stat: Stat;
+
+  constructor(data: Uint8Array | null, stat: Stat) {
+    this.data = data;
+    this.stat = stat;
+  }
+
+  get text(): string {
+    return toText(this.data);
+  }
 }
 
 /** The body of a setData request. */
@@ -89,6 +109,5 @@ export function encodePath(writer: JuteWriter, serverPath: string): void {
 
 /** Reads a GetDataResponse. */
 export function decodeNodeData(reader: JuteReader): NodeData {
-  const data = reader.readBuffer();
-  return { data, stat: readStat(reader) };
+  return new LazyNodeData(reader.readBuffer(), readStat(reader));
 }

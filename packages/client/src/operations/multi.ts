@@ -19,7 +19,7 @@ import {
   isSequential,
   validateCreate,
 } from './create.ts';
-import { decodeNodeData } from './data.ts';
+import { decodeNodeData, type NodeData } from './data.ts';
 import type { Operation } from './operation.ts';
 import { anyVersion, type Data, toBytes, validateData, validateVersion } from './values.ts';
 
@@ -61,7 +61,7 @@ export type MultiReadOperation =
 
 /** The result of one read of a `multiRead`, which succeeds or fails independently of the others. */
 export type MultiReadResult =
-  | { readonly op: 'getData'; readonly data: Uint8Array | null; readonly stat: Stat }
+  | ({ readonly op: 'getData' } & NodeData)
   | { readonly op: 'getChildren'; readonly children: string[] }
   | { readonly op: 'error'; readonly error: ZooKeeperError };
 
@@ -260,7 +260,8 @@ function decodeReads(
       const action = operation.op === 'getData' ? 'get the data of' : 'get the children of';
       return { op: 'error', error: errorOf(reader.readInt(), { action, path: operation.path }) };
     }
-    if (type === OpCode.getData) return { op: 'getData', ...decodeNodeData(reader) };
+    if (type === OpCode.getData)
+      return Object.assign(decodeNodeData(reader), { op: 'getData' } as const);
     if (type === OpCode.getChildren) return { op: 'getChildren', children: decodeStrings(reader) };
     throw new JuteError(`Cannot read the result of a ${operation.op}: its type is ${type}`);
   });

@@ -9,6 +9,11 @@ export function toBytes(data: Data): Uint8Array | null {
   return encoder.encode(data);
 }
 
+/** Converts bytes to text, and null to ''. */
+export function toText(data: Uint8Array | null): string {
+  return data === null ? '' : decoder.decode(data);
+}
+
 /** @throws BadArgumentsError when the data is neither bytes, text nor null */
 export function validateData(data: Data, action: string, path: string): void {
   if (data === null || data instanceof Uint8Array || typeof data === 'string') return;
@@ -27,3 +32,4 @@ export function validateVersion(version: number, action: string, path: string): 
 export const anyVersion = -1;
 
 const encoder = new TextEncoder();
+const decoder = new TextDecoder('utf-8', { ignoreBOM: true });

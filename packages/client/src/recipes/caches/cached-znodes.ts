@@ -4,12 +4,13 @@ import type { Stat } from '../../base/stat.ts';
 import { type ConnectionState, isConnected, isFinal } from '../../base/states.ts';
 import type { WatchEvent, Watcher } from '../../base/watch-events.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
-import type { NodeData } from '../../operations/data.ts';
+import { LazyNodeData, type NodeData } from '../../operations/data.ts';
 import { isUnanswered } from '../primitives/waiting.ts';
 
 /** A znode as of its last read. */
-export interface CachedNode {
+export interface CachedNode extends NodeData {
   readonly path: string;
+  /** The data; null when null was stored. */
   readonly data: Uint8Array | null;
   /** As of the last change of the data. Later changes of the children do not update it. */
   readonly stat: Stat;
@@ -323,7 +324,7 @@ export class CachedZnodes {
     // The znode was deleted and created again. Some of the cached children may belong to the new
     // one.
     if (known !== undefined && known.stat.czxid !== stat.czxid) this.#remove(path, stat.czxid);
-    const node = { path, data: data?.slice() ?? null, stat: stat.copy() };
+    const node = Object.assign(new LazyNodeData(data?.slice() ?? null, stat.copy()), { path });
     const before = this.#nodes.get(path);
     this.#nodes.set(path, node);
     if (before === undefined) {
