@@ -35,12 +35,17 @@ const seconds = Number(secondsText);
  */
 
 /** @type {Record<string, () => Promise<Reader>>} */
-const libraries = { meerkat, 'node-zookeeper-client': nodeZookeeperClient, zookeeper };
+const libraries = {
+  meerkat,
+  'meerkat with callerStacks': () => meerkat(true),
+  'node-zookeeper-client': nodeZookeeperClient,
+  zookeeper,
+};
 
 /** @returns {Promise<Reader>} */
-async function meerkat() {
+async function meerkat(callerStacks = false) {
   const { connect } = await import('../packages/client/dist/index.js');
-  const zk = await connect(address, { sessionTimeoutMs: 30_000 });
+  const zk = await connect(address, { sessionTimeoutMs: 30_000, callerStacks });
   return {
     read: (done) => {
       void (async () => {

@@ -20,7 +20,13 @@ export async function client(settings) {
   await withDirectory(settings.data, async (directory) => {
     const cProgram = join(directory, 'c_client_load');
     const hasC = compile(cProgram);
-    const libraries = ['meerkat', 'node-zookeeper-client', ...(hasC ? ['c'] : []), ...addon()];
+    const libraries = [
+      'meerkat',
+      'meerkat with callerStacks',
+      'node-zookeeper-client',
+      ...(hasC ? ['c'] : []),
+      ...addon(),
+    ];
     for (const target of /** @type {const} */ (['java', 'meerkat'])) {
       const server = await ServerProcess.start({ target, dataDirectory: join(directory, target) });
       try {

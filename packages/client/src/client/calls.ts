@@ -12,6 +12,7 @@ import {
   type RequestOptions,
   type RequestTarget,
 } from '../requests/request.ts';
+import { captureStack, replaceStack } from '../requests/stacks.ts';
 import type { Session } from '../session/session.ts';
 
 /** Settings of the client that apply to all calls. */
@@ -20,6 +21,8 @@ export interface CallSettings {
   readonly clock: Clock;
   /** Default time limit of calls, ms; undefined for none. */
   readonly requestTimeoutMs: number | undefined;
+  /** Whether errors get the stack of their call. */
+  readonly callerStacks: boolean;
 }
 
 /**
@@ -31,12 +34,14 @@ export class Calls {
   readonly #chroot: string;
   readonly #clock: Clock;
   readonly #requestTimeoutMs: number | undefined;
+  readonly #callerStacks: boolean;
 
-  constructor(session: Session, { chroot, clock, requestTimeoutMs }: CallSettings) {
+  constructor(session: Session, { chroot, clock, requestTimeoutMs, callerStacks }: CallSettings) {
     this.#session = session;
     this.#chroot = chroot;
     this.#clock = clock;
     this.#requestTimeoutMs = requestTimeoutMs;
+    this.#callerStacks = callerStacks;
   }
 
   /** Reads one znode, and sets the watch of the options. */
@@ -81,6 +86,7 @@ export class Calls {
         throw badArgument(`watch ${target.path}`, 'watcher', watcher, 'a function');
       operation.validate?.(body, target.path);
       const request = new Request(operation, target, body, watcher);
+      if (this.#callerStacks) request.callerStack = captureStack();
       if (options !== undefined || this.#requestTimeoutMs !== undefined)
         this.setLimits(request, options);
       this.#session.submit(request);
@@ -101,14 +107,18 @@ export class Calls {
     request.setLimits(signal, timeoutMs, this.#clock);
   }
 
-  /** Runs `call` after checking the options. */
+  /** Runs `call` after checking the options. It may make any number of requests. */
   async withValidOptions<Result>(
     options: RequestOptions | undefined,
     call: () => Promise<Result>,
   ): Promise<Result> {
     options?.signal?.throwIfAborted();
     validateTimeout(options?.timeoutMs);
-    return call();
+    if (!this.#callerStacks) return call();
+    const stack = captureStack();
+    const result = call();
+    result.catch((error) => replaceStack(error, stack, options?.signal));
+    return result;
   }
 
   /** Submits several operations as one request. */

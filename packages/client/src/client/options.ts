@@ -65,6 +65,11 @@ export interface ClientOptions extends Partial<ClientLimits> {
    * uncaught exceptions, after the other listeners were called.
    */
   readonly onListenerError?: ListenerErrorHandler;
+  /**
+   * Whether the stack of an error shows the line that made the call, instead of the code that read
+   * the reply. Costs some microseconds per call, also if it succeeds. Default false.
+   */
+  readonly callerStacks?: boolean;
   /** Callbacks for metrics and traces: your own, or `openTelemetryHooks`. Default: none. */
   readonly hooks?: ClientHooks;
 }

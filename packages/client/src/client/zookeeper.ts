@@ -85,11 +85,12 @@ export class ZooKeeper implements AsyncDisposable {
     this.#requestBytesMax = settings.limits.requestBytesMax;
     this.#session = new Session(settings, ports);
     const { chroot } = settings;
-    const { requestTimeoutMs } = options;
+    const { requestTimeoutMs, callerStacks = false } = options;
     const { clock } = ports;
-    this.#calls = new Calls(this.#session, { chroot, clock, requestTimeoutMs });
+    const callSettings = { chroot, clock, requestTimeoutMs, callerStacks };
+    this.#calls = new Calls(this.#session, callSettings);
     const needsChroot = settings.createChroot && chroot !== '';
-    const callsWithoutChroot = new Calls(this.#session, { chroot: '', clock, requestTimeoutMs });
+    const callsWithoutChroot = new Calls(this.#session, { ...callSettings, chroot: '' });
     const connection: Connection = {
       connected: (limits = {}) => waitForConnection(this.#session, clock, limits),
       states: (limits) => this.states(limits),

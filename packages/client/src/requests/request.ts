@@ -11,6 +11,7 @@ import { explainNoNode } from '../base/paths.ts';
 import type { Clock, TimerHandle } from '../base/ports.ts';
 import type { Watcher, WatchKind } from '../base/watch-events.ts';
 import type { Operation } from '../operations/operation.ts';
+import { replaceStack } from './stacks.ts';
 
 /** Options of every call. */
 export interface RequestOptions {
@@ -82,6 +83,8 @@ export class Request<Body, Result> implements PendingRequest {
   xid = 0;
   frame: Uint8Array | null = null;
   onSettled: ((error: unknown) => void) | null = null;
+  /** The stack at the time of the call; null without option `callerStacks`. */
+  callerStack: Error | null = null;
   #resolve: ((result: Result) => void) | null;
   #reject: (reason: unknown) => void;
   #limiter: Limiter | null = null;
@@ -118,6 +121,7 @@ export class Request<Body, Result> implements PendingRequest {
 
   reject(reason: unknown): void {
     if (this.#resolve === null) return;
+    if (this.callerStack !== null) replaceStack(reason, this.callerStack, this.#limiter?.signal);
     this.#markSettled();
     this.#reject(reason);
     if (this.onSettled !== null) this.#notifySettled(reason);
@@ -221,11 +225,11 @@ function captureSettlers(
 
 /** Rejects a request when its signal aborts or its time limit is over. */
 class Limiter {
+  readonly signal: AbortSignal | undefined;
   readonly #request: PendingRequest;
-  readonly #signal: AbortSignal | undefined;
   readonly #clock: Clock;
   readonly #timer: TimerHandle | null;
-  readonly #onAbort = (): void => this.#request.reject(this.#signal?.reason);
+  readonly #onAbort = (): void => this.#request.reject(this.signal?.reason);
 
   constructor(
     request: PendingRequest,
@@ -234,7 +238,7 @@ class Limiter {
     clock: Clock,
   ) {
     this.#request = request;
-    this.#signal = signal;
+    this.signal = signal;
     this.#clock = clock;
     addAbortListener(signal, this.#onAbort);
     const onTimeout = (): void => request.reject(timeoutError(request, timeoutMs ?? 0));
@@ -242,7 +246,7 @@ class Limiter {
   }
 
   close(): void {
-    removeAbortListener(this.#signal, this.#onAbort);
+    removeAbortListener(this.signal, this.#onAbort);
     if (this.#timer !== null) this.#clock.cancelTimer(this.#timer);
   }
 }

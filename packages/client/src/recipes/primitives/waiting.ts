@@ -2,6 +2,7 @@ import { addAbortListener, removeAbortListener } from '../../base/abort-listener
 import { validateTimeout } from '../../base/arguments.ts';
 import { isConnected } from '../../base/states.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
+import { captureStack, replaceStack } from '../../requests/stacks.ts';
 import { WaitTimeoutError } from './errors.ts';
 
 export {
@@ -45,6 +46,10 @@ export async function withTimeout<T>(
   const timer = timeoutMs === undefined ? null : clock.startTimer(timeoutMs, onTimeout);
   try {
     return await run(controller.signal);
+  } catch (error) {
+    // The stack of the timer has no caller; this one has the functions that await the operation.
+    if (error === controller.signal.reason) replaceStack(error, captureStack(), signal);
+    throw error;
   } finally {
     removeAbortListener(signal, onAbort);
     if (timer !== null) clock.cancelTimer(timer);
