@@ -50,6 +50,14 @@ test('every class and method that ARCHITECTURE.md names exists', () => {
   );
 });
 
+test('documents that use await using say which target it needs', () => {
+  const silent = documents().filter((file) => {
+    const text = readFileSync(file, 'utf8');
+    return /^ *await using /m.test(text) && !/\btarget\b/.test(text);
+  });
+  assert.deepEqual(silent.map(nameOf), []);
+});
+
 test('decision records have a unique number and are listed in docs/README.md', () => {
   const folder = join(repositoryRoot, 'docs/decisions');
   const index = readFileSync(join(repositoryRoot, 'docs/README.md'), 'utf8');

@@ -25,9 +25,9 @@ export interface ConnectOptions extends ClientOptions {
  * Connects to an ensemble and waits until a server serves the session.
  *
  * ```ts
- * await using zk = await connect('127.0.0.1:2181/app', { sessionTimeoutMs: 30_000 });
+ * await using zk = await connect('127.0.0.1:2181/app', { createChroot: true });
  * await zk.create('/greeting', 'hello');
- * const { data, stat } = await zk.getData('/greeting', { watch: (event) => console.log(event) });
+ * const { text, stat } = await zk.getData('/greeting', { watch: (event) => console.log(event) });
  * ```
  *
  * @param connectString `host:port,host:port/chroot`; the port defaults to 2181
