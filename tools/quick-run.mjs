@@ -44,7 +44,6 @@ const slowTests = {
     'packages/client/',
     'packages/simulator/src/recipes/',
   ],
-  'tests/api-reference': ['packages/client/', 'tools/'],
   'tests/client-document': ['packages/client/', 'docs/client.md'],
   'tests/recipes-document': ['packages/client/', 'docs/recipes.md'],
   'tests/examples.': ['packages/client/', 'packages/testing/', 'docs/', 'README'],

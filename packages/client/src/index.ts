@@ -1,5 +1,7 @@
 /**
  * A client for ZooKeeper servers from version 3.4 on. Start with `connect`.
+ *
+ * @module @meerkat/client
  */
 export * from './browser.ts';
 export { type ConnectOptions, connect, open } from './connect.ts';

@@ -1,6 +1,8 @@
 /**
  * Traces and metrics with OpenTelemetry: `@meerkat/client/opentelemetry`. Takes a tracer, a meter,
  * or both, of `@opentelemetry/api`, but does not import the package.
+ *
+ * @module @meerkat/client/opentelemetry
  */
 import type { ClientHooks } from './requests/hooks.ts';
 

@@ -1,5 +1,7 @@
 /**
  * ZooKeeper for tests. `TestEnsemble.start` is where to begin.
+ *
+ * @module @meerkat/testing
  */
 export type { TestClientOptions, TestEnsembleOptions } from './options.ts';
 export type { PartitionGroup } from './partition.ts';

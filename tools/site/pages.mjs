@@ -1,0 +1,98 @@
+// Turns the repository's Markdown, which is written to be read on a forge, into pages of the site.
+import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join, posix } from 'node:path';
+import { root } from '../set-up.mjs';
+import { pagesFolder, repositoryUrl, toolsFolder } from './settings.mjs';
+
+/** The list of all documents. */
+export const contentsFile = 'docs/README.md';
+
+/** Matches code, which stays as it is, or the target of a link. */
+const codeOrTarget = /^ *```[\s\S]*?^ *```|(`+)[^`][\s\S]*?\1|(?<=\]\()([^()\s]+)(?=\))/gm;
+
+/** Writes the home page, and every document that links lead to from the list of documents. */
+export async function writePages() {
+  const files = new Set([contentsFile]);
+  for (const file of files) {
+    if (file.endsWith('.md')) write(pageOf(file), convert(file, files));
+    else cpSync(join(root, file), join(pagesFolder, 'public', file));
+  }
+  write('index.md', `---\n${readFileSync(join(toolsFolder, 'home.yaml'), 'utf8')}---\n`);
+  write('public/logo.svg', await consoleLogo());
+}
+
+/**
+ * Returns the path of a document's page, from the top of the site.
+ * @param {string} file from the top of the repository
+ */
+export function pageOf(file) {
+  return `/${file}`
+    .replace(/^\/README/, '/getting-started')
+    .replace('/README', '/index')
+    .replace(/^(.*)\.zh-CN/, '/zh$1')
+    .toLowerCase();
+}
+
+/**
+ * @param {string} file
+ * @param {Set<string>} files receives the linked documents and images
+ */
+function convert(file, files) {
+  const text = withThemedImages(readFileSync(join(root, file), 'utf8')).replace(
+    codeOrTarget,
+    (match, _ticks, target) => (target === undefined ? match : addressOf(match, file, files)),
+  );
+  const language = file.endsWith('.zh-CN.md') ? 'zh-CN' : 'en';
+  // With v-pre, Vue does not evaluate {{ }}.
+  return `<div v-pre lang="${language}">\n\n${text}\n\n</div>\n`;
+}
+
+/**
+ * @param {string} target of a link in `file`
+ * @param {string} file
+ * @param {Set<string>} files
+ */
+function addressOf(target, file, files) {
+  if (/^([a-z]+:|#)/.test(target)) return target;
+  const [path = '', fragment = ''] = target.split(/(?=#)/);
+  const linked = posix.join(posix.dirname(file), path);
+  const source = [posix.join(linked, 'README.md'), linked].find((name) =>
+    existsSync(join(root, name)),
+  );
+  if (source === undefined) throw new Error(`Cannot convert ${file}: ${target} does not exist`);
+  if (!/\.(md|webp|png|gif|svg)$/.test(source)) return `${repositoryUrl}/blob/HEAD/${source}`;
+  files.add(source);
+  return (source.endsWith('.md') ? pageOf(source) : `/${source}`) + fragment;
+}
+
+/**
+ * Replaces each `<picture>`, which follows the system's theme, by images that follow the site's.
+ * @param {string} text
+ */
+function withThemedImages(text) {
+  return text.replace(
+    /<picture>\s*<source [^>]*dark\)" srcset="(.+?)">\s*<img src="(.+?)" alt="(.+?)">\s*<\/picture>/g,
+    '<span class="dark-only">![$3]($1)</span><span class="light-only">![$3]($2)</span>',
+  );
+}
+
+/** Returns the logo of the web console, as SVG. */
+async function consoleLogo() {
+  const { transform } = await import('esbuild');
+  const source = readFileSync(join(root, 'packages/console/src/base/logo.ts'));
+  const { code } = await transform(source, { loader: 'ts' });
+  const { logoUrl } = /** @type {{ logoUrl: () => string }} */ (
+    await import(`data:text/javascript,${encodeURIComponent(code)}`)
+  );
+  return decodeURIComponent(logoUrl().replace(/^data:.*?,/, ''));
+}
+
+/**
+ * @param {string} page
+ * @param {string} text
+ */
+function write(page, text) {
+  const path = join(pagesFolder, page);
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, text);
+}
