@@ -114,3 +114,36 @@ jobs:
         run: |
           node tools/release/release.mjs --check "$GITHUB_REF_NAME" >notes.md
           gh release create "$GITHUB_REF_NAME" --verify-tag --notes-file notes.md downloads/*
+
+  build-site:
+    needs: check
+    runs-on: ubuntu-24.04
+    steps:
+      - uses: actions/checkout@9c091bb21b7c1c1d1991bb908d89e4e9dddfe3e0 # v7.0.0
+        with: { persist-credentials: false }
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with: { node-version: 24, package-manager-cache: false }
+      - run: npm run docs -- --base "/${GITHUB_REPOSITORY#*/}/"
+      - uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
+        with: { name: site, path: .build/site, include-hidden-files: true }
+
+  site:
+    needs: [build, build-site]
+    runs-on: ubuntu-24.04
+    environment: release
+    permissions: { contents: write }
+    steps:
+      - uses: actions/checkout@9c091bb21b7c1c1d1991bb908d89e4e9dddfe3e0 # v7.0.0
+        with: { fetch-depth: 0 }
+      - uses: actions/download-artifact@37930b1c2abaa49bbe596cd826c3c89aef350131 # v7.0.0
+        with: { name: site, path: .build/site }
+      - name: Update the branch gh-pages
+        run: |
+          git worktree add .build/pages gh-pages || git worktree add --orphan -b gh-pages .build/pages
+          node tools/site/update-site.mjs .build/pages
+          touch .build/pages/.nojekyll
+          git config user.name "$GITHUB_ACTOR"
+          git config user.email "$GITHUB_ACTOR@users.noreply.github.com"
+          git -C .build/pages add --all
+          git -C .build/pages commit --allow-empty --message "site: $GITHUB_REF_NAME"
+          git push origin gh-pages
