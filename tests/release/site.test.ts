@@ -43,7 +43,10 @@ test('all exports of the client and the test kit have a doc comment', () => {
     ...read(api, name).matchAll(/>(\w+)<\/a><\/td><td>(.*?)<\/td>/g),
   ]);
   assert.ok(rows.length > 200);
-  assert.deepEqual(rows.filter(([, , summary]) => summary === '-').map(([, name]) => name), []);
+  assert.deepEqual(
+    rows.filter(([, , summary]) => summary === '-').map(([, name]) => name),
+    [],
+  );
 });
 
 test('all links within the site lead to existing files and anchors', (t) => {
@@ -53,7 +56,9 @@ test('all links within the site lead to existing files and anchors', (t) => {
   for (const [name, html] of pages) {
     for (const [, target = ''] of html.matchAll(/<[^<>]* (?:href|src)="(?![a-z]+:)([^"]*)"/g)) {
       const { pathname, hash } = new URL(target, home + name);
-      const file = decodeURI(pathname).slice('/a/'.length).replace(/(?<=^|\/)$/, 'index.html');
+      const file = decodeURI(pathname)
+        .slice('/a/'.length)
+        .replace(/(?<=^|\/)$/, 'index.html');
       const exists =
         hash === ''
           ? existsSync(join(folder, file))
@@ -132,7 +137,10 @@ test('an update refuses a folder that is not a site', async () => {
 });
 
 async function updateSite(target: string): Promise<void> {
-  await runProgramOk(process.execPath, [join(repositoryRoot, 'tools/site/update-site.mjs'), target]);
+  await runProgramOk(process.execPath, [
+    join(repositoryRoot, 'tools/site/update-site.mjs'),
+    target,
+  ]);
 }
 
 /** Waits until the buttons of a page work. */

@@ -34,11 +34,19 @@ export function pageOf(file) {
 }
 
 /**
+ * Returns the first heading of a document.
+ * @param {string} file from the top of the repository
+ */
+export function titleOf(file) {
+  return /^# (.+)$/m.exec(readFileSync(join(root, file), 'utf8'))?.[1]?.replaceAll('`', '') ?? file;
+}
+
+/**
  * @param {string} file
  * @param {Set<string>} files receives the linked documents and images
  */
 function convert(file, files) {
-  const text = withThemedImages(readFileSync(join(root, file), 'utf8')).replace(
+  const text = withThemedImages(withTitles(readFileSync(join(root, file), 'utf8'), file)).replace(
     codeOrTarget,
     (match, _ticks, target) => (target === undefined ? match : addressOf(match, file, files)),
   );
@@ -63,6 +71,18 @@ function addressOf(target, file, files) {
   if (!/\.(md|webp|png|gif|svg)$/.test(source)) return `${repositoryUrl}/blob/HEAD/${source}`;
   files.add(source);
   return (source.endsWith('.md') ? pageOf(source) : `/${source}`) + fragment;
+}
+
+/**
+ * Replaces file names in the text of links by the titles of the documents.
+ * @param {string} text
+ * @param {string} file
+ */
+function withTitles(text, file) {
+  return text.replace(
+    /\[[\w./-]+\.md\](?=\(([\w./-]+\.md))/g,
+    (_name, path) => `[${titleOf(posix.join(posix.dirname(file), String(path)))}]`,
+  );
 }
 
 /**

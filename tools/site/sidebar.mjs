@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { root } from '../set-up.mjs';
-import { contentsFile, pageOf } from './pages.mjs';
+import { contentsFile, pageOf, titleOf } from './pages.mjs';
 
 /** Titles that would be unclear in the sidebar. */
 const titles = new Map([
@@ -11,14 +11,14 @@ const titles = new Map([
 
 /** Returns the groups in the list of documents: each has a title in bold, and links. */
 export function documentSidebar() {
-  const [lists = ''] = read(contentsFile).split(/^## /m);
+  const [lists = ''] = readFileSync(join(root, contentsFile), 'utf8').split(/^## /m);
   const [, ...groups] = lists.split(/^\*\*/m);
   return groups.map((group, index) => ({
     text: group.slice(0, group.indexOf('**')),
     collapsed: index > 0,
     items: [...group.matchAll(/\]\(([^()]+\.md)\)/g)].map(([, target = '']) => {
       const file = posix.join(posix.dirname(contentsFile), target);
-      const text = titles.get(file) ?? /^# (.+)$/m.exec(read(file))?.[1]?.replaceAll('`', '');
+      const text = titles.get(file) ?? titleOf(file);
       return { text, link: pageOf(file).replace(/(index)?\.md$/, '') };
     }),
   }));
@@ -29,9 +29,4 @@ export function apiSidebar() {
   const modules = ['client', 'client/recipes', 'client/opentelemetry', 'testing'];
   const items = modules.map((name) => ({ text: name, link: `/api/@meerkat/${name}/` }));
   return [{ text: 'API of @meerkat', items }];
-}
-
-/** @param {string} file */
-function read(file) {
-  return readFileSync(join(root, file), 'utf8');
 }

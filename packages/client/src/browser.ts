@@ -1,6 +1,8 @@
 /**
- * The client without the modules of Node. A browser has no sockets, so there is no `connect`: create
- * a `ZooKeeper` with your own `ClientPorts`.
+ * The client without the modules of Node. A browser has no sockets, so there is no `connect`:
+ * create a `ZooKeeper` with your own `ClientPorts`.
+ *
+ * @module @meerkat/client/browser
  */
 export {
   AddWatchMode,

@@ -68,7 +68,10 @@ function slugify(heading) {
  * @param {string} text
  */
 function tokenize(text) {
-  const spaced = text.replace(/\p{sc=Han}+/gu, (run) => ` ${run.replace(/(?<=.).(?=.)/gu, '$& $&')} `);
+  const spaced = text.replace(
+    /\p{sc=Han}+/gu,
+    (run) => ` ${run.replace(/(?<=.).(?=.)/gu, '$& $&')} `,
+  );
   return spaced.match(/[\p{L}\p{N}]+/gu) ?? [];
 }
 

@@ -247,7 +247,9 @@ export class ZooKeeper implements AsyncDisposable {
     return this.#calls.read(data.exists, path, options);
   }
 
-  /** Returns a znode's data, as bytes and as text, and its Stat. @throws NoNodeError | NoAuthError */
+  /**
+   * Returns a znode's data, as bytes and as text, and its Stat. @throws NoNodeError | NoAuthError
+   */
   getData(path: string, options?: WatchOptions): Promise<data.NodeData> {
     return this.#calls.read(data.getData, path, options);
   }

@@ -1,7 +1,11 @@
 /** The most frames of the client between a public method and `captureStack`. */
 const ownFramesMax = 12;
 
-/** Records the current stack, for an error that a socket or a timer may cause later. */
+/**
+ * Records the current stack, for an error that a socket or a timer may cause later. Rethrowing in
+ * an async function would be cheaper, but would change the order in which results and events
+ * arrive.
+ */
 export function captureStack(): Error {
   const limit = Error.stackTraceLimit;
   // An assignment would throw if the built-in objects are frozen.
