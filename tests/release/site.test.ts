@@ -76,7 +76,7 @@ peerTest('the search finds documents, the API, and Chinese words', ['chromium'],
   const page = await openPage(t, home);
   await mounted(page);
   for (const [query, path] of [
-    ['fencing token', 'docs/recipes.html'],
+    ['semaphores', 'docs/recipes.html'],
     ['getChildrenWithStat', 'classes/ZooKeeper.html'],
     // From the middle of a sentence.
     ['服务发现', 'zh/getting-started.html'],

@@ -3,7 +3,7 @@ hero:
   name: Meerkat
   text: ZooKeeper in TypeScript
   tagline: Configuration, locks, leader election and service discovery, with the protocols, files and clients of Apache ZooKeeper.
-  image: { src: /logo.svg, alt: '', width: 180, height: 180 }
+  image: { src: /logo.svg, alt: "", width: 180, height: 180 }
   actions:
     - { text: Get started, link: /getting-started }
     - { text: Learn in the playground, link: /playground/, target: _self, theme: alt }

@@ -46,7 +46,7 @@ export function titleOf(file) {
  * @param {Set<string>} files receives the linked documents and images
  */
 function convert(file, files) {
-  const text = withThemedImages(withTitles(readFileSync(join(root, file), 'utf8'), file)).replace(
+  const text = withMarkdownImages(withTitles(readFileSync(join(root, file), 'utf8'), file)).replace(
     codeOrTarget,
     (match, _ticks, target) => (target === undefined ? match : addressOf(match, file, files)),
   );
@@ -86,14 +86,17 @@ function withTitles(text, file) {
 }
 
 /**
- * Replaces each `<picture>`, which follows the system's theme, by images that follow the site's.
+ * Converts images in HTML to Markdown, whose addresses VitePress adapts. A `<picture>` then follows
+ * the theme of the site instead of the system's.
  * @param {string} text
  */
-function withThemedImages(text) {
-  return text.replace(
-    /<picture>\s*<source [^>]*dark\)" srcset="(.+?)">\s*<img src="(.+?)" alt="(.+?)">\s*<\/picture>/g,
-    '<span class="dark-only">![$3]($1)</span><span class="light-only">![$3]($2)</span>',
-  );
+function withMarkdownImages(text) {
+  return text
+    .replace(
+      /<picture>\s*<source [^>]*dark\)" srcset="(.+?)">\s*<img src="(.+?)" alt="(.+?)">\s*<\/picture>/g,
+      '<span class="dark-only">![$3]($1)</span><span class="light-only">![$3]($2)</span>',
+    )
+    .replace(/<a href="(.+?)">\s*<img src="(.+?)"[^>]* alt="(.+?)">\s*<\/a>/g, '[![$3]($2)]($1)');
 }
 
 /** Returns the logo of the web console, as SVG. */
