@@ -39,6 +39,7 @@ Scenarios (default: throughput):
   tls-chains  forged certificate chains on client and member ports: the delay for clients
   tls         these three
   startup     from the start of node to the first answer
+  executable  the same for the single executable, which is built first (Linux)
   all         all of these
 
 Options:
@@ -99,7 +100,7 @@ async function runScenarios(names) {
   const { monitoring } = await import('./monitoring.mjs');
   const { memory } = await import('./memory.mjs');
   const { sessions } = await import('./sessions.mjs');
-  const { startup } = await import('./startup.mjs');
+  const { executableStartup, startup } = await import('./startup.mjs');
   const { ensemble } = await import('./ensemble.mjs');
   const { flood } = await import('./flood.mjs');
   const { client } = await import('./client.mjs');
@@ -112,6 +113,7 @@ async function runScenarios(names) {
   /** @type {Record<string, (settings: BenchSettings) => Promise<void>>} */
   const scenarios = {
     startup,
+    executable: executableStartup,
     throughput,
     streams: eventStreams,
     audit,

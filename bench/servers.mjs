@@ -15,6 +15,7 @@ import { fileURLToPath } from 'node:url';
  * @property {Record<string, string | number>} [config] lines of zoo.cfg, beside those that all
  * servers have
  * @property {string[]} [nodeArguments] for Meerkat
+ * @property {string | undefined} [executable] a single executable to run instead of this clone
  * @property {string} [heap] for Java, as -Xmx takes it
  */
 
@@ -158,6 +159,7 @@ export class ServerProcess {
         .map(([key, value]) => `${key}=${value}\n`)
         .join(''),
     );
+    const launcher = options.executable === undefined ? [...nodeArguments, meerkat] : [];
     /** @type {[string, string[]]} */
     const [command, args] =
       target === 'java'
@@ -172,7 +174,7 @@ export class ServerProcess {
               file,
             ],
           ]
-        : [process.execPath, [...nodeArguments, meerkat, 'server', file]];
+        : [options.executable ?? process.execPath, [...launcher, 'server', file]];
     const child = spawn(command, args, {
       stdio: ['ignore', 'pipe', 'pipe'],
     });

@@ -1,6 +1,8 @@
 // Measures the time from the start of node to the first reply, and the memory of an idle server.
-import { join } from 'node:path';
+import { execFileSync } from 'node:child_process';
+import { basename, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { root } from '../tools/set-up.mjs';
 import { ServerProcess, withDirectory } from './servers.mjs';
 import { median, printTable, targetResult, whole } from './table.mjs';
 
@@ -17,15 +19,20 @@ const setups = [
   ['configured admin port', { 'admin.enableServer': '', 'admin.serverPort': 0 }],
 ];
 
-/** @param {import('./run.mjs').BenchSettings} settings */
-export async function startup(settings) {
+/**
+ * @param {import('./run.mjs').BenchSettings} settings
+ * @param {string} [executable] a single executable to measure instead of this clone
+ */
+export async function startup(settings, executable) {
   const results = setups.map(([name, config]) => {
     return { name, config, runs: /** @type {Awaited<ReturnType<typeof measure>>[]} */ ([]) };
   });
   // The setups take turns, so that a slow minute of the machine affects all of them.
   for (let i = 0; i < starts; i++) {
     for (const { config, runs } of results) {
-      runs.push(await withDirectory(settings.data, (directory) => measure(directory, config)));
+      runs.push(
+        await withDirectory(settings.data, (directory) => measure(directory, config, executable)),
+      );
     }
   }
   const rows = [];
@@ -46,19 +53,37 @@ export async function startup(settings) {
     ]);
   }
   printTable(
-    `An empty server's first answer after node was started, ${starts} starts`,
+    `An empty server's first answer after ${basename(executable ?? 'node')} was started, ${starts} starts`,
     ['', 'median', 'slowest', `target ${targetMs} ms`, 'idle memory', 'first page', 'memory then'],
     rows,
   );
 }
 
 /**
+ * Builds the single executable, and measures its start.
+ * @param {import('./run.mjs').BenchSettings} settings
+ */
+export function executableStartup(settings) {
+  const folder = join(root, '.build', 'executable');
+  execFileSync(process.execPath, [join(root, 'tools/release/linux/executables.mjs'), folder]);
+  // Otherwise the first servers would wait for the disk to write the new files.
+  execFileSync('sync');
+  return startup(settings, join(folder, 'meerkat'));
+}
+
+/**
  * @param {string} directory
  * @param {Record<string, string | number>} config
+ * @param {string} [executable]
  */
-async function measure(directory, config) {
+async function measure(directory, config, executable) {
   const dataDirectory = join(directory, 'data');
-  const server = await ServerProcess.start({ target: 'meerkat', dataDirectory, config });
+  const server = await ServerProcess.start({
+    target: 'meerkat',
+    dataDirectory,
+    config,
+    executable,
+  });
   const megabytes = () => server.residentBytes() / 2 ** 20;
   try {
     await delay(settleMs);

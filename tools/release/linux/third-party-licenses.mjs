@@ -25,7 +25,17 @@ function sectionOf(folder) {
     .map((file) => readFileSync(join(folder, file), 'utf8').trim());
   if (texts.length === 0) {
     if (license === undefined) throw new Error(`Cannot distribute ${name}: it has no license`);
-    texts.push(`License: ${license}. The package has no file with its text.`);
+    texts.push(`License: ${license}`, ...licenseInReadme(folder));
   }
   return `${name} ${version}\n\n${texts.join('\n\n')}\n`;
+}
+
+/**
+ * The end of the README from its heading about the license, if there is one.
+ * @param {string} folder
+ */
+function licenseInReadme(folder) {
+  return readdirSync(folder)
+    .filter((file) => /^readme/i.test(file))
+    .flatMap((file) => /^#+ licen[cs].*/ims.exec(readFileSync(join(folder, file), 'utf8')) ?? []);
 }
