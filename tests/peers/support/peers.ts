@@ -27,6 +27,11 @@ export type PeerName =
   | 'keytool'
   | 'chromium'
   | 'prometheus'
+  | 'zip'
+  | 'dpkg-deb'
+  | 'qemu-user'
+  | 'overlay-root'
+  | 'systemd-analyze'
   | 'openssl'
   | 'jks-js'
   | 'node-zookeeper-client'
@@ -109,6 +114,19 @@ const detectors: Record<PeerName, () => boolean> = {
   chromium: () => existsSync(chromiumPath),
   prometheus: () => ['prometheus', 'promtool'].every((program) => runs(program, ['--version'])),
   keytool: () => runs('keytool', ['-help']),
+  zip: () => process.platform === 'linux' && runs('zip', ['-v']),
+  'dpkg-deb': () => runs('dpkg-deb', ['--version']),
+  'qemu-user': () => {
+    const machine = process.arch === 'x64' ? 'aarch64' : 'x86_64';
+    const libraries = ['libatomic.so.1', 'libstdc++.so.6'];
+    return (
+      existsSync(`/usr/bin/qemu-${machine}`) &&
+      libraries.every((name) => existsSync(`/usr/${machine}-linux-gnu/lib/${name}`))
+    );
+  },
+  // Only root may create these namespaces.
+  'overlay-root': () => runs('unshare', ['--mount', '--net', '--pid', '--fork', 'ip', 'link']),
+  'systemd-analyze': () => runs('systemd-analyze', ['--version']),
   openssl: () => runs('openssl', ['version']),
   'jks-js': () => resolves('jks-js'),
   'node-zookeeper-client': () => resolves('node-zookeeper-client'),

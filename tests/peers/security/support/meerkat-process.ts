@@ -2,7 +2,7 @@ import { type ChildProcessWithoutNullStreams, spawn, spawnSync } from 'node:chil
 import { existsSync, readFileSync } from 'node:fs';
 import { track } from '../../support/child-processes.ts';
 import { meerkatPath } from '../../support/paths.ts';
-import { until } from '../../support/until.ts';
+import { patienceMs, until } from '../../support/until.ts';
 
 /** The command `meerkat` in a child process, with all of its output. */
 export class MeerkatProcess {
@@ -11,8 +11,13 @@ export class MeerkatProcess {
   output = '';
   readonly exitCode: Promise<number | null>;
 
-  constructor(args: readonly string[], cwd: string) {
-    this.#child = track(spawn(process.execPath, [meerkatPath, ...args], { cwd }));
+  /** @param command the program and its first arguments; by default those of this clone */
+  constructor(
+    args: readonly string[],
+    cwd: string,
+    command: readonly [string, ...string[]] = [process.execPath, meerkatPath],
+  ) {
+    this.#child = track(spawn(command[0], [...command.slice(1), ...args], { cwd }));
     for (const stream of [this.#child.stdout, this.#child.stderr]) {
       stream.setEncoding('utf8').on('data', (text: string) => {
         this.output += text;
@@ -21,10 +26,16 @@ export class MeerkatProcess {
     this.exitCode = new Promise((resolve) => this.#child.once('close', resolve));
   }
 
-  /** Waits until the output matches. */
-  printed(pattern: RegExp): Promise<RegExpExecArray> {
-    const match = (): RegExpExecArray | false => pattern.exec(this.output) ?? false;
-    return until(`printed ${pattern}`, match, { detail: () => this.output });
+  /** Waits until the output matches. Rejects if the output ends before. */
+  printed(pattern: RegExp, deadlineMs: number = patienceMs): Promise<RegExpExecArray> {
+    const match = (): RegExpExecArray | false => {
+      const found = pattern.exec(this.output);
+      if (found === null && this.#child.stdout.closed && this.#child.stderr.closed) {
+        throw new Error(`exited without printing ${pattern}\n${this.output}`);
+      }
+      return found ?? false;
+    };
+    return until(`printed ${pattern}`, match, { deadlineMs, detail: () => this.output });
   }
 
   /** The TCP ports on which the process listens. Only on Linux. */
