@@ -85,7 +85,7 @@ peerTest('every port but the local admin port requires a certificate', ['openssl
 });
 
 test('the shell and the load generator use the properties of a user', async () => {
-  const shell = example('Shell').split(' ').slice(2);
+  const shell = example('Shell').split(' ').slice(1);
   assert.match(await meerkat(...shell, 'whoami'), /x509: CN=orders/);
   const target = ['--server', ensemble.address(1), '--client-configuration', 'client.properties'];
   const load = '--json -c 2 -d 20 -k 10 -w 0 -t 1'.split(' ');
