@@ -51,13 +51,11 @@ const slowTests = {
     'packages/client/',
     'packages/simulator/',
   ],
-  'tests/api-reference': ['packages/client/', 'tools/'],
   'tests/client-document': ['packages/client/', 'docs/client.md'],
   'tests/recipes-document': ['packages/client/', 'docs/recipes.md'],
   'tests/examples.': ['packages/client/', 'packages/testing/', 'docs/', 'README'],
   'tests/example-folders': ['examples/'],
   'tests/fuzz/fuzz': ['tests/fuzz/'],
-  'tests/package-size': ['packages/client/package.json', 'tools/slim-package.mjs'],
   'tests/peers/security/tls-': [
     'packages/tls/',
     'packages/server/src/security/tls/',
@@ -117,6 +115,7 @@ const slowTests = {
   'tests/peers/shell': ['packages/cli/src/shell/'],
   'tests/peers/recipes-curator': ['packages/client/src/recipes/'],
   'tests/peers/': [],
+  'tests/release/': [],
 };
 
 /**

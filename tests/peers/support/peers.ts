@@ -2,7 +2,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { type TestContext, test } from 'node:test';
-import { runnersPath, zooKeeperSourcePath } from './paths.ts';
+import { consumersPath, runnersPath, zooKeeperSourcePath } from './paths.ts';
 
 /**
  * The programs that the tests use, with their paths as installed by Debian or npm. A test names its
@@ -27,10 +27,19 @@ export type PeerName =
   | 'keytool'
   | 'chromium'
   | 'prometheus'
+  | 'zip'
+  | 'dpkg-deb'
+  | 'qemu-user'
+  | 'overlay-root'
+  | 'systemd-analyze'
   | 'openssl'
   | 'jks-js'
   | 'node-zookeeper-client'
+  | 'npm-consumers'
   | 'bash'
+  | 'nc'
+  | 'image-programs'
+  | 'network-namespaces'
   | 'zsh'
   | 'fish'
   | 'util-linux'
@@ -105,10 +114,30 @@ const detectors: Record<PeerName, () => boolean> = {
   chromium: () => existsSync(chromiumPath),
   prometheus: () => ['prometheus', 'promtool'].every((program) => runs(program, ['--version'])),
   keytool: () => runs('keytool', ['-help']),
+  zip: () => process.platform === 'linux' && runs('zip', ['-v']),
+  'dpkg-deb': () => runs('dpkg-deb', ['--version']),
+  'qemu-user': () => {
+    const machine = process.arch === 'x64' ? 'aarch64' : 'x86_64';
+    const libraries = ['libatomic.so.1', 'libstdc++.so.6'];
+    return (
+      existsSync(`/usr/bin/qemu-${machine}`) &&
+      libraries.every((name) => existsSync(`/usr/${machine}-linux-gnu/lib/${name}`))
+    );
+  },
+  // Only root may create these namespaces.
+  'overlay-root': () => runs('unshare', ['--mount', '--net', '--pid', '--fork', 'ip', 'link']),
+  'systemd-analyze': () => runs('systemd-analyze', ['--version']),
   openssl: () => runs('openssl', ['version']),
   'jks-js': () => resolves('jks-js'),
   'node-zookeeper-client': () => resolves('node-zookeeper-client'),
+  'npm-consumers': () => existsSync(`${consumersPath}/node_modules/node-20-${process.arch}`),
   bash: () => runs('bash', ['--version']),
+  nc: () => existsSync('/usr/bin/nc.openbsd'),
+  'image-programs': () =>
+    ['busybox', 'curl', 'dpkg-query', 'nc.openbsd', 'tini', 'wget'].every((name) =>
+      existsSync(`/usr/bin/${name}`),
+    ),
+  'network-namespaces': () => runs('unshare', ['--net', 'ip', 'link', 'add', 'type', 'veth']),
   zsh: () => runs('zsh', ['--version']),
   fish: () => runs('fish', ['--version']),
   'util-linux': () => ['script', 'setpriv'].every((program) => runs(program, ['--version'])),

@@ -85,11 +85,12 @@ export class ZooKeeper implements AsyncDisposable {
     this.#requestBytesMax = settings.limits.requestBytesMax;
     this.#session = new Session(settings, ports);
     const { chroot } = settings;
-    const { requestTimeoutMs } = options;
+    const { requestTimeoutMs, callerStacks = false } = options;
     const { clock } = ports;
-    this.#calls = new Calls(this.#session, { chroot, clock, requestTimeoutMs });
+    const callSettings = { chroot, clock, requestTimeoutMs, callerStacks };
+    this.#calls = new Calls(this.#session, callSettings);
     const needsChroot = settings.createChroot && chroot !== '';
-    const callsWithoutChroot = new Calls(this.#session, { chroot: '', clock, requestTimeoutMs });
+    const callsWithoutChroot = new Calls(this.#session, { ...callSettings, chroot: '' });
     const connection: Connection = {
       connected: (limits = {}) => waitForConnection(this.#session, clock, limits),
       states: (limits) => this.states(limits),
@@ -246,7 +247,9 @@ export class ZooKeeper implements AsyncDisposable {
     return this.#calls.read(data.exists, path, options);
   }
 
-  /** Returns a znode's data and Stat. @throws NoNodeError | NoAuthError */
+  /**
+   * Returns a znode's data, as bytes and as text, and its Stat. @throws NoNodeError | NoAuthError
+   */
   getData(path: string, options?: WatchOptions): Promise<data.NodeData> {
     return this.#calls.read(data.getData, path, options);
   }
@@ -468,7 +471,7 @@ export class ZooKeeper implements AsyncDisposable {
   }
 
   /**
-   * Returns the ensemble's configuration as text in `data`. Its path is independent of the chroot.
+   * Returns the ensemble's configuration in `text`. Its path is independent of the chroot.
    */
   getConfig(options?: WatchOptions): Promise<data.NodeData> {
     const target = { path: configPath, serverPath: configPath, chroot: '' };

@@ -1,6 +1,8 @@
+import { addAbortListener, removeAbortListener } from '../../base/abort-listeners.ts';
 import { validateTimeout } from '../../base/arguments.ts';
 import { isConnected } from '../../base/states.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
+import { captureStack, replaceStack } from '../../requests/stacks.ts';
 import { WaitTimeoutError } from './errors.ts';
 
 export {
@@ -37,15 +39,19 @@ export async function withTimeout<T>(
   const { clock } = zk.ports;
   const controller = new AbortController();
   const onAbort = (): void => controller.abort(signal?.reason);
-  signal?.addEventListener('abort', onAbort);
+  addAbortListener(signal, onAbort);
   const onTimeout = (): void => {
     controller.abort(new WaitTimeoutError(`${unfinished} within ${timeoutMs} ms`));
   };
   const timer = timeoutMs === undefined ? null : clock.startTimer(timeoutMs, onTimeout);
   try {
     return await run(controller.signal);
+  } catch (error) {
+    // The stack of the timer has no caller; this one has the functions that await the operation.
+    if (error === controller.signal.reason) replaceStack(error, captureStack(), signal);
+    throw error;
   } finally {
-    signal?.removeEventListener('abort', onAbort);
+    removeAbortListener(signal, onAbort);
     if (timer !== null) clock.cancelTimer(timer);
   }
 }
@@ -65,11 +71,11 @@ export async function waitForCallback<T>(
   try {
     return await new Promise<T>((resolve, reject) => {
       onAbort = () => reject(signal.reason);
-      signal.addEventListener('abort', onAbort);
+      addAbortListener(signal, onAbort);
       cleanUp = start(resolve, reject);
     });
   } finally {
-    signal.removeEventListener('abort', onAbort);
+    removeAbortListener(signal, onAbort);
     cleanUp();
   }
 }
