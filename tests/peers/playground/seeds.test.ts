@@ -48,9 +48,11 @@ for (const seed of [1, 2, 6]) {
     `seed ${seed} has the same trace in Chromium as in Node`,
     ['chromium'],
     async (t) => {
+      // The run blocks this process, which also serves the page.
+      const { hash } = new EnsembleSimulation(seed).run();
       const page = await openPlayground(t, `#seed=${seed}`);
       page.setDefaultTimeout(slow.timeoutMs);
-      await see(page, `Hash of the trace: ${new EnsembleSimulation(seed).run().hash}`);
+      await see(page, `Hash of the trace: ${hash}`);
     },
     slow,
   );

@@ -8,6 +8,7 @@ import {
   card,
   choose,
   enter,
+  laidOut,
   picture,
   pointBetween,
   settled,
@@ -161,6 +162,7 @@ peerTest(
 peerTest('labels move unless the user prefers reduced motion', ['chromium'], async (t) => {
   const page = await openPlayground(t, three);
   const placeAt = async (timeMs: number) => {
+    await laidOut(page);
     await page.getByRole('slider').fill(String(timeMs));
     await settled(page);
     return page.locator('.flight').first().getAttribute('style');

@@ -53,8 +53,17 @@ export function picture(page: Page): Promise<string[]> {
   return page.locator('.node, .flight, .clock').allTextContents();
 }
 
+/** Waits until places are final: a font can resize the stage, which follows two frames later. */
+export async function laidOut(page: Page): Promise<void> {
+  await settled(page);
+  await page.evaluate(`document.fonts.ready.then(async () => {
+    for (let frames = 0; frames < 3; frames++) await new Promise((next) => requestAnimationFrame(next));
+  })`);
+}
+
 /** The point in the window halfway between two cards. */
 export async function pointBetween(page: Page, a: string, b: string): Promise<[number, number]> {
+  await laidOut(page);
   const first = await card(page, a).boundingBox();
   const second = await card(page, b).boundingBox();
   assert.ok(first && second);
