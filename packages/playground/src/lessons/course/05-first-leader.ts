@@ -31,8 +31,8 @@ export const firstLeaderLesson: Lesson = {
       actions: [{ type: 'start', node: 'zk2' }],
       until: [votes('zk1', 2)],
       result: {
-        en: 'zk1 has changed its vote. A member always backs the best candidate that it has heard of. Neither has any data yet, so the higher myid is better.',
-        zh: 'zk1 改票了。成员总是支持自己所知的最佳候选者。两者都还没有数据，所以 myid 大的更优。',
+        en: 'zk1 has changed its vote. A member always backs the best candidate that it has heard of. Neither has a *history* of writes yet, so the higher myid is better.',
+        zh: 'zk1 改票了。成员总是支持自己所知的最佳候选者。两者都还没有写入*历史*，所以 myid 大的更优。',
       },
     },
     {
@@ -61,7 +61,7 @@ export const firstLeaderLesson: Lesson = {
     },
   ],
   insight: {
-    en: 'With equal histories the highest id wins, but a late one changes nothing.',
+    en: 'With equal histories the highest myid wins, but a late member only follows.',
     zh: '历史相同时 myid 大者当选；晚到者只能跟随。',
   },
   quiz: {

@@ -45,7 +45,7 @@ export const leaderDiesLesson: Lesson = {
       until: [votes('zk4', 3)],
       result: {
         en: 'zk4 has the highest myid left, yet it votes for zk3: a newer *zxid* counts for more. zk1, zk2 and zk3 have the same zxid, so the *myid* decides among them.',
-        zh: '剩下的成员中 zk4 的 myid 最大，它却投给了 zk3：更新的 *zxid* 优先。zk1、zk2、zk3 的 zxid 相同，才由 *myid* 决定。',
+        zh: '剩下的成员中 zk4 的 myid 最大，它却投给了 zk3：*zxid* 较新者优先。zk1、zk2、zk3 的 zxid 相同，才由 *myid* 决定。',
       },
     },
     {
@@ -86,8 +86,8 @@ export const leaderDiesLesson: Lesson = {
       ],
       until: [votes('zk5', 4)],
       result: {
-        en: 'No, it votes for zk4. Their zxids are equal, but zk5 is still in *epoch* 1 and zk4 in epoch 2. The epoch is compared first.',
-        zh: '不会，它投给了 zk4。两者的 zxid 相同，但 zk5 还停留在 *epoch* 1，zk4 已是 epoch 2。最先比较的正是 epoch。',
+        en: 'No, it votes for zk4. Their zxids are equal, but zk5 is still in *epoch* 1 and zk4 in epoch 2. The epoch is compared first, because a later leader’s history replaces an earlier one’s.',
+        zh: '不会，它投给了 zk4。两者的 zxid 相同，但 zk5 还停留在 *epoch* 1，zk4 已是 epoch 2。最先比较的正是 epoch，因为历史以较晚一届的 Leader 为准。',
       },
     },
     {

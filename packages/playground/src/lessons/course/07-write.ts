@@ -87,8 +87,8 @@ export const writeLesson: Lesson = {
       ],
       until: [member('zk3', { status: 'down' }), all(written('/x', 1), upToDate(2))],
       result: {
-        en: 'The new leader has the write. A majority stored it, a majority votes, and two majorities always share a member.',
-        zh: '新 Leader 拥有这次写入。落盘需要过半，当选也需要过半，而两个过半的集合必有共同的成员。',
+        en: 'The new leader has the write. A majority stored it, a majority votes, and two majorities always share a member. That member votes for no history older than its own.',
+        zh: '新 Leader 拥有这次写入。落盘需要过半，当选也需要过半，而两个过半的集合必有共同的成员，它不会投票给历史比自己旧的候选者。',
       },
     },
   ],
@@ -102,8 +102,8 @@ export const writeLesson: Lesson = {
       zh: '客户端在收到响应之前断开了连接。它的写入生效了吗？',
     },
     answer: {
-      en: 'It cannot know: the write may or may not have reached a majority. Only a successful reply proves that a write is safe. Without one, `sync` and read before trying again.',
-      zh: '无法确定：写入可能已经过半落盘，也可能没有。只有成功的响应才能证明写入安全。没有响应时，应先 `sync` 并读取，再决定是否重试。',
+      en: 'It cannot know: the write may be lost, committed, or still to be committed. Only a successful reply proves that a write is safe. Without one, `sync` and read before trying again.',
+      zh: '无法确定：写入可能已丢失，可能已提交，也可能稍后才提交。只有成功的响应才能证明写入安全。没有响应时，应先 `sync` 并读取，再决定是否重试。',
     },
   },
   javaNote: {

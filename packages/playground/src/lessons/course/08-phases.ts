@@ -51,14 +51,14 @@ export const phasesLesson: Lesson = {
       actions: [],
       until: [sent({ type: 'DIFF', to: 'zk1' }), member('zk1', { phase: 'synchronization' })],
       result: {
-        en: '*Synchronization*: the leader sends a DIFF with just the 5 missing writes. zk1 must store them before it acknowledges NEWLEADER.',
-        zh: '*同步*：Leader 发送 DIFF，只含缺少的 5 次写入。zk1 必须先落盘，才能确认 NEWLEADER。',
+        en: '*Synchronization*: the leader sends a DIFF with just the 5 missing writes. zk1 must store them before it acknowledges NEWLEADER, the message that follows them.',
+        zh: '*同步*：Leader 发送 DIFF，只含缺少的 5 次写入。zk1 必须先落盘，才能确认随后的 NEWLEADER 消息。',
       },
     },
     {
       task: {
-        en: 'Wait for UPTODATE.',
-        zh: '等待 UPTODATE。',
+        en: 'Wait for UPTODATE, the leader’s permission to serve.',
+        zh: '等待 UPTODATE：Leader 用它通知 zk1 可以提供服务了。',
       },
       actions: [],
       until: [upToDate(3)],
