@@ -141,10 +141,12 @@ function compiledTests(source, output) {
   for (const entry of readdirSync(output, { recursive: true, withFileTypes: true })) {
     const compiled = /^(.+?)(\.js|\.d\.ts)(\.map)?$/.exec(entry.name);
     if (!entry.isFile() || compiled === null) continue;
-    // The bundles of server and console have no source files of their own.
-    if (['bundle', 'static'].includes(relative(output, entry.parentPath))) continue;
+    // Bundles have no source files of their own. Other packages may have sources in these folders.
+    const folder = relative(output, entry.parentPath);
+    const isBundle = ['bundle', 'static', 'playground'].includes(folder);
+    if (isBundle && !existsSync(join(source, folder))) continue;
     const path = join(entry.parentPath, entry.name);
-    const inSource = join(source, relative(output, entry.parentPath), `${compiled[1]}.ts`);
+    const inSource = join(source, folder, `${compiled[1]}.ts`);
     if (!existsSync(inSource) && !existsSync(`${inSource}x`)) rmSync(path);
     else if (entry.name.endsWith('.test.js')) tests.push(path);
   }
