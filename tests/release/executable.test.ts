@@ -15,6 +15,7 @@ import { repositoryRoot, temporaryDirectory } from '../peers/support/paths.ts';
 import { type PeerName, peerTest } from '../peers/support/peers.ts';
 import { quietPort } from '../peers/support/quiet-port.ts';
 import { patienceMs, until } from '../peers/support/until.ts';
+import { assertServes } from './support/built-pages.ts';
 import { Executable } from './support/executable.ts';
 
 /* Uses each thread, page and library that the executable loads from its embedded files. */
@@ -45,7 +46,7 @@ executableTest('the shell, the tools and the console use a server', [], async (t
   assert.match(await meerkat.run('shell', '-server', address, 'create', '/a'), /^Created \/a$/m);
   assert.match(await meerkat.run('locks', '--json', '--url', url), /"locks"/);
   assert.match(await meerkat.run('bench', '-s', address, '-c1', '-k1', '-t0.1', '-w0'), /\/s/);
-  await checkPage(`${url}ui/`, 'static');
+  await assertServes(`${url}ui/`, 'static');
   await server.close();
   assert.equal(await server.exitCode, 0);
   assert.doesNotMatch(server.output, /Warning/);
@@ -141,7 +142,7 @@ executableTest('the test server and the playground are included', [], async (t, 
   assert.match(await meerkat.run('shell', '-server', address, 'ls', '/'), /\[zookeeper\]/);
   const playground = meerkat.start(t, 'playground', '--port', '0', '--no-open');
   const [, url = ''] = await playground.printed(/is at (\S+)\n/);
-  await checkPage(url, 'playground');
+  await assertServes(url, 'playground');
 });
 
 peerTest(
@@ -201,13 +202,4 @@ function checkSize(t: TestContext, { archive, folder }: Executable): void {
   const sizes = `${megabytes(archive)} MB, unpacked ${megabytes(join(folder, 'meerkat'))} MB`;
   t.diagnostic(`installed: ${basename(archive)}, ${sizes}`);
   assert.ok(megabytes(archive) < 60, sizes);
-}
-
-/** Checks that `url` has all files of a built page. */
-async function checkPage(url: string, page: 'static' | 'playground'): Promise<void> {
-  const folder = join(repositoryRoot, 'packages/console/dist', page);
-  for (const name of readdirSync(folder)) {
-    const { bytes } = await request(name === 'index.html' ? url : url + name);
-    assert.ok(readFileSync(join(folder, name)).equals(bytes), name);
-  }
 }

@@ -1,9 +1,7 @@
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { test } from 'node:test';
-import { repositoryRoot } from '../../peers/support/paths.ts';
 import { peerTest } from '../../peers/support/peers.ts';
+import { assertServes } from '../support/built-pages.ts';
 import { nodePath, nodeVersions } from './support/consumers.ts';
 import { Project } from './support/project.ts';
 
@@ -108,15 +106,4 @@ async function assertAcceptsWrites(servers: string, node = 'node'): Promise<void
     '/a',
   );
   assert.equal(stderr, 'Created /a\n');
-}
-
-/** Compares the responses with the built files in a folder of the console's package. */
-async function assertServes(url: string, name: string): Promise<void> {
-  const folder = join(repositoryRoot, 'packages/console/dist', name);
-  const page = await fetch(url, { headers: { accept: 'text/html' } });
-  assert.equal(await page.text(), readFileSync(join(folder, 'index.html'), 'utf8'));
-  for (const file of readdirSync(folder)) {
-    const body = await (await fetch(new URL(file, page.url))).arrayBuffer();
-    assert.ok(readFileSync(join(folder, file)).equals(Buffer.from(body)), file);
-  }
 }
