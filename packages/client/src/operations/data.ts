@@ -12,7 +12,7 @@ export interface NodeData {
   readonly data: Uint8Array | null;
   /**
    * The data as UTF-8, decoded on access: '' for null, and U+FFFD for malformed bytes. The codec
-   * `utf8()` rejects both instead.
+   * `utf8()` rejects both instead. It is a getter, so a copy made with `...` or JSON lacks it.
    */
   readonly text: string;
   readonly stat: Stat;
