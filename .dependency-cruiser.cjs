@@ -11,12 +11,13 @@ const mayImport = {
   console: ['api'],
   sasl: ['protocol'],
   engine: ['protocol'],
+  archive: ['protocol', 'engine'],
   tls: ['protocol'],
-  admin: ['protocol', 'tls', 'engine', 'client', 'api'],
-  server: ['protocol', 'tls', 'sasl', 'engine', 'api', 'admin'],
+  admin: ['protocol', 'tls', 'engine', 'client', 'api', 'archive'],
+  server: ['protocol', 'tls', 'sasl', 'engine', 'api', 'admin', 'archive'],
   client: ['protocol', 'tls', 'sasl'],
-  cli: ['protocol', 'api', 'sasl', 'client', 'admin', 'server', 'testing'],
-  simulator: ['protocol', 'engine', 'client'],
+  cli: ['protocol', 'api', 'sasl', 'client', 'admin', 'server', 'testing', 'engine', 'archive'],
+  simulator: ['protocol', 'engine', 'client', 'archive'],
   playground: ['console', 'protocol', 'engine', 'client', 'cli', 'simulator'],
   testing: ['protocol', 'engine', 'server', 'client', 'simulator'],
 };
@@ -142,6 +143,10 @@ const folders = {
       'storage',
       'transactions',
     ],
+  },
+  archive: {
+    base: [],
+    source: ['base'],
   },
   tls: { base: [], x509: [], stores: ['base'], revocation: ['base', 'stores', 'x509'] },
   client: {
@@ -382,6 +387,9 @@ const folders = {
     bench: ['base', 'shell'],
     init: ['base', 'bench', 'shell/base'],
     ensemble: ['base', 'init'],
+    'operations/base': ['base', 'terminal'],
+    'operations/source': ['operations/base'],
+    operations: [],
   },
   simulator: {
     base: [],
@@ -505,9 +513,9 @@ module.exports = {
     },
     {
       name: 'no-node-modules-of-the-platform',
-      comment: 'protocol, api and engine run anywhere: no module of Node',
+      comment: 'protocol, api, engine and archive run anywhere: no module of Node',
       severity: 'error',
-      from: { path: '^packages/(protocol|api|engine)/src/', pathNot: testSource },
+      from: { path: '^packages/(protocol|api|engine|archive)/src/', pathNot: testSource },
       to: { dependencyTypes: ['core'] },
     },
     {

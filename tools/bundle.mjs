@@ -47,7 +47,7 @@ writeFileSync(join(folder, 'inputs.json'), `${JSON.stringify(inputs, null, 2)}\n
  * @returns {Record<string, number>}
  */
 function modificationTimes() {
-  const files = ['protocol', 'engine', 'client', 'api', 'admin', 'server'].map((name) =>
+  const files = ['protocol', 'engine', 'archive', 'client', 'api', 'admin', 'server'].map((name) =>
     join(root, 'packages', name, 'dist', '.src.tsbuildinfo'),
   );
   return Object.fromEntries(

@@ -18,6 +18,7 @@ const packages = [
   'api',
   'sasl',
   'tls',
+  'archive',
   'engine',
   'protocol',
 ];

@@ -167,6 +167,7 @@ function sourcesFingerprint() {
     'sasl',
     'tls',
     'engine',
+    'archive',
     'client',
     'console',
     'admin',

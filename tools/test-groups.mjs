@@ -47,7 +47,7 @@ const series = [
  * Packages whose test files share a process, the slowest first. Loading and compiling the same code
  * for each file takes longer than the tests. These files must not have hooks at their top level.
  */
-const sharingPackages = ['simulator', 'engine', 'playground', 'client', 'protocol'];
+const sharingPackages = ['simulator', 'engine', 'playground', 'client', 'archive', 'protocol'];
 
 /**
  * @param {readonly TestFile[]} tests

@@ -7,6 +7,7 @@ import { benchCommand } from './bench/bench-command.ts';
 import { completionCommand } from './completion/completion-command.ts';
 import { ensembleCommand } from './ensemble/ensemble-command.ts';
 import { initCommand } from './init/init-command.ts';
+import { operationCommands } from './operations/operation-commands.ts';
 import { playgroundCommand } from './playground/playground-command.ts';
 import { importServer } from './server-module.ts';
 import { testServerCommand } from './test-server/test-server-command.ts';
@@ -56,7 +57,7 @@ export async function runProgram(argv: readonly string[]): Promise<void> {
     .addCommand(playgroundCommand())
     .addCommand(benchCommand())
     .addCommand(testServerCommand());
-  for (const command of adminCommands()) program.addCommand(command);
+  for (const command of [...adminCommands(), ...operationCommands()]) program.addCommand(command);
   program.addCommand(completionCommand(program));
   await program.parseAsync([...argv]);
 }

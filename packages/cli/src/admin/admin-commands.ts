@@ -1,5 +1,5 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { wholeNumber } from '../base/argument-parsers.ts';
+import { sessionId, wholeNumber, znodePath } from '../base/argument-parsers.ts';
 import type { LocksOptions, SessionsOptions, StatusOptions, TopOptions } from './options.ts';
 import { adminOrigin, ExitStatus, sessionOrders } from './options.ts';
 
@@ -119,16 +119,4 @@ function adminUrl(text: string): string {
   const origin = adminOrigin(text);
   if (origin !== undefined) return origin;
   throw new InvalidArgumentError('Expected a host, host:port, or a URL with http or https.');
-}
-
-function znodePath(text: string): string {
-  if (text.startsWith('/')) return text.replace(/(?<=.)\/$/, '');
-  throw new InvalidArgumentError('Expected a path that starts with /.');
-}
-
-function sessionId(text: string): string {
-  if (/^0x[0-9a-f]{1,16}$/i.test(text)) return text.toLowerCase();
-  // Java's admin server and kazoo print ids as signed decimal numbers.
-  if (/^-?\d{1,19}$/.test(text)) return `0x${BigInt.asUintN(64, BigInt(text)).toString(16)}`;
-  throw new InvalidArgumentError('Expected a session id, as in 0x1000a2f.');
 }

@@ -21,3 +21,17 @@ export function wholeNumber(least: number, most: number): (text: string) => numb
     return value;
   };
 }
+
+/** Parses the path of a znode. A slash at its end is removed. */
+export function znodePath(text: string): string {
+  if (text.startsWith('/')) return text.replace(/(?<=.)\/$/, '');
+  throw new InvalidArgumentError('Expected a path that starts with /.');
+}
+
+/** Parses a session id, and returns it in hexadecimal. */
+export function sessionId(text: string): string {
+  if (/^0x[0-9a-f]{1,16}$/i.test(text)) return text.toLowerCase();
+  // Java's admin server and kazoo print ids as signed decimal numbers.
+  if (/^-?\d{1,19}$/.test(text)) return `0x${BigInt.asUintN(64, BigInt(text)).toString(16)}`;
+  throw new InvalidArgumentError('Expected a session id, as in 0x1000a2f.');
+}

@@ -153,7 +153,7 @@ function holdsMore(
  * Returns the logs that may contain transactions after `zxid`: the last one named at or before
  * `zxid + 1`, and all later ones.
  */
-export function logsFrom(files: readonly DataFile[], zxid: Zxid): readonly DataFile[] {
+export function logsFrom<T extends DataFile>(files: readonly T[], zxid: Zxid): readonly T[] {
   let first = 0;
   for (const [i, file] of files.entries()) if (file.zxid <= zxid + 1) first = i;
   return files.slice(first);

@@ -45,7 +45,7 @@ export interface SnapshotDamage {
  * @param itemBytesMax limit for a string or data: `jute.maxbuffer` and its extra size
  */
 export function readSnapshot(
-  disk: Disk,
+  disk: Pick<Disk, 'openForReading'>,
   file: DataFile,
   target: SnapshotTarget,
   itemBytesMax: number,

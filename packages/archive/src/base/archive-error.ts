@@ -1,0 +1,4 @@
+/** A failure that the operator can act on. The message says what failed, why, and what to do. */
+export class ArchiveError extends Error {
+  override readonly name: string = 'ArchiveError';
+}

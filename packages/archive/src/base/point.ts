@@ -1,0 +1,14 @@
+import type { Zxid } from '@meerkat/protocol';
+
+/** A place in a history, as an operator names it. It includes the transactions at that place. */
+export type Point =
+  | { readonly kind: 'latest' }
+  | { readonly kind: 'zxid'; readonly zxid: Zxid }
+  | { readonly kind: 'time'; readonly timeMs: number };
+
+/** The zxid and the time of a transaction. */
+export interface Stamp {
+  readonly zxid: Zxid;
+  /** Time on the leader, ms since 1970. */
+  readonly timeMs: number;
+}

@@ -1,0 +1,14 @@
+export * from './base/archive-error.ts';
+export * from './base/limits.ts';
+export * from './base/paths.ts';
+export * from './base/point.ts';
+export * from './base/transaction.ts';
+export * from './base/znode.ts';
+export * from './source/folder-source.ts';
+export * from './source/load-snapshot.ts';
+export * from './source/memory-file.ts';
+export * from './source/read-records.ts';
+export * from './source/resolve-point.ts';
+export * from './source/snapshot-decoder.ts';
+export type * from './source/source.ts';
+export * from './source/subtree.ts';

@@ -1,0 +1,75 @@
+import { type LoadedSnapshot, readSnapshot, type SnapshotTarget } from '@meerkat/engine';
+import { formatZxid, type Zxid } from '@meerkat/protocol';
+import { ArchiveError } from '../base/archive-error.ts';
+import { archiveLimits } from '../base/limits.ts';
+import { findBoundary } from './resolve-point.ts';
+import type { Source, SourceFile, SourceSnapshot } from './source.ts';
+
+/** A snapshot that was loaded, and its file. */
+export interface BaseSnapshot extends LoadedSnapshot {
+  readonly file: SourceSnapshot;
+}
+
+/**
+ * Loads the newest snapshot without changes from after `zxid`. The transactions after the zxid in
+ * its name then lead to the exact state. Like a server, it skips snapshots that cannot be parsed: a
+ * Java server may still be writing the newest one.
+ *
+ * @throws ArchiveError when there is none
+ */
+export async function loadSnapshotFor(
+  source: Source,
+  zxid: Zxid,
+  target: SnapshotTarget,
+): Promise<BaseSnapshot> {
+  const files = (await source.snapshots()).filter((file) => file.zxid <= zxid).reverse();
+  const reasons: string[] = [];
+  for (const file of files) {
+    if (file.coveredZxid !== undefined && file.coveredZxid > zxid) continue;
+    target.reset();
+    const loaded = readSnapshot(await file.open(), file, target, archiveLimits.itemBytesMax);
+    if ('reason' in loaded) {
+      reasons.push(`${file.name} is damaged (${loaded.reason})`);
+      continue;
+    }
+    const isEndKnown =
+      file.coveredZxid !== undefined || loaded.digest !== null || loaded.coveredZxid > file.zxid;
+    // A server finishes a snapshot before it starts the next one.
+    const hasSuccessor = file.zxid !== files[0]?.zxid;
+    if (
+      loaded.coveredZxid <= zxid &&
+      (isEndKnown || hasSuccessor || (await endsBy(file, zxid, source)))
+    ) {
+      return { ...loaded, file };
+    }
+    reasons.push(`${file.name} may contain later changes`);
+  }
+  throw new ArchiveError(
+    `Cannot rebuild the state at ${formatZxid(zxid)} from ${source.name}: ` +
+      `${reasons.join('; ') || 'no snapshot is that old'}. ` +
+      'Choose a later zxid or time, or another source.',
+  );
+}
+
+/**
+ * Reads a snapshot into `target`.
+ *
+ * @throws ArchiveError when it is damaged
+ */
+export async function loadSnapshot(
+  file: SourceFile,
+  target: SnapshotTarget,
+): Promise<LoadedSnapshot> {
+  const loaded = readSnapshot(await file.open(), file, target, archiveLimits.itemBytesMax);
+  if (!('reason' in loaded)) return loaded;
+  throw new ArchiveError(
+    `Cannot read ${file.path} at offset ${loaded.offset}: ${loaded.reason}. Use another snapshot.`,
+  );
+}
+
+/** Whether a snapshot that does not record its end was complete before the transaction after `zxid`. */
+async function endsBy(file: SourceSnapshot, zxid: Zxid, source: Source): Promise<boolean> {
+  if (file.zxid === 0) return true;
+  const { firstOut } = await findBoundary(source, { kind: 'zxid', zxid });
+  return firstOut === null || file.timeMs + archiveLimits.clockSkewMsMax < firstOut.timeMs;
+}

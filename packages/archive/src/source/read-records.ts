@@ -1,0 +1,115 @@
+import { follows, LogFileReader, type LogSource, logsFrom } from '@meerkat/engine';
+import { counterOf, formatZxid, JuteError, type Zxid } from '@meerkat/protocol';
+import { ArchiveError } from '../base/archive-error.ts';
+import type { Source, SourceLog, SourceSnapshot } from './source.ts';
+
+/** A record of a log. Its body is `bytes[start, end)`, valid until the next record is read. */
+export type LogRecord = Readonly<Pick<LogFileReader, 'bytes' | 'start' | 'end' | 'zxid'>>;
+
+/** Consecutive transactions. */
+export interface ZxidRange {
+  readonly afterZxid: Zxid;
+  /** A result of `resolvePoint`. Default: the end of the logs. */
+  readonly throughZxid?: Zxid;
+}
+
+/**
+ * Passes each transaction of a range to `visit`, once and in order.
+ *
+ * @returns the last transaction; `afterZxid` when there is none
+ * @throws ArchiveError when a transaction is missing or damaged
+ */
+export async function readRecords(
+  source: Source,
+  range: ZxidRange,
+  visit: (record: LogRecord, log: SourceLog) => void,
+): Promise<Zxid> {
+  const { afterZxid, throughZxid = Number.POSITIVE_INFINITY } = range;
+  if (afterZxid >= throughZxid) return afterZxid;
+  const snapshots = await source.snapshots();
+  const logs = logsFrom(await source.logs(), afterZxid).filter(({ zxid }) => zxid <= throughZxid);
+  let last = afterZxid;
+  // An unreadable end is harmless if another log has the very next transaction.
+  let damage: ArchiveError | null = null;
+  for await (const { log, reader } of openLogs(logs, source.readAhead)) {
+    while (reader.next()) {
+      const { zxid } = reader;
+      if (zxid <= last) continue;
+      if (zxid !== last + 1 && (damage !== null || !isNext(last, zxid, log, snapshots))) {
+        throw damage ?? gapAfter(last, source);
+      }
+      if (zxid > throughZxid) return last;
+      try {
+        visit(reader, log);
+      } catch (error) {
+        throw error instanceof JuteError ? damagedLog(log, reader, error.message) : error;
+      }
+      if (zxid === throughZxid) return zxid;
+      last = zxid;
+      damage = null;
+    }
+    damage = damageAtEnd(log, reader) ?? damage;
+  }
+  if (damage !== null) throw damage;
+  // A zxid with the counter 0 is the start of an epoch, not a transaction.
+  if (range.throughZxid === undefined || counterOf(range.throughZxid) === 0) return last;
+  throw gapAfter(last, source);
+}
+
+/** Yields a reader for each log, and closes it afterwards. */
+export async function* openLogs(
+  logs: readonly SourceLog[],
+  readAhead = 0,
+): AsyncGenerator<{ log: SourceLog; reader: LogFileReader }> {
+  const ahead: Promise<LogSource>[] = [];
+  for (const [i, log] of logs.entries()) {
+    const current = ahead.shift() ?? log.open();
+    for (const later of logs.slice(i + 1 + ahead.length, i + 1 + readAhead)) {
+      const opening = later.open();
+      // A failure is reported when its log is needed.
+      opening.catch(() => {});
+      ahead.push(opening);
+    }
+    const reader = new LogFileReader(await current, log.path);
+    try {
+      yield { log, reader };
+    } finally {
+      reader.close();
+    }
+  }
+}
+
+/**
+ * Whether `next`, a transaction in `log`, directly follows `last`. The start of an epoch fits every
+ * earlier zxid, but a snapshot between the two shows that the log lacks transactions.
+ */
+export function isNext(
+  last: Zxid,
+  next: Zxid,
+  log: SourceLog,
+  snapshots: readonly SourceSnapshot[],
+): boolean {
+  if (next === last + 1) return true;
+  if (!follows(last, next) || (log.isAfterGap === true && next === log.zxid)) return false;
+  return !snapshots.some(({ zxid }) => zxid > last && zxid < next && counterOf(zxid) !== 0);
+}
+
+/** Returns the error for a log that cannot be read to its end. A torn last record is no error. */
+export function damageAtEnd(log: SourceLog, reader: LogFileReader): ArchiveError | null {
+  if (reader.ending === 'foreign') return damagedLog(log, reader, 'it does not start with "ZKLG"');
+  return reader.ending === 'mismatch' ? damagedLog(log, reader, 'the checksum is wrong') : null;
+}
+
+function damagedLog(log: SourceLog, reader: LogFileReader, reason: string): ArchiveError {
+  return new ArchiveError(
+    `Cannot read ${log.path} at offset ${reader.offset}: ${reason}. ` +
+      'Use a backup or the files of another member.',
+  );
+}
+
+function gapAfter(zxid: Zxid, source: Source): ArchiveError {
+  return new ArchiveError(
+    `${source.name} lacks the transactions after ${formatZxid(zxid)}. ` +
+      'Choose another zxid or time, or another source.',
+  );
+}

@@ -1,0 +1,39 @@
+import type { DataFile, LogSource } from '@meerkat/engine';
+import type { Zxid } from '@meerkat/protocol';
+
+/** The snapshots and logs of one history: a data directory, or a line of a backup store. */
+export interface Source {
+  /** The folder or address, for messages. */
+  readonly name: string;
+  /** The parent of the logs' `version-2` on this machine; absent for stores and loose files. */
+  readonly dataLogDir?: string;
+  /** Number of logs that are opened ahead of the one that is read. Default: 0. */
+  readonly readAhead?: number;
+  /** Lists the snapshots, oldest first. */
+  snapshots(): Promise<readonly SourceSnapshot[]>;
+  /** Lists the logs, oldest first. They may overlap. */
+  logs(): Promise<readonly SourceLog[]>;
+}
+
+/** A file of a source. */
+export interface SourceFile extends DataFile {
+  /**
+   * Fetches the file if necessary. `LogFileReader` and `readSnapshot` can then read `path` from the
+   * result, which needs no closing.
+   */
+  open(): Promise<LogSource>;
+}
+
+/** A log, named after its first transaction. */
+export interface SourceLog extends SourceFile {
+  /** Whether transactions may be missing before this log even if its zxid starts an epoch. */
+  readonly isAfterGap?: boolean;
+}
+
+/** A snapshot, named after the last transaction that it contains completely. */
+export interface SourceSnapshot extends SourceFile {
+  /** The last transaction that it may contain in part, if that is known without reading it. */
+  readonly coveredZxid?: Zxid;
+  /** It contains no change from after this time, ms since 1970. */
+  readonly timeMs: number;
+}

@@ -1,0 +1,63 @@
+// Loaded at every start of the command: imports only types from other packages.
+import type { Point } from '@meerkat/archive';
+import type { Zxid } from '@meerkat/protocol';
+import { InvalidArgumentError, Option } from 'commander';
+
+/** Explains points, for the help of a command. */
+export const pointHelp: string =
+  'A point is a zxid (0x5000a1f14), a time ago (-90s, -15m, -2h, -7d), a time with its zone\n' +
+  '(2026-12-17T03:00Z, 2026-12-17T11:00+08:00), or latest.';
+
+/** Returns the option `--source`, whose value is for `openSource`. */
+export function sourceOption(): Option {
+  return new Option('--source <place>', 'a backup store, a zoo.cfg or a data directory').env(
+    'MEERKAT_STORE',
+  );
+}
+
+/** Parses a point of the command line. */
+export function pointArgument(text: string): Point {
+  return parsePoint(text, Date.now());
+}
+
+/** Parses a point. A time needs its zone, since those of servers and operators often differ. */
+export function parsePoint(text: string, nowMs: number): Point {
+  if (text === 'latest') return { kind: 'latest' };
+  if (/^0x/i.test(text)) return { kind: 'zxid', zxid: zxidArgument(text) };
+  if (text.startsWith('-'))
+    return { kind: 'time', timeMs: nowMs - durationArgument(text.slice(1)) };
+  const day = isoTime.exec(text)?.[1];
+  const timeMs = Date.parse(text);
+  // Date.parse takes 30 February for a day in March.
+  if (day !== undefined && !Number.isNaN(timeMs) && new Date(day).toISOString().startsWith(day)) {
+    return { kind: 'time', timeMs };
+  }
+  throw new InvalidArgumentError(pointHelp);
+}
+
+/** Returns the last point that excludes a zxid or time. */
+export function pointBefore(point: Point): Point {
+  if (point.kind === 'zxid') return { kind: 'zxid', zxid: (point.zxid - 1) as Zxid };
+  return point.kind === 'time' ? { kind: 'time', timeMs: point.timeMs - 1 } : point;
+}
+
+/** Parses a zxid in hexadecimal. */
+export function zxidArgument(text: string): Zxid {
+  if (/^0x[0-9a-f]+$/i.test(text) && Number.isSafeInteger(Number(text)))
+    return Number(text) as Zxid;
+  throw new InvalidArgumentError('Expected a zxid, as in 0x5000a1f14.');
+}
+
+/** Parses a duration such as `35d` or `1h30m`, and returns it in ms. */
+export function durationArgument(text: string): number {
+  if (!/^(\d{1,7}(ms|[smhd])){1,5}$/.test(text)) {
+    throw new InvalidArgumentError('Expected a duration, as in 90s, 15m, 1h30m or 7d.');
+  }
+  return [...text.matchAll(/(\d+)(\D+)/g)].reduce(
+    (sumMs, [, count, unit]) => sumMs + Number(count) * unitsMs[unit as keyof typeof unitsMs],
+    0,
+  );
+}
+
+const unitsMs = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
+const isoTime = /^(\d{4}-\d\d-\d\d)T\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:?\d\d)$/;
