@@ -20,6 +20,8 @@ import type { Source } from './source.ts';
 export interface SubtreeOptions {
   /** Levels below the root that are kept: 0 is the root alone. Default: all. */
   readonly depth?: number;
+  /** If given, only these znodes are kept. */
+  readonly paths?: ReadonlySet<string>;
   /** Limit for the estimated memory. Default: `archiveLimits.subtreeBytesMax`. */
   readonly bytesMax?: number;
 }
@@ -53,6 +55,7 @@ export async function subtreeAt(
 export class Subtree {
   readonly root: string;
   readonly #depth: number;
+  readonly #paths: ReadonlySet<string> | undefined;
   readonly #bytesMax: number;
   readonly #znodes = new Map<string, PastZnode>();
   /** Paths by session, for a closeSession that lists none. */
@@ -61,6 +64,7 @@ export class Subtree {
 
   constructor(root: string, options: SubtreeOptions = {}) {
     this.root = root;
+    this.#paths = options.paths;
     this.#depth = options.depth ?? Number.POSITIVE_INFINITY;
     this.#bytesMax = options.bytesMax ?? archiveLimits.subtreeBytesMax;
   }
@@ -149,6 +153,7 @@ export class Subtree {
 
   #put(znode: PastZnode): void {
     const { path, owner } = znode;
+    if (this.#paths?.has(path) === false) return;
     this.#release(path);
     this.#znodes.set(path, znode);
     if (owner !== null) {
