@@ -1,3 +1,5 @@
+export * from './authors/author-notes.ts';
+export * from './authors/authors.ts';
 export * from './base/archive-error.ts';
 export * from './base/limits.ts';
 export * from './base/paths.ts';

@@ -4,6 +4,7 @@ import type { Schemes } from './access/scheme.ts';
 import { ignoredSignIns } from './access/sign-in-events.ts';
 import type { AuditSink } from './audit/audit-records.ts';
 import { AuditTrail } from './audit/audit-trail.ts';
+import type { AuthorTracker } from './audit/author-tracker.ts';
 import type { Ports } from './base/ports.ts';
 import type { ReplicaConfig } from './base/replica-config.ts';
 import type { ReplicaEvents } from './database/replica-events.ts';
@@ -21,6 +22,7 @@ export function createReplicaState(
   events: Pick<ReplicaEvents, 'signIns' | 'onSoftQuotaExceeded' | 'onWriteRefused'>,
   schemes: Schemes,
   audit: AuditSink | undefined,
+  authors: AuthorTracker | null = null,
 ): ReplicaState {
   // A random seed, so that clients cannot choose colliding paths.
   const tree = new Tree({ ...config, hashSeed: ports.random.below(hashSeeds) });
@@ -32,6 +34,7 @@ export function createReplicaState(
     signIns: events.signIns ?? ignoredSignIns,
     identityConnections: new IdentityConnections(config.limits.identityConnectionsMax),
     audit: audit === undefined ? null : new AuditTrail(audit, ports.clock),
+    authors,
     tree,
     watches: new WatchTable(config.limits, tree.hashSeed),
     sessions: new SessionTable(config.tickTimeMs),

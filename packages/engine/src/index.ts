@@ -7,6 +7,7 @@ export { maskedEntry, userName } from './access/masking.ts';
 export { builtInSchemes, type SchemeHost } from './access/scheme-table.ts';
 export type { SessionClient, SignInEvents } from './access/sign-in-events.ts';
 export * from './audit/audit-records.ts';
+export { type AuthorSink, AuthorTracker, type SessionAuthor } from './audit/author-tracker.ts';
 export type * from './authentication/authenticator.ts';
 export { identify } from './authentication/identify.ts';
 export * from './base/access-config.ts';

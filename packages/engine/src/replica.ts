@@ -1,6 +1,7 @@
 import { assert } from '@meerkat/protocol';
 import { createSchemes, type SchemeHost } from './access/scheme-table.ts';
 import type { AuditSink } from './audit/audit-records.ts';
+import type { AuthorTracker } from './audit/author-tracker.ts';
 import type { Authenticator } from './authentication/authenticator.ts';
 import type { ConnectionId, DiskError, Ports, TimerListener } from './base/ports.ts';
 import type { ReplicaConfig } from './base/replica-config.ts';
@@ -23,6 +24,8 @@ export interface ReplicaHost extends SchemeHost {
   readonly authenticator?: Authenticator | null;
   /** Receives the writes of this replica's clients. Default: they are not recorded. */
   readonly audit?: AuditSink | undefined;
+  /** Receives the writes that this replica turns into transactions. Default: none. */
+  readonly authors?: AuthorTracker | null;
   /** Returns whether another session may be created or renewed now (`connection_throttle_…`). */
   admitSession(isRenewal: boolean): boolean;
 }
@@ -58,7 +61,8 @@ export class Replica implements TimerListener {
     this.#ports = ports;
     this.#events = events;
     this.config = config;
-    this.state = createReplicaState(ports, config, events, createSchemes(config, host), host.audit);
+    const schemes = createSchemes(config, host);
+    this.state = createReplicaState(ports, config, events, schemes, host.audit, host.authors);
     this.intake = new ClientIntake(this.state, {
       network: ports.network,
       clock: ports.clock,

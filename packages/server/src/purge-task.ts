@@ -7,10 +7,11 @@ import {
   type SnapshotConfig,
   type TimerListener,
 } from '@meerkat/engine';
+import { purgeHistory } from './history/purge-history.ts';
 import type { Log } from './logging/log.ts';
 
 /**
- * Deletes old snapshots and logs at the start and then every `autopurge.purgeInterval`
+ * Deletes old snapshots and logs, with their authors and indexes, at the start and then every `autopurge.purgeInterval`
  * (`DatadirCleanupManager.java`).
  */
 export class PurgeTask implements TimerListener {
@@ -32,6 +33,9 @@ export class PurgeTask implements TimerListener {
     this.#purge = new Purge(ports.disk, {
       onPurged(count: number): void {
         if (count > 0) log.info('old snapshots and logs deleted', { files: count });
+        purgeHistory(directories.logs).catch(({ message }: Error) => {
+          log.warn('old authors and indexes could not be deleted', { error: message });
+        });
       },
       onPurgeFailed(path: string, error: DiskError): void {
         log.warn('an old file could not be deleted', { path, error: error.message });

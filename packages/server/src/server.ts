@@ -1,4 +1,4 @@
-import { type DiskError, Replica, type ReplicaEvents } from '@meerkat/engine';
+import { AuthorTracker, type DiskError, Replica, type ReplicaEvents } from '@meerkat/engine';
 import { AdminServer } from './admin/admin-server.ts';
 import { LastEvents } from './admin/sampling/last-events.ts';
 import type { AuditLog } from './audit/audit-log.ts';
@@ -10,6 +10,7 @@ import { ExitCode } from './exit-codes.ts';
 import { FourLetterWords } from './four-letter-words/four-letter-words.ts';
 import { ReplicaView } from './four-letter-words/replica-view.ts';
 import type { WordContext } from './four-letter-words/word-context.ts';
+import { AuthorLog } from './history/author-log.ts';
 import { ClientListener } from './listener/client-listener.ts';
 import { NodeNetwork } from './listener/node-network.ts';
 import type { Security } from './load-security.ts';
@@ -35,6 +36,7 @@ export class Server implements RunningServer {
   readonly #log: Log;
   readonly #security: Security;
   readonly #audit: AuditLog | null;
+  readonly #authors: AuthorLog | null;
   readonly #locks: readonly DataDirectoryLock[];
   readonly #clock = new NodeClock();
   readonly #disk = new NodeDisk((bytes) => this.#admin?.health.onRead(bytes));
@@ -75,7 +77,8 @@ export class Server implements RunningServer {
     this.failed = new Promise((resolve) => {
       this.#resolveFailed = resolve;
     });
-    const { connectionThrottle } = config.replica;
+    const { connectionThrottle, dataLogDir } = config.replica;
+    this.#authors = config.recordsAuthors ? new AuthorLog(dataLogDir, this.#clock, log) : null;
     this.#throttle = new ConnectionThrottle(connectionThrottle, this.#clock, this.#random);
     this.#network = this.#createNetwork();
     this.#tls = this.#createClientTls();
@@ -226,6 +229,7 @@ export class Server implements RunningServer {
         authenticator: this.#security.clientSasl?.authenticator ?? null,
         ...this.#security.schemes,
         audit: this.#audit?.writes,
+        authors: this.#authors && new AuthorTracker(this.#authors),
         admitSession: (isRenewal) => this.#throttle.admit(isRenewal ? 'renew' : newSessionKind),
       },
     );
@@ -259,6 +263,7 @@ export class Server implements RunningServer {
       ensemble: logEnsemble(this.#log, serverId, {
         onRole: (role, detail) => {
           this.#view.member?.onRole(role, detail);
+          if (detail.leader !== null) this.#authors?.onLeader(detail.epoch, detail.leader);
           this.#admin?.onStateChange();
         },
         onEnsembleFailed: (exitCode) => this.#failWith(exitCode as ExitCode),
@@ -298,6 +303,7 @@ export class Server implements RunningServer {
     this.replica.state.audit?.stop();
     await this.#tls?.close();
     await this.#audit?.close();
+    await this.#authors?.flush();
     for (const lock of this.#locks) lock.release();
   }
 }

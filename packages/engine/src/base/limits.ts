@@ -164,6 +164,9 @@ export const defaultLimits: Limits = {
 /** The size of a transaction is at most that of its request times `factor`, plus `extraBytes`. */
 export const amplificationLimits = { factor: 16, extraBytes: 65_536 } as const;
 
+/** Number of sessions whose reported identities are remembered. Others are reported again. */
+export const notedAuthorsMax = 50_000;
+
 /** The proportions of fair service. Its rates follow from `Limits.quotaUnits`. */
 export const fairServiceLimits = {
   /** A light connection, and the long requests of an address, may use a quota divided by this. */

@@ -10,6 +10,7 @@ export {
   snapshotFileName,
   versionDirectory,
 } from './files/file-names.ts';
+export * from './files/history-files.ts';
 export * from './files/storage-error.ts';
 export * from './log/log-file-reader.ts';
 export { fileHeaderBytes, follows, recordHeadBytes } from './log/log-format.ts';

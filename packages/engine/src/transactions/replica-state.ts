@@ -4,6 +4,7 @@ import type { Permissions } from '../access/permissions.ts';
 import type { Schemes } from '../access/scheme.ts';
 import type { SignInEvents } from '../access/sign-in-events.ts';
 import type { AuditTrail } from '../audit/audit-trail.ts';
+import type { AuthorTracker } from '../audit/author-tracker.ts';
 import type { Limits } from '../base/limits.ts';
 import type { ReplicaConfig } from '../base/replica-config.ts';
 import type { SessionTable } from '../sessions/session-table.ts';
@@ -22,6 +23,8 @@ export interface ReplicaState {
   readonly identityConnections: IdentityConnections;
   /** Null unless writes are recorded in an audit log. */
   readonly audit: AuditTrail | null;
+  /** Null unless the authors of transactions are recorded. */
+  readonly authors: AuthorTracker | null;
   readonly tree: Tree;
   readonly watches: WatchTable;
   readonly sessions: SessionTable;

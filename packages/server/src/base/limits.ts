@@ -127,6 +127,10 @@ export interface ServerLimits {
   readonly auditRetryMs: number;
   /** Time limit for writing the remaining audit events at a shutdown, ms. */
   readonly auditCloseTimeoutMs: number;
+  /** Time for which the authors of transactions are collected between two writes, ms. */
+  readonly authorBatchMs: number;
+  /** Length of their unwritten lines, characters. Further lines are dropped. */
+  readonly authorCharactersMax: number;
   /** Time limit for a server to answer whether it holds the lock of a data directory, ms. */
   readonly lockReplyTimeoutMs: number;
   /** Interval at which a lock is touched on a file system that machines share, ms. */
@@ -199,6 +203,8 @@ export const serverLimits: ServerLimits = {
   auditDigestNameCharactersMax: 64,
   auditRetryMs: 500,
   auditCloseTimeoutMs: 5000,
+  authorBatchMs: 20,
+  authorCharactersMax: 8 * 1024 * 1024,
   lockReplyTimeoutMs: 5000,
   lockHeartbeatMs: 2000,
   lockStaleMs: 10_000,

@@ -187,6 +187,7 @@ export class WritePipeline implements WriteRoute {
     this.#proposals?.onPrepared(writer.bytes, start + recordHeadBytes, writer.length, zxid);
     this.#log.endRecord(start, zxid);
     this.lastZxid = zxid;
+    this.#state.authors?.onPrepared(request, zxid);
     const sequence = this.#enqueue(request);
     if (context.unnamedPaths.length > 0) this.#closeRemainingPaths(request, wallMs);
     return sequence;

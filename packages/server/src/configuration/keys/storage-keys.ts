@@ -142,6 +142,15 @@ export const storageKeys: readonly ConfigurationKey[] = [
     },
   ),
   supported(
+    'history.authors',
+    oneOf({ on: true, off: false }),
+    'on',
+    'records the address and the identities of sessions that write, in `<dataLogDir>/history`, until their logs are purged. Only in Meerkat',
+    (draft, value) => {
+      draft.server.recordsAuthors = value;
+    },
+  ),
+  supported(
     'commitLogCount',
     orDefault(integer({ unit: 'transactions' })),
     '500',

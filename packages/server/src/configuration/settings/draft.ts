@@ -89,6 +89,7 @@ export function emptyDraft(): ConfigurationDraft {
       sasl: { ...defaultSaslSettings },
       authProviderModules: [],
       audit: { ...defaultAuditConfig } as Draft<ServerConfig['audit']>,
+      recordsAuthors: true,
       admin: defaultAdminConfig() as Draft<ServerConfig['admin']>,
     },
     dataDir: null,

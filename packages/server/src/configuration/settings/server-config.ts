@@ -23,6 +23,8 @@ export interface ServerConfig {
   /** The ES modules of `authProvider.N`. Relative paths start in the directory of `file`. */
   readonly authProviderModules: readonly string[];
   readonly audit: AuditConfig;
+  /** Whether the authors of transactions are recorded. `history.authors`. */
+  readonly recordsAuthors: boolean;
   readonly admin: AdminConfig;
 }
 

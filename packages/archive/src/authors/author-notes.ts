@@ -1,0 +1,55 @@
+import { asZxid, decodeUtf8, type Zxid } from '@meerkat/protocol';
+
+/** The client behind a transaction. The texts contain no control characters. */
+export interface Author {
+  /** Null when the member of the client has not forwarded it. */
+  readonly address: string | null;
+  /** Its identities as `scheme:name`, for example `digest:deploy`. */
+  readonly ids: readonly string[];
+}
+
+/** A line of a file of authors: the author of a session's transactions from a zxid on. */
+export interface AuthorNote extends Author {
+  readonly zxid: Zxid;
+  /** The session id, as `formatLong` writes it. */
+  readonly session: string;
+}
+
+/** Returns the notes of a file in their order. Skips damaged lines: the files are never synced. */
+export function parseAuthorNotes(bytes: Uint8Array): AuthorNote[] {
+  const lines = decodeUtf8(bytes, 0, bytes.length).split('\n');
+  return lines.flatMap((line) => parseNote(line) ?? []);
+}
+
+function parseNote(line: string): AuthorNote | null {
+  const { zxid, session, address, ids } = parseFields(line);
+  if (!isHex(zxid) || !isHex(session) || (address !== null && !isText(address))) return null;
+  if (!Array.isArray(ids) || !ids.every(isText)) return null;
+  return {
+    zxid: asZxid(Number(zxid)),
+    session,
+    address: address === null ? null : printable(address),
+    ids: ids.map(printable),
+  };
+}
+
+function parseFields(line: string): Record<string, unknown> {
+  try {
+    return line.startsWith('{') ? (JSON.parse(line) as Record<string, unknown>) : {};
+  } catch {
+    return {};
+  }
+}
+
+function isText(value: unknown): value is string {
+  return typeof value === 'string';
+}
+
+function isHex(value: unknown): value is string {
+  return isText(value) && /^0x[0-9a-f]{1,16}$/.test(value);
+}
+
+/** Clients choose their user names. */
+function printable(text: string): string {
+  return text.replace(/[\p{Cc}\p{Cf}]/gu, '\ufffd');
+}
