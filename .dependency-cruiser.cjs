@@ -148,6 +148,7 @@ const folders = {
     authors: [],
     base: [],
     source: ['base'],
+    store: ['base', 'source'],
   },
   tls: { base: [], x509: [], stores: ['base'], revocation: ['base', 'stores', 'x509'] },
   client: {
@@ -390,7 +391,8 @@ const folders = {
     init: ['base', 'bench', 'shell/base'],
     ensemble: ['base', 'init'],
     'operations/base': ['base', 'terminal'],
-    'operations/source': ['operations/base'],
+    'operations/stores': ['base'],
+    'operations/source': ['operations/stores', 'operations/base'],
     operations: [],
   },
   simulator: {

@@ -90,7 +90,7 @@ export function isNext(
   snapshots: readonly SourceSnapshot[],
 ): boolean {
   if (next === last + 1) return true;
-  if (!follows(last, next) || (log.isAfterGap === true && next === log.zxid)) return false;
+  if (!follows(last, next) || last < (log.previousZxid ?? 0)) return false;
   return !snapshots.some(({ zxid }) => zxid > last && zxid < next && counterOf(zxid) !== 0);
 }
 

@@ -26,8 +26,8 @@ export interface SourceFile extends DataFile {
 
 /** A log, named after its first transaction. */
 export interface SourceLog extends SourceFile {
-  /** Whether transactions may be missing before this log even if its zxid starts an epoch. */
-  readonly isAfterGap?: boolean;
+  /** The zxid that this log continues, if transactions up to it may be missing in earlier logs. */
+  readonly previousZxid?: Zxid;
 }
 
 /** A snapshot, named after the last transaction that it contains completely. */

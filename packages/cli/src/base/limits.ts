@@ -7,3 +7,15 @@ export const cliLimits = {
   /** A connection to the server of the playground is closed after this silence. */
   playgroundIdleMs: 60_000,
 } as const;
+
+/** The limits of backup stores. */
+export const storeLimits = {
+  /** A request to S3 fails when its connection is idle for this time. */
+  silenceMsMax: 15_000,
+  /** Size of the parts of an upload. S3 allows 10,000 parts of at least 5 MiB. */
+  partBytes: 5_242_880,
+  /** Number of keys in one answer of S3. */
+  keysPerPageMax: 1000,
+  /** A temporary file in a folder is removed when it has not changed for this time. */
+  temporaryFileAgeMsMax: 3_600_000,
+} as const;

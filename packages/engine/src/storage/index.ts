@@ -13,7 +13,7 @@ export {
 export * from './files/history-files.ts';
 export * from './files/storage-error.ts';
 export * from './log/log-file-reader.ts';
-export { fileHeaderBytes, follows, recordHeadBytes } from './log/log-format.ts';
+export { fileHeaderBytes, follows, recordHeadBytes, writeLogHeader } from './log/log-format.ts';
 export * from './log/log-replay.ts';
 export * from './log/transaction-log.ts';
 export * from './log/truncate-log.ts';

@@ -3,6 +3,7 @@ import { join, resolve } from 'node:path';
 import { ArchiveError, folderSource, type Source } from '@meerkat/archive';
 import { versionDirectory } from '@meerkat/engine';
 import { NodeDisk, readConfigurationFile } from '@meerkat/server';
+import { isStore, openLine, storeSource } from '../stores/open-repository.ts';
 
 /**
  * Opens the value of `--source`.
@@ -16,6 +17,7 @@ export async function openSource(place: string | undefined): Promise<Source> {
         'or set MEERKAT_STORE.',
     );
   }
+  if (isStore(place)) return storeSource((await openLine(place)).line);
   return folderSource(new NodeDisk(), dataFolders(place));
 }
 

@@ -1,0 +1,123 @@
+import { timeIn } from '@meerkat/engine';
+import { asZxid, type Zxid } from '@meerkat/protocol';
+import { Chain } from './chain.ts';
+import type { CheckedStore } from './checked-store.ts';
+import {
+  type FullBackup,
+  fullBackupShape,
+  type LineOrigin,
+  rangeShape,
+  type SnapshotFacts,
+} from './documents.ts';
+import { leadingNumber, numberName, zxidName } from './layout.ts';
+import type { Chunks } from './ports.ts';
+
+/**
+ * One history without a fork: full backups, and ranges of consecutive transactions. Each range
+ * begins with a full backup. A line has more than one range only if transactions are missing.
+ */
+export class Line {
+  readonly number: number;
+  readonly origin: LineOrigin;
+  /** The start of the line's keys, including the slash. */
+  readonly prefix: string;
+  readonly objects: CheckedStore;
+  readonly #suffix: string;
+
+  /** @param suffix the end of the keys of snapshots and segments */
+  constructor(objects: CheckedStore, suffix: string, number: number, origin: LineOrigin) {
+    this.number = number;
+    this.origin = origin;
+    this.prefix = `${numberName(number)}/`;
+    this.objects = objects;
+    this.#suffix = suffix;
+  }
+
+  /** Returns the manifests, oldest first. The log may not reach the `coveredZxid` of some. */
+  async fullBackups(): Promise<FullBackup[]> {
+    const backups: FullBackup[] = [];
+    for await (const key of this.objects.store.list(`${this.prefix}snapshots/`)) {
+      if (key.endsWith('.json')) backups.push(await this.objects.document(key, fullBackupShape));
+    }
+    return backups.sort((a, b) => a.zxid - b.zxid || a.createdMs - b.createdMs);
+  }
+
+  /**
+   * Stores an uncompressed snapshot, and then its manifest. The key has a random tag, because the
+   * snapshots of two members can have the same zxid and differ.
+   */
+  async addFullBackup(facts: SnapshotFacts, snapshot: Chunks): Promise<FullBackup> {
+    const name = `snapshot.${zxidName(facts.zxid)}.${this.objects.codec.randomHex(6)}`;
+    const key = `${this.prefix}snapshots/${name}${this.#suffix}`;
+    const backup = { ...facts, key, ...(await this.objects.putStream(key, snapshot)) };
+    await this.objects.putDocument(manifestKey(backup), backup);
+    return backup;
+  }
+
+  /** Yields an uncompressed snapshot. Damage may be reported only after the last chunk. */
+  readSnapshot({ key, sha256 }: FullBackup): AsyncGenerator<Uint8Array> {
+    return this.objects.stream(key, sha256);
+  }
+
+  /** Begins a range at a full backup. Returns false if it has begun at another zxid. */
+  beginRange(number: number, { zxid }: FullBackup): Promise<boolean> {
+    return this.objects.putDocument(this.rangeKey(number), { baseZxid: zxid });
+  }
+
+  /** Returns the key of the document that begins a range. */
+  rangeKey(number: number): string {
+    return `${this.prefix}ranges/${numberName(number)}.json`;
+  }
+
+  /** Returns the chains of the ranges after a number, oldest first. */
+  async chains(afterNumber = 0): Promise<Chain[]> {
+    const folder = `${this.prefix}ranges/`;
+    const chains: Chain[] = [];
+    for await (const key of this.objects.store.list(folder, this.rangeKey(afterNumber))) {
+      const number = leadingNumber(key.slice(folder.length));
+      if (number === null) continue;
+      const { baseZxid } = await this.objects.document(key, rangeShape);
+      const prefix = `${this.prefix}logs/${numberName(number)}/`;
+      chains.push(new Chain(this.objects, { number, baseZxid, prefix, suffix: this.#suffix }));
+    }
+    return chains;
+  }
+
+  /** Returns the ranges that can be restored, oldest first. */
+  async ranges(): Promise<Range[]> {
+    const backups = await this.fullBackups();
+    const ranges: Range[] = [];
+    for (const chain of (await this.chains()).reverse()) {
+      const end = await chain.end();
+      // A slow archiver can extend a chain after the next range has begun.
+      const nextZxid = ranges[0]?.chain.baseZxid ?? Infinity;
+      const throughZxid = asZxid(Math.min(end.zxid, nextZxid));
+      const record = throughZxid === end.zxid ? end.record : null;
+      const fullBackups = backups.filter(
+        ({ zxid, coveredZxid }) =>
+          zxid >= chain.baseZxid && zxid < nextZxid && coveredZxid <= throughZxid,
+      );
+      if (fullBackups.length === 0) continue;
+      const fromZxid = asZxid(Math.min(...fullBackups.map(({ coveredZxid }) => coveredZxid)));
+      const throughTimeMs = record === null ? null : timeIn(record, 0);
+      ranges.unshift({ chain, fullBackups, fromZxid, throughZxid, throughTimeMs });
+    }
+    return ranges;
+  }
+}
+
+/** A part of a line in which the tree can be restored at every zxid. */
+export interface Range {
+  readonly chain: Chain;
+  /** At least one, oldest first. The chain has all transactions after the `zxid` of each. */
+  readonly fullBackups: readonly FullBackup[];
+  readonly fromZxid: Zxid;
+  readonly throughZxid: Zxid;
+  /** The time of the last transaction; null if the range ends at a snapshot. */
+  readonly throughTimeMs: number | null;
+}
+
+/** Returns the key of a snapshot's manifest. */
+export function manifestKey({ key }: FullBackup): string {
+  return key.replace(/(\.gz)?$/, '.json');
+}

@@ -1,0 +1,161 @@
+import { ArchiveError } from '../base/archive-error.ts';
+import { CheckedStore } from './checked-store.ts';
+import {
+  type LineOrigin,
+  originShape,
+  type RepositorySettings,
+  settingsShape,
+} from './documents.ts';
+import { leadingNumber, numberName, repositoryKey } from './layout.ts';
+import { Line } from './line.ts';
+import type { Codec, ObjectStore } from './ports.ts';
+
+/** The backups of one ensemble in a store. */
+export class Repository {
+  readonly settings: RepositorySettings;
+  readonly objects: CheckedStore;
+
+  private constructor(objects: CheckedStore, settings: RepositorySettings) {
+    this.objects = objects;
+    this.settings = settings;
+  }
+
+  /** Whether a store has a repository. */
+  static async exists(store: ObjectStore): Promise<boolean> {
+    for await (const key of store.list(repositoryKey)) return key === repositoryKey;
+    return false;
+  }
+
+  /**
+   * Creates a repository without a line. It is encrypted if the codec has a cipher.
+   *
+   * @throws ArchiveError when the store has one, or overwrites objects and `onlyFrom` is null
+   */
+  static async create(
+    store: ObjectStore,
+    codec: Codec,
+    { packing, onlyFrom }: Pick<RepositorySettings, 'packing' | 'onlyFrom'>,
+  ): Promise<Repository> {
+    const settings: RepositorySettings = {
+      id: codec.randomHex(16),
+      format,
+      packing,
+      encryption: codec.cipher === null ? 'none' : 'aes-256-gcm',
+      keyCheck: codec.cipher?.keyCheck ?? null,
+      onlyFrom,
+    };
+    const exists = await Repository.exists(store);
+    if (!exists && onlyFrom === null) await requireConditionalPuts(store);
+    if (exists || !(await unencrypted(store, codec).putDocument(repositoryKey, settings))) {
+      throw new ArchiveError(
+        `${store.address} already has a backup. ` +
+          'Add this member to it with `meerkat backup join`, or choose another store.',
+      );
+    }
+    return new Repository(new CheckedStore(store, codec), settings);
+  }
+
+  /** @throws ArchiveError when there is no repository, or the codec does not have its key */
+  static async open(store: ObjectStore, codec: Codec): Promise<Repository> {
+    if (!(await Repository.exists(store))) {
+      throw new ArchiveError(
+        `${store.address} has no backup: ${repositoryKey} is missing. ` +
+          'Check the address, or begin a backup with `meerkat backup init`.',
+      );
+    }
+    const settings = await unencrypted(store, codec).document(repositoryKey, settingsShape);
+    if (settings.format !== format) {
+      throw new ArchiveError(
+        `${store.address} has format ${settings.format}, but this version reads format ${format}. ` +
+          'Upgrade Meerkat.',
+      );
+    }
+    requireKey(store.address, settings, codec);
+    return new Repository(new CheckedStore(store, codec), settings);
+  }
+
+  /** Returns the lines after a number, oldest first. */
+  async lines(afterNumber = 0): Promise<Line[]> {
+    const lines: Line[] = [];
+    for (const number of await this.#lineNumbers(afterNumber)) {
+      lines.push(this.#line(number, await this.objects.document(originKey(number), originShape)));
+    }
+    return lines;
+  }
+
+  /**
+   * Returns the line that archivers continue; null if there is none after the number. The line of a
+   * restore counts only when its first range has begun.
+   */
+  async currentLine(afterNumber = 0): Promise<Line | null> {
+    for (const number of (await this.#lineNumbers(afterNumber)).reverse()) {
+      const line = this.#line(number, await this.objects.document(originKey(number), originShape));
+      if (line.origin.reason !== 'restore' || (await line.chains()).length > 0) return line;
+    }
+    return null;
+  }
+
+  /**
+   * Begins an empty line. `Line.addFullBackup` and `Line.beginRange` give it its start.
+   *
+   * @throws ArchiveError when another command begins one at the same time
+   */
+  async beginLine(origin: LineOrigin): Promise<Line> {
+    const number = ((await this.#lineNumbers(0)).at(-1) ?? 0) + 1;
+    if (await this.objects.putDocument(originKey(number), origin))
+      return this.#line(number, origin);
+    throw new ArchiveError(
+      `Another command has just begun line ${number} of ${this.objects.store.address}. ` +
+        'Look at `meerkat backup list` before you try again.',
+    );
+  }
+
+  #line(number: number, origin: LineOrigin): Line {
+    return new Line(this.objects, this.settings.packing === 'gzip' ? '.gz' : '', number, origin);
+  }
+
+  /** Looks at one key of each line, and skips the others. */
+  async #lineNumbers(afterNumber: number): Promise<number[]> {
+    for await (const key of this.objects.store.list('0', `${numberName(afterNumber)}/~`)) {
+      const number = leadingNumber(key) ?? 0;
+      if (number > afterNumber) return [number, ...(await this.#lineNumbers(number))];
+    }
+    return [];
+  }
+}
+
+/** Returns the key of the document that begins a line. */
+export function originKey(lineNumber: number): string {
+  return `${numberName(lineNumber)}/backup.json`;
+}
+
+const format = 1;
+
+function unencrypted(store: ObjectStore, codec: Codec): CheckedStore {
+  return new CheckedStore(store, { ...codec, cipher: null });
+}
+
+/** The empty probe stays, since an archiver may lack the right to remove it. */
+async function requireConditionalPuts(store: ObjectStore): Promise<void> {
+  await store.putIfAbsent('probe', []);
+  if (!(await store.putIfAbsent('probe', []))) return;
+  throw new ArchiveError(
+    `${store.address} overwrites objects in spite of If-None-Match, so two archivers could damage the backup. ` +
+      'Name the only member that archives with --only-from <server id>.',
+  );
+}
+
+function requireKey(address: string, { keyCheck }: RepositorySettings, { cipher }: Codec): void {
+  if (keyCheck === (cipher?.keyCheck ?? null)) return;
+  // Ignoring the key would let a forged repository.json turn the encryption off.
+  if (keyCheck === null) {
+    throw new ArchiveError(
+      `${address} is not encrypted, but a key was given. ` +
+        'Check the address, or unset MEERKAT_KEY_FILE.',
+    );
+  }
+  throw new ArchiveError(
+    `${address} is encrypted${cipher === null ? '' : ' with another key'}. ` +
+      'Set MEERKAT_KEY_FILE to the key file that `meerkat backup init` was given.',
+  );
+}

@@ -1,0 +1,30 @@
+import { ArchiveError } from '../base/archive-error.ts';
+
+/** A store did not answer, or has refused a request. Another attempt may succeed. */
+export class StoreError extends ArchiveError {
+  /** @param action a verb and its object, as in `read /backup/repository.json` */
+  constructor(action: string, cause: unknown) {
+    super(
+      `Cannot ${action}: ${reasonOf(cause)}. ` +
+        'Check the address of the store, its free space, and the permissions of this process.',
+    );
+  }
+}
+
+/** An object is missing, or differs from the one that was stored. */
+export class DamagedObjectError extends ArchiveError {
+  readonly key: string;
+
+  constructor(address: string, key: string, cause: unknown) {
+    super(
+      `Cannot use ${address}/${key}: ${reasonOf(cause)}. ` +
+        'Replace the object with a copy, or begin a new backup with `meerkat backup init --new-line`.',
+    );
+    this.key = key;
+  }
+}
+
+function reasonOf(cause: unknown): string {
+  if (cause instanceof AggregateError) return reasonOf(cause.errors[0]);
+  return cause instanceof Error ? cause.message : String(cause);
+}

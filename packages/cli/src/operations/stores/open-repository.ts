@@ -1,0 +1,82 @@
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import {
+  ArchiveError,
+  type Codec,
+  type Line,
+  lineSource,
+  type ObjectStore,
+  Repository,
+  type Source,
+} from '@meerkat/archive';
+import { AesCipher } from './aes-cipher.ts';
+import { FolderStore } from './folder-store.ts';
+import { nodeCodec } from './node-codec.ts';
+import { temporaryFile } from './temporary-file.ts';
+
+/**
+ * Opens the repository in a folder or at `s3://bucket/folder`.
+ *
+ * @param keyFile default: `MEERKAT_KEY_FILE`
+ * @throws ArchiveError
+ */
+export async function openRepository(
+  address: string,
+  keyFile?: string | null,
+): Promise<Repository> {
+  return Repository.open(await openStore(address), openCodec(keyFile));
+}
+
+/**
+ * Opens a line: `<store>/000002`, or the newest one with a usable full backup for `<store>`.
+ *
+ * @throws ArchiveError
+ */
+export async function openLine(
+  place: string,
+  keyFile?: string | null,
+): Promise<{ repository: Repository; line: Line }> {
+  const { address, number } = splitPlace(place);
+  const repository = await openRepository(address, keyFile);
+  for (const line of (await repository.lines()).reverse()) {
+    const isWanted = number === null ? (await line.ranges()).length > 0 : line.number === number;
+    if (isWanted) return { repository, line };
+  }
+  throw new ArchiveError(
+    `${place} has no full backup. See \`meerkat backup list\`, or take one with \`meerkat backup now\`.`,
+  );
+}
+
+/** Returns a line as a source. */
+export function storeSource(line: Line): Promise<Source> {
+  return lineSource(line, temporaryFile);
+}
+
+/** Whether a value of `--source` is a store or one of its lines. */
+export function isStore(place: string): boolean {
+  return isBucket(place) || existsSync(join(splitPlace(place).address, 'repository.json'));
+}
+
+/** Whether an address is that of S3. */
+export function isBucket(address: string): boolean {
+  return address.startsWith('s3://');
+}
+
+/** Returns a store without accessing it. The library for S3 is loaded only when it is needed. */
+export async function openStore(address: string): Promise<ObjectStore> {
+  if (isBucket(address)) return new (await import('./s3-store.ts')).S3Store(address, process.env);
+  if (!/^\w+:\/\//.test(address)) return new FolderStore(resolve(address));
+  throw new ArchiveError(
+    `Cannot open the store: its address is ${address}, expected a folder or s3://bucket/folder`,
+  );
+}
+
+/** @param keyFile null for no encryption; default: `MEERKAT_KEY_FILE` */
+export function openCodec(keyFile: string | null = process.env.MEERKAT_KEY_FILE ?? null): Codec {
+  return nodeCodec(keyFile ? AesCipher.fromFile(keyFile) : null);
+}
+
+function splitPlace(place: string): { address: string; number: number | null } {
+  const [, address = place, digits] = /^(.+)[/\\](00\d{4})[/\\]?$/.exec(place) ?? [];
+  return { address, number: digits === undefined ? null : Number(digits) };
+}

@@ -1,0 +1,40 @@
+import { randomUUID } from 'node:crypto';
+import { closeSync, fstatSync, openSync, readSync, unlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Chunks } from '@meerkat/archive';
+import type { LogSource } from '@meerkat/engine';
+
+/**
+ * Writes content to a file in `TMPDIR` and makes it readable. The file has no name, so it
+ * disappears with the process, even after a crash.
+ */
+export async function temporaryFile(content: Chunks): Promise<LogSource> {
+  const path = join(tmpdir(), `meerkat-${randomUUID()}`);
+  const file = openSync(path, 'wx+', 0o600);
+  try {
+    unlinkSync(path);
+    for await (const chunk of content) writeFileSync(file, chunk);
+  } catch (error) {
+    closeSync(file);
+    throw error;
+  }
+  return {
+    sizeBytes: () => fstatSync(file).size,
+    readRange(_path, position, length) {
+      const bytes = new Uint8Array(length);
+      return bytes.subarray(0, readSync(file, bytes, 0, length, position));
+    },
+    openForReading() {
+      let position = 0;
+      return {
+        read(target, offset, length) {
+          const count = readSync(file, target, offset, length, position);
+          position += count;
+          return count;
+        },
+        close() {},
+      };
+    },
+  };
+}
