@@ -14,7 +14,9 @@ export function requests(): Target {
     words: [separator, '/zookeeper/quota', '/zookeeper_limits', 'count=1,bytes=1', 'x509', 'user='],
     run(input) {
       const access = { ...defaultReplicaConfig.access, saslEnabled: true, x509Enabled: true };
-      const config = { access, extendedTypesEnabled: true, enforceQuota: true };
+      // Without ACLs, every client may `raise`.
+      const skipAcl = input.length % 4 === 0;
+      const config = { access, skipAcl, extendedTypesEnabled: true, enforceQuota: true };
       const server = new InProcessServer({ config }).start();
       const client = new ScriptedClient(server);
       client.knowsEvents = false;

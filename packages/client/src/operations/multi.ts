@@ -1,4 +1,12 @@
-import { ErrorCode, JuteError, type JuteReader, type JuteWriter, OpCode } from '@meerkat/protocol';
+import {
+  ErrorCode,
+  JuteError,
+  type JuteReader,
+  type JuteWriter,
+  OpCode,
+  raiseType,
+  writeRaiseHeader,
+} from '@meerkat/protocol';
 import type { Acl } from '../base/acl.ts';
 import { badArgument, oneOf } from '../base/arguments.ts';
 import { type BadArgumentsError, errorOf, type ZooKeeperError } from '../base/errors.ts';
@@ -21,7 +29,14 @@ import {
 } from './create.ts';
 import { decodeNodeData, type NodeData } from './data.ts';
 import type { Operation } from './operation.ts';
-import { anyVersion, type Data, toBytes, validateData, validateVersion } from './values.ts';
+import {
+  anyVersion,
+  type Data,
+  toBytes,
+  validateData,
+  validateRaise,
+  validateVersion,
+} from './values.ts';
 
 /** One write of a transaction. By default the version is not checked. */
 export type MultiOperation =
@@ -37,6 +52,11 @@ export type MultiOperation =
        * znodes with a TTL.
        */
       readonly withStat?: boolean;
+      /**
+       * Raises the parent's counter, so that later sequential znodes get at least this number.
+       * Needs a superuser (else `NoAuthError`) and Meerkat as leader (else `MarshallingError`).
+       */
+      readonly raiseTo?: number;
     }
   | { readonly op: 'delete'; readonly path: string; readonly version?: number }
   | {
@@ -44,6 +64,8 @@ export type MultiOperation =
       readonly path: string;
       readonly data: Data;
       readonly version?: number;
+      /** Makes the new version at least this number. Needs a superuser and Meerkat as leader. */
+      readonly raiseTo?: number;
     }
   | { readonly op: 'check'; readonly path: string; readonly version?: number };
 
@@ -112,12 +134,14 @@ function validateWrite(operation: MultiOperation): void {
       if (isSequential(body.mode)) validateSequentialPath(path, 'create');
       else validatePath(path, 'create');
       validateCreate(body, path);
+      validateRaise(operation.raiseTo, 'create', path);
       return;
     }
     case 'setData':
       validatePath(path, 'set the data of');
       validateData(operation.data, 'set the data of', path);
       validateVersion(operation.version ?? anyVersion, 'set the data of', path);
+      validateRaise(operation.raiseTo, 'set the data of', path);
       return;
     case 'delete':
     case 'check':
@@ -152,7 +176,8 @@ function encodeWrite(writer: JuteWriter, operation: MultiOperation, chroot: stri
   switch (operation.op) {
     case 'create': {
       const body = createBody(operation.data, operation);
-      writeHeader(writer, createOperation(body.mode, operation.withStat ?? false).opcode, false);
+      const { opcode } = createOperation(body.mode, operation.withStat ?? false);
+      writeHeader(writer, opcode, false, operation.raiseTo);
       encodeCreate(writer, serverPath, body);
       return;
     }
@@ -162,7 +187,7 @@ function encodeWrite(writer: JuteWriter, operation: MultiOperation, chroot: stri
       writer.writeInt(operation.version ?? anyVersion);
       return;
     case 'setData':
-      writeHeader(writer, OpCode.setData, false);
+      writeHeader(writer, OpCode.setData, false, operation.raiseTo);
       writer.writeString(serverPath);
       writer.writeBuffer(toBytes(operation.data));
       writer.writeInt(operation.version ?? anyVersion);
@@ -269,10 +294,11 @@ function decodeReads(
   return results;
 }
 
-function writeHeader(writer: JuteWriter, type: number, done: boolean): void {
-  writer.writeInt(type);
+function writeHeader(writer: JuteWriter, type: number, done: boolean, raiseTo?: number): void {
+  writer.writeInt(raiseTo === undefined ? type : raiseType);
   writer.writeBoolean(done);
   writer.writeInt(-1);
+  if (raiseTo !== undefined) writeRaiseHeader(writer, { minimum: raiseTo, type });
 }
 
 function readHeader(reader: JuteReader): number {

@@ -33,3 +33,16 @@ export const anyVersion = -1;
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
+
+/** @throws BadArgumentsError unless `raiseTo` is undefined, or fits a version or counter */
+export function validateRaise(raiseTo: number | undefined, action: string, path: string): void {
+  if (raiseTo === undefined || (Number.isInteger(raiseTo) && raiseTo >= 0 && raiseTo < 2 ** 31))
+    return;
+  throw badArgument(
+    `${action} ${path}`,
+    'raiseTo',
+    raiseTo,
+    'a whole number from 0 to 2147483647',
+    path,
+  );
+}

@@ -36,6 +36,11 @@ export class Permissions {
     return (this.#cachedPermissions(acl, ids) & perms) !== 0;
   }
 
+  /** Whether no ACL applies to `ids`: they are those of a superuser, or `skipACL` is set. */
+  isUnrestricted(ids: readonly Id[]): boolean {
+    return this.#skipsAcls || this.#clientOf(ids).idsByScheme.has('super');
+  }
+
   /** Checks short lists directly. Returns undefined when the result depends on a slow scheme. */
   #compareAll(acl: readonly Acl[], perms: number, ids: readonly Id[]): boolean | undefined {
     let result: false | undefined = false;

@@ -1,4 +1,10 @@
-import { JuteError, type JuteReader, type JuteWriter, OpCode } from '@meerkat/protocol';
+import {
+  JuteError,
+  type JuteReader,
+  type JuteWriter,
+  OpCode,
+  skipRaiseHeader,
+} from '@meerkat/protocol';
 import { skipAclVector, skipOpenAcl } from '../access/acl-wire.ts';
 import { AuditField, beginAuditRecord, endAuditRecord, unknownOutcome } from './audit-records.ts';
 
@@ -40,7 +46,7 @@ function recordMulti(writer: JuteWriter, request: JuteReader): void {
     const isDone = request.readBoolean();
     request.readInt();
     if (isDone) return writer.view.setInt32(at + AuditField.detail, count);
-    recordOperation(writer, type, request);
+    recordOperation(writer, skipRaiseHeader(request, type), request);
   }
 }
 

@@ -618,6 +618,25 @@ export function writeCheckVersionRequest(writer: JuteWriter, value: CheckVersion
   writer.writeInt(value.version);
 }
 
+/** RaiseHeader: minimum int, type int. */
+export interface RaiseHeader {
+  readonly minimum: number;
+  readonly type: number;
+}
+
+/** Reads a RaiseHeader. Throws JuteError when the bytes are not one. */
+export function readRaiseHeader(reader: JuteReader): RaiseHeader {
+  const minimum = reader.readInt();
+  const type = reader.readInt();
+  return { minimum, type };
+}
+
+/** Writes a RaiseHeader. */
+export function writeRaiseHeader(writer: JuteWriter, value: RaiseHeader): void {
+  writer.writeInt(value.minimum);
+  writer.writeInt(value.type);
+}
+
 /** SyncRequest: path ustring. */
 export interface SyncRequest {
   readonly path: string;

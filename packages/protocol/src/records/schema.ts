@@ -84,6 +84,8 @@ export const schema: Readonly<Record<string, Readonly<Record<string, string>>>> 
   GetAllChildrenNumberRequest: { path: 'ustring' },
   GetChildren2Request: { path: 'ustring', watch: 'boolean' },
   CheckVersionRequest: { path: 'ustring', version: 'int' },
+  // Only in Meerkat: see `raiseType`.
+  RaiseHeader: { minimum: 'int', type: 'int' },
   SyncRequest: { path: 'ustring' },
   SyncResponse: { path: 'ustring' },
   GetACLRequest: { path: 'ustring' },

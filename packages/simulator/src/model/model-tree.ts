@@ -38,6 +38,8 @@ export type ModelWrite =
       readonly flags: number;
       /** Of a createTTL; `defaultTtlMs` by default. */
       readonly ttlMs?: number;
+      /** The minimum of a `raise`; only in a multi. */
+      readonly raiseTo?: number;
     }
   | { readonly kind: 'delete'; readonly path: string; readonly version: number }
   | {
@@ -45,6 +47,7 @@ export type ModelWrite =
       readonly path: string;
       readonly data: string | null;
       readonly version: number;
+      readonly raiseTo?: number;
     }
   | {
       readonly kind: 'setAcl';
@@ -82,6 +85,7 @@ export interface ModelCaller {
   readonly digestId: string;
   /** Further ids, in order of authentication; none by default. */
   readonly otherIds?: readonly string[];
+  readonly isSuperuser?: boolean;
 }
 
 /** The result of a write. */
@@ -132,6 +136,7 @@ export function applyWrite(
   timeMs: number,
 ): ModelOutcome {
   const refuse = (err: number): ModelOutcome => ({ err, tree, changes: [] });
+  if ('raiseTo' in write && caller.isSuperuser !== true) return refuse(ErrorCode.noAuth);
   switch (write.kind) {
     case 'create':
       return applyCreate(tree, write, caller, zxid, timeMs);
@@ -203,7 +208,8 @@ function applySetData(
   if (node === undefined) return refuse(ErrorCode.noNode);
   if (!may(node.acl, 2, caller)) return refuse(ErrorCode.noAuth);
   if (version !== -1 && version !== node.version) return refuse(ErrorCode.badVersion);
-  const next = { ...node, data, version: node.version + 1, mzxid: zxid, mtime: timeMs };
+  const raised = Math.max(node.version + 1, write.raiseTo ?? 0);
+  const next = { ...node, data, version: raised, mzxid: zxid, mtime: timeMs };
   const after = new Map(tree).set(path, next);
   const change: ModelChange = { kind: 'data', path, acl: node.acl, parentAcl: open };
   return { err: 0, tree: after, changes: [change], body: { stat: statOf(after, path) } };
@@ -230,7 +236,15 @@ function applySetAcl(
 
 function applyCreate(
   tree: ModelTree,
-  { type, path, data, acl: asked, flags, ttlMs = defaultTtlMs }: ModelWrite & { kind: 'create' },
+  {
+    type,
+    path,
+    data,
+    acl: asked,
+    flags,
+    ttlMs = defaultTtlMs,
+    raiseTo = 0,
+  }: ModelWrite & { kind: 'create' },
   caller: ModelCaller,
   zxid: number,
   timeMs: number,
@@ -269,7 +283,7 @@ function applyCreate(
     ttlMs: hasTtl ? ttlMs : 0,
   };
   const after = new Map(tree)
-    .set(parentPath, { ...parent, created: parent.created + 1, pzxid: zxid })
+    .set(parentPath, { ...parent, created: Math.max(parent.created + 1, raiseTo), pzxid: zxid })
     .set(name, node);
   const change: ModelChange = { kind: 'create', path: name, acl, parentAcl: parent.acl };
   const body = type === OpCode.create ? { path: name } : { path: name, stat: statOf(after, name) };
@@ -382,6 +396,7 @@ export function childrenOf(tree: ModelTree, path: string): string[] {
 
 /** Whether an ACL gives the caller one of these permissions. */
 export function may(acl: readonly Acl[], perms: number, caller: ModelCaller): boolean {
+  if (caller.isSuperuser === true) return true;
   return acl.some(
     ({ perms: given, id }) =>
       (given & perms) !== 0 &&

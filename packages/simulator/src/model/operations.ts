@@ -6,6 +6,7 @@ import {
   type JuteWriter,
   OpCode,
   openAclUnsafe,
+  raiseType,
   readAcl,
   readMultiHeader,
   readStat,
@@ -13,6 +14,7 @@ import {
   utf8,
   writeAcl,
   writeMultiHeader,
+  writeRaiseHeader,
   writeSetWatches2,
 } from '@meerkat/protocol';
 import { textOf } from '../base/bytes.ts';
@@ -138,6 +140,17 @@ export function multi(parts: readonly Operation[], type: number = OpCode.multi):
         write(writer);
       }
       writeMultiHeader(writer, { type: -1, done: true, err: -1 });
+    },
+  ];
+}
+
+/** A part of a multi, with a minimum for its version or its parent's counter. */
+export function raise([type, write]: Operation, minimum: number): Operation {
+  return [
+    raiseType,
+    (writer) => {
+      writeRaiseHeader(writer, { minimum, type });
+      write(writer);
     },
   ];
 }

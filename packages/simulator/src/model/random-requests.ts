@@ -34,7 +34,7 @@ export function encodeRequest(request: ModelRead | ModelWrite): operations.Opera
     case 'check':
       return operations.check(request.path, request.version);
     case 'multi':
-      return operations.multi(request.parts.map(encodeRequest));
+      return operations.multi(request.parts.map(encodePart));
     case 'multiRead':
       return operations.multi(request.parts.map(encodeRequest), OpCode.multiRead);
     case 'reconfig':
@@ -65,6 +65,24 @@ export function encodeRequest(request: ModelRead | ModelWrite): operations.Opera
     case 'malformed':
       return [OpCode.setData, (writer: JuteWriter) => writer.writeInt(12_345)];
   }
+}
+
+/** Makes some creates and setData of a multi a `raise`. */
+export function drawRaises(
+  random: SeededRandom,
+  request: ModelRead | ModelWrite,
+): ModelRead | ModelWrite {
+  if (request.kind !== 'multi') return request;
+  const parts = request.parts.map((part) => {
+    const isRaised = (part.kind === 'create' || part.kind === 'setData') && random.percent(50);
+    return isRaised ? { ...part, raiseTo: random.below(40) } : part;
+  });
+  return { kind: 'multi', parts };
+}
+
+function encodePart(part: ModelWrite): operations.Operation {
+  const operation = encodeRequest(part);
+  return 'raiseTo' in part ? operations.raise(operation, part.raiseTo) : operation;
 }
 
 function drawPart(random: SeededRandom, isInMulti: boolean): ModelWrite {

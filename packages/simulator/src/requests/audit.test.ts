@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { AuditField, type AuditSink, AuditType, unknownOutcome, userName } from '@meerkat/engine';
 import { errorName, JuteReader, JuteWriter, readId } from '@meerkat/protocol';
-import { auth, create, ephemeral, remove } from '../model/operations.ts';
+import { auth, create, ephemeral, multi, raise, remove } from '../model/operations.ts';
 import { InProcessServer } from '../standalone/in-process-server.ts';
 import { ScriptedClient } from '../standalone/scripted-client.ts';
 
@@ -20,7 +20,7 @@ class TextSink implements AuditSink {
         const ids = new JuteReader(bytes, at + AuditField.content + 16);
         for (let left = ids.readInt(); left > 0; left--) user = userName(readId(ids));
       } else {
-        const path = new JuteReader(bytes, at + AuditField.pathLength).readString();
+        const path = new JuteReader(bytes, at + AuditField.pathLength).readNullableString();
         const error = view.getInt32(at + AuditField.error);
         this.changes.push(`${user} ${path} ${error === unknownOutcome ? '?' : errorName(error)}`);
       }
@@ -55,6 +55,13 @@ test('a write is recorded although its connection is closed before the answer', 
   server.advance(100);
   assert.deepEqual(client.takeSummary().slice(1), ['#-4!-115']);
   assert.deepEqual(audit.changes, ['::1 /a OK']);
+});
+
+test('a raise is recorded with the path of its operation', () => {
+  const { audit, server, client } = start();
+  client.send(...multi([raise(create('/a'), 9)]));
+  server.advance(100);
+  assert.deepEqual(audit.changes, ['::1 null NOAUTH', '::1 /a NOAUTH']);
 });
 
 test('writes that are pending when the server stops serving have an unknown outcome', () => {

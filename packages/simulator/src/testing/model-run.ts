@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { type Acl, JuteReader, JuteWriter, readStat } from '@meerkat/protocol';
+import { type Acl, JuteReader, JuteWriter, readStat, Secret } from '@meerkat/protocol';
 import { sessionName } from '../model/describe-reply.ts';
 import type { ModelRead } from '../model/model-reads.ts';
 import {
@@ -12,7 +12,13 @@ import {
   statOf,
 } from '../model/model-tree.ts';
 import { auth } from '../model/operations.ts';
-import { credentials, digestId, drawRequest, encodeRequest } from '../model/random-requests.ts';
+import {
+  credentials,
+  digestId,
+  drawRaises,
+  drawRequest,
+  encodeRequest,
+} from '../model/random-requests.ts';
 import { InProcessServer } from '../standalone/in-process-server.ts';
 import { ScriptedClient } from '../standalone/scripted-client.ts';
 import { SeededRandom } from '../world/seeded-random.ts';
@@ -37,6 +43,8 @@ export class ModelRun implements ModelHistory {
   /** Requests sent. */
   sent = 0;
   readonly #random: SeededRandom;
+  /** Whether clients that authenticate are superusers, and all clients try `raise`. */
+  readonly #hasSuperuser: boolean;
   #versions: Version[];
   #clients: ModelClient[] = [];
   /** Clients whose session has expired, until they are told. */
@@ -47,11 +55,14 @@ export class ModelRun implements ModelHistory {
   constructor(seed: number) {
     this.#random = new SeededRandom(seed);
     const random = this.#random;
+    this.#hasSuperuser = seed % 4 === 0;
+    const superDigest = this.#hasSuperuser ? new Secret(digestId) : null;
     const base = new InProcessServer().config;
     this.server = new InProcessServer({
       seed,
       disk: { latencyMs: random.below(3) },
       config: {
+        digestAuth: { ...base.digestAuth, superDigest },
         extendedTypesEnabled: true,
         closeSessionTxnEnabled: random.percent(80),
         txnLog: {
@@ -159,7 +170,11 @@ export class ModelRun implements ModelHistory {
     const isKnown = former === null ? this.#random.percent(40) : former.caller.digestId !== '';
     if (isKnown) client.send(...auth('digest', credentials), -4);
     this.server.settle();
-    const caller: ModelCaller = { session: name, digestId: isKnown ? digestId : '' };
+    const caller: ModelCaller = {
+      session: name,
+      digestId: isKnown ? digestId : '',
+      isSuperuser: isKnown && this.#hasSuperuser,
+    };
     for (const each of this.#clients) this.#checkClient(each);
     // A new connection has no watches, so earlier changes do not concern it.
     const applied = this.server.replica.state.lastProcessedZxid;
@@ -189,7 +204,8 @@ export class ModelRun implements ModelHistory {
         this.#leave(client);
         return;
       }
-      this.#send(client, drawRequest(random, this.lastZxid));
+      const request = drawRequest(random, this.lastZxid);
+      this.#send(client, this.#hasSuperuser ? drawRaises(random, request) : request);
     }
     this.server.settle();
   }

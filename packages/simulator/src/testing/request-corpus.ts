@@ -28,6 +28,7 @@ import {
   writeSetWatches2,
   writeSyncRequest,
 } from '@meerkat/protocol';
+import { raise } from '../model/operations.ts';
 
 /** Frames to start from, in wire format: the length in four bytes, then the body. */
 export interface RequestCorpus {
@@ -198,6 +199,10 @@ function multis(): Uint8Array[] {
   return [
     multiFrame(OpCode.multi, []),
     multiFrame(OpCode.multiRead, []),
+    multiFrame(
+      OpCode.multi,
+      writes.slice(0, 3).map((write) => raise(write, 2 ** 31 - 2)),
+    ),
     multiFrame(OpCode.multi, writes),
     multiFrame(OpCode.multiRead, [read, read]),
     multiFrame(OpCode.multi, [...writes, read]),

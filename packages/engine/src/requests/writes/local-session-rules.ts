@@ -1,5 +1,5 @@
 /** Finds requests that need a global session (`QuorumZooKeeperServer.checkUpgradeSession`). */
-import { CreateFlag, JuteError, type JuteReader, OpCode } from '@meerkat/protocol';
+import { CreateFlag, JuteError, type JuteReader, OpCode, skipRaiseHeader } from '@meerkat/protocol';
 import { readAclVector } from '../../access/acl-wire.ts';
 
 /**
@@ -27,7 +27,7 @@ function multiCreatesEphemeral(reader: JuteReader): boolean {
     const isDone = reader.readBoolean();
     reader.readInt();
     if (isDone) return false;
-    switch (type) {
+    switch (skipRaiseHeader(reader, type)) {
       case OpCode.create:
       case OpCode.create2:
         if (isEphemeral(readFlags(reader))) return true;

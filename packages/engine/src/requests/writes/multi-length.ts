@@ -1,4 +1,4 @@
-import { JuteError, type JuteReader, OpCode } from '@meerkat/protocol';
+import { JuteError, type JuteReader, OpCode, skipRaiseHeader } from '@meerkat/protocol';
 import { skipAclVector } from '../../access/acl-wire.ts';
 
 /**
@@ -21,9 +21,10 @@ export function multiLength(reader: JuteReader): number {
 
 /** Returns false at the end of the list. */
 function skipOperation(reader: JuteReader): boolean {
-  const type = reader.readInt();
+  const named = reader.readInt();
   if (reader.readBoolean()) return false;
   reader.readInt();
+  const type = skipRaiseHeader(reader, named);
   reader.skipBuffer();
   if (type === OpCode.getData || type === OpCode.getChildren) {
     reader.readBoolean();

@@ -14,10 +14,11 @@ import { exceedsQuota } from './quota-check.ts';
  * (`PrepRequestProcessor.pRequest2TxnCreate`). The order of the errors is ZB section 2, "Create
  * errors".
  *
+ * @param counterMin the minimum of a `raise` for the parent's create counter
  * @returns ok when the transaction is written, or the error
  * @throws JuteError when the request does not decode; nothing has changed then
  */
-export function prepareCreate(context: WriteContext, type: OpCode): ErrorCode {
+export function prepareCreate(context: WriteContext, type: OpCode, counterMin?: number): ErrorCode {
   const request = reused;
   request.read(context.reader, type);
   const { path, name } = request;
@@ -45,8 +46,10 @@ export function prepareCreate(context: WriteContext, type: OpCode): ErrorCode {
   if (exceedsQuota(context.state, name.bytes, name.start, name.end, dataBytes, 1)) {
     return ErrorCode.quotaExceeded;
   }
-  writeTransaction(context, request, parent.createCounter + 1);
-  recordChange(context, request, parent);
+  const isRaised = counterMin !== undefined && counterMin > parent.createCounter;
+  const counter = isRaised ? counterMin : (parent.createCounter + 1) | 0;
+  writeTransaction(context, request, counter);
+  recordChange(context, request, parent, counter);
   return ErrorCode.ok;
 }
 
@@ -118,13 +121,18 @@ function writeTransaction(
   }
 }
 
-function recordChange(context: WriteContext, request: CreateRequest, parent: ChangeRecord): void {
+function recordChange(
+  context: WriteContext,
+  request: CreateRequest,
+  parent: ChangeRecord,
+  counter: number,
+): void {
   const { name, dataStart, dataLength } = request;
   const { outstanding } = context.state;
   const { zxid } = context;
   outstanding.beginChange(parent, zxid);
   parent.childCount++;
-  parent.createCounter = (parent.createCounter + 1) | 0;
+  parent.createCounter = counter;
   parent.pzxid = zxid;
   outstanding.endChange(parent);
   const record = outstanding.create(name.bytes, name.start, name.end, zxid);

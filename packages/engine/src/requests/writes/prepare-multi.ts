@@ -5,6 +5,9 @@ import {
   type JuteReader,
   type JuteWriter,
   OpCode,
+  raiseType,
+  readRaiseHeader,
+  skipRaiseHeader,
 } from '@meerkat/protocol';
 import { readAclVector } from '../../access/acl-wire.ts';
 import type { WriteContext } from '../../transactions/replica-state.ts';
@@ -30,16 +33,18 @@ export function prepareMulti(context: WriteContext): ErrorCode {
   writer.writeInt(count);
   const first = writer.length;
   for (let i = 0; i < count; i++) {
-    const named = reader.readInt() as OpCode;
+    const named = reader.readInt();
     reader.position += headerRestBytes;
+    const raise = named === raiseType ? readRaiseHeader(reader) : null;
     const before = reader.position;
-    const type = skipOperation(reader, named);
+    const type = skipOperation(reader, (raise?.type ?? named) as OpCode);
     const after = reader.position;
     reader.position = before;
     state.outstanding.beginOperation();
     writer.writeInt(type);
     const lengthAt = writer.reserve(4);
-    const error = prepareOperation(context, type);
+    const error =
+      raise === null ? prepareOperation(context, type) : prepareRaise(context, type, raise.minimum);
     if (error !== ErrorCode.ok) {
       state.outstanding.rollBack();
       if (error === ErrorCode.marshallingError) return error;
@@ -86,6 +91,17 @@ export function prepareOperation(context: WriteContext, code: TransactionCode): 
   }
 }
 
+/**
+ * Prepares a create or setData with a minimum for the number in its transaction. Only a superuser
+ * may: one request could otherwise use up the sequence numbers of a parent.
+ */
+function prepareRaise(context: WriteContext, code: TransactionCode, minimum: number): ErrorCode {
+  if (!context.state.permissions.isUnrestricted(context.authIds)) return ErrorCode.noAuth;
+  if (minimum < 0 || code === OpCode.delete || code === OpCode.check) return ErrorCode.badArguments;
+  if (code === OpCode.setData) return prepareSetData(context, minimum);
+  return prepareCreate(context, code, minimum);
+}
+
 type CreateCode =
   | typeof OpCode.create
   | typeof OpCode.create2
@@ -119,7 +135,7 @@ function countOperations(reader: JuteReader, countMax: number): number {
     const done = reader.readBoolean();
     reader.readInt();
     if (done) break;
-    skipOperation(reader, type);
+    skipOperation(reader, skipRaiseHeader(reader, type));
     count++;
     if (count > countMax) throw new JuteError(`A multi has more than ${countMax} operations`);
   }

@@ -9,9 +9,10 @@ import { exceedsQuota } from './quota-check.ts';
 /**
  * Prepares setData (`PrepRequestProcessor.pRequest2Txn`).
  *
+ * @param versionMin the minimum of a `raise` for the new version
  * @throws JuteError when the request does not decode; nothing has changed then
  */
-export function prepareSetData(context: WriteContext): ErrorCode {
+export function prepareSetData(context: WriteContext, versionMin?: number): ErrorCode {
   const { reader, writer, state } = context;
   const path = readNullablePath(reader);
   const dataLength = reader.skipBuffer();
@@ -28,7 +29,8 @@ export function prepareSetData(context: WriteContext): ErrorCode {
   const growth = Math.max(0, dataLength) - Math.max(0, record.dataLength);
   if (exceedsQuota(state, bytes, start, end, growth, 0)) return ErrorCode.quotaExceeded;
   if (version !== -1 && version !== record.version) return ErrorCode.badVersion;
-  const nextVersion = versionAfter(record.version);
+  const isRaised = versionMin !== undefined && versionMin > record.version;
+  const nextVersion = isRaised ? versionMin : versionAfter(record.version);
   writer.writeInt(end - start);
   writer.writeBytes(bytes, start, end);
   writer.writeInt(dataLength);

@@ -1,0 +1,22 @@
+import type { JuteReader } from './jute/jute-reader.ts';
+import type { OpCode } from './opcodes.ts';
+import { readRaiseHeader } from './records/generated.ts';
+
+/**
+ * The type of Meerkat's `raise` in a MultiHeader. A `RaiseHeader` and the record of a create or a
+ * setData follow. The operation runs as usual, but the parent's create counter or the znode's
+ * version becomes at least the header's minimum (docs/decisions/0037-raise.md).
+ *
+ * It is no `OpCode`, because neither requests nor transactions have this type.
+ */
+export const raiseType = 0x4d01;
+
+/**
+ * Returns the code of an operation in a multi, and skips its `RaiseHeader` if it has one.
+ *
+ * @param reader positioned after the MultiHeader
+ * @param type the type in the MultiHeader
+ */
+export function skipRaiseHeader(reader: JuteReader, type: number): OpCode {
+  return (type === raiseType ? readRaiseHeader(reader).type : type) as OpCode;
+}
