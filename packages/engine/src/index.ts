@@ -44,7 +44,13 @@ export * from './sessions/session-observer.ts';
 export { SessionTable } from './sessions/session-table.ts';
 export * from './storage/index.ts';
 export type { ReplicaState } from './transactions/replica-state.ts';
-export { hasPathList, timeIn, typeIn, zxidIn } from './transactions/transaction-bytes.ts';
+export {
+  hasPathList,
+  timeIn,
+  transactionBytesMin,
+  typeIn,
+  zxidIn,
+} from './transactions/transaction-bytes.ts';
 export { type TransactionCode, unknownTransaction } from './transactions/transaction-codes.ts';
 export type { SessionEphemerals } from './tree/memory/owned-nodes.ts';
 export { type NodeId, noNode, rootNode, Tree } from './tree/tree.ts';

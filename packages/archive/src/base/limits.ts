@@ -6,6 +6,27 @@ export const archiveLimits = {
   unpackedLogBytesMax: 2_147_483_647,
   /** Estimated memory of the znodes of a `Subtree`. */
   subtreeBytesMax: 2_147_483_648,
+  /** Size of values that are compared by keys or lines, unless the user asks for more. */
+  comparedBytesMax: 262_144,
+  /** Size of a gzip value after decompression. A larger one is treated as binary data. */
+  unpackedValueBytesMax: 16_777_216,
+  /** Nesting of JSON. Deeper values are treated as text. */
+  jsonDepthMax: 64,
+  /** Added and removed lines that a comparison searches for. Its time grows with their square. */
+  lineEditsMax: 2000,
+  /** Different paths in one log that can be indexed. */
+  indexedPathsMax: 8_000_000,
+  /** Logs whose indexes a search keeps in memory. */
+  indexesInMemoryMax: 4,
+  /** Transactions whose old data is looked up together, and their estimated memory. */
+  batchLengthMax: 32_768,
+  batchBytesMax: 33_554_432,
+  /** Old data of one batch. Further data is reported as unknown. */
+  oldDataBytesMax: 536_870_912,
+  /** Ephemerals that a query follows in logs that do not list their deletions. */
+  followedEphemeralsMax: 4_000_000,
+  /** Other changes during a recursive delete. After more, it is reported in parts. */
+  foldBacklogMax: 1000,
   /** Assumed limit for the difference between the clocks of two members. */
   clockSkewMsMax: 60_000,
 } as const;

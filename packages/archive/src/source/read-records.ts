@@ -61,6 +61,21 @@ export async function* openLogs(
   logs: readonly SourceLog[],
   readAhead = 0,
 ): AsyncGenerator<{ log: SourceLog; reader: LogFileReader }> {
+  for await (const { log, file } of openAhead(logs, readAhead)) {
+    const reader = new LogFileReader(file, log.path);
+    try {
+      yield { log, reader };
+    } finally {
+      reader.close();
+    }
+  }
+}
+
+/** Opens logs in the given order, and fetches the next `readAhead` ones meanwhile. */
+export async function* openAhead(
+  logs: readonly SourceLog[],
+  readAhead = 0,
+): AsyncGenerator<{ log: SourceLog; file: LogSource }> {
   const ahead: Promise<LogSource>[] = [];
   for (const [i, log] of logs.entries()) {
     const current = ahead.shift() ?? log.open();
@@ -70,12 +85,7 @@ export async function* openLogs(
       opening.catch(() => {});
       ahead.push(opening);
     }
-    const reader = new LogFileReader(await current, log.path);
-    try {
-      yield { log, reader };
-    } finally {
-      reader.close();
-    }
+    yield { log, file: await current };
   }
 }
 
@@ -100,7 +110,8 @@ export function damageAtEnd(log: SourceLog, reader: LogFileReader): ArchiveError
   return reader.ending === 'mismatch' ? damagedLog(log, reader, 'the checksum is wrong') : null;
 }
 
-function damagedLog(log: SourceLog, reader: LogFileReader, reason: string): ArchiveError {
+/** Returns the error for the current record of a reader. */
+export function damagedLog(log: SourceLog, reader: LogFileReader, reason: string): ArchiveError {
   return new ArchiveError(
     `Cannot read ${log.path} at offset ${reader.offset}: ${reason}. ` +
       'Use a backup or the files of another member.',

@@ -1,0 +1,116 @@
+import {
+  adler32,
+  type Disk,
+  DiskError,
+  type LogSource,
+  recordHeadBytes,
+  transactionBytesMin,
+} from '@meerkat/engine';
+import { JuteError } from '@meerkat/protocol';
+import type { SourceLog } from '../../source/source.ts';
+import { encodeIndex, IndexFile } from './index-file.ts';
+import { type LogLayout, type ScannedLog, scanLog } from './scan-log.ts';
+
+/**
+ * The index files in `<dataLogDir>/history`. They are derived from the logs, so one that is
+ * missing, damaged or outdated, or that cannot be written, only makes a query slower.
+ */
+export class IndexFolder {
+  readonly #disk: IndexDisk;
+  readonly #dataLogDir: string;
+  readonly #folder: string;
+  readonly #isWritable: boolean;
+
+  constructor(disk: IndexDisk, dataLogDir: string, access: 'read' | 'write') {
+    this.#disk = disk;
+    this.#dataLogDir = dataLogDir;
+    this.#folder = `${dataLogDir}/history`;
+    this.#isWritable = access === 'write';
+  }
+
+  /** Whether there is a file for a log, valid or not. */
+  has(log: SourceLog): boolean {
+    const exists = () => this.#disk.sizeBytes(this.#pathOf(log)) >= 0;
+    return this.#isLocal(log) && unlessUnusable(exists) === true;
+  }
+
+  /** Returns the index of a log, if there is one for its present content. */
+  load(log: SourceLog, file: LogSource): IndexFile | undefined {
+    if (!this.has(log)) return undefined;
+    return unlessUnusable(() => {
+      const index = new IndexFile(this.#disk, this.#pathOf(log));
+      return index.fingerprint === fingerprintOf(log, file, index.layout) ? index : undefined;
+    });
+  }
+
+  /** Writes the index of a closed log, if that is possible. */
+  save(log: SourceLog, file: LogSource, scanned: ScannedLog): void {
+    if (!this.#isWritable || !this.#isLocal(log) || scanned.damage !== null) return;
+    unlessUnusable(() => {
+      const bytes = encodeIndex(scanned, fingerprintOf(log, file, scanned.layout));
+      this.#disk.makeDirectory(this.#folder);
+      this.#disk.replaceSmallFile(this.#pathOf(log), bytes);
+    });
+  }
+
+  /**
+   * Writes the index of a closed log, unless it is there.
+   *
+   * @throws ArchiveError or DiskError when the log cannot be read
+   */
+  async build(log: SourceLog): Promise<void> {
+    if (!this.#isWritable) return;
+    const file = await log.open();
+    if (this.load(log, file) === undefined) this.save(log, file, scanLog(log, file));
+  }
+
+  /** Removes the files of all other logs. The purge of a Java server leaves them behind. */
+  keepOnly(logs: readonly SourceLog[]): void {
+    if (!this.#isWritable) return;
+    const kept = new Set(logs.filter((log) => this.#isLocal(log)).map(nameOf));
+    unlessUnusable(() => {
+      for (const name of this.#disk.list(this.#folder)) {
+        const index = /^index\.[0-9a-f]+/.exec(name)?.[0];
+        if (index !== undefined && !kept.has(index)) this.#disk.remove(`${this.#folder}/${name}`);
+      }
+    });
+  }
+
+  #isLocal(log: SourceLog): boolean {
+    return log.path.startsWith(this.#dataLogDir);
+  }
+
+  #pathOf(log: SourceLog): string {
+    return `${this.#folder}/${nameOf(log)}`;
+  }
+}
+
+/** The methods of a disk that index files need. */
+export type IndexDisk = LogSource &
+  Pick<Disk, 'list' | 'makeDirectory' | 'replaceSmallFile' | 'remove'>;
+
+/** Runs an action on an index file. Returns undefined if the disk fails or the file is damaged. */
+export function unlessUnusable<Result>(action: () => Result): Result | undefined {
+  try {
+    return action();
+  } catch (error) {
+    if (error instanceof DiskError || error instanceof JuteError) return undefined;
+    throw error;
+  }
+}
+
+function nameOf(log: SourceLog): string {
+  return `index.${log.zxid.toString(16)}`;
+}
+
+/**
+ * Sums the checksum, zxid and time of the last record, and the bytes after it. They change when a
+ * log is truncated, continued, or replaced by one of the same name.
+ */
+function fingerprintOf(log: SourceLog, file: LogSource, layout: LogLayout): number {
+  const bytes = Uint8Array.of(
+    ...file.readRange(log.path, layout.lastOffset, recordHeadBytes + transactionBytesMin),
+    ...file.readRange(log.path, layout.offsets.at(-1) ?? 0, recordHeadBytes),
+  );
+  return adler32(bytes, 0, bytes.length);
+}

@@ -1,0 +1,88 @@
+import { LogFileReader, type LogSource } from '@meerkat/engine';
+import { formatZxid } from '@meerkat/protocol';
+import { ArchiveError } from '../../base/archive-error.ts';
+import { decodeTransaction, type Transaction } from '../../base/transaction.ts';
+import { memoryFile } from '../../source/memory-file.ts';
+import type { SourceLog } from '../../source/source.ts';
+import { IndexFile } from './index-file.ts';
+import { type IndexFolder, unlessUnusable } from './index-folder.ts';
+import type { PathSelection } from './path-selection.ts';
+import { type LogLayout, recordsPerOffset, type ScannedLog, scanLog } from './scan-log.ts';
+
+/** Finds and reads the records of one log by path. Scans the log unless it has a valid index. */
+export class IndexedLog {
+  readonly #log: SourceLog;
+  readonly #file: LogSource;
+  readonly #folder: IndexFolder | undefined;
+  #index: IndexFile | ScannedLog;
+  /** The records between two offsets of the layout that were read last, by zxid. */
+  #bodies = new Map<number, Uint8Array>();
+
+  /** @param folder absent for a log that is still written */
+  constructor(log: SourceLog, file: LogSource, folder: IndexFolder | undefined) {
+    this.#log = log;
+    this.#file = file;
+    this.#folder = folder;
+    this.#index = folder?.load(log, file) ?? this.#scan();
+  }
+
+  get layout(): LogLayout {
+    return this.#index.layout;
+  }
+
+  /** The reason why the log cannot be read beyond its layout. */
+  get damage(): ArchiveError | null {
+    return this.#index instanceof IndexFile ? null : this.#index.damage;
+  }
+
+  /** Returns the numbers of the records that name selected paths, in any order. */
+  find(selection: PathSelection): Set<number> {
+    const index = this.#index;
+    if (!(index instanceof IndexFile)) return select(index.recordsByPath, selection);
+    const records = unlessUnusable(() => select(index.entries(selection), selection));
+    if (records !== undefined) return records;
+    this.#index = this.#scan();
+    return this.find(selection);
+  }
+
+  /** @throws ArchiveError when the record is damaged, or no longer there */
+  read(record: number, zxid: number): Transaction {
+    if (!this.#bodies.has(zxid)) this.#bodies = this.#readAround(record);
+    const body = this.#bodies.get(zxid);
+    if (body !== undefined) return decodeTransaction(body, 0, body.length);
+    throw new ArchiveError(
+      `Cannot read ${formatZxid(zxid)} in ${this.#log.path}: the file is damaged or has just ` +
+        'been truncated. Try again, or use a backup or the files of another member.',
+    );
+  }
+
+  #readAround(record: number): Map<number, Uint8Array> {
+    const at = Math.floor(record / recordsPerOffset);
+    const [start = 0, end = start] = this.layout.offsets.slice(at, at + 2);
+    const bytes = this.#file.readRange(this.#log.path, start, end - start);
+    const reader = new LogFileReader(memoryFile(bytes), this.#log.path, { offset: 0, record: 1 });
+    const bodies = new Map<number, Uint8Array>();
+    while (reader.next()) {
+      if (bodies.has(reader.zxid)) continue;
+      bodies.set(reader.zxid, reader.bytes.slice(reader.start, reader.end));
+    }
+    return bodies;
+  }
+
+  #scan(): ScannedLog {
+    const scanned = scanLog(this.#log, this.#file);
+    this.#folder?.save(this.#log, this.#file, scanned);
+    return scanned;
+  }
+}
+
+function select(
+  entries: Iterable<readonly [string, readonly number[]]>,
+  selection: PathSelection,
+): Set<number> {
+  const selected = new Set<number>();
+  for (const [path, records] of entries) {
+    if (selection.has(path)) for (const record of records) selected.add(record);
+  }
+  return selected;
+}

@@ -1,0 +1,35 @@
+import { isInSubtree, parentOf } from '../../base/paths.ts';
+
+/** The paths that a query asks for. */
+export interface PathSelection {
+  /** A common ancestor of the paths, or the topmost one. */
+  readonly root: string;
+  has(path: string): boolean;
+  /** Returns ranges of sorted paths that contain all selected ones, each including its ends. */
+  ranges(): (readonly [first: string, last: string])[];
+}
+
+/** Selects a znode and its descendants. */
+export function selectSubtree(root: string): PathSelection {
+  const stem = root === '/' ? '' : root;
+  return {
+    root,
+    has: (path) => isInSubtree(path, root),
+    // `0` follows `/`. Siblings like `/app-2` are sorted between `/app` and `/app/`.
+    ranges: () => [
+      [root, root],
+      [`${stem}/`, `${stem}0`],
+    ],
+  };
+}
+
+/** Selects single znodes. The set may shrink during a query. */
+export function selectPaths(paths: ReadonlySet<string>): PathSelection {
+  let [root = '/'] = paths;
+  for (const path of paths) while (!isInSubtree(path, root)) root = parentOf(root);
+  return {
+    root,
+    has: (path) => paths.has(path),
+    ranges: () => [...paths].map((path) => [path, path]),
+  };
+}

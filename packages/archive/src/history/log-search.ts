@@ -1,0 +1,155 @@
+import { follows, type LogSource, logsFrom } from '@meerkat/engine';
+import { asZxid } from '@meerkat/protocol';
+import { archiveLimits } from '../base/limits.ts';
+import type { Transaction } from '../base/transaction.ts';
+import { openAhead } from '../source/read-records.ts';
+import type { Source, SourceLog, SourceSnapshot } from '../source/source.ts';
+import type { IndexFolder } from './index/index-folder.ts';
+import { IndexedLog } from './index/indexed-log.ts';
+import type { PathSelection } from './index/path-selection.ts';
+
+/** Finds the transactions of paths in the files that a source had when the search was opened. */
+export class LogSearch {
+  readonly snapshots: readonly SourceSnapshot[];
+  readonly #logs: readonly SourceLog[];
+  readonly #successors: ReadonlyMap<SourceLog, SourceLog | undefined>;
+  readonly #readAhead: number | undefined;
+  readonly #indexes: IndexFolder | undefined;
+  /** In the order of their last use. */
+  readonly #recent = new Map<SourceLog, IndexedLog>();
+
+  /** @param indexes without them, every log in the range of a query is scanned */
+  static async open(source: Source, indexes?: IndexFolder): Promise<LogSearch> {
+    const [snapshots, logs] = [await source.snapshots(), await source.logs()];
+    indexes?.keepOnly(logs);
+    return new LogSearch(snapshots, logs, source.readAhead, indexes);
+  }
+
+  private constructor(
+    snapshots: readonly SourceSnapshot[],
+    logs: readonly SourceLog[],
+    readAhead: number | undefined,
+    indexes: IndexFolder | undefined,
+  ) {
+    this.snapshots = snapshots;
+    this.#logs = logs;
+    this.#successors = new Map(logs.map((log, at) => [log, logs[at + 1]]));
+    this.#readAhead = readAhead;
+    this.#indexes = indexes;
+  }
+
+  /**
+   * Yields the gaps in a range, and its transactions that change selected paths, with only these
+   * changes. Each closeSession that does not list its ephemerals is included, without changes.
+   *
+   * @throws ArchiveError when a log in the range is damaged
+   */
+  async *find(query: HistoryQuery): AsyncGenerator<Transaction | Gap> {
+    const { paths, afterZxid = 0, throughZxid = Infinity, newestFirst = false } = query;
+    if (afterZxid >= throughZxid) return;
+    const ordered = <Item>(items: Item[]) => (newestFirst ? items.reverse() : items);
+    const logs = logsFrom(this.#logs, asZxid(afterZxid)).filter(
+      (log) => log.zxid <= throughZxid || log === this.#logs[0],
+    );
+    for await (const { log, file } of openAhead(ordered(logs), this.#readAhead)) {
+      const indexed = this.#indexed(log, file);
+      for (const place of ordered([...this.#places(log, indexed, paths)])) {
+        if ('record' in place) {
+          if (place.zxid <= afterZxid || place.zxid > throughZxid) continue;
+          const whole = indexed.read(place.record, place.zxid);
+          yield { ...whole, changes: whole.changes.filter(({ path }) => paths.has(path)) };
+        } else if (place.afterZxid < throughZxid && place.beforeZxid > afterZxid + 1) {
+          if (place.damage) throw place.damage;
+          yield place;
+        }
+      }
+    }
+  }
+
+  /**
+   * Returns the newest snapshot that is certain to have no change from after `zxid`, or else the
+   * oldest one. A server finishes a snapshot before it starts the next one.
+   */
+  snapshotBefore(zxid: number): SourceSnapshot | undefined {
+    const isComplete = ({ coveredZxid }: SourceSnapshot, at: number) =>
+      (coveredZxid ?? this.snapshots[at + 1]?.zxid ?? Infinity) <= zxid;
+    return this.snapshots.findLast(isComplete) ?? this.snapshots[0];
+  }
+
+  /** Returns how far a search can continue backwards from `zxid` without scanning a log. */
+  indexedAfter(zxid: number): number {
+    const older = this.#logs.filter((log) => log.zxid <= zxid);
+    const oldest = older[older.findLastIndex((log) => this.#indexes?.has(log) !== true) + 1];
+    return oldest === undefined ? zxid : oldest.zxid - 1;
+  }
+
+  /**
+   * Whether no transaction can be missing between two zxids. The start of an epoch fits every
+   * earlier zxid, but a snapshot between the two may have come from a leader in place of a log.
+   */
+  isUnbroken(afterZxid: number, beforeZxid: number): boolean {
+    if (beforeZxid <= afterZxid + 1) return true;
+    return (
+      follows(asZxid(afterZxid), asZxid(beforeZxid)) &&
+      !this.snapshots.some(({ zxid }) => zxid > afterZxid && zxid < beforeZxid)
+    );
+  }
+
+  /** Yields the selected records of a log, and the gaps up to the next log, oldest first. */
+  *#places(log: SourceLog, indexed: IndexedLog, paths: PathSelection): Generator<Place> {
+    const next = this.#successors.get(log);
+    const endZxid = next?.zxid ?? Infinity;
+    const { runs, bareCloses } = indexed.layout;
+    const records = Uint32Array.from([...indexed.find(paths), ...bareCloses]).sort();
+    let afterZxid = log === this.#logs[0] ? 0 : log.zxid - 1;
+    for (const { firstRecord, firstZxid, lastZxid } of runs) {
+      if (firstZxid >= endZxid) break;
+      if (!this.isUnbroken(afterZxid, firstZxid)) yield { afterZxid, beforeZxid: firstZxid };
+      afterZxid = Math.min(lastZxid, endZxid - 1);
+      for (const record of records) {
+        const zxid = firstZxid + record - firstRecord;
+        if (zxid >= firstZxid && zxid <= afterZxid) yield { record, zxid };
+      }
+    }
+    if (afterZxid + 1 >= endZxid) return;
+    const gap = { afterZxid, beforeZxid: endZxid };
+    if (indexed.damage !== null) yield { ...gap, damage: indexed.damage };
+    else if (next && !this.#continues(next, afterZxid)) yield gap;
+  }
+
+  #continues({ zxid, previousZxid }: SourceLog, lastZxid: number): boolean {
+    return previousZxid === undefined ? this.isUnbroken(lastZxid, zxid) : previousZxid === lastZxid;
+  }
+
+  #indexed(log: SourceLog, file: LogSource): IndexedLog {
+    const folder = log === this.#logs.at(-1) ? undefined : this.#indexes;
+    const indexed = this.#recent.get(log) ?? new IndexedLog(log, file, folder);
+    this.#recent.delete(log);
+    this.#recent.set(log, indexed);
+    for (const old of [...this.#recent.keys()].slice(0, -archiveLimits.indexesInMemoryMax)) {
+      this.#recent.delete(old);
+    }
+    return indexed;
+  }
+}
+
+/** Paths and a range of zxids. By default, the range is everything, oldest first. */
+export interface HistoryQuery {
+  readonly paths: PathSelection;
+  readonly afterZxid?: number;
+  readonly throughZxid?: number;
+  readonly newestFirst?: boolean;
+}
+
+/** Transactions may be missing between two zxids. At the start of the logs, the first is 0. */
+export interface Gap {
+  readonly afterZxid: number;
+  readonly beforeZxid: number;
+}
+
+/** Whether a result of a search is a gap. */
+export function isGap(result: object): result is Gap {
+  return 'beforeZxid' in result;
+}
+
+type Place = { record: number; zxid: number } | (Gap & { damage?: Error });
