@@ -393,6 +393,7 @@ const folders = {
     bench: ['base', 'shell'],
     init: ['base', 'bench', 'shell/base'],
     ensemble: ['base', 'init'],
+    'operations/connection': ['shell'],
     'operations/base': ['base', 'terminal'],
     'operations/stores': ['base'],
     'operations/source': ['operations/stores', 'operations/base'],
