@@ -85,8 +85,21 @@ export class ReplacedDisks {
       world.describeMembers(),
     );
     if (!isForeign) return;
+    this.#waitUntilMet(member);
     this.#foreign.add(member);
     world.after(this.#random.below(60 * world.tickTimeMs), () => this.#wipe(member));
+  }
+
+  /**
+   * A foreign disk can win the vote of a member that has never met it. A network that still flaps
+   * can delay the meeting by the timeout of a connection.
+   */
+  #waitUntilMet({ id }: EnsembleMember): void {
+    const world = this.#world;
+    const voters = world.members.filter((each) => each.isVoter && each.id !== id);
+    const hasMet = ({ replica }: EnsembleMember): boolean =>
+      replica?.member?.context.foreignVoters.isForeignLearner(id, Infinity) === true;
+    for (let ticks = 0; ticks < 60 && !voters.every(hasMet); ticks++) world.runFor(world.tickTimeMs);
   }
 
   #wipe(member: EnsembleMember): void {
