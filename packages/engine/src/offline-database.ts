@@ -1,4 +1,4 @@
-import { counterOf, formatZxid, type Zxid } from '@meerkat/protocol';
+import { asZxid, counterOf, formatZxid, type Zxid } from '@meerkat/protocol';
 import type { Disk, Ports } from './base/ports.ts';
 import type { ReplicaConfig } from './base/replica-config.ts';
 import { createReplicaState } from './create-replica-state.ts';
@@ -11,10 +11,11 @@ import {
   logsFrom,
   readSnapshot,
   type SnapshotSource,
+  type SnapshotTarget,
 } from './storage/index.ts';
 import type { ReplicaState } from './transactions/replica-state.ts';
 import { TransactionApplier } from './transactions/transaction-applier.ts';
-import { noNode, rootNode } from './tree/tree.ts';
+import { noNode, rootNode, type Tree } from './tree/tree.ts';
 
 /** A tree and its sessions outside of a replica, for backups. It never changes a file. */
 export class OfflineDatabase {
@@ -34,6 +35,47 @@ export class OfflineDatabase {
   /** The content, for a `SnapshotWriter`. */
   get source(): SnapshotSource {
     return this.#database;
+  }
+
+  /** The receiver of a snapshot, for `readSnapshot`. */
+  get target(): SnapshotTarget {
+    return this.#database;
+  }
+
+  get tree(): Tree {
+    return this.#state.tree;
+  }
+
+  get sessionCount(): number {
+    return this.#state.sessions.count;
+  }
+
+  /**
+   * Applies the transaction `bytes[start, end)`, and compares the tree with its digest.
+   *
+   * @returns whether they agree; null when one of them has no digest
+   * @throws JuteError when the bytes are no transaction
+   */
+  apply(bytes: Uint8Array, start: number, end: number): boolean | null {
+    const applier = this.#applier;
+    const { digestComparisons, digestMismatches } = applier;
+    applier.compareDigestsFrom(0);
+    applier.apply(bytes, start, end, null);
+    if (applier.digestComparisons === digestComparisons) return null;
+    return applier.digestMismatches === digestMismatches;
+  }
+
+  /** Declares that the content is exactly the state at `zxid`. */
+  settleAt(zxid: number): void {
+    this.#state.lastProcessedZxid = zxid;
+    this.#applier.compareDigestsFrom(zxid + 1);
+  }
+
+  /** Removes all sessions and their ephemeral znodes, as if at `zxid`, the new last zxid. */
+  removeSessions(zxid: number): void {
+    this.settleAt(zxid);
+    this.#state.sessions.clear();
+    this.#database.removeOrphans();
   }
 
   /** @throws Error when the file is no valid snapshot */
@@ -74,15 +116,18 @@ export class OfflineDatabase {
    * Makes the loaded snapshot the start of a history: removes sessions and ephemeral znodes, and
    * takes the highest zxid in it as the last one.
    */
-  startOver({ coveredZxid }: LoadedSnapshot): void {
+  startOver(loaded: LoadedSnapshot): void {
+    this.removeSessions(this.highestZxid(loaded));
+  }
+
+  /** Returns the last transaction that has left a trace in the loaded snapshot. */
+  highestZxid({ coveredZxid }: LoadedSnapshot): Zxid {
     const { znodes } = this.#state.tree;
     let zxid: number = coveredZxid;
     for (let node = rootNode; node !== noNode; node = znodes.nextInSubtree(node, rootNode)) {
       zxid = Math.max(zxid, znodes.mzxid(node), znodes.pzxid(node));
     }
-    this.#state.lastProcessedZxid = zxid;
-    this.#state.sessions.clear();
-    this.#database.removeOrphans();
+    return asZxid(zxid);
   }
 
   #gap(): Error {

@@ -6,7 +6,7 @@
  * notices within a time limit, or leads a quorum that never accepted this member's epoch. So if the
  * same earlier epoch runs for longer than that limit, this member's history is foreign. The member
  * keeps its files, because an operator may have restored them on purpose, but it does not vote with
- * them.
+ * them. A member that was just restored needs no time limit: no quorum has accepted its epoch.
  */
 export class ForeignDisk {
   readonly #proofMs: number;
@@ -28,12 +28,12 @@ export class ForeignDisk {
    * Records that a leader runs `epoch`, which is earlier than this member's.
    * @returns whether this proves, for the first time, that the disk is foreign
    */
-  onEarlierEpochRunning(epoch: number, nowMs: number): boolean {
+  onEarlierEpochRunning(epoch: number, nowMs: number, isRestored = false): boolean {
     if (epoch !== this.#epoch) {
       this.#epoch = epoch;
       this.#sinceMs = nowMs;
     }
-    if (this.#isProved || nowMs - this.#sinceMs <= this.#proofMs) return false;
+    if (this.#isProved || (!isRestored && nowMs - this.#sinceMs <= this.#proofMs)) return false;
     this.#isProved = true;
     return true;
   }
@@ -46,7 +46,15 @@ export class ForeignDisk {
 }
 
 /** The log line for a disk that is proved foreign. */
-export function foreignDiskText(ownEpoch: number, epoch: number): string {
+export function foreignDiskText(ownEpoch: number, epoch: number, isRestored: boolean): string {
+  if (isRestored) {
+    return (
+      `this member was restored into epoch ${ownEpoch}, but other members run the earlier epoch ${epoch}. ` +
+      'It does not vote, and serves no clients. To complete the restore, stop all members and run ' +
+      'meerkat restore --as on the others. To join them instead, stop it, move its directory ' +
+      'version-2 away, and start it again'
+    );
+  }
   return (
     `the disk of this member is in epoch ${ownEpoch}, but a quorum runs the earlier epoch ${epoch}. ` +
     'The disk contains the history of another ensemble, or most members have lost their disks. This ' +

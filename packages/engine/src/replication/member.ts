@@ -206,10 +206,11 @@ export class Member implements RoleEvents, TimerListener {
 
   /** See `RoleEvents`. */
   onEarlierEpoch(epoch: number): void {
-    const { currentEpoch } = this.context.epochs;
+    const { currentEpoch, isRestored } = this.context.epochs;
     if (epoch >= currentEpoch) return;
-    if (!this.#foreignDisk.onEarlierEpochRunning(epoch, this.context.clock.monotonicMs())) return;
-    this.context.notice('foreign history', null, foreignDiskText(currentEpoch, epoch));
+    const nowMs = this.context.clock.monotonicMs();
+    if (!this.#foreignDisk.onEarlierEpochRunning(epoch, nowMs, isRestored)) return;
+    this.context.notice('foreign history', null, foreignDiskText(currentEpoch, epoch, isRestored));
   }
 
   /** See `RoleEvents`: settles the history, then looks for a leader. */

@@ -11,6 +11,7 @@ export {
   versionDirectory,
 } from './files/file-names.ts';
 export * from './files/history-files.ts';
+export * from './files/restore-marker.ts';
 export * from './files/storage-error.ts';
 export * from './log/log-file-reader.ts';
 export { fileHeaderBytes, follows, recordHeadBytes, writeLogHeader } from './log/log-format.ts';

@@ -20,6 +20,8 @@ import { type EventSink, WatchTrigger } from './watch-trigger.ts';
 export class TransactionApplier {
   /** Number of transactions whose digest differed from the tree's. Should always be 0. */
   digestMismatches = 0;
+  /** Number of transactions whose digest was compared, modulo 2^30. */
+  digestComparisons = 0;
   /** Samples of the tree digest. */
   readonly digests: DigestHistory = new DigestHistory();
   #compareFromZxid = 0;
@@ -327,6 +329,7 @@ export class TransactionApplier {
     const version = reader.readInt();
     const hi = reader.readInt();
     const lo = reader.readInt();
+    if (version === digestVersion) this.digestComparisons = (this.digestComparisons + 1) & 0x3fffffff;
     if (version === digestVersion && (hi !== tree.digest.hi || lo !== tree.digest.lo))
       this.digestMismatches++;
   }

@@ -237,6 +237,13 @@ export class Tree {
     this.setData(ZnodeChange.of('/zookeeper/config', utf8(text), fields));
   }
 
+  /** Overwrites a part of a znode's stat. Only for a tree that no replica serves. */
+  overwriteStat(node: NodeId, field: StatField, value: number): void {
+    if (field === 'mtime') this.#store.nodes.setLong(node, Column.mtime, value);
+    else this.#store.nodes.set(node, Column[field], value);
+    this.digest.statChanged(node);
+  }
+
   #clear(): void {
     this.observer?.onCleared();
     this.walks.clear();
@@ -315,6 +322,8 @@ export class Tree {
     return path;
   }
 }
+
+type StatField = 'version' | 'aversion' | 'createCounter' | 'mtime';
 
 /** Options of a tree. */
 export interface TreeOptions extends EphemeralTypeOptions {

@@ -4,13 +4,14 @@
  */
 import { assert, asZxid, makeZxid, type Zxid } from '@meerkat/protocol';
 import type { Disk } from '../../base/ports.ts';
-import { loadEpochs, writeAcceptedEpoch, writeCurrentEpoch } from '../../storage/index.ts';
+import { isRestoredEpoch, loadEpochs, writeAcceptedEpoch, writeCurrentEpoch } from '../../storage/index.ts';
 
 export class EpochStore {
   readonly #disk: Disk;
   #directory = '';
   #currentEpoch = 0;
   #acceptedEpoch = 0;
+  #restoredEpoch = -1;
 
   constructor(disk: Disk) {
     this.#disk = disk;
@@ -24,6 +25,11 @@ export class EpochStore {
   /** The last epoch that this member has accepted from a prospective leader. */
   get acceptedEpoch(): number {
     return this.#acceptedEpoch;
+  }
+
+  /** Whether this member was restored, and has not taken part in an epoch since. */
+  get isRestored(): boolean {
+    return this.#currentEpoch === this.#restoredEpoch;
   }
 
   /**
@@ -44,6 +50,7 @@ export class EpochStore {
     this.#directory = directory;
     this.#currentEpoch = currentEpoch;
     this.#acceptedEpoch = acceptedEpoch;
+    if (isRestoredEpoch(this.#disk, directory, currentEpoch)) this.#restoredEpoch = currentEpoch;
   }
 
   /** Accepts an epoch, durably. Earlier ones are refused from now on. */

@@ -90,6 +90,7 @@ function disagree(file: string, what: string): StorageError {
     'epochsDisagree',
     { file },
     what,
-    'Restore the file from a backup, or start this member with an empty data directory.',
+    'Restore the file from a backup, or start this member with an empty data directory. If ' +
+      'meerkat restore was interrupted, run it again.',
   );
 }

@@ -206,6 +206,17 @@ export function snapshotBytes(source: SnapshotSource, withLastZxid: boolean): Ui
   return writer.toBytes();
 }
 
+/** Yields a snapshot of a source that does not change meanwhile, in parts of about a megabyte. */
+export function* snapshotChunks(source: SnapshotSource, withLastZxid: boolean): Generator<Uint8Array> {
+  const writer = new JuteWriter();
+  const run = new SnapshotRun(source.lastZxid(), source, '', noFile, 0);
+  const options = { sliceBytes: 1024 * 1024, sliceMs: Infinity, withLastZxid };
+  for (run.writeHead(writer); !run.ended; writer.clear()) {
+    run.fillSlice(writer, { monotonicMs: () => 0 }, 0, options);
+    yield writer.toBytes();
+  }
+}
+
 /** Options of a `SnapshotWriter`. */
 export interface SnapshotWriterOptions {
   /** The existing `version-2` directory of `dataDir`. */
@@ -300,9 +311,9 @@ class SnapshotRun {
 
   fillSlice(
     writer: JuteWriter,
-    clock: Clock,
+    clock: Pick<Clock, 'monotonicMs'>,
     startMs: number,
-    options: SnapshotWriterOptions,
+    options: Pick<SnapshotWriterOptions, 'sliceBytes' | 'sliceMs' | 'withLastZxid'>,
   ): void {
     let more = true;
     for (let looked = 0; more && writer.length < options.sliceBytes; looked++) {
