@@ -151,6 +151,7 @@ const folders = {
     values: ['base'],
     'history/index': ['base', 'source'],
     history: ['base', 'source', 'values', 'history/index'],
+    restore: ['base', 'source', 'store'],
     store: ['base', 'source'],
   },
   tls: { base: [], x509: [], stores: ['base'], revocation: ['base', 'stores', 'x509'] },
@@ -396,8 +397,9 @@ const folders = {
     'operations/connection': ['shell'],
     'operations/base': ['base', 'terminal'],
     'operations/stores': ['base'],
+    'operations/restore': ['base', 'operations/base', 'operations/source', 'operations/stores'],
     'operations/source': ['operations/stores', 'operations/base'],
-    operations: [],
+    operations: ['operations/restore'],
   },
   simulator: {
     base: [],

@@ -35,6 +35,7 @@ export * from './replica.ts';
 export type { LearnerState } from './replication/learner-master/learner-state.ts';
 export type { Member } from './replication/member.ts';
 export { MemberCounters } from './replication/state/member-counters.ts';
+export { Membership } from './replication/state/membership.ts';
 export { PacketReader, type PacketReceiver } from './replication/wire/packet-reader.ts';
 export { dataReader, PacketType, type ReceivedPacket } from './replication/wire/quorum-packet.ts';
 export { ClientIntake } from './requests/client-intake.ts';
@@ -57,4 +58,3 @@ export { type NodeId, noNode, rootNode, Tree, ZnodeChange } from './tree/tree.ts
 export type { TreeObserver } from './tree/tree-observer.ts';
 export { NodeKind, nodeKindOf, ttlMsOf } from './tree/znodes/ephemeral-type.ts';
 export { type WatcherId, WatchTable } from './watches/watch-table.ts';
-export { Membership } from './replication/state/membership.ts';

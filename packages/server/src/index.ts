@@ -12,7 +12,9 @@ export type {
   FourLetterWordsConfig,
   ServerConfig,
 } from './configuration/settings/server-config.ts';
+export { moveMembersToDynamicFile } from './configuration/static-configuration.ts';
 export { DataDirectoryLock, DirectoryLockedError } from './directory-lock/data-directory-lock.ts';
+export { lockDataDirectories } from './directory-lock/lock-directories.ts';
 export { ExitCode } from './exit-codes.ts';
 export { createLog, type LogFormat, type LogLevel, type LogOptions } from './logging/create-log.ts';
 export { type Log, type LogFields, silentLog } from './logging/log.ts';

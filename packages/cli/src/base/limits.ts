@@ -1,5 +1,7 @@
 /** The limits of the commands. */
 export const cliLimits = {
+  /** Time after which a restore takes a silent member for stopped. */
+  runningMemberTimeoutMs: 3000,
   /** Length of an answer of the admin server. */
   adminAnswerBytesMax: 67_108_864,
   /** Connections to the server of the playground. */

@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
+import { drillCommand, restoreCommand } from './restore/restore-commands.ts';
 
 /** Returns the commands for backups, history and data files. Each loads its code when it runs. */
 export function operationCommands(): Command[] {
-  return [];
+  return [restoreCommand(), drillCommand()];
 }

@@ -329,7 +329,8 @@ export class TransactionApplier {
     const version = reader.readInt();
     const hi = reader.readInt();
     const lo = reader.readInt();
-    if (version === digestVersion) this.digestComparisons = (this.digestComparisons + 1) & 0x3fffffff;
+    if (version === digestVersion)
+      this.digestComparisons = (this.digestComparisons + 1) & 0x3fffffff;
     if (version === digestVersion && (hi !== tree.digest.hi || lo !== tree.digest.lo))
       this.digestMismatches++;
   }

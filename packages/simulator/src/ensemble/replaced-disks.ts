@@ -99,7 +99,8 @@ export class ReplacedDisks {
     const voters = world.members.filter((each) => each.isVoter && each.id !== id);
     const hasMet = ({ replica }: EnsembleMember): boolean =>
       replica?.member?.context.foreignVoters.isForeignLearner(id, Infinity) === true;
-    for (let ticks = 0; ticks < 60 && !voters.every(hasMet); ticks++) world.runFor(world.tickTimeMs);
+    for (let ticks = 0; ticks < 60 && !voters.every(hasMet); ticks++)
+      world.runFor(world.tickTimeMs);
   }
 
   #wipe(member: EnsembleMember): void {

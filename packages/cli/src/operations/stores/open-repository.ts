@@ -76,7 +76,8 @@ export function openCodec(keyFile: string | null = process.env.MEERKAT_KEY_FILE 
   return nodeCodec(keyFile ? AesCipher.fromFile(keyFile) : null);
 }
 
-function splitPlace(place: string): { address: string; number: number | null } {
+/** Splits `<store>/000002` into the store and the number of the line, which may be absent. */
+export function splitPlace(place: string): { address: string; number: number | null } {
   const [, address = place, digits] = /^(.+)[/\\](00\d{4})[/\\]?$/.exec(place) ?? [];
   return { address, number: digits === undefined ? null : Number(digits) };
 }

@@ -4,7 +4,12 @@
  */
 import { assert, asZxid, makeZxid, type Zxid } from '@meerkat/protocol';
 import type { Disk } from '../../base/ports.ts';
-import { isRestoredEpoch, loadEpochs, writeAcceptedEpoch, writeCurrentEpoch } from '../../storage/index.ts';
+import {
+  isRestoredEpoch,
+  loadEpochs,
+  writeAcceptedEpoch,
+  writeCurrentEpoch,
+} from '../../storage/index.ts';
 
 export class EpochStore {
   readonly #disk: Disk;

@@ -207,7 +207,10 @@ export function snapshotBytes(source: SnapshotSource, withLastZxid: boolean): Ui
 }
 
 /** Yields a snapshot of a source that does not change meanwhile, in parts of about a megabyte. */
-export function* snapshotChunks(source: SnapshotSource, withLastZxid: boolean): Generator<Uint8Array> {
+export function* snapshotChunks(
+  source: SnapshotSource,
+  withLastZxid: boolean,
+): Generator<Uint8Array> {
   const writer = new JuteWriter();
   const run = new SnapshotRun(source.lastZxid(), source, '', noFile, 0);
   const options = { sliceBytes: 1024 * 1024, sliceMs: Infinity, withLastZxid };

@@ -1,0 +1,101 @@
+import { DiskError, logsFrom, StorageError, timeIn } from '@meerkat/engine';
+import { JuteError, type Zxid } from '@meerkat/protocol';
+import { ArchiveError } from '../base/archive-error.ts';
+import type { Stamp } from '../base/point.ts';
+import { decodeTransaction } from '../base/transaction.ts';
+import { loadSnapshot } from '../source/load-snapshot.ts';
+import { damageAtEnd, type LogRecord, openLogs } from '../source/read-records.ts';
+import { SnapshotDecoder } from '../source/snapshot-decoder.ts';
+import type { Source, SourceLog } from '../source/source.ts';
+import type { HighestNumbers } from './highest-numbers.ts';
+
+/** Reads the history that a restore takes back, from sources that may have gaps and damage. */
+export class LaterHistory {
+  /** The transaction with the highest zxid. */
+  last: Stamp | null = null;
+  /** The highest zxid of a transaction or a file. */
+  highestZxid = 0;
+  /** The first failure to read a file. */
+  damage: Error | null = null;
+  /** Whether the logs have the transaction `wanted`. */
+  hasWanted = false;
+  readonly #afterZxid: Zxid;
+  readonly #numbers: HighestNumbers | null;
+  readonly #wanted: Stamp | null;
+  /** The snapshots of the current source that its logs have not led to. */
+  #unreached = new Set<number>();
+
+  /** @param numbers receives the changes after `afterZxid`; null to read only the end */
+  constructor(afterZxid: Zxid, numbers: HighestNumbers | null, wanted: Stamp | null = null) {
+    this.#afterZxid = afterZxid;
+    this.#numbers = numbers;
+    this.#wanted = wanted;
+  }
+
+  /** Reads the logs, and the snapshots that stand for missing logs. */
+  async read(source: Source): Promise<void> {
+    const snapshots = await source.snapshots();
+    this.#unreached = new Set(snapshots.map(({ zxid }) => zxid));
+    await this.readLogs(source);
+    const numbers = this.#numbers;
+    if (numbers === null) return;
+    for (const [index, file] of snapshots.entries()) {
+      if (file.zxid <= this.#afterZxid || (index > 0 && !this.#unreached.has(file.zxid))) continue;
+      // The checksum is at the end, and the numbers of a damaged file must not count.
+      await this.#attempt(async () => {
+        await loadSnapshot(file, new SnapshotDecoder({ onZnode() {} }, '/', 0));
+        await loadSnapshot(
+          file,
+          new SnapshotDecoder({ onZnode: (each) => numbers.addZnode(each) }),
+        );
+      });
+    }
+  }
+
+  /** Reads only the logs. */
+  async readLogs(source: Source): Promise<void> {
+    const all = await source.logs();
+    for (const files of [all, await source.snapshots()]) {
+      this.highestZxid = Math.max(this.highestZxid, files.at(-1)?.zxid ?? 0);
+    }
+    const logs = this.#numbers === null ? all.slice(-1) : logsFrom(all, this.#afterZxid);
+    for (let next = 0; next < logs.length; next++) {
+      next += await this.#readUntilDamage(logs.slice(next), source.readAhead);
+    }
+  }
+
+  /** Returns the number of logs before the first damaged one. */
+  async #readUntilDamage(logs: readonly SourceLog[], readAhead?: number): Promise<number> {
+    let count = 0;
+    await this.#attempt(async () => {
+      for await (const { log, reader } of openLogs(logs, readAhead)) {
+        while (reader.next()) this.#add(reader);
+        const damage = damageAtEnd(log, reader);
+        if (damage !== null) throw damage;
+        count++;
+      }
+    });
+    return count;
+  }
+
+  #add({ bytes, start, end, zxid }: LogRecord): void {
+    const timeMs = timeIn(bytes, start);
+    if (zxid > (this.last?.zxid ?? 0)) this.last = { zxid, timeMs };
+    this.highestZxid = Math.max(this.highestZxid, zxid);
+    this.hasWanted ||= zxid === this.#wanted?.zxid && timeMs === this.#wanted.timeMs;
+    this.#unreached.delete(zxid);
+    if (zxid <= this.#afterZxid || this.#numbers === null) return;
+    for (const change of decodeTransaction(bytes, start, end).changes)
+      this.#numbers.addChange(change);
+  }
+
+  async #attempt(read: () => Promise<void>): Promise<void> {
+    try {
+      await read();
+    } catch (error) {
+      const kinds = [ArchiveError, DiskError, StorageError, JuteError];
+      if (!kinds.some((kind) => error instanceof kind)) throw error;
+      this.damage ??= error as Error;
+    }
+  }
+}

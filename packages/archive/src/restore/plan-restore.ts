@@ -1,0 +1,159 @@
+import { formatQuorumConfig, snapshotChunks, type Tree } from '@meerkat/engine';
+import { asZxid, epochOf, makeZxid, type Zxid } from '@meerkat/protocol';
+import { ArchiveError } from '../base/archive-error.ts';
+import type { Point, Stamp } from '../base/point.ts';
+import type { Source } from '../source/source.ts';
+import type { Chunks } from '../store/ports.ts';
+import { type Ephemeral, editTree, listEphemerals, type TreeEdits } from './edit-tree.ts';
+import { HighestNumbers } from './highest-numbers.ts';
+import { LaterHistory } from './later-history.ts';
+import { loadTarget, type Target } from './load-target.ts';
+import { memberLines, membersDifference } from './members.ts';
+import { findProducts, type Product } from './products.ts';
+import { digestOf } from './rebuild-tree.ts';
+import { epochAfter, epochTooEarly, requireLaterClock } from './refusals.ts';
+import type { StoppedMember } from './stopped-member.ts';
+
+/**
+ * Builds the snapshot with which an ensemble starts again: the tree at a point, in a later epoch,
+ * without sessions, and without a number that goes back. Writes nothing.
+ *
+ * @throws ArchiveError when the state cannot be rebuilt, or restoring it would not be safe
+ */
+export async function planRestore(
+  member: StoppedMember,
+  request: RestoreRequest,
+): Promise<RestorePlan> {
+  const { config } = member;
+  const database = member.newDatabase();
+  const { tree } = database;
+  const target = await loadTarget(request.source, request.point, database, request.fuzzyIsFine);
+  if (!request.newMembers) requireSameMembers(member, tree, request.recordedMembers);
+  const numbers = request.exact ? null : new HighestNumbers(tree);
+  const future = await readFuture(member, request, target.zxid, numbers);
+  const nowMs = member.ports.clock.wallMs();
+  if (!request.ignoreClock) requireLaterClock(nowMs, future.lastTimeMs);
+  const epoch = request.epoch ?? epochAfter(future.epoch);
+  if (epoch <= future.epoch) throw epochTooEarly(epoch, future.epoch);
+
+  const zxid = makeZxid(epoch, 0);
+  const { sessionCount } = database;
+  const ephemerals = listEphemerals(tree);
+  database.removeSessions(zxid);
+  const expiringCount = editTree(tree, request, zxid, nowMs);
+  const skipAhead = request.skipAhead ?? (future.isComplete ? 0 : defaultSkipAhead);
+  const raised = numbers && { count: numbers.raise(skipAhead), skipAhead };
+  const members =
+    config.ensemble && formatQuorumConfig({ ...config.ensemble.members, version: zxid });
+  tree.setConfig(members ?? '', zxid, target.lastIn?.timeMs ?? 0);
+  return {
+    target,
+    epoch,
+    sessionCount,
+    ephemerals,
+    expiringCount,
+    raised,
+    lastTimeMs: future.lastTimeMs,
+    unstored: future.unstored,
+    znodeCount: tree.znodes.count - 1,
+    products: findProducts(tree),
+    members: memberLines(tree),
+    digest: config.digestEnabled ? digestOf(tree) : null,
+    snapshot: () => snapshotChunks(database.source, config.snapshot.serializeLastProcessedZxid),
+  };
+}
+
+/** The arguments of a restore. */
+export interface RestoreRequest extends TreeEdits {
+  readonly source: Source;
+  readonly point: Point;
+  /** Further histories of the ensemble: the other lines of its store. */
+  readonly otherSources?: readonly Source[];
+  /** The `server.N` lines that the store has recorded for `source`. */
+  readonly recordedMembers?: readonly string[] | undefined;
+  /** Whether the members may differ from those of the source. */
+  readonly newMembers?: boolean | undefined;
+  /** Keeps versions and counters as they were at the point. */
+  readonly exact?: boolean | undefined;
+  /** Added to all numbers. Default: 0 if the member has the end of the history, else 1,000. */
+  readonly skipAhead?: number | undefined;
+  /** Default: see `epochAfter`. */
+  readonly epoch?: number | undefined;
+  readonly fuzzyIsFine?: boolean | undefined;
+  readonly ignoreClock?: boolean | undefined;
+}
+
+/** The snapshot at the start of an epoch, which all voters get. */
+export interface RestoredSnapshot {
+  readonly epoch: number;
+  readonly znodeCount: number;
+  /** Yields the same bytes at each call. */
+  snapshot(): Chunks;
+}
+
+/** A restore that is ready to be written. */
+export interface RestorePlan extends RestoredSnapshot {
+  readonly target: Target;
+  /** The sessions and znodes that are left out. */
+  readonly sessionCount: number;
+  readonly ephemerals: readonly Ephemeral[];
+  /** Number of TTL znodes that expire within a minute. */
+  readonly expiringCount: number;
+  /** The number of znodes with raised numbers; null for an exact restore. */
+  readonly raised: { readonly count: number; readonly skipAhead: number } | null;
+  /** The time of the last known transaction, ms since 1970; 0 without one. */
+  readonly lastTimeMs: number;
+  /** The end of the member's own files, if they continue the source. */
+  readonly unstored: Stamp | null;
+  readonly products: readonly Product[];
+  /** The `server.N` lines. */
+  readonly members: readonly string[];
+  /** The digest of the restored tree, in hexadecimal. */
+  readonly digest: string | null;
+}
+
+const defaultSkipAhead = 1000;
+
+/** Reads everything that is known about the time after the target. */
+async function readFuture(
+  member: StoppedMember,
+  request: RestoreRequest,
+  targetZxid: Zxid,
+  numbers: HighestNumbers | null,
+) {
+  const stored = new LaterHistory(targetZxid, numbers);
+  for (const source of [request.source, ...(request.otherSources ?? [])]) await stored.read(source);
+  if (stored.damage !== null && numbers !== null && request.skipAhead === undefined) {
+    throw new ArchiveError(
+      `${stored.damage.message}\nThe restore needs that file only for the versions after its target. ` +
+        `To do without it, pass --skip-ahead ${defaultSkipAhead}.`,
+    );
+  }
+  const own = new LaterHistory(targetZxid, numbers, stored.last);
+  for (const source of member.histories()) await own.read(source);
+  const configVersion = member.config.ensemble?.members.version ?? 0;
+  const zxid = Math.max(targetZxid, stored.highestZxid, own.highestZxid, configVersion);
+  return {
+    epoch: Math.max(epochOf(asZxid(zxid)), member.acceptedEpoch()),
+    lastTimeMs: Math.max(stored.last?.timeMs ?? 0, own.last?.timeMs ?? 0),
+    // The files of a stale member, or of an ensemble that was started empty, prove nothing.
+    isComplete: own.hasWanted && own.damage === null,
+    unstored: own.hasWanted && own.last?.zxid !== stored.last?.zxid ? own.last : null,
+  };
+}
+
+/** The tree has the members at the target, the store those at the start of the line. */
+function requireSameMembers(
+  { config }: StoppedMember,
+  tree: Tree,
+  recorded?: readonly string[],
+): void {
+  const inTree = memberLines(tree);
+  const known = [inTree.length > 0 ? inTree : undefined, recorded].filter((lines) => !!lines);
+  const differences = known.map((lines) => membersDifference(config, lines));
+  if (known.length === 0 || differences.includes(null)) return;
+  throw new ArchiveError(
+    `Cannot restore: the backup is of other members (${differences[0]}). Pass --clone for a copy ` +
+      'beside the original, or --new-members if these servers replace it.',
+  );
+}

@@ -1,0 +1,90 @@
+import type { OfflineDatabase, Tree } from '@meerkat/engine';
+import { formatLong, formatZxid, type Zxid } from '@meerkat/protocol';
+import { ArchiveError } from '../base/archive-error.ts';
+import { loadSnapshotFor } from '../source/load-snapshot.ts';
+import { readRecords } from '../source/read-records.ts';
+import type { Source } from '../source/source.ts';
+
+/**
+ * Loads the whole state at `zxid` into a database, and compares the digest of every transaction.
+ *
+ * @throws ArchiveError when a file is missing or damaged, or a digest differs
+ */
+export async function rebuildTree(
+  source: Source,
+  zxid: Zxid,
+  database: OfflineDatabase,
+): Promise<RebuiltTree> {
+  const base = await loadSnapshotFor(source, zxid, database.target);
+  const check = new DigestCheck(database.tree, source.name);
+  const { digest } = base;
+  const hasDigests = database.source.digest() !== null;
+  if (hasDigests && digest?.zxid === base.zxid) {
+    check.record(
+      base.zxid,
+      formatLong(digest.digestHi, digest.digestLo) === digestOf(database.tree),
+    );
+  }
+  let transactionCount = 0;
+  await readRecords(source, { afterZxid: base.zxid, throughZxid: zxid }, (record) => {
+    const isEqual = database.apply(record.bytes, record.start, record.end);
+    if (isEqual !== null && record.zxid >= base.coveredZxid) check.record(record.zxid, isEqual);
+    transactionCount++;
+  });
+  database.settleAt(zxid);
+  return { snapshotZxid: base.zxid, transactionCount, isVerified: check.finish() || zxid === 0 };
+}
+
+/** The origin of a rebuilt tree. */
+export interface RebuiltTree {
+  readonly snapshotZxid: Zxid;
+  /** Number of transactions that were applied to the snapshot. */
+  readonly transactionCount: number;
+  /** Whether a server has recorded the digest of this very tree. */
+  readonly isVerified: boolean;
+}
+
+/** Returns the digest of a tree, in hexadecimal. */
+export function digestOf({ digest }: Tree): string {
+  return formatLong(digest.hi, digest.lo);
+}
+
+/**
+ * A snapshot that does not record its end is ahead of the log for an unknown number of
+ * transactions. So digests may differ until the first one is equal, and never after that.
+ */
+class DigestCheck {
+  readonly #tree: Tree;
+  readonly #sourceName: string;
+  /** The last digest that was equal. */
+  #hi: number | null = null;
+  #lo = 0;
+  #differingZxid: Zxid | null = null;
+
+  constructor(tree: Tree, sourceName: string) {
+    this.#tree = tree;
+    this.#sourceName = sourceName;
+  }
+
+  record(zxid: Zxid, isEqual: boolean): void {
+    if (isEqual) {
+      this.#hi = this.#tree.digest.hi;
+      this.#lo = this.#tree.digest.lo;
+      this.#differingZxid = null;
+    } else if (this.#hi === null) this.#differingZxid ??= zxid;
+    else throw this.#difference(zxid);
+  }
+
+  /** Returns whether the tree is unchanged since its last comparison. */
+  finish(): boolean {
+    if (this.#differingZxid !== null) throw this.#difference(this.#differingZxid);
+    return this.#hi === this.#tree.digest.hi && this.#lo === this.#tree.digest.lo;
+  }
+
+  #difference(zxid: Zxid): ArchiveError {
+    return new ArchiveError(
+      `The tree from ${this.#sourceName} differs from the server's at ${formatZxid(zxid)}: the ` +
+        'digests are not equal. Use an earlier zxid, or another source.',
+    );
+  }
+}

@@ -1,0 +1,88 @@
+import { makeZxid, type Zxid } from '@meerkat/protocol';
+import { ArchiveError } from '../base/archive-error.ts';
+import type { SourceFile } from '../source/source.ts';
+import { field, type Shape } from '../store/documents.ts';
+import type { Line } from '../store/line.ts';
+import { lineSource, type Stage } from '../store/line-source.ts';
+import type { Repository } from '../store/repository.ts';
+import type { RestorePlan } from './plan-restore.ts';
+
+/**
+ * The line that a restore begins. It passes the snapshot to the other members, and counts them.
+ * Besides the objects of every line, it has `restore/facts.json` and `restore/ready/<id>.json`.
+ */
+export class RestoredLine {
+  /** The argument of `--as`. */
+  readonly name: string;
+  readonly facts: RestoreFacts;
+  readonly #line: Line;
+
+  private constructor(line: Line, facts: RestoreFacts) {
+    this.name = line.origin.name ?? '';
+    this.facts = facts;
+    this.#line = line;
+  }
+
+  /** Stores a restore. The line counts from its last object on, so a failure changes nothing. */
+  static async begin(
+    repository: Repository,
+    plan: RestorePlan,
+    createdMs: number,
+  ): Promise<RestoredLine> {
+    const { epoch, members, digest, lastTimeMs } = plan;
+    const ensembleName = (await repository.currentLine())?.origin.ensembleName ?? null;
+    const origin = { name: `r${epoch}`, ensembleName, members, createdMs };
+    const line = await repository.beginLine({ reason: 'restore', ...origin });
+    const facts = { epoch, targetZxid: plan.target.zxid, exact: plan.raised === null, lastTimeMs };
+    await line.objects.putDocument(factsKey(line), facts);
+    const zxid = makeZxid(epoch, 0);
+    const manifest = { zxid, coveredZxid: zxid, digest, drilled: true, createdMs };
+    await line.beginRange(1, await line.addFullBackup(manifest, plan.snapshot()));
+    return new RestoredLine(line, facts);
+  }
+
+  /** Returns the newest line of a store if a restore has begun it; otherwise null. */
+  static async newest(repository: Repository): Promise<RestoredLine | null> {
+    const line = await repository.currentLine();
+    if (line?.origin.reason !== 'restore') return null;
+    return new RestoredLine(line, await line.objects.document(factsKey(line), factsShape));
+  }
+
+  /** @throws ArchiveError when the snapshot was pruned */
+  async snapshot(stage: Stage): Promise<SourceFile> {
+    const [first] = await (await lineSource(this.#line, stage)).snapshots();
+    if (first?.zxid === makeZxid(this.facts.epoch, 0)) return first;
+    throw new ArchiveError(
+      `The store no longer has the snapshot of ${this.name}. Restore with --at.`,
+    );
+  }
+
+  /** Records that a member has the snapshot, and returns all members that have it. */
+  async addReady(serverId: number): Promise<number[]> {
+    const { objects, prefix } = this.#line;
+    const folder = `${prefix}restore/ready/`;
+    await objects.putDocument(`${folder}${serverId}.json`, { serverId });
+    const ids: number[] = [];
+    for await (const key of objects.store.list(folder)) {
+      ids.push(Number.parseInt(key.slice(folder.length), 10));
+    }
+    return ids;
+  }
+}
+
+/** The facts against which further members check their own files and clocks. */
+export interface RestoreFacts extends Pick<RestorePlan, 'epoch' | 'lastTimeMs'> {
+  readonly targetZxid: Zxid;
+  readonly exact: boolean;
+}
+
+const factsShape: Shape<RestoreFacts> = {
+  epoch: field.natural,
+  lastTimeMs: field.natural,
+  targetZxid: field.natural,
+  exact: field.flag,
+};
+
+function factsKey({ prefix }: Line): string {
+  return `${prefix}restore/facts.json`;
+}

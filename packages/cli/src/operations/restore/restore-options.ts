@@ -1,0 +1,23 @@
+import type { Point, RestoreRequest } from '@meerkat/archive';
+
+/** The options of `meerkat restore <zoo.cfg>`. */
+export interface RestoreOptions
+  extends Omit<RestoreRequest, 'source' | 'point' | 'otherSources' | 'recordedMembers'> {
+  readonly source?: string;
+  readonly at?: Point;
+  readonly before?: Point;
+  readonly as?: string;
+  readonly back?: boolean;
+  readonly clone?: boolean;
+  readonly ignoreRunning?: boolean;
+  readonly apply?: boolean;
+  readonly json?: boolean;
+}
+
+/** The options of `meerkat drill`. */
+export interface DrillCommandOptions {
+  readonly source?: string;
+  readonly member?: string;
+  readonly save: boolean;
+  readonly json?: boolean;
+}

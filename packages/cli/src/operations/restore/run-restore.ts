@@ -1,0 +1,148 @@
+import { existsSync, renameSync } from 'node:fs';
+import { join } from 'node:path';
+import {
+  ArchiveError,
+  joinRestore,
+  planRestore,
+  type Repository,
+  RestoredLine,
+  type StoppedMember,
+} from '@meerkat/archive';
+import { readConfigurationFile } from '@meerkat/server';
+import { temporaryFile } from '../stores/temporary-file.ts';
+import { localMember, withLock } from './local-member.ts';
+import type { RestoreOptions } from './restore-options.ts';
+import { type Outcome, printRestore } from './restore-output.ts';
+import { openHistories, repositoryOf, snapshotFile } from './restore-sources.ts';
+import { findRunningMember } from './running-members.ts';
+
+/** Runs `meerkat restore <zoo.cfg>`. */
+export async function runRestore(file: string | undefined, options: RestoreOptions): Promise<void> {
+  if (file === undefined) {
+    throw new ArchiveError(
+      'Cannot restore: pass the zoo.cfg of a stopped member, or --path and --server for a running ensemble.',
+    );
+  }
+  checkOptions(options);
+  const { config } = readConfigurationFile(file, process.env);
+  const member = localMember(file, config);
+  const running = options.ignoreRunning ? null : await findRunningMember(config);
+  const run = async (): Promise<void> => {
+    const restore = new MemberRestore(member, await repositoryOf(options.source), options);
+    printRestore({ ...(await restore.run()), file, member, options, running });
+  };
+  if (!options.apply) return run();
+  if (running === null) return withLock(member, run);
+  throw new ArchiveError(
+    `Cannot restore: ${running}. Stop all members first. A member that has missed a restore needs ` +
+      'none: start it, and it copies the tree from the leader.',
+  );
+}
+
+function checkOptions({ at, before, as, back, path, clone }: RestoreOptions): void {
+  if (!(at || before || as || back) || before?.kind === 'latest') {
+    throw new ArchiveError(
+      'Cannot restore: no state is named. Pass --at latest, --at or --before with a zxid or time, --as, or --back.',
+    );
+  }
+  if (path !== undefined && !clone) {
+    throw new ArchiveError(
+      'Cannot restore --path into a zoo.cfg: all other znodes would be lost. Use --server instead of ' +
+        'the zoo.cfg, or pass --clone for a copy.',
+    );
+  }
+}
+
+/** The three ways in which a member gets a restored snapshot. */
+class MemberRestore {
+  readonly #member: StoppedMember;
+  readonly #repository: Repository | null;
+  readonly #options: RestoreOptions;
+
+  constructor(member: StoppedMember, repository: Repository | null, options: RestoreOptions) {
+    this.#member = member;
+    this.#repository = repository;
+    this.#options = options;
+  }
+
+  run(): Promise<Outcome> {
+    const interrupted = this.#member.interruptedEpoch();
+    if (interrupted !== null) return this.#finish(interrupted);
+    return this.#options.as === undefined ? this.#begin() : this.#join(this.#options.as);
+  }
+
+  async #begin(): Promise<Outcome> {
+    const { clone, exact, back, newMembers, apply } = this.#options;
+    const plan = await planRestore(this.#member, {
+      ...this.#options,
+      ...(await openHistories(this.#member, this.#repository, this.#options)),
+      exact: exact || clone,
+      newMembers: newMembers || clone || back,
+    });
+    const repository = clone ? null : this.#repository;
+    const outcome = {
+      kind: 'first',
+      epoch: plan.epoch,
+      plan,
+      beginsLine: repository !== null,
+    } as const;
+    if (!apply) return outcome;
+    await this.#member.stage(plan.snapshot());
+    const line = repository && (await RestoredLine.begin(repository, plan, Date.now()));
+    await this.#install(plan.epoch);
+    return { ...outcome, ...(await this.#announce(line)) };
+  }
+
+  async #join(name: string): Promise<Outcome> {
+    const line = /^r\d+$/.test(name) ? await this.#lineNamed(name) : null;
+    const file = (await line?.snapshot(temporaryFile)) ?? snapshotFile(name);
+    const restored = await joinRestore(
+      this.#member,
+      file,
+      line?.facts ?? null,
+      this.#options.ignoreClock,
+    );
+    const outcome = {
+      kind: 'further',
+      epoch: restored.epoch,
+      znodeCount: restored.znodeCount,
+    } as const;
+    if (!this.#options.apply) return outcome;
+    await this.#member.stage(restored.snapshot());
+    await this.#install(restored.epoch);
+    return { ...outcome, ...(await this.#announce(line)) };
+  }
+
+  async #finish(epoch: number): Promise<Outcome> {
+    const outcome = { kind: 'interrupted', epoch } as const;
+    if (!this.#options.apply) return outcome;
+    await this.#member.finish(epoch);
+    const line = this.#repository && (await RestoredLine.newest(this.#repository));
+    return { ...outcome, ...(await this.#announce(line?.facts.epoch === epoch ? line : null)) };
+  }
+
+  #install(epoch: number): Promise<void> {
+    // The identity would let the archiver of a clone write to the store of the original.
+    const identity = join(this.#member.config.dataDir, 'backup.id');
+    if (this.#options.clone && existsSync(identity))
+      renameSync(identity, `${identity}.before-clone`);
+    return this.#member.install(epoch);
+  }
+
+  async #announce(line: RestoredLine | null): Promise<Pick<Outcome, 'stored'>> {
+    if (line === null || this.#options.clone) return {};
+    return {
+      stored: { name: line.name, ready: await line.addReady(this.#member.config.serverId) },
+    };
+  }
+
+  async #lineNamed(name: string): Promise<RestoredLine> {
+    const line = this.#repository && (await RestoredLine.newest(this.#repository));
+    if (line?.name === name) return line;
+    throw new ArchiveError(
+      line === null
+        ? `Cannot find the restore ${name}. Pass the store of the first member with --source.`
+        : `Cannot join ${name}: the newest restore is ${line.name}. Use that one on all members.`,
+    );
+  }
+}

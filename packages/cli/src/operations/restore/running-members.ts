@@ -1,0 +1,37 @@
+import { connect } from 'node:net';
+import { bracketed, isWildcardHost } from '@meerkat/engine';
+import type { ServerConfig } from '@meerkat/server';
+import { cliLimits } from '../../base/limits.ts';
+
+/**
+ * Looks for this member, since a Java server takes no lock, and for a leader. Only a leader listens
+ * on its quorum port, so the search needs neither client addresses nor credentials.
+ *
+ * @returns a description of the first one that runs; null if there is none
+ */
+export async function findRunningMember({
+  listener,
+  replica,
+}: ServerConfig): Promise<string | null> {
+  const own = [listener, listener.secure].flatMap((address) =>
+    address?.port ? [probe('this member is running', address.host, address.port)] : [],
+  );
+  const leaders = [...(replica.ensemble?.members.members.values() ?? [])].flatMap(
+    ({ id, addresses }) =>
+      addresses.map(({ host, quorumPort }) => probe(`server ${id} is leading`, host, quorumPort)),
+  );
+  return (await Promise.all([...own, ...leaders])).find((found) => found !== null) ?? null;
+}
+
+function probe(meaning: string, listedHost: string | null, port: number): Promise<string | null> {
+  const host = listedHost === null || isWildcardHost(listedHost) ? 'localhost' : listedHost;
+  return new Promise((resolve) => {
+    const socket = connect({ host, port, timeout: cliLimits.runningMemberTimeoutMs });
+    const finish = (found: string | null): void => {
+      socket.destroy();
+      resolve(found);
+    };
+    socket.on('connect', () => finish(`${meaning} (${bracketed(host)}:${port} is open)`));
+    socket.on('error', () => finish(null)).on('timeout', () => finish(null));
+  });
+}
