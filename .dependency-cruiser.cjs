@@ -48,7 +48,7 @@ const folders = {
     'tree/quotas': ['tree/memory', 'tree/znodes'],
     'tree/walks': ['tree/memory', 'tree/znodes'],
     tree: ['base', 'tree/memory', 'tree/quotas', 'tree/walks', 'tree/znodes'],
-    watches: ['base'],
+    watches: ['base', 'tree/znodes'],
     sessions: ['base'],
     'storage/files': ['base'],
     'storage/log': ['base', 'storage/files'],
@@ -81,6 +81,7 @@ const folders = {
       'requests/writes',
       'sessions',
       'transactions',
+      'watches',
     ],
     'replication/wire': ['base', 'requests', 'storage/snapshot', 'transactions', ...tree],
     'replication/state': [

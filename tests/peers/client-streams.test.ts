@@ -68,24 +68,27 @@ peerTest('streams of every mode receive events, and remove their watches', peers
   ),
 );
 
-peerTest('a stream reports the gap caused by a restart of the server', peers, () =>
-  withServer({}, (server) =>
-    withClients(server, 1, async (zk) => {
-      await zk.create('/w');
-      const stream = await zk.watch('/w');
-      await zk.setData('/w', '1');
-      await server.kill();
-      await server.restart();
-      await zk.connected();
-      await zk.setData('/w', '2');
-      const told: string[] = [];
-      for await (const news of stream) {
-        told.push(inShort(news));
-        if (told.length === 3) break;
-      }
-      assert.deepEqual(told, ['nodeDataChanged /w', 'gap reconnected', 'nodeDataChanged /w']);
-    }),
-  ),
+peerTest(
+  'a stream reports the gap caused by a restart of a server that does not replay',
+  peers,
+  () =>
+    withServer({ config: { watchReplay: 'off' } }, (server) =>
+      withClients(server, 1, async (zk) => {
+        await zk.create('/w');
+        const stream = await zk.watch('/w');
+        await zk.setData('/w', '1');
+        await server.kill();
+        await server.restart();
+        await zk.connected();
+        await zk.setData('/w', '2');
+        const told: string[] = [];
+        for await (const news of stream) {
+          told.push(inShort(news));
+          if (told.length === 3) break;
+        }
+        assert.deepEqual(told, ['nodeDataChanged /w', 'gap reconnected', 'nodeDataChanged /w']);
+      }),
+    ),
 );
 
 peerTest('a session moves to a server of the new list without losing requests', peers, () =>

@@ -57,7 +57,12 @@ const withoutCounterpart = new Set(
   sync_processor_request_queued tls_handshake_exceeded unsuccessful_handshake`.split(/\s+/),
 );
 /** Metrics of Java 3.9, and Meerkat's own. */
-const newer = ['zk_snapshot_error_count', 'zk_meerkat_fair_service_waits'];
+const newer = [
+  'zk_snapshot_error_count',
+  'zk_meerkat_fair_service_waits',
+  'zk_meerkat_watch_replays',
+  'zk_meerkat_skipped_watch_replays',
+];
 /** Summaries that a standalone Meerkat also has. */
 const summaries = new Set(
   `latency client_response_size file_descriptor_count dbinittime fsynctime node_changed_watch_count

@@ -21,6 +21,7 @@ import { RawConnection } from './support/wire.ts';
 const config = {
   maxSessionTimeout: 600_000,
   extendedTypesEnabled: 'true',
+  watchReplay: 'off',
   'DigestAuthenticationProvider.superDigest': 'super:D/InIHSb7yEEbrWz8b9l71RjZJU=',
 };
 

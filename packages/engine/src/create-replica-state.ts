@@ -13,6 +13,7 @@ import { OutstandingChanges } from './transactions/outstanding-changes.ts';
 import type { ReplicaState } from './transactions/replica-state.ts';
 import { Tree } from './tree/tree.ts';
 import { LongLists } from './tree/walks/long-lists.ts';
+import { RecentChanges } from './watches/recent-changes.ts';
 import { WatchTable } from './watches/watch-table.ts';
 
 /** Creates the state of a replica with an empty database. */
@@ -26,6 +27,7 @@ export function createReplicaState(
 ): ReplicaState {
   // A random seed, so that clients cannot choose colliding paths.
   const tree = new Tree({ ...config, hashSeed: ports.random.below(hashSeeds) });
+  const changesBytesMax = config.watchReplay ? config.limits.recentChangesBytesMax : 0;
   return {
     config,
     limits: config.limits,
@@ -37,6 +39,7 @@ export function createReplicaState(
     authors,
     tree,
     watches: new WatchTable(config.limits, tree.hashSeed),
+    recentChanges: new RecentChanges(tree.acls, changesBytesMax),
     sessions: new SessionTable(config.tickTimeMs),
     outstanding: new OutstandingChanges(tree, config.digestEnabled),
     longLists: new LongLists(tree.znodes, tree.walks),

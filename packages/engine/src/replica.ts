@@ -189,6 +189,8 @@ export class Replica implements TimerListener {
     const nowMs = this.#ports.clock.monotonicMs();
     this.intake.sasl.closeOverdue(nowMs);
     this.intake.requiredIdentity.closeOverdue(nowMs);
+    // Only an existing session can have missed a change.
+    if (this.state.sessions.count === 0) this.state.recentChanges.release();
     const more = this.#duties.beat(nowMs);
     this.onTurnEnd();
     const beatMs = this.intake.hasPausedClients

@@ -112,3 +112,9 @@ export type WatcherType = (typeof WatcherType)[keyof typeof WatcherType];
 
 /** Permission bits of an ACL entry (`ZooDefs.Perms`). */
 export const Perms = { read: 1, write: 2, create: 4, delete: 8, admin: 16, all: 31 } as const;
+
+/**
+ * The zxid in Meerkat's reply to a setWatches2 after all missed events of its persistent watches.
+ * ZooKeeper's clients ignore it, so their last zxid stays valid for the watches of later requests.
+ */
+export const replayedWatchesZxid = 0;

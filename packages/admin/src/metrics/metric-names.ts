@@ -27,6 +27,8 @@ const descriptions: Readonly<Record<string, string>> = {
   meerkat_disk_size_bytes: 'Used and free space of the file system of a data directory.',
   meerkat_epoch_transactions_left: 'Transactions until the end of the epoch forces an election.',
   meerkat_epoch_transactions_max: 'Transactions that an epoch can have.',
+  meerkat_watch_replays_total: 'Times that persistent watches got all events that they had missed.',
+  meerkat_skipped_watch_replays_total: 'Times that persistent watches were set again without them.',
   meerkat_fair_service_waits_total: 'Times that a busy client had to wait for others.',
   meerkat_largest_child_list_bytes: 'Estimated size of the largest list of 1,000 or more children.',
   meerkat_largest_child_list_znodes: 'Number of children in that list.',

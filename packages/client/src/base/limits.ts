@@ -43,3 +43,6 @@ export const defaultLimits: ClientLimits = {
   statesLagMax: 1000,
   watchLagMax: 1000,
 };
+
+/** Number of watch events that are remembered to recognise them in a replay. */
+export const rememberedEventsMax = 100_000;

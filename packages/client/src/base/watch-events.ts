@@ -23,7 +23,7 @@ export interface WatchEvent {
   readonly path: string;
   /**
    * The transaction that caused the event; -1n when the server does not send it (ZooKeeper before
-   * 3.9, and events that the client missed while disconnected).
+   * 3.9, and events that one-shot watches missed while disconnected).
    */
   readonly zxid: Zxid;
 }

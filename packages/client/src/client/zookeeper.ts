@@ -390,7 +390,7 @@ export class ZooKeeper implements AsyncDisposable {
     const { signal, timeoutMs } = options;
     signal?.throwIfAborted();
     const stream = new WatchStream(this, path, options, this.#watchLagMax);
-    return stream.start({
+    return stream.start(this.#session.watches, {
       ...(signal === undefined ? {} : { signal }),
       ...(timeoutMs === undefined ? {} : { timeoutMs }),
     });

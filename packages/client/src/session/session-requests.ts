@@ -83,7 +83,7 @@ export class SessionRequests {
     if (rearmWatches) {
       const { setWatchesBytesMax, requestBytesMax } = limits;
       const bytesMax = Math.min(setWatchesBytesMax, requestBytesMax - setWatchesHeadBytes);
-      this.#context.watches.rearm(this.queue, this.#lastZxid, bytesMax);
+      this.#context.watches.rearm(this.queue, bytesMax);
     }
     this.resume();
   }
@@ -107,6 +107,7 @@ export class SessionRequests {
     if (xid === SpecialXid.notification) {
       this.#context.watches.onEvent(reader, zxid);
     } else if (xid === SpecialXid.ping) {
+      this.#context.watches.onProgress(zxid);
       this.#pings.onReply(this.#context.clock.nowMs());
     } else if (xid === SpecialXid.auth) {
       this.#credentials.onReply(code);
@@ -114,6 +115,7 @@ export class SessionRequests {
     } else {
       const request = this.queue.matchReply(xid);
       if (zxid > 0) this.#lastZxid = zxid;
+      this.#context.watches.onReply(request, zxid, code);
       this.#settle(request, reader, code);
     }
     return true;

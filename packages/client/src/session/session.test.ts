@@ -372,6 +372,9 @@ test('watches are set again on a new connection, with setWatches if it is suffic
   await ports.pass(0);
   const request = await ports.stream.acceptHandshake();
   assert.equal(request.lastZxidSeen, 23);
+  const newer = ports.stream.next();
+  assert.equal(newer.opcode, OpCode.setWatches2);
+  assert.deepEqual(readSetWatches2(newer.reader).persistentWatches, ['/app/d']);
   const older = ports.stream.next();
   assert.deepEqual([older.xid, older.opcode], [-8, OpCode.setWatches]);
   assert.deepEqual(readSetWatches(older.reader), {
@@ -382,9 +385,6 @@ test('watches are set again on a new connection, with setWatches if it is suffic
   });
   assert.deepEqual(readSetWatches(ports.stream.next().reader).existWatches, ['/app/b']);
   assert.deepEqual(readSetWatches(ports.stream.next().reader).childWatches, ['/app/c']);
-  const newer = ports.stream.next();
-  assert.equal(newer.opcode, OpCode.setWatches2);
-  assert.deepEqual(readSetWatches2(newer.reader).persistentWatches, ['/app/d']);
 });
 
 test('a watch event is delivered between the replies before and after it', async () => {

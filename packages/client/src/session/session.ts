@@ -217,7 +217,8 @@ export class Session implements ConnectionOwner, DialerOwner, DeadlineOwner {
 
   createHandshake(): HandshakeRequest {
     const { sessionTimeoutMs, canBeReadOnly } = this.#settings;
-    const { lastZxid } = this.#requests;
+    // A server that is behind the newest event would show older data, and send the event again.
+    const lastZxid = Math.max(this.#requests.lastZxid, this.watches.newestZxid);
     return { ticket: this.#ticketToResume, sessionTimeoutMs, lastZxid, canBeReadOnly };
   }
 

@@ -1,4 +1,4 @@
-import { ErrorCode, type JuteReader, SpecialXid } from '@meerkat/protocol';
+import { ErrorCode, type JuteReader, replayedWatchesZxid, SpecialXid } from '@meerkat/protocol';
 import type { Dispatcher } from '../base/listeners.ts';
 import { toClientPath } from '../base/paths.ts';
 import {
@@ -11,6 +11,7 @@ import { setWatches, setWatches2 } from '../operations/watching.ts';
 import type { HookRunner } from '../requests/hooks.ts';
 import { noTarget, type PendingRequest, Request } from '../requests/request.ts';
 import type { RequestQueue } from '../requests/request-queue.ts';
+import { EventPosition } from './event-position.ts';
 import { WatchRegistry } from './watch-registry.ts';
 
 /**
@@ -22,11 +23,23 @@ export class WatchManager {
   readonly #chroot: string;
   readonly #dispatcher: Dispatcher;
   readonly #hooks: HookRunner | null;
+  readonly #position = new EventPosition();
+  readonly #gapListeners = new Set<() => void>();
+  /** The zxid of the newest reply at which the server had all one-shot watches. */
+  #oneShotZxid = 0;
+  #unansweredRearms = 0;
+  /** Whether this connection has brought the events that the persistent watches had missed. */
+  #isReplayed = false;
 
   constructor(chroot: string, dispatcher: Dispatcher, hooks: HookRunner | null) {
     this.#chroot = chroot;
     this.#dispatcher = dispatcher;
     this.#hooks = hooks;
+  }
+
+  /** The transaction of the newest event since there are persistent watches. */
+  get newestZxid(): number {
+    return this.#position.newestZxid;
   }
 
   /** Adds the watch of a successful request. @param code of the reply */
@@ -47,7 +60,12 @@ export class WatchManager {
     const serverPath = reader.readString();
     // An unknown type cannot match any watch.
     if (type === undefined) return;
-    const watchers = this.registry.match(type, serverPath);
+    if (zxid > 0 && this.registry.hasPersistent) {
+      this.onProgress(zxid - 1);
+      if (!this.#position.admit(zxid, type, serverPath)) return;
+    }
+    // After a replay, an event without a zxid repeats a change for the sake of one-shot watches.
+    const watchers = this.registry.match(type, serverPath, zxid < 0 && this.#isReplayed);
     const path = toClientPath(this.#chroot, serverPath);
     this.#hooks?.onWatchEvent({ type, path, watchers: watchers.size });
     this.#dispatch(watchers, type, serverPath, BigInt(zxid));
@@ -71,18 +89,52 @@ export class WatchManager {
   }
 
   /**
-   * Sets all watches again on a new connection (`ClientCnxn.primeConnection`). The server sends the
-   * events that one-shot watches missed since `lastZxid`, but not those of persistent watches.
+   * Sets all watches again on a new connection (`ClientCnxn.primeConnection`). Persistent watches
+   * go first and in requests of their own, because they continue from another zxid.
    */
-  rearm(queue: RequestQueue, lastZxid: number, bytesMax: number): void {
-    for (const paths of this.registry.batches(bytesMax)) {
-      const hasPersistent = paths.persistent.length + paths.persistentRecursive.length > 0;
-      const body = { lastZxid, paths };
-      const request = new Request(hasPersistent ? setWatches2 : setWatches, noTarget, body, null);
-      // It fails only with the connection, and the next connection sends it again.
-      request.promise.catch(() => {});
-      queue.submitSpecial(SpecialXid.setWatches, request);
+  rearm(queue: RequestQueue, bytesMax: number): void {
+    this.#unansweredRearms = 0;
+    this.#isReplayed = false;
+    this.#position.rewind();
+    for (const [operation, kinds, lastZxid] of [
+      [setWatches2, ['persistent', 'persistentRecursive'], this.#position.completeZxid],
+      [setWatches, ['data', 'exist', 'child'], this.#oneShotZxid],
+    ] as const) {
+      for (const paths of this.registry.batches(bytesMax, kinds)) {
+        const request = new Request(operation, noTarget, { lastZxid, paths }, null);
+        // It fails only with the connection, and the next connection sends it again.
+        request.promise.catch(() => {});
+        queue.submitSpecial(SpecialXid.setWatches, request);
+        if (!request.isSettled) this.#unansweredRearms++;
+      }
     }
+  }
+
+  /** Notes a reply. Once all watches are set, the events up to its zxid have preceded it. */
+  onReply({ xid, operation }: PendingRequest, zxid: number, code: number): void {
+    if (xid === SpecialXid.setWatches) this.#unansweredRearms--;
+    if (operation === setWatches2) {
+      this.#isReplayed = zxid === replayedWatchesZxid && code === ErrorCode.ok;
+      if (!this.#isReplayed) this.#dispatcher.dispatch(this.#gapListeners, undefined);
+      // The watches of the next request may match the same changes.
+      this.#position.rewind();
+    }
+    if (zxid > 0 && this.#unansweredRearms === 0) this.#oneShotZxid = zxid;
+    this.onProgress(zxid);
+  }
+
+  /** Notes that the server has passed `zxid`, so that a client that only listens stays in reach. */
+  onProgress(zxid: number): void {
+    if (zxid > 0 && this.#unansweredRearms === 0) this.#position.advance(zxid);
+  }
+
+  /**
+   * Calls `listener` whenever persistent watches were set again without their missed events, until
+   * the returned function is called.
+   */
+  onGap(listener: () => void): () => void {
+    this.#gapListeners.add(listener);
+    return () => void this.#gapListeners.delete(listener);
   }
 
   #dispatch(watchers: Set<Watcher>, type: WatchEventType, serverPath: string, zxid: bigint): void {

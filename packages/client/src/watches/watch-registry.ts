@@ -21,6 +21,11 @@ export class WatchRegistry {
     return kinds.every((kind) => this.#watchers[kind].size === 0);
   }
 
+  /** True when there is a persistent watch, recursive or not. */
+  get hasPersistent(): boolean {
+    return this.#watchers.persistent.size + this.#watchers.persistentRecursive.size > 0;
+  }
+
   /** Adds a watcher, after the server has set the watch. */
   add(kind: WatchKind, serverPath: string, watcher: Watcher): void {
     const watchers = this.#watchers[kind].get(serverPath);
@@ -80,12 +85,13 @@ export class WatchRegistry {
   }
 
   /** Returns the watchers of an event, and removes the one-shot watches among them. */
-  match(type: WatchEventType, serverPath: string): Set<Watcher> {
+  match(type: WatchEventType, serverPath: string, isOneShotOnly = false): Set<Watcher> {
     const found = new Set<Watcher>();
     for (const kind of oneShotKinds[type] ?? []) {
       for (const watcher of this.#watchers[kind].get(serverPath) ?? []) found.add(watcher);
       this.#watchers[kind].delete(serverPath);
     }
+    if (isOneShotOnly) return found;
     for (const watcher of this.#watchers.persistent.get(serverPath) ?? []) found.add(watcher);
     // Recursive watches receive events of the children themselves instead.
     if (type !== 'nodeChildrenChanged') this.#collectRecursive(serverPath, found);
@@ -107,13 +113,13 @@ export class WatchRegistry {
   }
 
   /**
-   * Splits all watched paths into batches of at most `bytesMax` encoded bytes, and at least one
+   * Splits the watched paths into batches of at most `bytesMax` encoded bytes, and at least one
    * path.
    */
-  *batches(bytesMax: number): Generator<WatchPaths> {
+  *batches(bytesMax: number, ofKinds: readonly WatchKind[] = kinds): Generator<WatchPaths> {
     let batch = emptyBatch();
     let bytes = 0;
-    for (const kind of kinds) {
+    for (const kind of ofKinds) {
       for (const path of this.#watchers[kind].keys()) {
         // An encoded string starts with its length in four bytes.
         const pathBytes = 4 + utf8Bytes(path);

@@ -44,8 +44,8 @@ export interface WatchGap {
   /** The watched path. */
   readonly path: string;
   /**
-   * `reconnected`: the connection was lost, and servers do not send the events that persistent
-   * watches missed meanwhile. `lagged`: more than `lagMax` events were waiting for the reader, and
+   * `reconnected`: the connection was lost, and the server has not sent the events of that time
+   * (ZooKeeper never does). `lagged`: more than `lagMax` events were waiting for the reader, and
    * were dropped.
    */
   readonly reason: 'reconnected' | 'lagged';
@@ -97,7 +97,7 @@ export class WatchStream implements AsyncIterableIterator<WatchStreamEvent>, Asy
   #result: { error: Error | null } | null = null;
   #closing: Promise<void> | null = null;
   #isDisconnected = false;
-  #stopListening: () => void = () => {};
+  readonly #subscriptions: (() => void)[] = [];
 
   constructor(source: WatchSource, path: string, options: WatchStreamOptions, lagMax: number) {
     this.#source = source;
@@ -108,8 +108,13 @@ export class WatchStream implements AsyncIterableIterator<WatchStreamEvent>, Asy
   }
 
   /** Sets the watch. Called once, by `ZooKeeper.watch`. */
-  async start(options: RequestOptions): Promise<this> {
-    this.#stopListening = this.#source.onState((state) => this.#onState(state));
+  async start(
+    gaps: { onGap(listener: () => void): () => void },
+    options: RequestOptions,
+  ): Promise<this> {
+    this.#subscriptions.push(this.#source.onState((state) => this.#onState(state)));
+    if (!isOneShot(this.mode))
+      this.#subscriptions.push(gaps.onGap(() => this.#pushGap('reconnected')));
     try {
       await this.#setWatch(options);
     } catch (error) {
@@ -200,11 +205,9 @@ export class WatchStream implements AsyncIterableIterator<WatchStreamEvent>, Asy
     else if (this.#isDisconnected) this.#onReconnected();
   }
 
-  /** Servers send the events that one-shot watches missed, but not those of persistent ones. */
   #onReconnected(): void {
     this.#isDisconnected = false;
     if (!this.#source.rearmsWatches) void this.#resetWatch(true);
-    else if (!isOneShot(this.mode)) this.#pushGap('reconnected');
   }
 
   /**
@@ -278,7 +281,7 @@ export class WatchStream implements AsyncIterableIterator<WatchStreamEvent>, Asy
 
   #finish(error: Error | null): void {
     if (this.#result !== null) return;
-    this.#stopListening();
+    for (const unsubscribe of this.#subscriptions) unsubscribe();
     removeAbortListener(this.#signal, this.#onAbort);
     const [first, ...others] = this.#readers;
     this.#readers = [];

@@ -118,6 +118,16 @@ export interface Limits {
    * Not in ZooKeeper.
    */
   readonly transactionEventsMax: number;
+  /** Memory for the changes that persistent watches can be replayed from, bytes. */
+  readonly recentChangesBytesMax: number;
+  /** Number of missed events of one setWatches2. With more, none are sent. */
+  readonly replayEventsMax: number;
+  /** Size of these events, bytes. The same applies. */
+  readonly replayBytesMax: number;
+  /** Size of its two lists of persistent watches, bytes. The same applies. */
+  readonly replayListBytesMax: number;
+  /** Cost of all replays of a connection. The same applies. */
+  readonly connectionReplayUnitsMax: number;
   /**
    * Duration of a slice of background work, ms: snapshots, purges, mass expiry. Not in ZooKeeper.
    */
@@ -157,6 +167,11 @@ export const defaultLimits: Limits = {
   unfinishedBytesMax: 256 * 1024 * 1024,
   repeatedEventsMax: 10_000,
   transactionEventsMax: 1_000_000,
+  recentChangesBytesMax: 8 * 1024 * 1024,
+  replayEventsMax: 10_000,
+  replayBytesMax: 4 * 1024 * 1024,
+  replayListBytesMax: 256 * 1024,
+  connectionReplayUnitsMax: 200_000,
   sliceMs: 2,
   snapshotSliceBytes: 256 * 1024,
 };

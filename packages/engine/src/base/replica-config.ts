@@ -181,6 +181,8 @@ export interface ReplicaConfig {
    * `readonlymode.enabled`.
    */
   readonly readOnlyModeEnabled: boolean;
+  /** Whether persistent watches that are set again get their missed events. `watchReplay`. */
+  readonly watchReplay: boolean;
   readonly digestAuth: DigestAuthConfig;
   readonly access: AccessConfig;
   readonly container: ContainerConfig;
@@ -235,6 +237,7 @@ export const defaultReplicaConfig: ReplicaConfig = {
   reconfigEnabled: false,
   skipAcl: false,
   readOnlyModeEnabled: false,
+  watchReplay: true,
   digestAuth: { enabled: true, algorithm: 'SHA1', superDigest: null },
   access: defaultAccessConfig,
   container: { checkIntervalMs: 60_000, maxPerMinute: 10_000, maxNeverUsedIntervalMs: 300_000 },

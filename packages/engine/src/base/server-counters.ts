@@ -36,6 +36,9 @@ export class ServerCounters {
   throttleWaits = 0;
   /** Times that a connection had used up its quota. */
   fairServiceWaits = 0;
+  /** Requests whose persistent watches got all missed events, and those that got none. */
+  watchReplays = 0;
+  skippedWatchReplays = 0;
   snapshotFailures = 0;
   /** Syncs of the log that took longer than `fsync.warningthresholdms`. */
   slowSyncs = 0;
@@ -86,6 +89,8 @@ export class ServerCounters {
     this.throttledOperations = 0;
     this.throttleWaits = 0;
     this.fairServiceWaits = 0;
+    this.watchReplays = 0;
+    this.skippedWatchReplays = 0;
     this.snapshotFailures = 0;
     this.slowSyncs = 0;
     for (const summary of this.#summaries()) summary.reset();

@@ -77,6 +77,8 @@ export class ClientConnection {
   outbox: JuteWriter | null = null;
   /** Whether a part of its setWatches exceeded the limits. */
   hasRefusedWatches = false;
+  /** Cost of the replays for its persistent watches. */
+  replayUnits = 0;
   /** Whether the server is closing its session. No answer is sent then. */
   isExpiring = false;
   /** Whether reading from it is paused. */

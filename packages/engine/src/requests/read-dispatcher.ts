@@ -1,12 +1,18 @@
-import { ErrorCode, JuteError, JuteReader, OpCode } from '@meerkat/protocol';
+import { ErrorCode, JuteError, JuteReader, OpCode, replayedWatchesZxid } from '@meerkat/protocol';
 import type { ClientConnection } from '../connections/client-connection.ts';
-import { type ClientRequest, requestHeaderBytes } from '../connections/client-request.ts';
+import {
+  type ClientRequest,
+  frameLengthBytes,
+  requestHeaderBytes,
+} from '../connections/client-request.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
+import { WatchTable } from '../watches/watch-table.ts';
 import type { DispatchHost, RequestOrder } from './dispatch-host.ts';
 import { answerCost, findReadOperation, isLong, watchCost, watchListCost } from './operations.ts';
 import { isAnswerReady } from './reads/read-operations.ts';
 import { describeRequest } from './reads/request-text.ts';
 import { setWatches } from './reads/watch-operations.ts';
+import { WatchReplay } from './reads/watch-replay.ts';
 import { deferInParts, watchPart } from './watch-parts.ts';
 
 /** Answers reads from the applied state (`FinalRequestProcessor`), now or when their turn comes. */
@@ -18,6 +24,8 @@ export class ReadDispatcher {
   readonly #order: RequestOrder;
   /** Looks into waiting requests. */
   readonly #aheadReader = new JuteReader();
+  /** The table that replays use; null before the first one. */
+  #replayWatches: WatchTable | null = null;
 
   constructor(state: ReplicaState, host: DispatchHost, order: RequestOrder) {
     this.#state = state;
@@ -53,7 +61,7 @@ export class ReadDispatcher {
   /** Stores a read that cannot run now. Returns false when it can. */
   #deferRead(connection: ClientConnection, request: ClientRequest): boolean {
     const { waiting } = this.#order;
-    if (deferInParts(waiting, connection, request)) return true;
+    if (deferInParts(waiting, connection, request, this.#state.config)) return true;
     const isLongRead = isLong(request.type);
     if (connection.pendingWrites > 0 || connection.deferredCount > 0) {
       // The answers to writes cannot wait for many long reads, so the writes wait instead.
@@ -97,7 +105,8 @@ export class ReadDispatcher {
         error = setWatches(this.#state, connection, reader, writer, lists);
         if (connection.hasRefusedWatches) error = ErrorCode.systemError;
         connection.hasRefusedWatches = false;
-        frame = this.#host.replies.begin(writer, xid, zxid);
+        const isReplayed = error === ErrorCode.ok && this.#replay(connection, request);
+        frame = this.#host.replies.begin(writer, xid, isReplayed ? replayedWatchesZxid : zxid);
       } else {
         frame = this.#host.replies.begin(writer, xid, zxid);
         const { watchCount } = this.#state.watches;
@@ -124,6 +133,32 @@ export class ReadDispatcher {
     }
     this.#chargeAnswer(connection, type, length);
     this.#host.replies.answered(connection, request);
+  }
+
+  /** Writes the events that persistent watches have missed. Returns whether none is missing. */
+  #replay(connection: ClientConnection, request: ClientRequest): boolean {
+    const { config, limits, tree } = this.#state;
+    if (request.type !== OpCode.setWatches2 || !config.watchReplay) return false;
+    const { replies, counters, fairService } = this.#host;
+    const events = replies.outbox(connection);
+    const before = events.length;
+    this.#replayWatches ??= new WatchTable(limits, tree.hashSeed);
+    const replay = new WatchReplay(this.#state, connection, this.#replayWatches, events);
+    // Without a leader, the tree may contain transactions that are never committed.
+    const isComplete = !this.#order.pipeline.isReadOnly && replay.run(request.rewind());
+    const units = Math.ceil(replay.units);
+    connection.replayUnits += units;
+    this.#order.waiting.spend(0, units);
+    fairService.charge(connection, units);
+    if (!isComplete) {
+      counters.skippedWatchReplays++;
+      return false;
+    }
+    counters.watchReplays++;
+    counters.watchBytes += events.length - before - replay.eventCount * frameLengthBytes;
+    replies.framesSent += replay.eventCount;
+    connection.stats.sent += replay.eventCount;
+    return true;
   }
 
   #reportWatchesFull(connection: ClientConnection): void {

@@ -136,7 +136,8 @@ export class RequestDispatcher implements WaitingHost, RequestOrder {
 
   /** Stores a request that arrives before its connection has a session, or its identity. */
   keep(connection: ClientConnection, request: ClientRequest): void {
-    if (request.hasHeader && deferInParts(this.waiting, connection, request)) return;
+    const { config } = this.#state;
+    if (request.hasHeader && deferInParts(this.waiting, connection, request, config)) return;
     const mayBeWrite = true;
     this.waiting.defer(connection, request, mayBeWrite);
   }

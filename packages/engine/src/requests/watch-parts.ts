@@ -1,11 +1,13 @@
 /**
  * Splits a long setWatches, so that a client that reconnects with ten thousands of watches does not
- * block the others. Each part sets some watches and has no reply. The last one sets none and is
- * answered.
+ * block the others. Each part sets some watches and has no reply. The last one is answered. It
+ * has all persistent watches, because they are replayed together, unless there are too many.
  */
 import { JuteError, type JuteReader, JuteWriter, OpCode } from '@meerkat/protocol';
+import type { ReplicaConfig } from '../base/replica-config.ts';
 import { type ClientConnection, ConnectionPhase } from '../connections/client-connection.ts';
 import { ClientRequest } from '../connections/client-request.ts';
+import { skipLists } from './reads/watch-operations.ts';
 import type { WaitingRequests } from './waiting-requests.ts';
 
 /** The operation code of a part: a setWatches2 without a reply. Clients cannot use it. */
@@ -20,6 +22,7 @@ export function deferInParts(
   waiting: WaitingRequests,
   connection: ClientConnection,
   request: ClientRequest,
+  { watchReplay, limits }: ReplicaConfig,
 ): boolean {
   const { reader, xid, type, receivedMs } = request;
   if (reader.remaining <= partBytes) return false;
@@ -28,7 +31,7 @@ export function deferInParts(
   try {
     // Later writes wait too: their answers must not overtake the answer of the setWatches.
     const holdsWrites = true;
-    for (const part of partsOf(xid, type, reader)) {
+    for (const part of partsOf(xid, type, reader, watchReplay ? limits.replayListBytesMax : 0)) {
       const stored = new ClientRequest().reset(part, 0, part.length, receivedMs);
       waiting.defer(connection, stored, holdsWrites);
     }
@@ -51,20 +54,29 @@ const partBytes = 24 * 1024;
  * @param xid xid of the request
  * @param type `setWatches` or `setWatches2`
  * @param reader positioned at the record
+ * @param replayBytesMax size up to which the persistent lists stay together
  * @throws JuteError when the record does not decode
  */
-function partsOf(xid: number, type: OpCode, reader: JuteReader): Uint8Array[] {
+function partsOf(
+  xid: number,
+  type: OpCode,
+  reader: JuteReader,
+  replayBytesMax: number,
+): Uint8Array[] {
   const parts: Uint8Array[] = [];
   const [relativeHi, relativeLo] = [reader.readInt(), reader.readInt()];
-  const begin = (partType: OpCode): JuteWriter => {
+  const begin = (partType: OpCode, zxidHi = relativeHi): JuteWriter => {
     const writer = new JuteWriter(partBytes + 64);
     writer.writeInt(xid);
     writer.writeInt(partType);
-    writer.writeLong(relativeHi, relativeLo);
+    writer.writeLong(zxidHi, relativeLo);
     return writer;
   };
   const listCount = type === OpCode.setWatches ? 3 : 5;
   for (let list = 0; list < listCount; list++) {
+    if (list === 3 && reader.remaining <= replayBytesMax) {
+      return [...parts, withPersistentLists(begin(type), reader)];
+    }
     for (let left = reader.readVectorCount(4); left > 0; ) {
       const start = reader.position;
       let count = 0;
@@ -79,8 +91,18 @@ function partsOf(xid: number, type: OpCode, reader: JuteReader): Uint8Array[] {
       parts.push(writer.toBytes());
     }
   }
-  const last = begin(type);
+  // A negative zxid is out of reach, so the reply does not claim a replay.
+  const last = begin(type, -1);
   for (let list = 0; list < listCount; list++) last.writeInt(0);
   parts.push(last.toBytes());
   return parts;
+}
+
+/** Completes a part with the two lists at `reader`. */
+function withPersistentLists(part: JuteWriter, reader: JuteReader): Uint8Array {
+  const start = reader.position;
+  skipLists(reader, 2);
+  for (let list = 0; list < 3; list++) part.writeInt(0);
+  part.writeBytes(reader.bytes, start, reader.position);
+  return part.toBytes();
 }

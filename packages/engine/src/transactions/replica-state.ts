@@ -10,6 +10,7 @@ import type { ReplicaConfig } from '../base/replica-config.ts';
 import type { SessionTable } from '../sessions/session-table.ts';
 import type { KnownChange, Tree } from '../tree/tree.ts';
 import type { LongLists } from '../tree/walks/long-lists.ts';
+import type { RecentChanges } from '../watches/recent-changes.ts';
 import type { WatchTable } from '../watches/watch-table.ts';
 import type { OutstandingChanges } from './outstanding-changes.ts';
 
@@ -27,6 +28,7 @@ export interface ReplicaState {
   readonly authors: AuthorTracker | null;
   readonly tree: Tree;
   readonly watches: WatchTable;
+  readonly recentChanges: RecentChanges;
   readonly sessions: SessionTable;
   readonly outstanding: OutstandingChanges;
   /** Lists of children that are collected in parts. */

@@ -98,6 +98,8 @@ export class TransactionApplier {
   startHistory(fuzzyUpToZxid: number): void {
     this.digests.clear();
     this.#fuzzyUpToZxid = fuzzyUpToZxid;
+    // Transactions do not cause their original changes in a tree that is ahead of them.
+    this.#state.recentChanges.startAfter(Math.max(fuzzyUpToZxid, this.#state.lastProcessedZxid));
   }
 
   /**
@@ -106,6 +108,7 @@ export class TransactionApplier {
    */
   compareDigestsFrom(zxid: number): void {
     this.#compareFromZxid = zxid;
+    if (zxid <= this.#fuzzyUpToZxid) this.#state.recentChanges.startAfter(zxid - 1);
     this.#fuzzyUpToZxid = Math.min(this.#fuzzyUpToZxid, zxid - 1);
   }
 
@@ -203,7 +206,7 @@ export class TransactionApplier {
 
   #delete(path: Uint8Array, start: number, end: number): ErrorCode {
     const { zxid } = this.#change;
-    this.#watches.beforeDeletion(path, start, end);
+    this.#watches.beforeDeletion(path, start, end, zxid);
     const error = this.#state.tree.deleteNode(path, start, end, zxid);
     if (error === ErrorCode.ok) this.#watches.deleted(path, start, end, zxid);
     return error;

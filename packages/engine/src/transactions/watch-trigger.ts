@@ -1,12 +1,12 @@
-import type { Acl, EventType, Zxid } from '@meerkat/protocol';
-import { type NodeId, noNode, type ZnodeChange } from '../tree/tree.ts';
-import { openAcl } from '../tree/znodes/acl-table.ts';
-import type { AclOf, WatcherId, WatchSink } from '../watches/watch-table.ts';
+import { type Acl, EventType, type Zxid } from '@meerkat/protocol';
+import { type NodeId, noNode, rootNode, type ZnodeChange } from '../tree/tree.ts';
+import { openAcl, openAclId } from '../tree/znodes/acl-table.ts';
+import type { AclOf, WatcherId, WatchSink, ZnodeEvent } from '../watches/watch-table.ts';
 import type { ReplicaState } from './replica-state.ts';
 
 /**
  * Fires the watches of applied changes. Each event gets the ACL that decides which clients may see
- * it: that of the znode, or that of its parent.
+ * it: that of the znode, or that of its parent. Records the changes for clients that are away.
  *
  * A transaction is applied in one turn, and its events are the product of its operations and their
  * watchers, so they are limited (`repeatedEventsMax`, `transactionEventsMax`).
@@ -38,6 +38,7 @@ export class WatchTrigger implements WatchSink {
 
   /** Fires the watches of a created znode and its parent. */
   created(node: NodeId, { bytes, path, zxid }: ZnodeChange): void {
+    this.#record(EventType.nodeCreated, node, bytes, path.start, path.end, zxid);
     const { watches } = this.#state;
     if (watches.watchCount === 0) return;
     this.#keepAcls(node);
@@ -46,6 +47,7 @@ export class WatchTrigger implements WatchSink {
 
   /** Fires the watches of a znode with new data. */
   dataChanged(node: NodeId, { bytes, path, zxid }: ZnodeChange): void {
+    this.#record(EventType.nodeDataChanged, node, bytes, path.start, path.end, zxid);
     const { watches } = this.#state;
     if (watches.watchCount === 0) return;
     if (this.#count >= this.#state.limits.repeatedEventsMax) {
@@ -58,11 +60,13 @@ export class WatchTrigger implements WatchSink {
   }
 
   /** Keeps the ACLs for `deleted`, while the znode still exists. */
-  beforeDeletion(path: Uint8Array, start: number, end: number): void {
-    const { watches, tree } = this.#state;
-    if (watches.watchCount === 0) return;
+  beforeDeletion(path: Uint8Array, start: number, end: number, zxid: Zxid): void {
+    const { watches, recentChanges, tree } = this.#state;
+    if (watches.watchCount === 0 && !recentChanges.keeps(zxid)) return;
     const node = tree.znodes.find(path, start, end);
-    if (node !== noNode) this.#keepAcls(node);
+    if (node === noNode || node === rootNode) return;
+    this.#record(EventType.nodeDeleted, node, path, start, end, zxid);
+    this.#keepAcls(node);
   }
 
   /** Fires the watches of a deleted znode and its parent. */
@@ -95,6 +99,22 @@ export class WatchTrigger implements WatchSink {
     // At once, or the remaining operations would still visit them.
     this.#state.watches.removeWatcher(watcher);
     return false;
+  }
+
+  #record(
+    type: ZnodeEvent,
+    node: NodeId,
+    path: Uint8Array,
+    start: number,
+    end: number,
+    zxid: Zxid,
+  ): void {
+    const { recentChanges, tree } = this.#state;
+    if (!recentChanges.keeps(zxid)) return;
+    const { znodes } = tree;
+    const isOfData = type === EventType.nodeDataChanged;
+    const parentAclId = isOfData ? openAclId : znodes.aclId(znodes.parentOf(node));
+    recentChanges.add(type, path, start, end, zxid, znodes.aclId(node), parentAclId);
   }
 
   #keepAcls(node: NodeId): void {

@@ -189,6 +189,8 @@ export class ReplicaView implements ServerView {
       ['throttled_ops', counters.throttledOperations],
       ['request_throttle_wait_count', counters.throttleWaits],
       ['meerkat_fair_service_waits', counters.fairServiceWaits],
+      ['meerkat_watch_replays', counters.watchReplays],
+      ['meerkat_skipped_watch_replays', counters.skippedWatchReplays],
       ['sync_processor_request_queued', this.#replica.log?.groupSizes.sum ?? 0],
       ['snapshot_error_count', counters.snapshotFailures],
       // Java counts threads that ended with an error; here such an error stops the process.

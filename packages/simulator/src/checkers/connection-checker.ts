@@ -25,6 +25,7 @@ import { ModelWatches } from '../model/model-watches.ts';
 import type { Reply } from '../standalone/scripted-client.ts';
 import { demand, Violation } from '../world/violation.ts';
 import type { ModelHistory, ModelVersion } from './model-history.ts';
+import { ReplayChecker, type ReplayReach } from './replay-checker.ts';
 import type { SessionRecord } from './session-record.ts';
 
 /** A request as its client meant it. */
@@ -43,6 +44,8 @@ export interface CheckerHost {
   acknowledgedZxid: number;
   /** Whether a member is an observer that follows a follower. */
   isBehindFollower(host: string): boolean;
+  /** Undefined when the member does not serve, or is unknown. */
+  replayReach?(host: string): ReplayReach | undefined;
   nowMs(): number;
   /** Counts the checked replies and events. */
   readonly counts: { replies: number; writes: number; events: number; readOnlyReplies: number };
@@ -98,6 +101,9 @@ export class ConnectionChecker implements ConnectionTap {
     events: [],
   };
   #caughtUp: string[] = [];
+  #handshakeZxid = 0;
+  /** The unanswered setWatches2. */
+  #replay: ReplayChecker | null = null;
   /**
    * Lower bound for reads: the newest acknowledged zxid when the last completed `sync` was sent.
    */
@@ -179,6 +185,7 @@ export class ConnectionChecker implements ConnectionTap {
       this.session.moves.asked(this);
       const { sessionIdHi, sessionIdLo, lastZxidSeen } = readConnectRequest(reader);
       const { seenZxid } = this.session;
+      this.#handshakeZxid = lastZxidSeen;
       // A recording does not show which bytes have reached the client.
       const isSaid = this.serverHost === '' || lastZxidSeen >= seenZxid;
       demand(isSaid, 'a client sends its last seen zxid to each server', () => {
@@ -214,6 +221,9 @@ export class ConnectionChecker implements ConnectionTap {
       this.#host.history.noteSent(name, xid, sent);
     } else if ('end' in request) {
       this.session.isClosing = true;
+    } else if (type === OpCode.setWatches2 && request.read.kind === 'setWatches') {
+      const reach = this.#isReadOnly ? undefined : this.#host.replayReach?.(this.serverHost);
+      this.#replay = new ReplayChecker(request.read, this.#handshakeZxid, reach);
     }
   }
 
@@ -286,6 +296,7 @@ export class ConnectionChecker implements ConnectionTap {
       this.#caughtUp.push(event);
       return;
     }
+    if (this.#replay !== null) this.#beginReplay(this.#replay);
     this.#fireUpTo(zxid);
     const due = this.#due;
     const index = due.isUnordered ? due.events.indexOf(event) : 0;
@@ -299,6 +310,10 @@ export class ConnectionChecker implements ConnectionTap {
     due.events.splice(index, 1);
   }
 
+  #beginReplay(replay: ReplayChecker): void {
+    if (replay.begin(this.watches)) this.#fired = this.#host.history.indexAt(replay.afterZxid);
+  }
+
   #onReply(reply: Reply): void {
     this.#host.counts.replies += 1;
     const { xid, zxid, err } = reply;
@@ -309,6 +324,12 @@ export class ConnectionChecker implements ConnectionTap {
     });
     const { session } = this;
     session.answered(expected.sentMs);
+    const replay = this.#replay;
+    this.#replay = null;
+    if (err === 0 && replay?.isConfirmed(this.name, zxid) === true) {
+      this.#beginReplay(replay);
+      return this.checkEventsUpTo(replay.throughZxid);
+    }
     if (lateErrors.has(err) && !('end' in expected.request)) return;
     this.#fireUpTo(zxid);
     this.#demandNoneDue(`at #${xid} of ${formatZxid(zxid)}`);

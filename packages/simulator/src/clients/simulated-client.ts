@@ -179,6 +179,7 @@ export class SimulatedClient {
     const { connection, record } = this;
     if (this.#session === null || connection === null || record.digestId !== '') return false;
     if (this.underWay > 0 || !connection.watches.isEmpty) return false;
+    if (this.#session.watches.registry.hasPersistent) return false;
     this.#ports?.run(() => {
       // Refused credentials end the session, which the checkers would notice.
       this.#session?.addAuth({ scheme: 'digest', auth }).promise.catch(() => {});

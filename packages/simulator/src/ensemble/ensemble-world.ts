@@ -13,6 +13,7 @@ import { IsolationChecker } from '../checkers/isolation-checker.ts';
 import { LeadershipChecker } from '../checkers/leadership-checker.ts';
 import { MembershipChecker } from '../checkers/membership-checker.ts';
 import { ModelHistory } from '../checkers/model-history.ts';
+import type { ReplayReach } from '../checkers/replay-checker.ts';
 import { ServiceChecker } from '../checkers/service-checker.ts';
 import { SessionChecker } from '../checkers/session-checker.ts';
 import { compareState } from '../checkers/state-comparison.ts';
@@ -49,6 +50,8 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
    * after reading all of it.
    */
   #shown: { zxid: number; bytes: Uint8Array; before: number }[] = [];
+  /** The zxid at which each member has last changed its role. */
+  readonly #roleZxids = new Map<EnsembleMember, number>();
   readonly #membership: MembershipChecker;
   readonly #isolation: IsolationChecker;
   readonly #service: ServiceChecker;
@@ -115,6 +118,13 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
       masterId !== null &&
       this.members.some(({ id, role }) => id === masterId && role !== 'leading')
     );
+  }
+
+  replayReach(host: string): ReplayReach | undefined {
+    const member = this.members.find((each) => each.host === host);
+    if (member?.isServing !== true || member.role === 'looking') return undefined;
+    const fromZxid = this.settings.areTight ? undefined : this.#roleZxids.get(member);
+    return { appliedZxid: member.lastProcessedZxid, fromZxid: fromZxid ?? Infinity };
   }
 
   /** Starts a member that is down. */
@@ -341,6 +351,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
   }
 
   #roleChanged(member: EnsembleMember, role: string, detail: RoleDetail): void {
+    this.#roleZxids.set(member, member.lastProcessedZxid);
     const at = formatZxid(member.lastProcessedZxid);
     this.logEvent(
       `${member.id} is ${role} in epoch ${detail.epoch} at ${at}, leader ${detail.leader}, ${detail.sync} ${describeReason(detail.reason)}`,

@@ -51,9 +51,10 @@ function drawBounds(random: SeededRandom): Omit<DrawnLimits, 'requestsInProcessM
   const limits = small(leastLimits, defaultLimits);
   // A generator of their own, so that the quotas do not shift the other draws of a seed.
   const quotaSeed = Object.values(limits).reduce((sum, limit) => sum + limit);
+  const own = new SeededRandom(quotaSeed);
   return {
     areTight: true,
-    limits: { ...limits, ...drawQuotas(new SeededRandom(quotaSeed)) },
+    limits: { ...limits, ...drawQuotas(own), ...drawReplayLimits(own) },
     ensembleLimits: small(leastEnsembleLimits, defaultEnsembleLimits),
   };
 }
@@ -67,6 +68,12 @@ function drawQuotas(random: SeededRandom): Partial<Limits> {
     longRequestCreditMs: random.below(1000),
     unfinishedBytesMax: 0,
   };
+}
+
+/** Room for a few dozen changes, or replays of very few events. */
+function drawReplayLimits(random: SeededRandom): Partial<Limits> {
+  if (random.percent(50)) return { recentChangesBytesMax: 200 + random.below(2000) };
+  return { replayEventsMax: random.below(3) };
 }
 
 /** The smallest values that still admit all requests of ordinary clients. */

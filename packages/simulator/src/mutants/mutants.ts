@@ -6,6 +6,7 @@ import { membershipMutants } from './membership-mutants.ts';
 import type { Mutant } from './mutant.ts';
 import { rareStateMutants } from './rare-state-mutants.ts';
 import { recipeMutants } from './recipe-mutants.ts';
+import { replayMutants } from './replay-mutants.ts';
 import { sessionMutants } from './session-mutants.ts';
 import { storageMutants } from './storage-mutants.ts';
 
@@ -293,6 +294,7 @@ export const mutants: readonly Mutant[] = [
   ...endlessMutants,
   ...rareStateMutants,
   ...sessionMutants,
+  ...replayMutants,
   ...storageMutants,
   ...recipeMutants,
 ];

@@ -83,7 +83,7 @@ export const sessionMutants: readonly Mutant[] = [
     fault: 'the client library tells new servers that it has seen nothing',
     package: 'client',
     file: 'session/session.js',
-    find: 'const { lastZxid } = this.#requests;',
+    find: 'const lastZxid = Math.max(this.#requests.lastZxid, this.watches.newestZxid);',
     replace: 'const lastZxid = 0;',
   },
   {

@@ -236,10 +236,10 @@ test('setWatches sends missed events before its reply, and sets the rest', () =>
   ]);
 });
 
-test('setWatches2 restores persistent watches without sending missed events', () => {
+test('setWatches2 restores persistent watches', () => {
   const [, client, other] = start();
-  other.call(...create('/a'));
-  client.call(...setWatches(0, { persistent: ['/a'], recursive: ['/r'] }));
+  const { zxid } = other.call(...create('/a'));
+  client.call(...setWatches(zxid, { persistent: ['/a'], recursive: ['/r'] }));
   assert.deepEqual(eventsOf(client), []);
   other.call(...create('/a/x'));
   other.call(...create('/r'));

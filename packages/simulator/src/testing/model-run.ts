@@ -64,6 +64,8 @@ export class ModelRun implements ModelHistory {
       config: {
         digestAuth: { ...base.digestAuth, superDigest },
         extendedTypesEnabled: true,
+        // The model needs the zxid of each reply. Simulated ensembles check the replay.
+        watchReplay: false,
         closeSessionTxnEnabled: random.percent(80),
         txnLog: {
           ...base.txnLog,

@@ -118,9 +118,7 @@ export function setWatches(
   return isFull ? ErrorCode.systemError : ErrorCode.ok;
 }
 
-/**
- * Sets the watches of the two lists that only setWatches2 has. Missed events are not sent for them.
- */
+/** Sets the watches of the two lists that only setWatches2 has. `WatchReplay` has their events. */
 function setPersistentWatches(
   reader: JuteReader,
   slot: number,
@@ -156,17 +154,25 @@ function readWatcherType(reader: JuteReader): WatcherType {
 /** Reads all lists once, so that an incomplete request is refused before any watch is set. */
 function checkLists(reader: JuteReader, listCount: number): void {
   const start = reader.position;
+  skipLists(reader, listCount);
+  reader.position = start;
+}
+
+/**
+ * Skips lists of paths.
+ * @throws JuteError when they are incomplete
+ */
+export function skipLists(reader: JuteReader, listCount: number): void {
   for (let list = 0; list < listCount; list++) {
     for (let count = reader.readVectorCount(4); count > 0; count--) reader.skipBuffer();
   }
-  reader.position = start;
 }
 
 /**
  * Calls back for each path of a list. Returns false at a null list, or at a null path unless
  * `skipsNull` is set, and skips the rest.
  */
-function forEachPath(
+export function forEachPath(
   reader: JuteReader,
   visit: (bytes: Uint8Array, start: number, end: number) => void,
   skipsNull = false,

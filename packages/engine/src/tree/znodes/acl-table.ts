@@ -91,6 +91,11 @@ export class AclTable {
     writer.writeBytes(bytes, 0, bytes.length);
   }
 
+  /** Returns the size of an ACL as a jute vector, bytes. */
+  encodedBytes(id: number): number {
+    return (this.#byId.get(id)?.bytes ?? openAclBytes).length;
+  }
+
   /** Counts another use. Ignores unknown numbers. */
   addUsage(id: number): void {
     const entry = this.#byId.get(id);

@@ -81,4 +81,9 @@ function inSeconds({ count, sum }: Total): Total {
 }
 
 /** The counters of `mntr` that ZooKeeper does not have. They get Prometheus's suffix. */
-const ownCounters = ['meerkat_fair_service_waits', 'meerkat_audit_dropped_events'];
+const ownCounters = [
+  'meerkat_fair_service_waits',
+  'meerkat_watch_replays',
+  'meerkat_skipped_watch_replays',
+  'meerkat_audit_dropped_events',
+];

@@ -1,5 +1,5 @@
 import { type ConfigurationKey, supported } from '../values/configuration-key.ts';
-import { integer } from '../values/readers.ts';
+import { integer, oneOf } from '../values/readers.ts';
 
 /** Limits on the memory and time that clients use. ZooKeeper has no such keys. */
 export const clientLimitKeys: readonly ConfigurationKey[] = [
@@ -55,6 +55,15 @@ export const clientLimitKeys: readonly ConfigurationKey[] = [
     'maximum number of watches per connection; further ones fail with SYSTEMERROR. Only in Meerkat',
     (draft, value) => {
       draft.server.replica.limits.connectionWatchesMax = value;
+    },
+  ),
+  supported(
+    'watchReplay',
+    oneOf({ on: true, off: false }),
+    'on',
+    'sends the persistent watches of a client that reconnects the events that they have missed. Only in Meerkat',
+    (draft, value) => {
+      draft.server.replica.watchReplay = value;
     },
   ),
 ];

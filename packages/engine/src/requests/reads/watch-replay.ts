@@ -1,0 +1,147 @@
+import { EventType, type JuteReader, type JuteWriter, Perms, type Zxid } from '@meerkat/protocol';
+import type { ClientConnection } from '../../connections/client-connection.ts';
+import { writeNotification } from '../../connections/notification.ts';
+import type { ReplicaState } from '../../transactions/replica-state.ts';
+import { type ChangeBlock, changeHeadBytes } from '../../watches/change-block.ts';
+import { AclOf, type WatchSink, type WatchTable } from '../../watches/watch-table.ts';
+import { forEachPath, skipLists } from './watch-operations.ts';
+
+/**
+ * Writes the events that the persistent watches of one setWatches2 have missed: all of them, or
+ * none. The recent changes fire a table that has only these watches, so the events and their order
+ * are those that a connected client gets.
+ */
+export class WatchReplay implements WatchSink {
+  /** Number of written events. */
+  eventCount = 0;
+  /** The work done, in the cost units of `operations.ts`. */
+  units = 0;
+  readonly #state: ReplicaState;
+  readonly #connection: ClientConnection;
+  readonly #watches: WatchTable;
+  readonly #events: JuteWriter;
+  /** The length of `#events` before the replay. */
+  readonly #start: number;
+  /** The common start of the watched paths, which rules out most changes; null without paths. */
+  #prefix: Uint8Array | null = null;
+  // The change that is firing.
+  #block: ChangeBlock | null = null;
+  #at = 0;
+
+  /** @param watches an empty table, which is empty again after `run` */
+  constructor(
+    state: ReplicaState,
+    connection: ClientConnection,
+    watches: WatchTable,
+    events: JuteWriter,
+  ) {
+    this.#state = state;
+    this.#connection = connection;
+    this.#watches = watches;
+    this.#events = events;
+    this.#start = events.length;
+  }
+
+  /**
+   * @param reader positioned at a valid SetWatches2 record
+   * @returns false, with nothing written, when the changes do not reach back to its `relativeZxid`
+   *   or exceed a limit
+   */
+  run(reader: JuteReader): boolean {
+    const { completeAfterZxid, blocks } = this.#state.recentChanges;
+    const afterZxid = reader.readLongAsDouble();
+    if (afterZxid < completeAfterZxid) return false;
+    const missed = blocks.filter(({ lastZxid }) => lastZxid > afterZxid);
+    if (missed.length === 0) return true;
+    this.#addWatches(reader);
+    const isComplete = missed.every((block) => this.#replayBlock(block, afterZxid));
+    this.#watches.removeWatcher(onlyWatcher);
+    if (!isComplete) this.#events.length = this.#start;
+    return isComplete;
+  }
+
+  /** See `WatchSink`: writes an event, if the ACL of its time lets the client read. */
+  deliver(
+    _watcher: number,
+    type: EventType,
+    bytes: Uint8Array,
+    start: number,
+    end: number,
+    zxid: Zxid,
+    aclOf: AclOf,
+  ): void {
+    const acl = this.#block?.acl(this.#at, aclOf === AclOf.parent);
+    const { authIds } = this.#connection;
+    if (acl !== undefined && !this.#state.permissions.isPermitted(acl, Perms.read, authIds)) return;
+    writeNotification(this.#events, type, bytes, start, end, zxid);
+    this.eventCount++;
+    this.units += unitsPerEvent;
+  }
+
+  #addWatches(reader: JuteReader): void {
+    const skipsNull = true;
+    skipLists(reader, 3);
+    for (const add of ['addPersistent', 'addPersistentRecursive'] as const) {
+      const visit = (bytes: Uint8Array, start: number, end: number): void => {
+        this.#watches[add](onlyWatcher, bytes, start, end);
+        const path = bytes.subarray(start, end);
+        this.#prefix = commonPrefix(this.#prefix ?? path, path);
+      };
+      forEachPath(reader, visit, skipsNull);
+    }
+  }
+
+  /** Returns false at a limit. */
+  #replayBlock(block: ChangeBlock, afterZxid: number): boolean {
+    const prefix = this.#prefix;
+    if (prefix === null) return true;
+    this.#block = block;
+    this.units += block.end / searchedBytesPerUnit;
+    for (let at = 0, end = 0; at < block.end; at = end) {
+      end = block.next(at);
+      if (!startsWith(block.bytes, at + changeHeadBytes, end, prefix)) continue;
+      if (block.zxid(at) > afterZxid) this.#fire(block, at, end);
+      if (this.#isOverLimit) return false;
+    }
+    return !this.#isOverLimit;
+  }
+
+  #fire(block: ChangeBlock, at: number, end: number): void {
+    const { bytes } = block;
+    const start = at + changeHeadBytes;
+    const zxid = block.zxid(at) as Zxid;
+    const type = block.type(at);
+    const watches = this.#watches;
+    this.#at = at;
+    this.units += (end - at) / firedBytesPerUnit;
+    if (type === EventType.nodeCreated) watches.nodeCreated(bytes, start, end, zxid, this);
+    else if (type === EventType.nodeDeleted) watches.nodeDeleted(bytes, start, end, zxid, this);
+    else watches.nodeDataChanged(bytes, start, end, zxid, this);
+  }
+
+  get #isOverLimit(): boolean {
+    const { replayEventsMax, replayBytesMax, connectionReplayUnitsMax } = this.#state.limits;
+    return (
+      this.eventCount > replayEventsMax ||
+      this.#events.length - this.#start > replayBytesMax ||
+      this.#connection.replayUnits + this.units > connectionReplayUnitsMax
+    );
+  }
+}
+
+const onlyWatcher = 0;
+const searchedBytesPerUnit = 512;
+const firedBytesPerUnit = 128;
+const unitsPerEvent = 0.5;
+
+function commonPrefix(left: Uint8Array, right: Uint8Array): Uint8Array {
+  const length = left.findIndex((byte, at) => byte !== right[at]);
+  return length === -1 ? left : left.subarray(0, length);
+}
+
+/** Compares from the end, where the paths of one application differ. */
+function startsWith(bytes: Uint8Array, start: number, end: number, prefix: Uint8Array): boolean {
+  if (end - start < prefix.length) return false;
+  for (let i = prefix.length - 1; i >= 0; i--) if (bytes[start + i] !== prefix[i]) return false;
+  return true;
+}

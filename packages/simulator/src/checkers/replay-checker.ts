@@ -1,0 +1,62 @@
+import { formatZxid, replayedWatchesZxid } from '@meerkat/protocol';
+import type { ModelRead } from '../model/model-reads.ts';
+import type { ModelWatches } from '../model/model-watches.ts';
+import { demand } from '../world/violation.ts';
+
+/** The state of a member when a client sends it its persistent watches. */
+export interface ReplayReach {
+  /** The last transaction that it has applied. */
+  readonly appliedZxid: number;
+  /** It has no reason to skip a replay that starts here or later. */
+  readonly fromZxid: number;
+}
+
+/**
+ * Checks the setWatches2 with which a connection starts. A replay makes its watches count as set
+ * since the client's last connection, so the rules for live events apply to the missed ones: none
+ * is lost, repeated, out of order or unreadable. Without a replay, there is no event at all.
+ */
+export class ReplayChecker {
+  /** The transaction after which the events are due. */
+  readonly afterZxid: number;
+  /** The transaction up to which they have to precede the reply. */
+  readonly throughZxid: number;
+  readonly #request: ModelRead & { kind: 'setWatches' };
+  readonly #isInReach: boolean;
+  #hasBegun = false;
+
+  /**
+   * @param seenZxid the zxid in the handshake. A client that asks for less than the events after it
+   *   must not lose one that way.
+   * @param reach undefined when the member is unknown
+   */
+  constructor(request: ModelRead & { kind: 'setWatches' }, seenZxid: number, reach?: ReplayReach) {
+    this.#request = request;
+    this.afterZxid = Math.min(request.relativeZxid, seenZxid);
+    this.throughZxid = Math.max(seenZxid, reach?.appliedZxid ?? 0);
+    this.#isInReach = reach !== undefined && request.relativeZxid >= reach.fromZxid;
+  }
+
+  /** Sets the watches at the first sign of a replay. Returns false if it has done so before. */
+  begin(watches: ModelWatches): boolean {
+    if (this.#hasBegun) return false;
+    for (const kind of ['persistent', 'recursive'] as const) {
+      for (const path of this.#request[kind]) watches.add(kind, path);
+    }
+    this.#hasBegun = true;
+    return true;
+  }
+
+  /**
+   * Returns whether a successful reply confirms a replay.
+   * @throws Violation when it should, and does not
+   */
+  isConfirmed(connection: string, zxid: number): boolean {
+    if (zxid === replayedWatchesZxid) return true;
+    const detail = (): string =>
+      `${connection} was answered at ${formatZxid(zxid)} for ${formatZxid(this.afterZxid)}`;
+    demand(!this.#hasBegun, 'a replay is complete or empty', detail);
+    demand(!this.#isInReach, 'missed events in reach are replayed', detail);
+    return false;
+  }
+}

@@ -1,0 +1,67 @@
+import type { Mutant } from './mutant.ts';
+
+/** Deliberate faults in the replay of missed events to persistent watches. */
+export const replayMutants: readonly Mutant[] = [
+  {
+    name: 'replay-starts-late',
+    fault: 'a replay of watch events starts one transaction late',
+    package: 'engine',
+    file: 'requests/reads/watch-replay.js',
+    find: 'block.zxid(at) > afterZxid',
+    replace: 'block.zxid(at) > afterZxid + 1',
+  },
+  {
+    name: 'watch-set-after-replay',
+    fault:
+      'persistent watches are set after the next turn with a transaction, not with their replay',
+    package: 'engine',
+    file: 'requests/read-dispatcher.js',
+    find: 'counters.watchReplays++;',
+    replace: `{
+      const record = request.rewind();
+      const copy = new JuteReader(record.bytes.slice(record.position, record.end));
+      const { flush } = replies;
+      const zxid = this.#state.lastProcessedZxid;
+      this.#state.watches.removeWatcher(connection.slot);
+      let isSet = false;
+      replies.flush = () => {
+        flush.call(replies);
+        if (isSet || connection.phase !== 2 || this.#state.lastProcessedZxid === zxid) return;
+        isSet = true;
+        setWatches(this.#state, connection, copy, events, 5);
+      };
+    }`,
+  },
+  {
+    name: 'replay-stops-at-limit',
+    fault: 'a replay that exceeds a limit sends its first events',
+    package: 'engine',
+    file: 'requests/reads/watch-replay.js',
+    find: 'this.#events.length = this.#start;',
+    replace: 'return false;',
+  },
+  {
+    name: 'replay-answered-with-zxid',
+    fault: 'the reply after a replay has the zxid of the server',
+    package: 'engine',
+    file: 'requests/read-dispatcher.js',
+    find: 'isReplayed ? replayedWatchesZxid : zxid',
+    replace: 'zxid',
+  },
+  {
+    name: 'replay-ignores-acls',
+    fault: 'a replay includes znodes that the client could not read',
+    package: 'engine',
+    file: 'requests/reads/watch-replay.js',
+    find: 'acl !== undefined &&',
+    replace: 'false &&',
+  },
+  {
+    name: 'replay-beyond-reach',
+    fault: 'a replay starts with the oldest change that is left',
+    package: 'engine',
+    file: 'requests/reads/watch-replay.js',
+    find: 'afterZxid < completeAfterZxid',
+    replace: 'false',
+  },
+];

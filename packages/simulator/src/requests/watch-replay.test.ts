@@ -1,0 +1,176 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { AddWatchMode, OpCode, SpecialXid } from '@meerkat/protocol';
+import {
+  acl,
+  auth,
+  create,
+  ephemeral,
+  multi,
+  type Operation,
+  onPathWith,
+  remove,
+  setAcl,
+  setData,
+  setWatches,
+  type WatchLists,
+} from '../model/operations.ts';
+import { credentials, digestId } from '../model/random-requests.ts';
+import { InProcessServer, type InProcessServerOptions } from '../standalone/in-process-server.ts';
+import { ScriptedClient } from '../standalone/scripted-client.ts';
+
+/** Starts a server with the znode /a. `replay` asks for the events since then. */
+function start(options: InProcessServerOptions = {}) {
+  const server = new InProcessServer(options).start();
+  const writer = ScriptedClient.open(server);
+  writer.call(...auth('digest', credentials), SpecialXid.auth);
+  const write = (...operations: Operation[]): number =>
+    Math.max(...operations.map((operation) => writer.call(...operation).zxid));
+  const startZxid = write(create('/a'));
+  const replay = (
+    lists: WatchLists,
+    afterZxid = startZxid,
+    client = ScriptedClient.open(server),
+  ) => {
+    const { zxid, err } = client.call(...setWatches(afterZxid, lists));
+    assert.equal(err, 0);
+    const events = client.takeEvents();
+    return { isComplete: zxid === 0, events, client };
+  };
+  /** The replayed events as `type path`; null when the replay is skipped. */
+  const missed = (lists: WatchLists = below, afterZxid = startZxid, client?: ScriptedClient) => {
+    const { isComplete, events } = replay(lists, afterZxid, client);
+    if (!isComplete) assert.deepEqual(events, []);
+    return isComplete ? events.map(({ type, path }) => `${type} ${path}`) : null;
+  };
+  return { server, writer, write, startZxid, replay, missed };
+}
+
+const below: WatchLists = { recursive: ['/a'] };
+const secret = acl('digest', digestId);
+const changes = (count: number): Operation[] =>
+  Array.from({ length: count }, () => setData('/a', ''));
+
+test('a replay has the events, the order and the zxids that a connected client has seen', () => {
+  const { server, write, replay } = start({ config: { closeSessionTxnEnabled: false } });
+  const live = ScriptedClient.open(server);
+  live.call(...onPathWith(OpCode.addWatch, '/a', AddWatchMode.persistent));
+  live.call(...onPathWith(OpCode.addWatch, '/a/b', AddWatchMode.persistentRecursive));
+  write(create('/ab'), create('/a/b'), create('/a/bc'), ephemeral('/a/b/c'), create('/a/b'));
+  write(multi([setData('/a', '1'), setData('/a', '2'), remove('/a/bc')]));
+  write(multi([setData('/a', '3'), remove('/missing')]), [OpCode.closeSession, () => {}]);
+  const { isComplete, events } = replay({ persistent: ['/a'], recursive: ['/a/b'] });
+  assert.ok(isComplete);
+  assert.equal(events.length, 8);
+  assert.deepEqual(events, live.takeEvents());
+});
+
+test('the missed events precede the reply, and later ones follow it', () => {
+  const { server, write, startZxid } = start();
+  write(create('/a/b'));
+  const client = ScriptedClient.open(server);
+  client.take();
+  client.send(...setWatches(startZxid, below));
+  write(remove('/a/b'));
+  assert.deepEqual(client.takeSummary(), ['event 1 /a/b', '#1', 'event 2 /a/b']);
+});
+
+test('the ACLs at the time of a change decide, also after they have left the tree', () => {
+  const { writer, write, missed, startZxid } = start();
+  write(create('/a/gone', { acl: secret }), remove('/a/gone'));
+  write(
+    setAcl('/a', secret),
+    setData('/a', ''),
+    create('/a/open'),
+    setAcl('/a', acl('world', 'anyone')),
+  );
+  const lists = { ...below, persistent: ['/a'] };
+  assert.deepEqual(missed(lists), ['4 /a', '4 /a', '1 /a/open']);
+  assert.equal(missed(lists, startZxid, writer)?.length, 7);
+});
+
+test('a replay over the limit of events or bytes sends nothing, and the watch is set', () => {
+  for (const limits of [{ replayEventsMax: 3 }, { replayBytesMax: 110 }]) {
+    const { server, write, replay, missed } = start({ limits });
+    write(...changes(3));
+    assert.equal(missed()?.length, 3);
+    write(...changes(1));
+    const { isComplete, client } = replay(below);
+    write(...changes(1));
+    assert.deepEqual([isComplete, client.takeEvents().length, missed()], [false, 1, null]);
+    const { watchReplays, skippedWatchReplays } = server.replica.intake.counters;
+    assert.deepEqual([watchReplays, skippedWatchReplays], [1, 2]);
+  }
+});
+
+test('a transaction whose first changes were dropped is out of reach', () => {
+  const { write, missed } = start({ limits: { recentChangesBytesMax: 400 } });
+  const zxids = Array.from({ length: 7 }, () => write(multi(changes(5))));
+  const counts = zxids.map((zxid) => missed(below, zxid)?.length ?? null);
+  assert.deepEqual(counts, [null, null, null, 15, 10, 5, 0]);
+});
+
+test('long paths and ACLs count for the memory of the changes, and data does not', () => {
+  const { write, missed } = start({ limits: { recentChangesBytesMax: 4000 } });
+  const long = 'x'.repeat(5000);
+  let zxid = write(setData('/a', long));
+  assert.deepEqual(missed(), ['3 /a']);
+  for (const large of [create(`/${long}`), create('/b', { acl: acl('digest', `${long}:x`) })]) {
+    const largeZxid = write(large);
+    assert.equal(missed(below, zxid), null);
+    zxid = write(...changes(1));
+    assert.deepEqual(missed(below, largeZxid), ['3 /a']);
+  }
+});
+
+test('a restarted server replays from the log, but not from before its snapshot', () => {
+  const { server, write, missed } = start();
+  const snapshotZxid = write(create('/a/b'), create('/a/secret', { acl: secret }));
+  server.replica.beginSnapshot();
+  server.advance(100);
+  write(remove('/a/b'), remove('/a/secret'));
+  server.kill();
+  server.start();
+  assert.deepEqual(missed(below, snapshotZxid), ['2 /a/b']);
+  assert.equal(missed(), null);
+});
+
+test('a long request is replayed as a whole, or not at all if its lists exceed the limit', () => {
+  const { write, replay, missed } = start({ limits: { replayListBytesMax: 60_000 } });
+  const paths = (count: number) => Array.from({ length: count }, (_, i) => `/${i}`.padEnd(96, 'x'));
+  write(create('/z'), create('/a/b'));
+  const lists = (count: number) => ({
+    exist: paths(900),
+    recursive: ['/a', ...paths(count), '/z'],
+  });
+  assert.deepEqual(missed(lists(500)), ['1 /z', '1 /a/b']);
+  assert.equal(missed(lists(700)), null);
+  const { client } = replay(lists(700));
+  write(remove('/z'));
+  assert.equal(client.takeEvents().length, 1);
+});
+
+test('a connection cannot have the changes searched again and again', () => {
+  const { writer, write, missed, startZxid } = start({ limits: { connectionReplayUnitsMax: 100 } });
+  write(multi(changes(100)));
+  assert.equal(missed(below, startZxid, writer)?.length, 100);
+  assert.equal(missed(below, startZxid, writer), null);
+  assert.equal(missed()?.length, 100);
+});
+
+test('a server without sessions keeps no changes', () => {
+  const { server, write } = start();
+  const { recentChanges } = server.replica.state;
+  server.advance(1000);
+  assert.equal(recentChanges.blocks.length, 1);
+  write([OpCode.closeSession, () => {}]);
+  server.advance(1000);
+  assert.equal(recentChanges.blocks.length, 0);
+});
+
+test('a server with watchReplay=off keeps and sends no changes', () => {
+  const { server, write, missed } = start({ config: { watchReplay: false } });
+  write(...changes(1));
+  assert.equal(missed(), null);
+  assert.equal(server.replica.state.recentChanges.blocks.length, 0);
+});
