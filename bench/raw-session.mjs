@@ -14,6 +14,7 @@ const exists = 3;
 const create = 1;
 const ping = 11;
 const setWatches = 101;
+const setWatches2 = 105;
 const closeSession = -11;
 const retryDelayMs = 50;
 
@@ -135,6 +136,17 @@ export class RawSession {
       writer.writeInt(paths.length);
       for (const path of paths) writer.writeString(path);
       writer.writeInt(0);
+    });
+    return done;
+  }
+
+  /** Sets a recursive watch again after a reconnection. @param {string} path */
+  rearmRecursive(path) {
+    const done = this.#answer();
+    this.#send(-8, setWatches2, (writer) => {
+      writer.writeLongFromDouble(this.#lastZxid);
+      for (const count of [0, 0, 0, 0, 1]) writer.writeInt(count);
+      writer.writeString(path);
     });
     return done;
   }

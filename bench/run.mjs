@@ -17,6 +17,7 @@ import { buildCommandWhenNeeded, installWhenNeeded } from '../tools/set-up.mjs';
  * @property {string[] | undefined} floods
  * @property {string | undefined} quota
  * @property {number} tlsClients
+ * @property {number} watchers
  * @property {string | undefined} generator
  * @property {'java' | 'meerkat' | undefined} only
  */
@@ -31,6 +32,8 @@ Scenarios (default: throughput):
   ensemble    three members beside three Java members: operations per second, failover
   streams     latency of a client with and without idle event streams of the HTTP API
   audit       writes with and without an audit log, in short alternating windows
+  write-path  the same with and without authors and the changes for watches
+  replay      recursive watches get the events of 10,000 transactions after a change of leader
   monitoring  the cost of a scrape per second and three open pages, for 5 times --seconds
   flood       latency of 20 clients while another one floods a server, or a follower
   console     the web console in Chromium: start, 100,000 children, a change of the leader
@@ -56,6 +59,7 @@ Options:
   --failovers <n>      how often the leader of an ensemble is killed (10)
   --floods <a,b>       large-writes, long-lists, reads, writes, multis, watches, connections (all)
   --quota <n>          fairServiceQuota during floods; 0 turns fair service off
+  --watchers <n>       of replay (1000)
   --tls-clients <n>    of tls-storm (2000)
   --ephemerals <n>     of each session that expires (1)
 
@@ -79,6 +83,7 @@ const { values, positionals } = parseArgs({
     failovers: { type: 'string', default: '10' },
     floods: { type: 'string' },
     quota: { type: 'string' },
+    watchers: { type: 'string', default: '1000' },
     'tls-clients': { type: 'string', default: '2000' },
     help: { type: 'boolean', short: 'h', default: false },
   },
@@ -98,6 +103,8 @@ async function runScenarios(names) {
   const { throughput } = await import('./throughput.mjs');
   const { eventStreams } = await import('./event-streams.mjs');
   const { audit } = await import('./audit.mjs');
+  const { writePath } = await import('./write-path.mjs');
+  const { watchReplay } = await import('./watch-replay.mjs');
   const { monitoring } = await import('./monitoring.mjs');
   const { memory } = await import('./memory.mjs');
   const { sessions } = await import('./sessions.mjs');
@@ -119,6 +126,8 @@ async function runScenarios(names) {
     throughput,
     streams: eventStreams,
     audit,
+    'write-path': writePath,
+    replay: watchReplay,
     monitoring,
     memory,
     sessions,
@@ -153,6 +162,7 @@ function readSettings() {
     sessions: Number(values.sessions),
     ephemerals: Number(values.ephemerals),
     failovers: Number(values.failovers),
+    watchers: Number(values.watchers),
     tlsClients: Number(values['tls-clients']),
     znodes: Number(values.znodes),
     floods: values.floods?.split(','),
