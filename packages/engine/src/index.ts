@@ -55,6 +55,7 @@ export {
 export { type TransactionCode, unknownTransaction } from './transactions/transaction-codes.ts';
 export type { SessionEphemerals } from './tree/memory/owned-nodes.ts';
 export { type NodeId, noNode, rootNode, Tree, ZnodeChange } from './tree/tree.ts';
+export { StatsTrack } from './tree/quotas/stats-track.ts';
 export type { TreeObserver } from './tree/tree-observer.ts';
 export { NodeKind, nodeKindOf, ttlMsOf } from './tree/znodes/ephemeral-type.ts';
 export { type WatcherId, WatchTable } from './watches/watch-table.ts';

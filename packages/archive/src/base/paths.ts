@@ -8,6 +8,11 @@ export function parentOf(path: string): string {
   return path.slice(0, Math.max(1, path.lastIndexOf('/')));
 }
 
+/** Returns the path of a child. */
+export function childOf(parent: string, name: string): string {
+  return `${parent === '/' ? '' : parent}/${name}`;
+}
+
 /** Returns the number of names in a path: 0 for the root. */
 export function depthOf(path: string): number {
   return path === '/' ? 0 : path.split('/').length - 1;

@@ -4,6 +4,14 @@ export const cliLimits = {
   runningMemberTimeoutMs: 3000,
   /** Length of an answer of the admin server. */
   adminAnswerBytesMax: 67_108_864,
+  /** Time in which a restore or undo must reach a server. */
+  connectTimeoutMs: 15_000,
+  /** Number of paths of one kind that the text of a plan lists. */
+  listedPathsMax: 5,
+  /** Length of a JSON value in the text of a plan. */
+  listedValueCharactersMax: 80,
+  /** For this time after a plan, `--apply` keeps the zxid that its time has referred to. */
+  shownTargetMs: 3_600_000,
   /** Connections to the server of the playground. */
   playgroundConnectionsMax: 256,
   /** A connection to the server of the playground is closed after this silence. */

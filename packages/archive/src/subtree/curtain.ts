@@ -1,0 +1,17 @@
+import { type Acl, Perms } from '@meerkat/protocol';
+
+/** Keeps the root of a subtree unreadable while the subtree is written in several parts. */
+export interface Curtain {
+  readonly path: string;
+  /** The ACL of the root without the curtain. */
+  readonly acl: readonly Acl[];
+  /** Whether an interrupted run has left the root unreadable. */
+  readonly isClosed: boolean;
+}
+
+/** Returns an ACL without READ. It grants nothing new, and its administrators can replace it. */
+export function closedAcl({ acl }: Curtain): Acl[] {
+  const entries = acl.map(({ perms, id }) => ({ perms: perms & ~Perms.read, id }));
+  // Servers remove duplicates, and the result must be recognised later.
+  return [...new Map(entries.map((entry) => [JSON.stringify(entry), entry])).values()];
+}

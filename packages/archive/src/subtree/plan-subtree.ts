@@ -1,0 +1,117 @@
+import { formatZxid, type Zxid } from '@meerkat/protocol';
+import { ArchiveError } from '../base/archive-error.ts';
+import { isInSubtree, parentOf } from '../base/paths.ts';
+import type { PastZnode } from '../base/znode.ts';
+import type { Source } from '../source/source.ts';
+import { subtreeAt } from '../source/subtree.ts';
+import { type Content, type Edit, editsBetween } from './edit.ts';
+import { type EditPlan, fitEdits, type PlanNote } from './edit-plan.ts';
+import { LaterChanges, withoutAclVersions } from './later-changes.ts';
+import { type LiveTree, Present, unreadable } from './live-tree.ts';
+
+/** The subtree to restore. */
+export interface SubtreeRequest {
+  readonly path: string;
+  /** A result of `resolvePoint`. */
+  readonly zxid: Zxid;
+  /** Restores the ACLs of existing znodes too, and the ACL versions of created ones. */
+  readonly acl?: boolean;
+  /** Deletes the znodes that did not exist then, except for ephemerals. */
+  readonly deleteExtra?: boolean;
+  /** Restores the quotas at and below the path too. */
+  readonly quotas?: boolean;
+  /** Keeps the root unreadable until the last part is written. */
+  readonly curtain?: boolean;
+}
+
+/**
+ * Plans the edits that return a subtree to an earlier state, including missing ancestors.
+ *
+ * @throws ArchiveError when the subtree did not exist, or the session cannot read the present one
+ */
+export async function planSubtree(
+  source: Source,
+  tree: LiveTree,
+  request: SubtreeRequest,
+): Promise<EditPlan> {
+  const { path: root, zxid } = request;
+  const { past, present, paths } = await readBothStates(source, tree, request);
+  const wanted = new Map(
+    past.filter(({ kind }) => kind !== 'ephemeral').map((znode) => [znode.path, znode]),
+  );
+  const extraPaths = paths.filter((path) => !wanted.has(path));
+  const later = await LaterChanges.read(source, zxid, [...wanted.values()], extraPaths);
+  const notes = past
+    .filter(({ path }) => !wanted.has(path))
+    .map(({ path }): PlanNote => ({ type: 'ephemeral', path }));
+  const edits: Edit[] = [];
+  for (const path of [...wanted.keys(), ...extraPaths]) {
+    for (const edit of editsBetween(path, presentContent(path, present, later), wanted.get(path))) {
+      if (edit.type === 'delete' && !request.deleteExtra) notes.push({ type: 'extra', path });
+      else if (edit.type === 'setAcl' && !request.acl) notes.push({ type: 'otherAcl', path });
+      else edits.push(edit);
+    }
+  }
+  const fitted = await fitEdits(edits, present);
+  const acl = (present.znodes.get(root) ?? wanted.get(root))?.acl;
+  return {
+    ...fitted,
+    minimums: request.acl ? later.minimums : withoutAclVersions(later.minimums),
+    curtain: request.curtain && acl !== undefined ? { path: root, acl, isClosed: false } : null,
+    notes: [...notes, ...later.unseenDeletions(fitted.edits)],
+  };
+}
+
+/** Returns the znodes at the target, and those of the present with the paths of the subtree. */
+async function readBothStates(
+  source: Source,
+  tree: LiveTree,
+  { path, zxid, quotas }: SubtreeRequest,
+) {
+  if (isInSubtree(path, '/zookeeper')) {
+    throw new ArchiveError(
+      `Cannot restore ${path}: the servers maintain it. For quotas, restore their subtree with --quotas.`,
+    );
+  }
+  let past = (await subtreeAt(source, path, zxid))
+    .list()
+    .filter((znode) => !isInSubtree(znode.path, '/zookeeper'));
+  if (past.length === 0) {
+    throw new ArchiveError(
+      `Cannot restore ${path}: it did not exist at ${formatZxid(zxid)}. Find its deletion with: meerkat history ${path}`,
+    );
+  }
+  const present = await Present.synced(tree);
+  let paths = await present.readSubtree(path);
+  past = past.concat(await missingAncestors(source, path, zxid, present));
+  if (quotas) {
+    const root = `/zookeeper/quota${path === '/' ? '' : path}`;
+    const znodes = (await subtreeAt(source, root, zxid)).list();
+    paths = paths.concat(await present.readSubtree(root));
+    if (znodes.length > 0)
+      past = past.concat(znodes, await missingAncestors(source, root, zxid, present));
+  }
+  return { past, present, paths };
+}
+
+async function missingAncestors(
+  source: Source,
+  root: string,
+  zxid: Zxid,
+  present: Present,
+): Promise<PastZnode[]> {
+  const paths = new Set<string>();
+  for (let path = root; path !== '/' && !present.znodes.has(path); path = parentOf(path)) {
+    if (path !== root) paths.add(path);
+    await present.read([parentOf(path)]);
+  }
+  return paths.size === 0 ? [] : (await subtreeAt(source, '/', zxid, { paths })).list();
+}
+
+/** An ephemeral counts as missing: it is never changed, and conflicts with a create. */
+function presentContent(path: string, present: Present, later: LaterChanges): Content | undefined {
+  const znode = present.znodes.get(path);
+  if (znode === undefined || znode.isEphemeral) return undefined;
+  if (znode.data !== undefined) return { data: znode.data, acl: znode.acl, ...later.kindOf(path) };
+  throw unreadable(path);
+}

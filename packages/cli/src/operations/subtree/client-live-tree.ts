@@ -1,0 +1,90 @@
+import { type LiveTree, type LiveZnode, unreadable, type Write } from '@meerkat/archive';
+import {
+  type Acl as ClientAcl,
+  type MultiOperation,
+  NoAuthError,
+  NoNodeError,
+  type ZooKeeper,
+  ZooKeeperError,
+} from '@meerkat/client';
+import { type Acl, asZxid, ErrorCode } from '@meerkat/protocol';
+
+/** Returns the tree behind a client. */
+export function clientLiveTree(client: ZooKeeper, requestBytesMax: number): LiveTree {
+  return {
+    requestBytesMax,
+    sync: () => client.sync(),
+    read: (path) => read(client, path).catch((error) => ifMissing(error, path, null)),
+    children: (path) => client.getChildren(path).catch((error) => ifMissing(error, path, [])),
+    async write(writes) {
+      try {
+        await send(client, writes);
+        return { zxid: asZxid(Number(client.lastZxid)) };
+      } catch (error) {
+        if (!isRefusal(error)) throw error;
+        return { code: error.code as ErrorCode, write: writes[error.multi?.index ?? 0] as Write };
+      }
+    },
+  };
+}
+
+/** Each version comes from the reply with its content, so a change in between fails the write. */
+async function read(client: ZooKeeper, path: string): Promise<LiveZnode> {
+  const [access, value] = await Promise.all([
+    client.getAcl(path),
+    client.getData(path).catch((error: unknown) => {
+      if (!(error instanceof NoAuthError)) throw error;
+      return undefined;
+    }),
+  ]);
+  const { stat } = value ?? access;
+  return {
+    // A copy does not keep the whole buffer of the reply in memory.
+    data: value?.data && new Uint8Array(value.data),
+    acl: access.acl.map(({ perms, scheme, id }) => ({ perms, id: { scheme, id } })),
+    version: stat.version,
+    aversion: access.stat.aversion,
+    createCounter: (stat.cversion + stat.numChildren) >>> 1,
+    childCount: stat.numChildren,
+    isEphemeral: stat.ephemeralOwner !== 0n,
+    mzxid: asZxid(Number(stat.mzxid)),
+  };
+}
+
+function ifMissing<T>(error: unknown, path: string, result: T): T {
+  if (error instanceof NoNodeError) return result;
+  throw error instanceof NoAuthError ? unreadable(path) : error;
+}
+
+function send(client: ZooKeeper, writes: readonly Write[]): Promise<unknown> {
+  const operations: MultiOperation[] = [];
+  for (const write of writes) {
+    if (write.op === 'setAcl')
+      return client.setAcl(write.path, clientAcl(write.acl), { version: write.version });
+    operations.push(write.op === 'create' ? createOf(write) : write);
+  }
+  return client.multi(operations);
+}
+
+function createOf({ kind, ttlMs, acl, ...rest }: Extract<Write, { op: 'create' }>): MultiOperation {
+  const mode = kind === 'ttl' ? 'persistentWithTtl' : kind;
+  return { ...rest, mode, acl: clientAcl(acl), ...(ttlMs === null ? {} : { ttlMs }) };
+}
+
+function clientAcl(acl: readonly Acl[]): ClientAcl {
+  return acl.map(({ perms, id }) => ({ perms, ...id }));
+}
+
+/** Whether an error is the leader's answer, in contrast to a failure of the session. */
+function isRefusal(error: unknown): error is ZooKeeperError {
+  return error instanceof ZooKeeperError && (error.multi !== null || refusalCodes.has(error.code));
+}
+
+/** The errors of a setACL, and Java's answer to a multi with a `raise`. */
+const refusalCodes: ReadonlySet<number> = new Set([
+  ErrorCode.noNode,
+  ErrorCode.noAuth,
+  ErrorCode.badVersion,
+  ErrorCode.invalidAcl,
+  ErrorCode.marshallingError,
+]);

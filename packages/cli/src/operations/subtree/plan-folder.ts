@@ -1,0 +1,120 @@
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import { deserialize, serialize } from 'node:v8';
+import { ArchiveError, type EditPlan, type Journal, type Progress } from '@meerkat/archive';
+import { NodeDisk } from '@meerkat/server';
+import type { ShownPlan } from './shown-plan.ts';
+import type { WritingOptions } from './subtree-options.ts';
+
+interface Files {
+  shown: ShownPlan;
+  plan: EditPlan;
+  /** Written after `plan`, and removed before it. */
+  progress: Progress;
+}
+
+/**
+ * The files that connect the runs of a command for one ensemble and subject: the plan that was
+ * shown, and the journal. A journal has data and ACLs, so only its owner can enter the folder.
+ */
+export class PlanFolder {
+  readonly path: string;
+
+  /** @param subject a path, or a range of zxids */
+  constructor({ journal, server }: Pick<WritingOptions, 'journal' | 'server'>, subject: string) {
+    const parent =
+      journal ?? join(process.env.XDG_STATE_HOME || join(homedir(), '.local/state'), 'meerkat');
+    this.path = join(parent, `plan-${checksum(`${server} ${subject}`).toString('hex', 0, 8)}`);
+  }
+
+  /** The plan that was shown last; null when there is none. */
+  readShown(): ShownPlan | null {
+    return this.#read('shown');
+  }
+
+  /** Replaces the plan that was shown. */
+  saveShown(shown: ShownPlan): void {
+    this.#write('shown', shown);
+  }
+
+  /** The journal of an interrupted run; null when there is none. */
+  readJournal(): Journal | null {
+    const progress = this.#read('progress');
+    if (progress === null) return null;
+    const plan = this.#read('plan');
+    if (plan === null) throw this.#damaged();
+    return this.#journal(plan, progress);
+  }
+
+  /** Writes the journal of a new run. */
+  beginJournal({ edits, present, minimums, curtain }: EditPlan): Journal {
+    const stats = new Map(
+      [...present].map(([path, znode]) => [path, { ...znode, data: undefined }]),
+    );
+    const plan = { edits, present: stats, minimums, curtain, conflicts: [], notes: [] };
+    const progress = { written: 0, sent: 0, isRollingBack: false };
+    this.#write('plan', plan);
+    this.#write('progress', progress);
+    return this.#journal(plan, progress);
+  }
+
+  /** Removes the journal, and keeps the plan that was shown. */
+  removeJournal(): void {
+    for (const name of ['progress', 'plan']) rmSync(join(this.path, name), { force: true });
+  }
+
+  /** Removes all files. */
+  remove(): void {
+    this.removeJournal();
+    rmSync(this.path, { recursive: true, force: true });
+  }
+
+  #journal(plan: EditPlan, progress: Progress): Journal {
+    const save = (next: Progress) => {
+      this.#write('progress', next);
+      journal.progress = next;
+    };
+    const journal = { plan, progress, save };
+    return journal;
+  }
+
+  #read<Name extends keyof Files>(name: Name): Files[Name] | null {
+    if (!existsSync(join(this.path, name))) return null;
+    const bytes = readFileSync(join(this.path, name));
+    const body = bytes.subarray(checksumBytes);
+    if (!checksum(format, name, body).equals(bytes.subarray(0, checksumBytes)))
+      throw this.#damaged();
+    return deserialize(body) as Files[Name];
+  }
+
+  #write<Name extends keyof Files>(name: Name, value: Files[Name]): void {
+    const body = serialize(value);
+    try {
+      mkdirSync(this.path, { recursive: true, mode: 0o700 });
+      new NodeDisk().replaceSmallFile(
+        join(this.path, name),
+        Buffer.concat([checksum(format, name, body), body]),
+      );
+    } catch (error) {
+      throw new ArchiveError(
+        `Cannot save the plan: ${(error as Error).message}. Pass --journal with a writable folder.`,
+      );
+    }
+  }
+
+  #damaged(): ArchiveError {
+    return new ArchiveError(
+      `${this.path} is damaged, or from another version of Meerkat. Delete it and make a new plan, which continues from the present state.`,
+    );
+  }
+}
+
+function checksum(...parts: (string | Uint8Array)[]): Buffer {
+  return parts.reduce((hash, part) => hash.update(part), createHash('sha256')).digest();
+}
+
+/** Part of each checksum. Change it together with the types in `Files`. */
+const format = 'meerkat plan 1';
+const checksumBytes = 32;

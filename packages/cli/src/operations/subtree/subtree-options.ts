@@ -1,0 +1,26 @@
+import type { Point, SubtreeRequest, UndoRequest } from '@meerkat/archive';
+import type { ConnectionOptions } from '../connection/connection-options.ts';
+
+/** The options of the commands that write the past into a running ensemble. */
+export interface WritingOptions extends ConnectionOptions {
+  readonly server: string;
+  readonly source?: string;
+  readonly apply?: boolean;
+  readonly json?: boolean;
+  readonly resume?: boolean;
+  readonly rollBack?: boolean;
+  readonly raise: boolean;
+  readonly maxBuffer: number;
+  readonly journal?: string;
+}
+
+/** The options of `meerkat restore --server`. */
+export interface RestoreSubtreeOptions
+  extends WritingOptions,
+    Partial<Omit<SubtreeRequest, 'zxid'>> {
+  readonly at?: Point;
+  readonly before?: Point;
+}
+
+/** The options of `meerkat undo`. */
+export interface UndoOptions extends WritingOptions, Pick<UndoRequest, 'path' | 'session'> {}
