@@ -141,7 +141,7 @@ async function usePasswords(port: number): Promise<void> {
       const path = await zk.create(`/${username}-${port}`, '', { acl: creatorAllAcl });
       const entry = { scheme: 'digest', id: digestOf('alice'), perms: 31 };
       await zk.setAcl(path, [entry]);
-      await recordFailure(zk.setAcl(path, [{ ...entry, perms: 0 }]));
+      await recordFailure(zk.setAcl(path, [{ ...entry, perms: -1 }]));
       await recordFailure(zk.setAcl(path, [{ ...entry, scheme: 'digets' }]));
       await zk.exists(path, { watch: () => {} });
       for (const word of words.split(' ')) {

@@ -3,7 +3,7 @@ import { InvalidAclError } from './errors.ts';
 
 /** One entry of a znode's access control list. */
 export interface AclEntry {
-  /** Bits of `Perms`, 1 to 31. */
+  /** Bits of `Perms`, 0 to 31. */
   readonly perms: number;
   /** `world`, `auth`, `digest`, `ip`, `x509`, `sasl`, or the scheme of a server's plugin. */
   readonly scheme: string;
@@ -27,7 +27,7 @@ export const creatorAllAcl: Acl = [{ perms: Perms.all, scheme: 'auth', id: '' }]
  * Checks an ACL before it is sent.
  *
  * @throws InvalidAclError when it is empty, an entry lacks scheme or id, or its permissions are not
- * 1 to 31
+ * 0 to 31
  */
 export function validateAcl(acl: Acl, action: string, path: string): void {
   const expected = findBrokenRule(acl);
@@ -78,8 +78,8 @@ function findBrokenRule(acl: Acl): string | null {
   for (const entry of acl as Acl) {
     if (typeof entry?.scheme !== 'string' || entry.scheme === '') return 'entries with a scheme';
     if (typeof entry.id !== 'string') return 'entries with an id, which may be empty';
-    if (!Number.isInteger(entry.perms) || entry.perms < 1 || entry.perms > Perms.all) {
-      return 'entries whose perms are bits of Perms, 1 to 31';
+    if (!Number.isInteger(entry.perms) || entry.perms < 0 || entry.perms > Perms.all) {
+      return 'entries whose perms are bits of Perms, 0 to 31';
     }
   }
   return null;

@@ -459,7 +459,7 @@ test('invalid arguments are rejected before a request is sent', async () => {
   }
   for (const wrong of [
     [],
-    [{ perms: 0, scheme: 'world', id: 'anyone' }],
+    [{ perms: -1, scheme: 'world', id: 'anyone' }],
     [{ perms: 1, scheme: '', id: '' }],
   ]) {
     await assert.rejects(zk.create('/a', '', { acl: wrong }), InvalidAclError);
