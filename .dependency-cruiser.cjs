@@ -400,9 +400,16 @@ const folders = {
     'operations/subtree': ['base', 'operations/base', 'operations/connection', 'operations/source'],
     'operations/base': ['base', 'terminal'],
     'operations/stores': ['base'],
-    'operations/restore': ['base', 'operations/base', 'operations/source', 'operations/stores'],
+    'operations/restore': [
+      'operations/connection',
+      'operations/subtree',
+      'base',
+      'operations/base',
+      'operations/source',
+      'operations/stores',
+    ],
     'operations/source': ['operations/stores', 'operations/base'],
-    operations: ['operations/restore'],
+    operations: ['operations/restore', 'operations/subtree'],
   },
   simulator: {
     base: [],

@@ -103,6 +103,11 @@ const slowTests = {
   'tests/peers/security/limits': ['packages/engine/src/connections/'],
   'tests/peers/admin/hostile-requests': ['packages/admin/src/listener/'],
   'tests/peers/admin/commands': ['packages/server/src/admin/commands/'],
+  'tests/peers/archive/subtree-': [
+    'packages/archive/src/subtree/',
+    'packages/cli/src/operations/subtree/',
+  ],
+  'tests/peers/archive/undo-': ['packages/archive/src/subtree/'],
   'tests/peers/admin/locks': ['packages/admin/src/locks/', 'packages/api/src/locks/'],
   'tests/peers/admin/sessions': [
     'packages/admin/src/sessions/',

@@ -54,8 +54,8 @@ export {
 } from './transactions/transaction-bytes.ts';
 export { type TransactionCode, unknownTransaction } from './transactions/transaction-codes.ts';
 export type { SessionEphemerals } from './tree/memory/owned-nodes.ts';
-export { type NodeId, noNode, rootNode, Tree, ZnodeChange } from './tree/tree.ts';
 export { StatsTrack } from './tree/quotas/stats-track.ts';
+export { type NodeId, noNode, rootNode, Tree, ZnodeChange } from './tree/tree.ts';
 export type { TreeObserver } from './tree/tree-observer.ts';
 export { NodeKind, nodeKindOf, ttlMsOf } from './tree/znodes/ephemeral-type.ts';
 export { type WatcherId, WatchTable } from './watches/watch-table.ts';

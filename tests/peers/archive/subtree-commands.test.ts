@@ -166,6 +166,14 @@ test('a restore of 50 MB that is killed halfway can be rolled back, or resumed',
   assert.deepEqual(readdirSync(journal), []);
 });
 
+test('the options for a running ensemble and for a stopped member do not mix', async () => {
+  assert.match(
+    await meerkat('restore zoo.cfg --at latest --roll-back', 1),
+    /--roll-back is for a running ensemble/,
+  );
+  assert.match(await meerkat(`${restoreLine('/')} --clone`, 1), /cannot be used with/);
+});
+
 test('a saved plan is private, and is refused when it is damaged', async () => {
   await zk.create('/saved');
   const journal = temporaryDirectory('journal');

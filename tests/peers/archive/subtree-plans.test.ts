@@ -32,7 +32,7 @@ async function createAll(...paths: string[]): Promise<void> {
 
 test('znodes return with their kinds and missing ancestors, but without ephemerals', async () => {
   await createAll('/kinds', '/kinds/a', '/kinds/other');
-  await zk.create('/kinds/a/box', null, { mode: 'container' });
+  await zk.create('/kinds/a/box', null, { mode: 'container', acl: anyone('') });
   await zk.create('/kinds/a/box/ttl', '', { mode: 'persistentWithTtl', ttlMs: 9_000_000 });
   await zk.create('/kinds/a/box/lock', '', { mode: 'ephemeral' });
   const { zxid } = root;

@@ -79,9 +79,9 @@ async function readBehindCurtain(
   return { present, curtain: { path, acl, isClosed: true } };
 }
 
-/** Returns undefined for a version that neither precedes the edit nor results from it. */
+/** Returns the data before an edit, after it, or after its roll-back; else undefined. */
 function dataAt(version: number, edit: Edit, plan: EditPlan): Uint8Array | null | undefined {
   const writes = version - (plan.present.get(edit.path)?.version ?? 0);
-  if (edit.type === 'set') return [edit.from, edit.to][writes];
+  if (edit.type === 'set') return [edit.from, edit.to, edit.from][writes];
   return edit.type === 'create' && writes === 0 ? edit.content.data : undefined;
 }

@@ -2,6 +2,9 @@ import { Command, Option } from 'commander';
 import { wholeNumber, znodePath } from '../../base/argument-parsers.ts';
 import { pointArgument, pointHelp, sourceOption } from '../base/arguments.ts';
 import { runOperation } from '../base/run-operation.ts';
+import { signInHelp } from '../connection/connection-options.ts';
+import { subtreeOptions } from '../subtree/subtree-commands.ts';
+import type { RestoreSubtreeOptions } from '../subtree/subtree-options.ts';
 import type { DrillCommandOptions, RestoreOptions } from './restore-options.ts';
 
 /** Returns `meerkat restore`. */
@@ -19,13 +22,20 @@ export function restoreCommand(): Command {
     .option('--path <path>', 'only this subtree', znodePath)
     .option('--apply', 'write; without it, only the plan is shown')
     .option('--json', 'print the plan and the result as JSON')
-    .addHelpText('after', `\n${pointHelp}`)
-    .action((file: string | undefined, options: RestoreOptions) =>
-      runOperation(options, async () =>
-        (await import('./run-restore.ts')).runRestore(file, options),
-      ),
+    .addHelpText('after', `\n${pointHelp}\n${signInHelp}`)
+    .action((file: string | undefined, options: RestoreOptions | RestoreSubtreeOptions) =>
+      runOperation(options, async () => {
+        checkMode(command, file, 'server' in options);
+        if ('server' in options)
+          return (await import('../subtree/run-subtree.ts')).restoreSubtree(options);
+        await (await import('./run-restore.ts')).runRestore(file, options);
+        return 0;
+      }),
     );
-  for (const option of memberOptions()) command.addOption(option);
+  for (const option of subtreeOptions())
+    command.addOption(option.helpGroup('For a running ensemble:'));
+  for (const option of memberOptions())
+    command.addOption(option.helpGroup('For a stopped member:').conflicts('server'));
   return command;
 }
 
@@ -40,6 +50,18 @@ export function drillCommand(): Command {
     .action((options: DrillCommandOptions) =>
       runOperation(options, async () => (await import('./run-drill.ts')).runDrill(options)),
     );
+}
+
+/** An option that is ignored could make an operator replace the whole tree instead of a part. */
+function checkMode(command: Command, file: string | undefined, hasServer: boolean): void {
+  if (hasServer && file === undefined) return;
+  const given = subtreeOptions().find(
+    (option) => command.getOptionValueSource(option.attributeName()) === 'cli',
+  );
+  if (given === undefined) return;
+  throw new Error(
+    `Cannot restore: ${given.long} is for a running ensemble. Pass --path and --server, and no zoo.cfg.`,
+  );
 }
 
 /** Returns the options that apply only together with a zoo.cfg. */

@@ -12,7 +12,8 @@ export function restoreSubtree(options: RestoreSubtreeOptions): Promise<number> 
     throw new ArchiveError('--server needs --path. For the whole tree, pass --path /.');
   return runPlan(options, path, async (tree, shownZxid) => {
     const point = before === undefined ? at : pointBefore(before);
-    if (point === undefined) throw new ArchiveError('No target is given. Pass --at or --before.');
+    if (point === undefined || before?.kind === 'latest')
+      throw new ArchiveError('No target is given. Pass --at or --before with a zxid or time.');
     const source = await openSource(options.source);
     const target = await resolvePoint(
       source,

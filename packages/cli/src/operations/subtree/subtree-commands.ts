@@ -17,7 +17,6 @@ export function undoCommand(): Command {
     .option('--session <id>', 'only the transactions of this session', sessionId)
     .option('--apply', 'write; without it, only the plan is shown')
     .option('--json', 'print the plan and the result as JSON')
-    .addOption(clientConfigurationOption())
     .addHelpText('after', `\n${signInHelp}`)
     .action((range: [Zxid, Zxid], options: UndoOptions) =>
       runOperation(options, async () => (await import('./run-subtree.ts')).undo(range, options)),
@@ -26,9 +25,10 @@ export function undoCommand(): Command {
   return command;
 }
 
-/** Returns the options of `meerkat restore` that apply only together with `--server`. */
+/** Returns the options of `meerkat restore` for a running ensemble. */
 export function subtreeOptions(): Option[] {
   return [
+    new Option('--server <host:port,...>', 'the ensemble to write --path to'),
     new Option('--acl', 'also restore the ACLs of existing znodes, and ACL versions'),
     new Option('--delete-extra', 'delete the znodes that did not exist then'),
     new Option('--quotas', 'also restore the quotas of the subtree'),
@@ -39,6 +39,7 @@ export function subtreeOptions(): Option[] {
 
 function writingOptions(): Option[] {
   return [
+    clientConfigurationOption(),
     new Option('--resume', 'continue an interrupted run'),
     new Option('--roll-back', 'take an interrupted run back').conflicts('resume'),
     new Option('--no-raise', 'let versions and sequence counters start again'),
