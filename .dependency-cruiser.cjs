@@ -149,12 +149,13 @@ const folders = {
     authors: [],
     base: [],
     source: ['base'],
-    subtree: ['base', 'source', 'values'],
     values: ['base'],
+    subtree: ['base', 'source', 'values'],
     'history/index': ['base', 'source'],
     history: ['base', 'source', 'values', 'history/index'],
+    store: ['base', 'source', 'authors'],
     restore: ['base', 'source', 'store'],
-    store: ['base', 'source'],
+    archiver: ['base', 'store'],
   },
   tls: { base: [], x509: [], stores: ['base'], revocation: ['base', 'stores', 'x509'] },
   client: {
@@ -397,9 +398,10 @@ const folders = {
     init: ['base', 'bench', 'shell/base'],
     ensemble: ['base', 'init'],
     'operations/connection': ['shell'],
-    'operations/subtree': ['base', 'operations/base', 'operations/connection', 'operations/source'],
     'operations/base': ['base', 'terminal'],
     'operations/stores': ['base'],
+    'operations/source': ['operations/stores', 'operations/base'],
+    'operations/subtree': ['base', 'operations/base', 'operations/connection', 'operations/source'],
     'operations/restore': [
       'operations/connection',
       'operations/subtree',
@@ -408,8 +410,14 @@ const folders = {
       'operations/source',
       'operations/stores',
     ],
-    'operations/source': ['operations/stores', 'operations/base'],
-    operations: ['operations/restore', 'operations/subtree'],
+    'operations/backup': [
+      'base',
+      'bench',
+      'operations/base',
+      'operations/source',
+      'operations/stores',
+    ],
+    operations: ['operations/restore', 'operations/subtree', 'operations/backup'],
   },
   simulator: {
     base: [],
@@ -441,6 +449,7 @@ const folders = {
     'recipes/scenarios': ['base', 'recipes/world'],
     recipes: ['base', 'faults', 'members', 'recipes/scenarios', 'recipes/world', 'world'],
     mutants: [],
+    backup: ['base', 'ensemble', 'members', 'world'],
   },
 };
 

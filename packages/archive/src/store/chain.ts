@@ -1,5 +1,4 @@
 import { assert, formatZxid, type Zxid } from '@meerkat/protocol';
-import { backupLimits } from '../base/limits.ts';
 import type { CheckedStore } from './checked-store.ts';
 import { dayName, zxidName, zxidOfKey } from './layout.ts';
 import { type LogPosition, parseSegment, type Segment } from './segment.ts';
@@ -45,10 +44,11 @@ export class Chain {
     const [lastDay = ''] = this.#lastKey.slice(prefix.length).split('/');
     const [, day] = [lastDay, dayName(segment.firstTimeMs)].sort();
     const key = `${prefix}${day}/log.${zxidName(segment.firstZxid)}${suffix}`;
-    if (!(await this.#objects.put(key, segment.bytes))) return false;
-    this.#end = segment.end;
+    const isStored = await this.#objects.put(key, segment.bytes);
+    // The listing of a store may lag, but the key is known to exist.
+    this.#end = (isStored ? segment : await this.read(key)).end;
     this.#lastKey = key;
-    return true;
+    return isStored;
   }
 
   /** Yields the keys of the segments, oldest first. */
@@ -61,7 +61,7 @@ export class Chain {
 
   /** Returns one segment. */
   async read(key: string): Promise<Segment> {
-    return this.#parse(key, await this.#objects.fetch(key));
+    return this.#parse(key, await this.#objects.get(key));
   }
 
   /**
@@ -80,8 +80,8 @@ export class Chain {
       if (firstZxid > throughZxid) break;
     }
     let zxid: number | null = null;
-    for await (const [key, packed] of this.#fetchAhead(keys)) {
-      const segment = await this.#parse(key, packed);
+    for await (const [key, bytes] of this.#objects.getAll(keys)) {
+      const segment = this.#parse(key, bytes);
       const { previousZxid } = segment;
       if (zxid === null ? previousZxid > afterZxid : previousZxid !== zxid) {
         throw this.brokenLink(key, segment, zxid ?? afterZxid);
@@ -99,20 +99,9 @@ export class Chain {
     return this.#objects.damage(key, reason);
   }
 
-  async *#fetchAhead(keys: readonly string[]): AsyncGenerator<[string, Uint8Array]> {
-    const pending: Promise<[string, Uint8Array]>[] = [];
-    for (const key of keys) {
-      const fetched = Promise.all([Promise.resolve(key), this.#objects.fetch(key)]);
-      // A failure is reported in its turn, if the caller reads that far.
-      fetched.catch(() => {});
-      if (pending.push(fetched) >= backupLimits.fetchesMax) yield* pending.splice(0, 1);
-    }
-    yield* pending;
-  }
-
-  async #parse(key: string, packed: Uint8Array): Promise<Segment> {
+  #parse(key: string, bytes: Uint8Array): Segment {
     try {
-      const segment = parseSegment(await this.#objects.unpack(key, packed));
+      const segment = parseSegment(bytes);
       if (segment.firstZxid === zxidOfKey(key)) return segment;
       throw new Error(`it begins with ${formatZxid(segment.firstZxid)}`);
     } catch (cause) {

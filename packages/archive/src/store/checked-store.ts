@@ -51,20 +51,22 @@ export class CheckedStore {
 
   /** Returns a small object. */
   async get(key: string): Promise<Uint8Array> {
-    return this.unpack(key, await this.fetch(key));
+    return this.#unpack(key, await this.#fetch(key));
   }
 
-  /** The first half of `get`: returns a small object that is still packed. */
-  async fetch(key: string): Promise<Uint8Array> {
-    return this.#collect(key, this.#decrypted(key, await this.#open(key)));
-  }
-
-  /** The second half of `get`. */
-  async unpack(key: string, bytes: Uint8Array): Promise<Uint8Array> {
-    if (!isPacked(key)) return bytes;
-    const header = this.#header(bytes.subarray(commentedHeaderBytes));
-    if (!startsWith(bytes, header)) throw this.damage(key, wrongChecksum);
-    return this.#collect(key, this.codec.gunzip([bytes]));
+  /** Yields small objects in order, with their keys. Fetches several at a time. */
+  async *getAll(keys: readonly string[]): AsyncGenerator<[string, Uint8Array]> {
+    const ahead: Promise<Uint8Array>[] = [];
+    for (const [index, key] of keys.entries()) {
+      const current = ahead.shift() ?? this.#fetch(key);
+      for (const later of keys.slice(index + 1 + ahead.length, index + backupLimits.fetchesMax)) {
+        const fetched = this.#fetch(later);
+        // A failure is reported in its turn, if the caller reads that far.
+        fetched.catch(() => {});
+        ahead.push(fetched);
+      }
+      yield [key, await this.#unpack(key, await current)];
+    }
   }
 
   /** Stores an object of any size under a key that no other writer uses. */
@@ -104,6 +106,17 @@ export class CheckedStore {
     const hash = this.codec.sha256();
     hash.update(bytes);
     return hash.digest('hex');
+  }
+
+  async #fetch(key: string): Promise<Uint8Array> {
+    return this.#collect(key, this.#decrypted(key, await this.#open(key)));
+  }
+
+  async #unpack(key: string, bytes: Uint8Array): Promise<Uint8Array> {
+    if (!isPacked(key)) return bytes;
+    const header = this.#header(bytes.subarray(commentedHeaderBytes));
+    if (!startsWith(bytes, header)) throw this.damage(key, wrongChecksum);
+    return this.#collect(key, this.codec.gunzip([bytes]));
   }
 
   async #open(key: string): Promise<Chunks> {

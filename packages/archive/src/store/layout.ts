@@ -7,7 +7,7 @@
  * <line>/ranges/<range>.json
  * <line>/snapshots/snapshot.<zxid>.<tag>.gz, and .json
  * <line>/logs/<range>/<day>/log.<zxid>.gz
- * <line>/authors/<server>/<zxid>.<tag>.gz
+ * <line>/authors/<server>/<zxid>.<offset>.gz
  * ```
  *
  * Lines and ranges are numbered from 1. All numbers have leading zeros, so keys sort by them.

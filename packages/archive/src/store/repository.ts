@@ -9,6 +9,7 @@ import {
 import { leadingNumber, numberName, repositoryKey } from './layout.ts';
 import { Line } from './line.ts';
 import type { Codec, ObjectStore } from './ports.ts';
+import { StoreError } from './store-errors.ts';
 
 /** The backups of one ensemble in a store. */
 export class Repository {
@@ -58,10 +59,8 @@ export class Repository {
   /** @throws ArchiveError when there is no repository, or the codec does not have its key */
   static async open(store: ObjectStore, codec: Codec): Promise<Repository> {
     if (!(await Repository.exists(store))) {
-      throw new ArchiveError(
-        `${store.address} has no backup: ${repositoryKey} is missing. ` +
-          'Check the address, or begin a backup with `meerkat backup init`.',
-      );
+      const reason = `it has no ${repositoryKey}, which \`meerkat backup init\` creates`;
+      throw new StoreError(`open ${store.address}`, reason);
     }
     const settings = await unencrypted(store, codec).document(repositoryKey, settingsShape);
     if (settings.format !== format) {

@@ -11,10 +11,12 @@ export async function verifyLine(line: Line): Promise<void> {
   for (const { chain, fullBackups } of await line.ranges()) {
     await readToEnd(chain.segments(Math.min(...fullBackups.map(({ zxid }) => zxid))));
   }
+  const authorKeys: string[] = [];
   for await (const key of objects.store.list(prefix)) {
-    if (key.startsWith(`${prefix}authors/`)) await objects.get(key);
+    if (key.startsWith(`${prefix}authors/`)) authorKeys.push(key);
     else if (key.endsWith('.json')) await objects.document(key, {});
   }
+  await readToEnd(objects.getAll(authorKeys));
 }
 
 async function readToEnd(items: AsyncIterator<unknown>): Promise<void> {

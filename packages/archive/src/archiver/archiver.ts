@@ -1,0 +1,243 @@
+import { type Clock, DiskError } from '@meerkat/engine';
+import { formatZxid } from '@meerkat/protocol';
+import { ArchiveError } from '../base/archive-error.ts';
+import type { Chain } from '../store/chain.ts';
+import type { Line } from '../store/line.ts';
+import type { Repository } from '../store/repository.ts';
+import type { LogPosition } from '../store/segment.ts';
+import { StoreError } from '../store/store-errors.ts';
+import type { ArchiverStatus } from './archiver-status.ts';
+import { AuthorCollector } from './author-collector.ts';
+import { type ArchivedMember, ForkError, type MemberProgress } from './member.ts';
+import { type LogEnd, MemberLog } from './member-log.ts';
+import { storeSnapshot } from './member-snapshot.ts';
+import type { LinePosition, Spool } from './spool.ts';
+
+/**
+ * Copies the committed transactions of one member to a store, in rounds.
+ *
+ * Every member has an archiver, and they need no election: the store accepts one successor for each
+ * segment and each range. The waiting times only avoid double work. All durable state is in the
+ * store and the spool, so an archiver may be killed at any time.
+ */
+export class Archiver {
+  readonly #ports: ArchiverPorts;
+  readonly #log: MemberLog;
+  #target: Target | null = null;
+  #stored: LinePosition | null = null;
+  /** Rounds since another archiver has extended the chain. */
+  #quietRounds = 0;
+  /** Those of them in which the member's logs have not continued the chain. */
+  #gapRounds = 0;
+  /** A zxid that the member had at some time, and that the backup has not reached yet. */
+  #awaited: { readonly zxid: number; readonly timeMs: number } | null = null;
+  #completeMs: number | null = null;
+
+  constructor(ports: ArchiverPorts) {
+    this.#ports = ports;
+    this.#log = new MemberLog(ports.member);
+  }
+
+  /**
+   * Runs one round. Call it once per interval, and not before the previous one has ended.
+   *
+   * @throws ForkError; all other failures are in the status
+   */
+  async runRound(): Promise<ArchiverStatus> {
+    try {
+      const state = await this.#archive();
+      if (this.#target?.chain) await this.#target.authors.collect();
+      return this.#status(state, null);
+    } catch (error) {
+      const problem = problemOf(error);
+      if (!(error instanceof StoreError)) return this.#status('waiting', problem);
+      const spoolProblem = await this.#fillSpool().catch(problemOf);
+      return this.#status('spooling', spoolProblem ? `${problem} ${spoolProblem}` : problem);
+    }
+  }
+
+  /**
+   * Stores the member's newest snapshot, unless there is a newer full backup, and all committed
+   * transactions in its logs. Does not wait for other archivers.
+   *
+   * @throws ArchiveError, DiskError
+   */
+  async archiveNow(): Promise<Line> {
+    const { member, clock } = this.#ports;
+    const { target, mayAppend } = await this.#refresh();
+    if (!mayAppend) {
+      throw new ArchiveError('This member may not archive. Use the one named with --only-from.');
+    }
+    if ((await this.#catchUp(target)) === 'gap') await this.#beginRange(target);
+    const newestZxid = (await target.line.fullBackups()).at(-1)?.zxid ?? -1;
+    await storeSnapshot(member, target.line, newestZxid + 1, clock.wallMs());
+    if ((await this.#catchUp(target)) === 'gap') throw this.#gapError();
+    await target.authors.collect();
+    return target.line;
+  }
+
+  async #archive(): Promise<'archiving' | 'standby'> {
+    const { target, mayAppend } = await this.#refresh();
+    const { line, chain } = target;
+    if (chain !== null) {
+      if (mayAppend) await this.#ports.spool?.drain(line.number, chain);
+      await this.#findEnd(line, chain);
+    }
+    const { isLeader } = await this.#ask();
+    const quietRoundsMin = isLeader ? patienceRounds.leader : patienceRounds.learner;
+    if (!mayAppend || this.#quietRounds < quietRoundsMin) return 'standby';
+    if ((await this.#catchUp(target)) === 'gap') {
+      if (chain !== null && ++this.#gapRounds <= patienceRounds.gap) throw this.#gapError();
+      await this.#beginRange(target);
+      await this.#catchUp(target);
+    }
+    this.#gapRounds = 0;
+    return 'archiving';
+  }
+
+  /** Moves to the newest line and range. */
+  async #refresh(): Promise<{ target: Target; mayAppend: boolean }> {
+    const { member } = this.#ports;
+    const repository = await this.#ports.openRepository();
+    const line = await repository.currentLine(this.#target?.line.number);
+    if (line !== null) {
+      this.#target = { line, chain: null, authors: new AuthorCollector(member, line) };
+      this.#stored = null;
+      this.#awaited = null;
+    }
+    const target = this.#target;
+    if (target === null) {
+      throw new ArchiveError(
+        'The store has no line. Begin one with `meerkat backup init --new-line`.',
+      );
+    }
+    await moveToNewestChain(target);
+    this.#quietRounds++;
+    return { target, mayAppend: (repository.settings.onlyFrom ?? member.id) === member.id };
+  }
+
+  /** Extends the chain until it has the zxid that the member has now. */
+  async #catchUp({ line, chain }: Target): Promise<LogEnd> {
+    if (chain === null) return 'gap';
+    let position = await this.#findEnd(line, chain);
+    const timeMs = this.#ports.clock.wallMs();
+    const progress = await this.#ask();
+    let segments = this.#log.segments(position, progress);
+    let next = segments.next();
+    if (next.value === 'behind') throw behindError(position, progress);
+    for (; !next.done; next = segments.next()) {
+      if (await chain.append(next.value)) {
+        this.#stored = { ...next.value.end, lineNumber: line.number };
+      } else {
+        position = await this.#findEnd(line, chain);
+        segments = this.#log.segments(position, progress);
+      }
+    }
+    if (next.value === 'complete') {
+      this.#completeMs = timeMs;
+      this.#awaited = null;
+    }
+    return next.value;
+  }
+
+  async #findEnd(line: Line, chain: Chain): Promise<LogPosition> {
+    const end = await chain.end();
+    if (this.#stored !== null && this.#stored.zxid !== end.zxid) {
+      this.#quietRounds = 0;
+      this.#gapRounds = 0;
+    }
+    this.#stored = { ...end, lineNumber: line.number };
+    if (this.#awaited !== null && end.zxid >= this.#awaited.zxid) {
+      this.#completeMs = this.#awaited.timeMs;
+      this.#awaited = null;
+    }
+    return end;
+  }
+
+  async #ask(): Promise<MemberProgress> {
+    const timeMs = this.#ports.clock.wallMs();
+    const progress = await this.#ports.member.ask();
+    // A member behind the backup may have another history, of which nothing is stored.
+    if (progress.zxid >= (this.#stored?.zxid ?? 0))
+      this.#awaited ??= { zxid: progress.zxid, timeMs };
+    return progress;
+  }
+
+  async #beginRange(target: Target): Promise<void> {
+    const { member, clock } = this.#ports;
+    const { line, chain } = target;
+    const zxidMin = chain === null ? 0 : Math.max(chain.baseZxid + 1, (await chain.end()).zxid);
+    const backup = await storeSnapshot(member, line, zxidMin, clock.wallMs());
+    if (backup === null) {
+      throw new ArchiveError(
+        `A full backup is due, but ${member.folders.snapshots} has no usable snapshot from ` +
+          `${formatZxid(zxidMin)} on. Check the files with \`meerkat doctor\`.`,
+      );
+    }
+    if (await line.beginRange((chain?.number ?? 0) + 1, backup)) this.#stored = null;
+    await moveToNewestChain(target);
+  }
+
+  async #fillSpool(): Promise<void> {
+    const { spool, member } = this.#ports;
+    const position = (await spool?.end()) ?? this.#stored;
+    if (position === null) return;
+    await spool?.fill(position.lineNumber, this.#log.segments(position, await member.ask()));
+  }
+
+  #gapError(): ArchiveError {
+    return new ArchiveError(
+      `The logs of this member do not continue the backup at ${formatZxid(this.#stored?.zxid ?? 0)}. ` +
+        'Unless another member does, a full backup follows.',
+    );
+  }
+
+  #status(state: ArchiverStatus['state'], problem: string | null): ArchiverStatus {
+    const { clock, spool } = this.#ports;
+    return {
+      state,
+      problem,
+      updatedMs: clock.wallMs(),
+      storedZxid: this.#stored?.zxid ?? null,
+      completeMs: this.#completeMs,
+      spoolBytes: spool?.sizeBytes ?? 0,
+      isSpoolFull: state === 'spooling' && (spool?.isFull ?? true),
+    };
+  }
+}
+
+/** The services that an archiver uses. */
+export interface ArchiverPorts {
+  readonly member: ArchivedMember;
+  readonly clock: Pick<Clock, 'wallMs'>;
+  /** Called in each round, so that a store that was unmounted or replaced gets no objects. */
+  openRepository(): Promise<Repository>;
+  readonly spool?: Spool;
+}
+
+interface Target {
+  readonly line: Line;
+  readonly authors: AuthorCollector;
+  chain: Chain | null;
+}
+
+/** The rounds without another archiver after which this one appends, or begins a range. */
+const patienceRounds = { learner: 1, leader: 2, gap: 3 };
+
+async function moveToNewestChain(target: Target): Promise<void> {
+  target.chain = (await target.line.chains(target.chain?.number)).at(-1) ?? target.chain;
+}
+
+function behindError(stored: LogPosition, { zxid }: MemberProgress): ArchiveError {
+  return new ArchiveError(
+    `The member is at ${formatZxid(zxid)}, behind the backup at ${formatZxid(stored.zxid)}. ` +
+      'If the ensemble has started over, run `meerkat backup init --new-line`.',
+  );
+}
+
+/** Returns the message of a failure that a later round may not have. Throws all others. */
+function problemOf(error: unknown): string {
+  if (error instanceof ForkError) throw error;
+  if (error instanceof ArchiveError || error instanceof DiskError) return error.message;
+  throw error;
+}

@@ -1,0 +1,148 @@
+import { follows, LogFileReader, listLogs, listSnapshots } from '@meerkat/engine';
+import { counterOf, epochOf, type Zxid } from '@meerkat/protocol';
+import { backupLimits } from '../base/limits.ts';
+import { type LogPosition, type Segment, SegmentBuilder } from '../store/segment.ts';
+import {
+  type ArchivedMember,
+  ForkError,
+  type MemberProgress,
+  requireSameRecord,
+} from './member.ts';
+
+/**
+ * Reads committed transactions from the logs of a running member.
+ *
+ * A transaction before the member's zxid is committed if both are in the same epoch. In an earlier
+ * epoch it may be a discarded proposal, because a member that receives a snapshot from its leader
+ * keeps its old logs. It is committed if the logs lead from it to the member's epoch without a gap.
+ *
+ * Methods throw `ForkError`, and `DiskError` when a file is purged while they read.
+ */
+export class MemberLog {
+  readonly #member: ArchivedMember;
+  /** A record that was read before, to spare a search from the start of its file. */
+  #bookmark: Bookmark | null = null;
+
+  constructor(member: ArchivedMember) {
+    this.#member = member;
+  }
+
+  /** Yields the committed transactions after a position, and returns why there are no more. */
+  *segments(after: LogPosition, progress: MemberProgress): Generator<Segment, LogEnd> {
+    if (progress.zxid < after.zxid) return 'behind';
+    const epoch = epochOf(progress.zxid);
+    if (this.walk(after, progress, ({ zxid }) => epochOf(zxid) < epoch) === 'gap') return 'gap';
+    for (let position = after; ; ) {
+      const builder = new SegmentBuilder(position.zxid);
+      const end = this.walk(position, progress, (reader) => {
+        builder.add(reader);
+        return builder.sizeBytes < backupLimits.segmentBytesMax;
+      });
+      const segment = builder.finish();
+      if (segment !== null) yield segment;
+      if (end !== null) return end;
+      position = segment?.end ?? position;
+    }
+  }
+
+  /**
+   * Visits the consecutive records after a position, up to the member's zxid.
+   *
+   * @param visit returns whether to continue
+   * @returns null if `visit` has ended the walk
+   */
+  walk(
+    after: LogPosition,
+    progress: MemberProgress,
+    visit: (record: LogFileReader) => boolean,
+  ): LogEnd | null {
+    let last = after.record === null ? after.zxid : null;
+    let isDamaged = false;
+    for (const { path, reader } of this.#readers(after.zxid)) {
+      while (reader.next()) {
+        const { zxid } = reader;
+        // Servers sometimes log a transaction twice.
+        if (last !== null && zxid <= last) continue;
+        if (zxid === after.zxid) {
+          requireSameRecord(after, reader.bytes.subarray(reader.start, reader.end));
+          this.#bookmark = { path, zxid, offset: reader.offset, record: reader.record };
+        } else if (zxid > after.zxid) {
+          if (last === progress.zxid) return 'complete';
+          if (last === null || !this.#isNext(last, zxid, progress, isDamaged)) return 'gap';
+          if (last < after.zxid) throw new ForkError(after.zxid);
+          if (zxid > progress.zxid) return 'complete';
+          if (!visit(reader)) return null;
+        }
+        last = zxid;
+        isDamaged = false;
+      }
+      isDamaged ||= reader.ending !== 'clean' && reader.ending !== 'empty';
+    }
+    if (last === progress.zxid || after.zxid === progress.zxid) return 'complete';
+    if (last === null || !this.#isUnbroken(last, progress.zxid + 1, progress)) return 'gap';
+    return counterOf(progress.zxid) === 0 && last >= after.zxid ? 'complete' : 'unwritten';
+  }
+
+  #isNext(last: Zxid, next: Zxid, progress: MemberProgress, isDamaged: boolean): boolean {
+    if (next === last + 1) return true;
+    return !isDamaged && follows(last, next) && this.#isUnbroken(last, next, progress);
+  }
+
+  /**
+   * Zxids do not show a gap before a new epoch, but the snapshot that has bridged it does. A purge
+   * removes the oldest snapshots first, so it has not removed that one while an older one exists.
+   */
+  #isUnbroken(last: Zxid, next: number, { unbrokenFrom }: MemberProgress): boolean {
+    const { disk, folders } = this.#member;
+    const newest = listSnapshots(disk, folders.snapshots).findLast(({ zxid }) => zxid < next);
+    if (newest !== undefined && newest.zxid <= last) return true;
+    // A snapshot at the start of an epoch may be the member's own.
+    const provesGap = newest !== undefined && counterOf(newest.zxid) !== 0;
+    return !provesGap && unbrokenFrom !== null && unbrokenFrom <= last;
+  }
+
+  *#readers(fromZxid: Zxid): Generator<{ path: string; reader: LogFileReader }> {
+    const { disk, folders } = this.#member;
+    const logs = listLogs(disk, folders.logs);
+    const first = logs.findLastIndex(({ zxid }) => zxid <= fromZxid);
+    for (const { path } of logs.slice(Math.max(0, first))) {
+      const reader = new LogFileReader(disk, path, this.#validBookmark(path, fromZxid));
+      try {
+        yield { path, reader };
+      } finally {
+        reader.close();
+      }
+    }
+  }
+
+  /** The member may have cut and rewritten the file. */
+  #validBookmark(path: string, fromZxid: Zxid): Bookmark | null {
+    const bookmark = this.#bookmark;
+    if (bookmark === null || bookmark.path !== path || bookmark.zxid > fromZxid) return null;
+    const reader = new LogFileReader(this.#member.disk, path, bookmark);
+    try {
+      return reader.next() && reader.zxid === bookmark.zxid ? bookmark : null;
+    } finally {
+      reader.close();
+    }
+  }
+}
+
+/**
+ * Why the logs have no further committed transactions:
+ *
+ * | end | meaning |
+ * |---|---|
+ * | `complete` | the member's zxid is reached |
+ * | `unwritten` | the member has applied transactions that it has not logged yet |
+ * | `behind` | the member has not reached the position |
+ * | `gap` | the logs do not have the position, or do not continue it |
+ */
+export type LogEnd = 'complete' | 'unwritten' | 'behind' | 'gap';
+
+interface Bookmark {
+  readonly path: string;
+  readonly zxid: Zxid;
+  readonly offset: number;
+  readonly record: number;
+}

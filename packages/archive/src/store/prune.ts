@@ -1,0 +1,77 @@
+import { authorSpanOf } from '@meerkat/engine';
+import type { FullBackup } from './documents.ts';
+import { zxidOfKey } from './layout.ts';
+import { type Line, manifestKey } from './line.ts';
+import { originKey, type Repository } from './repository.ts';
+import { listAuthorPieces } from './stored-authors.ts';
+
+/** The objects that are older than the retention period. */
+export interface PrunePlan {
+  /** The oldest full backup that stays; null if too few are drilled to remove anything. */
+  readonly oldest: { readonly line: Line; readonly backup: FullBackup } | null;
+  /**
+   * Groups of keys, to be removed one group after the other. Manifests go first, so that an
+   * interrupted prune leaves no full backup without its logs.
+   */
+  readonly steps: readonly (readonly string[])[];
+}
+
+/** The number of drilled full backups that are always kept. */
+export const drilledBackupsMin = 2;
+
+/** Plans the removal of all objects that no restore to a time from `sinceMs` on needs. */
+export async function planPrune(repository: Repository, sinceMs: number): Promise<PrunePlan> {
+  const lines = await repository.lines();
+  const usable: { line: Line; backup: FullBackup }[] = [];
+  for (const line of lines) {
+    for (const { fullBackups } of await line.ranges()) {
+      usable.push(...fullBackups.map((backup) => ({ line, backup })));
+    }
+  }
+  const drilled = usable.filter(({ backup }) => backup.drilled).at(-drilledBackupsMin);
+  // A restore to the start of the period needs the last full backup before it.
+  const isNeeded = (index: number) => (usable[index + 1]?.backup.createdMs ?? Infinity) > sinceMs;
+  const oldest = drilled && usable.find((entry, index) => entry === drilled || isNeeded(index));
+  if (oldest === undefined) return { oldest: null, steps: [] };
+  const keys: string[] = [];
+  const oldLines = lines.filter(({ number }) => number < oldest.line.number);
+  for (const { prefix } of oldLines) {
+    for await (const key of repository.objects.store.list(prefix)) keys.push(key);
+  }
+  for await (const key of keysBefore(oldest.line, oldest.backup)) keys.push(key);
+  const origins = oldLines.map(({ number }) => originKey(number));
+  const manifests = keys.filter(isManifest);
+  const others = keys.filter((key) => !isManifest(key) && !origins.includes(key));
+  return { oldest, steps: [manifests, others, origins] };
+}
+
+async function* keysBefore(line: Line, oldest: FullBackup): AsyncGenerator<string> {
+  const { zxid } = oldest;
+  // Includes the snapshots whose manifests were never written.
+  for await (const key of line.objects.store.list(`${line.prefix}snapshots/`)) {
+    if ((zxidOfKey(key) ?? Infinity) < zxid) yield key;
+  }
+  // Without writes, every drill saves a snapshot with the same zxid.
+  for (const backup of await line.fullBackups()) {
+    if (backup.zxid === zxid && backup.createdMs < oldest.createdMs)
+      yield* [manifestKey(backup), backup.key];
+  }
+  const chains = (await line.chains()).filter(({ baseZxid }) => baseZxid <= zxid);
+  for (const chain of chains) {
+    const isNeeded = chain === chains.at(-1);
+    let previousKey: string | undefined;
+    for await (const { key, firstZxid } of chain.list()) {
+      if (!isNeeded) yield key;
+      else if (firstZxid > zxid + 1) break;
+      else if (previousKey !== undefined) yield previousKey;
+      previousKey = key;
+    }
+  }
+  for await (const { key, spanZxid } of listAuthorPieces(line)) {
+    if (spanZxid < authorSpanOf(zxid)) yield key;
+  }
+}
+
+function isManifest(key: string): boolean {
+  return key.includes('/snapshots/') && key.endsWith('.json');
+}
