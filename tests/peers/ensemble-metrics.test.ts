@@ -19,7 +19,7 @@ const withoutCounterpart = new Set(
   tls_handshake_exceeded unsuccessful_handshake`.split(/\s+/),
 );
 /** Metrics that Java 3.8 does not have: those of 3.9, those of versions before 3.5, and our own. */
-const beside = new Set(['snapshot_error_count', 'followers', 'current_epoch']);
+const beside = new Set(['snapshot_error_count', 'followers', 'current_epoch', 'log_unbroken_from']);
 const isSummary = (name: string): boolean => /^(?:avg|min|max|cnt|sum|p\d+)_/.test(name);
 
 /** Name and value of each number. */

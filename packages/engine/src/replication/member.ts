@@ -108,6 +108,11 @@ export class Member implements RoleEvents, TimerListener {
     return this.#role === 'observing' ? (this.#observerMasterId ?? this.#leaderId) : null;
   }
 
+  /** The zxid after which the logs have no gap. */
+  get unbrokenFrom(): number {
+    return this.context.storage.unbrokenFrom;
+  }
+
   /** The epoch of the leader, or the last one that this member took part in. */
   get epoch(): number {
     return this.#leader?.epoch ?? this.#learner?.epoch ?? this.context.epochs.currentEpoch;

@@ -26,6 +26,7 @@ function viewOf(facts: Partial<MemberStatus>): { view: MemberView; clock: Manual
     role: 'leading',
     learnerMasterId: 3,
     epoch: 1,
+    unbrokenFrom: 7,
     leadingSinceMs: clock.monotonicMs(),
     learners: [],
     proposalSizes: { last: -1, min: -1, max: -1 },
@@ -78,6 +79,7 @@ test('a leader has the metrics of a Java leader about its learners', () => {
     quorum_size: 3,
     looking_count: 0,
     current_epoch: 1,
+    log_unbroken_from: 7,
     ...countedLines,
     learners: 4,
     followers: 4,
@@ -105,6 +107,7 @@ test('an observer has metrics about its master and its elections', () => {
     quorum_size: 3,
     looking_count: 1,
     current_epoch: 1,
+    log_unbroken_from: 7,
     ...countedLines,
     observer_master_id: 3,
   });

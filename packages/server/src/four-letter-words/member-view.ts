@@ -24,6 +24,8 @@ export interface MemberStatus {
   /** The server that an observer is connected to, the leader or a follower; null for others. */
   readonly learnerMasterId: number | null;
   readonly epoch: number;
+  /** The zxid after which its logs have no gap. */
+  readonly unbrokenFrom: number;
   /** Monotonic; 0 unless it leads. */
   readonly leadingSinceMs: number;
   readonly learners: readonly LearnerStatus[];
@@ -79,6 +81,7 @@ export class MemberView implements EnsembleMemberView {
       ['quorum_size', votersOf(this.#config).length],
       ['looking_count', this.lookingCount],
       ['current_epoch', this.#member.epoch],
+      ['log_unbroken_from', this.#member.unbrokenFrom],
       ...this.#counters(),
     ];
     if (role === 'observing') lines.push(['observer_master_id', learnerMasterId ?? -1]);
