@@ -28,4 +28,9 @@ export const storeLimits = {
   keysPerPageMax: 1000,
   /** A temporary file in a folder is removed when it has not changed for this time. */
   temporaryFileAgeMsMax: 3_600_000,
+  /** Size of an archiver's spool, in millions of bytes. `--spool-mb`. */
+  spoolMbMax: 1000,
 } as const;
+
+/** The limits of an exchange of a four-letter word. */
+export const wordLimits = { timeoutMs: 5000, answerBytesMax: 1_048_576 } as const;

@@ -1,8 +1,9 @@
 import type { Command } from 'commander';
+import { backupCommand } from './backup/backup-command.ts';
 import { drillCommand, restoreCommand } from './restore/restore-commands.ts';
 import { undoCommand } from './subtree/subtree-commands.ts';
 
 /** Returns the commands for backups, history and data files. Each loads its code when it runs. */
 export function operationCommands(): Command[] {
-  return [restoreCommand(), undoCommand(), drillCommand()];
+  return [backupCommand(), restoreCommand(), undoCommand(), drillCommand()];
 }

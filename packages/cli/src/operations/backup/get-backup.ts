@@ -1,0 +1,73 @@
+import { existsSync } from 'node:fs';
+import { mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { ArchiveError, type Line, type Point, resolvePoint, sliceSegment } from '@meerkat/archive';
+import {
+  fileHeaderBytes,
+  logFileName,
+  snapshotFileName,
+  versionDirectory,
+  writeLogHeader,
+} from '@meerkat/engine';
+import { formatZxid, JuteWriter, type Zxid } from '@meerkat/protocol';
+import { printJson, printLine } from '../base/run-operation.ts';
+import { stampJson, stampText } from '../base/time-text.ts';
+import { openLine, storeSource } from '../stores/open-repository.ts';
+import type { ListOptions } from './list-backups.ts';
+
+/** The options of `backup get`. */
+export interface GetOptions extends ListOptions {
+  readonly at?: Point;
+}
+
+/** Writes one snapshot and one log. The folder `version-2` appears only when both are checked. */
+export async function getBackup(folder: string, options: GetOptions): Promise<void> {
+  const target = join(folder, versionDirectory);
+  if (existsSync(target)) {
+    throw new ArchiveError(
+      `${target} exists. Name a new folder, or replace the files of a server with \`meerkat restore\`.`,
+    );
+  }
+  const { line } = await openLine(options.store, options.keyFile);
+  const { zxid, lastIn } = await resolvePoint(
+    await storeSource(line),
+    options.at ?? { kind: 'latest' },
+  );
+  await mkdir(folder, { recursive: true });
+  const unfinished = await mkdtemp(join(folder, 'unfinished-'));
+  try {
+    await writeFiles(line, zxid, unfinished);
+    await rename(unfinished, target);
+  } finally {
+    await rm(unfinished, { recursive: true, force: true });
+  }
+  if (options.json)
+    return printJson({ folder, zxid: formatZxid(zxid), ...(lastIn && stampJson(lastIn)) });
+  printLine(`wrote ${target} at ${lastIn === null ? formatZxid(zxid) : stampText(lastIn)}`);
+  printLine('It has the old sessions and zxids. To serve the old clients, use `meerkat restore`.');
+}
+
+async function writeFiles(line: Line, zxid: Zxid, folder: string): Promise<void> {
+  const range = (await line.ranges()).findLast(({ fromZxid }) => fromZxid <= zxid);
+  const backup = range?.fullBackups.findLast(({ coveredZxid }) => coveredZxid <= zxid);
+  if (range === undefined || backup === undefined || zxid > range.throughZxid) {
+    throw new ArchiveError(
+      `${formatZxid(zxid)} cannot be restored. \`meerkat backup list\` shows the ranges that can.`,
+    );
+  }
+  const snapshotPath = join(folder, snapshotFileName(backup.zxid, 'none'));
+  await writeFile(snapshotPath, line.readSnapshot(backup), { flush: true });
+  let logPath: string | undefined;
+  for await (const whole of range.chain.segments(backup.zxid, zxid)) {
+    const segment = sliceSegment(whole, backup.zxid, zxid);
+    if (segment === null) continue;
+    if (logPath === undefined) {
+      logPath = join(folder, logFileName(segment.firstZxid));
+      const header = new JuteWriter();
+      writeLogHeader(header);
+      await writeFile(logPath, header.written());
+    }
+    const flush = segment.end.zxid === zxid;
+    await writeFile(logPath, segment.bytes.subarray(fileHeaderBytes), { flag: 'a', flush });
+  }
+}
