@@ -11,6 +11,7 @@ import { root } from './set-up.mjs';
 const shortSeries = {
   ENSEMBLE_SEEDS: '1..4',
   RECIPE_SIMULATION_SEEDS: '1..20',
+  BACKUP_SEEDS: '1..3',
   STORAGE_SEEDS: '1..30',
   ELECTION_SEEDS: '1..100',
   ORDER_SEEDS: '1..40',
@@ -39,6 +40,9 @@ const slowTests = {
     'packages/client/src/session/',
     'packages/simulator/',
   ],
+  'packages/simulator/src/backup/backup-simulation': ['packages/archive/', 'packages/simulator/'],
+  'tests/peers/archive/backup-s3': ['packages/cli/src/operations/stores/'],
+  'tests/peers/archive/backup.': ['packages/cli/src/operations/backup/'],
   'packages/simulator/src/mutants/mutants.': ['packages/simulator/'],
   'packages/simulator/src/recipes/recipe-simulation': [
     'packages/client/',

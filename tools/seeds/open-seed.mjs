@@ -23,6 +23,10 @@ process.exitCode = await openSeed(process.argv.slice(2).filter((arg) => arg !== 
 async function openSeed(args) {
   const { values } = parseArgs({ args, options: simulateOptions });
   const options = { ...values, seed: Number(values.seed) };
+  if (values.backup) {
+    console.error('The seed player does not show backups. Omit --open or --backup.');
+    return 2;
+  }
   if (!isSeedOptions(options)) {
     console.error(
       `Cannot open a seed: the options are "${args.join(' ')}", expected --seed N, names from ` +

@@ -8,6 +8,7 @@ export const simulateOptions = {
   spares: { type: 'string' },
   plain: { type: 'boolean', default: false },
   fault: { type: 'string' },
+  backup: { type: 'boolean', default: false },
   recipes: { type: 'boolean', default: false },
   recipe: { type: 'string' },
   'until-failure': { type: 'boolean', default: false },

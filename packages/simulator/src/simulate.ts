@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
+import { simulateBackups } from './backup/simulate-backups.ts';
 import { chosenSettings } from './ensemble/chosen-settings.ts';
 import { EnsembleSimulation } from './ensemble/ensemble-simulation.ts';
 import { runSeries, type SeedOutcome } from './ensemble/seed-series.ts';
@@ -19,6 +20,7 @@ npm run simulate -- --seeds 1000 --from K  runs many, with a line for each that 
   --jobs N                                 so many seeds at a time; as many as there are cores by default
   --recipes                                processes that use recipes, each seed one of them
   --recipe NAME                            all seeds this one
+  --backup                                 with archivers and their store
   --until-failure                          ends with the first that fails
   --voters N                               so many voting members; 1 is a server that is alone
   --spares N                               members that may be added; 0 where the members never change
@@ -29,6 +31,7 @@ const overrides = chosenSettings(values);
 
 if (values.help) console.log(usage);
 else if (values.fault !== undefined) process.exitCode = runWithFault(values.fault);
+else if (values.backup) await runBackups();
 else if (values.recipes || values.recipe !== undefined) await runRecipes();
 else if (values.seed !== undefined) runOne(Number(values.seed));
 else await runMany(Number(values.from), Number(values.seeds));
@@ -39,12 +42,20 @@ function runWithFault(name: string): number {
     console.error(`Cannot simulate: --fault is ${name}, expected a name from docs/proof.md`);
     return 2;
   }
-  const options = { recipe: mutant.recipe, ...values, fault: undefined };
+  const backup = values.backup || mutant.package === 'archive';
+  const options = { recipe: mutant.recipe, ...values, backup, fault: undefined };
   const args = Object.entries(options).flatMap(([key, value]) => {
     if (typeof value === 'string') return `--${key}=${value}`;
     return value === true ? `--${key}` : [];
   });
   return MutationRun.simulate(mutant, args);
+}
+
+async function runBackups(): Promise<void> {
+  const isTraced = values.seed !== undefined;
+  const [from, count] = [Number(values.seed ?? values.from), isTraced ? 1 : Number(values.seeds)];
+  const runs = { from, count, overrides, isTraced, untilFailure: values['until-failure'] };
+  if ((await simulateBackups({ ...runs, print: console.log })) > 0) process.exitCode = 1;
 }
 
 async function runRecipes(): Promise<void> {

@@ -11,6 +11,7 @@ import { Ensemble } from '../support/ensemble-of.ts';
 import { fourLetterWord } from '../support/four-letter-words.ts';
 import { meerkatPath, temporaryDirectory } from '../support/paths.ts';
 import { peerTest } from '../support/peers.ts';
+import { dumpTree } from '../support/tree-dump.ts';
 import { treeOf } from '../support/trees.ts';
 import {
   ArchiverProcess,
@@ -27,7 +28,7 @@ import {
 
 peerTest(
   'Java serves the files of `backup get` with the same znodes and digest',
-  ['java', 'zookeeper.jar'],
+  ['java', 'javac', 'zookeeper.jar'],
   async (t) => {
     const { server, configuration, zk } = await connectedServer(t, { config: { snapCount: 100 } });
     const store = temporaryDirectory('store');
@@ -42,18 +43,18 @@ peerTest(
       store,
     ]);
     await zk.create('/ephemeral', '', { mode: 'ephemeral' });
-    // Java's word `hash` shows the digests of the zxids that are multiples of 128.
+    // The word `hash` shows the digests of the zxids that are multiples of 128.
     const zxid = await createZnodes(zk, 512 - (await createZnodes(zk, 1)));
     const expected = await treeOf(zk);
     await createZnodes(zk, 5);
     await backup(['now', configuration]);
 
     const directory = await fetchedDirectory(['--store', store, '--at', formatZxid(zxid)]);
+    const [, digest = ''] = /^0*200: (\d+)/m.exec(await fourLetterWord(server.port, 'hash')) ?? [];
+    const dump = await dumpTree(join(directory, 'data'));
+    assert.deepEqual(dump.match(/^digest .*/gm), [`digest ${BigInt(digest).toString(16)}`]);
     const java = await connectedServer(t, { target: 'java', directory });
     assert.deepEqual(await treeOf(java.zk), expected);
-    const digestOf = async (port: number) =>
-      /^0*200: (\S+)/m.exec(await fourLetterWord(port, 'hash'))?.[1];
-    assert.equal((await digestOf(java.server.port)) ?? 'none', await digestOf(server.port));
     assert.match(await refusedBackup(['get', join(directory, 'data'), '--store', store]), /exists/);
   },
 );

@@ -46,6 +46,11 @@ export class AgreedHistory {
     return this.#isCommitted.has(zxid);
   }
 
+  /** Returns a transaction if it is committed. */
+  committed(zxid: number): KnownTransaction | undefined {
+    return this.has(zxid) ? this.#known.get(zxid) : undefined;
+  }
+
   /**
    * Records that a member has a transaction after the one at `before`; -1 when that is unknown.
    *

@@ -97,19 +97,8 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost {
    */
   run(): EnsembleReport {
     const beganMs = this.nowMs();
-    for (const member of this.members) {
-      if (this.#changes.wants(member)) this.#startLater(member, 1000);
-    }
-    if (this.#admin !== null) this.#changes.begin();
-    for (const client of this.clients) this.#scheduleTurn(client);
-    this.runFor(5 * this.tickTimeMs);
-    const untilMs = this.nowMs() + this.settings.stormMs;
-    while (this.nowMs() < untilMs) {
-      this.runFor(1 + this.#actionRandom.below(this.settings.faultGapMs));
-      this.inject(() => this.#faults.injectFault());
-      this.inject(() => this.#replacedDisks.act());
-    }
-    const healedAfterMs = this.#heal();
+    for (const ms of this.storm()) this.runFor(ms);
+    const healedAfterMs = this.heal();
     this.#settle();
     return {
       seed: this.#seed,
@@ -128,6 +117,22 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost {
       ]),
       hash: this.trace.hash,
     };
+  }
+
+  /** Starts members and clients, and injects faults. Yields the times between them, ms. */
+  protected *storm(): Generator<number> {
+    for (const member of this.members) {
+      if (this.#changes.wants(member)) this.#startLater(member, 1000);
+    }
+    if (this.#admin !== null) this.#changes.begin();
+    for (const client of this.clients) this.#scheduleTurn(client);
+    yield 5 * this.tickTimeMs;
+    const untilMs = this.nowMs() + this.settings.stormMs;
+    while (this.nowMs() < untilMs) {
+      yield 1 + this.#actionRandom.below(this.settings.faultGapMs);
+      this.inject(() => this.#faults.injectFault());
+      this.inject(() => this.#replacedDisks.act());
+    }
   }
 
   #startLater(member: EnsembleMember, withinMs: number): void {
@@ -201,7 +206,7 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost {
   }
 
   /** Ends the faults and starts all members. Every client must be served soon. */
-  #heal(): number {
+  protected heal(): number {
     this.#isStorm = false;
     this.#faults.stop();
     this.#changes.stop();

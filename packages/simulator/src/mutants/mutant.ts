@@ -3,7 +3,8 @@ export interface Mutant {
   readonly name: string;
   /** Which guarantee it breaks, and how. */
   readonly fault: string;
-  readonly package: 'engine' | 'client';
+  /** The simulation of backups must detect the faults of `archive`. */
+  readonly package: 'engine' | 'client' | 'archive';
   /** Relative to the package's `dist`. */
   readonly file: string;
   /** Must occur exactly once in the file. */

@@ -1,3 +1,4 @@
+import { backupMutants } from './backup-mutants.ts';
 import { boundMutants } from './bound-mutants.ts';
 import { deadlineMutants } from './deadline-mutants.ts';
 import { endlessMutants } from './endless-mutants.ts';
@@ -297,4 +298,5 @@ export const mutants: readonly Mutant[] = [
   ...replayMutants,
   ...storageMutants,
   ...recipeMutants,
+  ...backupMutants,
 ];

@@ -45,7 +45,7 @@ export class MutationRun {
   constructor() {
     const packages = fileURLToPath(new URL('../../../', import.meta.url));
     this.#folder = mkdtempSync(join(tmpdir(), 'meerkat-mutants-'));
-    for (const name of ['protocol', 'engine', 'client', 'simulator']) {
+    for (const name of ['protocol', 'engine', 'client', 'archive', 'simulator']) {
       const target = this.#packageFolder(name);
       mkdirSync(target, { recursive: true });
       cpSync(join(packages, name, 'package.json'), join(target, 'package.json'));
@@ -75,7 +75,7 @@ export class MutationRun {
     writeFileSync(path, mutate(source, mutant));
     try {
       if (seedsMax === 0) return await this.runScripts(script);
-      return await this.#simulate(mutant.recipe, seedsMax, from);
+      return await this.#simulate(mutant, seedsMax, from);
     } finally {
       writeFileSync(path, source);
     }
@@ -92,7 +92,7 @@ export class MutationRun {
   }
 
   async #simulate(
-    recipe: string | undefined,
+    { recipe, package: packageName }: Mutant,
     seedsMax: number,
     from: number,
   ): Promise<MutantOutcome> {
@@ -106,6 +106,7 @@ export class MutationRun {
       '1',
     ];
     if (recipe !== undefined) limits.push('--recipe', recipe);
+    if (packageName === 'archive') limits.push('--backup');
     const { stdout, status } = await runNode([this.#main, ...limits]);
     const failure = /seed (\d+)(?: \(.*?\))? fails: (.*)/.exec(stdout);
     if (failure !== null) {
@@ -114,7 +115,7 @@ export class MutationRun {
     }
     // A copy that cannot even start must not count as a success of the checkers.
     if (status !== 0) return { ...unnoticed, finding: `the run ended with ${status}` };
-    return recipe === undefined ? this.runScripts() : unnoticed;
+    return recipe === undefined && packageName !== 'archive' ? this.runScripts() : unnoticed;
   }
 
   /**

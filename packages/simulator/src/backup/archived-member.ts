@@ -1,0 +1,31 @@
+import { type ArchivedMember, ArchiveError, memoryFile } from '@meerkat/archive';
+import { asZxid } from '@meerkat/protocol';
+import type { EnsembleMember } from '../members/ensemble-member.ts';
+
+/**
+ * Returns a simulated member as another process sees it. Its reads do not count as the member's
+ * disk operations, at which faults are injected.
+ *
+ * @param hasMntr whether it reports `unbrokenFrom`, which Java does not
+ */
+export function archivedMember(member: EnsembleMember, hasMntr: boolean): ArchivedMember {
+  const file = (path: string) => memoryFile(member.disk.contentOf(path));
+  return {
+    id: String(member.id),
+    folders: { snapshots: member.snapshotDirectory, logs: member.logDirectory, history: 'history' },
+    disk: {
+      list: (directory) => member.disk.list(directory),
+      sizeBytes: (path) => member.disk.sizeBytes(path),
+      readRange: (path, position, length) => file(path).readRange(path, position, length),
+      openForReading: (path, compression) => file(path).openForReading(path, compression),
+    },
+    async ask() {
+      if (!member.isServing || member.isPaused) throw new ArchiveError('The member does not serve');
+      return {
+        isLeader: member.role === 'leading',
+        zxid: asZxid(member.lastProcessedZxid),
+        unbrokenFrom: hasMntr ? (member.replica?.member?.unbrokenFrom ?? null) : null,
+      };
+    },
+  };
+}

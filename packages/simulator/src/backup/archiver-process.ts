@@ -1,0 +1,117 @@
+import {
+  Archiver,
+  type ArchiverStatus,
+  CheckedStore,
+  type Codec,
+  Repository,
+  Spool,
+} from '@meerkat/archive';
+import { formatZxid } from '@meerkat/protocol';
+import type { EnsembleMember } from '../members/ensemble-member.ts';
+import type { ManualClock } from '../world/manual-clock.ts';
+import type { SeededRandom } from '../world/seeded-random.ts';
+import { demand } from '../world/violation.ts';
+import { archivedMember } from './archived-member.ts';
+import { MemoryStore } from './memory-store.ts';
+import { RemoteStore, type StoreLink } from './remote-store.ts';
+
+/** The archiver of one member. It can crash or pause whenever it waits, and then starts again. */
+export class ArchiverProcess {
+  readonly #member: EnsembleMember;
+  readonly #host: ArchiverHost;
+  /** Survives a crash. */
+  readonly #spool = new MemoryStore();
+  readonly #spoolBytesMax: number;
+
+  constructor(member: EnsembleMember, host: ArchiverHost) {
+    this.#member = member;
+    this.#host = host;
+    this.#spoolBytesMax = 10 ** (2 + host.archiveRandom.below(6));
+    this.#spool.onStored = (_key, { length }) => {
+      const usedBytes = this.#spool.sizeBytes - length;
+      demand(usedBytes < this.#spoolBytesMax, 'a full spool takes no more disk space', () => {
+        return `that of ${member.id} had ${usedBytes} of ${this.#spoolBytesMax} bytes`;
+      });
+    };
+  }
+
+  /** Starts a process after a while. */
+  start(): void {
+    this.#run().catch((error: unknown) => this.#host.fail(error));
+  }
+
+  async #run(): Promise<void> {
+    const host = this.#host;
+    await host.sleep(host.archiveRandom.below(3 * host.intervalMs));
+    const archiver = this.#newArchiver();
+    for (let noted = ''; ; ) {
+      const text = describe(await archiver.runRound());
+      if (text !== noted) this.#note(text);
+      noted = text;
+      await host.sleep(host.intervalMs);
+    }
+  }
+
+  #newArchiver(): Archiver {
+    const host = this.#host;
+    const { archiveRandom: random, codec, clock } = host;
+    const link: StoreLink = {
+      random,
+      wait: () => this.#wait(),
+      after: (ms, action) => clock.after(ms, action),
+      isDown: () => host.isStoreDown,
+      hasFaults: () => host.hasArchiveFaults,
+    };
+    const store = new RemoteStore(host.store, link);
+    const local = new RemoteStore(this.#spool, {
+      ...link,
+      isDown: () => false,
+      hasFaults: () => false,
+    });
+    const spool = new Spool(new CheckedStore(local, codec), {
+      bytesMax: this.#spoolBytesMax,
+      usedBytes: () => this.#spool.sizeBytes,
+      freeBytes: () => Infinity,
+    });
+    const member = archivedMember(this.#member, random.percent(50));
+    // The member's files may have changed by the time that its answer arrives.
+    const ask = () => member.ask().finally(() => this.#wait());
+    const openRepository = () => Repository.open(store, codec);
+    return new Archiver({ member: { ...member, ask }, clock, spool, openRepository });
+  }
+
+  #wait(): Promise<void> {
+    const host = this.#host;
+    const { archiveRandom: random, hasArchiveFaults } = host;
+    if (hasArchiveFaults && random.below(200) === 0) {
+      this.#note('crashes');
+      this.start();
+      return new Promise(() => {});
+    }
+    const isPaused = hasArchiveFaults && random.percent(1);
+    return host.sleep(random.below(isPaused ? 10 * host.intervalMs : 30));
+  }
+
+  #note(text: string): void {
+    this.#host.logEvent(`archiver ${this.#member.id}: ${text}`);
+  }
+}
+
+/** The simulation in which archivers run. */
+export interface ArchiverHost {
+  readonly clock: ManualClock;
+  readonly archiveRandom: SeededRandom;
+  readonly store: MemoryStore;
+  readonly codec: Codec;
+  readonly intervalMs: number;
+  readonly isStoreDown: boolean;
+  readonly hasArchiveFaults: boolean;
+  sleep(ms: number): Promise<void>;
+  logEvent(text: string): void;
+  /** Ends the simulation with an error. */
+  fail(error: unknown): void;
+}
+
+function describe({ state, storedZxid, problem }: ArchiverStatus): string {
+  return `${state} at ${formatZxid(storedZxid ?? 0)} ${problem ?? ''}`;
+}

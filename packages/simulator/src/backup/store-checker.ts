@@ -1,0 +1,62 @@
+import { type Line, parseSegment, segmentReader } from '@meerkat/archive';
+import { formatZxid } from '@meerkat/protocol';
+import { isSameBytes } from '../base/bytes.ts';
+import type { EnsembleWorld } from '../ensemble/ensemble-world.ts';
+import { demand } from '../world/violation.ts';
+
+/** Compares a store without packing with the history that the members have agreed on. */
+export class StoreChecker {
+  readonly #world: Pick<EnsembleWorld, 'agreed' | 'leadership'>;
+  /** The last zxid of each chain, by its folder. */
+  readonly #ends = new Map<string, number>();
+
+  constructor(world: Pick<EnsembleWorld, 'agreed' | 'leadership'>) {
+    this.#world = world;
+  }
+
+  /** Checks an object at the moment at which it appears. */
+  onStored(key: string, bytes: Uint8Array): void {
+    const folder = /^\d+\/logs\/\d+/.exec(key)?.[0];
+    if (folder === undefined) return;
+    for (const reader = segmentReader(bytes); reader.next(); ) {
+      const committed = this.#world.agreed.committed(reader.zxid);
+      const record = reader.bytes.subarray(reader.start, reader.end);
+      const isCommitted = committed !== undefined && isSameBytes(committed.bytes, record);
+      demand(isCommitted, 'a backup has only committed transactions', () => {
+        return `${key} has ${formatZxid(reader.zxid)}`;
+      });
+    }
+    const { previousZxid, end } = parseSegment(bytes);
+    const lastZxid = this.#ends.get(folder) ?? previousZxid;
+    demand(previousZxid === lastZxid, 'all archivers make one chain', () => {
+      return `${key} continues ${formatZxid(previousZxid)}, not ${formatZxid(lastZxid)}`;
+    });
+    this.#ends.set(folder, end.zxid);
+  }
+
+  /** Checks the ranges that a line calls restorable. */
+  async checkRanges(line: Line): Promise<void> {
+    const { agreed, leadership } = this.#world;
+    const rule = 'a restorable range has every transaction';
+    for (const { chain, fullBackups, throughZxid } of await line.ranges()) {
+      for (const { key, zxid, coveredZxid } of fullBackups) {
+        const isCommitted = [zxid, coveredZxid].every((one) =>
+          agreed.has(leadership.lastBefore(one)),
+        );
+        demand(isCommitted, 'a backup has only committed transactions', () => key);
+      }
+      let lastZxid = leadership.lastBefore(chain.baseZxid);
+      const detail = () => `range ${chain.number} lacks the one after ${formatZxid(lastZxid)}`;
+      for await (const { bytes } of chain.segments(chain.baseZxid)) {
+        for (const reader = segmentReader(bytes); reader.next(false); lastZxid = reader.zxid) {
+          demand(agreed.committed(reader.zxid)?.before === lastZxid, rule, detail);
+        }
+      }
+      const neededZxid = Math.max(
+        throughZxid,
+        ...fullBackups.map(({ coveredZxid }) => coveredZxid),
+      );
+      demand(lastZxid >= leadership.lastBefore(neededZxid), rule, detail);
+    }
+  }
+}

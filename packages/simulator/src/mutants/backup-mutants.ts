@@ -1,0 +1,46 @@
+import type { Mutant } from './mutant.ts';
+
+/** Deliberate faults of the archiver. The simulation of backups must detect each of them. */
+export const backupMutants: readonly Mutant[] = [
+  {
+    name: 'archive-past-commit',
+    fault: 'the archiver stores all logged transactions, also those that are not committed',
+    package: 'archive',
+    file: 'archiver/archiver.js',
+    find: 'let segments = this.#log.segments(position, progress);',
+    replace:
+      'let segments = this.#log.segments(position, { ...progress, zxid: progress.zxid + 1000 });',
+  },
+  {
+    name: 'archive-without-comparison',
+    fault: 'the archiver does not compare the last stored transaction with its own',
+    package: 'archive',
+    file: 'archiver/member.js',
+    find: 'throw new ForkError(zxid);',
+    replace: '',
+  },
+  {
+    name: 'archive-trusts-new-epoch',
+    fault: 'the archiver takes the first transaction of an epoch for the successor of any other',
+    package: 'archive',
+    file: 'archiver/member-log.js',
+    find: 'newest !== undefined && newest.zxid <= last',
+    replace: 'true',
+  },
+  {
+    name: 'archive-ignores-lost-race',
+    fault: 'the archiver continues after its own segment although the store has refused it',
+    package: 'archive',
+    file: 'store/chain.js',
+    find: '(isStored ? segment : await this.read(key)).end',
+    replace: 'segment.end',
+  },
+  {
+    name: 'spool-without-limit',
+    fault: 'the spool grows beyond its limit',
+    package: 'archive',
+    file: 'archiver/spool.js',
+    find: 'this.sizeBytes >= space.bytesMax',
+    replace: 'false',
+  },
+];
