@@ -91,7 +91,7 @@ export async function* openAhead(
 
 /**
  * Whether `next`, a transaction in `log`, directly follows `last`. The start of an epoch fits every
- * earlier zxid, but a snapshot between the two shows that the log lacks transactions.
+ * earlier zxid, but a snapshot between the two may have replaced transactions.
  */
 export function isNext(
   last: Zxid,
@@ -101,7 +101,7 @@ export function isNext(
 ): boolean {
   if (next === last + 1) return true;
   if (!follows(last, next) || last < (log.previousZxid ?? 0)) return false;
-  return !snapshots.some(({ zxid }) => zxid > last && zxid < next && counterOf(zxid) !== 0);
+  return !snapshots.some(({ zxid }) => zxid > last && zxid < next);
 }
 
 /** Returns the error for a log that cannot be read to its end. A torn last record is no error. */

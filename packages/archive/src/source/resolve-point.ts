@@ -1,5 +1,5 @@
 import { timeIn } from '@meerkat/engine';
-import { epochOf, formatZxid, type Zxid } from '@meerkat/protocol';
+import { counterOf, epochOf, formatZxid, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import type { Point, Stamp } from '../base/point.ts';
 import { damageAtEnd, isNext, openLogs } from './read-records.ts';
@@ -45,13 +45,17 @@ export async function resolvePoint(source: Source, point: Point): Promise<Resolv
   }
   const resolved = { zxid, lastIn: snapshot === undefined ? lastIn : null, firstOut };
   if (point.kind === 'zxid' && point.zxid === zxid) return resolved;
+  const gap = (end: Stamp) =>
+    missing(`it has a gap between ${formatZxid(zxid)} and ${describeStamp(end)}`);
   if (firstOut === null) {
+    const later = snapshots.find((file) => file.zxid > zxid && counterOf(file.zxid) !== 0);
+    if (later !== undefined) throw gap(later);
     if (point.kind === 'zxid') throw missing(`it ends at ${formatZxid(zxid)}`);
     return resolved;
   }
   const log = (await source.logs()).findLast((file) => file.zxid <= firstOut.zxid);
   if (log !== undefined && isNext(zxid, firstOut.zxid, log, snapshots)) return resolved;
-  throw missing(`it has a gap between ${formatZxid(zxid)} and ${describeStamp(firstOut)}`);
+  throw gap(firstOut);
 }
 
 /**

@@ -30,7 +30,7 @@ export function znodePath(text: string): string {
 
 /** Parses a session id, and returns it in hexadecimal. */
 export function sessionId(text: string): string {
-  if (/^0x[0-9a-f]{1,16}$/i.test(text)) return text.toLowerCase();
+  if (/^0x[0-9a-f]{1,16}$/i.test(text)) return `0x${BigInt(text).toString(16)}`;
   // Java's admin server and kazoo print ids as signed decimal numbers.
   if (/^-?\d{1,19}$/.test(text)) return `0x${BigInt.asUintN(64, BigInt(text)).toString(16)}`;
   throw new InvalidArgumentError('Expected a session id, as in 0x1000a2f.');

@@ -12,6 +12,10 @@ export const cliLimits = {
   listedValueCharactersMax: 80,
   /** For this time after a plan, `--apply` keeps the zxid that its time has referred to. */
   shownTargetMs: 3_600_000,
+  /** Text that the file tools collect before they wait for their reader, characters. */
+  outputLengthMax: 65_536,
+  /** Share of the JavaScript heap that the tree of `meerkat snapshot` may fill. */
+  snapshotHeapShareMax: 0.7,
   /** Connections to the server of the playground. */
   playgroundConnectionsMax: 256,
   /** A connection to the server of the playground is closed after this silence. */

@@ -1,5 +1,6 @@
 export { configDifference } from './config-difference.ts';
 export { bracketed, hostAsJavaPrintsIt, isWildcardHost } from './host-text.ts';
+export { hashOfString, inBucketOrder } from './java-order.ts';
 export {
   type ClientAddress,
   formatMember,

@@ -8,12 +8,23 @@
  * by one.
  */
 export function hashMapOrder(ids: Iterable<number>): readonly number[] {
-  const distinct = [...new Set(ids)];
-  let buckets = bucketsMin;
+  return inBucketOrder([...new Set(ids)], hashOfLong);
+}
+
+/** Sorts distinct entries like a `java.util.HashMap` to which they were added one by one. */
+export function inBucketOrder<T>(
+  distinct: readonly T[],
+  hashOf: (entry: T) => number,
+  initialBuckets: number = bucketsMin,
+): T[] {
+  let buckets = initialBuckets;
   while (distinct.length > buckets * loadFactor) buckets *= 2;
-  const bucketOf = (id: number): number => spread(hashOfLong(id)) & (buckets - 1);
+  const placed = distinct.map((entry) => ({
+    entry,
+    bucket: spread(hashOf(entry)) & (buckets - 1),
+  }));
   // Entries of a bucket keep their order, because sort() is stable.
-  return distinct.sort((a, b) => bucketOf(a) - bucketOf(b));
+  return placed.sort((a, b) => a.bucket - b.bucket).map(({ entry }) => entry);
 }
 
 /**
@@ -44,7 +55,8 @@ function hashOfLong(id: number): number {
   return (id | 0) ^ Math.floor(id / 4294967296);
 }
 
-function hashOfString(text: string): number {
+/** `String.hashCode`. */
+export function hashOfString(text: string): number {
   let hash = 0;
   for (let i = 0; i < text.length; i++) hash = (Math.imul(31, hash) + text.charCodeAt(i)) | 0;
   return hash;

@@ -78,7 +78,8 @@ export function hex(value: bigint): string {
   return `0x${BigInt.asUintN(64, value).toString(16)}`;
 }
 
-function escapeJute(text: string): string {
+/** Escapes a string as the `toString` of a jute record does. */
+export function escapeJute(text: string): string {
   return text.replace(/[\0\n\r%,}]/g, (character) => {
     const code = character.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0');
     return `%${code}`;
