@@ -20,6 +20,9 @@ const cases = [
   ['shell -client-configuration zo', 'o.cfg'],
   ['shell -server a tr', 'ee'],
   ['completion z', 'sh'],
+  ['snapshot com', 'pare'],
+  ['snapshot zo', 'o.cfg'],
+  ['snapshot compare --int', 'eractive'],
   ['ensemble --members zo', ''],
 ] as const;
 

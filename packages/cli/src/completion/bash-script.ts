@@ -1,4 +1,9 @@
-import type { Candidates, CommandOutline } from './command-outline.ts';
+import {
+  type Candidates,
+  type CommandOutline,
+  quotedSubcommands,
+  withSubcommands,
+} from './command-outline.ts';
 
 /** The completion script for bash 3.2 and later. It does not need the package bash-completion. */
 export function bashScript(program: CommandOutline): string {
@@ -7,8 +12,12 @@ export function bashScript(program: CommandOutline): string {
   return `_${name}() {
   local word=\${COMP_WORDS[COMP_CWORD]} previous=\${COMP_WORDS[COMP_CWORD-1]} command= source=(-W '')
   if ((COMP_CWORD > 1)); then command=\${COMP_WORDS[1]}; fi
+  local pair
+  for pair in ${quotedSubcommands(commands).join(' ')}; do
+    if ((COMP_CWORD > 2)) && [[ "$command \${COMP_WORDS[2]}" == "$pair" ]]; then command=$pair; fi
+  done
   case "$command,$previous,$word" in
-    ${[firstWord, ...commands].flatMap(casesOf).join('\n    ')}
+    ${[firstWord, ...withSubcommands(commands)].flatMap(casesOf).join('\n    ')}
   esac
   local match
   COMPREPLY=()
@@ -19,12 +28,19 @@ complete -F _${name} ${name}
 `;
 }
 
-function casesOf({ name, options, argument }: CommandOutline): string[] {
+function casesOf({ name, options, argument, commands }: CommandOutline): string[] {
   const values = options.flatMap(({ flags, value }) =>
-    value === null ? [] : caseOf(flags.map((flag) => `${name},${flag},*`).join(' | '), value),
+    value === null ? [] : caseOf(flags.map((flag) => `'${name}',${flag},*`).join(' | '), value),
   );
   const flags = options.flatMap((option) => option.flags);
-  return [...values, caseOf(`${name},*,-*`, flags), caseOf(`${name},*`, argument)];
+  const names = commands.map((command) => command.name);
+  const first = `'${name}','${name}',*) source=(${argument === 'files' ? '-f ' : ''}-W '${names.join(' ')}') ;;`;
+  return [
+    ...values,
+    caseOf(`'${name}',*,-*`, flags),
+    ...(names.length > 0 ? [first] : []),
+    caseOf(`'${name}',*`, argument),
+  ];
 }
 
 function caseOf(pattern: string, candidates: Candidates): string {

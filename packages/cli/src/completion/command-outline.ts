@@ -34,9 +34,22 @@ export function outlineOf(command: Command): CommandOutline {
   };
 }
 
+/** Lists commands, each after its subcommands, whose names become two words. */
+export function withSubcommands(commands: readonly CommandOutline[]): CommandOutline[] {
+  return commands.flatMap((command) => [
+    ...command.commands.map((inner) => ({ ...inner, name: `${command.name} ${inner.name}` })),
+    command,
+  ]);
+}
+
+/** The names of all subcommands as quoted words, as in `'snapshot compare'`. */
+export function quotedSubcommands(commands: readonly CommandOutline[]): string[] {
+  return withSubcommands(commands).flatMap(({ name }) => (name.includes(' ') ? `'${name}'` : []));
+}
+
 /** The candidates for a placeholder of a help text, such as `<file>`. */
 export function candidatesFor(placeholder: string): Candidates {
-  return /\b(file|folder)\b/.test(placeholder) ? 'files' : [];
+  return /\b(file|folder|place|zoo\.cfg)\b/.test(placeholder) ? 'files' : [];
 }
 
 function outlineOfOption(option: Option): OptionOutline {

@@ -1,18 +1,31 @@
-import type { Candidates, CommandOutline, OptionOutline } from './command-outline.ts';
+import {
+  type Candidates,
+  type CommandOutline,
+  type OptionOutline,
+  quotedSubcommands,
+  withSubcommands,
+} from './command-outline.ts';
 
 /** The completion script for fish. */
 export function fishScript({ name, options, commands }: CommandOutline): string {
   const rulesAfter = (command: string, rules: readonly string[]): string =>
     rules.map((rule) => `complete -c ${name} -n '__${name}_runs "${command}"' ${rule}\n`).join('');
-  const names = commands.map((command) => `-a ${command.name} -d ${quote(command.description)}`);
-  const sections = commands.map((command) =>
-    rulesAfter(command.name, [...command.options.map(ruleOf), sourceOf(command.argument)]),
+  const nameRule = (command: CommandOutline) =>
+    `-a ${command.name} -d ${quote(command.description)}`;
+  const sections = withSubcommands(commands).map((command) =>
+    rulesAfter(command.name, [
+      ...command.commands.map(nameRule),
+      ...command.options.map(ruleOf),
+      sourceOf(command.argument),
+    ]),
   );
   return `function __${name}_runs
   set -l words (commandline -opc)
+  contains -- "$words[2] $words[3]" ${quotedSubcommands(commands).join(' ')}
+  and set words[2] "$words[2] $words[3]"
   test "$words[2]" = "$argv[1]"
 end
-${rulesAfter('', ['-f', ...names, ...options.map(ruleOf)])}${sections.join('')}`;
+${rulesAfter('', ['-f', ...commands.map(nameRule), ...options.map(ruleOf)])}${sections.join('')}`;
 }
 
 function ruleOf({ flags, description, value }: OptionOutline): string {

@@ -1,4 +1,9 @@
-import type { Candidates, CommandOutline, OptionOutline } from './command-outline.ts';
+import {
+  type Candidates,
+  type CommandOutline,
+  type OptionOutline,
+  withSubcommands,
+} from './command-outline.ts';
 
 /** The completion script for zsh. It can be sourced, or be a file in a directory of `fpath`. */
 export function zshScript({ name, options, commands }: CommandOutline): string {
@@ -11,18 +16,20 @@ _${name}() {
     ${names.join('\n    ')}
   )
   _arguments ${options.flatMap(specsOf).join(' ')} '1: :->name' '*:: :->rest' && return
-  case $state,$words[1] in
+  case "$state,$words[1,CURRENT-1] " in
     name,*) _describe command names ;;
-    ${commands.map(caseOf).join('\n    ')}
+    ${withSubcommands(commands).map(caseOf).join('\n    ')}
   esac
 }
 if [[ $funcstack[1] == _${name} ]]; then _${name} "$@"; else compdef _${name} ${name}; fi
 `;
 }
 
-function caseOf({ name, options, argument }: CommandOutline): string {
+function caseOf({ name, options, argument, commands }: CommandOutline): string {
   const specs = [...options.flatMap(specsOf), quote(`*:argument:${actionOf(argument)}`)];
-  return `rest,${name}) ${['_arguments :', ...specs].join(' \\\n      ')} ;;`;
+  const names = commands.map((command) => command.name).join(' ');
+  const first = names && `((CURRENT == 2)) && compadd ${names}; `;
+  return `'rest,${name} '*) ${first}${['_arguments :', ...specs].join(' \\\n      ')} ;;`;
 }
 
 function specsOf({ flags, description, value }: OptionOutline): string[] {

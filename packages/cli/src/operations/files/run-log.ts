@@ -2,8 +2,8 @@ import {
   ArchiveError,
   decodeTransaction,
   findBoundary,
-  openLogFile,
   openAhead,
+  openLogFile,
   type Source,
 } from '@meerkat/archive';
 import { fileHeaderBytes, logsFrom } from '@meerkat/engine';
