@@ -1,5 +1,6 @@
 // Measures the replay of missed events to many recursive watches after a change of the leader.
 import { performance } from 'node:perf_hooks';
+import { setTimeout as delay } from 'node:timers/promises';
 import { connect } from '@meerkat/client';
 import { EnsembleProcesses } from './ensembles.mjs';
 import { RawSession } from './raw-session.mjs';
@@ -73,7 +74,10 @@ async function measureReplay(ensemble, watchers, subtrees) {
     await reader.reconnectWhenClosed();
     for (const session of sessions) await session.connect();
     const startMs = performance.now();
-    const done = Promise.all(sessions.map((session, i) => session.rearmRecursive(pathOf(i))));
+    const done = Promise.all(
+      // Within 100 ms, so that the reads do not wait for this process.
+      sessions.map((session, i) => delay(i % 100).then(() => session.rearmRecursive(pathOf(i)))),
+    );
     const readMs = (await readUntil([reader], done)).maxUs / 1000;
     if (events !== (watchers * missedCount) / subtrees)
       throw new Error(`Cannot measure: only ${events} events have arrived`);

@@ -5,6 +5,7 @@ export { Secret } from './base/secret.ts';
 export * from './connect.ts';
 export * from './errors.ts';
 export { FrameDecoder, type FrameReceiver } from './frame-decoder.ts';
+export { copyBytes } from './jute/copy-bytes.ts';
 export { JuteError } from './jute/jute-error.ts';
 export { JuteReader } from './jute/jute-reader.ts';
 export { JuteWriter } from './jute/jute-writer.ts';

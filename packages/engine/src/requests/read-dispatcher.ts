@@ -148,7 +148,7 @@ export class ReadDispatcher {
     const isComplete = !this.#order.pipeline.isReadOnly && replay.run(request.rewind());
     const units = Math.ceil(replay.units);
     connection.replayUnits += units;
-    this.#order.waiting.spend(0, units);
+    this.#order.waiting.replayUnits += units;
     fairService.charge(connection, units);
     if (!isComplete) {
       counters.skippedWatchReplays++;

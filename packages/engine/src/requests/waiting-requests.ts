@@ -33,6 +33,8 @@ export class WaitingRequests {
   count = 0;
   /** Connections that continue when their client has read more, or in another turn. */
   readonly stalled: Set<ClientConnection> = new Set();
+  /** Cost of the replays of watches since all sockets were last read. */
+  replayUnits = 0;
   readonly #host: WaitingHost;
   readonly #unreadBytesMax: number;
   #draining: ClientConnection | null = null;
@@ -64,7 +66,11 @@ export class WaitingRequests {
    * a huge znode a thousand times.
    */
   get isTurnSpent(): boolean {
-    return this.#longBytes >= longBytesPerTurn || this.#longUnits >= longUnitsPerTurn;
+    return (
+      this.#longBytes >= longBytesPerTurn ||
+      this.#longUnits >= longUnitsPerTurn ||
+      this.replayUnits >= replayUnitsPerPass
+    );
   }
 
   /** Starts a turn. */
@@ -195,3 +201,8 @@ export class WaitingRequests {
 const longBytesPerTurn = 32 * 1024;
 /** Cost of the answers to long requests per turn: up to five milliseconds. */
 const longUnitsPerTurn = 10_000;
+/**
+ * Cost of the replays during one pass over the sockets, about a millisecond. A limit per turn would
+ * let a request wait for the replays of all connections that are read before its own.
+ */
+const replayUnitsPerPass = 4000;

@@ -1,4 +1,4 @@
-import type { Acl } from '@meerkat/protocol';
+import { type Acl, copyBytes } from '@meerkat/protocol';
 
 /**
  * Consecutive changes of znodes in one array. A change is addressed by its offset, and consists of
@@ -24,23 +24,21 @@ export class ChangeBlock {
   /** Appends a change of the znode `path[start, end)`. There must be room for it. */
   add(
     type: number,
-    path: Uint8Array,
+    path: DataView,
     start: number,
     end: number,
     zxid: number,
     aclId: number,
     parentAclId: number,
   ): void {
-    const { bytes, end: at } = this;
+    const at = this.end;
     const view = this.#view;
     view.setFloat64(at, zxid, true);
     view.setInt32(at + 8, aclId, true);
     view.setInt32(at + 12, parentAclId, true);
     view.setInt32(at + 16, ((end - start) << 2) | type, true);
-    let to = at + changeHeadBytes;
-    // Faster than `set` for paths of usual lengths, because it needs no subarray.
-    for (let from = start; from < end; from++) bytes[to++] = path[from] as number;
-    this.end = to;
+    copyBytes(path, start, end, view, at + changeHeadBytes);
+    this.end = at + changeHeadBytes + end - start;
     this.lastZxid = zxid;
   }
 

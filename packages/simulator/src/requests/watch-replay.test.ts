@@ -6,6 +6,7 @@ import {
   auth,
   create,
   ephemeral,
+  exists,
   multi,
   type Operation,
   onPathWith,
@@ -156,6 +157,18 @@ test('a connection cannot have the changes searched again and again', () => {
   assert.equal(missed(below, startZxid, writer)?.length, 100);
   assert.equal(missed(below, startZxid, writer), null);
   assert.equal(missed()?.length, 100);
+});
+
+test('a read does not wait for the replays of all clients that reconnect before it', () => {
+  const { server, writer, write, startZxid } = start();
+  write(multi(changes(2000)));
+  const clients = Array.from({ length: 10 }, () => ScriptedClient.open(server));
+  const replayed = (): number => clients.filter(({ received }) => received.length > 2000).length;
+  for (const client of clients) client.send(...setWatches(startZxid, below));
+  writer.call(...exists('/a'));
+  assert.equal(replayed(), 3);
+  server.advance(20);
+  assert.equal(replayed(), 10);
 });
 
 test('a server without sessions keeps no changes', () => {
