@@ -101,6 +101,8 @@ const slowTests = {
     'packages/server/src/security/members/',
     'packages/server/src/ports/node-peer-network',
   ],
+  'tests/peers/archive/doctor': ['packages/cli/src/operations/doctor/'],
+  'tests/peers/archive/file-tools': ['packages/cli/src/operations/files/'],
   'tests/peers/admin/api-a': ['packages/admin/src/identity/', 'packages/server/src/admin/access/'],
   'tests/peers/admin/api-changes': ['packages/admin/src/changes/', 'packages/admin/src/log/'],
   'tests/peers/admin/api-znodes': ['packages/admin/src/znodes/', 'packages/admin/src/writes/'],

@@ -11,6 +11,7 @@ export { SharedSample } from './base/shared-sample.ts';
 export type { Visitor } from './base/visitor.ts';
 export type { ToAdmin, ToMain } from './channel/messages.ts';
 export { QueryRunner } from './channel/query-runner.ts';
+export { compareSettings } from './members/compare-settings.ts';
 export { parseMntr, parseSrvr } from './members/member-report.ts';
 export type * from './queries/change-queries.ts';
 export type * from './queries/cluster-queries.ts';

@@ -9,7 +9,10 @@ import {
   LogFileReader,
   listLogs,
   logsFrom,
+  type RecoveryReport,
   readSnapshot,
+  recover,
+  recoveryOptionsOf,
   type SnapshotSource,
   type SnapshotTarget,
 } from './storage/index.ts';
@@ -17,7 +20,7 @@ import type { ReplicaState } from './transactions/replica-state.ts';
 import { TransactionApplier } from './transactions/transaction-applier.ts';
 import { noNode, rootNode, type Tree } from './tree/tree.ts';
 
-/** A tree and its sessions outside of a replica, for backups. It never changes a file. */
+/** A tree and its sessions outside of a replica, for backups. Only `recover` changes files. */
 export class OfflineDatabase {
   readonly #disk: Disk;
   readonly #state: ReplicaState;
@@ -76,6 +79,16 @@ export class OfflineDatabase {
     this.settleAt(zxid);
     this.#state.sessions.clear();
     this.#database.removeOrphans();
+  }
+
+  /**
+   * Loads and repairs the data directories, like a replica at its start.
+   *
+   * @throws StorageError, DiskError
+   */
+  recover(): RecoveryReport & { readonly digestMismatches: number } {
+    const report = recover(this.#disk, recoveryOptionsOf(this.#state.config), this.#database);
+    return { ...report, digestMismatches: this.#applier.digestMismatches };
   }
 
   /** @throws Error when the file is no valid snapshot */

@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import { backupCommand } from './backup/backup-command.ts';
+import { doctorCommand } from './doctor/doctor-command.ts';
 import { logCommand, snapshotCommand } from './files/file-commands.ts';
 import { drillCommand, restoreCommand } from './restore/restore-commands.ts';
 import { undoCommand } from './subtree/subtree-commands.ts';
@@ -7,6 +8,7 @@ import { undoCommand } from './subtree/subtree-commands.ts';
 /** Returns the commands for backups, history and data files. Each loads its code when it runs. */
 export function operationCommands(): Command[] {
   return [
+    doctorCommand(),
     backupCommand(),
     restoreCommand(),
     undoCommand(),

@@ -8,6 +8,7 @@ import {
   openDataDirectories,
   type RecoveryReport,
   recover,
+  recoveryOptionsOf,
   removeLeftovers,
   StorageError,
   snapshotBytes,
@@ -154,21 +155,7 @@ export class ReplicaStorage {
   #recover(): RecoveryReport {
     const { disk } = this.#ports;
     const config = this.#config;
-    const report = recover(
-      disk,
-      {
-        dataDir: config.dataDir,
-        dataLogDir: config.dataLogDir,
-        datadirAutocreate: config.snapshot.datadirAutocreate,
-        dbAutocreate: config.snapshot.dbAutocreate,
-        trustEmpty: config.snapshot.trustEmpty,
-        withLastZxid: config.snapshot.serializeLastProcessedZxid,
-        itemBytesMax: config.limits.frameBytesMax + config.limits.extraBytesMax,
-        groupBytesMax: config.limits.logGroupBytesMax,
-        sync: config.txnLog.forceSync,
-      },
-      this.#database,
-    );
+    const report = recover(disk, recoveryOptionsOf(config), this.#database);
     this.#directories = report.directories;
     this.#unbrokenFrom = asZxid(report.snapshot?.zxid ?? 0);
     this.#state.lastProcessedZxid = report.lastZxid;

@@ -1,5 +1,6 @@
 import { assert, asZxid, counterOf, formatZxid, type Zxid } from '@meerkat/protocol';
 import type { Disk } from '../base/ports.ts';
+import type { ReplicaConfig } from '../base/replica-config.ts';
 import {
   type DataDirectories,
   findInitializeMarkers,
@@ -64,6 +65,21 @@ export interface RecoveryOptions {
   readonly groupBytesMax: number;
   /** `forceSync`. Without it, a crash can damage more than the last group. */
   readonly sync: boolean;
+}
+
+/** Returns the options for the recovery of a replica. */
+export function recoveryOptionsOf(config: ReplicaConfig): RecoveryOptions {
+  return {
+    dataDir: config.dataDir,
+    dataLogDir: config.dataLogDir,
+    datadirAutocreate: config.snapshot.datadirAutocreate,
+    dbAutocreate: config.snapshot.dbAutocreate,
+    trustEmpty: config.snapshot.trustEmpty,
+    withLastZxid: config.snapshot.serializeLastProcessedZxid,
+    itemBytesMax: config.limits.frameBytesMax + config.limits.extraBytesMax,
+    groupBytesMax: config.limits.logGroupBytesMax,
+    sync: config.txnLog.forceSync,
+  };
 }
 
 /** The state to recover: sessions and tree. */

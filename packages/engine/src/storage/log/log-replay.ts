@@ -58,8 +58,6 @@ export interface ReplayOptions {
   readonly tearBytesMax: number;
 }
 
-const toolkit = 'zkTxnLogToolkit.sh of ZooKeeper';
-
 /** Carries out the repairs that `replayLogs` has returned. */
 export function repairLogTail(disk: Disk, repairs: readonly LogRepair[]): void {
   for (const repair of repairs) {
@@ -212,7 +210,7 @@ class Replay {
         'logRecordDamaged',
         { file: file.path, offset: reader.offset, record: reader.record },
         `Cannot apply transaction ${formatZxid(zxid)}, although its checksum is correct: ${error.message}`,
-        `Print it with ${toolkit} (-d). A newer version of ZooKeeper may have written it.`,
+        'Print it with `meerkat log <file>`. A newer version of ZooKeeper may have written it.',
       );
     }
     this.lastZxid = zxid;
@@ -254,7 +252,7 @@ function damagedRecord(file: DataFile, reader: LogFileReader): StorageError {
     'logRecordDamaged',
     { file: file.path, offset: reader.offset, record: reader.record },
     `The transaction after ${formatZxid(reader.zxid)} has a wrong checksum`,
-    `Print it with ${toolkit} (-d <file>) and compare it with a backup or another member. -r <file> ` +
+    'Print it with `meerkat log <file>` and compare it with a backup or another member. -r <file> ' +
       'accepts it as it is. A member of an ensemble can also start with an empty data directory.',
   );
 }

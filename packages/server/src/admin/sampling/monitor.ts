@@ -73,6 +73,7 @@ export class Monitor implements TimerListener {
       yield ['meerkat_admin_port', this.adminPort.port];
       yield ['meerkat_admin_https', Number(this.adminPort.tls !== null)];
     }
+    yield ['meerkat_wall_clock_ms', Math.floor(clock.wallMs())];
     yield* this.#averages.values();
     yield* currentFigures(replica, clock.monotonicMs());
   }

@@ -1,0 +1,193 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { ArchiverStatus } from '@meerkat/archive';
+import { defaultReplicaConfig, parseQuorumConfig } from '@meerkat/engine';
+import { asZxid, openAclUnsafe, readAclUnsafe } from '@meerkat/protocol';
+import { readConfigurationArguments } from '@meerkat/server';
+import { notAsked } from '../probes/member.ts';
+import type { Survey, SurveyedMember } from '../probes/survey.ts';
+import type { TreeFigures } from '../probes/tree-figures.ts';
+import { checkAgreement } from './agreement.ts';
+import { checkBackup } from './backup.ts';
+import { checkClocks } from './clocks.ts';
+import { checkConfiguration } from './configuration.ts';
+import { checkLogDisk, checkRoom } from './disks.ts';
+import { checkEnsemble } from './ensemble.ts';
+import type { Finding } from './finding.ts';
+import { checkNumbers } from './numbers.ts';
+import { checkSecurity } from './security.ts';
+import { checkSessions } from './sessions.ts';
+import { checkSizes } from './sizes.ts';
+
+const dayMs = 86_400_000;
+
+/** Expects one finding for each pattern, besides those that are ok. */
+function expect(findings: readonly Finding[], ...patterns: RegExp[]): void {
+  const lines = findings.flatMap(({ level, measured }) =>
+    level === 'ok' ? [] : `${level} ${measured}`,
+  );
+  assert.equal(lines.length, patterns.length, lines.join('\n'));
+  for (const [i, pattern] of patterns.entries()) assert.match(lines[i] ?? '', pattern);
+}
+
+function surveyOf(...changes: Partial<SurveyedMember>[]): Survey {
+  const quorum = parseQuorumConfig(changes.map((_, i) => `server.${i + 1}=zk${i}:1:2`).join('\n'));
+  const members = changes.map((change, i): SurveyedMember => {
+    const state = i === 0 ? 'leader' : 'follower';
+    return {
+      ...notAsked,
+      id: i + 1,
+      name: `server.${i + 1}`,
+      ports: [],
+      state,
+      zxid: 1,
+      quorum,
+      ...change,
+    };
+  });
+  return { quorum, members, own: notAsked, ownId: 1 };
+}
+
+const tree: TreeFigures = {
+  zxid: 1,
+  rootAcl: [],
+  largestValue: { path: '/value', value: 600 },
+  largestList: { path: '/list', value: 950 },
+  highestCounter: { path: '/queue', value: 2 ** 30 },
+  recent: { sinceMs: 0, transactions: 2 ** 28, epochs: 0, creates: 2 ** 28 },
+};
+
+test('a disk is slow by its median or its tail, but not by a single sync', () => {
+  const times = (slow: number, slowMs: number) =>
+    Array.from({ length: 200 }, (_, i) => (i < 200 - slow ? 1 : slowMs));
+  expect(checkLogDisk(times(1, 900)));
+  expect(checkLogDisk(times(3, 101)), /^warning.*p99 101 ms/);
+  expect(checkLogDisk(times(101, 11)), /^warning.*p50 11 ms/);
+});
+
+test('a disk that fills up is reported unless a purge comes first', () => {
+  const rooms = [100, 20, 3].map((hours) => ({
+    directory: 'data',
+    freeBytes: hours * 1e9,
+    bytesPerHour: 1e9,
+  }));
+  expect(checkRoom(rooms, defaultReplicaConfig), /^warning.*: 20 h/, /^critical.*: 3 h/);
+  const snapshot = { ...defaultReplicaConfig.snapshot, purgeIntervalMs: 7_200_000 };
+  expect(checkRoom(rooms, { ...defaultReplicaConfig, snapshot }), /^critical.*: 3 h/);
+});
+
+test('an ensemble needs exactly one leader, and a new epoch is no lag', () => {
+  expect(checkEnsemble(surveyOf({ zxid: 2 ** 33 }, {})));
+  expect(checkEnsemble(surveyOf({ zxid: 20_001 }, {})), /server.2.*20,000 transactions behind/);
+  expect(checkEnsemble(surveyOf({}, { state: 'standalone' })), /^critical.*all accept writes/);
+  expect(checkEnsemble(surveyOf({ state: 'read-only' })), /no leader/, /^critical/);
+});
+
+test("a follower's quorum port may refuse connections, but must not drop them", () => {
+  const port = (failure: string) => ({
+    ports: [{ kind: 'quorum', address: 'zk:1', failure } as const],
+  });
+  const survey = surveyOf(port('ECONNREFUSED'), port('ECONNREFUSED'), port('ETIMEDOUT'));
+  expect(checkEnsemble(survey), /quorum port of server.1/, /quorum port of server.3/);
+});
+
+test('wrong ids, differing lines and an even number of voters are named', () => {
+  const { quorum } = surveyOf({}, {}, {});
+  const survey = surveyOf({ conf: 'tickTime=1' }, { conf: 'tickTime=2', claimedId: 1, quorum });
+  expect(
+    checkConfiguration(survey, []),
+    /^critical server.2.*myid 1/,
+    /^critical.*server.3 is a member there/,
+    /tickTime is 1 on server.1, 2 on server.2/,
+    /2 voters/,
+  );
+});
+
+test('the odd member is the one outside the majority, even if it leads', () => {
+  const check = (...trees: string[]) => {
+    const members = trees.map((text) => ({ digests: new Map(text.split('').entries()) }));
+    return checkAgreement(surveyOf(...members).members);
+  };
+  expect(check('abc', 'ab', 'abc'));
+  expect(
+    check('axy', 'ab', 'abc'),
+    /^critical the tree of server.1 differs from the majority at 0x1/,
+  );
+  expect(check('a', 'x'), /^critical.*without a majority/);
+  expect(check('a', ''), /^skipped/);
+});
+
+test('a slow answer does not make a clock wrong', () => {
+  const clocks = [400, 5].map((errorMs) => ({ clock: { aheadMs: -800, errorMs } }));
+  expect(checkClocks(surveyOf(...clocks).members), /server.2 is 800 ± 5 ms behind/);
+});
+
+test('a counter is reported by its share, or by the date of its end', () => {
+  expect(
+    checkNumbers({ own: notAsked }, tree, dayMs * 1.1),
+    /^warning.*\/queue: 50.0 %.*1970-01-06/,
+  );
+  const late = { ...tree, zxid: Number.MAX_SAFE_INTEGER };
+  expect(
+    checkNumbers({ own: notAsked }, late, 99 * dayMs),
+    /^warning the zxid/,
+    /^critical the epoch/,
+  );
+});
+
+test('values and lists over half of jute.maxbuffer are named', () => {
+  expect(checkSizes(tree, 1900));
+  expect(checkSizes(tree, 1000), /^warning.*\/value/, /^critical.*\/list/);
+});
+
+test('an expiry of the last hour counts once, with the evidence of its own member', () => {
+  const end = {
+    id: '0x1',
+    endedAtMs: dayMs,
+    timeoutMs: 9000,
+    stalledMs: 0,
+    wasConnected: false,
+    disconnection: null,
+  };
+  const ends = [
+    end,
+    { ...end, wasConnected: true },
+    { ...end, id: '0x2' },
+    { ...end, id: '0x3', endedAtMs: 0 },
+  ];
+  expect(checkSessions(ends, dayMs), /1 session .* silent/, /1 session .* other members/);
+});
+
+test('a backup is reported for its age, spool, gaps, store and last drill', () => {
+  const nowMs = 3 * dayMs;
+  const status: ArchiverStatus = {
+    state: 'archiving',
+    problem: null,
+    updatedMs: nowMs,
+    storedZxid: 1,
+    completeMs: nowMs,
+    spoolBytes: 0,
+    isSpoolFull: false,
+  };
+  const range = (from: number, through: number) => ({
+    fromZxid: asZxid(from),
+    throughZxid: asZxid(through),
+    fullBackups: [{ zxid: asZxid(from), drilled: true, createdMs: 0 }],
+  });
+  const check = (change: Partial<ArchiverStatus>, ranges = [range(1, 1)]) =>
+    checkBackup({ status: { ...status, ...change }, ranges }, nowMs);
+  expect(check({ completeMs: nowMs - 59_000 }));
+  expect(check({ completeMs: nowMs - 60_000 }), /^warning the backup is/);
+  expect(check({ completeMs: 0, updatedMs: 0 }), /^critical the archiver last ran/);
+  expect(check({ state: 'spooling', isSpoolFull: true }), /^critical.*full spool/);
+  expect(check({}, [range(1, 2), range(5, 6)]), /gap between 0x2 and 0x5/, /last drilled/);
+  expect(checkBackup({ status, ranges: new Error('Denied.') }, nowMs), /^critical Denied$/);
+});
+
+test('an open root, all words and plain ports beyond loopback are reported', () => {
+  const configOf = (keys: Record<string, string>) =>
+    readConfigurationArguments(['2181', 'data'], {}, keys).config;
+  expect(checkSecurity(configOf({ clientPortAddress: '127.0.0.1' }), readAclUnsafe));
+  const open = configOf({ 'admin.enableServer': 'true', '4lw.commands.whitelist': 'srvr, *' });
+  expect(checkSecurity(open, openAclUnsafe), /clientPort/, /admin server/, /four-letter/, /create/);
+});

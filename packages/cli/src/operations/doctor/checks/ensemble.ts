@@ -1,0 +1,87 @@
+import { counted } from '@meerkat/api/text';
+import { asZxid, epochOf, formatZxid } from '@meerkat/protocol';
+import type { Survey, SurveyedMember } from '../probes/survey.ts';
+import { critical, type Finding, namesOf, ok, skipped, warning } from './finding.ts';
+import { thresholds } from './thresholds.ts';
+
+/** Checks the ports, role, lag and version of each member, and that there is one leader. */
+export function checkEnsemble({ members, quorum }: Survey): Finding[] {
+  const leaders = members.filter(({ state }) => state === 'leader' || state === 'standalone');
+  const findings = members.flatMap((member) => [
+    stateOf(member, leaders[0]),
+    ...portProblems(member),
+  ]);
+  const hasLearner = members.some(({ state }) => state === 'follower' || state === 'observer');
+  if (leaders.length > 1) {
+    findings.push(
+      critical(
+        `${namesOf(leaders)} all accept writes`,
+        'Unless an election has just ended, stop the clients and compare the server.N lines.',
+      ),
+    );
+  } else if (
+    leaders.length === 0 &&
+    !hasLearner &&
+    members.some(({ state }) => state !== 'unknown')
+  ) {
+    findings.push(
+      critical(
+        'none of the asked servers accepts writes',
+        'Start a majority of the voters, and read their logs.',
+      ),
+    );
+  }
+  if (quorum === null && (hasLearner || leaders[0]?.state === 'leader')) {
+    findings.push(
+      skipped(
+        'the list of members is unknown',
+        'Pass a zoo.cfg, or add conf to 4lw.commands.whitelist.',
+      ),
+    );
+  }
+  const versions = new Set(members.flatMap(({ version }) => version ?? []));
+  if (versions.size > 1) {
+    findings.push(warning(`the members run ${[...versions].join(' and ')}`, 'Finish the upgrade.'));
+  }
+  return findings;
+}
+
+function stateOf(member: SurveyedMember, leader: SurveyedMember | undefined): Finding {
+  const { name, address, state, failure, zxid, version } = member;
+  if (state === 'unknown') {
+    return skipped(
+      `no usable client port of ${name} is known`,
+      'Pass --server, or --client-configuration for TLS.',
+    );
+  }
+  if (state === 'unreachable') {
+    return warning(
+      `${name} does not answer at ${address}: ${failure}`,
+      'Start it, or open that port. TLS needs --client-configuration.',
+    );
+  }
+  if (zxid === null || state === 'read-only') {
+    return warning(`${name} has no leader`, 'Its log has the reason.');
+  }
+  const measured = `${name} is ${state} at ${formatZxid(zxid)}, version ${version}`;
+  const leading = asZxid(leader?.zxid ?? zxid);
+  // Before the first transaction of an epoch, only the leader shows the new epoch.
+  const lag = leading - Math.max(zxid, epochOf(leading) * 2 ** 32);
+  if (lag <= thresholds.lagTransactions) return ok(measured);
+  return warning(
+    `${measured}, ${counted(lag, 'transaction')} behind`,
+    'Check its disk and its link to the leader.',
+  );
+}
+
+function* portProblems({ name, state, ports }: SurveyedMember): Generator<Finding> {
+  for (const { kind, address, failure } of ports) {
+    // Only a leader has to listen at its quorum port. A refusal shows that packets get there.
+    const isIdle = kind === 'quorum' && state !== 'leader' && failure === 'ECONNREFUSED';
+    if (failure === null || isIdle) continue;
+    yield warning(
+      `the ${kind} port of ${name}, ${address}, is closed: ${failure}`,
+      'Start that member, or open the port in the firewall.',
+    );
+  }
+}

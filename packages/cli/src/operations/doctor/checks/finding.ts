@@ -1,0 +1,50 @@
+/** A result of a check. */
+export interface Finding {
+  readonly level: 'ok' | 'skipped' | 'warning' | 'critical';
+  /** The facts, without a final full stop. */
+  readonly measured: string;
+  /** The next step, as a sentence. */
+  readonly remedy: string | null;
+}
+
+/** Nothing is wrong. */
+export function ok(measured: string): Finding {
+  return { level: 'ok', measured, remedy: null };
+}
+
+/** Something could not be measured. */
+export function skipped(measured: string, remedy: string): Finding {
+  return { level: 'skipped', measured, remedy };
+}
+
+/** Something should be corrected soon. */
+export function warning(measured: string, remedy: string): Finding {
+  return { level: 'warning', measured, remedy };
+}
+
+/** Data or availability is at risk now. */
+export function critical(measured: string, remedy: string): Finding {
+  return { level: 'critical', measured, remedy };
+}
+
+/** Returns the findings; if there are none, one that is ok. */
+export function orOk(findings: Iterable<Finding>, measured: string): Finding[] {
+  const all = [...findings];
+  return all.length > 0 ? all : [ok(measured)];
+}
+
+/** Returns the names of members, for a finding. */
+export function namesOf(members: readonly { readonly name: string }[]): string {
+  return members.map(({ name }) => name).join(', ');
+}
+
+/** Returns a finding about the members that have not answered a word, if there are any. */
+export function lacksWord(members: readonly { readonly name: string }[], word: string): Finding[] {
+  if (members.length === 0) return [];
+  return [
+    skipped(
+      `no answer to ${word} from ${namesOf(members)}`,
+      `It needs a serving member with ${word} in 4lw.commands.whitelist.`,
+    ),
+  ];
+}

@@ -1,0 +1,65 @@
+import { type Acl, Perms } from '@meerkat/protocol';
+import type { ServerConfig } from '@meerkat/server';
+import { type Finding, orOk, skipped, warning } from './finding.ts';
+
+/** Checks the ACL of the root, the four-letter words, and ports without TLS. */
+export function checkSecurity(config: ServerConfig, rootAcl: readonly Acl[] | null): Finding[] {
+  const findings = [...plainPorts(config)];
+  if (config.words.whitelist.split(',').some((word) => word.trim() === '*')) {
+    findings.push(
+      warning(
+        'all four-letter words are enabled, and some show paths and sessions',
+        'Set 4lw.commands.whitelist=srvr,ruok,mntr,conf,hash.',
+      ),
+    );
+  }
+  if (rootAcl === null) {
+    findings.push(skipped('the ACL of / is unknown', 'See the check of the data files.'));
+  } else if (rootAcl.some(letsAnyoneCreate)) {
+    findings.push(
+      warning(
+        'every client can create znodes in /',
+        'Restrict it with setAcl: docs/access-control.md.',
+      ),
+    );
+  }
+  return orOk(
+    findings,
+    '/ and the four-letter words are restricted; no plain port beyond loopback',
+  );
+}
+
+/** A client with ADMIN can grant itself CREATE. */
+function letsAnyoneCreate({ id, perms }: Acl): boolean {
+  return id.scheme === 'world' && (perms & (Perms.create | Perms.admin)) !== 0;
+}
+
+function* plainPorts({
+  listener,
+  admin,
+  memberSecurity,
+  replica: { ensemble },
+}: ServerConfig): Generator<Finding> {
+  const plain = (port: string, host: string | null, remedy: string) =>
+    /^(localhost|127\.[\d.]+|::1)$/.test(host ?? '')
+      ? []
+      : [warning(`${port} accepts connections without TLS on ${host ?? 'all addresses'}`, remedy)];
+  if (listener.port !== null) {
+    yield* plain('clientPort', listener.host, 'Replace it with secureClientPort: docs/tls.md.');
+  }
+  if ((admin.enabled ?? admin.host !== null) && !admin.forceHttps) {
+    yield* plain(
+      'the admin server',
+      admin.host,
+      'Set admin.forceHttps=true or admin.serverAddress=127.0.0.1.',
+    );
+  }
+  if (ensemble === null || (memberSecurity.sslQuorum && !memberSecurity.portUnification)) return;
+  for (const { host } of ensemble.members.members.get(ensemble.myId)?.addresses ?? []) {
+    yield* plain(
+      'the election port',
+      ensemble.listenOnAllIps ? null : host,
+      'Set sslQuorum=true without portUnification: docs/securing-members.md.',
+    );
+  }
+}

@@ -1,0 +1,76 @@
+import { statSync } from 'node:fs';
+import {
+  listLogs,
+  loadEpochs,
+  OfflineDatabase,
+  type RecoveryReport,
+  type ReplicaConfig,
+  versionDirectory,
+} from '@meerkat/engine';
+import { NodeClock, NodeRandom } from '@meerkat/server';
+import { FrozenDisk } from './frozen-disk.ts';
+import { measureTree, type TreeFigures } from './tree-figures.ts';
+
+/** The state of a member's files. */
+export interface DataFiles {
+  /** The result that a start of the server would have. */
+  readonly recovery: RecoveryReport | Error;
+  /** Replayed transactions whose digest is not that of the tree. */
+  readonly digestMismatches: number;
+  /** Null when there is none to load. */
+  readonly tree: TreeFigures | null;
+  /** The `version-2` directories and their files. */
+  readonly entries: readonly FileEntry[];
+}
+
+/** A file or directory. */
+export interface FileEntry {
+  readonly path: string;
+  readonly mode: number;
+  readonly uid: number;
+  /** The owner of its `version-2`. */
+  readonly folderUid: number;
+  /** Whether the server may be writing it at this moment. */
+  readonly isBusy: boolean;
+}
+
+/** Rehearses the server's start, with its own code. The tree takes as much memory as there. */
+export function probeDataFiles(config: ReplicaConfig, mayRun: boolean): DataFiles {
+  const disk = new FrozenDisk();
+  const snapshots = `${config.dataDir}/${versionDirectory}`;
+  const logs = `${config.dataLogDir}/${versionDirectory}`;
+  const entries: FileEntry[] = [];
+  try {
+    for (const folder of new Set([snapshots, logs])) {
+      for (const entry of entriesOf(folder, disk.list(folder), mayRun)) entries.push(entry);
+    }
+    const newest = listLogs(disk, logs).at(-1);
+    if (mayRun && newest !== undefined) disk.freezeEnd(newest);
+    const ports = { disk, clock: new NodeClock(), random: new NodeRandom() };
+    const database = new OfflineDatabase(ports, config);
+    const { digestMismatches, ...recovery } = database.recover();
+    if (config.ensemble !== null) loadEpochs(disk, snapshots, recovery.lastZxid);
+    const tree = recovery.files.length > 0 ? measureTree(database.tree, recovery, disk) : null;
+    return { recovery, digestMismatches, tree, entries };
+  } catch (error) {
+    return { recovery: error as Error, digestMismatches: 0, tree: null, entries };
+  }
+}
+
+/** A file that has not changed for this long is no longer being written. */
+const busyMs = 60_000;
+
+function* entriesOf(
+  folder: string,
+  names: readonly string[],
+  mayRun: boolean,
+): Generator<FileEntry> {
+  let folderUid: number | undefined;
+  for (const path of [folder, ...names.map((name) => `${folder}/${name}`)]) {
+    const stats = statSync(path, { throwIfNoEntry: false });
+    if (stats === undefined) continue;
+    const { mode, uid, mtimeMs } = stats;
+    folderUid ??= uid;
+    yield { path, mode, uid, folderUid, isBusy: mayRun && Date.now() - mtimeMs < busyMs };
+  }
+}
