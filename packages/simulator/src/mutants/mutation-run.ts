@@ -6,6 +6,7 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
+  symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -52,6 +53,9 @@ export class MutationRun {
       const dist = join(packages, name, 'dist');
       cpSync(dist, join(target, 'dist'), { recursive: true, filter: isNeeded });
     }
+    // The library that the archive imports.
+    const library = 'node_modules/diff';
+    symlinkSync(join(packages, '..', library), join(this.#folder, library), 'junction');
     // The scripts replay recordings of real clients.
     const captures = 'protocol/src/testdata';
     cpSync(join(packages, captures), this.#packageFolder(captures), { recursive: true });
