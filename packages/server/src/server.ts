@@ -2,6 +2,7 @@ import { AuthorTracker, type DiskError, Replica, type ReplicaEvents } from '@mee
 import { AdminServer } from './admin/admin-server.ts';
 import { LastEvents } from './admin/sampling/last-events.ts';
 import type { AuditLog } from './audit/audit-log.ts';
+import { publicName } from './base/public-name.ts';
 import { Turn } from './base/turn.ts';
 import type { ServerConfig } from './configuration/settings/server-config.ts';
 import { ConnectionThrottle } from './connection-throttle.ts';
@@ -78,7 +79,9 @@ export class Server implements RunningServer {
       this.#resolveFailed = resolve;
     });
     const { connectionThrottle, dataLogDir } = config.replica;
-    this.#authors = config.recordsAuthors ? new AuthorLog(dataLogDir, this.#clock, log) : null;
+    this.#authors = config.recordsAuthors
+      ? new AuthorLog(dataLogDir, this.#clock, log, (id) => publicName(this.replica.state, id))
+      : null;
     this.#throttle = new ConnectionThrottle(connectionThrottle, this.#clock, this.#random);
     this.#network = this.#createNetwork();
     this.#tls = this.#createClientTls();

@@ -8,9 +8,8 @@ import {
   leaderFileName,
   type SessionAuthor,
   type TimerListener,
-  userName,
 } from '@meerkat/engine';
-import { formatLong, formatZxid, type Zxid } from '@meerkat/protocol';
+import { formatLong, formatZxid, type Id, type Zxid } from '@meerkat/protocol';
 import { serverLimits } from '../base/limits.ts';
 import type { Log } from '../logging/log.ts';
 import { errorCodeOf } from '../ports/disk-error.ts';
@@ -25,6 +24,7 @@ export class AuthorLog implements AuthorSink, TimerListener {
   readonly #directory: string;
   readonly #clock: Clock;
   readonly #log: Log;
+  readonly #nameOf: (id: Id) => string;
   /** The lines of the next batch, by file name. */
   readonly #batch = new Map<string, string>();
   #unwrittenCharacters = 0;
@@ -33,7 +33,9 @@ export class AuthorLog implements AuthorSink, TimerListener {
   /** Whether a crash or a failed write may have left half a line. */
   #mayBeTorn = true;
 
-  constructor(dataLogDir: string, clock: Clock, log: Log) {
+  /** @param nameOf returns the name of an identity without its secrets */
+  constructor(dataLogDir: string, clock: Clock, log: Log, nameOf: (id: Id) => string) {
+    this.#nameOf = nameOf;
     this.#directory = join(dataLogDir, historyDirectory);
     this.#clock = clock;
     this.#log = log;
@@ -45,7 +47,7 @@ export class AuthorLog implements AuthorSink, TimerListener {
       return this.#warn('the disk does not keep up');
     }
     const name = authorsFileName(zxid);
-    const line = formatLine(author, zxid);
+    const line = formatLine(author, zxid, this.#nameOf);
     this.#batch.set(name, (this.#batch.get(name) ?? '') + line);
     this.#unwrittenCharacters += line.length;
     if (!this.#isCollecting) this.onTimer();
@@ -103,14 +105,16 @@ export class AuthorLog implements AuthorSink, TimerListener {
 
 const fileOptions = { mode: fileModes.file };
 
-function formatLine({ sessionHi, sessionLo, authIds }: SessionAuthor, zxid: Zxid): string {
+function formatLine(
+  { sessionHi, sessionLo, authIds }: SessionAuthor,
+  zxid: Zxid,
+  nameOf: (id: Id) => string,
+): string {
   const note = {
     zxid: formatZxid(zxid),
     session: formatLong(sessionHi, sessionLo),
     address: authIds.find(({ scheme }) => scheme === 'ip')?.id ?? null,
-    ids: authIds
-      .filter(({ scheme }) => scheme !== 'ip')
-      .map((id) => `${id.scheme}:${userName(id)}`),
+    ids: authIds.filter(({ scheme }) => scheme !== 'ip').map((id) => `${id.scheme}:${nameOf(id)}`),
   };
   return `${JSON.stringify(note)}\n`;
 }

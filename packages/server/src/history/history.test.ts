@@ -3,6 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { parseAuthorNotes } from '@meerkat/archive';
+import { userName } from '@meerkat/engine';
 import { asZxid } from '@meerkat/protocol';
 import { serverLimits } from '../base/limits.ts';
 import { silentLog } from '../logging/log.ts';
@@ -16,7 +17,7 @@ function openLog(t: TestContext) {
   const directory = join(root, 'history');
   const warnings: string[] = [];
   const log = { ...silentLog, warnRateLimited: (kind: string) => warnings.push(kind) };
-  const authors = new AuthorLog(root, new ManualClock(), log);
+  const authors = new AuthorLog(root, new ManualClock(), log, userName);
   const note = (zxid: number, user = 'ann'): void => {
     const authIds = [
       { scheme: 'ip', id: '10.0.0.1' },

@@ -1,7 +1,7 @@
 import { adminLimits } from '@meerkat/admin';
 import type { Client } from '@meerkat/api';
-import { type ObservedClient, type Replica, type Session, userName } from '@meerkat/engine';
-import { type Id, utf8 } from '@meerkat/protocol';
+import type { ObservedClient, Replica, Session } from '@meerkat/engine';
+import { publicName } from '../../base/public-name.ts';
 
 /** Returns the session with an id in hexadecimal. */
 export function findSession({ state }: Replica, id: string): Session | undefined {
@@ -14,21 +14,11 @@ export function clientOf(replica: Replica, { address, port, authIds }: ObservedC
   const users = authIds
     .filter(({ scheme }) => scheme !== 'ip' && scheme !== 'super')
     .slice(0, adminLimits.sessionUsersMax)
-    .map((id) => `${id.scheme}:${publicName(replica, id)}`.slice(0, adminLimits.userNameLengthMax));
+    .map((id) =>
+      `${id.scheme}:${publicName(replica.state, id)}`.slice(0, adminLimits.userNameLengthMax),
+    );
   return { address, port, users };
 }
-
-/** Digest credentials without a colon are their own user name, and visitors must not learn them. */
-function publicName({ state }: Replica, id: Id): string {
-  const name = userName(id);
-  if (id.scheme !== 'digest') return name;
-  const proved = state.schemes.get('digest')?.authenticate(utf8(name), anyClient);
-  const isOwnPassword = Array.isArray(proved) && proved.includes(id.id);
-  return name.includes('\uFFFD') || isOwnPassword ? '***' : name;
-}
-
-/** The digest scheme ignores the client. */
-const anyClient = { address: '', port: 0, secure: false, authIds: [] };
 
 /** The client of a session that was never connected to this member. */
 export const unknownClient: Client = { address: null, port: null, users: [] };
