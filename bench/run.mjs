@@ -14,6 +14,7 @@ import { buildCommandWhenNeeded, installWhenNeeded } from '../tools/set-up.mjs';
  * @property {number} ephemerals of each session that expires
  * @property {number} znodes
  * @property {number} failovers
+ * @property {number} logFiles
  * @property {string[] | undefined} floods
  * @property {string | undefined} quota
  * @property {number} tlsClients
@@ -36,6 +37,7 @@ Scenarios (default: throughput):
   replay      recursive watches get the events of 10,000 transactions after a change of leader
   monitoring  the cost of a scrape per second and three open pages, for 5 times --seconds
   flood       latency of 20 clients while another one floods a server, or a follower
+  history     the first line of meerkat history over 10 million transactions (2 GB in --data)
   console     the web console in Chromium: start, 100,000 children, a change of the leader
   playground  the playground in Chromium: first drawing, first leader, time of a frame
   tls-speed   reads and handshakes over TLS beside the Java server and beside plain reads
@@ -57,6 +59,7 @@ Options:
   --znodes <n>         of memory (1100000)
   --sessions <n>       of sessions (10000); each takes a descriptor in two processes: see ulimit -n
   --failovers <n>      how often the leader of an ensemble is killed (10)
+  --log-files <n>      of history, with 77,000 transactions each; at least 2 (130)
   --floods <a,b>       large-writes, long-lists, reads, writes, multis, watches, connections (all)
   --quota <n>          fairServiceQuota during floods; 0 turns fair service off
   --watchers <n>       of replay (1000)
@@ -81,6 +84,7 @@ const { values, positionals } = parseArgs({
     sessions: { type: 'string', default: '10000' },
     ephemerals: { type: 'string', default: '1' },
     failovers: { type: 'string', default: '10' },
+    'log-files': { type: 'string', default: '130' },
     floods: { type: 'string' },
     quota: { type: 'string' },
     watchers: { type: 'string', default: '1000' },
@@ -111,6 +115,7 @@ async function runScenarios(names) {
   const { executableStartup, startup } = await import('./startup.mjs');
   const { ensemble } = await import('./ensemble.mjs');
   const { flood } = await import('./flood.mjs');
+  const { history } = await import('./history.mjs');
   const { client } = await import('./client.mjs');
   const { webConsole } = await import('./console.mjs');
   const { playground } = await import('./playground.mjs');
@@ -133,6 +138,7 @@ async function runScenarios(names) {
     sessions,
     flood,
     ensemble,
+    history,
     client,
     console: webConsole,
     playground,
@@ -165,6 +171,7 @@ function readSettings() {
     watchers: Number(values.watchers),
     tlsClients: Number(values['tls-clients']),
     znodes: Number(values.znodes),
+    logFiles: Number(values['log-files']),
     floods: values.floods?.split(','),
     quota: values.quota,
     generator: values.generator,

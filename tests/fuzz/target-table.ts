@@ -13,6 +13,7 @@ const adminPort = () => import('./targets/admin-port.ts');
 const certificates = () => import('./targets/certificates.ts');
 const compression = () => import('./targets/compression.ts');
 const configuration = () => import('./targets/configuration.ts');
+const history = () => import('./targets/history.ts');
 const consAnswer = () => import('./targets/cons-answer.ts');
 const dataFiles = () => import('./targets/data-files.ts');
 const exportFile = () => import('./targets/export-file.ts');
@@ -59,6 +60,8 @@ export const targetTable: readonly TargetEntry[] = [
   { name: 'export', share: 100, load: async () => (await exportFile()).exportFile() },
   { name: 'zoo-cfg', share: 30, load: async () => (await configuration()).zooCfg() },
   { name: 'member-list', share: 200, load: async () => (await configuration()).memberList() },
+  { name: 'log-index', share: 100, load: async () => (await history()).logIndex() },
+  { name: 'json-value', share: 100, load: async () => (await history()).jsonValue() },
   { name: 'cons-answer', share: 100, load: async () => (await consAnswer()).consAnswer() },
   { name: 'digest-response', share: 300, load: async () => (await identities()).digestResponse() },
   {

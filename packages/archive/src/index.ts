@@ -14,6 +14,7 @@ export * from './history/blame.ts';
 export * from './history/data-before.ts';
 export * from './history/extend-source.ts';
 export * from './history/fold-deletions.ts';
+export * from './history/index/background-indexer.ts';
 export { IndexFolder } from './history/index/index-folder.ts';
 export * from './history/index/path-selection.ts';
 export * from './history/log-search.ts';

@@ -1,32 +1,11 @@
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { fileURLToPath } from 'node:url';
 import { asZxid } from '@meerkat/protocol';
 import type { PastZnode } from '../base/znode.ts';
-import { folderSource, type SourceDisk } from './folder-source.ts';
-import { memoryFile } from './memory-file.ts';
+import { golden, javaFiles } from '../testing/java-files.ts';
 import { resolvePoint } from './resolve-point.ts';
-import type { Source } from './source.ts';
 import { subtreeAt } from './subtree.ts';
-
-const golden = fileURLToPath(
-  new URL('../../../engine/src/storage/testdata/java-3.8.0', import.meta.url),
-);
-
-/** Returns files of a Java server, optionally with only one of its snapshots. */
-function javaFiles(name: string, snapshot = 'snapshot', modifiedMs = 2e12): Source {
-  const folder = `${golden}/${name}/version-2`;
-  const disk: SourceDisk = {
-    list: () =>
-      readdirSync(folder).filter((file) => file.startsWith('log') || file.startsWith(snapshot)),
-    modifiedMs: () => modifiedMs,
-    sizeBytes: (path) => readFileSync(path).length,
-    readRange: (path, start, length) => readFileSync(path).subarray(start, start + length),
-    openForReading: (path) => memoryFile(readFileSync(path)).openForReading(path, 'none'),
-  };
-  return folderSource(disk, { snapshots: folder, logs: folder });
-}
 
 /** The format of TreeDump.java. */
 function dumpLine(znode: PastZnode): string {

@@ -161,7 +161,7 @@ export class Subtree {
     }
     this.#bytes += estimatedBytes(znode);
     if (this.#bytes <= this.#bytesMax) return;
-    throw new ArchiveError(
+    throw new SubtreeTooLargeError(
       `${this.root} needs more than ${this.#bytesMax} bytes of memory. Choose a smaller subtree.`,
     );
   }
@@ -182,6 +182,9 @@ export class Subtree {
     if (owned?.size === 0) this.#ephemerals.delete(znode.owner);
   }
 }
+
+/** A subtree exceeds its limit of memory. */
+export class SubtreeTooLargeError extends ArchiveError {}
 
 /** Memory of the objects of a znode. */
 const overheadBytes = 500;

@@ -20,6 +20,8 @@ export const cliLimits = {
   playgroundConnectionsMax: 256,
   /** A connection to the server of the playground is closed after this silence. */
   playgroundIdleMs: 60_000,
+  /** Characters of the differences in a line of `meerkat history`, unless `--full` is given. */
+  historyDetailsLengthMax: 120,
 } as const;
 
 /** The limits of backup stores. */

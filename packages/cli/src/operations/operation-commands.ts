@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 import { backupCommand } from './backup/backup-command.ts';
 import { doctorCommand } from './doctor/doctor-command.ts';
 import { logCommand, snapshotCommand } from './files/file-commands.ts';
+import { historyCommands } from './history/history-commands.ts';
 import { drillCommand, restoreCommand } from './restore/restore-commands.ts';
 import { undoCommand } from './subtree/subtree-commands.ts';
 
@@ -9,6 +10,7 @@ import { undoCommand } from './subtree/subtree-commands.ts';
 export function operationCommands(): Command[] {
   return [
     doctorCommand(),
+    ...historyCommands(),
     backupCommand(),
     restoreCommand(),
     undoCommand(),

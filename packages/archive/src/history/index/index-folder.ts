@@ -2,6 +2,7 @@ import {
   adler32,
   type Disk,
   DiskError,
+  historyDirectory,
   type LogSource,
   recordHeadBytes,
   transactionBytesMin,
@@ -24,7 +25,7 @@ export class IndexFolder {
   constructor(disk: IndexDisk, dataLogDir: string, access: 'read' | 'write') {
     this.#disk = disk;
     this.#dataLogDir = dataLogDir;
-    this.#folder = `${dataLogDir}/history`;
+    this.#folder = `${dataLogDir}/${historyDirectory}`;
     this.#isWritable = access === 'write';
   }
 
@@ -54,14 +55,14 @@ export class IndexFolder {
   }
 
   /**
-   * Writes the index of a closed log, unless it is there.
+   * Scans a closed log and saves its index.
    *
    * @throws ArchiveError or DiskError when the log cannot be read
    */
   async build(log: SourceLog): Promise<void> {
     if (!this.#isWritable) return;
     const file = await log.open();
-    if (this.load(log, file) === undefined) this.save(log, file, scanLog(log, file));
+    this.save(log, file, scanLog(log, file));
   }
 
   /** Removes the files of all other logs. The purge of a Java server leaves them behind. */

@@ -47,10 +47,7 @@ export function readList<Item>(reader: JuteReader, readItem: () => Item): Item[]
 /** Writes the number of characters that a path shares with the previous one, and its rest. */
 export function writeFrontCoded(writer: JuteWriter, path: string, previous: string): void {
   let shared = 0;
-  // Comparing code points keeps a pair of surrogates together.
-  while (shared < path.length && path.codePointAt(shared) === previous.codePointAt(shared)) {
-    shared++;
-  }
+  while (shared < path.length && path[shared] === previous[shared]) shared++;
   const rest = utf8(path.slice(shared));
   writeVarint(writer, shared);
   writeVarint(writer, rest.length);

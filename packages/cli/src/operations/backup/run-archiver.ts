@@ -6,6 +6,7 @@ import { Archiver, type ArchiverStatus, ForkError, Repository, StoreError } from
 import { formatZxid } from '@meerkat/protocol';
 import { printJson, printLine } from '../base/run-operation.ts';
 import { utcText } from '../base/time-text.ts';
+import { openIndexer } from '../source/open-indexes.ts';
 import { openCodec, openStore } from '../stores/open-repository.ts';
 import { LocalMember } from './local-member.ts';
 import { readStatus, requireIdentity, requireJoined, writeStatus } from './member-files.ts';
@@ -31,6 +32,7 @@ export async function runArchiver(place: string, options: RunOptions): Promise<v
   const archiver = await createArchiver(local, options);
   // The member's threads go first when the processors are busy.
   setPriority(Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL));
+  const indexer = openIndexer(place);
   let printed: ArchiverStatus | undefined;
   for (;;) {
     const dueMs = performance.now() + options.interval;
@@ -48,6 +50,7 @@ export async function runArchiver(place: string, options: RunOptions): Promise<v
       printLine(statusText(status));
       printed = status;
     }
+    await indexer.step();
     await delay(Math.max(1, dueMs - performance.now()));
   }
 }

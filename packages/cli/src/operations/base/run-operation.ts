@@ -30,6 +30,11 @@ export function printLine(text: string): void {
   process.stdout.write(`${printable(text)}\n`);
 }
 
+/** Prints a line to stderr, so that it does not mix with the output in a pipe. */
+export function printNote(text: string): void {
+  process.stderr.write(`${printable(text)}\n`);
+}
+
 /** Prints a value as one line of JSON. */
 export function printJson(value: unknown): void {
   printLine(JSON.stringify(value));

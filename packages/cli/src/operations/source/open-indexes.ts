@@ -1,0 +1,22 @@
+import { statSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { BackgroundIndexer, folderSource, IndexFolder } from '@meerkat/archive';
+import { NodeDisk } from '@meerkat/server';
+import { dataFolders } from './open-source.ts';
+
+/**
+ * Returns the indexes of a member's logs. Only the owner of `dataLogDir` writes them: the server
+ * could not write its authors into a folder that root has created.
+ */
+export function openIndexes(dataLogDir: string): IndexFolder {
+  const owner = statSync(dataLogDir, { throwIfNoEntry: false })?.uid;
+  const isOwner = owner === (process.getuid?.() ?? owner);
+  return new IndexFolder(new NodeDisk(), dataLogDir, isOwner ? 'write' : 'read');
+}
+
+/** Returns an indexer for the logs of a zoo.cfg or a data directory. */
+export function openIndexer(place: string): BackgroundIndexer {
+  const folders = dataFolders(place);
+  const source = folderSource(new NodeDisk(), folders);
+  return new BackgroundIndexer(source, openIndexes(dirname(folders.logs)));
+}
