@@ -59,6 +59,11 @@ const slowTests = {
   'tests/recipes-document': ['packages/client/', 'docs/recipes.md'],
   'tests/examples.': ['packages/client/', 'packages/testing/', 'docs/', 'README'],
   'tests/example-folders': ['examples/'],
+  'tests/peers/archive/history': [
+    'packages/archive/src/history/',
+    'packages/cli/src/operations/history/',
+  ],
+  'tests/peers/archive/past-': ['packages/admin/src/past/', 'packages/server/src/admin/'],
   'tests/fuzz/fuzz': ['tests/fuzz/'],
   'tests/peers/security/tls-': [
     'packages/tls/',

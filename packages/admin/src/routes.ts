@@ -12,6 +12,7 @@ import { signInRoutes } from './identity/sign-in-routes.ts';
 import { lockRoutes } from './locks/lock-routes.ts';
 import { CommittedLog } from './log/committed-log.ts';
 import { historyRoute, metricsRoute } from './metrics/metrics-routes.ts';
+import { pastRoutes } from './past/past-routes.ts';
 import type { Services } from './services.ts';
 import { OpenSessions } from './sessions/open-sessions.ts';
 import { SessionLists } from './sessions/session-lists.ts';
@@ -46,6 +47,7 @@ export async function createRoutes(services: Services): Promise<Api> {
     readRoutes(api, admin, tree);
     writeRoutes(api, admin, identities, tree);
     changeRoutes(api, admin, log, services.sessions);
+    pastRoutes(api, admin, log);
     sessionRoutes(api, admin, new SessionLists(admin.main, open, services.sessions));
     lockRoutes(api, admin.main, open, log);
   };

@@ -9,6 +9,7 @@ export * from './schemas/common.ts';
 export * from './schemas/history.ts';
 export * from './schemas/locks.ts';
 export * from './schemas/members.ts';
+export * from './schemas/past.ts';
 export * from './schemas/sessions.ts';
 export * from './schemas/sign-in.ts';
 export * from './schemas/transfer.ts';

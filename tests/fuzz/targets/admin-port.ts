@@ -63,6 +63,7 @@ const seeds = [
   seed('GET /commands/stmk?traceMask=306', ['X-Forwarded-For: 10.0.0.7, ::1']),
   seed('GET /api/v1/words/srvr', ['Cookie: a=b']),
   seed('GET /api/v1/znodes/zookeeper?children&limit=10&prefix=q&after=a&stat'),
+  seed('GET /api/v1/past/znodes/zookeeper?at=0x0&children&stat'),
   seed('GET /api/v1/changes?path=/zookeeper&from=0x1&limit=5'),
   seed('GET /api/v1/sessions?ended&limit=5'),
   seed('GET /api/v1/locks?path=/zookeeper'),

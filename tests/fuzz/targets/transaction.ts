@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
+import { decodeTransaction } from '@meerkat/archive';
 import { JuteError, JuteWriter } from '@meerkat/protocol';
-import { decodeTransaction } from '#packages/admin/dist/log/transactions.js';
 import { TransactionShape } from '#packages/engine/dist/transactions/transaction-shape.js';
 import { InProcessServer } from '#packages/simulator/dist/standalone/in-process-server.js';
 import type { Target } from '../target.ts';

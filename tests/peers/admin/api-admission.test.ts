@@ -107,7 +107,15 @@ async function assertShutOut(user: ApiUser): Promise<void> {
   const { mayRead, mayWrite, proved, superuser } = await user.get<SignInState>('/sign-in');
   assert.deepEqual([mayRead, mayWrite, proved, superuser], [false, false, false, false]);
   const znodes = ['', '?children', '?acl', 'missing'].map((rest) => `/znodes/${rest}`);
-  for (const path of [...znodes, '/export?path=/', '/events', '/changes', '/changes/0x1/0']) {
+  const past = ['/past', '/past/point?at=0x0', '/past/znodes/?at=0x0'];
+  for (const path of [
+    ...znodes,
+    ...past,
+    '/export?path=/',
+    '/events',
+    '/changes',
+    '/changes/0x1/0',
+  ]) {
     await refused(user.send('GET', path), 401, 'NOTSIGNEDIN');
   }
   await refused(user.delete('/missing?dryRun'), 401, 'NOTSIGNEDIN');

@@ -74,6 +74,9 @@ test('the API of an ensemble shows each committed change, and no other', async (
         await refused(api.send('GET', path), 503, 'NOTSERVING');
       }
       await refused(api.send('GET', `/changes/0x${(zxid + 1).toString(16)}/1`), 404, 'NOTFOUND');
+      const pastOf = (at: string) => `/past/znodes/p/a?at=${at}`;
+      await refused(api.send('GET', pastOf(`0x${(zxid + 1).toString(16)}`)), 404, 'NOTFOUND');
+      assert.equal((await api.get<Znode>(pastOf('2999-01-01'))).data, 'old');
       await refused(api.set('/p', 'x'), 503, 'NOTSERVING');
       assert.equal((await api.get<Znode>('/znodes/p')).data, 'old');
       assert.deepEqual(await past(), committed);

@@ -13,7 +13,7 @@ const packages = {
   cli: { copied: ['bin'], bundled: ['main.js'] },
   server: {
     copied: ['dist/bundle'],
-    bundled: ['audit/audit-worker.js', 'admin/backup/copy-worker.js'],
+    bundled: ['audit/audit-worker.js', 'admin/backup/copy-worker.js', 'admin/past/past-worker.js'],
   },
   admin: { copied: ['dist/bundle'] },
   console: { copied: ['dist/static', 'dist/playground'] },

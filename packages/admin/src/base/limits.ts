@@ -133,6 +133,14 @@ export const adminLimits = {
   logSearchesMax: 16,
   /** Number of changes after which a search ends. */
   logMatchesMax: 100_000,
+  /** Estimated memory of a past znode with its children and their data: about 200,000 of them. */
+  pastLevelBytesMax: 134_217_728,
+  /** Memory of the past znodes and names that are kept for further requests. */
+  keptLevelsBytesMax: 16_777_216,
+  /** Time for reading one past state, ms. */
+  pastQueryMsMax: 120_000,
+  /** Time without queries after which the thread for past states ends, ms. */
+  pastThreadIdleMs: 30_000,
   /** Number of paths in one query for permissions. */
   checkedPathsMax: 1000,
   /** Number of missing ancestors up to which the permission for a path is checked. */

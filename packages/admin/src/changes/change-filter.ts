@@ -1,8 +1,8 @@
+import type { Change, Transaction } from '@meerkat/archive';
 import { adminLimits } from '../base/limits.ts';
 import { Sequence } from '../base/sequence.ts';
 import type { Visitor } from '../base/visitor.ts';
 import type { MainThread } from '../channel/main-thread.ts';
-import type { LoggedChange, Transaction } from '../log/transactions.ts';
 import type { LogHead, PastZnode, Visibility } from '../queries/change-queries.ts';
 
 /** Asks the main thread which changes a visitor may see. */
@@ -21,13 +21,17 @@ export class ChangeFilter {
     return entries.filter((_, index) => visibilities[index] !== 'nothing');
   }
 
-  /** Returns a result for each entry. Without restrictive ACLs, it needs no query. */
-  async visibilities(
+  /** Returns a result for each entry. */
+  visibilities(visitor: Visitor, head: LogHead, entries: readonly Entry[]): Promise<Visibility[]> {
+    return this.ofZnodes(visitor, head, entries.map(znodeOf));
+  }
+
+  /** Returns a result for each znode. Without restrictive ACLs, it needs no query. */
+  async ofZnodes(
     visitor: Visitor,
     head: LogHead,
-    entries: readonly Entry[],
+    znodes: readonly PastZnode[],
   ): Promise<Visibility[]> {
-    const znodes = entries.map(znodeOf);
     if (znodes.every(([, zxid]) => zxid >= head.publicSinceZxid)) return znodes.map(() => 'data');
     const results: Visibility[] = [];
     while (results.length < znodes.length) {
@@ -43,7 +47,7 @@ export class ChangeFilter {
 export interface Entry {
   readonly transaction: Transaction;
   readonly index: number;
-  readonly change: LoggedChange;
+  readonly change: Change;
 }
 
 /** Returns the changes of transactions that have a matching path, in order. */

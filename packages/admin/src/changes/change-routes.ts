@@ -14,8 +14,9 @@ import type { Admin } from '../channel/admin.ts';
 import type { Api } from '../http/api.ts';
 import type { CommittedLog } from '../log/committed-log.ts';
 import { unreadable, validPath } from '../znodes/znode-errors.ts';
+import { ChangeAuthors, type SessionClients } from './change-authors.ts';
 import { ChangeFilter } from './change-filter.ts';
-import { ChangeSearch, type SessionAddresses } from './change-search.ts';
+import { ChangeSearch } from './change-search.ts';
 import { EventStreams } from './event-streams.ts';
 import { LogFeed } from './log-feed.ts';
 
@@ -24,11 +25,12 @@ export function changeRoutes(
   api: Api,
   admin: Admin,
   log: CommittedLog,
-  clients: SessionAddresses,
+  clients: SessionClients,
 ): void {
   const filter = new ChangeFilter(admin.main);
   const streams = new EventStreams(new LogFeed(log), filter, admin.log);
-  const search = new ChangeSearch(log, filter, clients);
+  const authors = new ChangeAuthors(admin.settings.dataLogDir, clients);
+  const search = new ChangeSearch(admin.main, log, filter, authors);
   const searches = new Slots(adminLimits.logSearchesMax, 'searches in the transaction log');
   // Refuses visitors that are not admitted. Each change has its own check, so `/` needs no READ.
   const requireReader = async (visitor: Visitor, path: string): Promise<void> => {

@@ -4,21 +4,25 @@ import { formatZxid, OpCode } from '@meerkat/protocol';
 import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
 import type { Visitor } from '../base/visitor.ts';
+import type { MainThread } from '../channel/main-thread.ts';
 import type { CommittedLog } from '../log/committed-log.ts';
 import type { LogHead } from '../queries/change-queries.ts';
+import type { Author, ChangeAuthors } from './change-authors.ts';
 import { type ChangeFilter, type Entry, entriesOf } from './change-filter.ts';
 import { ChangeSelection, cursorAt } from './change-selection.ts';
 
 /** Finds past changes for admitted visitors. A request reads at most `logSearchBytesMax`. */
 export class ChangeSearch {
+  readonly #main: MainThread;
   readonly #log: CommittedLog;
   readonly #filter: ChangeFilter;
-  readonly #clients: SessionAddresses;
+  readonly #authors: ChangeAuthors;
 
-  constructor(log: CommittedLog, filter: ChangeFilter, clients: SessionAddresses) {
+  constructor(main: MainThread, log: CommittedLog, filter: ChangeFilter, authors: ChangeAuthors) {
+    this.#main = main;
     this.#log = log;
     this.#filter = filter;
-    this.#clients = clients;
+    this.#authors = authors;
   }
 
   /** Returns the newest matching changes. */
@@ -27,7 +31,7 @@ export class ChangeSearch {
     const selection = new ChangeSelection(query);
     const head = await this.#log.settledHead();
     const page: ChangesPage = { changes: [], next: null, zxid: formatZxid(head.zxid) };
-    const addresses: Addresses = new Map();
+    const clients = new Map<string, Author | undefined>();
     let lengthLeft: number = adminLimits.listedPathBytesMax;
     let bytesLeft: number = adminLimits.logSearchBytesMax;
     for await (const { block } of this.#log.backwards(head, selection.afterZxid)) {
@@ -36,15 +40,16 @@ export class ChangeSearch {
       bytesLeft -= block.end - block.start;
       const transactions = await this.#log.read(block, selection.afterZxid, selection.path);
       const entries = await this.#filter.visible(visitor, head, selection.select(transactions));
-      await this.#addAddresses(entries, addresses);
+      const listed = entries.map(({ transaction }) => transaction);
+      const authors = await this.#authors.find(listed, clients);
       for (const entry of entries) {
-        const change = changeOf(entry, addresses);
+        const change = changeOf(entry, authors.get(entry.transaction));
         if (address !== undefined && change.address !== address) continue;
         if (page.changes.length === limit || lengthLeft <= 0) {
           return { ...page, next: cursorAt(entry.transaction.zxid, entry.index + 1) };
         }
         page.changes.push(change);
-        lengthLeft -= change.path.length;
+        lengthLeft -= change.path.length + change.users.join().length;
       }
     }
     return page;
@@ -57,7 +62,8 @@ export class ChangeSearch {
    */
   async detail(visitor: Visitor, zxid: number, index: number): Promise<ChangeDetail> {
     const head = await this.#log.settledHead();
-    const entry = await this.#find(head, zxid, index);
+    const transaction = await this.#log.find(head, zxid);
+    const entry = transaction && entriesOf([transaction], () => true)[index];
     const [visibility] = await this.#filter.visibilities(visitor, head, entry ? [entry] : []);
     if (entry === undefined || visibility === 'nothing') {
       throw new ApiError(
@@ -66,22 +72,14 @@ export class ChangeSearch {
         'Take zxid and index from /api/v1/changes. Old logs are purged.',
       );
     }
-    const change = changeOf(entry, await this.#addAddresses([entry], new Map()));
+    const [author] = (await this.#authors.find([entry.transaction])).values();
+    const change = changeOf(entry, author);
     if (visibility !== 'data') return { change, before: noData('hidden'), after: noData('hidden') };
     const before = change.type === 'create' ? noData('absent') : await this.#before(head, entry);
     return { change, before, after: change.type === 'setAcl' ? before : dataAfter(entry) };
   }
 
-  async #find(head: LogHead, zxid: number, index: number): Promise<Entry | undefined> {
-    for await (const { block } of this.#log.backwards(head, zxid - 1)) {
-      if (block === null || block.firstZxid > zxid || block.lastZxid < zxid) continue;
-      const transactions = await this.#log.read({ ...block, lastZxid: zxid }, zxid - 1);
-      return entriesOf(transactions, () => true)[index];
-    }
-    return undefined;
-  }
-
-  /** The log has only new data, so the old data is that of the previous write. */
+  /** The log has only new data, so the old data is that of the previous write, or of a snapshot. */
   async #before(head: LogHead, { transaction, index, change }: Entry): Promise<PastData> {
     const after = cursorAt(transaction.zxid, index);
     const earlier = new ChangeSelection({ path: change.path, exact: 'true', after });
@@ -94,31 +92,16 @@ export class ChangeSearch {
       const write = entries.find((entry) => entry.change.type !== 'setAcl');
       if (write !== undefined) return dataAfter(write);
     }
-    return noData('unknown');
-  }
-
-  async #addAddresses(entries: readonly Entry[], addresses: Addresses): Promise<Addresses> {
-    const sessions = new Set(entries.map(({ transaction }) => transaction.session));
-    const unknown = [...sessions].filter((session) => !addresses.has(session));
-    if (unknown.length === 0) return addresses;
-    const clients = await this.#clients.find(unknown);
-    for (const session of unknown) addresses.set(session, clients.get(session)?.address ?? null);
-    return addresses;
+    const data = await this.#main.ask('pastData', change.path, transaction.zxid);
+    return data === undefined ? noData('unknown') : { state: 'known', ...encodeData(data) };
   }
 }
-
-/** Knows the addresses of sessions, which the transaction log does not have. */
-export interface SessionAddresses {
-  find(ids: readonly string[]): Promise<ReadonlyMap<string, { readonly address: string | null }>>;
-}
-
-type Addresses = Map<string, string | null>;
 
 const defaultLimit = 100;
 
-function changeOf({ transaction, index, change }: Entry, addresses: Addresses): Change {
+function changeOf({ transaction, index, change }: Entry, author: Author | undefined): Change {
   const { zxid, timeMs, session } = transaction;
-  const { type, path, version, data } = change;
+  const { type, path, version } = change;
   return {
     zxid: formatZxid(zxid),
     index,
@@ -126,9 +109,10 @@ function changeOf({ transaction, index, change }: Entry, addresses: Addresses): 
     type,
     path,
     version,
-    size: data === undefined ? null : (data?.length ?? 0),
+    size: 'data' in change ? (change.data?.length ?? 0) : null,
     session,
-    address: addresses.get(session) ?? null,
+    address: author?.address ?? null,
+    users: author?.users ?? [],
     cause: causes[transaction.type] ?? 'request',
   };
 }
@@ -138,8 +122,8 @@ const causes: Readonly<Record<number, Change['cause']>> = {
   [OpCode.deleteContainer]: 'cleanup',
 };
 
-function dataAfter({ change: { data } }: Entry): PastData {
-  return data === undefined ? noData('absent') : { state: 'known', ...encodeData(data) };
+function dataAfter({ change }: Entry): PastData {
+  return 'data' in change ? { state: 'known', ...encodeData(change.data) } : noData('absent');
 }
 
 function noData(state: PastData['state']): PastData {

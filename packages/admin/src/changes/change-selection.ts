@@ -1,9 +1,9 @@
 import { type ChangesQuery, isSet } from '@meerkat/api';
 import { isWithin } from '@meerkat/api/transfer';
+import type { Transaction } from '@meerkat/archive';
 import { formatZxid } from '@meerkat/protocol';
 import { ApiError } from '../base/api-error.ts';
 import type { Block } from '../log/log-file-index.ts';
-import type { Transaction } from '../log/transactions.ts';
 import { hex } from '../znodes/stats.ts';
 import { type Entry, entriesOf } from './change-filter.ts';
 
@@ -70,7 +70,8 @@ interface Bound {
   readonly timeMs: number;
 }
 
-function parseBound(name: string, text: string | undefined): Partial<Bound> {
+/** Reads a parameter that is a zxid or a time. @throws ApiError BADARGUMENTS */
+export function parseBound(name: string, text: string | undefined): Partial<Bound> {
   if (text === undefined) return {};
   if (/^0x[0-9a-f]{1,16}$/i.test(text)) return { zxid: Number(text) };
   if (/^\d{1,16}$/.test(text)) return { timeMs: Number(text) };
@@ -79,7 +80,7 @@ function parseBound(name: string, text: string | undefined): Partial<Bound> {
   if (!Number.isNaN(timeMs)) return { timeMs };
   throw new ApiError(
     'BADARGUMENTS',
-    `Cannot list changes: ${name} is ${JSON.stringify(text)}, expected a zxid or a time.`,
+    `Cannot search the log: ${name} is ${JSON.stringify(text)}, expected a zxid or a time.`,
     'Examples: 0x100000005, 1767225600000, 2026-01-01T00:00Z.',
   );
 }

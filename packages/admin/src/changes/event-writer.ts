@@ -1,8 +1,8 @@
 import type { Writable } from 'node:stream';
 import type { ChangeEvent, EndEvent, HelloEvent } from '@meerkat/api';
+import type { Transaction } from '@meerkat/archive';
 import { formatZxid } from '@meerkat/protocol';
 import { adminLimits } from '../base/limits.ts';
-import type { Transaction } from '../log/transactions.ts';
 import type { Entry } from './change-filter.ts';
 
 /** Writes server-sent events. The id of each is the zxid after which a reader can resume. */

@@ -1,10 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Transaction } from '@meerkat/archive';
 import { formatZxid } from '@meerkat/protocol';
 import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
 import type { CommittedLog } from '../log/committed-log.ts';
 import type { Block } from '../log/log-file-index.ts';
-import type { Transaction } from '../log/transactions.ts';
 import type { LogHead } from '../queries/change-queries.ts';
 
 /**
@@ -76,7 +76,7 @@ export class LogFeed {
       'TOOOLD',
       `The log of this member no longer has all changes after ${formatZxid(afterZxid)}.`,
       'List the znodes again, and continue after the zxid of that answer.',
-      { status: 410, details: { oldest: formatZxid(oldestZxid) } },
+      { details: { oldest: formatZxid(oldestZxid) } },
     );
   }
 }

@@ -6,13 +6,13 @@ import {
   queuePathOf,
   splitPath,
 } from '@meerkat/api/locks';
+import type { Transaction } from '@meerkat/archive';
 import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
 import { RecentMap } from '../base/recent-map.ts';
 import { Sequence } from '../base/sequence.ts';
 import type { MainThread } from '../channel/main-thread.ts';
 import type { CommittedLog } from '../log/committed-log.ts';
-import type { Transaction } from '../log/transactions.ts';
 
 /**
  * Finds the times at which holders got their locks in the transaction log. A time never changes, so

@@ -1,10 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { type Change, decodeTransaction, type Transaction } from '@meerkat/archive';
 import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
 import type { LogHead } from '../queries/change-queries.ts';
 import { type Link, LogChain, type LogPlace } from './log-chain.ts';
 import { type Block, readRange, recordReader } from './log-file-index.ts';
-import { decodeTransaction, type LoggedChange, type Transaction } from './transactions.ts';
 
 /**
  * Reads the committed transactions in this server's log files. It checks no permissions. All
@@ -68,6 +68,15 @@ export class CommittedLog {
     return transactions;
   }
 
+  /** Returns a transaction, if the log has it. */
+  async find(head: LogHead, zxid: number): Promise<Transaction | undefined> {
+    for await (const { block } of this.backwards(head, zxid - 1)) {
+      if (block === null || block.firstZxid > zxid || block.lastZxid < zxid) continue;
+      return (await this.read({ ...block, lastZxid: zxid }, zxid - 1))[0];
+    }
+    return undefined;
+  }
+
   /**
    * Returns the transactions in `(afterZxid, throughZxid]` with their matching changes, newest
    * first. The result is incomplete if the log begins later, or a limit ends the search.
@@ -75,7 +84,7 @@ export class CommittedLog {
   async search(
     afterZxid: number,
     throughZxid: number,
-    matches: (change: LoggedChange) => boolean,
+    matches: (change: Change) => boolean,
   ): Promise<{ transactions: Transaction[]; isComplete: boolean }> {
     const head = await this.settledHead();
     const transactions: Transaction[] = [];

@@ -3,6 +3,7 @@ import type { ClusterQueries } from './cluster-queries.ts';
 import type { BackupQueries, CommandQueries } from './command-queries.ts';
 import type { ConnectionNotices, ConnectionQueries } from './connection-queries.ts';
 import type { IdentityQueries } from './identity-queries.ts';
+import type { PastQueries } from './past-queries.ts';
 import type { ServerNotices, ServerQueries } from './server-queries.ts';
 import type { SessionNotices, SessionQueries } from './session-queries.ts';
 import type { ZnodeQueries } from './znode-queries.ts';
@@ -16,6 +17,7 @@ export interface Queries
     CommandQueries,
     ConnectionQueries,
     IdentityQueries,
+    PastQueries,
     SessionQueries,
     ZnodeQueries {}
 

@@ -32,7 +32,8 @@ export type ChangeEvent = Static<typeof ChangeEvent>;
 export const EndEvent = Type.Object({ reason: Type.Enum(['slow', 'unavailable']) });
 export type EndEvent = Static<typeof EndEvent>;
 
-const Bound = Type.String({
+/** A zxid or a time. */
+export const Bound = Type.String({
   description: 'Inclusive: a zxid (0x…), milliseconds since 1970, or an ISO 8601 time',
 });
 
@@ -65,6 +66,7 @@ export const Change = Type.Object({
   size: nullable(Type.Integer(), 'The length of the new data in bytes'),
   session: HexId,
   address: nullable(Type.String(), 'The client, if this member knows it'),
+  users: Type.Array(Type.String(), { description: 'Its known identities, as scheme:name' }),
   cause: Type.Enum(['request', 'sessionEnd', 'cleanup'], {
     description: 'cleanup: the server has deleted a container or a znode with TTL',
   }),
@@ -82,7 +84,7 @@ export type ChangesPage = Static<typeof ChangesPage>;
 /** The data of a znode before or after a change. */
 export const PastData = Type.Object({
   state: Type.Enum(['known', 'absent', 'unknown', 'hidden'], {
-    description: 'absent: no znode. unknown: not found in the log. hidden: no permission',
+    description: 'absent: no znode. unknown: in no log or snapshot. hidden: no permission',
   }),
   ...ZnodeData.properties,
 });

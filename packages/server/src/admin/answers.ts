@@ -3,6 +3,7 @@ import { backupAnswers } from './backup/backups.ts';
 import type { AdminContext } from './base/admin-context.ts';
 import { clusterAnswers } from './cluster-answers.ts';
 import { commandAnswers } from './commands/command-answers.ts';
+import { pastAnswers } from './past/past-answers.ts';
 import { sessionAnswers } from './sessions/session-answers.ts';
 import { changeAnswers } from './znodes/change-answers.ts';
 import { connectionAnswers } from './znodes/connection-answers.ts';
@@ -18,6 +19,7 @@ export function createAnswers(context: AdminContext): RouteAnswers {
     ...changeAnswers(context),
     ...connectionAnswers(context),
     ...identityAnswers(context),
+    ...pastAnswers(context),
     ...sessionAnswers(context),
     ...znodeAnswers(context),
   };

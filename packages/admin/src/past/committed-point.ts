@@ -1,0 +1,42 @@
+import type { Point } from '@meerkat/archive';
+import { formatZxid } from '@meerkat/protocol';
+import { ApiError } from '../base/api-error.ts';
+import type { MainThread } from '../channel/main-thread.ts';
+import type { CommittedLog } from '../log/committed-log.ts';
+import type { LogHead } from '../queries/change-queries.ts';
+
+/**
+ * Finds the state at a zxid or time. Only an unbroken log from there up to the head proves that the
+ * state is committed.
+ *
+ * @throws ApiError TOOOLD without that proof; NOTFOUND for a zxid after the head
+ */
+export async function committedPoint(
+  main: MainThread,
+  log: CommittedLog,
+  point: Point,
+): Promise<CommittedPoint> {
+  const head = await log.settledHead();
+  const wanted = point.kind === 'zxid' ? point : await main.ask('pastPoint', point);
+  if (point.kind === 'zxid' && point.zxid > head.zxid) {
+    const message = `The committed transactions of this member end at ${formatZxid(head.zxid)}.`;
+    throw new ApiError('NOTFOUND', message, 'Choose an earlier zxid.');
+  }
+  const zxid = Math.min(wanted.zxid, head.zxid);
+  let oldestZxid = head.zxid;
+  for await (const { baseZxid } of log.backwards(head, zxid)) oldestZxid = baseZxid;
+  if (oldestZxid <= zxid) return { head, zxid };
+  const oldest = formatZxid(oldestZxid);
+  throw new ApiError(
+    'TOOOLD',
+    `The log of this member reaches back only to ${oldest}.`,
+    'Choose a later time, ask another member, or run "meerkat show" on a backup.',
+    { details: { oldest } },
+  );
+}
+
+/** A committed state, and the end of the log at the time of the request. */
+export interface CommittedPoint {
+  readonly head: LogHead;
+  readonly zxid: number;
+}

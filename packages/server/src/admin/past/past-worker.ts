@@ -1,0 +1,77 @@
+/** The program of the thread that answers `PastQueries`. It gets one request at a time. */
+import { resolve } from 'node:path';
+import { parentPort, workerData } from 'node:worker_threads';
+import { type Answers, adminLimits, type PastLevel, type PastQueries } from '@meerkat/admin';
+import {
+  ArchiveError,
+  dataBefore,
+  folderSource,
+  IndexFolder,
+  LogSearch,
+  resolvePoint,
+  SubtreeTooLargeError,
+  subtreeAt,
+} from '@meerkat/archive';
+import { DiskError, type ReplicaConfig, versionDirectory } from '@meerkat/engine';
+import { asZxid } from '@meerkat/protocol';
+import { NodeDisk } from '../../ports/node-disk.ts';
+
+/** The data that the thread starts with. */
+export type PastFolders = Pick<ReplicaConfig, 'dataDir' | 'dataLogDir'>;
+
+/** A message to the thread. */
+export interface PastRequest {
+  readonly name: keyof PastQueries;
+  readonly args: unknown[];
+}
+
+/** Its answer. Any other error ends the thread. */
+export type PastReply =
+  | { readonly value: unknown }
+  | { readonly failure: 'missing' | 'tooLarge' | 'disk' };
+
+const { dataDir, dataLogDir } = workerData as PastFolders;
+const disk = new NodeDisk();
+const source = folderSource(disk, {
+  snapshots: resolve(dataDir, versionDirectory),
+  logs: resolve(dataLogDir, versionDirectory),
+});
+const indexes = new IndexFolder(disk, resolve(dataLogDir), 'read');
+
+const answers: Answers<PastQueries> = {
+  pastPoint: (point) => resolvePoint(source, point),
+  pastLevel,
+  pastData: async (path, zxid) =>
+    (await dataBefore(await LogSearch.open(source, indexes), [path], zxid)).get(path),
+};
+
+parentPort?.on('message', (request: PastRequest) => {
+  void answer(request).then((reply) => parentPort?.postMessage(reply));
+});
+
+async function answer({ name, args }: PastRequest): Promise<PastReply> {
+  try {
+    return { value: await (answers[name] as (...args: unknown[]) => unknown)(...args) };
+  } catch (error) {
+    if (error instanceof SubtreeTooLargeError) return { failure: 'tooLarge' };
+    if (error instanceof ArchiveError) return { failure: 'missing' };
+    if (error instanceof DiskError) return { failure: 'disk' };
+    throw error;
+  }
+}
+
+async function pastLevel(path: string, zxid: number): Promise<PastLevel | null> {
+  const options = { depth: 1, bytesMax: adminLimits.pastLevelBytesMax };
+  const [znode, ...children] = (await subtreeAt(source, path, asZxid(zxid), options)).list();
+  if (znode?.path !== path) return null;
+  const nameStart = path === '/' ? 1 : path.length + 1;
+  return {
+    znode,
+    names: children.map((child) => `${child.path.slice(nameStart)}/`).join(''),
+    ephemerals: Uint8Array.from(children, ({ kind }) => Number(kind === 'ephemeral')),
+    // The server makes the children of /zookeeper without counting them.
+    parents: Uint8Array.from(children, (child) =>
+      Number(child.createCounter !== 0 || child.path === '/zookeeper'),
+    ),
+  };
+}
