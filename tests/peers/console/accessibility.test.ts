@@ -86,6 +86,7 @@ peerTest(
           'tree?path=/orders/config': '任何人：可以读取。',
           'tree?path=/orders/config&tab=stat': '数据修改次数',
           'tree?path=/orders/config&tab=acl': 'world:anyone',
+          'tree?path=/orders&at=0x1': '当时不存在',
           'tree?path=/orders/secrets': '你无权读取',
           [`clients?session=${id}`]: '已持有',
           'clients?session=0x1': '未找到。',

@@ -26,6 +26,8 @@ export const limits = {
   scrollRestMs: 80,
   /** Duration of a confirmation such as "Copied". */
   confirmationMs: 2000,
+  /** Positions of the time slider. */
+  sliderSteps: 500,
   /** Names of children in one request. */
   namesPerPage: 1000,
   /** Pages of names that are kept for one znode. */

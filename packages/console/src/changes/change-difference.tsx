@@ -1,18 +1,43 @@
 import type { ChangeDetail } from '@meerkat/api';
+import { linkTo } from '../base/route.ts';
+import { zxidBefore } from '../base/zxids.ts';
 import { Code } from '../content/code.tsx';
 import { comparable, Difference } from '../content/difference.tsx';
+import { useUnpacked } from '../content/use-unpacked.ts';
 import { useQuery } from '../data/use-query.ts';
 import { t } from '../language/translate.ts';
 import { Loaded } from '../widgets/loaded.tsx';
 
 /** The data before and after the change `id`, which is `zxid/index`. */
 export function ChangeDifference({ id }: { id: string }) {
-  return <Loaded query={useQuery<ChangeDetail>(`/changes/${id}`)}>{describe}</Loaded>;
+  return (
+    <Loaded query={useQuery<ChangeDetail>(`/changes/${id}`)}>
+      {(detail) => (
+        <div class="stack">
+          <DataDifference {...detail} />
+          <TreeLinks {...detail.change} />
+        </div>
+      )}
+    </Loaded>
+  );
 }
 
-function describe({ change, before, after }: ChangeDetail) {
+function TreeLinks({ path, zxid }: ChangeDetail['change']) {
+  return (
+    <div class="controls">
+      <a class="button" href={linkTo('tree', { path, at: zxidBefore(zxid) })}>
+        {t('The tree before')}
+      </a>
+      <a class="button" href={linkTo('tree', { path, at: zxid })}>
+        {t('The tree after')}
+      </a>
+    </div>
+  );
+}
+
+function DataDifference({ change, before, after }: ChangeDetail) {
+  const [from, to] = [comparable(useUnpacked(before)), comparable(useUnpacked(after))];
   if (change.type === 'setAcl') return <p class="muted">{t('Only the ACL changed.')}</p>;
-  const [from, to] = [comparable(before), comparable(after)];
   const missing = [before, after].find(({ state }) => state === 'hidden' || state === 'unknown');
   if (missing !== undefined) {
     return (

@@ -69,6 +69,7 @@ function columns(withPath: boolean): Column<Change>[] {
     { title: t('Operation'), cell: operation },
     ...(withPath ? [path] : []),
     { title: t('Size'), kind: 'number', cell: ({ size }) => formatBytes(size) },
+    { title: t('User'), cell: ({ users }) => users.join(', ') || unknown },
     { title: t('Address'), cell: ({ address }) => address ?? unknown },
     {
       title: t('Session'),

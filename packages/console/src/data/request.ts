@@ -55,9 +55,10 @@ export function apiUrl(url: string): string {
   return `../api/v1${url}`;
 }
 
-/** The URL of a znode. */
+/** The URL of a znode; with the parameter `at`, of its past state. */
 export function znodeUrl(path: string, parameters: Parameters = {}): string {
-  return withQuery(`/znodes${path.split('/').map(encodeURIComponent).join('/')}`, parameters);
+  const base = parameters.at ? '/past/znodes' : '/znodes';
+  return withQuery(`${base}${path.split('/').map(encodeURIComponent).join('/')}`, parameters);
 }
 
 /** A request has failed. Only failures that the server has reported have a code. */

@@ -1,9 +1,9 @@
-import type { Znode } from '@meerkat/api';
+import type { PastPoint, Znode } from '@meerkat/api';
 import { parentOf } from '@meerkat/api/transfer';
 import { Fragment } from 'preact';
 import { navigate, route } from '../base/navigation.ts';
 import { nameOf, normalisePath, pathsDownTo } from '../base/paths.ts';
-import { linkTo } from '../base/route.ts';
+import { linkTo, withQuery } from '../base/route.ts';
 import { useShortcuts } from '../base/shortcuts.ts';
 import { useStore } from '../base/store.ts';
 import { Code } from '../content/code.tsx';
@@ -18,14 +18,41 @@ import { Empty } from '../widgets/layout.tsx';
 import { Loaded } from '../widgets/loaded.tsx';
 import { draft } from './actions/draft.ts';
 import { OutlineView } from './outline/outline-view.tsx';
+import { PastPanel } from './past-panel.tsx';
+import { TimeSlider } from './time-slider.tsx';
 import { ZnodePanel } from './znode-panel.tsx';
 
-/** The tree beside the znode that is open. */
+/** The tree beside the znode that is open, now or at the time of the slider. */
 export function TreeScreen() {
-  const path = normalisePath(route.value.parameters.path ?? '');
+  const { at, path: typed = '' } = route.value.parameters;
+  const path = normalisePath(typed);
+  const point = useQuery<PastPoint>(at ? withQuery('/past/point', { at }) : undefined);
+  useShortcuts({ Escape: () => navigate(linkTo('tree', { path: parentOf(path), at })) });
+  return (
+    <div class="card tree">
+      <TimeSlider path={path} point={point.data} />
+      {point.error ? (
+        <div class="outline" />
+      ) : (
+        <OutlineView selected={path} at={point.data?.zxid ?? at} />
+      )}
+      {at ? (
+        <div class="znode">
+          <Breadcrumbs path={path} />
+          <Loaded query={point}>
+            {({ zxid }) => <PastPanel key={zxid + path} path={path} zxid={zxid} />}
+          </Loaded>
+        </div>
+      ) : (
+        <PresentZnode path={path} />
+      )}
+    </div>
+  );
+}
+
+function PresentZnode({ path }: { path: string }) {
   const query = useQuery<Znode>(znodeUrl(path), undefined, useChangeCount(path));
   const code = query.url === znodeUrl(path) ? query.error?.body.code : undefined;
-  useShortcuts({ Escape: () => navigate(linkTo('tree', { path: parentOf(path) })) });
   const content = () => {
     if (code === 'NONODE') return <Missing path={path} />;
     if (code === 'NOAUTH') return <Forbidden path={path} />;
@@ -35,17 +62,15 @@ export function TreeScreen() {
     );
   };
   return (
-    <div class="card tree">
-      <OutlineView selected={path} />
-      <div class="znode">
-        <Breadcrumbs path={query.data?.path ?? path} />
-        {content()}
-      </div>
+    <div class="znode">
+      <Breadcrumbs path={query.data?.path ?? path} />
+      {content()}
     </div>
   );
 }
 
 function Breadcrumbs({ path }: { path: string }) {
+  const { at } = route.value.parameters;
   return (
     <div class="breadcrumbs">
       <h1 aria-label={path}>
@@ -54,7 +79,7 @@ function Breadcrumbs({ path }: { path: string }) {
           .slice(1, -1)
           .map((ancestor) => (
             <Fragment key={ancestor}>
-              <a href={linkTo('tree', { path: ancestor })}>{nameOf(ancestor)}</a>
+              <a href={linkTo('tree', { path: ancestor, at })}>{nameOf(ancestor)}</a>
               <span>/</span>
             </Fragment>
           ))}

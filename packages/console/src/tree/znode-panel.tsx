@@ -1,4 +1,4 @@
-import type { ChangesPage, Znode, ZnodeAcl } from '@meerkat/api';
+import type { ChangesPage, FormerZnode, Znode, ZnodeAcl } from '@meerkat/api';
 import { useServerNow } from '../base/clock.ts';
 import { linkWith, route } from '../base/navigation.ts';
 import { withQuery } from '../base/route.ts';
@@ -31,11 +31,12 @@ const titles = {
   watchers: 'Watchers',
   changes: 'Changes',
 } as const;
+const names = Object.keys(titles) as (keyof typeof titles)[];
 
 /** A znode: its summary, its actions, and tabs for data, stat, ACL, watchers and changes. */
 export function ZnodePanel({ znode }: { znode: Znode }) {
   const { path, stat } = znode;
-  const tab = Object.keys(titles).find((name) => name === route.value.parameters.tab) ?? 'data';
+  const tab = names.find((name) => name === route.value.parameters.tab) ?? 'data';
   const acl = useQuery<ZnodeAcl>(
     znodeUrl(path, { acl: true }),
     undefined,
@@ -43,13 +44,10 @@ export function ZnodePanel({ znode }: { znode: Znode }) {
   );
   const isEditing = useStore(draft)?.original.path === path && tab === 'data';
   const watches = useWatches({ path });
-  const tabs = Object.entries(titles).map(([name, title]) => ({
-    text: t(title),
-    link: linkWith({ tab: name !== 'data' && name, page: undefined, open: undefined }),
-    isCurrent: name === tab,
-    count:
-      name === 'watchers' && watches.data?.total ? formatNumber(watches.data.total) : undefined,
-  }));
+  const count = watches.data?.total ? formatNumber(watches.data.total) : undefined;
+  const tabs = tabLinks(names, tab).map((one) =>
+    one.name === 'watchers' ? { ...one, count } : one,
+  );
   return (
     <div class="stack">
       <Summary znode={znode} />
@@ -68,7 +66,18 @@ export function ZnodePanel({ znode }: { znode: Znode }) {
   );
 }
 
-function Summary({ znode: { path, stat, kind } }: { znode: Znode }) {
+/** The tabs for some views of a znode. */
+export function tabLinks(shown: readonly (keyof typeof titles)[], current: string) {
+  return shown.map((name) => ({
+    name,
+    text: t(titles[name]),
+    link: linkWith({ tab: name !== 'data' && name, page: undefined, open: undefined }),
+    isCurrent: name === current,
+  }));
+}
+
+/** Kind, version, size and last change of a znode, in one line. */
+export function Summary({ znode: { path, stat, kind } }: { znode: Znode | FormerZnode }) {
   const url = withQuery('/changes', {
     path,
     exact: true,
@@ -106,6 +115,11 @@ function Summary({ znode: { path, stat, kind } }: { znode: Znode }) {
 function Data({ znode }: { znode: Znode }) {
   const edited = useStore(draft);
   if (edited?.original.path === znode.path) return <Editor edited={edited} />;
+  return <ReadOnlyData znode={znode} />;
+}
+
+/** The data of a znode, with buttons to copy and download it. */
+export function ReadOnlyData({ znode }: { znode: Znode | FormerZnode }) {
   const actions = (
     <>
       {znode.encoding === 'utf8' && (

@@ -12,6 +12,7 @@ const titles: Readonly<Record<number, PlainText>> = {
   403: 'You have no permission.',
   404: 'Not found.',
   409: 'Existing znodes are in the way.',
+  410: 'This member no longer has that state.',
   412: 'The znode has changed meanwhile.',
   413: 'The request is too large.',
   429: 'Too many requests.',

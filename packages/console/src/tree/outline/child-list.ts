@@ -1,4 +1,4 @@
-import type { ChildrenPage, ZnodeStat } from '@meerkat/api';
+import type { ChildrenPage, FormerChild, ZnodeStat } from '@meerkat/api';
 import { limits } from '../../base/limits.ts';
 import type { Parameters } from '../../base/route.ts';
 
@@ -6,7 +6,12 @@ import type { Parameters } from '../../base/route.ts';
 export type ReadChildren = (
   path: string,
   parameters: Parameters,
-) => Promise<Pick<ChildrenPage, 'children' | 'stats' | 'total' | 'offset' | 'pzxid'>>;
+) => Promise<
+  Pick<ChildrenPage, 'children' | 'total' | 'offset' | 'pzxid'> & { stats?: (ChildStat | null)[] }
+>;
+
+/** The stat of a child in the present, or the part of it that is known for the past. */
+export type ChildStat = Partial<ZnodeStat & FormerChild>;
 
 /** Pages of names from one version of a list. */
 interface Names {
@@ -24,7 +29,7 @@ export class ChildList {
   /** The positions of the tracked names; -1 for those that are not in the list. */
   positions: ReadonlyMap<string, number> = new Map();
   /** The stats of the visible children. */
-  stats: ReadonlyMap<string, ZnodeStat | null> = new Map();
+  stats: ReadonlyMap<string, ChildStat | null> = new Map();
   areStatsCurrent = false;
   readonly #path: string;
   readonly #read: ReadChildren;

@@ -2,7 +2,7 @@
 // biome-ignore-all lint/a11y/useFocusableInteractive: the focus stays on the grid
 // biome-ignore-all lint/a11y/useKeyWithClickEvents: the grid handles the keys for its rows
 import { isWithin, parentOf } from '@meerkat/api/transfer';
-import { useLayoutEffect, useState } from 'preact/hooks';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { navigate, route } from '../../base/navigation.ts';
 import { nameOf } from '../../base/paths.ts';
 import { linkTo } from '../../base/route.ts';
@@ -18,9 +18,12 @@ import { readChildren, useLoader } from './use-loader.ts';
 
 const rowPx = 30;
 
-/** The tree of znodes, in which `selected` is open. Only the visible rows exist in the page. */
-export function OutlineView({ selected }: { selected: string }) {
-  const { outline, list, error, cursor, moveTo } = useOutline(selected);
+/**
+ * The tree of znodes, now or at the zxid `at`, in which `selected` is open. Only the visible rows
+ * exist in the page.
+ */
+export function OutlineView({ selected, at }: { selected: string; at: string | undefined }) {
+  const { outline, list, error, cursor, moveTo } = useOutline(selected, at);
   const { prefix, within } = route.value.parameters;
   const filtered =
     (prefix && within) || (outline.rowCount(selected) > 1 ? selected : parentOf(selected));
@@ -81,9 +84,13 @@ export function OutlineView({ selected }: { selected: string }) {
 }
 
 /** The outline with its cursor, which is on the selected row until the user moves it. */
-function useOutline(selected: string) {
+function useOutline(selected: string, at: string | undefined) {
   const { prefix = '', within = selected } = route.value.parameters;
-  const [outline] = useState(() => new Outline(readChildren));
+  const zxid = useRef(at);
+  const [outline] = useState(
+    () =>
+      new Outline((path, parameters) => readChildren(path, { ...parameters, at: zxid.current })),
+  );
   const [moved, setMoved] = useState<number>();
   const list = useVirtualList(outline.rowCount(), rowPx);
   const { load, error } = useLoader(outline, list.first, list.end);
@@ -95,6 +102,12 @@ function useOutline(selected: string) {
     setMoved(undefined);
     load();
   }, [selected, within, prefix]);
+  useLayoutEffect(() => {
+    if (zxid.current === at) return;
+    zxid.current = at;
+    outline.invalidate();
+    load();
+  }, [at]);
   useLayoutEffect(() => {
     if (selectedIndex !== undefined) list.reveal(selectedIndex);
   }, [selected, prefix, selectedIndex === undefined]);
@@ -110,9 +123,9 @@ function useOutline(selected: string) {
 /** Opens the znode of a row in the same tab of the panel. A filter stays while it applies. */
 function open({ path }: Row): void {
   if (path === undefined) return;
-  const { tab, prefix, within = '/' } = route.value.parameters;
+  const { tab, at, prefix, within = '/' } = route.value.parameters;
   navigate(
-    linkTo('tree', { path, tab, ...(prefix && isWithin(within, path) && { within, prefix }) }),
+    linkTo('tree', { path, tab, at, ...(prefix && isWithin(within, path) && { within, prefix }) }),
   );
 }
 
@@ -127,7 +140,7 @@ interface RowProps {
 
 function RowView({ row, index, isExpanded, isSelected, hasCursor, onToggle }: RowProps) {
   const { path, stat } = row;
-  const hasChildren = path === '/' || Boolean(stat?.numChildren);
+  const hasChildren = path === '/' || Boolean(stat?.numChildren ?? stat?.hasHadChildren);
   const onClick = ({ target }: MouseEvent) =>
     hasChildren && (target as Element).closest('.toggle') ? onToggle() : open(row);
   return (
@@ -159,6 +172,6 @@ function RowView({ row, index, isExpanded, isSelected, hasCursor, onToggle }: Ro
 
 function remark({ stat }: Row): string {
   if (stat === null) return t('no access');
-  if (stat?.ephemeralOwner) return t('ephemeral');
+  if (stat?.ephemeralOwner ?? stat?.isEphemeral) return t('ephemeral');
   return stat?.numChildren ? formatNumber(stat.numChildren) : '';
 }

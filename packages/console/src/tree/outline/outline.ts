@@ -1,8 +1,7 @@
-import type { ZnodeStat } from '@meerkat/api';
 import { isWithin, parentOf } from '@meerkat/api/transfer';
 import { limits } from '../../base/limits.ts';
 import { childPath, nameOf, pathsDownTo } from '../../base/paths.ts';
-import { ChildList, type ReadChildren } from './child-list.ts';
+import { ChildList, type ChildStat, type ReadChildren } from './child-list.ts';
 
 /** A line of the outline. */
 export interface Row {
@@ -16,7 +15,7 @@ export interface Row {
   readonly position: number;
   readonly siblings: number;
   /** Undefined until it is loaded; null if the znode cannot be read. */
-  readonly stat?: ZnodeStat | null | undefined;
+  readonly stat?: ChildStat | null | undefined;
 }
 
 /**

@@ -53,7 +53,8 @@ export function useLoader(outline: Outline, first: number, end: number) {
 export const readChildren: ReadChildren = (path, parameters) =>
   getJson<ChildrenPage>(znodeUrl(path, { children: true, ...parameters })).catch(
     (error: unknown) => {
-      if (RequestError.of(error).isTemporary) throw error;
+      const { isTemporary, body } = RequestError.of(error);
+      if (isTemporary || body.code === 'TOOLARGE') throw error;
       return { children: [], total: 0, offset: 0, pzxid: '' };
     },
   );
