@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { appendFileSync, readdirSync, statSync } from 'node:fs';
+import { appendFileSync, readdirSync, statSync, symlinkSync } from 'node:fs';
 import { type AddressInfo, createConnection, createServer } from 'node:net';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream';
@@ -28,11 +28,11 @@ after(async () => {
 });
 
 /** Runs a command, checks its exit status, and returns its output. */
-async function meerkat(line: string, status = 0): Promise<string> {
+async function meerkat(line: string, status = 0, variables = {}): Promise<string> {
   const { code, stdout, stderr } = await runProgram(
     process.execPath,
     [meerkatPath, ...line.split(' ')],
-    { env },
+    { env: { ...env, ...variables } },
   );
   assert.equal(code, status, stdout + stderr);
   return stdout + stderr;
@@ -184,4 +184,17 @@ test('a saved plan is private, and is refused when it is damaged', async () => {
   appendFileSync(join(folder, 'shown'), 'x');
   assert.match(await meerkat(`${undo} --apply`, 1), /is damaged/);
   assert.notEqual(await zk.exists('/saved'), null);
+});
+
+test('a user without a home refuses a temporary folder that another user may have prepared', async () => {
+  const variables = {
+    HOME: '/dev/null/none',
+    XDG_STATE_HOME: '',
+    TMPDIR: temporaryDirectory('shared'),
+  };
+  symlinkSync(
+    temporaryDirectory('planted'),
+    join(variables.TMPDIR, `meerkat-${process.getuid?.()}`),
+  );
+  assert.match(await meerkat('undo 0x1 --resume', 1, variables), /other users have access/);
 });

@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
-import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { ArchiveError, type EditPlan, type Journal, type Progress } from '@meerkat/archive';
 import { NodeDisk } from '@meerkat/server';
 import type { ShownPlan } from './shown-plan.ts';
+import { stateFolder } from './state-folder.ts';
 import type { WritingOptions } from './subtree-options.ts';
 
 interface Files {
@@ -24,8 +24,7 @@ export class PlanFolder {
 
   /** @param subject a path, or a range of zxids */
   constructor({ journal, server }: Pick<WritingOptions, 'journal' | 'server'>, subject: string) {
-    const parent =
-      journal ?? join(process.env.XDG_STATE_HOME || join(homedir(), '.local/state'), 'meerkat');
+    const parent = journal ?? stateFolder();
     this.path = join(parent, `plan-${checksum(`${server} ${subject}`).toString('hex', 0, 8)}`);
   }
 
