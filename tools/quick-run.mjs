@@ -118,6 +118,7 @@ const slowTests = {
     'packages/archive/src/subtree/',
     'packages/cli/src/operations/subtree/',
   ],
+  'tests/peers/archive/worst-night': ['docs/worst-night.md'],
   'tests/peers/archive/undo-': ['packages/archive/src/subtree/'],
   'tests/peers/admin/locks': ['packages/admin/src/locks/', 'packages/api/src/locks/'],
   'tests/peers/admin/sessions': [

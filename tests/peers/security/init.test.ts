@@ -10,6 +10,8 @@ import {
   openAcl,
   type ZooKeeper,
 } from '@meerkat/client';
+import { asZxid, formatZxid } from '@meerkat/protocol';
+import { untilLogged } from '../archive/support/edited-tree.ts';
 import { runProgram, runProgramOk } from '../support/child-processes.ts';
 import { meerkatPath } from '../support/paths.ts';
 import { peerTest, pythonPath, zooKeeperClassPath } from '../support/peers.ts';
@@ -90,6 +92,27 @@ test('the shell and the load generator use the properties of a user', async () =
   const target = ['--server', ensemble.address(1), '--client-configuration', 'client.properties'];
   const load = '--json -c 2 -d 20 -k 10 -w 0 -t 1'.split(' ');
   assert.match(await meerkat('bench', ...target, ...load), /"errorCount": 0,/);
+});
+
+test('undo works with the properties and the rights of a user', async () => {
+  const zk = await ensemble.connect('orders', 1);
+  await zk.create('/undone/a', 'old', { acl: creatorAllAcl, parents: 'persistent' });
+  await zk.delete('/undone/a');
+  const zxid = asZxid(Number(zk.lastZxid));
+  const source = join(ensemble.machine(1), 'data');
+  await untilLogged(source, zxid);
+  const target = ['--server', ensemble.address(1), '--client-configuration', 'client.properties'];
+  await meerkat(
+    'undo',
+    formatZxid(zxid),
+    '--source',
+    source,
+    ...target,
+    '--journal',
+    cwd,
+    '--apply',
+  );
+  assert.equal((await zk.getData('/undone/a')).text, 'old');
 });
 
 peerTest(

@@ -5,6 +5,7 @@ import {
   type LiveTree,
   planSubtree,
   planUndo,
+  resolvePoint,
   type SubtreeRequest,
   type UndoRequest,
   writeParts,
@@ -13,6 +14,7 @@ import { connect, type ZooKeeper } from '@meerkat/client';
 import { asZxid, type Zxid } from '@meerkat/protocol';
 import { openSource } from '#packages/cli/dist/operations/source/open-source.js';
 import { clientLiveTree } from '#packages/cli/dist/operations/subtree/client-live-tree.js';
+import { until } from '../../support/until.ts';
 
 /** A server, or a member of an ensemble. */
 interface Server {
@@ -96,4 +98,12 @@ export class EditedTree {
 /** Returns the conflicts and obstacles of a plan as sentences. */
 export function problems({ conflicts, obstacles }: CheckedPlan): string[] {
   return [...conflicts, ...obstacles].map(({ path, reason }) => `${path} ${reason}`);
+}
+
+/** Waits until a member's log has a transaction. The others can commit it earlier. */
+export async function untilLogged(dataDirectory: string, zxid: Zxid): Promise<void> {
+  await until('the transaction is in the log', async () => {
+    const source = await openSource(dataDirectory);
+    return resolvePoint(source, { kind: 'zxid', zxid }).catch(() => false);
+  });
 }
