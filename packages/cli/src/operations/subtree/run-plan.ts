@@ -95,7 +95,7 @@ async function begin(run: Run, planner: Planner): Promise<number> {
   }
   refuse(
     conflictLines(unchecked.conflicts),
-    'meerkat history <path> shows the later changes. Undo or remove them first, or choose another --path.',
+    'meerkat history <path> shows the later changes. Undo them first, or limit the plan with --path.',
   );
   const plan = await check(run, unchecked);
   if (!options.apply) folder.saveShown(shownPlanOf(plan, target?.zxid));
@@ -144,7 +144,7 @@ async function check({ tree, options }: Run, plan: EditPlan): Promise<CheckedPla
   const checked = await checkPlan(tree, options.raise ? plan : { ...plan, minimums: new Map() });
   refuse(
     conflictLines(checked.obstacles),
-    'To sign in, use MEERKAT_AUTH or --client-configuration.',
+    'If permissions are missing, sign in with MEERKAT_AUTH or --client-configuration.',
   );
   return checked;
 }

@@ -9,7 +9,7 @@ import type { UndoOptions } from './subtree-options.ts';
 /** Returns `meerkat undo`. */
 export function undoCommand(): Command {
   const command = new Command('undo')
-    .description('take transactions back in a running ensemble')
+    .description('Take transactions back in a running ensemble')
     .argument('<zxid[..zxid]>', 'a transaction or a range, from meerkat history', zxidRange)
     .addOption(sourceOption())
     .option('--server <host:port,...>', 'the ensemble to write to', 'localhost:2181')
