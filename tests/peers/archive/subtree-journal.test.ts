@@ -19,7 +19,7 @@ const server = await ServerUnderTest.start({
   target: 'meerkat',
   config: { ...superuserKey, forceSync: 'no' },
 });
-/** An ordinary user, to whom the curtain applies. Each of the values takes a part of its own. */
+/** No superuser, so the curtain applies. Each of the values takes a part of its own. */
 const ann = await EditedTree.open(server, 'ann:a', 1024);
 const value = 'x'.repeat(600);
 const { zk, tree } = ann;

@@ -77,7 +77,7 @@ export class Schedule {
     return null;
   }
 
-  /** Sets the ACL of a created znode repeatedly: a multi, and so a `raise`, cannot have a setACL. */
+  /** Sets the ACL of a created znode repeatedly: a `raise` cannot have a setACL. */
   #raiseAversion(path: string, acl: readonly Acl[]): Part[] {
     const missing = (this.#plan.minimums.get(path)?.aversion ?? 0) - this.#aversionOf(path);
     const length = Math.min(missing, archiveLimits.aclVersionStepsMax);
