@@ -33,7 +33,8 @@ Scenarios (default: throughput):
   ensemble    three members beside three Java members: operations per second, failover
   streams     latency of a client with and without idle event streams of the HTTP API
   audit       writes with and without an audit log, in short alternating windows
-  write-path  the same with and without authors and the changes for watches
+  write-path  the same with and without authors, the changes for watches, and the archiver
+  write-tail  the 99.9th percentile of writes with and without these
   replay      recursive watches get the events of 10,000 transactions after a change of leader
   monitoring  the cost of a scrape per second and three open pages, for 5 times --seconds
   flood       latency of 20 clients while another one floods a server, or a follower
@@ -107,7 +108,7 @@ async function runScenarios(names) {
   const { throughput } = await import('./throughput.mjs');
   const { eventStreams } = await import('./event-streams.mjs');
   const { audit } = await import('./audit.mjs');
-  const { writePath } = await import('./write-path.mjs');
+  const { writePath, writeTail } = await import('./write-path.mjs');
   const { watchReplay } = await import('./watch-replay.mjs');
   const { monitoring } = await import('./monitoring.mjs');
   const { memory } = await import('./memory.mjs');
@@ -132,6 +133,7 @@ async function runScenarios(names) {
     streams: eventStreams,
     audit,
     'write-path': writePath,
+    'write-tail': writeTail,
     replay: watchReplay,
     monitoring,
     memory,

@@ -1,4 +1,9 @@
-// Measures the cost of history for writes: authors, and the changes that watches are replayed from.
+// Measures the cost of history for writes: authors, the changes for watches, and the archiver.
+import { execFileSync, spawn } from 'node:child_process';
+import { join } from 'node:path';
+import { measure } from './load.mjs';
+import { meerkat, ServerProcess, withDirectory } from './servers.mjs';
+import { fixed, median, printTable } from './table.mjs';
 import { compareWrites } from './write-cost.mjs';
 
 const off = { watchReplay: 'off', 'history.authors': 'off' };
@@ -6,6 +11,7 @@ const off = { watchReplay: 'off', 'history.authors': 'off' };
 const variants = [
   { name: 'none', config: off, isBase: true },
   { name: 'authors, replay', config: {} },
+  { name: 'authors, replay, archiver', config: {}, startCompanion: startArchiver },
   { name: 'none (control)', config: off, isBase: true },
 ];
 
@@ -17,4 +23,45 @@ export async function writePath(settings) {
       settings,
     );
   }
+}
+
+/**
+ * Measures the tail of the latency in alternating rounds, because stopped servers would distort it.
+ * @param {import('./run.mjs').BenchSettings} settings
+ */
+export async function writeTail({ data, rounds, connections, warmUpSeconds, seconds, generator }) {
+  const load = { mix: 'set', depth: 50, connections, warmUpSeconds, seconds };
+  const results = variants.map((variant) => ({
+    ...variant,
+    tailsUs: /** @type {number[]} */ ([]),
+  }));
+  for (let round = 0; round < rounds; round++) {
+    for (const { config, startCompanion, tailsUs } of results) {
+      await withDirectory(data, async (directory) => {
+        const dataDirectory = join(directory, 'data');
+        const server = await ServerProcess.start({ target: 'meerkat', dataDirectory, config });
+        const archiver = startCompanion?.(server);
+        try {
+          tailsUs.push((await measure({ ...load, address: server.address }, generator)).p999Us);
+        } finally {
+          archiver?.kill('SIGKILL');
+          await server.stop();
+        }
+      });
+    }
+  }
+  printTable(
+    `p99.9 of pipelined set, median of ${rounds} rounds; target: within the noise of the controls`,
+    ['history', 'ms'],
+    results.map(({ name, tailsUs }) => [name, fixed(median(tailsUs) / 1000, 1)]),
+  );
+}
+
+/** @param {ServerProcess} server */
+function startArchiver({ dataDirectory, address }) {
+  const init = ['init', dataDirectory, '--server', address, '--store', `${dataDirectory}-store`];
+  execFileSync(process.execPath, [meerkat, 'backup', ...init]);
+  // A short interval spreads its work over all windows.
+  const run = ['run', dataDirectory, '--interval', '1s'];
+  return spawn(process.execPath, [meerkat, 'backup', ...run], { stdio: 'ignore' });
 }
