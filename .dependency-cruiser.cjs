@@ -333,6 +333,7 @@ const folders = {
       'configuration/values',
       'ports',
     ],
+    offline: ['configuration', 'ports'],
     'security/members': [
       'base',
       'configuration/settings',

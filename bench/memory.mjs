@@ -191,7 +191,7 @@ async function startWriter(server) {
  * @param {ServerProcess} server
  * @param {number} count
  */
-async function createZnodes(server, count) {
+export async function createZnodes(server, count) {
   const connection = new LoadConnection({ host: '127.0.0.1', port: server.port }, 30_000);
   await connection.connect();
   const create = async (/** @type {SequenceSource} */ source, depth = 500) => {

@@ -45,6 +45,7 @@ Scenarios (default: throughput):
   tls-storm   many TLS clients return after a change of leader: the delay for plain clients
   tls-chains  forged certificate chains on client and member ports: the delay for clients
   tls         these three
+  show        time and memory of meerkat show --at in a tree of --znodes
   startup     from the start of node to the first answer
   executable  the same for the single executable, which is built first (Linux)
   all         all of these
@@ -117,6 +118,7 @@ async function runScenarios(names) {
   const { ensemble } = await import('./ensemble.mjs');
   const { flood } = await import('./flood.mjs');
   const { history } = await import('./history.mjs');
+  const { show } = await import('./show.mjs');
   const { client } = await import('./client.mjs');
   const { webConsole } = await import('./console.mjs');
   const { playground } = await import('./playground.mjs');
@@ -144,6 +146,7 @@ async function runScenarios(names) {
     client,
     console: webConsole,
     playground,
+    show,
     ...tls,
   };
   const settings = readSettings();

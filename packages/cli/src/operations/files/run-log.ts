@@ -8,7 +8,7 @@ import {
 } from '@meerkat/archive';
 import { fileHeaderBytes, logsFrom } from '@meerkat/engine';
 import { JuteError } from '@meerkat/protocol';
-import { NodeDisk } from '@meerkat/server';
+import { NodeDisk } from '@meerkat/server/offline';
 import { pointBefore } from '../base/arguments.ts';
 import { openSource } from '../source/open-source.ts';
 import { chopLog, type RecoverOptions, recoverLog } from './copy-log.ts';

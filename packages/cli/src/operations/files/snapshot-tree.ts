@@ -9,7 +9,7 @@ import {
   type SourceFile,
 } from '@meerkat/archive';
 import { hashOfString, inBucketOrder } from '@meerkat/engine';
-import { NodeDisk } from '@meerkat/server';
+import { NodeDisk } from '@meerkat/server/offline';
 import { cliLimits } from '../../base/limits.ts';
 import { openSource } from '../source/open-source.ts';
 import { singleFile } from './single-file.ts';

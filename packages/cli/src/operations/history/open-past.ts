@@ -10,7 +10,7 @@ import {
   storedAuthors,
 } from '@meerkat/archive';
 import { historyDirectory } from '@meerkat/engine';
-import { NodeDisk } from '@meerkat/server';
+import { NodeDisk } from '@meerkat/server/offline';
 import { printNote } from '../base/run-operation.ts';
 import { openIndexes } from '../source/open-indexes.ts';
 import { openSource } from '../source/open-source.ts';

@@ -2,7 +2,7 @@ import { existsSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { ArchiveError, folderSource, type Source } from '@meerkat/archive';
 import { versionDirectory } from '@meerkat/engine';
-import { NodeDisk, readConfigurationFile } from '@meerkat/server';
+import { NodeDisk, readConfigurationFile } from '@meerkat/server/offline';
 import { isStore, openLine, storeSource } from '../stores/open-repository.ts';
 
 /**

@@ -1,0 +1,52 @@
+// Time and memory of `meerkat show --at` for one znode in the files of a large tree.
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
+import { createZnodes } from './memory.mjs';
+import { meerkat, ServerProcess, withDirectory } from './servers.mjs';
+import { median, printTable, targetResult, whole } from './table.mjs';
+
+/** Makes a process print the peak of its resident size, KiB. */
+const reportPeak =
+  'data:text/javascript,process.on("exit", () => console.error(process.resourceUsage().maxRSS))';
+
+/** @param {import('./run.mjs').BenchSettings} settings */
+export function show({ data, znodes, rounds }) {
+  return withDirectory(data, async (dataDirectory) => {
+    const server = await ServerProcess.start({ target: 'meerkat', dataDirectory });
+    await createZnodes(server, znodes).finally(() => server.stop());
+    const command = [
+      'show',
+      '/bench/d0000000000',
+      '--at',
+      '-0s',
+      '--source',
+      dataDirectory,
+      '--store',
+      '',
+    ];
+    const [timesMs, peaksMb] = /** @type {[number[], number[]]} */ ([[], []]);
+    while (timesMs.length < rounds) {
+      const startMs = performance.now();
+      const { stderr } = await promisify(execFile)(process.execPath, [
+        '--import',
+        reportPeak,
+        meerkat,
+        ...command,
+      ]);
+      timesMs.push(performance.now() - startMs);
+      peaksMb.push((Number(stderr) * 1024) / 1e6);
+    }
+    /** @type {(title: string, values: number[], target: number) => string[]} */
+    const row = (title, values, target) => [
+      title,
+      whole(median(values)),
+      whole(target),
+      targetResult(median(values) <= target),
+    ];
+    printTable(
+      `One of ${whole(znodes)} znodes at a time`,
+      ['', 'median', 'target', ''],
+      [row('time, ms', timesMs, 2000), row('peak of resident size, MB', peaksMb, 100)],
+    );
+  });
+}

@@ -1,0 +1,3 @@
+// For commands that read a server's files. Loads much less code than the whole package.
+export { readConfigurationFile } from '../configuration/read-configuration.ts';
+export { NodeDisk } from '../ports/node-disk.ts';
