@@ -76,7 +76,7 @@ function allChecks(local: LoadedConfiguration | null, survey: Survey): Record<st
     room: () => (replica ? checkRoom(probeRoom(replica, Date.now()), replica) : remote),
     'data files': () => (files ? checkDataFiles(files) : remote),
     ensemble: () => checkEnsemble(survey),
-    configuration: () => checkConfiguration(survey, local?.notices ?? []),
+    configuration: () => checkConfiguration(survey, local?.notices ?? null),
     agreement: () => checkAgreement(members),
     clocks: () => checkClocks(members),
     numbers: () => checkNumbers(survey, tree, Date.now()),

@@ -95,7 +95,7 @@ test('wrong ids, differing lines and an even number of voters are named', () => 
   const { quorum } = surveyOf({}, {}, {});
   const survey = surveyOf({ conf: 'tickTime=1' }, { conf: 'tickTime=2', claimedId: 1, quorum });
   expect(
-    checkConfiguration(survey, []),
+    checkConfiguration(survey, null),
     /^critical server.2.*myid 1/,
     /^critical.*server.3 is a member there/,
     /tickTime is 1 on server.1, 2 on server.2/,

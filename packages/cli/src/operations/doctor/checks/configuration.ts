@@ -8,10 +8,10 @@ import { critical, type Finding, lacksWord, ok, orOk, warning } from './finding.
 /** Checks the keys of the zoo.cfg, the ids of the members, and that they have the same settings. */
 export function checkConfiguration(
   survey: Survey,
-  notices: readonly ConfigurationNotice[],
+  notices: readonly ConfigurationNotice[] | null,
 ): Finding[] {
   const { quorum, members, own } = survey;
-  const keys = notices.map(({ level, message }) =>
+  const keys = (notices ?? []).map(({ level, message }) =>
     level === 'warn' ? warning(message, 'Correct the zoo.cfg.') : ok(message),
   );
   if (quorum === null) {
@@ -20,7 +20,8 @@ export function checkConfiguration(
   }
   const findings = [...wrongIds(survey), ...differences(survey)];
   const voters = votersOf(quorum).length;
-  if (voters % 2 === 0 && quorum.groups === null) {
+  // The notices of a zoo.cfg have this warning already.
+  if (notices === null && voters % 2 === 0 && quorum.groups === null) {
     findings.push(
       warning(
         `${voters} voters survive no more failures than ${voters - 1}`,

@@ -13,7 +13,7 @@ export type Expiry = Pick<
 export async function probeExpiries(members: readonly MemberAnswers[]): Promise<Expiry[] | string> {
   const answers = await Promise.all(members.flatMap(({ adminUrl }) => adminUrl ?? []).map(ask));
   const lists = answers.filter((answer) => typeof answer !== 'string');
-  return lists.length > 0 ? lists.flat() : (answers[0] ?? "no member has Meerkat's admin server");
+  return lists.length > 0 ? lists.flat() : (answers[0] ?? 'no admin server of Meerkat is known');
 }
 
 async function ask(url: string): Promise<Expiry[] | string> {
