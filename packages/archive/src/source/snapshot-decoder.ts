@@ -5,7 +5,6 @@ import {
   JuteReader,
   openAclUnsafe,
   readStatPersisted,
-  type StatPersisted,
   utf8,
 } from '@meerkat/protocol';
 import { readAclList, readPath } from '../base/transaction.ts';
@@ -21,7 +20,7 @@ export interface SnapshotVisitor {
    * Receives the znodes, parents first. Their data is valid during the call. The ACL is empty if it
    * was set while the snapshot was written: the log has it.
    */
-  onZnode(znode: PastZnode, stat: StatPersisted): void;
+  onZnode(znode: PastZnode): void;
 }
 
 /** Decodes the znodes of one subtree of a snapshot. All others are skipped without allocation. */
@@ -72,25 +71,22 @@ export class SnapshotDecoder implements SnapshotTarget {
     const kind = kindNames[nodeKindOf(hi, lo, options)];
     const owner = kind === 'ephemeral' ? formatLong(hi, lo) : null;
     const ttlMs = kind === 'ttl' ? ttlMsOf(hi, lo) : null;
-    this.#visitor.onZnode(
-      {
-        path,
-        data,
-        acl,
-        kind,
-        owner,
-        ttlMs,
-        czxid,
-        mzxid,
-        pzxid,
-        ctime,
-        mtime,
-        version,
-        aversion,
-        createCounter,
-      },
-      stat,
-    );
+    this.#visitor.onZnode({
+      path,
+      data,
+      acl,
+      kind,
+      owner,
+      ttlMs,
+      czxid,
+      mzxid,
+      pzxid,
+      ctime,
+      mtime,
+      version,
+      aversion,
+      createCounter,
+    });
   }
 
   finishLoad(): void {}
