@@ -5,8 +5,8 @@ import {
   JuteReader,
   openAclUnsafe,
   readStatPersisted,
-  utf8,
 } from '@meerkat/protocol';
+import { encodeRoot, isEncodedInSubtree } from '../base/paths.ts';
 import { readAclList, readPath } from '../base/transaction.ts';
 import type { PastZnode } from '../base/znode.ts';
 
@@ -26,7 +26,6 @@ export interface SnapshotVisitor {
 /** Decodes the znodes of one subtree of a snapshot. All others are skipped without allocation. */
 export class SnapshotDecoder implements SnapshotTarget {
   readonly #visitor: SnapshotVisitor;
-  /** The root of the tree has an empty path in snapshots. */
   readonly #root: Uint8Array;
   readonly #depth: number;
   readonly #acls = new Map<number, readonly Acl[]>();
@@ -35,7 +34,7 @@ export class SnapshotDecoder implements SnapshotTarget {
   /** @param depth levels below `root`; default: all */
   constructor(visitor: SnapshotVisitor, root = '/', depth: number = Number.POSITIVE_INFINITY) {
     this.#visitor = visitor;
-    this.#root = utf8(root === '/' ? '' : root);
+    this.#root = encodeRoot(root);
     this.#depth = depth;
   }
 
@@ -93,9 +92,7 @@ export class SnapshotDecoder implements SnapshotTarget {
 
   #isWanted(bytes: Uint8Array, start: number, length: number): boolean {
     const root = this.#root;
-    if (length < root.length) return false;
-    if (length > root.length && bytes[start + root.length] !== slash) return false;
-    for (let i = root.length - 1; i >= 0; i--) if (bytes[start + i] !== root[i]) return false;
+    if (!isEncodedInSubtree(bytes, start, length, root)) return false;
     let depth = 0;
     for (let i = root.length; i < length; i++) if (bytes[start + i] === slash) depth++;
     return depth <= this.#depth;

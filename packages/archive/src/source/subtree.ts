@@ -1,8 +1,8 @@
-import type { SnapshotTarget } from '@meerkat/engine';
-import { OpCode, type Zxid } from '@meerkat/protocol';
+import { type SnapshotTarget, transactionBytesMin, typeIn } from '@meerkat/engine';
+import { JuteReader, OpCode, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import { archiveLimits } from '../base/limits.ts';
-import { depthOf, isInSubtree, parentOf } from '../base/paths.ts';
+import { depthOf, encodeRoot, isEncodedInSubtree, isInSubtree, parentOf } from '../base/paths.ts';
 import type { Stamp } from '../base/point.ts';
 import {
   type Change,
@@ -41,11 +41,25 @@ export async function subtreeAt(
   const subtree = new Subtree(root, options);
   const snapshot = await loadSnapshotFor(source, zxid, subtree.snapshotTarget());
   const range = { afterZxid: snapshot.zxid, throughZxid: zxid };
+  const encodedRoot = encodeRoot(root);
+  const reader = new JuteReader();
   await readRecords(source, range, ({ bytes, start, end }) => {
+    if (startsWithPath.has(typeIn(bytes, start))) {
+      const length = reader.reset(bytes, start + transactionBytesMin, end).readInt();
+      if (!isEncodedInSubtree(bytes, reader.position, length, encodedRoot)) return;
+    }
     subtree.apply(decodeTransaction(bytes, start, end));
   });
   return subtree;
 }
+
+/** Frequent transactions with one path. Outside of the subtree, they need not be decoded. */
+const startsWithPath = new Set<number>([
+  OpCode.create,
+  OpCode.create2,
+  OpCode.setData,
+  OpCode.delete,
+]);
 
 /**
  * The znodes below a path. Each change overwrites its fields, so a replay over a fuzzy snapshot
