@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { BackgroundIndexer, folderSource, IndexFolder } from '@meerkat/archive';
-import { NodeDisk } from '@meerkat/server';
+import { NodeDisk } from '@meerkat/server/offline';
 import { dataFolders } from './open-source.ts';
 
 /**

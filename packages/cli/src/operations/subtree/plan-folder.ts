@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { ArchiveError, type EditPlan, type Journal, type Progress } from '@meerkat/archive';
-import { NodeDisk } from '@meerkat/server';
+import { NodeDisk } from '@meerkat/server/offline';
 import type { ShownPlan } from './shown-plan.ts';
 import { stateFolder } from './state-folder.ts';
 import type { WritingOptions } from './subtree-options.ts';
