@@ -344,6 +344,8 @@ export class Member implements RoleEvents, TimerListener {
     this.#electedMs = this.context.clock.monotonicMs();
     this.#electionMs = this.#electedMs - this.#lookingSinceMs;
     this.#leaderId = vote.leader;
+    // A leader may refuse a restored member for its newer configuration, and never send its epoch.
+    if (this.context.epochs.isRestored) this.onEarlierEpoch(vote.peerEpoch);
     if (state === PeerState.leading) {
       const leader = new Leader(this.context, this, supporters.size === 0);
       this.#leader = leader;
