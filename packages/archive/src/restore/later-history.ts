@@ -19,6 +19,8 @@ export class LaterHistory {
   damage: Error | null = null;
   /** Whether the logs have the transaction `wanted`. */
   hasWanted = false;
+  /** Whether logs are missing after `afterZxid` and after `wanted`. */
+  hasGap = false;
   readonly #afterZxid: Zxid;
   readonly #numbers: HighestNumbers | null;
   readonly #wanted: Stamp | null;
@@ -41,6 +43,7 @@ export class LaterHistory {
     if (numbers === null) return;
     for (const [index, file] of snapshots.entries()) {
       if (file.zxid <= this.#afterZxid || (index > 0 && !this.#unreached.has(file.zxid))) continue;
+      this.hasGap ||= index > 0 && file.zxid > (this.#wanted?.zxid ?? 0);
       // The checksum is at the end, and the numbers of a damaged file must not count.
       await this.#attempt(async () => {
         await loadSnapshot(file, new SnapshotDecoder({ onZnode() {} }, '/', 0));

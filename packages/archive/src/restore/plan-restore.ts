@@ -137,7 +137,7 @@ async function readFuture(
     epoch: Math.max(epochOf(asZxid(zxid)), member.acceptedEpoch()),
     lastTimeMs: Math.max(stored.last?.timeMs ?? 0, own.last?.timeMs ?? 0),
     // The files of a stale member, or of an ensemble that was started empty, prove nothing.
-    isComplete: own.hasWanted && own.damage === null,
+    isComplete: own.hasWanted && own.damage === null && !own.hasGap && !stored.hasGap,
     unstored: own.hasWanted && own.last?.zxid !== stored.last?.zxid ? own.last : null,
   };
 }
