@@ -479,7 +479,7 @@ const folders = {
     'recipes/scenarios': ['base', 'recipes/world'],
     recipes: ['base', 'faults', 'members', 'recipes/scenarios', 'recipes/world', 'world'],
     mutants: [],
-    backup: ['base', 'ensemble', 'members', 'world'],
+    backup: ['base', 'checkers', 'cluster', 'ensemble', 'members', 'model', 'standalone', 'world'],
   },
 };
 

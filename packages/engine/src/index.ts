@@ -42,6 +42,7 @@ export { ClientIntake } from './requests/client-intake.ts';
 export { operationName } from './requests/operations.ts';
 export { Session } from './sessions/session.ts';
 export * from './sessions/session-observer.ts';
+export { passwordBytes, writeSessionPassword } from './sessions/session-password.ts';
 export { SessionTable } from './sessions/session-table.ts';
 export * from './storage/index.ts';
 export type { ReplicaState } from './transactions/replica-state.ts';

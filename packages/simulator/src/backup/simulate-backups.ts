@@ -1,5 +1,6 @@
 import type { EnsembleSettings } from '../members/ensemble-settings.ts';
 import { BackupSimulation } from './backup-simulation.ts';
+import { RestoreSimulation } from './restore-simulation.ts';
 
 /** The seeds to run, and the output. */
 export interface BackupRuns {
@@ -24,10 +25,11 @@ export async function simulateBackups(runs: BackupRuns): Promise<number> {
     }
     totals.seeds++;
     try {
-      const { line } = await simulation.runBackup();
+      const { repository, line } = await simulation.runBackup();
       totals.transactions += simulation.agreed.length;
       totals.objects += simulation.store.objects.size;
       totals.gaps += (await line.ranges()).length - 1;
+      await new RestoreSimulation(simulation, { repository, line }).run();
     } catch (error) {
       totals.failed++;
       const { stack, message } = error as Error;

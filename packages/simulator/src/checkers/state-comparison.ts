@@ -51,7 +51,8 @@ export function compareReplica(
 
 type EngineTree = Replica['state']['tree'];
 
-function compareTrees(at: string, tree: EngineTree, model: ModelTree): void {
+/** @throws Violation when a tree differs from the model's */
+export function compareTrees(at: string, tree: EngineTree, model: ModelTree): void {
   const writer = new JuteWriter();
   const reader = new JuteReader();
   const aclsInUse = new Set<number>();

@@ -8,6 +8,7 @@ import type { Mutant } from './mutant.ts';
 import { rareStateMutants } from './rare-state-mutants.ts';
 import { recipeMutants } from './recipe-mutants.ts';
 import { replayMutants } from './replay-mutants.ts';
+import { restoreMutants } from './restore-mutants.ts';
 import { sessionMutants } from './session-mutants.ts';
 import { storageMutants } from './storage-mutants.ts';
 
@@ -299,4 +300,5 @@ export const mutants: readonly Mutant[] = [
   ...storageMutants,
   ...recipeMutants,
   ...backupMutants,
+  ...restoreMutants,
 ];

@@ -1,0 +1,46 @@
+import type { Mutant } from './mutant.ts';
+
+/** Deliberate faults of restores. The simulation of backups must detect each of them. */
+export const restoreMutants: readonly Mutant[] = [
+  {
+    name: 'restore-from-later-snapshot',
+    fault: 'a restore takes a snapshot that covers more than its target',
+    package: 'archive',
+    file: 'restore/rebuild-tree.js',
+    find: 'loadSnapshotFor(source, zxid, ',
+    replace:
+      'loadSnapshotFor(source, Math.max(zxid, (await source.snapshots()).findLast((file) => file.zxid <= zxid).coveredZxid), ',
+  },
+  {
+    name: 'restore-keeps-sessions',
+    fault: 'a restore keeps sessions and their ephemeral znodes',
+    package: 'archive',
+    file: 'restore/plan-restore.js',
+    find: 'database.removeSessions(zxid);',
+    replace: 'database.settleAt(zxid);',
+  },
+  {
+    name: 'restore-keeps-epoch',
+    fault: 'a restore stays in the epoch of its target',
+    package: 'archive',
+    file: 'restore/plan-restore.js',
+    find: 'epochAfter(future.epoch);\n    if (epoch <= future.epoch)',
+    replace: 'epochOf(target.zxid);\n    if (false)',
+  },
+  {
+    name: 'restore-ignores-old-disk',
+    fault: 'a restore raises numbers only above those in the store',
+    package: 'archive',
+    file: 'restore/plan-restore.js',
+    find: 'new LaterHistory(targetZxid, numbers, stored.last)',
+    replace: 'new LaterHistory(targetZxid, null, stored.last)',
+  },
+  {
+    name: 'restore-without-allowance',
+    fault: 'a restore without old disks does not skip ahead',
+    package: 'archive',
+    file: 'restore/plan-restore.js',
+    find: 'const defaultSkipAhead = 1000;',
+    replace: 'const defaultSkipAhead = 0;',
+  },
+];
