@@ -46,6 +46,7 @@ Scenarios (default: throughput):
   tls-chains  forged certificate chains on client and member ports: the delay for clients
   tls         these three
   show        time and memory of meerkat show --at in a tree of --znodes
+  restore     restore and drill of --znodes znodes and as many transactions, from a folder
   startup     from the start of node to the first answer
   executable  the same for the single executable, which is built first (Linux)
   all         all of these
@@ -116,6 +117,7 @@ async function runScenarios(names) {
   const { sessions } = await import('./sessions.mjs');
   const { executableStartup, startup } = await import('./startup.mjs');
   const { ensemble } = await import('./ensemble.mjs');
+  const { restore } = await import('./restore.mjs');
   const { flood } = await import('./flood.mjs');
   const { history } = await import('./history.mjs');
   const { show } = await import('./show.mjs');
@@ -140,6 +142,7 @@ async function runScenarios(names) {
     monitoring,
     memory,
     sessions,
+    restore,
     flood,
     ensemble,
     history,

@@ -1,0 +1,92 @@
+// Measures a restore and a drill from a folder store, with a snapshot of a large tree and as many
+// transactions after it as the tree has znodes.
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { LoadConnection, Recorder, SequenceSource, setTemplate } from '@meerkat/cli';
+import { createZnodes } from './memory.mjs';
+import { meerkat, ServerProcess, withDirectory } from './servers.mjs';
+import { printTable, targetResult, whole } from './table.mjs';
+
+const targetSeconds = 30;
+
+/** @param {import('./run.mjs').BenchSettings} settings */
+export function restore({ data, znodes }) {
+  return withDirectory(data, async (directory) => {
+    const [dataDirectory, store] = [join(directory, 'data'), join(directory, 'store')];
+    const file = join(dataDirectory, 'meerkat.cfg');
+    const config = { snapCount: 1e9 };
+    const server = await ServerProcess.start({ target: 'meerkat', dataDirectory, config });
+    try {
+      await createZnodes(server, znodes);
+      await run('backup', 'now', file, '--store', store);
+      await run('drill', '--source', store);
+      await changeZnodes(server, znodes);
+      await run('backup', 'now', file, '--store', store);
+    } finally {
+      await server.stop();
+    }
+    const drilled = await run('drill', '--source', store, '--no-save');
+    const restored = await run(
+      'restore',
+      file,
+      '--source',
+      store,
+      '--at',
+      'latest',
+      '--skip-ahead',
+      '1000',
+      '--apply',
+    );
+    printTable(
+      `${whole(znodes)} znodes of 100 bytes, and as many transactions`,
+      ['', 'measured', 'target', ''],
+      [
+        [
+          'restore, all numbers raised',
+          `${restored.toFixed(1)} s`,
+          `${targetSeconds} s`,
+          targetResult(restored <= targetSeconds),
+        ],
+        ['drill, without saving', `${drilled.toFixed(1)} s`, '', ''],
+      ],
+    );
+  });
+}
+
+/**
+ * Runs a command of Meerkat, and returns its duration in seconds.
+ * @param {string[]} args
+ */
+async function run(...args) {
+  const startMs = performance.now();
+  const { stdout } = await promisify(execFile)(process.execPath, [meerkat, ...args]);
+  console.error(stdout.trimEnd());
+  return (performance.now() - startMs) / 1000;
+}
+
+/**
+ * Sets the data of each leaf that `createZnodes` has made.
+ * @param {ServerProcess} server
+ * @param {number} count
+ */
+async function changeZnodes({ port }, count) {
+  const connection = new LoadConnection({ host: '127.0.0.1', port }, 30_000);
+  await connection.connect();
+  const recorder = new Recorder();
+  for (let parent = 0; parent < count / 1001; parent++) {
+    const template = setTemplate(
+      `/bench/d${String(parent).padStart(10, '0')}/k`,
+      new Uint8Array(100),
+    );
+    await connection.run({
+      source: new SequenceSource(template, 1000),
+      depth: 500,
+      recorder,
+      reconnects: false,
+    });
+  }
+  await connection.close();
+  if (recorder.errorCount > 0)
+    throw new Error(`Cannot set: ${JSON.stringify(recorder.errorsByName())}`);
+}
