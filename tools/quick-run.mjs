@@ -119,6 +119,10 @@ const slowTests = {
     'packages/cli/src/operations/subtree/',
   ],
   'tests/peers/archive/worst-night': ['docs/worst-night.md'],
+  'tests/peers/archive/restore-': [
+    'packages/archive/src/restore/',
+    'packages/cli/src/operations/restore/',
+  ],
   'tests/peers/archive/undo-': ['packages/archive/src/subtree/'],
   'tests/peers/admin/locks': ['packages/admin/src/locks/', 'packages/api/src/locks/'],
   'tests/peers/admin/sessions': [
