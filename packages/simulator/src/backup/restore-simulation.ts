@@ -10,7 +10,7 @@ import {
   type RestorePlan,
 } from '@meerkat/archive';
 import { lastLoggedZxid, passwordBytes, writeSessionPassword } from '@meerkat/engine';
-import { assert, asZxid, formatZxid, makeZxid } from '@meerkat/protocol';
+import { assert, asZxid, formatZxid } from '@meerkat/protocol';
 import { compareTrees } from '../checkers/state-comparison.ts';
 import { ScriptedCluster } from '../cluster/scripted-cluster.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
@@ -123,11 +123,6 @@ export class RestoreSimulation {
     const tree = await restoredTree(plan.snapshot());
     checkTree(tree, history, plan);
     checkNumbers(tree, history, zxid);
-    demand(
-      makeZxid(plan.epoch, 0) > history.last.zxid,
-      'zxids do not go back in a restore',
-      () => `epoch ${plan.epoch}`,
-    );
     const line = await RestoredLine.begin(this.#repository, plan, cluster.clock.wallMs());
     await install(cluster, 1, plan);
     // Member 3 may be forgotten, and start with its old or empty disk.

@@ -39,6 +39,11 @@ export async function restoredTree(snapshot: Chunks): Promise<ModelTree> {
 
 /** Checks that a tree is the model's at the target of a plan, after the end of all sessions. */
 export function checkTree(tree: ModelTree, history: ModelHistory, plan: RestorePlan): void {
+  demand(
+    makeZxid(plan.epoch, 0) > history.last.zxid,
+    'zxids do not go back in a restore',
+    () => `epoch ${plan.epoch}`,
+  );
   const { zxid } = plan.target;
   let { tree: model, sessions } = history.at(history.indexAt(zxid));
   for (const session of sessions) {
