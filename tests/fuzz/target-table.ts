@@ -15,6 +15,7 @@ const compression = () => import('./targets/compression.ts');
 const configuration = () => import('./targets/configuration.ts');
 const history = () => import('./targets/history.ts');
 const consAnswer = () => import('./targets/cons-answer.ts');
+const backupSegment = () => import('./targets/backup-segment.ts');
 const dataFiles = () => import('./targets/data-files.ts');
 const exportFile = () => import('./targets/export-file.ts');
 const frames = () => import('./targets/frames.ts');
@@ -63,6 +64,7 @@ export const targetTable: readonly TargetEntry[] = [
   { name: 'log-index', share: 100, load: async () => (await history()).logIndex() },
   { name: 'json-value', share: 100, load: async () => (await history()).jsonValue() },
   { name: 'cons-answer', share: 100, load: async () => (await consAnswer()).consAnswer() },
+  { name: 'backup-segment', share: 100, load: async () => (await backupSegment()).backupSegment() },
   { name: 'digest-response', share: 300, load: async () => (await identities()).digestResponse() },
   {
     name: 'digest-challenge',

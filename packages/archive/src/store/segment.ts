@@ -6,7 +6,7 @@ import {
   timeIn,
   writeLogHeader,
 } from '@meerkat/engine';
-import { asZxid, formatZxid, JuteWriter, type Zxid } from '@meerkat/protocol';
+import { asZxid, formatZxid, JuteError, JuteWriter, type Zxid } from '@meerkat/protocol';
 import { memoryFile } from '../source/memory-file.ts';
 import { startsWith } from './chunks.ts';
 
@@ -74,12 +74,12 @@ export class SegmentBuilder {
 /**
  * Checks the header, the checksums and the zxids of a stored segment.
  *
- * @throws Error with the reason
+ * @throws JuteError with the reason
  */
 export function parseSegment(bytes: Uint8Array): Segment {
   const previous = bytes.subarray(dbidOffset, fileHeaderBytes).reduce((a, b) => a * 256 + b, 0);
   if (!Number.isSafeInteger(previous) || !startsWith(bytes, header(previous))) {
-    throw new Error('its header is not that of a log');
+    throw new JuteError('its header is not that of a log');
   }
   const previousZxid = asZxid(previous);
   const reader = segmentReader(bytes);
@@ -92,7 +92,7 @@ export function parseSegment(bytes: Uint8Array): Segment {
     lastOffset = reader.offset;
   }
   if (firstZxid === undefined || reader.offset !== bytes.length) {
-    throw new Error(`the transaction after ${formatZxid(zxid)} is damaged or missing`);
+    throw new JuteError(`the transaction after ${formatZxid(zxid)} is damaged or missing`);
   }
   const firstTimeMs = timeIn(bytes, fileHeaderBytes + recordHeadBytes);
   const record = bytes.slice(lastOffset + recordHeadBytes, -1);
