@@ -44,7 +44,7 @@ peerTest(
     await sh('apt-get purge "?exact-name(zookeeper)"; ! getent passwd zookeeper');
     assert.match(await sh(install), /then run: systemctl enable --now meerkat/);
     t.diagnostic(`installed: ${await sh("dpkg-query --show meerkat | tr '\\t' ' '")}`);
-    await sh('systemd-analyze verify --recursive-errors=no meerkat.service');
+    await sh('systemd-analyze verify --recursive-errors=no /usr/lib/systemd/system/meerkat*');
     assert.equal(await sh('stat -c "%U %a" /var/lib/meerkat'), 'zookeeper 750');
     assert.equal(await srvr(sh), '');
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { S3Service } from '../../peers/archive/support/s3-service.ts';
 import { peerTest } from '../../peers/support/peers.ts';
 import { assertServes } from '../support/built-pages.ts';
 import { nodePath, nodeVersions } from './support/consumers.ts';
@@ -93,6 +94,17 @@ peerTest('the command finds the native library for Kerberos', ['krb5kdc'], async
   const program =
     "require('./node_modules/meerkat/dist/node_modules/koffi').load('libgssapi_krb5.so.2')";
   await installed.run('node', '--eval', program);
+});
+
+peerTest('the command has its library for S3', [], async (t) => {
+  const s3 = new S3Service();
+  t.after(() => s3.close());
+  await s3.start();
+  const variables = Object.entries(s3.environment).map((pair) => pair.join('='));
+  await installed.run('mkdir', '-p', 'archived/version-2');
+  const init = ['backup', 'init', 'archived', '--store', 's3://backups'];
+  const { stdout } = await installed.run('env', ...variables, 'node', command, ...init);
+  assert.match(stdout, /^created s3:/);
 });
 
 async function assertAcceptsWrites(servers: string, node = 'node'): Promise<void> {

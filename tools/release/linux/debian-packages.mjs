@@ -41,10 +41,15 @@ async function commonFiles() {
   /** @param {string} shell */
   const completion = (shell) =>
     run(process.execPath, ['packages/cli/bin/meerkat.js', 'completion', shell]);
+  /** @type {[string, string][]} */
+  const units = readdirSync(join(root, 'deploy/systemd')).map((name) => [
+    `usr/lib/systemd/system/${name}`,
+    source(`deploy/systemd/${name}`),
+  ]);
   return {
     'etc/default/meerkat': source('deploy/debian/default'),
     'etc/meerkat/zoo.cfg': source('deploy/debian/zoo.cfg'),
-    'usr/lib/systemd/system/meerkat.service': source('deploy/systemd/meerkat.service'),
+    ...Object.fromEntries(units),
     'usr/share/bash-completion/completions/meerkat': await completion('bash'),
     [`${documents}/changelog.gz`]: gzipSync(source('CHANGELOG.md'), { level: 9 }),
     [`${documents}/installing.md`]: source('docs/installing.md'),
