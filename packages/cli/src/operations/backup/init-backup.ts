@@ -5,7 +5,7 @@ import { ArchiveError, Archiver, Repository } from '@meerkat/archive';
 import { printJson, printLine } from '../base/run-operation.ts';
 import { isBucket, openCodec, openRepository, openStore } from '../stores/open-repository.ts';
 import { type ListOptions, printLines } from './list-backups.ts';
-import { LocalMember } from './local-member.ts';
+import { LocalMember, lowerPriority } from './local-member.ts';
 import {
   type BackupIdentity,
   readIdentity,
@@ -72,6 +72,7 @@ export async function backUpNow(argument: string | undefined, options: NowOption
   const local = new LocalMember(place);
   const settings = settingsOf(local, options);
   const member = local.archived(settings);
+  lowerPriority();
   await member.ask();
   const isNew = readIdentity(local.dataDir) === null;
   const repository = await (isNew

@@ -1,4 +1,5 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
+import { constants, getPriority, setPriority } from 'node:os';
 import { dirname, join } from 'node:path';
 import { parseMntr, parseSrvr } from '@meerkat/admin';
 import {
@@ -81,6 +82,11 @@ export class LocalMember {
     const own = replica.ensemble?.members.members.get(replica.ensemble.myId)?.addresses[0];
     return { host: (hasTls ? own?.host : undefined) ?? 'localhost', port };
   }
+}
+
+/** Lets the member go before this thread when the processors are busy. */
+export function lowerPriority(): void {
+  setPriority(Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL));
 }
 
 type Connection = Pick<BackupIdentity, 'server' | 'clientConfiguration'>;

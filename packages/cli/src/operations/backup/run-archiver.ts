@@ -1,4 +1,3 @@
-import { constants, getPriority, setPriority } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { bytesText } from '@meerkat/api/text';
@@ -8,7 +7,7 @@ import { printJson, printLine } from '../base/run-operation.ts';
 import { utcText } from '../base/time-text.ts';
 import { openIndexer } from '../source/open-indexes.ts';
 import { openCodec, openStore } from '../stores/open-repository.ts';
-import { LocalMember } from './local-member.ts';
+import { LocalMember, lowerPriority } from './local-member.ts';
 import { readStatus, requireIdentity, requireJoined, writeStatus } from './member-files.ts';
 import { openSpool } from './open-spool.ts';
 
@@ -30,9 +29,8 @@ export async function runArchiver(place: string, options: RunOptions): Promise<v
   const local = new LocalMember(place);
   const { dataDir } = local;
   const archiver = await createArchiver(local, options);
-  // The member's threads go first when the processors are busy.
-  setPriority(Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL));
   const indexer = openIndexer(place);
+  lowerPriority();
   let printed: ArchiverStatus | undefined;
   for (;;) {
     const dueMs = performance.now() + options.interval;
