@@ -37,6 +37,8 @@ Scenarios (default: throughput):
   write-tail  the 99.9th percentile of writes with and without these
   replay      recursive watches get the events of 10,000 transactions after a change of leader
   monitoring  the cost of a scrape per second and three open pages, for 5 times --seconds
+  archiver    its processor time and memory at 5,000 writes per second, for --rounds uploads
+  backup      latency of reads during a full backup of --znodes
   flood       latency of 20 clients while another one floods a server, or a follower
   history     the first line of meerkat history over 10 million transactions (2 GB in --data)
   console     the web console in Chromium: start, 100,000 children, a change of the leader
@@ -118,6 +120,7 @@ async function runScenarios(names) {
   const { executableStartup, startup } = await import('./startup.mjs');
   const { ensemble } = await import('./ensemble.mjs');
   const { restore } = await import('./restore.mjs');
+  const { archiver, fullBackup } = await import('./backup.mjs');
   const { flood } = await import('./flood.mjs');
   const { history } = await import('./history.mjs');
   const { show } = await import('./show.mjs');
@@ -143,6 +146,8 @@ async function runScenarios(names) {
     memory,
     sessions,
     restore,
+    archiver,
+    backup: fullBackup,
     flood,
     ensemble,
     history,

@@ -99,8 +99,7 @@ export class ServerProcess {
    */
   cpuMs(of = 'process') {
     const file = `/proc/${this.pid}${of === 'process' ? '' : `/task/${this.pid}`}/stat`;
-    const fields = readFileSync(file, 'utf8').split(') ')[1]?.split(' ') ?? [];
-    return ((Number(fields[11]) + Number(fields[12])) * 1000) / ticksPerSecond;
+    return processorMs(file);
   }
 
   /**
@@ -225,6 +224,15 @@ export class ServerProcess {
       }, 300_000);
     });
   }
+}
+
+/**
+ * Returns the processor time of a process or thread so far, ms.
+ * @param {string} file its `stat` in /proc
+ */
+export function processorMs(file) {
+  const fields = readFileSync(file, 'utf8').split(') ')[1]?.split(' ') ?? [];
+  return ((Number(fields[11]) + Number(fields[12])) * 1000) / ticksPerSecond;
 }
 
 /** Whether the Java server is installed. */
