@@ -1,5 +1,5 @@
-import { follows, LogFileReader, listLogs, listSnapshots } from '@meerkat/engine';
-import { counterOf, epochOf, type Zxid } from '@meerkat/protocol';
+import { follows, LogFileReader, type LogSource, listLogs, listSnapshots } from '@meerkat/engine';
+import { counterOf, epochOf, JuteWriter, type Zxid } from '@meerkat/protocol';
 import { backupLimits } from '../base/limits.ts';
 import { type LogPosition, type Segment, SegmentBuilder } from '../store/segment.ts';
 import {
@@ -20,20 +20,28 @@ import {
  */
 export class MemberLog {
   readonly #member: ArchivedMember;
+  readonly #files: LogSource;
+  #writer: JuteWriter | undefined;
   /** A record that was read before, to spare a search from the start of its file. */
   #bookmark: Bookmark | null = null;
 
   constructor(member: ArchivedMember) {
     this.#member = member;
+    this.#files = withSmallReads(member.disk);
   }
 
-  /** Yields the committed transactions after a position, and returns why there are no more. */
+  /**
+   * Yields the committed transactions after a position, and returns why there are no more. The
+   * `bytes` of a segment are valid until the next one is read.
+   */
   *segments(after: LogPosition, progress: MemberProgress): Generator<Segment, LogEnd> {
     if (progress.zxid < after.zxid) return 'behind';
     const epoch = epochOf(progress.zxid);
-    if (this.walk(after, progress, ({ zxid }) => epochOf(zxid) < epoch) === 'gap') return 'gap';
+    const isEarlier = ({ zxid }: { zxid: Zxid }) => epochOf(zxid) < epoch;
+    if (isEarlier(after) && this.walk(after, progress, isEarlier) === 'gap') return 'gap';
+    this.#writer ??= new JuteWriter(backupLimits.segmentBytesMax + backupLimits.chunkBytes);
     for (let position = after; ; ) {
-      const builder = new SegmentBuilder(position.zxid);
+      const builder = new SegmentBuilder(position.zxid, this.#writer);
       const end = this.walk(position, progress, (reader) => {
         builder.add(reader);
         return builder.sizeBytes < backupLimits.segmentBytesMax;
@@ -65,13 +73,15 @@ export class MemberLog {
         if (last !== null && zxid <= last) continue;
         if (zxid === after.zxid) {
           requireSameRecord(after, reader.bytes.subarray(reader.start, reader.end));
-          this.#bookmark = { path, zxid, offset: reader.offset, record: reader.record };
+          this.#mark(path, reader);
         } else if (zxid > after.zxid) {
           if (last === progress.zxid) return 'complete';
           if (last === null || !this.#isNext(last, zxid, progress, isDamaged)) return 'gap';
           if (last < after.zxid) throw new ForkError(after.zxid);
           if (zxid > progress.zxid) return 'complete';
-          if (!visit(reader)) return null;
+          const isStopped = !visit(reader);
+          if (isStopped || zxid === progress.zxid) this.#mark(path, reader);
+          if (isStopped) return null;
         }
         last = zxid;
         isDamaged = false;
@@ -106,7 +116,7 @@ export class MemberLog {
     const logs = listLogs(disk, folders.logs);
     const first = logs.findLastIndex(({ zxid }) => zxid <= fromZxid);
     for (const { path } of logs.slice(Math.max(0, first))) {
-      const reader = new LogFileReader(disk, path, this.#validBookmark(path, fromZxid));
+      const reader = new LogFileReader(this.#files, path, this.#validBookmark(path, fromZxid));
       try {
         yield { path, reader };
       } finally {
@@ -115,11 +125,15 @@ export class MemberLog {
     }
   }
 
+  #mark(path: string, { zxid, offset, record }: LogFileReader): void {
+    this.#bookmark = { path, zxid, offset, record };
+  }
+
   /** The member may have cut and rewritten the file. */
   #validBookmark(path: string, fromZxid: Zxid): Bookmark | null {
     const bookmark = this.#bookmark;
     if (bookmark === null || bookmark.path !== path || bookmark.zxid > fromZxid) return null;
-    const reader = new LogFileReader(this.#member.disk, path, bookmark);
+    const reader = new LogFileReader(this.#files, path, bookmark);
     try {
       return reader.next() && reader.zxid === bookmark.zxid ? bookmark : null;
     } finally {
@@ -145,4 +159,14 @@ interface Bookmark {
   readonly zxid: Zxid;
   readonly offset: number;
   readonly record: number;
+}
+
+/** A reader asks for a megabyte at a time, but a round often needs only a few records. */
+function withSmallReads(disk: LogSource): LogSource {
+  return {
+    sizeBytes: (path) => disk.sizeBytes(path),
+    openForReading: (path, compression) => disk.openForReading(path, compression),
+    readRange: (path, position, length) =>
+      disk.readRange(path, position, Math.min(length, backupLimits.chunkBytes)),
+  };
 }

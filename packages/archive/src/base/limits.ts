@@ -47,7 +47,7 @@ export const backupLimits = {
   objectBytesMax: 300_000_000,
   /** Number of segments that are fetched at the same time. */
   fetchesMax: 20,
-  /** Size of the parts in which a snapshot is read. */
+  /** Size of the parts in which a member's files are read. */
   chunkBytes: 65_536,
   /** The spool does not grow while its disk has less free space. */
   spoolDiskFreeBytesMin: 1_000_000_000,

@@ -17,7 +17,7 @@ export interface ObjectStore {
   remove(key: string): Promise<void>;
 }
 
-/** Content of any size, in parts. A part does not change after it was yielded. */
+/** Content of any size, in parts. A part does not change while the content is in use. */
 export type Chunks = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 
 /** The compression and cryptography of the platform. */

@@ -33,13 +33,15 @@ export interface LogPosition {
 
 /** Makes a segment of records. */
 export class SegmentBuilder {
-  readonly #writer = new JuteWriter();
+  readonly #writer: JuteWriter;
   readonly #previousZxid: Zxid;
   #firstZxid: Zxid | null = null;
   #lastZxid: Zxid;
   #lastStart = 0;
 
-  constructor(previousZxid: Zxid) {
+  /** @param writer is overwritten, and then has the bytes of the segment */
+  constructor(previousZxid: Zxid, writer: JuteWriter = new JuteWriter()) {
+    this.#writer = writer.clear();
     this.#previousZxid = previousZxid;
     this.#lastZxid = previousZxid;
     this.#writer.writeBytes(header(previousZxid), 0, fileHeaderBytes);

@@ -36,6 +36,8 @@ export const storeLimits = {
   temporaryFileAgeMsMax: 3_600_000,
   /** Size of an archiver's spool, in millions of bytes. `--spool-mb`. */
   spoolMbMax: 1000,
+  /** Size of the buffers that an archiver keeps between two rounds. */
+  idleBufferBytesMax: 12_000_000,
 } as const;
 
 /** The limits of an exchange of a four-letter word. */

@@ -7,6 +7,7 @@ import { printJson, printLine } from '../base/run-operation.ts';
 import { utcText } from '../base/time-text.ts';
 import { openIndexer } from '../source/open-indexes.ts';
 import { openCodec, openStore } from '../stores/open-repository.ts';
+import { freeBuffers } from './free-buffers.ts';
 import { LocalMember, lowerPriority } from './local-member.ts';
 import { readStatus, requireIdentity, requireJoined, writeStatus } from './member-files.ts';
 import { openSpool } from './open-spool.ts';
@@ -49,6 +50,7 @@ export async function runArchiver(place: string, options: RunOptions): Promise<v
       printed = status;
     }
     await indexer.step();
+    freeBuffers();
     await delay(Math.max(1, dueMs - performance.now()));
   }
 }
