@@ -51,11 +51,12 @@ export async function writeEmbeddedFiles(modules) {
 }
 
 /**
+ * Bundles modules of a package into `<target>/dist`.
  * @param {string} source the folder of a package
  * @param {readonly string[]} entries
  * @param {string} target
  */
-function bundleModules(source, entries, target) {
+export function bundleModules(source, entries, target) {
   return build({
     ...options,
     entryPoints: entries.map((entry) => join(source, 'dist', entry)),

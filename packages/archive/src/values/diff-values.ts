@@ -1,4 +1,5 @@
-import { diffArrays } from 'diff';
+// The index of the library would add twenty modules to the start of each command.
+import { diffArrays } from 'diff/lib/diff/array.js';
 import { archiveLimits } from '../base/limits.ts';
 import { compactText, type JsonValue, keyPath, parseJson } from './json-value.ts';
 import { firstDifference, linesOf, type Value, valueText } from './value-text.ts';

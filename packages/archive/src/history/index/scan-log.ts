@@ -22,6 +22,7 @@ export function scanLog(log: SourceLog, file: LogSource): ScannedLog {
   const runs: { -readonly [Field in keyof Run]: number }[] = [];
   const offsets: number[] = [];
   const bareCloses: number[] = [];
+  const body = new JuteReader();
   let lastOffset = 0;
   const reader = new LogFileReader(file, log.path);
   try {
@@ -33,7 +34,7 @@ export function scanLog(log: SourceLog, file: LogSource): ScannedLog {
       else runs.push({ firstRecord: record, firstZxid: zxid, lastZxid: zxid });
       if (record % recordsPerOffset === 0) offsets.push(reader.offset);
       lastOffset = reader.offset;
-      const paths = changedPaths(reader);
+      const paths = changedPaths(reader, body);
       if (paths === null) bareCloses.push(record);
       for (const path of paths ?? []) {
         const records = recordsByPath.get(path);
@@ -84,9 +85,9 @@ export interface Run {
 export const recordsPerOffset = 64;
 
 /** Returns null for a closeSession without a list of paths. */
-function changedPaths({ bytes, start, end }: LogRecord): string[] | null {
+function changedPaths({ bytes, start, end }: LogRecord, body: JuteReader): string[] | null {
   const type = typeIn(bytes, start);
-  const body = new JuteReader(bytes, start + transactionBytesMin, end);
+  body.reset(bytes, start + transactionBytesMin, end);
   if (typesWithPathFirst.has(type)) return [readPath(body)];
   if (type === OpCode.closeSession && !hasPathList(body)) return null;
   return decodeTransaction(bytes, start, end).changes.map(({ path }) => path);
