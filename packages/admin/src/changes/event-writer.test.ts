@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { PassThrough } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
-import { OpCode } from '@meerkat/protocol';
+import { asZxid, OpCode } from '@meerkat/protocol';
 import { adminLimits } from '../base/limits.ts';
 import { entriesOf } from './change-filter.ts';
 import { EventWriter } from './event-writer.ts';
 
 const path = `/${'x'.repeat(adminLimits.streamUnsentBytesMax)}`;
 const changes = [{ type: 'delete', path, version: null }] as const;
-const header = { zxid: 6, timeMs: 0, session: '0x1', cxid: 1, type: OpCode.delete };
+const header = { zxid: asZxid(6), timeMs: 0, session: '0x1', cxid: 1, type: OpCode.delete };
 const large = entriesOf([{ ...header, changes }], () => true);
 
 function start(t: TestContext): { output: PassThrough; writer: EventWriter } {

@@ -7,7 +7,7 @@ import { pathTransactions } from './path-transactions.ts';
 
 /**
  * Yields the changes of selected paths, and the gaps between them. The log has only new data, so
- * the old data is looked up: for the first transaction alone, then for ever larger batches.
+ * the old data is looked up: for the first transaction alone, then for growing batches.
  *
  * @param compared the types of changes that need their old data
  */
