@@ -11,8 +11,8 @@ import { purgeHistory } from './history/purge-history.ts';
 import type { Log } from './logging/log.ts';
 
 /**
- * Deletes old snapshots and logs, with their authors and indexes, at the start and then every `autopurge.purgeInterval`
- * (`DatadirCleanupManager.java`).
+ * Deletes old snapshots and logs, with their authors and indexes, at the start and then every
+ * `autopurge.purgeInterval` (`DatadirCleanupManager.java`).
  */
 export class PurgeTask implements TimerListener {
   readonly #clock: Clock;

@@ -84,7 +84,7 @@ export class RequestFlow implements FrameReceiver {
     if (!connection.backlog.mayGrow) this.#backpressure.pause(connection);
   }
 
-  /** Gives the next quota to held connections that have paid, and to replays. They continue in `endTurn`. */
+  /** Lets replays, and held connections that have paid, continue in `endTurn`. */
   releaseHeld(): void {
     this.#dispatcher.waiting.replayUnits = 0;
     if (this.#host.fairService.heldCount === 0) return;
