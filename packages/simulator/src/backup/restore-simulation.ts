@@ -104,11 +104,11 @@ export class RestoreSimulation {
       .map((member) => ({ member, zxid: lastLoggedZxid(member.disk, member.logDirectory) }))
       .sort((a, b) => b.zxid - a.zxid);
     for (const [index, { member }] of old.slice(0, 3).entries()) {
-      const heir = this.#cluster.member(index + 1);
+      const successor = this.#cluster.member(index + 1);
       for (const folder of [member.snapshotDirectory, member.logDirectory]) {
         for (const name of member.disk.list(folder)) {
-          heir.disk.place(
-            `${heir.snapshotDirectory}/${name}`,
+          successor.disk.place(
+            `${successor.snapshotDirectory}/${name}`,
             member.disk.contentOf(`${folder}/${name}`),
           );
         }
