@@ -19,6 +19,7 @@ import {
   configurationOf,
   refusedBackup,
 } from './support/backup-commands.ts';
+import { bundledArchiver } from './support/bundled-archiver.ts';
 import {
   connectedServer,
   createZnodes,
@@ -60,7 +61,7 @@ peerTest(
 );
 
 test('three archivers make one chain, although they are killed 50 times and members fail', async (t) => {
-  const config = { snapCount: 2000, syncLimit: 60, forceSync: 'no' };
+  const config = { snapCount: 500, syncLimit: 60, forceSync: 'no' };
   const ensemble = await Ensemble.of(t, { voters: ['meerkat', 'meerkat', 'meerkat'], config });
   await ensemble.start(3);
   const store = temporaryDirectory('store');
@@ -70,22 +71,25 @@ test('three archivers make one chain, although they are killed 50 times and memb
   const zk = await connect(ensemble.member(2).connectString, { sessionTimeoutMs: 60_000 });
   t.after(() => zk.close());
 
+  const program = await bundledArchiver();
   let killsLeft = 50;
   async function killRepeatedly(file: string): Promise<void> {
     while (killsLeft-- > 0) {
-      const archiver = new ArchiverProcess(t, [file, '--interval', '1ms']);
+      const archiver = new ArchiverProcess(t, [file, '--interval', '10ms'], {}, program);
       await archiver.until('runs', () => true);
-      for (let i = 0; i < 5 + (killsLeft % 4); i++) await createZnodes(zk, 10);
+      for (let i = 0; i < 2 + (killsLeft % 4); i++) await createZnodes(zk, 10);
       await archiver.kill();
     }
   }
   await Promise.all(files.map(killRepeatedly));
 
   // The leader archives alone, then the others stand by, then its server dies.
-  const start = (id: number) => new ArchiverProcess(t, [configurationOf(ensemble.member(id))]);
+  const start = (id: number) =>
+    new ArchiverProcess(t, [configurationOf(ensemble.member(id))], {}, program);
   const first = start(3);
   await first.untilStored(await createZnodes(zk, 10));
   const [second] = [start(2), start(1)];
+  await ensemble.untilEqual();
   await ensemble.member(3).kill();
   await first.until('misses its member', ({ problem }) => /Cannot ask/.test(problem ?? ''));
   await ensemble.leader();

@@ -22,8 +22,15 @@ export class S3Service {
       // Its continuation tokens use DES.
       '--openssl-legacy-provider',
       createRequire(import.meta.url).resolve('s3rver/bin/s3rver.js'),
-      ...['-d', temporaryDirectory('s3'), '-a', host, '-p', '0', '--silent'],
-      ...['--configure-bucket', 'backups'],
+      '-d',
+      temporaryDirectory('s3'),
+      '-a',
+      host,
+      '-p',
+      '0',
+      '--silent',
+      '--configure-bucket',
+      'backups',
     ]),
   );
   #port = 0;

@@ -35,7 +35,10 @@ export async function connectedServer(
 ): Promise<ConnectedServer> {
   const server = await ServerUnderTest.start(options);
   const zk = await connect(server.connectString, { sessionTimeoutMs: 40_000 });
-  t.after(() => zk.close().finally(() => server.kill()));
+  t.after(async () => {
+    await zk.close();
+    await server.kill();
+  });
   return { server, configuration: join(server.directory, 'zoo.cfg'), zk };
 }
 
