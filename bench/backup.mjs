@@ -125,6 +125,10 @@ function withServer(settings, use) {
     const [data, store] = [join(directory, 'data'), join(directory, 'store')];
     const server = await ServerProcess.start({ target: 'meerkat', dataDirectory: data });
     const args = [data, '--server', server.address, '--store', store];
-    await use({ server, data, store, args }).finally(() => server.stop());
+    try {
+      await use({ server, data, store, args });
+    } finally {
+      await server.stop();
+    }
   });
 }

@@ -62,8 +62,8 @@ const natural: FieldTest = (value) => Number.isSafeInteger(value) && Number(valu
 
 /** The tests of common fields. */
 export const field = {
-  text: text as FieldTest,
-  natural: natural as FieldTest,
+  text: (value: unknown): boolean => text(value),
+  natural: (value: unknown): boolean => natural(value),
   flag: (value: unknown): boolean => typeof value === 'boolean',
   texts: (value: unknown): boolean => Array.isArray(value) && value.every(text),
   oneOf(...choices: readonly unknown[]): FieldTest {

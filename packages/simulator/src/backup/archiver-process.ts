@@ -75,7 +75,13 @@ export class ArchiverProcess {
     });
     const member = archivedMember(this.#member, random.percent(50));
     // The member's files may have changed by the time that its answer arrives.
-    const ask = () => member.ask().finally(() => this.#wait());
+    const ask = async () => {
+      try {
+        return await member.ask();
+      } finally {
+        await this.#wait();
+      }
+    };
     const openRepository = () => Repository.open(store, codec);
     return new Archiver({ member: { ...member, ask }, clock, spool, openRepository });
   }
