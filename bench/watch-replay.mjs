@@ -20,7 +20,11 @@ export async function watchReplay({ data, watchers }) {
     const { events, doneMs, readMs } = await withDirectory(data, async (directory) => {
       const config = { maxSessionTimeout: timeoutMs };
       const ensemble = await EnsembleProcesses.start('meerkat', directory, config);
-      return measureReplay(ensemble, watchers, subtrees).finally(() => ensemble.stop());
+      try {
+        return await measureReplay(ensemble, watchers, subtrees);
+      } finally {
+        await ensemble.stop();
+      }
     });
     rows.push([
       whole(subtrees),

@@ -67,7 +67,11 @@ async function makeChanges(member: EnsembleMember): Promise<string[]> {
     zk.setData(path, '2'),
     zk.delete(path),
   ];
-  await Promise.all(paths.flatMap(change)).finally(() => zk.close());
+  try {
+    await Promise.all(paths.flatMap(change));
+  } finally {
+    await zk.close();
+  }
   const types = ['NodeCreated', 'NodeDataChanged', 'NodeDataChanged', 'NodeDeleted'];
   return paths.flatMap((path) => types.map((type) => `${type} ${path}`));
 }
