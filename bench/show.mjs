@@ -13,7 +13,11 @@ const reportPeak =
 export function show({ data, znodes, rounds }) {
   return withDirectory(data, async (dataDirectory) => {
     const server = await ServerProcess.start({ target: 'meerkat', dataDirectory });
-    await createZnodes(server, znodes).finally(() => server.stop());
+    try {
+      await createZnodes(server, znodes);
+    } finally {
+      await server.stop();
+    }
     const command = [
       'show',
       '/bench/d0000000000',

@@ -67,7 +67,9 @@ export async function loadSnapshot(
   );
 }
 
-/** Whether a snapshot that does not record its end was complete before the transaction after `zxid`. */
+/**
+ * Whether a snapshot that does not record its end was complete before the transaction after `zxid`.
+ */
 async function endsBy(file: SourceSnapshot, zxid: Zxid, source: Source): Promise<boolean> {
   if (file.zxid === 0) return true;
   const { firstOut } = await findBoundary(source, { kind: 'zxid', zxid });

@@ -1,4 +1,6 @@
-/** `meerkat snapshot compare`. Its text is that of zkSnapshotComparer, for scripts that parse it. */
+/**
+ * `meerkat snapshot compare`. Its text is that of zkSnapshotComparer, for scripts that parse it.
+ */
 import { SnapshotTree, type TreeNode } from './snapshot-tree.ts';
 import { ToolTerminal } from './tool-terminal.ts';
 

@@ -11,7 +11,9 @@ export interface RawRecord {
   readonly isSound: boolean;
 }
 
-/** A log that may be damaged. In contrast to a server, this reader continues after a wrong checksum. */
+/**
+ * A log that may be damaged. In contrast to a server, this reader continues after a wrong checksum.
+ */
 export class LogFile {
   readonly path: string;
   readonly header: Buffer;

@@ -15,7 +15,11 @@ export class ToolTerminal {
   static async run(tool: (terminal: ToolTerminal) => Promise<void>): Promise<void> {
     const terminal = new ToolTerminal();
     try {
-      await tool(terminal).finally(() => terminal.flush());
+      try {
+        await tool(terminal);
+      } finally {
+        await terminal.flush();
+      }
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'EPIPE') throw error;
     } finally {
