@@ -61,8 +61,9 @@ function namesIn(program) {
 function targetOf(node) {
   if (node.type === 'AssignmentExpression') return node.left;
   if (node.type === 'UpdateExpression') return node.argument;
-  if (node.type === 'ForInStatement' || node.type === 'ForOfStatement') return node.left;
-  return null;
+  if (node.type !== 'ForInStatement' && node.type !== 'ForOfStatement') return null;
+  // `for (const name of …)` declares a new variable.
+  return node.left.type === 'VariableDeclaration' && node.left.kind !== 'var' ? null : node.left;
 }
 
 /**
