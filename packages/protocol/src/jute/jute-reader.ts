@@ -16,7 +16,8 @@ export class JuteReader {
   position = 0;
   /** End of the range. */
   end = 0;
-  #view: DataView = emptyView;
+  /** A view of all of `bytes`. */
+  view: DataView = emptyView;
 
   constructor(bytes?: Uint8Array, start = 0, end?: number) {
     if (bytes !== undefined) this.reset(bytes, start, end ?? bytes.length);
@@ -26,7 +27,7 @@ export class JuteReader {
   reset(bytes: Uint8Array, start: number, end: number): this {
     if (bytes !== this.bytes) {
       this.bytes = bytes;
-      this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+      this.view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
     }
     this.position = start;
     this.end = end;
@@ -40,7 +41,7 @@ export class JuteReader {
 
   readByte(): number {
     const at = this.#take(1);
-    return this.#view.getInt8(at);
+    return this.view.getInt8(at);
   }
 
   /** Reads one byte; every nonzero value is true. */
@@ -50,7 +51,7 @@ export class JuteReader {
 
   readInt(): number {
     const at = this.#take(4);
-    return this.#view.getInt32(at);
+    return this.view.getInt32(at);
   }
 
   /**
@@ -58,7 +59,7 @@ export class JuteReader {
    */
   readLongAsDouble(): number {
     const at = this.#take(8);
-    return this.#view.getInt32(at) * two32 + this.#view.getUint32(at + 4);
+    return this.view.getInt32(at) * two32 + this.view.getUint32(at + 4);
   }
 
   /** Reads a 64-bit integer that must be within ±2^53: a zxid or a time. */

@@ -1,3 +1,4 @@
+import { copyBytes } from './copy-bytes.ts';
 import { encodeUtf8, utf8Bytes } from './utf8.ts';
 
 const two32 = 4294967296;
@@ -97,6 +98,12 @@ export class JuteWriter {
         at,
       );
     }
+  }
+
+  /** Like `writeBytes`, and faster for a caller that has a view already. */
+  writeView(source: DataView, start: number, end: number): void {
+    const at = this.reserve(end - start);
+    copyBytes(source, start, end, this.view, at);
   }
 
   /** Writes a string; null has the length -1. */
