@@ -42,7 +42,8 @@ const folders = {
   },
   engine: {
     quorum: [],
-    base: ['quorum'],
+    simd: [],
+    base: ['quorum', 'simd'],
     'tree/memory': [],
     'tree/znodes': ['base', 'tree/memory'],
     'tree/quotas': ['tree/memory', 'tree/znodes'],
@@ -51,7 +52,7 @@ const folders = {
     watches: ['base', 'tree/znodes'],
     sessions: ['base'],
     'storage/files': ['base'],
-    'storage/log': ['base', 'storage/files'],
+    'storage/log': ['base', 'simd', 'storage/files'],
     'storage/snapshot': ['base', 'storage/files', 'storage/log'],
     storage: ['base', 'storage/files', 'storage/log', 'storage/snapshot'],
     election: ['base', 'quorum'],

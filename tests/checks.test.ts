@@ -29,6 +29,11 @@ interface MessageFinder {
   renderMessages: () => string;
 }
 
+interface WatCompiler {
+  compiledWatPath: string;
+  compileWat: () => Promise<string>;
+}
+
 interface QuickRun {
   isInQuickRun: (source: string, changed: string[]) => boolean;
   isWholeRun: (environment: Record<string, string>) => boolean;
@@ -140,6 +145,11 @@ test('messages are found whole, with names for their values', () => {
 test('docs/messages.md is up to date with the sources', () => {
   const page = readFileSync(join(repositoryRoot, 'docs/messages.md'), 'utf8');
   assert.ok(page === renderMessages(), 'docs/messages.md is out of date: run `npm run generate`');
+});
+
+test('the compiled WebAssembly module is up to date with its text', async () => {
+  const { compiledWatPath, compileWat } = await tool<WatCompiler>('compile-wat.mjs');
+  assert.equal(readFileSync(compiledWatPath, 'utf8'), await compileWat(), 'run `npm run generate`');
 });
 
 test('the quick run has the unit tests, and the slow tests whose subject has changed', () => {

@@ -1,7 +1,9 @@
-// `npm run generate`: generates the record codecs from the schema, and the pages that are derived
-// from the sources: docs/errors.md, docs/configuration.md and docs/messages.md.
+// `npm run generate`: generates the record codecs from the schema, the WebAssembly module, and the
+// pages that are derived from the sources: docs/errors.md, docs/configuration.md and
+// docs/messages.md.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { compiledWatPath, compileWat } from './compile-wat.mjs';
 import { renderMessages } from './messages.mjs';
 import { root, runTool } from './set-up.mjs';
 
@@ -11,6 +13,8 @@ const { generateRecords } = await import('../packages/protocol/dist/records/gene
 const { generateErrorsPage } = await import('../packages/protocol/dist/errors-page.js');
 writeFileSync(join(root, 'packages/protocol/src/records/generated.ts'), generateRecords());
 writeFileSync(join(root, 'docs/errors.md'), generateErrorsPage());
+
+writeFileSync(compiledWatPath, await compileWat());
 
 compile('packages/server');
 const { renderConfigurationPage } = await import('@meerkat/server');

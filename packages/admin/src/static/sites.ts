@@ -14,12 +14,12 @@ export function playgroundSite(folder = '@meerkat/console/playground'): StaticSi
 }
 
 /**
- * Unlike the console, the playground may start workers, and may not call an API: the browser keeps
- * it away from the ensemble that serves it.
+ * Unlike the console, the playground may start workers and compile the engine's WebAssembly, and
+ * may not call an API: the browser keeps it away from the ensemble that serves it.
  */
 const playgroundPolicy = [
   "default-src 'none'",
-  "script-src 'self'",
+  "script-src 'self' 'wasm-unsafe-eval'",
   "style-src 'self'",
   "font-src 'self'",
   'img-src data:',

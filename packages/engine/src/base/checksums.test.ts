@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
 import { crc32 as crc32OfNode, deflateSync } from 'node:zlib';
 import fc from 'fast-check';
+import { SimdAdler32 } from '../simd/simd-adler32.ts';
 import {
   adler32,
   crc32,
@@ -10,6 +12,7 @@ import {
   crc32Update,
   crc32UpdateInt,
   crc32UpdateLong,
+  scalarAdler32,
 } from './checksums.ts';
 
 /** zlib ends its stream with the Adler-32 of the content. */
@@ -31,6 +34,24 @@ test('the largest possible sums stay exact', () => {
     assert.equal(adler32(bytes), adler32OfNode(bytes));
     assert.equal(crc32(bytes), crc32OfNode(bytes));
   }
+});
+
+test('WebAssembly and JavaScript continue the largest sums alike', () => {
+  const simd = new SimdAdler32();
+  const bytes = new Uint8Array(200_000).fill(255);
+  const seed = 0xfff0_fff0;
+  for (const end of [0, 1, 15, 16, 17, 4095, 4096, 4111, 4112, 65_535, 65_536, 65_537, 200_000]) {
+    assert.equal(simd.sum(bytes, 0, end, seed), scalarAdler32(bytes, 0, end, seed));
+    assert.equal(simd.sum(bytes, 0, end, 1), adler32OfNode(bytes.subarray(0, end)));
+  }
+});
+
+test('checksums are right in a process without WebAssembly', () => {
+  const program = `delete globalThis.WebAssembly;
+    const { adler32 } = await import('${import.meta.resolve('./checksums.js')}');
+    console.log(String(adler32(new Uint8Array(2e6).fill(9))));`;
+  const output = execFileSync(process.execPath, ['--input-type=module', '-e', program]);
+  assert.equal(Number(output), adler32OfNode(new Uint8Array(2e6).fill(9)));
 });
 
 test('random bytes have the checksums of zlib, whole and in two parts', () => {

@@ -3,20 +3,18 @@
  * (`java.util.zip.Adler32`), CRC-32 for tree digests (`java.util.zip.CRC32`). Both can be computed
  * in parts.
  */
+import { simdFor } from '../simd/simd-adler32.ts';
 
 const adlerModulus = 65521;
 
 /**
  * Number of bytes before the modulus is needed, so that the second sum stays below 2^31, where V8
- * keeps it a small integer: 255 n (n + 1) / 2 + (n + 1) 65520 < 2^31. A multiple of a block.
+ * keeps it a small integer: 255 n (n + 1) / 2 + (n + 1) 65520 < 2^31.
  */
 const adlerRunBytes = 3840;
 
 /** Length from which reading whole words pays for the `DataView` that it needs, bytes. */
 const longInputBytes = 1024;
-
-/** Long inputs are read in blocks of 16 words. Sums of sums of 16 bytes fit in 16 bits. */
-const blockBytes = 64;
 
 /** Adler-32 of no bytes. */
 export const adler32Seed = 1;
@@ -32,7 +30,20 @@ export function adler32(
   end: number = bytes.length,
   seed: number = adler32Seed,
 ): number {
-  if (end - start >= longInputBytes) return adler32OfLong(bytes, start, end, seed);
+  const simd = simdFor(end - start);
+  return simd === null ? scalarAdler32(bytes, start, end, seed) : simd.sum(bytes, start, end, seed);
+}
+
+/** `adler32` without WebAssembly. */
+export function scalarAdler32(bytes: Uint8Array, start: number, end: number, seed: number): number {
+  let checksum = seed;
+  for (let at = start; at < end; at += adlerRunBytes) {
+    checksum = adler32OfRun(bytes, at, Math.min(end, at + adlerRunBytes), checksum);
+  }
+  return checksum >>> 0;
+}
+
+function adler32OfRun(bytes: Uint8Array, start: number, end: number, seed: number): number {
   let low = seed & 0xffff;
   let high = (seed >>> 16) & 0xffff;
   let at = start;
@@ -53,41 +64,7 @@ export function adler32(
     low += bytes[at] as number;
     high += low;
   }
-  return (((high % adlerModulus) << 16) | (low % adlerModulus)) >>> 0;
-}
-
-/** Adds two bytes at once, in the halves of an integer: bytes 0 and 2 of a word, and 1 and 3. */
-function adler32OfLong(bytes: Uint8Array, start: number, end: number, seed: number): number {
-  const length = end - start - ((end - start) % blockBytes);
-  const words = new DataView(bytes.buffer, bytes.byteOffset + start, length);
-  let low = seed & 0xffff;
-  let high = seed >>> 16;
-  for (let at = 0; at < length; ) {
-    for (const runEnd = Math.min(length, at + adlerRunBytes); at < runEnd; ) {
-      let even = 0;
-      let odd = 0;
-      let evenSums = 0;
-      let oddSums = 0;
-      for (const blockEnd = at + blockBytes; at < blockEnd; at += 4) {
-        const word = words.getInt32(at, true);
-        even = (even + (word & 0xff00ff)) | 0;
-        odd = (odd + ((word >>> 8) & 0xff00ff)) | 0;
-        evenSums = (evenSums + even) | 0;
-        oddSums = (oddSums + odd) | 0;
-      }
-      // The sums weight each byte like the first one of its word.
-      const excess = (odd & 0xffff) + 2 * (even >>> 16) + 3 * (odd >>> 16);
-      high += blockBytes * low + 4 * (addHalves(evenSums) + addHalves(oddSums)) - excess;
-      low += addHalves(even) + addHalves(odd);
-    }
-    low %= adlerModulus;
-    high %= adlerModulus;
-  }
-  return adler32(bytes, start + length, end, (high << 16) | low);
-}
-
-function addHalves(value: number): number {
-  return (value & 0xffff) + (value >>> 16);
+  return ((high % adlerModulus) << 16) | (low % adlerModulus);
 }
 
 /** The CRC-32 register before the first byte. */
@@ -104,7 +81,10 @@ export function crc32Update(
   start: number,
   end: number,
 ): number {
-  if (end - start >= longInputBytes) return crc32OfLong(register, bytes, start, end);
+  if (end - start >= longInputBytes) {
+    const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+    return crc32UpdateView(register, view, start, end);
+  }
   let crc = register;
   let at = start;
   for (const wide = end - 7; at < wide; at += 8) {
@@ -129,14 +109,35 @@ export function crc32Update(
   return crc;
 }
 
-function crc32OfLong(register: number, bytes: Uint8Array, start: number, end: number): number {
-  const length = end - start - ((end - start) % 8);
-  const words = new DataView(bytes.buffer, bytes.byteOffset + start, length);
+/** Like `crc32Update`, and faster for a caller that has a view already. */
+export function crc32UpdateView(
+  register: number,
+  view: DataView,
+  start: number,
+  end: number,
+): number {
   let crc = register;
-  for (let at = 0; at < length; at += 8) {
-    crc = crc32UpdateLong(crc, words.getInt32(at), words.getInt32(at + 4));
+  let at = start;
+  for (const wide = end - 7; at < wide; at += 8) {
+    const first = crc ^ view.getInt32(at, true);
+    crc = lookUpWord(0, view.getInt32(at + 4, true)) ^ lookUpWord(1024, first);
   }
-  return crc32Update(crc, bytes, start + length, end);
+  if (end - at >= 4) {
+    crc = lookUpWord(0, crc ^ view.getInt32(at, true));
+    at += 4;
+  }
+  for (; at < end; at++) crc = (crc >>> 8) ^ (crcTable[(crc ^ view.getUint8(at)) & 0xff] as number);
+  return crc;
+}
+
+/** Combines the entries for a little-endian word in the four tables from index `table` on. */
+function lookUpWord(table: number, word: number): number {
+  return (
+    (crcTable[table + 768 + (word & 0xff)] as number) ^
+    (crcTable[table + 512 + ((word >>> 8) & 0xff)] as number) ^
+    (crcTable[table + 256 + ((word >>> 16) & 0xff)] as number) ^
+    (crcTable[table + (word >>> 24)] as number)
+  );
 }
 
 /**

@@ -1,11 +1,11 @@
 import { assert, type JuteWriter, type Zxid } from '@meerkat/protocol';
-import { adler32 } from '../../base/checksums.ts';
 import type { Clock, Disk, DiskDone, WritableFile } from '../../base/ports.ts';
 import { DiskError } from '../../base/ports.ts';
 import { LatencySummary, Summary } from '../../base/summary.ts';
 import { logFileName } from '../files/file-names.ts';
 import { fileHeaderBytes, paddingRoomBytes, recordEnd, recordHeadBytes } from './log-format.ts';
 import { LogGroup } from './log-group.ts';
+import { writeRecordChecksums } from './record-checksums.ts';
 
 /**
  * Writes the transaction log with group commit, and reports when transactions are durable. Any disk
@@ -121,7 +121,8 @@ export class TransactionLog {
   }
 
   /**
-   * Ends the record that started at `start`: fills in its checksum and length.
+   * Ends the record that started at `start`: fills in its length. The checksum follows with its
+   * group.
    *
    * @param zxid zxid of the record, larger than all before
    */
@@ -132,9 +133,7 @@ export class TransactionLog {
     const bodyStart = start + recordHeadBytes;
     const bodyEnd = writer.length;
     assert(bodyEnd > bodyStart, 'a log record has a body', start, bodyEnd);
-    const checksum = adler32(writer.bytes, bodyStart, bodyEnd);
     writer.view.setInt32(start, 0);
-    writer.view.setUint32(start + 4, checksum);
     writer.view.setInt32(start + 8, bodyEnd - bodyStart);
     writer.writeByte(recordEnd);
     this.#lastZxid = zxid;
@@ -218,6 +217,7 @@ export class TransactionLog {
       group.partStart,
     );
     let start = group.partStart;
+    writeRecordChecksums(group.writer, start, group.partEnd);
     if (newFile) {
       start -= fileHeaderBytes;
       group.putHeader(start);

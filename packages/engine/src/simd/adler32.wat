@@ -1,0 +1,88 @@
+;; Adler-32 (RFC 1950), 16 bytes at a time. `npm run generate` compiles this file to generated.ts.
+(module
+  ;; The memory never grows: growing detaches its buffer, and after the first detached buffer V8
+  ;; adds a check to every access to any typed array.
+  (memory (export "memory") 1 1)
+
+  ;; Returns the checksum of [at, end). The seed is the checksum of the bytes before.
+  (func $sum (export "sum") (param $at i32) (param $end i32) (param $seed i32) (result i32)
+    (local $low i32) (local $high i32) (local $runBytes i32) (local $runEnd i32)
+    (local $block v128)
+    (local $sums v128)         ;; of all bytes of the run
+    (local $earlierSums v128)  ;; of $sums before each block
+    (local $weightedSums v128) ;; of each byte times its distance from the end of its block
+    (local.set $low (i32.and (local.get $seed) (i32.const 0xffff)))
+    (local.set $high (i32.shr_u (local.get $seed) (i32.const 16)))
+
+    (block $blocksDone
+      (loop $runs
+        ;; With runs of 4096 bytes and 15 single ones, $high stays below 2^32.
+        (local.set $runBytes (i32.and (i32.sub (local.get $end) (local.get $at)) (i32.const -16)))
+        (br_if $blocksDone (i32.eqz (local.get $runBytes)))
+        (if (i32.gt_u (local.get $runBytes) (i32.const 4096))
+          (then (local.set $runBytes (i32.const 4096))))
+        (local.set $runEnd (i32.add (local.get $at) (local.get $runBytes)))
+        (local.set $sums (v128.const i64x2 0 0))
+        (local.set $earlierSums (v128.const i64x2 0 0))
+        (local.set $weightedSums (v128.const i64x2 0 0))
+        (loop $blocks
+          (local.set $block (v128.load align=1 (local.get $at)))
+          (local.set $earlierSums (i32x4.add (local.get $earlierSums) (local.get $sums)))
+          (local.set $sums (i32x4.add (local.get $sums)
+            (i32x4.extadd_pairwise_i16x8_s (i16x8.extadd_pairwise_i8x16_u (local.get $block)))))
+          (local.set $weightedSums (i32x4.add (local.get $weightedSums) (i32x4.add
+            (i32x4.dot_i16x8_s (i16x8.extend_low_i8x16_u (local.get $block))
+              (v128.const i16x8 16 15 14 13 12 11 10 9))
+            (i32x4.dot_i16x8_s (i16x8.extend_high_i8x16_u (local.get $block))
+              (v128.const i16x8 8 7 6 5 4 3 2 1)))))
+          (local.set $at (i32.add (local.get $at) (i32.const 16)))
+          (br_if $blocks (i32.lt_u (local.get $at) (local.get $runEnd))))
+        (local.set $high (i32.add
+          (i32.add (local.get $high) (i32.mul (local.get $low) (local.get $runBytes)))
+          (call $addLanes (i32x4.add
+            (i32x4.shl (local.get $earlierSums) (i32.const 4)) (local.get $weightedSums)))))
+        (local.set $low (i32.add (local.get $low) (call $addLanes (local.get $sums))))
+        (br_if $blocksDone (i32.lt_u (local.get $runBytes) (i32.const 4096)))
+        (local.set $low (i32.rem_u (local.get $low) (i32.const 65521)))
+        (local.set $high (i32.rem_u (local.get $high) (i32.const 65521)))
+        (br $runs)))
+
+    (block $bytesDone
+      (loop $bytes
+        (br_if $bytesDone (i32.ge_u (local.get $at) (local.get $end)))
+        (local.set $low (i32.add (local.get $low) (i32.load8_u (local.get $at))))
+        (local.set $high (i32.add (local.get $high) (local.get $low)))
+        (local.set $at (i32.add (local.get $at) (i32.const 1)))
+        (br $bytes)))
+
+    (i32.or
+      (i32.shl (i32.rem_u (local.get $high) (i32.const 65521)) (i32.const 16))
+      (i32.rem_u (local.get $low) (i32.const 65521))))
+
+  ;; Fills in the checksums of the complete log records in [0, end), and returns the end of the last
+  ;; one. A record has a checksum (8 bytes), a length (4), its body, and an end mark (1).
+  (func (export "sumRecords") (param $end i32) (result i32)
+    (local $at i32) (local $body i32) (local $bodyEnd i32)
+    (block $done
+      (loop $records
+        (local.set $body (i32.add (local.get $at) (i32.const 12)))
+        (br_if $done (i32.ge_u (local.get $body) (local.get $end)))
+        (local.set $bodyEnd (i32.add (local.get $body)
+          (call $swapBytes (i32.load offset=8 align=1 (local.get $at)))))
+        (br_if $done (i32.ge_u (local.get $bodyEnd) (local.get $end)))
+        (i32.store offset=4 align=1 (local.get $at)
+          (call $swapBytes (call $sum (local.get $body) (local.get $bodyEnd) (i32.const 1))))
+        (local.set $at (i32.add (local.get $bodyEnd) (i32.const 1)))
+        (br $records)))
+    (local.get $at))
+
+  (func $addLanes (param $lanes v128) (result i32)
+    (i32.add
+      (i32.add (i32x4.extract_lane 0 (local.get $lanes)) (i32x4.extract_lane 1 (local.get $lanes)))
+      (i32.add (i32x4.extract_lane 2 (local.get $lanes)) (i32x4.extract_lane 3 (local.get $lanes)))))
+
+  ;; Converts between little-endian and big-endian.
+  (func $swapBytes (param $value i32) (result i32)
+    (i32.or
+      (i32.and (i32.rotl (local.get $value) (i32.const 8)) (i32.const 0x00ff00ff))
+      (i32.and (i32.rotr (local.get $value) (i32.const 8)) (i32.const 0xff00ff00)))))
