@@ -45,7 +45,7 @@ export function skipAclVector(reader: JuteReader): void {
 /** Writes an ACL vector. */
 export function writeAclVector(writer: JuteWriter, acl: readonly Acl[]): void {
   if (acl === openAcl) {
-    writer.writeBytes(openAclBytes, 0, openAclBytes.length);
+    writer.writeView(openAclView, 0, openAclBytes.length);
     return;
   }
   writer.writeInt(acl.length);
@@ -56,9 +56,14 @@ export function writeAclVector(writer: JuteWriter, acl: readonly Acl[]): void {
 export function skipOpenAcl(reader: JuteReader): boolean {
   const count = openAclBytes.length;
   if (reader.remaining < count) return false;
-  const bytes = reader.bytes;
-  const at = reader.position;
-  for (let i = 0; i < count; i++) if (bytes[at + i] !== openAclBytes[i]) return false;
+  const { view, position } = reader;
+  const last = count - 4;
+  let difference = view.getInt32(position + last) ^ openAclView.getInt32(last);
+  for (let i = 0; i < last; i += 4)
+    difference |= view.getInt32(position + i) ^ openAclView.getInt32(i);
+  if (difference !== 0) return false;
   reader.position += count;
   return true;
 }
+
+const openAclView = new DataView(openAclBytes.slice().buffer);

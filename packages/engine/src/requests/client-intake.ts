@@ -260,7 +260,7 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
     } else if (!(type === OpCode.closeSession && connection.isExpiring)) {
       const writer = this.replies.outbox(connection);
       const frame = this.replies.begin(writer, xid, this.#state.lastProcessedZxid);
-      if (error === ErrorCode.ok) writer.writeBytes(body.bytes, 0, body.length);
+      if (error === ErrorCode.ok) writer.writeView(body.view, 0, body.length);
       const isApplied = true;
       this.replies.end(writer, frame, error, isApplied);
       this.replies.countAnswer(connection, xid, type, receivedMs);

@@ -10,7 +10,7 @@ export class ChangeRecord {
   /** The znode in the tree; `noNode` when it is still to be created. */
   node: NodeId = noNode;
   /** The path of a znode that is not in the tree: the first `pathLength` bytes. */
-  path: Uint8Array = new Uint8Array(0);
+  path: Uint8Array = noPath;
   /** 0 for a znode in the tree. */
   pathLength = 0;
   /** The key in `RecordBuckets`: the number of `node`, or the hash of the path. */
@@ -47,7 +47,8 @@ export class ChangeRecord {
   setPath(path: Uint8Array, start: number, end: number): void {
     this.pathLength = end - start;
     if (this.path.length < this.pathLength) this.path = new Uint8Array(this.pathLength);
-    for (let i = start; i < end; i++) this.path[i - start] = path[i] as number;
+    const copy = this.path;
+    for (let i = start; i < end; i++) copy[i - start] = path[i] as number;
   }
 
   /** Whether the record has this path. */
@@ -126,3 +127,5 @@ export class ChangeRecord {
     );
   }
 }
+
+const noPath: Uint8Array = new Uint8Array(0);

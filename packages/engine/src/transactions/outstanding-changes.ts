@@ -1,10 +1,10 @@
 import { assert } from '@meerkat/protocol';
+import { continueHash } from '../tree/memory/path-index.ts';
 import { type NodeId, noNode, type Tree } from '../tree/tree.ts';
 import { DigestSum } from '../tree/znodes/digest.ts';
 import { ChangeRecord } from './change-record.ts';
 import { PathRecords } from './path-records.ts';
 import { RecordBuckets } from './record-buckets.ts';
-import { findZnode } from './request-path.ts';
 
 /**
  * The state of the tree after all pending transactions (`outstandingChanges` of
@@ -18,7 +18,7 @@ export class OutstandingChanges {
   readonly digestEnabled: boolean;
   readonly #tree: Tree;
   readonly #byNode = new RecordBuckets();
-  readonly #byPath: PathRecords;
+  readonly #byPath = new PathRecords();
   readonly #history = new ChangeHistory();
   readonly #spare: ChangeRecord[] = [];
   /** Records of existing znodes that the current operation has read and not changed. */
@@ -29,7 +29,6 @@ export class OutstandingChanges {
 
   constructor(tree: Tree, digestEnabled: boolean) {
     this.#tree = tree;
-    this.#byPath = new PathRecords(tree.hashSeed);
     this.digestEnabled = digestEnabled;
     this.#takeTreeDigest();
   }
@@ -49,16 +48,26 @@ export class OutstandingChanges {
     while (this.#unchanged.length > 0) this.#recycle(this.#unchanged.pop() as ChangeRecord);
   }
 
+  /** Returns the hash that the tree and the pending changes use for a path. */
+  hashOf(path: Uint8Array, start: number, end: number): number {
+    return continueHash(this.#tree.hashSeed, path, start, end);
+  }
+
   /**
    * Returns the future state of the znode at a path; null when it will not exist. Call
    * `beginChange` before changing the record. The empty path is the root, as the parent of `/a`.
    */
-  find(path: Uint8Array, start: number, end: number): ChangeRecord | null {
+  find(
+    path: Uint8Array,
+    start: number,
+    end: number,
+    hash: number = this.hashOf(path, start, end),
+  ): ChangeRecord | null {
     if (this.#byPath.size > 0) {
-      const pending = this.#byPath.get(path, start, end);
+      const pending = this.#byPath.get(hash, path, start, end);
       if (pending !== null) return pending.exists ? pending : null;
     }
-    const node = findZnode(this.#tree, path, start, end);
+    const node = this.#tree.znodes.findByHash(hash, path, start, end);
     return node === noNode ? null : this.#findNode(node);
   }
 
@@ -79,7 +88,7 @@ export class OutstandingChanges {
       const length = this.#tree.znodes.pathLength(node);
       if (this.#path.length < length) this.#path = new Uint8Array(2 * length);
       this.#tree.znodes.copyPath(node, this.#path, 0);
-      const created = this.#byPath.get(this.#path, 0, length);
+      const created = this.#byPath.get(this.hashOf(this.#path, 0, length), this.#path, 0, length);
       if (created !== null) return created;
     }
     return this.#ofNode(node);
@@ -120,10 +129,11 @@ export class OutstandingChanges {
   }
 
   /** Returns a record for a znode that `zxid` creates. Set its fields, then call `endChange`. */
-  create(path: Uint8Array, start: number, end: number, zxid: number): ChangeRecord {
+  create(path: Uint8Array, start: number, end: number, zxid: number, hash: number): ChangeRecord {
     const record = this.#spare.pop() ?? new ChangeRecord();
     record.node = noNode;
     record.setPath(path, start, end);
+    record.key = hash;
     record.exists = true;
     record.zxid = zxid;
     const replaced = this.#byPath.set(record);

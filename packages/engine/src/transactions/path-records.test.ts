@@ -9,16 +9,18 @@ function recordOf(path: string): ChangeRecord {
   const bytes = utf8(`..${path}`);
   const record = new ChangeRecord();
   record.setPath(bytes, 2, bytes.length);
+  // A hash with many collisions.
+  record.key = path.length;
   return record;
 }
 
 function find(records: PathRecords, path: string): ChangeRecord | null {
   const bytes = utf8(path);
-  return records.get(bytes, 0, bytes.length);
+  return records.get(path.length, bytes, 0, bytes.length);
 }
 
 test('a record is found by the bytes of its path until it is removed', () => {
-  const records = new PathRecords(7);
+  const records = new PathRecords();
   const record = recordOf('/é/a');
   assert.equal(records.set(record), null);
   assert.equal(find(records, '/é/a'), record);
@@ -29,7 +31,7 @@ test('a record is found by the bytes of its path until it is removed', () => {
 });
 
 test('a record replaces another one with its path, which can be restored', () => {
-  const records = new PathRecords(7);
+  const records = new PathRecords();
   const first = recordOf('/a');
   const second = recordOf('/a');
   records.set(first);
@@ -52,8 +54,8 @@ test('a reused record keeps nothing of its former path', () => {
 test('records behave like a map by path for any sequence of calls', () => {
   const step = fc.record({ path: fc.constantFrom('/a', '/b', '/a/b', '/c'), put: fc.boolean() });
   fc.assert(
-    fc.property(fc.array(step), fc.integer(), (steps, seed) => {
-      const records = new PathRecords(seed);
+    fc.property(fc.array(step), (steps) => {
+      const records = new PathRecords();
       const model = new Map<string, ChangeRecord>();
       for (const { path, put } of steps) {
         const known = model.get(path);

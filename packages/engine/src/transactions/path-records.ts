@@ -1,5 +1,4 @@
 import { assert } from '@meerkat/protocol';
-import { continueHash } from '../tree/memory/path-index.ts';
 import type { ChangeRecord } from './change-record.ts';
 import { RecordBuckets } from './record-buckets.ts';
 
@@ -8,31 +7,19 @@ import { RecordBuckets } from './record-buckets.ts';
  * create allocates no string. The key of a record is the hash of its path.
  */
 export class PathRecords {
-  readonly #seed: number;
   readonly #buckets = new RecordBuckets();
-
-  /** @param seed random seed of the hash, so that clients cannot choose colliding paths */
-  constructor(seed: number) {
-    this.#seed = seed;
-  }
 
   get size(): number {
     return this.#buckets.size;
   }
 
-  /** Returns the record for a path; null when there is none. */
-  get(path: Uint8Array, start: number, end: number): ChangeRecord | null {
-    return this.#find(continueHash(this.#seed, path, start, end), path, start, end);
-  }
-
   /**
-   * Adds a record.
+   * Adds a record whose path and key are set.
    * @returns the replaced record with the same path; null when there was none
    */
   set(record: ChangeRecord): ChangeRecord | null {
     assert(record.nextInBucket === null, 'a record is in one chain');
-    record.key = continueHash(this.#seed, record.path, 0, record.pathLength);
-    const replaced = this.#find(record.key, record.path, 0, record.pathLength);
+    const replaced = this.get(record.key, record.path, 0, record.pathLength);
     if (replaced !== null) this.#buckets.remove(replaced);
     this.#buckets.add(record);
     return replaced;
@@ -52,7 +39,8 @@ export class PathRecords {
     this.#buckets.clear();
   }
 
-  #find(hash: number, path: Uint8Array, start: number, end: number): ChangeRecord | null {
+  /** Returns the record for a path and its hash; null when there is none. */
+  get(hash: number, path: Uint8Array, start: number, end: number): ChangeRecord | null {
     let record = this.#buckets.first(hash);
     while (record !== null && !(record.key === hash && record.hasPath(path, start, end))) {
       record = record.nextInBucket;

@@ -1,7 +1,8 @@
 import { ErrorCode, JuteError, JuteReader, JuteWriter, OpCode, type Zxid } from '@meerkat/protocol';
-import { skipAclVector } from '../access/acl-wire.ts';
+import { skipAclVector, skipOpenAcl } from '../access/acl-wire.ts';
 import { DigestHistory, isNotedInHistory } from '../tree/digest-history.ts';
 import { type KnownChange, ZnodeChange } from '../tree/tree.ts';
+import { openAclId } from '../tree/znodes/acl-table.ts';
 import { digestVersion } from '../tree/znodes/digest.ts';
 import { containerOwner, ttlOwner } from '../tree/znodes/ephemeral-type.ts';
 import type { ReplicaState } from './replica-state.ts';
@@ -163,7 +164,7 @@ export class TransactionApplier {
     if (reply !== null) {
       const { start, end } = change.path;
       reply.writeInt(end - start);
-      reply.writeBytes(change.bytes, start, end);
+      reply.writeView(this.#reader.view, start, end);
       if (type !== OpCode.create) tree.encoder.writeStat(reply, tree.changedNode);
     }
     return ErrorCode.ok;
@@ -194,6 +195,7 @@ export class TransactionApplier {
 
   #readAclId(): number {
     const reader = this.#reader;
+    if (skipOpenAcl(reader)) return openAclId;
     const start = reader.position;
     skipAclVector(reader);
     return this.#state.tree.acls.fromWire(reader.bytes, start, reader.position);

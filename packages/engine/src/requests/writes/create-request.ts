@@ -2,6 +2,7 @@ import {
   type Acl,
   hasSequentialFlag,
   type JuteReader,
+  JuteWriter,
   OpCode,
   sequentialSuffixBytesMax,
   writeSequentialSuffix,
@@ -16,7 +17,14 @@ export class CreateRequest {
   /** The path in the request. */
   readonly path: PathRange = { start: 0, end: 0 };
   /** The path of the new znode: `bytes[start, end)`. Set by `setName`. */
-  readonly name: PathRange & { bytes: Uint8Array } = { bytes: noBytes, start: 0, end: 0 };
+  readonly name: PathRange & { bytes: Uint8Array; view: DataView } = {
+    bytes: sequentialPath.bytes,
+    view: sequentialPath.view,
+    start: 0,
+    end: 0,
+  };
+  /** Hash of `name`; see `OutstandingChanges.hashOf`. */
+  hash = 0;
   /** Offset of the data in the reader's bytes. */
   dataStart = 0;
   /** Size of the data, bytes; -1 for null. */
@@ -30,7 +38,6 @@ export class CreateRequest {
   ttlLo = -1;
   ownerHi = 0;
   ownerLo = 0;
-  #sequentialPath: Uint8Array = new Uint8Array(256);
 
   /** Reads a request. The other fields keep their old values. Throws JuteError. */
   read(reader: JuteReader, type: OpCode): void {
@@ -45,23 +52,22 @@ export class CreateRequest {
   }
 
   /** Sets `name`. A sequential znode gets ten digits of the parent's counter (`%010d`). */
-  setName(bytes: Uint8Array, counter: number): void {
+  setName({ bytes, view }: JuteReader, counter: number): void {
     const { path, name, flags } = this;
     if (!hasSequentialFlag(flags)) {
       name.bytes = bytes;
+      name.view = view;
       name.start = path.start;
       name.end = path.end;
       return;
     }
-    const length = path.end - path.start;
-    if (this.#sequentialPath.length < length + sequentialSuffixBytesMax) {
-      this.#sequentialPath = new Uint8Array(2 * length + sequentialSuffixBytesMax);
-    }
-    this.#sequentialPath.set(bytes.subarray(path.start, path.end));
-    name.bytes = this.#sequentialPath;
+    sequentialPath.clear().writeView(view, path.start, path.end);
+    const suffixStart = sequentialPath.reserve(sequentialSuffixBytesMax);
+    name.bytes = sequentialPath.bytes;
+    name.view = sequentialPath.view;
     name.start = 0;
-    name.end = writeSequentialSuffix(counter, this.#sequentialPath, length);
+    name.end = writeSequentialSuffix(counter, name.bytes, suffixStart);
   }
 }
 
-const noBytes: Uint8Array = new Uint8Array(0);
+const sequentialPath = new JuteWriter(256);

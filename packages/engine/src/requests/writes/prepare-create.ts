@@ -4,7 +4,8 @@ import { writeAclVector } from '../../access/acl-wire.ts';
 import type { ChangeRecord } from '../../transactions/change-record.ts';
 import type { WriteContext } from '../../transactions/replica-state.ts';
 import { isNull, lastSlash } from '../../transactions/request-path.ts';
-import { isDigestedPath, prefixStateOf } from '../../tree/znodes/digest.ts';
+import { continueHash } from '../../tree/memory/path-index.ts';
+import { isDigestedPath, prefixStateAt } from '../../tree/znodes/digest.ts';
 import { containerOwner, isEphemeralOwner, ttlOwner } from '../../tree/znodes/ephemeral-type.ts';
 import { CreateRequest } from './create-request.ts';
 import { exceedsQuota } from './quota-check.ts';
@@ -31,14 +32,17 @@ export function prepareCreate(context: WriteContext, type: OpCode, counterMin?: 
   const aclError = fixAcl(context, request);
   if (aclError !== ErrorCode.ok) return aclError;
   const { outstanding, config } = context.state;
-  const parent = outstanding.find(bytes, path.start, slash);
+  const parentHash = outstanding.hashOf(bytes, path.start, slash);
+  const parent = outstanding.find(bytes, path.start, slash, parentHash);
   if (parent === null) return ErrorCode.noNode;
   if (!context.state.permissions.isPermitted(parent.acl, Perms.create, context.authIds)) {
     return ErrorCode.noAuth;
   }
-  request.setName(bytes, parent.createCounter);
+  request.setName(context.reader, parent.createCounter);
   if (checkPath(name.bytes, name.start, name.end) !== 0) return ErrorCode.badArguments;
-  if (outstanding.find(name.bytes, name.start, name.end) !== null) return ErrorCode.nodeExists;
+  request.hash = continueHash(parentHash, name.bytes, name.start + slash - path.start, name.end);
+  const existing = outstanding.find(name.bytes, name.start, name.end, request.hash);
+  if (existing !== null) return ErrorCode.nodeExists;
   if (isEphemeralOwner(parent.ownerHi, parent.ownerLo, config)) {
     return ErrorCode.noChildrenForEphemerals;
   }
@@ -48,8 +52,9 @@ export function prepareCreate(context: WriteContext, type: OpCode, counterMin?: 
   }
   const isRaised = counterMin !== undefined && counterMin > parent.createCounter;
   const counter = isRaised ? counterMin : (parent.createCounter + 1) | 0;
+  const recordStart = context.writer.length;
   writeTransaction(context, request, counter);
-  recordChange(context, request, parent, counter);
+  recordChange(context, request, parent, counter, recordStart);
   return ErrorCode.ok;
 }
 
@@ -106,9 +111,9 @@ function writeTransaction(
   const { writer, reader } = context;
   const { type, name, dataStart, dataLength, ownerHi, ownerLo } = request;
   writer.writeInt(name.end - name.start);
-  writer.writeBytes(name.bytes, name.start, name.end);
+  writer.writeView(name.view, name.start, name.end);
   writer.writeInt(dataLength);
-  if (dataLength > 0) writer.writeBytes(reader.bytes, dataStart, dataStart + dataLength);
+  if (dataLength > 0) writer.writeView(reader.view, dataStart, dataStart + dataLength);
   writeAclVector(writer, request.acl);
   if (type === OpCode.createTTL) {
     writer.writeInt(parentCVersion);
@@ -126,8 +131,9 @@ function recordChange(
   request: CreateRequest,
   parent: ChangeRecord,
   counter: number,
+  recordStart: number,
 ): void {
-  const { name, dataStart, dataLength } = request;
+  const { name, dataLength } = request;
   const { outstanding } = context.state;
   const { zxid } = context;
   outstanding.beginChange(parent, zxid);
@@ -135,7 +141,7 @@ function recordChange(
   parent.createCounter = counter;
   parent.pzxid = zxid;
   outstanding.endChange(parent);
-  const record = outstanding.create(name.bytes, name.start, name.end, zxid);
+  const record = outstanding.create(name.bytes, name.start, name.end, zxid, request.hash);
   record.czxid = record.mzxid = record.pzxid = zxid;
   record.ctime = record.mtime = context.timeMs;
   record.version = record.createCounter = record.aversion = 0;
@@ -146,9 +152,7 @@ function recordChange(
   record.acl = request.acl;
   record.digested = isDigestedPath(name.bytes, name.start, name.end);
   if (outstanding.digestEnabled && record.digested) {
-    const data = dataLength > 0 ? context.reader.bytes : null;
-    const dataEnd = dataStart + Math.max(0, dataLength);
-    record.prefixState = prefixStateOf(name.bytes, name.start, name.end, data, dataStart, dataEnd);
+    record.prefixState = prefixStateAt(context.writer.view, recordStart);
   }
   outstanding.endChange(record);
   // A parent in the tree exists until this transaction is applied; see `prepareSetData`.

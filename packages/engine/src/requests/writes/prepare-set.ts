@@ -3,7 +3,7 @@ import { fixupAcl, openAcl } from '../../access/access.ts';
 import { readAclVector, writeAclVector } from '../../access/acl-wire.ts';
 import type { WriteContext } from '../../transactions/replica-state.ts';
 import { isNull, readNullablePath } from '../../transactions/request-path.ts';
-import { prefixStateOf } from '../../tree/znodes/digest.ts';
+import { prefixStateAt } from '../../tree/znodes/digest.ts';
 import { exceedsQuota } from './quota-check.ts';
 
 /**
@@ -14,15 +14,19 @@ import { exceedsQuota } from './quota-check.ts';
  */
 export function prepareSetData(context: WriteContext, versionMin?: number): ErrorCode {
   const { reader, writer, state } = context;
+  const requestStart = reader.position;
   const path = readNullablePath(reader);
   const dataLength = reader.skipBuffer();
-  const dataStart = reader.position - Math.max(0, dataLength);
+  const dataEnd = reader.position;
   const version = reader.readInt();
   const bytes = reader.bytes;
   const { start, end } = path;
-  if (isNull(path) || checkPath(bytes, start, end) !== 0) return ErrorCode.badArguments;
+  if (start === end) return ErrorCode.badArguments;
   const record = state.outstanding.find(bytes, start, end);
-  if (record === null) return ErrorCode.noNode;
+  // The path of an existing znode was checked when it was created.
+  if (record === null) {
+    return checkPath(bytes, start, end) === 0 ? ErrorCode.noNode : ErrorCode.badArguments;
+  }
   if (!state.permissions.isPermitted(record.acl, Perms.write, context.authIds)) {
     return ErrorCode.noAuth;
   }
@@ -31,10 +35,8 @@ export function prepareSetData(context: WriteContext, versionMin?: number): Erro
   if (version !== -1 && version !== record.version) return ErrorCode.badVersion;
   const isRaised = versionMin !== undefined && versionMin > record.version;
   const nextVersion = isRaised ? versionMin : versionAfter(record.version);
-  writer.writeInt(end - start);
-  writer.writeBytes(bytes, start, end);
-  writer.writeInt(dataLength);
-  if (dataLength > 0) writer.writeBytes(bytes, dataStart, dataStart + dataLength);
+  // The transaction begins like the request.
+  writer.writeView(reader.view, requestStart, dataEnd);
   writer.writeInt(nextVersion);
   state.outstanding.beginChange(record, context.zxid);
   record.version = nextVersion;
@@ -42,15 +44,7 @@ export function prepareSetData(context: WriteContext, versionMin?: number): Erro
   record.mzxid = context.zxid;
   record.dataLength = dataLength;
   if (state.outstanding.digestEnabled && record.digested) {
-    const dataEnd = dataStart + Math.max(0, dataLength);
-    record.prefixState = prefixStateOf(
-      bytes,
-      start,
-      end,
-      dataLength > 0 ? bytes : null,
-      dataStart,
-      dataEnd,
-    );
+    record.prefixState = prefixStateAt(reader.view, requestStart);
   }
   state.outstanding.endChange(record);
   // A znode of the tree with a record exists until this transaction is applied: if a pending

@@ -9,6 +9,7 @@ import {
   crc32Update,
   crc32UpdateInt,
   crc32UpdateLong,
+  crc32UpdateView,
 } from '../../base/checksums.ts';
 
 /** The version number that is stored with digests. */
@@ -32,6 +33,17 @@ export function prefixStateOf(
   const isRoot = end - start <= 1;
   const register = isRoot ? crc32Initial : crc32Update(crc32Initial, path, start, end);
   return data === null ? register : crc32Update(register, data, dataStart, dataEnd);
+}
+
+/**
+ * Like `prefixStateOf`, for the path and the data that begin the record at `at` of a transaction.
+ */
+export function prefixStateAt(view: DataView, at: number): number {
+  const start = at + 4;
+  const end = start + view.getInt32(at);
+  const isRoot = end - start <= 1;
+  const register = isRoot ? crc32Initial : crc32UpdateView(crc32Initial, view, start, end);
+  return crc32UpdateView(register, view, end + 4, end + 4 + Math.max(0, view.getInt32(end)));
 }
 
 /**

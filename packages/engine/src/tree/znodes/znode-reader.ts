@@ -20,8 +20,13 @@ export class ZnodeReader {
    * Returns the znode at a path in UTF-8; `noNode` when there is none. The empty path is the root.
    */
   find(path: Uint8Array, start: number, end: number): NodeId {
+    return this.findByHash(this.#store.hashOf(path, start, end), path, start, end);
+  }
+
+  /** Like `find`, for a caller that has the hash of the path. */
+  findByHash(hash: number, path: Uint8Array, start: number, end: number): NodeId {
     if (end === start || (end - start === 1 && path[start] === slash)) return rootNode;
-    return this.#store.find(path, start, end);
+    return this.#store.index.find(hash, path, start, end);
   }
 
   /** Like `find`, for a string. */
