@@ -15,6 +15,7 @@ import { fileModes } from './file-modes.ts';
 import { createDirectories } from './make-directories.ts';
 import { PlainWritableFile } from './plain-writable-file.ts';
 import { openReadableFile } from './readable-files.ts';
+import { syncDirectoryLater } from './sync-directory.ts';
 
 /** The file system, through `node:fs`. */
 export class NodeDisk implements Disk {
@@ -114,15 +115,10 @@ export class NodeDisk implements Disk {
 
   renameLater(from: string, to: string, done: DiskDone): void {
     fs.rename(from, to, (failure) => {
-      let error = failure === null ? null : toDiskError(failure, from, 'rename');
-      if (error === null) {
-        try {
-          syncDirectory(dirname(to));
-        } catch (cause) {
-          error = toDiskError(cause, to, 'sync the directory of');
-        }
-      }
-      done(error);
+      if (failure !== null) return done(toDiskError(failure, from, 'rename'));
+      syncDirectoryLater(dirname(to), (error) => {
+        done(error === null ? null : toDiskError(error, to, 'sync the directory of'));
+      });
     });
   }
 

@@ -3,6 +3,7 @@ import { dirname } from 'node:path';
 import type { DiskDone, WritableFile } from '@meerkat/engine';
 import { assert } from '@meerkat/protocol';
 import { toDiskError } from './disk-error.ts';
+import { syncDirectoryLater } from './sync-directory.ts';
 
 /**
  * On Linux, a write through a descriptor with O_DSYNC is durable when it returns, which needs one
@@ -121,15 +122,10 @@ export class PlainWritableFile implements WritableFile {
 
   /** The first sync of a new file makes its name durable too. */
   #syncEntry(): void {
-    if (this.#isEntryDurable || process.platform === 'win32') return this.#finish(null, 'sync');
-    const directory = dirname(this.#path);
-    fs.open(directory, 'r', (openError, handle) => {
-      if (openError !== null) return this.#finish(openError, 'sync the directory of');
-      fs.fsync(handle, (error) => {
-        fs.closeSync(handle);
-        this.#isEntryDurable = error === null;
-        this.#finish(error, 'sync the directory of');
-      });
+    if (this.#isEntryDurable) return this.#finish(null, 'sync');
+    syncDirectoryLater(dirname(this.#path), (error) => {
+      this.#isEntryDurable = error === null;
+      this.#finish(error, 'sync the directory of');
     });
   }
 
