@@ -172,7 +172,7 @@ export const defaultLimits: Limits = {
   replayBytesMax: 4 * 1024 * 1024,
   replayListBytesMax: 256 * 1024,
   connectionReplayUnitsMax: 200_000,
-  sliceMs: 2,
+  sliceMs: 1,
   snapshotSliceBytes: 256 * 1024,
 };
 
@@ -340,8 +340,8 @@ export const defaultEnsembleLimits: EnsembleLimits = {
   learnerBytesMax: 256 * 1024 * 1024,
   recentBytesMax: 64 * 1024 * 1024,
   diskDiffBytesMin: 1024 * 1024,
-  searchSliceBytes: 2 * 1024 * 1024,
-  streamPieceBytes: 128 * 1024,
+  searchSliceBytes: 512 * 1024,
+  streamPieceBytes: 64 * 1024,
   streamAheadBytes: 1024 * 1024,
   forwardedIdsMax: 5000,
   forwardedIdBytesMax: 1024 * 1024,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { JuteError, JuteWriter } from '@meerkat/protocol';
-import type { PeerNetwork } from '../../base/ports.ts';
+import type { Clock, PeerNetwork, TimerListener } from '../../base/ports.ts';
 import { PacketType, writeBarePacket } from '../wire/quorum-packet.ts';
 import { LearnerHandler, type LearnerHandlerEvents, LearnerStage } from './learner-handler.ts';
 
@@ -10,6 +10,14 @@ class Network {
   sent: Uint8Array[] = [];
   unsent = 0;
   isDestroyed = false;
+  timers: TimerListener[] = [];
+  /** Each send takes a millisecond. */
+  readonly clock: Clock = {
+    monotonicMs: () => this.sent.length,
+    wallMs: () => 0,
+    startTimer: (_delayMs, listener) => this.timers.push(listener),
+    cancelTimer: () => this.timers.pop(),
+  };
   readonly peers = {
     send: (_stream: number, bytes: Uint8Array, start: number, end: number) => {
       assert.equal(this.isDestroyed, false, 'nothing is sent on a destroyed stream');
@@ -34,12 +42,13 @@ function linkOf(
     authBytesMax: 1000,
     helloBytesMax: 4096,
     streamAheadBytes: 1000,
+    sliceMs: 2,
   };
   const address = { host: 'there', port: 1 };
   return new LearnerHandler(
     1,
     address,
-    network.peers,
+    network,
     limits,
     unsentBytesMax,
     events as LearnerHandlerEvents,
@@ -79,6 +88,28 @@ test('packets that wait for a snapshot count towards the limit', () => {
   assert.equal(link.flush(), true);
   link.outbox.writeBytes(new Uint8Array(1), 0, 1);
   assert.equal(link.flush(), false);
+});
+
+test('a learner that reads at once gets its snapshot in slices, and later packets after it', () => {
+  const network = new Network();
+  const link = linkOf(network, {});
+  const sent = () => network.sent.flatMap((bytes) => [...bytes]);
+  let pieces = 0;
+  link.startStream({
+    writeNext: (outbox) => {
+      if (pieces === 3) return false;
+      outbox.writeByte(++pieces);
+      return true;
+    },
+    close: () => {},
+  });
+  link.flush();
+  link.outbox.writeByte(9);
+  link.flush();
+  assert.deepEqual(sent(), [1, 2]);
+  network.timers.pop()?.onTimer(0);
+  assert.deepEqual(sent(), [1, 2, 3, 9]);
+  assert.deepEqual(network.timers, []);
 });
 
 test('a failing stream closes the connection once, and nothing more is sent', () => {

@@ -12,6 +12,7 @@ import {
   type Zxid,
 } from '@meerkat/protocol';
 import {
+  type Clock,
   DiskError,
   type NetworkAddress,
   type PeerNetwork,
@@ -35,6 +36,7 @@ import {
 } from '../wire/quorum-packet.ts';
 import { readSchemeList } from '../wire/scheme-list.ts';
 import { readDigest, type TreeDigest } from '../wire/tree-digest.ts';
+import { StreamSlices } from './stream-slices.ts';
 
 /**
  * The stages of a learner, in order. The phases in `learner.ts` are those of the learner's side.
@@ -159,6 +161,7 @@ export class LearnerHandler implements PacketReceiver {
   readonly #unsentBytesMax: number;
   readonly #helloBytesMax: number;
   readonly #streamAheadBytes: number;
+  readonly #slices: StreamSlices;
   #outbox = new JuteWriter(outboxBytes);
   #syncStream: SyncStream | null = null;
   /** Packets that have to wait for the end of the stream. */
@@ -167,7 +170,7 @@ export class LearnerHandler implements PacketReceiver {
   constructor(
     stream: PeerStreamId,
     address: NetworkAddress,
-    peers: PeerNetwork,
+    { peers, clock }: { readonly peers: PeerNetwork; readonly clock: Clock },
     limits: LearnerHandlerLimits,
     unsentBytesMax: number,
     events: LearnerHandlerEvents,
@@ -179,6 +182,7 @@ export class LearnerHandler implements PacketReceiver {
     this.#unsentBytesMax = unsentBytesMax;
     this.#helloBytesMax = limits.helloBytesMax;
     this.#streamAheadBytes = limits.streamAheadBytes;
+    this.#slices = new StreamSlices(clock, limits.sliceMs, () => this.onDrained());
     this.#reader = new PacketReader(limits, this);
   }
 
@@ -273,7 +277,7 @@ export class LearnerHandler implements PacketReceiver {
    */
   flush(): boolean {
     if (this.stage === LearnerStage.closed) return true;
-    if (this.#syncStream !== null) this.#stream();
+    if (this.#syncStream !== null && this.#slices.begin()) this.#stream();
     if (this.#isClosed) return true;
     const outbox = this.#outbox;
     if (outbox.length > 0) {
@@ -288,7 +292,7 @@ export class LearnerHandler implements PacketReceiver {
     return this.#peers.unsentBytes(this.stream) + (this.#queuedPackets?.length ?? 0);
   }
 
-  /** Continues the stream after the network has sent everything. */
+  /** Continues the stream after the network has sent everything, or after a pause. */
   onDrained(): void {
     if (this.#syncStream !== null) this.flush();
   }
@@ -300,10 +304,11 @@ export class LearnerHandler implements PacketReceiver {
     this.isForwarding = false;
     this.#syncStream?.close();
     this.#syncStream = null;
+    this.#slices.close();
     this.#peers.destroy(this.stream);
   }
 
-  /** Sends the next piece, if the network has little left to send. */
+  /** Sends the next slice, if the network has little left to send. */
   #stream(): void {
     const stream = this.#syncStream;
     while (stream !== null && this.#peers.unsentBytes(this.stream) < this.#streamAheadBytes) {
@@ -319,12 +324,9 @@ export class LearnerHandler implements PacketReceiver {
       }
       const outbox = this.#outbox;
       const isTaken = this.#peers.send(this.stream, outbox.bytes, 0, outbox.length);
-      if (isTaken) {
-        outbox.clear();
-        continue;
-      }
-      this.#outbox = new JuteWriter(outboxBytes);
-      return;
+      if (isTaken) outbox.clear();
+      else this.#outbox = new JuteWriter(outboxBytes);
+      if (!isTaken || !this.#slices.mayContinue()) return;
     }
   }
 

@@ -73,12 +73,11 @@ export class LearnerHandlers {
   }
 
   add(stream: PeerStreamId, from: NetworkAddress): LearnerHandler {
-    const { peers, packetLimits } = this.#context;
     const link = new LearnerHandler(
       stream,
       from,
-      peers,
-      packetLimits,
+      this.#context,
+      this.#context.packetLimits,
       this.#unsentBytesMax,
       this.#events,
     );

@@ -80,6 +80,7 @@ export class MemberContext {
       authBytesMax: ensemble.limits.forwardedIdBytesMax,
       helloBytesMax: ensemble.limits.helloBytesMax,
       streamAheadBytes: ensemble.limits.streamAheadBytes,
+      sliceMs: limits.sliceMs,
     };
     // A restarted leader can bring learners up to date from these transactions, without a snapshot.
     this.database.replayed = this.recent;

@@ -34,6 +34,8 @@ export interface LearnerHandlerLimits extends PacketLimits {
   readonly helloBytesMax: number;
   /** Bytes that may wait to be sent before a stream continues. */
   readonly streamAheadBytes: number;
+  /** Duration of a slice of a stream, ms. */
+  readonly sliceMs: number;
 }
 
 /**

@@ -249,3 +249,17 @@ test('a snapshot above the size or time limit is refused', () => {
   assert.equal(usual.isBeyondBounds(0), false);
   assert.equal(defaultEnsembleLimits.snapshotStreamBytesMax, 64 * 2 ** 30);
 });
+
+test('the buffer of a sender does not grow when no slice ends with a znode', () => {
+  const source = sample();
+  let count = 0;
+  source.openCursor = () => ({
+    writeNext: (writer) => {
+      assert.ok(writer.length < 2000, `the buffer has ${writer.length} bytes`);
+      writer.reserve(997);
+      return ++count < 100;
+    },
+    close: () => {},
+  });
+  streamOf(source, 1000);
+});

@@ -65,8 +65,10 @@ export class SnapshotSender {
     const count = Math.min(left, maxBytes);
     const slice = writer.bytes.slice(this.#handedOut, this.#handedOut + count);
     this.#handedOut += count;
-    if (this.#handedOut === writer.length) {
-      writer.clear();
+    if (left - count < maxBytes) {
+      // The rest moves to the front, so that the buffer does not grow with the tree.
+      writer.bytes.copyWithin(0, this.#handedOut, writer.length);
+      writer.length = left - count;
       this.#handedOut = 0;
     }
     return slice;
