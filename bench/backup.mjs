@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { connect } from '@meerkat/client';
-import { createZnodes } from './memory.mjs';
+import { createZnodes } from './large-tree.mjs';
 import { RawSession } from './raw-session.mjs';
 import { meerkat, processorMs, ServerProcess, withDirectory } from './servers.mjs';
 import { readUntil } from './steady-reads.mjs';

@@ -6,7 +6,7 @@ import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
 import { ServerProcess } from './servers.mjs';
 
-const untilMs = 60_000;
+const untilMs = 180_000;
 
 /** Three members in separate processes. */
 export class EnsembleProcesses {
@@ -24,8 +24,9 @@ export class EnsembleProcesses {
    * @param {import('./servers.mjs').Target} target
    * @param {string} directory
    * @param {Record<string, string | number>} [settings] further lines of zoo.cfg
+   * @param {string} [heap] for Java
    */
-  static async start(target, directory, settings = {}) {
+  static async start(target, directory, settings = {}, heap = '1g') {
     const ensemble = new EnsembleProcesses();
     const hasTls = 'secureClientPortAddress' in settings;
     const ports = await freePorts(hasTls ? 12 : 9);
@@ -42,7 +43,7 @@ export class EnsembleProcesses {
       mkdirSync(dataDirectory, { recursive: true });
       writeFileSync(join(dataDirectory, 'myid'), `${id}\n`);
       const secure = hasTls && { secureClientPort: ensemble.securePorts[id - 1] ?? 0 };
-      return { target, dataDirectory, config: { ...config, ...secure } };
+      return { target, dataDirectory, heap, config: { ...config, ...secure } };
     });
     for (let index = 0; index < 3; index++) ensemble.startMember(index);
     await ensemble.untilServing();
@@ -98,7 +99,7 @@ export class EnsembleProcesses {
   }
 
   /** Waits until every member has a leader. */
-  async untilServing() {
+  async untilServing(pollMs = 20) {
     const deadline = performance.now() + untilMs;
     for (;;) {
       const states = await this.#states();
@@ -110,7 +111,7 @@ export class EnsembleProcesses {
           `Cannot measure: the ensemble does not serve (${states.join()})\n${outputs}`,
         );
       }
-      await delay(20);
+      await delay(pollMs);
     }
   }
 

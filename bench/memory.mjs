@@ -1,22 +1,13 @@
 // Measures a large tree: memory per znode, a full garbage collection, a restart, and reads while
 // snapshots are written.
-import { cpSync, readdirSync } from 'node:fs';
+import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import {
-  createPathTemplate,
-  createTemplate,
-  LoadConnection,
-  Recorder,
-  SequenceSource,
-  setTemplate,
-} from '@meerkat/cli';
+import { createZnodes, snapshotsIn, writeUntil } from './large-tree.mjs';
 import { measure } from './load.mjs';
 import { hasJava, ServerProcess, withDirectory } from './servers.mjs';
 import { median, megabytes, milliseconds, printTable, targetResult, whole } from './table.mjs';
 
-const payload = new Uint8Array(100).fill(0x78);
-const childrenPerParent = 1000;
 const restarts = 3;
 const gcOnSignal = new URL('gc-on-signal.mjs', import.meta.url).href;
 const nodeArguments = ['--expose-gc', '--import', gcOnSignal];
@@ -142,74 +133,24 @@ async function readWhileSnapshotting(dataDirectory, { connections, seconds }) {
       warmUpSeconds: 2,
     };
     const before = await measure(quiet);
-    const writer = await startWriter(server);
     const snapshotsBefore = snapshotsIn(dataDirectory).size;
-    const during = await measure({ ...quiet, seconds: Math.max(seconds, 15) });
-    await writer.stop();
+    const reads = measure({ ...quiet, seconds: Math.max(seconds, 15) });
+    await writeUntil(server, reads);
+    const during = await reads;
     const written = snapshotsIn(dataDirectory).size - snapshotsBefore;
     return [
       ['p99.9 of reads, no snapshot', milliseconds(before.p999Us), '', ''],
       [
         `p99.9 of reads, ${written} snapshots written meanwhile`,
         milliseconds(during.p999Us),
-        '20 ms',
-        written === 0 ? 'no snapshot' : targetResult(during.p999Us <= 20_000),
+        '5 ms',
+        written === 0 ? 'no snapshot' : targetResult(during.p999Us <= 5000),
       ],
       ['the slowest of these reads', milliseconds(during.maxUs), '', ''],
     ];
   } finally {
     await server.stop();
   }
-}
-
-/**
- * Writes sequentially, a few hundred times per second, which is enough to cause snapshots.
- * @param {ServerProcess} server
- */
-async function startWriter(server) {
-  const connection = new LoadConnection({ host: '127.0.0.1', port: server.port }, 30_000);
-  await connection.connect();
-  const template = setTemplate('/bench/d0000000000/k', payload);
-  let isStopped = false;
-  const work = (async () => {
-    while (!isStopped) {
-      const source = new SequenceSource(template, 20);
-      await connection.run({ source, depth: 1, recorder: new Recorder(), reconnects: false });
-      await delay(40);
-    }
-  })();
-  return {
-    async stop() {
-      isStopped = true;
-      await work;
-      await connection.close();
-    },
-  };
-}
-
-/**
- * @param {ServerProcess} server
- * @param {number} count
- */
-export async function createZnodes(server, count) {
-  const connection = new LoadConnection({ host: '127.0.0.1', port: server.port }, 30_000);
-  await connection.connect();
-  const create = async (/** @type {SequenceSource} */ source, depth = 500) => {
-    const recorder = new Recorder();
-    await connection.run({ source, depth, recorder, reconnects: false });
-    if (recorder.errorCount > 0)
-      throw new Error(`Cannot create: ${JSON.stringify(recorder.errorsByName())}`);
-  };
-  await create(new SequenceSource(createPathTemplate('/bench'), 1));
-  const parents = Math.ceil(count / (childrenPerParent + 1));
-  for (let parent = 0; parent < parents; parent++) {
-    const path = `/bench/d${String(parent).padStart(10, '0')}`;
-    await create(new SequenceSource(createPathTemplate(path), 1), 1);
-    await create(new SequenceSource(createTemplate(`${path}/k`, payload), childrenPerParent));
-    if (parent % 100 === 99)
-      console.error(`  ${whole((parent + 1) * (childrenPerParent + 1))} znodes`);
-  }
-  await connection.close();
 }
 
 /**
@@ -224,10 +165,4 @@ async function collect(server) {
   const text = server.output.split('collected ').at(-1)?.split('\n')[0] ?? '{}';
   const { gcMs } = /** @type {{ gcMs: number }} */ (JSON.parse(text));
   return { gcMs, residentBytes: server.residentBytes() };
-}
-
-/** @param {string} dataDirectory */
-function snapshotsIn(dataDirectory) {
-  const names = readdirSync(join(dataDirectory, 'version-2'));
-  return new Set(names.filter((name) => name.startsWith('snapshot.')));
 }

@@ -4,7 +4,7 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { LoadConnection, Recorder, SequenceSource, setTemplate } from '@meerkat/cli';
-import { createZnodes } from './memory.mjs';
+import { createZnodes } from './large-tree.mjs';
 import { meerkat, ServerProcess, withDirectory } from './servers.mjs';
 import { printTable, targetResult, whole } from './table.mjs';
 

@@ -28,6 +28,7 @@ const usage = `npm run bench [-- [scenario...] [options]]
 Scenarios (default: throughput):
   throughput  operations per second beside the Java server, in alternating rounds
   memory      a large tree: bytes per znode, a full collection, restart, reads during snapshots
+  tail        p99.9 of reads during snapshots, purges and other long work, beside Java
   sessions    many sessions: bytes each, watches, all reconnecting, all expiring
   client      the client library beside the C client and npm's, locks, a tree cache
   ensemble    three members beside three Java members: operations per second, failover
@@ -116,6 +117,7 @@ async function runScenarios(names) {
   const { watchReplay } = await import('./watch-replay.mjs');
   const { monitoring } = await import('./monitoring.mjs');
   const { memory } = await import('./memory.mjs');
+  const { tail } = await import('./tail.mjs');
   const { sessions } = await import('./sessions.mjs');
   const { executableStartup, startup } = await import('./startup.mjs');
   const { ensemble } = await import('./ensemble.mjs');
@@ -144,6 +146,7 @@ async function runScenarios(names) {
     replay: watchReplay,
     monitoring,
     memory,
+    tail,
     sessions,
     restore,
     archiver,

@@ -28,7 +28,7 @@ const attemptEveryMs = 5;
 const attemptsMax = 20;
 
 /** The class path of Debian's packages zookeeper and libzookeeper-java. */
-const classPath =
+export const classPath =
   process.env.ZOOKEEPER_CLASSPATH ??
   ['zookeeper', 'zookeeper-jute', 'slf4j-simple', 'netty-codec', 'netty-resolver']
     .map((name) => `/usr/share/java/${name}.jar`)

@@ -1,4 +1,4 @@
-// A process with many sessions, started and controlled by sessions.mjs.
+// A process with many sessions, started and controlled by herd.mjs.
 import { performance } from 'node:perf_hooks';
 import { RawSession } from './raw-session.mjs';
 

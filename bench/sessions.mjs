@@ -1,16 +1,15 @@
 // Measures many sessions: their memory, and how events that affect all of them delay other clients.
-import { fork } from 'node:child_process';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
 import { createPathTemplate, LoadConnection, Recorder, SequenceSource } from '@meerkat/cli';
+import { Herd } from './herd.mjs';
 import { measure } from './load.mjs';
 import { ServerProcess, withDirectory } from './servers.mjs';
 import { milliseconds, printTable, targetResult, whole } from './table.mjs';
 
 /** All sessions come from one address. */
 const config = { maxSessionsPerAddress: 0 };
-/** @typedef {{ ready?: boolean, error?: string, result?: unknown }} HerdMessage */
 
 const timeoutMs = 30_000;
 const expiringTimeoutMs = 6_000;
@@ -184,58 +183,4 @@ async function cpuShare(server, periodMs) {
   const cpuMs = server.cpuMs();
   await delay(periodMs);
   return (server.cpuMs() - cpuMs) / (performance.now() - startMs);
-}
-
-/** The process with the sessions. */
-class Herd {
-  #child = fork(new URL('session-herd.mjs', import.meta.url));
-  /** @type {(() => void) | undefined} */
-  #onReady;
-
-  constructor() {
-    process.once('exit', () => this.#child.kill('SIGKILL'));
-  }
-
-  /**
-   * @param {string} task
-   * @param {unknown} [argument]
-   * @returns {Promise<unknown>}
-   */
-  ask(task, argument = {}) {
-    return new Promise((resolve, reject) => {
-      const onMessage = (/** @type {HerdMessage} */ message) => {
-        if (message.ready === true) {
-          this.#onReady?.();
-          return;
-        }
-        this.#child.off('message', onMessage);
-        if (message.error === undefined) resolve(message.result);
-        else reject(new Error(`Cannot ${task}: ${message.error}`));
-      };
-      this.#child.on('message', onMessage);
-      this.#child.once('exit', () =>
-        reject(new Error(`Cannot ${task}: the process with the sessions exited`)),
-      );
-      this.#child.send({ task, argument });
-    });
-  }
-
-  /** Waits until the current task has finished. @returns {Promise<void>} */
-  ready() {
-    return new Promise((resolve) => {
-      this.#onReady = resolve;
-    });
-  }
-
-  /** @param {NodeJS.Signals} signal */
-  signal(signal) {
-    this.#child.kill(signal);
-  }
-
-  async end() {
-    if (this.#child.exitCode !== null) return;
-    const ended = new Promise((resolve) => this.#child.once('exit', resolve));
-    this.#child.kill('SIGKILL');
-    await ended;
-  }
 }

@@ -1,7 +1,7 @@
 // Time and memory of `meerkat show --at` for one znode in the files of a large tree.
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { createZnodes } from './memory.mjs';
+import { createZnodes } from './large-tree.mjs';
 import { meerkat, ServerProcess, withDirectory } from './servers.mjs';
 import { median, printTable, targetResult, whole } from './table.mjs';
 

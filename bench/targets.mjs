@@ -15,3 +15,17 @@ export function targetsOf(only) {
   }
   return targets;
 }
+
+/**
+ * Yields the servers of all rounds. The order changes, so that neither always runs second.
+ * @param {import('./run.mjs').BenchSettings} settings
+ */
+export function* alternate({ only, rounds }) {
+  const targets = targetsOf(only);
+  for (let round = 0; round < rounds; round++) {
+    for (const target of round % 2 === 0 ? targets : targets.toReversed()) {
+      console.error(`round ${round + 1} of ${rounds}: ${target}`);
+      yield target;
+    }
+  }
+}

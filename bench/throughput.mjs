@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { measure } from './load.mjs';
 import { ServerProcess, withDirectory } from './servers.mjs';
 import { median, milliseconds, printTable, targetResult, whole } from './table.mjs';
-import { targetsOf } from './targets.mjs';
+import { alternate } from './targets.mjs';
 
 /** The workloads with the required ratio to Java. */
 const workloads = [
@@ -20,18 +20,12 @@ const workloads = [
  * @param {import('./run.mjs').BenchSettings} settings
  */
 export async function throughput(settings) {
-  const targets = targetsOf(settings.only);
   /** @type {Map<string, import('./load.mjs').Measured[]>} */
   const measured = new Map();
-  for (let round = 0; round < settings.rounds; round++) {
-    // The order changes in each round, so that neither server always runs second.
-    const order = round % 2 === 0 ? targets : [...targets].reverse();
-    for (const target of order) {
-      console.error(`round ${round + 1} of ${settings.rounds}: ${target}`);
-      for (const [name, result] of await measureAll(target, settings)) {
-        const key = `${target} ${name}`;
-        measured.set(key, [...(measured.get(key) ?? []), result]);
-      }
+  for (const target of alternate(settings)) {
+    for (const [name, result] of await measureAll(target, settings)) {
+      const key = `${target} ${name}`;
+      measured.set(key, [...(measured.get(key) ?? []), result]);
     }
   }
   report(measured, settings);
