@@ -1,7 +1,9 @@
 import type { Acl } from '@meerkat/protocol';
+import { highHalf } from '../tree/memory/node-table.ts';
 import { type NodeId, noNode, type Tree } from '../tree/tree.ts';
 import { openAcl } from '../tree/znodes/acl-table.ts';
 import { nodeDigest } from '../tree/znodes/digest.ts';
+import { digestDifference } from '../tree/znodes/digest-difference.ts';
 
 /**
  * The state of a znode after all pending transactions (`ChangeRecord` of `ZooKeeperServer.java`).
@@ -35,13 +37,19 @@ export class ChangeRecord {
   childCount = 0;
   /** Size of the data, bytes; -1 for null. */
   dataLength = -1;
-  /** CRC-32 register after path and data; see `nodeDigest`. */
-  prefixState = 0;
+  /**
+   * CRC-32 register after path and data, if the current change sets the data. Otherwise null, and
+   * of the fields in the digest only `pzxid`, `createCounter` and `aversion` may change.
+   */
+  prefixState: number | null = null;
   /** The znode's part of the tree digest, after the last finished change. */
   digest = 0;
   /** Whether the znode counts in the tree digest. Those below /zookeeper do not. */
   digested = true;
   acl: readonly Acl[] = openAcl;
+  #pzxidBefore = 0;
+  #createCounterBefore = 0;
+  #aversionBefore = 0;
 
   /** Copies the path of a znode that is not in the tree. */
   setPath(path: Uint8Array, start: number, end: number): void {
@@ -64,19 +72,7 @@ export class ChangeRecord {
     this.pathLength = 0;
     this.exists = true;
     this.zxid = 0;
-    this.czxid = tree.znodes.czxid(node);
-    this.mzxid = tree.znodes.mzxid(node);
-    this.pzxid = tree.znodes.pzxid(node);
-    this.ctime = tree.znodes.ctime(node);
-    this.mtime = tree.znodes.mtime(node);
-    this.version = tree.znodes.version(node);
-    this.createCounter = tree.znodes.createCounter(node);
-    this.aversion = tree.znodes.aversion(node);
-    this.ownerHi = tree.znodes.ownerHi(node);
-    this.ownerLo = tree.znodes.ownerLo(node);
-    this.childCount = tree.znodes.childCount(node);
-    this.dataLength = tree.znodes.dataLength(node);
-    this.prefixState = tree.digest.prefixState(node);
+    tree.znodes.copyStat(node, this);
     this.digested = tree.digest.includes(node);
     this.digest = tree.digest.of(node);
     this.acl = tree.acls.get(tree.znodes.aclId(node));
@@ -102,16 +98,32 @@ export class ChangeRecord {
     this.ownerLo = other.ownerLo;
     this.childCount = other.childCount;
     this.dataLength = other.dataLength;
-    this.prefixState = other.prefixState;
     this.digested = other.digested;
     this.digest = other.digest;
     this.acl = other.acl;
     return this;
   }
 
-  /** Returns the digest of the current fields. */
+  /** Notes the values that `digest` was computed from. */
+  beginChange(): void {
+    this.prefixState = null;
+    this.#pzxidBefore = this.pzxid;
+    this.#createCounterBefore = this.createCounter;
+    this.#aversionBefore = this.aversion;
+  }
+
+  /** Returns the digest at the end of a change. */
   computeDigest(): number {
     if (!this.digested) return 0;
+    if (this.prefixState === null) {
+      const difference = digestDifference(
+        highHalf(this.pzxid) ^ highHalf(this.#pzxidBefore),
+        this.pzxid ^ this.#pzxidBefore,
+        this.createCounter ^ this.#createCounterBefore,
+        this.aversion ^ this.#aversionBefore,
+      );
+      return this.digest ^ difference;
+    }
     return nodeDigest(
       this.prefixState,
       this.czxid,

@@ -118,6 +118,7 @@ export class OutstandingChanges {
       record.zxid = zxid;
       this.#history.push(record, zxid);
     }
+    record.beginChange();
     if (this.digestEnabled) this.#digest.subtract(record.digest);
   }
 

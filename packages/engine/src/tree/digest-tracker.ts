@@ -1,8 +1,10 @@
-import { crc32UpdateInt, crc32UpdateLong } from '../base/checksums.ts';
-import { Column, type NodeId, pageMask, pageShift, rowInts } from './memory/node-table.ts';
-import { DigestSum, prefixStateOf } from './znodes/digest.ts';
+import { crc32UpdateView } from '../base/checksums.ts';
+import { Column, Extra } from './memory/node-layout.ts';
+import { highHalf, type NodeId } from './memory/node-table.ts';
+import { DigestSum, pathStateOf, persistedDigest } from './znodes/digest.ts';
+import { digestDifference } from './znodes/digest-difference.ts';
 import type { ZnodeChange } from './znodes/znode-change.ts';
-import type { ZnodeReader } from './znodes/znode-reader.ts';
+import { persistedStatBytes, type ZnodeEncoder } from './znodes/znode-encoder.ts';
 import type { ZnodeStore } from './znodes/znode-store.ts';
 
 /**
@@ -11,13 +13,14 @@ import type { ZnodeStore } from './znodes/znode-store.ts';
  */
 export class DigestTracker {
   readonly #store: ZnodeStore;
-  readonly #znodes: ZnodeReader;
+  readonly #encoder: ZnodeEncoder;
   readonly #isEnabled: boolean;
   readonly #sum = new DigestSum();
+  readonly #stat = new DataView(new ArrayBuffer(persistedStatBytes));
 
-  constructor(store: ZnodeStore, znodes: ZnodeReader, isEnabled: boolean) {
+  constructor(store: ZnodeStore, encoder: ZnodeEncoder, isEnabled: boolean) {
     this.#store = store;
-    this.#znodes = znodes;
+    this.#encoder = encoder;
     this.#isEnabled = isEnabled;
   }
 
@@ -41,29 +44,42 @@ export class DigestTracker {
     return this.#store.nodes.get(node, Column.digest);
   }
 
-  /**
-   * Returns the CRC-32 register after path and data. Defined only if digests are enabled, and not
-   * below /zookeeper.
-   */
-  prefixState(node: NodeId): number {
-    return this.#store.nodes.get(node, Column.prefixState);
+  /** Whether the digest of a znode is computed. */
+  tracks(node: NodeId): boolean {
+    return this.#isEnabled && this.includes(node);
+  }
+
+  /** Sets the digest of a tracked znode. */
+  set(node: NodeId, digest: number): void {
+    this.#sum.subtract(this.of(node));
+    this.#store.nodes.set(node, Column.digest, digest);
+    this.#sum.add(digest);
   }
 
   /** Updates the digest after a znode was created or got new data, and its stat is set. */
   dataChanged(node: NodeId, change: ZnodeChange): void {
-    if (!this.#isEnabled || !this.includes(node)) return;
-    const { bytes, path, known } = change;
-    const register =
-      known?.prefixState ??
-      prefixStateOf(bytes, path.start, path.end, bytes, change.dataStart, change.dataEnd);
-    this.#store.nodes.set(node, Column.prefixState, register);
-    this.#replace(node, known?.digest ?? this.#compute(node));
+    if (this.tracks(node)) this.set(node, change.known?.digest ?? this.#compute(node, change));
   }
 
-  /** Updates the digest after the stat of a znode has changed. */
-  statChanged(node: NodeId, knownDigest?: number): void {
-    if (!this.#isEnabled || !this.includes(node)) return;
-    this.#replace(node, knownDigest ?? this.#compute(node));
+  /** Updates the digest before a znode gets this pzxid and create counter. */
+  beforeChildStat(node: NodeId, pzxid: number, createCounter: number, knownDigest?: number): void {
+    if (!this.tracks(node)) return;
+    if (knownDigest !== undefined) return this.set(node, knownDigest);
+    const { nodes } = this.#store;
+    const difference = digestDifference(
+      highHalf(pzxid) ^ nodes.pzxidHi(node),
+      pzxid ^ nodes.pzxidLo(node),
+      createCounter ^ nodes.extra(node, Extra.createCounter),
+      0,
+    );
+    this.set(node, this.of(node) ^ difference);
+  }
+
+  /** Updates the digest before a znode gets this aversion. */
+  beforeAversion(node: NodeId, aversion: number): void {
+    if (!this.tracks(node)) return;
+    const bits = aversion ^ this.#store.nodes.extra(node, Extra.aversion);
+    this.set(node, this.of(node) ^ digestDifference(0, 0, 0, bits));
   }
 
   /** Subtracts the digest of a znode that is about to be removed. */
@@ -76,24 +92,14 @@ export class DigestTracker {
     this.#sum.clear();
   }
 
-  #replace(node: NodeId, digest: number): void {
-    this.#sum.subtract(this.of(node));
-    this.#store.nodes.set(node, Column.digest, digest);
-    this.#sum.add(digest);
-  }
-
-  /** Computes the digest from the znode's stat. */
-  #compute(node: NodeId): number {
-    const page = this.#store.nodes.pages[node >>> pageShift] as Int32Array;
-    const row = (node & pageMask) * rowInts;
-    let register = page[row + Column.prefixState] as number;
-    // czxid, mzxid, pzxid, ctime and mtime are stored in the order of the digest.
-    for (let at = row + Column.czxid; at <= row + Column.mtime; at += 2) {
-      register = crc32UpdateLong(register, page[at] as number, page[at + 1] as number);
-    }
-    const version = page[row + Column.version] as number;
-    register = crc32UpdateLong(register, version, page[row + Column.createCounter] as number);
-    register = crc32UpdateInt(register, page[row + Column.aversion] as number);
-    return ~crc32UpdateLong(register, this.#znodes.ownerHi(node), this.#znodes.ownerLo(node));
+  #compute(node: NodeId, { view, path, dataStart, dataEnd }: ZnodeChange): number {
+    const register = crc32UpdateView(
+      pathStateOf(view, path.start, path.end),
+      view,
+      dataStart,
+      dataEnd,
+    );
+    this.#encoder.putPersistedStat(this.#stat, 0, node);
+    return persistedDigest(register, this.#stat, 0);
   }
 }

@@ -1,18 +1,27 @@
 import { assert, decodeUtf8, type JuteReader } from '@meerkat/protocol';
+import { crc32UpdateView } from '../base/checksums.ts';
+import { Ancestors } from './ancestors.ts';
 import type { DigestTracker } from './digest-tracker.ts';
-import { Column, type NodeId, noNode } from './memory/node-table.ts';
-import { sortByAge } from './memory/siblings.ts';
+import { Column, Extra, Stamp } from './memory/node-layout.ts';
+import { type NodeId, noNode, rootNode } from './memory/node-table.ts';
+import { addOldest, sortByAge } from './memory/siblings.ts';
 import type { Quotas } from './quotas/quotas.ts';
 import { TreeLoadError } from './tree-load-error.ts';
 import { type AclTable, unknownAclId } from './znodes/acl-table.ts';
+import { persistedDigest } from './znodes/digest.ts';
+import { lastSlash } from './znodes/path-bytes.ts';
 import { ZnodeChange } from './znodes/znode-change.ts';
+import { persistedStatBytes } from './znodes/znode-encoder.ts';
 import type { ZnodeReader } from './znodes/znode-reader.ts';
-import { lastSlash, type ZnodeStore } from './znodes/znode-store.ts';
+import type { ZnodeStore } from './znodes/znode-store.ts';
 
 /**
  * Loads one snapshot into an empty tree, znode by znode (`DataTree.deserialize`), and validates
  * these bytes from a disk or a leader. Created by `Tree.beginLoad`. `ZnodeEncoder.writeRecord`
  * writes the same format.
+ *
+ * The tree must not be used before `finish`. Until then it lacks the sums over descendants, and the
+ * index lacks the last znodes: they are added in batches, because each would wait for memory.
  */
 export class TreeLoader {
   readonly #store: ZnodeStore;
@@ -20,53 +29,65 @@ export class TreeLoader {
   readonly #change = new ZnodeChange();
   /** Parents whose children did not arrive newest first, as in snapshots of ZooKeeper. */
   readonly #unordered = new Set<NodeId>();
+  readonly #ancestors: Ancestors;
+  /** The hashes of the last znodes, which are not in the index yet. */
+  readonly #batch = new Int32Array(batchZnodes);
+  #batchCount = 0;
+  #isFinished = false;
 
   constructor(store: ZnodeStore, tree: LoadedParts) {
     this.#store = store;
     this.#tree = tree;
-    store.isLoading = true;
+    this.#ancestors = new Ancestors(tree.hashSeed);
   }
 
   /**
    * Reads the complete record of a znode and adds it. Its parent comes before it, the root with the
    * empty path first.
    *
-   * @throws TreeLoadError when the parent is missing, the znode exists or the root has an owner
-   * @throws JuteError when the path is not UTF-8
+   * @throws TreeLoadError when the parent is missing, the root has an owner, or a znode is
+   *   repeated; a later call may be the one that reports the repetition
    * @throws EphemeralOwnerError when the owner has an unknown extended type
    */
   loadNode(reader: JuteReader): void {
     const store = this.#store;
-    assert(store.isLoading, 'a znode is loaded before the end of its load');
+    const { acls, digest } = this.#tree;
+    assert(!this.#isFinished, 'a znode is loaded before the end of its load');
     const change = this.#readChange(reader);
     const { bytes } = change;
     const { start, end } = change.path;
-    checkText(bytes, start, end);
     const slashAt = lastSlash(bytes, start, end);
-    const parent = this.#findParent(bytes, start, slashAt, end);
+    const parent = this.#findParent(change, slashAt);
     if (parent === noNode && (change.ownerHi | change.ownerLo) !== 0) {
       throw new TreeLoadError('The root in the snapshot is not persistent');
     }
-    const hash = store.hashOf(bytes, start, end);
-    if (parent !== noNode && store.index.find(hash, bytes, start, end) !== noNode) {
-      throw new TreeLoadError(`The snapshot contains ${decodeUtf8(bytes, start, end)} twice`);
+    const path = parent === noNode ? this.#ancestors.top : this.#ancestors.push(change, end);
+    const node = store.allocate(parent, change, slashAt + 1, path.characters);
+    path.node = node;
+    const statAt = reader.position - persistedStatBytes;
+    this.#loadStat(node, reader.view, statAt);
+    acls.addUsage(change.aclId);
+    if (digest.tracks(node)) {
+      const register = crc32UpdateView(path.crc, reader.view, change.dataStart, change.dataEnd);
+      digest.set(node, persistedDigest(register, reader.view, statAt));
     }
-    const node = store.insert(parent, change, slashAt + 1, hash);
-    this.#loadStat(node, bytes, reader.position - statBytes);
-    if (parent !== noNode) this.#checkOrder(parent, node);
-    this.#tree.acls.addUsage(change.aclId);
-    this.#tree.digest.dataChanged(node, change);
+    if (parent === noNode) return;
+    this.#addChild(parent, node);
+    this.#batch[this.#batchCount++] = path.hash;
+    if (this.#batchCount === batchZnodes) this.#indexBatch();
   }
 
   /**
    * Ends the load: sums up quotas and removes unused ACLs.
-   * @throws TreeLoadError when there is no root
+   * @throws TreeLoadError when there is no root, or a znode is repeated
    */
   finish(): void {
     const store = this.#store;
-    assert(store.isLoading, 'a load is finished once');
+    assert(!this.#isFinished, 'a load is finished once');
     if (store.nodes.count === 0) throw new TreeLoadError('The snapshot has no root');
-    store.isLoading = false;
+    this.#isFinished = true;
+    this.#indexBatch();
+    this.#sumDescendants();
     for (const parent of this.#unordered) sortByAge(store.nodes, parent);
     store.ephemerals.sortByAge();
     this.#tree.quotas.setUp();
@@ -83,26 +104,77 @@ export class TreeLoader {
     change.readData(reader);
     change.aclId = this.#loadedAclId(reader.readInt(), reader.readInt());
     const statStart = reader.position;
-    assert(reader.remaining >= statBytes, 'a stat has 60 bytes', reader.remaining);
-    reader.position += statBytes;
-    change.ownerHi = intAt(change.bytes, statStart + 44);
-    change.ownerLo = intAt(change.bytes, statStart + 48);
+    assert(reader.remaining >= persistedStatBytes, 'a stat has 60 bytes', reader.remaining);
+    reader.position += persistedStatBytes;
+    change.ownerHi = reader.view.getInt32(statStart + 44);
+    change.ownerLo = reader.view.getInt32(statStart + 48);
     return change;
   }
 
-  #checkOrder(parent: NodeId, node: NodeId): void {
-    const { znodes } = this.#tree;
-    if (node === znodes.firstChild(parent)) return;
-    if (znodes.czxid(node) > znodes.czxid(znodes.youngerSibling(node))) this.#unordered.add(parent);
-  }
-
-  #findParent(bytes: Uint8Array, start: number, slashAt: number, end: number): NodeId {
+  #findParent(change: ZnodeChange, slashAt: number): NodeId {
+    const { bytes } = change;
+    const { start, end } = change.path;
     const isEmpty = this.#store.nodes.count === 0;
     if (start === end && isEmpty) return noNode;
-    const parent = slashAt < start || isEmpty ? noNode : this.#store.find(bytes, start, slashAt);
-    if (parent !== noNode && slashAt + 1 < end) return parent;
+    if (!isEmpty && slashAt >= start && slashAt + 1 < end) {
+      if (this.#ancestors.popTo(change, slashAt)) return this.#ancestors.top.node;
+      // Like ZooKeeper, this accepts any order in which parents come first.
+      this.#indexBatch();
+      const parent = this.#store.find(bytes, start, slashAt);
+      if (parent !== noNode) {
+        this.#ancestors.push(change, slashAt).node = parent;
+        return parent;
+      }
+    }
     const path = JSON.stringify(decodeUtf8(bytes, start, end));
     throw new TreeLoadError(`The snapshot contains ${path}, but not its parent`);
+  }
+
+  #addChild(parent: NodeId, node: NodeId): void {
+    const { nodes, largeParents } = this.#store;
+    const count = addOldest(nodes, parent, node);
+    largeParents.changed(parent, count);
+    if (count === 1) return;
+    const before = nodes.get(node, Column.previousSibling);
+    if (nodes.zxid(node, Stamp.created) > nodes.zxid(before, Stamp.created))
+      this.#unordered.add(parent);
+  }
+
+  /** The znodes of a load have consecutive numbers, so those of the batch are the highest. */
+  #indexBatch(): void {
+    const { index, nodes } = this.#store;
+    const first = nodes.count + 1 - this.#batchCount;
+    index.prefetch(this.#batch, this.#batchCount);
+    for (let i = 0; i < this.#batchCount; i++) {
+      const hash = this.#batch[i] as number;
+      if (index.mayHave(hash)) this.#checkUnique(first + i);
+      index.insert(first + i, hash);
+    }
+    this.#batchCount = 0;
+  }
+
+  #checkUnique(node: NodeId): void {
+    const { znodes } = this.#tree;
+    const path = znodes.pathBytesOf(node);
+    if (znodes.find(path, 0, path.length) === noNode) return;
+    throw new TreeLoadError(`The snapshot contains ${znodes.pathOf(node)} twice`);
+  }
+
+  /** Children have higher numbers than their parents, so their own sums are complete in time. */
+  #sumDescendants(): void {
+    const store = this.#store;
+    const { nodes } = store;
+    for (let node = nodes.count; node > rootNode; ) {
+      const parent = nodes.get(node, Column.parent);
+      let count = 0;
+      let bytes = 0;
+      for (; nodes.get(node, Column.parent) === parent; node--) {
+        const descendants = nodes.extra(node, Extra.descendantCount);
+        count += 1 + descendants;
+        bytes += store.dataBytes(node) + (descendants === 0 ? 0 : nodes.descendantBytes(node));
+      }
+      nodes.addDescendants(parent, count, bytes);
+    }
   }
 
   /** The table can be older than the znode. Its ACL then comes with a replayed transaction. */
@@ -111,44 +183,42 @@ export class TreeLoader {
     return this.#tree.acls.has(id) ? id : unknownAclId;
   }
 
-  #loadStat(node: NodeId, bytes: Uint8Array, at: number): void {
+  #loadStat(node: NodeId, stat: DataView, at: number): void {
     const { nodes } = this.#store;
-    nodes.setHalves(node, Column.czxid, intAt(bytes, at), intAt(bytes, at + 4));
-    nodes.setHalves(node, Column.mzxid, intAt(bytes, at + 8), intAt(bytes, at + 12));
-    nodes.setHalves(node, Column.ctime, intAt(bytes, at + 16), intAt(bytes, at + 20));
-    nodes.setHalves(node, Column.mtime, intAt(bytes, at + 24), intAt(bytes, at + 28));
-    nodes.set(node, Column.version, intAt(bytes, at + 32));
-    nodes.set(node, Column.createCounter, intAt(bytes, at + 36));
-    nodes.set(node, Column.aversion, intAt(bytes, at + 40));
-    nodes.setHalves(node, Column.pzxid, intAt(bytes, at + 52), intAt(bytes, at + 56));
+    this.#loadStamp(node, Stamp.created, stat, at);
+    this.#loadStamp(node, Stamp.modified, stat, at + 8);
+    nodes.set(node, Column.version, stat.getInt32(at + 32));
+    nodes.setChildStat(
+      node,
+      stat.getInt32(at + 52),
+      stat.getInt32(at + 56),
+      stat.getInt32(at + 36),
+    );
+    const aversion = stat.getInt32(at + 40);
+    if (aversion !== 0) nodes.setExtra(node, Extra.aversion, aversion);
+  }
+
+  /** A time is 16 bytes after its zxid. */
+  #loadStamp(node: NodeId, stamp: Stamp, stat: DataView, at: number): void {
+    this.#store.nodes.setStampHalves(
+      node,
+      stamp,
+      stat.getInt32(at),
+      stat.getInt32(at + 4),
+      stat.getInt32(at + 16),
+      stat.getInt32(at + 20),
+    );
   }
 }
 
 /** The parts of a tree that a load fills, besides the store. */
 interface LoadedParts {
+  readonly hashSeed: number;
   readonly znodes: ZnodeReader;
   readonly acls: AclTable;
   readonly digest: DigestTracker;
   readonly quotas: Quotas;
 }
 
-/** Size of a `StatPersisted`. */
-const statBytes = 60;
-
-/** A path must be UTF-8, or no client could name its znode. */
-function checkText(bytes: Uint8Array, start: number, end: number): void {
-  for (let at = start; at < end; at++) {
-    if ((bytes[at] as number) <= 0x7f) continue;
-    decodeUtf8(bytes, start, end);
-    return;
-  }
-}
-
-function intAt(bytes: Uint8Array, at: number): number {
-  return (
-    ((bytes[at] as number) << 24) |
-    ((bytes[at + 1] as number) << 16) |
-    ((bytes[at + 2] as number) << 8) |
-    (bytes[at + 3] as number)
-  );
-}
+/** The buckets of a batch fit into the processor's first cache. */
+const batchZnodes = 128;

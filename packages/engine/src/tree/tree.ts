@@ -1,7 +1,8 @@
 import { type Acl, assert, ErrorCode, utf8 } from '@meerkat/protocol';
 import { DigestTracker } from './digest-tracker.ts';
 import { ExpiringZnodes } from './expiring-znodes.ts';
-import { Column, type NodeId, noNode } from './memory/node-table.ts';
+import { Column, Extra, Stamp } from './memory/node-layout.ts';
+import { highHalf, type NodeId, noNode } from './memory/node-table.ts';
 import type { Ephemerals } from './memory/owned-nodes.ts';
 import { continueHash } from './memory/path-index.ts';
 import { Quotas } from './quotas/quotas.ts';
@@ -10,10 +11,11 @@ import type { TreeObserver } from './tree-observer.ts';
 import { TreeWalks } from './walks/tree-walks.ts';
 import { AclTable, openAclId } from './znodes/acl-table.ts';
 import type { EphemeralTypeOptions } from './znodes/ephemeral-type.ts';
+import { lastSlash } from './znodes/path-bytes.ts';
 import { ZnodeChange } from './znodes/znode-change.ts';
 import { ZnodeEncoder } from './znodes/znode-encoder.ts';
 import { ZnodeReader } from './znodes/znode-reader.ts';
-import { lastSlash, type TreeMemory, ZnodeStore } from './znodes/znode-store.ts';
+import { type TreeMemory, ZnodeStore } from './znodes/znode-store.ts';
 
 export { type NodeId, noNode, rootNode } from './memory/node-table.ts';
 export { TreeLoadError } from './tree-load-error.ts';
@@ -53,7 +55,7 @@ export class Tree {
     this.znodes = new ZnodeReader(store);
     this.encoder = new ZnodeEncoder(store, this.znodes);
     this.acls = new AclTable(this.hashSeed);
-    this.digest = new DigestTracker(store, this.znodes, options.digestEnabled);
+    this.digest = new DigestTracker(store, this.encoder, options.digestEnabled);
     this.quotas = new Quotas(store, this.znodes, this.hashSeed);
     this.expiring = new ExpiringZnodes(store, this.znodes);
     this.walks = new TreeWalks(this.znodes, this.encoder);
@@ -117,15 +119,12 @@ export class Tree {
     this.#countCreation(parent, change);
     if (existing !== noNode) {
       this.acls.removeUsage(this.znodes.aclId(existing));
-      nodes.set(existing, Column.aclId, aclId);
+      nodes.setAclId(existing, aclId);
       return ErrorCode.nodeExists;
     }
     const node = this.#store.insert(parent, change, slashAt + 1, hash);
-    nodes.setLong(node, Column.czxid, change.zxid);
-    nodes.setLong(node, Column.mzxid, change.zxid);
-    nodes.setLong(node, Column.pzxid, change.zxid);
-    nodes.setLong(node, Column.ctime, change.timeMs);
-    nodes.setLong(node, Column.mtime, change.timeMs);
+    nodes.setStamp(node, Stamp.created, change.zxid, change.timeMs);
+    nodes.setStamp(node, Stamp.modified, change.zxid, change.timeMs);
     this.digest.dataChanged(node, change);
     this.quotas.created(bytes, start, end, node, change.dataBytes);
     this.changedNode = node;
@@ -140,15 +139,14 @@ export class Tree {
    *   updated in any case
    */
   deleteNode(path: Uint8Array, start: number, end: number, zxid: number): ErrorCode {
-    const { nodes, index } = this.#store;
+    const { index } = this.#store;
     const slashAt = lastSlash(path, start, end);
     if (slashAt < start || slashAt === end - 1) return ErrorCode.badArguments;
     const parentHash = this.#store.hashOf(path, start, slashAt);
     const parent = index.find(parentHash, path, start, slashAt);
     if (parent === noNode) return ErrorCode.noNode;
     if (zxid > this.znodes.pzxid(parent)) {
-      nodes.setLong(parent, Column.pzxid, zxid);
-      this.digest.statChanged(parent);
+      this.#setChildStat(parent, zxid, this.znodes.createCounter(parent));
     }
     const node = index.find(continueHash(parentHash, path, slashAt, end), path, start, end);
     if (node === noNode) return ErrorCode.noNode;
@@ -169,10 +167,9 @@ export class Tree {
     if (node === noNode) return ErrorCode.noNode;
     assert(store.nodes.isLive(node), 'a changed znode exists', node);
     const bytesMore = change.dataBytes - store.dataBytes(node);
-    store.replaceData(node, change.hasData ? bytes : null, change.dataStart, change.dataEnd);
+    store.replaceData(node, change.hasData ? change.view : null, change.dataStart, change.dataEnd);
     store.approximateDataBytes += bytesMore;
-    store.nodes.setLong(node, Column.mtime, change.timeMs);
-    store.nodes.setLong(node, Column.mzxid, change.zxid);
+    store.nodes.setStamp(node, Stamp.modified, change.zxid, change.timeMs);
     store.nodes.set(node, Column.version, change.version);
     this.digest.dataChanged(node, change);
     this.quotas.changed(bytes, path.start, path.end, bytesMore, 0);
@@ -189,9 +186,9 @@ export class Tree {
     if (node === noNode) return this.#refuse(aclId, ErrorCode.noNode);
     this.observer?.beforeAclChange(node, zxid);
     this.acls.removeUsage(this.znodes.aclId(node));
-    this.#store.nodes.set(node, Column.aclId, aclId);
-    this.#store.nodes.set(node, Column.aversion, version);
-    this.digest.statChanged(node);
+    this.#store.nodes.setAclId(node, aclId);
+    this.digest.beforeAversion(node, version);
+    this.#store.nodes.setExtra(node, Extra.aversion, version);
     this.changedNode = node;
     return ErrorCode.ok;
   }
@@ -214,7 +211,7 @@ export class Tree {
     if (ephemerals === undefined) return 0;
     let count = 0;
     for (let node = ephemerals.first; node !== noNode; node = ephemerals.first) {
-      const path = this.#copyOfPath(node);
+      const path = this.znodes.pathBytesOf(node);
       onDelete?.(path, 0, path.length, node);
       const error = this.deleteNode(path, 0, path.length, zxid);
       assert(error === ErrorCode.ok, 'an ephemeral that is listed can be deleted', node, error);
@@ -267,7 +264,7 @@ export class Tree {
     if (this.znodes.findString('/zookeeper/config') !== noNode) return;
     if (this.znodes.findString('/zookeeper') === noNode) return;
     const config = this.#addSystemNode('/zookeeper/config', this.acls.convertAcls(readableAcl));
-    this.#store.nodes.set(config, Column.aversion, -1);
+    this.#store.nodes.setExtra(config, Extra.aversion, -1);
   }
 
   /** Adds a znode that every tree has, with empty data and a stat of zeros. */
@@ -287,9 +284,12 @@ export class Tree {
     const counter = this.znodes.createCounter(parent);
     const counterAfter = parentCVersion === -1 ? (counter + 1) | 0 : parentCVersion;
     if (counterAfter <= counter) return;
-    this.#store.nodes.set(parent, Column.createCounter, counterAfter);
-    this.#store.nodes.setLong(parent, Column.pzxid, zxid);
-    this.digest.statChanged(parent, known?.parentDigest);
+    this.#setChildStat(parent, zxid, counterAfter, known?.parentDigest);
+  }
+
+  #setChildStat(node: NodeId, pzxid: number, createCounter: number, knownDigest?: number): void {
+    this.digest.beforeChildStat(node, pzxid, createCounter, knownDigest);
+    this.#store.nodes.setChildStat(node, highHalf(pzxid), pzxid | 0, createCounter);
   }
 
   #refuse(aclId: number, error: ErrorCode): ErrorCode {
@@ -311,15 +311,9 @@ export class Tree {
     while (this.znodes.childCount(node) > 0) {
       let leaf = this.znodes.firstChild(node);
       while (this.znodes.childCount(leaf) > 0) leaf = this.znodes.firstChild(leaf);
-      const path = this.#copyOfPath(leaf);
+      const path = this.znodes.pathBytesOf(leaf);
       this.#remove(leaf, path, 0, path.length);
     }
-  }
-
-  #copyOfPath(node: NodeId): Uint8Array {
-    const path = new Uint8Array(this.znodes.pathLength(node));
-    this.znodes.copyPath(node, path, 0);
-    return path;
   }
 }
 

@@ -68,7 +68,7 @@ export const storageMutants: readonly Mutant[] = [
     fault: 'a creation that is replayed over a snapshot takes the ACL away from the znode there',
     package: 'engine',
     file: 'tree/tree.js',
-    find: 'nodes.set(existing, Column.aclId, aclId);',
+    find: 'nodes.setAclId(existing, aclId);',
     replace: '',
   },
 ];

@@ -18,7 +18,6 @@ export class PendingTransactions {
   #known: Int32Array = new Int32Array(initialCapacity * knownInts);
   readonly #knownOfOldest: KnownChange = {
     node: noNode,
-    prefixState: 0,
     digest: 0,
     hash: 0,
     parentDigest: 0,
@@ -76,10 +75,9 @@ export class PendingTransactions {
     );
     const at = (sequence & this.#mask) * knownInts;
     this.#known[at] = known.node;
-    this.#known[at + 1] = known.prefixState;
-    this.#known[at + 2] = known.digest;
-    this.#known[at + 3] = known.hash;
-    this.#known[at + 4] = known.parentDigest;
+    this.#known[at + 1] = known.digest;
+    this.#known[at + 2] = known.hash;
+    this.#known[at + 3] = known.parentDigest;
   }
 
   /**
@@ -90,10 +88,9 @@ export class PendingTransactions {
     const at = (this.#head & this.#mask) * knownInts;
     const known = this.#knownOfOldest;
     known.node = this.#known[at] as number;
-    known.prefixState = this.#known[at + 1] as number;
-    known.digest = this.#known[at + 2] as number;
-    known.hash = this.#known[at + 3] as number;
-    known.parentDigest = this.#known[at + 4] as number;
+    known.digest = this.#known[at + 1] as number;
+    known.hash = this.#known[at + 2] as number;
+    known.parentDigest = this.#known[at + 3] as number;
     return known.node === noNode ? null : known;
   }
 
@@ -157,4 +154,4 @@ export class PendingTransactions {
 /** Small, so that every test with some writes makes it grow. */
 const initialCapacity = 16;
 /** Integers of a `KnownChange`. */
-const knownInts = 5;
+const knownInts = 4;

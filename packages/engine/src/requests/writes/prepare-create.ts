@@ -157,7 +157,6 @@ function recordChange(
   outstanding.endChange(record);
   // A parent in the tree exists until this transaction is applied; see `prepareSetData`.
   context.known.node = parent.node;
-  context.known.prefixState = record.prefixState;
   context.known.digest = record.digest;
   context.known.hash = record.key;
   context.known.parentDigest = parent.digest;

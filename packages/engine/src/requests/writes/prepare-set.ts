@@ -50,7 +50,6 @@ export function prepareSetData(context: WriteContext, versionMin?: number): Erro
   // A znode of the tree with a record exists until this transaction is applied: if a pending
   // transaction deleted it, it would have no record.
   context.known.node = record.node;
-  context.known.prefixState = record.prefixState;
   context.known.digest = record.digest;
   return ErrorCode.ok;
 }

@@ -122,7 +122,7 @@ export class WritePipeline implements WriteRoute {
       sessionHi: 0,
       sessionLo: 0,
       authIds: [],
-      known: { node: noNode, prefixState: 0, digest: 0, hash: 0, parentDigest: 0 },
+      known: { node: noNode, digest: 0, hash: 0, parentDigest: 0 },
       ephemeralError: ErrorCode.ok,
       unnamedPaths: [],
     };

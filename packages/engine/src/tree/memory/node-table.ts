@@ -1,172 +1,262 @@
-import { assert } from '@meerkat/protocol';
+import {
+  Column,
+  dataMask,
+  dataShift,
+  Extra,
+  extendedBit,
+  extensionInts,
+  extensionStart,
+  linkColumn,
+  marksMask,
+  marksShift,
+  nameMask,
+  rowInts,
+  rowStart,
+  Stamp,
+  sizesColumn,
+  timeHiBits,
+  timeHiMask,
+  wideStamp,
+} from './node-layout.ts';
+import { OwnerTable } from './owner-table.ts';
+import { pageShift, RowPool } from './row-pool.ts';
 
 /**
- * The fixed-size part of every znode: a row of 32-bit integers. Rows are in pages, so growing
- * copies nothing. A 64-bit value takes two columns, high half first.
- *
- * Rare values (an owner, a place in a list of owned znodes) are in side pages, which exist only
- * where a znode needs one.
+ * The fixed-size part of every znode: a row, and for some an extension (`node-layout.ts`). A znode
+ * gets its extension with the first value that needs it, and keeps it until it is released.
  */
 export class NodeTable {
-  /** Pages of `pageRows` rows. The first page starts small and is replaced as it grows. */
-  readonly pages: Int32Array[] = [new Int32Array(firstRows * rowInts)];
-  readonly #sidePages: Int32Array[] = [noSidePage];
-  #freeHead = 0;
-  #nextId = 1;
-  /** The first number without a row. */
-  #end = firstRows;
-  #count = 0;
+  readonly owners: OwnerTable = new OwnerTable();
+  readonly #rows = new RowPool(rowInts);
+  readonly #extensions = new RowPool(extensionInts);
+  readonly #pages = this.#rows.pages;
+  readonly #extensionPages = this.#extensions.pages;
 
-  /** Number of rows in use. */
+  /** Number of znodes. */
   get count(): number {
-    return this.#count;
+    return this.#rows.count;
   }
 
   /** Size of all pages, bytes. */
   get reservedBytes(): number {
-    let bytes = this.#end * rowInts * 4;
-    for (const page of this.#sidePages) if (page !== noSidePage) bytes += page.length * 4;
-    return bytes;
-  }
-
-  /** Returns a row of zeros. Its number is never 0, and can have been used before. */
-  allocate(): NodeId {
-    let id = this.#freeHead;
-    if (id !== 0) {
-      this.#freeHead = this.get(id, Column.parent);
-      this.#pageOf(id).fill(0, rowStart(id), rowStart(id) + rowInts);
-    } else {
-      id = this.#nextId++;
-      assert(id < idsMax, 'the tree is full', id);
-      if (id === this.#end) this.#grow();
-    }
-    this.#count++;
-    return id;
-  }
-
-  /** Releases a row. It matches no name until it is used again. */
-  release(id: NodeId): void {
-    assert(this.isLive(id), 'a released row is in use', id);
-    if (this.#sidePages[id >>> pageShift] !== noSidePage) this.setOwner(id, 0, 0);
-    this.set(id, Column.nameLength, freeMark);
-    this.set(id, Column.parent, this.#freeHead);
-    this.#freeHead = id;
-    this.#count--;
-  }
-
-  /** Whether a row is in use. */
-  isLive(id: NodeId): boolean {
-    return id > 0 && id < this.#nextId && this.get(id, Column.nameLength) !== freeMark;
-  }
-
-  get(id: NodeId, column: Column): number {
-    return (this.pages[id >>> pageShift] as Int32Array)[rowStart(id) + column] as number;
-  }
-
-  set(id: NodeId, column: Column, value: number): void {
-    (this.pages[id >>> pageShift] as Int32Array)[rowStart(id) + column] = value;
-  }
-
-  /** Returns a 64-bit value as a double. */
-  getLong(id: NodeId, column: LongColumn): number {
-    const page = this.pages[id >>> pageShift] as Int32Array;
-    const at = rowStart(id) + column;
-    return (page[at] as number) * two32 + ((page[at + 1] as number) >>> 0);
-  }
-
-  setLong(id: NodeId, column: LongColumn, value: number): void {
-    const page = this.pages[id >>> pageShift] as Int32Array;
-    const at = rowStart(id) + column;
-    page[at] = Math.floor(value / two32);
-    page[at + 1] = value | 0;
-  }
-
-  /** Sets a 64-bit value from two halves. */
-  setHalves(id: NodeId, column: LongColumn, hi: number, lo: number): void {
-    const page = this.pages[id >>> pageShift] as Int32Array;
-    const at = rowStart(id) + column;
-    page[at] = hi;
-    page[at + 1] = lo;
-  }
-
-  nameLength(id: NodeId): number {
-    return this.get(id, Column.nameLength) & nameLengthMask;
+    return this.#rows.reservedBytes + this.#extensions.reservedBytes + this.owners.reservedBytes;
   }
 
   /**
-   * Returns the `marks` that were passed to `setName`: two bits of kind, and one for "not
-   * digested".
+   * Returns a znode with null as its data and a stat of zeros. Its number is at most the highest
+   * `count` so far.
+   *
+   * @param marks three bits for the caller
    */
+  allocate(
+    parent: NodeId,
+    block: number,
+    nameLength: number,
+    marks: number,
+    aclId: number,
+  ): NodeId {
+    const id = this.#rows.allocate();
+    const page = this.pageOf(id);
+    const row = rowStart(id);
+    page[row + Column.parent] = parent;
+    page[row + Column.block] = block;
+    page[row + sizesColumn] = Math.min(nameLength, nameMask) | (marks << marksShift);
+    page[row + linkColumn] = aclId;
+    if (nameLength >= nameMask) this.setExtra(id, Extra.nameLength, nameLength);
+    return id;
+  }
+
+  release(id: NodeId): void {
+    const extension = this.extensionOf(id);
+    if (extension !== 0) this.#extensions.release(extension);
+    this.pageOf(id)[rowStart(id) + sizesColumn] = 0;
+    this.#rows.release(id);
+  }
+
+  /** Whether a znode exists. Accepts any number. */
+  isLive(id: NodeId): boolean {
+    return this.#rows.isLive(id);
+  }
+
+  /** Returns the page that has a row at `rowStart(id)`. Valid until the next `allocate`. */
+  pageOf(id: NodeId): Int32Array {
+    return this.#pages[id >>> pageShift] as Int32Array;
+  }
+
+  get(id: NodeId, column: Column | typeof sizesColumn): number {
+    return (this.#pages[id >>> pageShift] as Int32Array)[rowStart(id) + column] as number;
+  }
+
+  set(id: NodeId, column: Column, value: number): void {
+    (this.#pages[id >>> pageShift] as Int32Array)[rowStart(id) + column] = value;
+  }
+
+  /** Returns the number of a znode's extension. Without one it is 0, an extension of zeros. */
+  extensionOf(id: NodeId): number {
+    const page = this.pageOf(id);
+    const row = rowStart(id);
+    return (page[row + linkColumn] as number) & ((page[row + sizesColumn] as number) >> 31);
+  }
+
+  /** Like `extensionOf`, but adds a missing extension. */
+  extend(id: NodeId): number {
+    return this.extensionOf(id) || this.#addExtension(id);
+  }
+
+  /** Returns the page that has an extension at `extensionStart`. Valid until the next is added. */
+  extensionPage(extension: number): Int32Array {
+    return this.#extensionPages[extension >>> pageShift] as Int32Array;
+  }
+
+  extra(id: NodeId, column: Extra): number {
+    const extension = this.extensionOf(id);
+    if (extension === 0) return 0;
+    return this.extensionPage(extension)[extensionStart(extension) + column] as number;
+  }
+
+  setExtra(id: NodeId, column: Extra, value: number): void {
+    const extension = value === 0 ? this.extensionOf(id) : this.extend(id);
+    this.extensionPage(extension)[extensionStart(extension) + column] = value;
+  }
+
   marks(id: NodeId): number {
-    return this.get(id, Column.nameLength) >>> marksShift;
+    return (this.get(id, sizesColumn) >>> marksShift) & marksMask;
   }
 
-  setName(id: NodeId, length: number, marks: number): void {
-    assert(length <= nameLengthMax, 'a name is shorter than a frame', length);
-    this.set(id, Column.nameLength, length | (marks << marksShift));
+  nameLength(id: NodeId): number {
+    const length = this.get(id, sizesColumn) & nameMask;
+    return length === nameMask ? this.extra(id, Extra.nameLength) : length;
   }
 
-  ownerHi(id: NodeId): number {
-    return this.#side(id, sideOwnerHi);
+  /** Returns the size of the data, bytes; -1 for null. */
+  dataLength(id: NodeId): number {
+    const bits = (this.get(id, sizesColumn) >>> dataShift) & dataMask;
+    return bits === dataMask ? this.extra(id, Extra.dataLength) : bits - 1;
   }
 
-  ownerLo(id: NodeId): number {
-    return this.#side(id, sideOwnerLo);
+  setDataLength(id: NodeId, length: number): void {
+    const bits = Math.min(length + 1, dataMask);
+    const page = this.pageOf(id);
+    const at = rowStart(id) + sizesColumn;
+    page[at] = ((page[at] as number) & ~(dataMask << dataShift)) | (bits << dataShift);
+    if (bits === dataMask) this.setExtra(id, Extra.dataLength, length);
   }
 
-  setOwner(id: NodeId, hi: number, lo: number): void {
-    this.#setSide(id, sideOwnerHi, hi);
-    this.#setSide(id, sideOwnerLo, lo);
+  aclId(id: NodeId): number {
+    const page = this.pageOf(id);
+    const row = rowStart(id);
+    if ((page[row + sizesColumn] as number) < 0) return this.extra(id, Extra.aclId);
+    return page[row + linkColumn] as number;
   }
 
-  /** Returns the next znode in the list that contains this one. */
-  nextOwned(id: NodeId): NodeId {
-    return this.#side(id, sideNext);
+  setAclId(id: NodeId, aclId: number): void {
+    if (this.extensionOf(id) !== 0) this.setExtra(id, Extra.aclId, aclId);
+    else this.pageOf(id)[rowStart(id) + linkColumn] = aclId;
   }
 
-  previousOwned(id: NodeId): NodeId {
-    return this.#side(id, sidePrevious);
+  zxid(id: NodeId, stamp: Stamp): number {
+    const page = this.pageOf(id);
+    const at = rowStart(id) + stamp;
+    return joinHalves(this.zxidHi(id, stamp, page[at + 2] as number), page[at] as number);
   }
 
-  setNextOwned(id: NodeId, next: NodeId): void {
-    this.#setSide(id, sideNext, next);
+  timeMs(id: NodeId, stamp: Stamp): number {
+    const page = this.pageOf(id);
+    const at = rowStart(id) + stamp;
+    return joinHalves(this.timeHi(id, stamp, page[at + 2] as number), page[at + 1] as number);
   }
 
-  setPreviousOwned(id: NodeId, previous: NodeId): void {
-    this.#setSide(id, sidePrevious, previous);
+  /** Returns the high half of a zxid, given the third column of its stamp. */
+  zxidHi(id: NodeId, stamp: Stamp, highs: number): number {
+    return highs === wideStamp ? this.extra(id, zxidHiColumn(stamp)) : highs >>> timeHiBits;
   }
 
-  #pageOf(id: NodeId): Int32Array {
-    return this.pages[id >>> pageShift] as Int32Array;
+  /** Returns the high half of a time, given the third column of its stamp. */
+  timeHi(id: NodeId, stamp: Stamp, highs: number): number {
+    return highs === wideStamp ? this.extra(id, timeHiColumn(stamp)) : highs & timeHiMask;
   }
 
-  #side(id: NodeId, field: number): number {
-    const page = this.#sidePages[id >>> pageShift] as Int32Array;
-    // A missing page is an empty array, whose values are undefined.
-    return page[((id & pageMask) << 2) + field] ?? 0;
+  /** Sets a zxid and a time. `Stamp.created` is set once, and is also the first pzxid. */
+  setStamp(id: NodeId, stamp: Stamp, zxid: number, timeMs: number): void {
+    this.setStampHalves(id, stamp, highHalf(zxid), zxid | 0, highHalf(timeMs), timeMs | 0);
   }
 
-  #setSide(id: NodeId, field: number, value: number): void {
-    let page = this.#sidePages[id >>> pageShift] as Int32Array;
-    if (page === noSidePage) {
-      if (value === 0) return;
-      page = new Int32Array(Math.min(this.#end, pageRows) << 2);
-      this.#sidePages[id >>> pageShift] = page;
-    }
-    page[((id & pageMask) << 2) + field] = value;
+  /** Like `setStamp`, for any 64-bit values. */
+  setStampHalves(
+    id: NodeId,
+    stamp: Stamp,
+    zxidHi: number,
+    zxidLo: number,
+    timeHi: number,
+    timeLo: number,
+  ): void {
+    const fits = ((zxidHi >>> (32 - timeHiBits)) | (timeHi >>> timeHiBits)) === 0;
+    const highs = fits ? (zxidHi << timeHiBits) | timeHi : wideStamp;
+    const page = this.pageOf(id);
+    const at = rowStart(id) + stamp;
+    page[at] = zxidLo;
+    page[at + 1] = timeLo;
+    page[at + 2] = highs;
+    if (highs !== wideStamp) return;
+    this.setExtra(id, zxidHiColumn(stamp), zxidHi);
+    this.setExtra(id, timeHiColumn(stamp), timeHi);
   }
 
-  #grow(): void {
-    if (this.#end < pageRows) {
-      const side = this.#sidePages[0] as Int32Array;
-      this.pages[0] = doubled(this.pages[0] as Int32Array);
-      if (side !== noSidePage) this.#sidePages[0] = doubled(side);
-      this.#end *= 2;
-      return;
-    }
-    this.pages.push(new Int32Array(pageRows * rowInts));
-    this.#sidePages.push(noSidePage);
-    this.#end += pageRows;
+  pzxid(id: NodeId): number {
+    return joinHalves(this.pzxidHi(id), this.pzxidLo(id));
+  }
+
+  pzxidHi(id: NodeId): number {
+    const highs = this.pageOf(id)[rowStart(id) + Stamp.created + 2] as number;
+    return this.zxidHi(id, Stamp.created, highs) ^ this.extra(id, Extra.pzxidHi);
+  }
+
+  pzxidLo(id: NodeId): number {
+    const czxidLo = this.pageOf(id)[rowStart(id) + Stamp.created] as number;
+    return czxidLo ^ this.extra(id, Extra.pzxidLo);
+  }
+
+  /** Sets the values that change with a znode's children. */
+  setChildStat(id: NodeId, pzxidHi: number, pzxidLo: number, createCounter: number): void {
+    const page = this.pageOf(id);
+    const created = rowStart(id) + Stamp.created;
+    const hi = pzxidHi ^ this.zxidHi(id, Stamp.created, page[created + 2] as number);
+    const lo = pzxidLo ^ (page[created] as number);
+    const extension = (hi | lo | createCounter) === 0 ? this.extensionOf(id) : this.extend(id);
+    if (extension === 0) return;
+    const extras = this.extensionPage(extension);
+    const at = extensionStart(extension);
+    extras[at + Extra.pzxidHi] = hi;
+    extras[at + Extra.pzxidLo] = lo;
+    extras[at + Extra.createCounter] = createCounter;
+  }
+
+  /** Returns the size of the descendants' data, bytes. */
+  descendantBytes(id: NodeId): number {
+    const hi = this.extra(id, Extra.descendantBytesHi);
+    return joinHalves(hi, this.extra(id, Extra.descendantBytesLo));
+  }
+
+  /** Adds to the sums over the descendants of one znode. */
+  addDescendants(id: NodeId, count: number, bytes: number): void {
+    const extension = this.extend(id);
+    const extras = this.extensionPage(extension);
+    const at = extensionStart(extension);
+    extras[at + Extra.descendantCount] = (extras[at + Extra.descendantCount] as number) + count;
+    const hi = extras[at + Extra.descendantBytesHi] as number;
+    const sum = joinHalves(hi, extras[at + Extra.descendantBytesLo] as number) + bytes;
+    extras[at + Extra.descendantBytesHi] = highHalf(sum);
+    extras[at + Extra.descendantBytesLo] = sum | 0;
+  }
+
+  #addExtension(id: NodeId): number {
+    const aclId = this.aclId(id);
+    const extension = this.#extensions.allocate();
+    const page = this.pageOf(id);
+    page[rowStart(id) + sizesColumn] = this.get(id, sizesColumn) | extendedBit;
+    page[rowStart(id) + linkColumn] = extension;
+    this.setExtra(id, Extra.aclId, aclId);
+    return extension;
   }
 }
 
@@ -179,80 +269,22 @@ export const noNode: NodeId = 0;
 /** The root, which always exists. */
 export const rootNode: NodeId = 1;
 
-/** The columns of a row. Those that a look-up reads come first, in one cache line. */
-export const Column = {
-  parent: 0,
-  /** Length of the name in bytes, and marks; see `nameLength` and `marks`. */
-  nameLength: 1,
-  /** The block that contains the name, followed by the data. */
-  block: 2,
-  /** Size of the data, bytes; -1 for null. */
-  dataLength: 3,
-  firstChild: 4,
-  nextSibling: 5,
-  previousSibling: 6,
-  childCount: 7,
-  aclId: 8,
-  /** CRC-32 register after path and data. */
-  prefixState: 9,
-  version: 10,
-  /** Number of children ever created: the persisted cversion. */
-  createCounter: 11,
-  aversion: 12,
-  czxid: 13,
-  mzxid: 15,
-  pzxid: 17,
-  ctime: 19,
-  mtime: 21,
-  /** The znode's digest as counted in the tree digest. */
-  digest: 23,
-  /** Number of descendants. */
-  descendantCount: 24,
-  /** Size of the descendants' data, bytes. */
-  descendantBytes: 25,
-} as const;
-
-/** A column with one integer. */
-export type Column = (typeof Column)[keyof typeof Column];
-
-/** A column whose value also takes the next one. */
-export type LongColumn = 13 | 15 | 17 | 19 | 21 | 25;
-
-/** Number of integers in a row. */
-export const rowInts = 27;
-
-/** `id >>> pageShift` is the page of a row. */
-export const pageShift = 13;
-
-/** `(id & pageMask) * rowInts` is the offset of a row in its page. */
-export const pageMask = 0x1fff;
-
-/** The bits of `nameLength` in its column. */
-export const nameLengthMask = 0x0fff_ffff;
-
-/** Limit for the length of a name, bytes. Frames are shorter. */
-export const nameLengthMax: number = nameLengthMask;
-
-const pageRows = 1 << pageShift;
-const firstRows = 32;
-const idsMax = 0x7fff_0000;
-const marksShift = 28;
-/** Marks a free row: no other marks use the sign bit. */
-const freeMark = -1;
-const two32 = 4294967296;
-
-const sideOwnerHi = 0;
-const sideOwnerLo = 1;
-const sideNext = 2;
-const sidePrevious = 3;
-const noSidePage = new Int32Array(0);
-
-function doubled(page: Int32Array): Int32Array {
-  const larger = new Int32Array(page.length * 2);
-  larger.set(page);
-  return larger;
+/** Returns the high 32 bits of an integer, signed. */
+export function highHalf(value: number): number {
+  return Math.floor(value / two32) | 0;
 }
 
-function rowStart(id: NodeId): number {
-  return (id & pageMask) * rowInts;
+/** Returns a 64-bit integer as a double. */
+export function joinHalves(hi: number, lo: number): number {
+  return hi * two32 + (lo >>> 0);
+}
+
+const two32 = 4294967296;
+
+function zxidHiColumn(stamp: Stamp): Extra {
+  return stamp === Stamp.created ? Extra.czxidHi : Extra.mzxidHi;
+}
+
+function timeHiColumn(stamp: Stamp): Extra {
+  return stamp === Stamp.created ? Extra.ctimeHi : Extra.mtimeHi;
 }

@@ -1,5 +1,7 @@
 import { assert } from '@meerkat/protocol';
-import { Column, type NodeId, type NodeTable, noNode } from './node-table.ts';
+import { Stamp } from './node-layout.ts';
+import { type NodeId, type NodeTable, noNode } from './node-table.ts';
+import { OwnerColumn } from './owner-table.ts';
 
 /**
  * A list of znodes in order of insertion, linked through the node table. A znode is in at most one:
@@ -29,31 +31,31 @@ export class OwnedNodes {
 
   /** Returns the znode after `node`; `noNode` at the end. */
   after(node: NodeId): NodeId {
-    return this.#nodes.nextOwned(node);
+    return this.#nodes.owners.get(node, OwnerColumn.next);
   }
 
   add(node: NodeId): void {
     const tail = this.#tail;
-    this.#nodes.setPreviousOwned(node, tail);
-    this.#nodes.setNextOwned(node, noNode);
+    this.#nodes.owners.set(node, OwnerColumn.previous, tail);
+    this.#nodes.owners.set(node, OwnerColumn.next, noNode);
     if (tail === noNode) this.#head = node;
-    else this.#nodes.setNextOwned(tail, node);
+    else this.#nodes.owners.set(tail, OwnerColumn.next, node);
     this.#tail = node;
     this.#count++;
   }
 
   remove(node: NodeId): void {
-    const next = this.#nodes.nextOwned(node);
-    const previous = this.#nodes.previousOwned(node);
+    const next = this.#nodes.owners.get(node, OwnerColumn.next);
+    const previous = this.#nodes.owners.get(node, OwnerColumn.previous);
     if (node === this.#next) this.#next = next;
     assert(this.#count > 0, 'a list that loses a znode has one', node);
     assert(previous !== noNode || this.#head === node, 'a removed znode is in its list', node);
     if (previous === noNode) this.#head = next;
-    else this.#nodes.setNextOwned(previous, next);
+    else this.#nodes.owners.set(previous, OwnerColumn.next, next);
     if (next === noNode) this.#tail = previous;
-    else this.#nodes.setPreviousOwned(next, previous);
-    this.#nodes.setNextOwned(node, noNode);
-    this.#nodes.setPreviousOwned(node, noNode);
+    else this.#nodes.owners.set(next, OwnerColumn.previous, previous);
+    this.#nodes.owners.set(node, OwnerColumn.next, noNode);
+    this.#nodes.owners.set(node, OwnerColumn.previous, noNode);
     this.#count--;
   }
 
@@ -78,7 +80,7 @@ export class OwnedNodes {
   /** Sorts by creation. A snapshot has the znodes in tree order. */
   sortByAge(): void {
     const nodes = this.toArray();
-    const czxid = (node: NodeId): number => this.#nodes.getLong(node, Column.czxid);
+    const czxid = (node: NodeId): number => this.#nodes.zxid(node, Stamp.created);
     nodes.sort((a, b) => czxid(a) - czxid(b));
     this.#head = noNode;
     this.#tail = noNode;

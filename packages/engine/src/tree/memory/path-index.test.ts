@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { ErrorCode, utf8 } from '@meerkat/protocol';
 import { defaultOptions } from '../testing/tree-testing.ts';
 import { noNode, Tree, ZnodeChange } from '../tree.ts';
+import { ZnodeStore } from '../znodes/znode-store.ts';
 
 const count = 40_000;
 
@@ -46,4 +47,21 @@ test('existing znodes are found while the table grows, and deleted ones are not'
   assert.equal(foundIn(tree, numbers).size, 0);
   for (const number of numbers) create(tree, `/n${number}`, ++zxid);
   assert.equal(foundIn(tree, numbers).size, count);
+});
+
+test('znodes with equal hashes are told apart through splits and removals', () => {
+  const store = new ZnodeStore(0, defaultOptions);
+  const root = store.insert(noNode, ZnodeChange.of('', null), 0, 0);
+  const entries = Array.from({ length: 600 }, (_, number) => {
+    const change = ZnodeChange.of(`/n${number}`, null);
+    const hash = number % 5;
+    return { path: change.bytes, hash, node: store.insert(root, change, 1, hash) };
+  });
+  for (let i = 0; i < entries.length; i++) {
+    const { path, hash, node } = entries[(i * 7919) % entries.length] ?? assert.fail();
+    assert.equal(store.index.find(hash, path, 0, path.length), node);
+    store.index.remove(node, hash);
+    assert.equal(store.index.find(hash, path, 0, path.length), noNode);
+  }
+  assert(!store.index.mayHave(0));
 });

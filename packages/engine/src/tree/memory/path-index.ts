@@ -1,42 +1,34 @@
 import { assert } from '@meerkat/protocol';
-import {
-  Column,
-  type NodeId,
-  type NodeTable,
-  nameLengthMask,
-  noNode,
-  pageMask,
-  pageShift,
-  rootNode,
-  rowInts,
-} from './node-table.ts';
+import { Column, nameMask, rowStart, sizesColumn } from './node-layout.ts';
+import { type NodeId, type NodeTable, noNode, rootNode } from './node-table.ts';
+import { pageMask, pageShift, RowPool } from './row-pool.ts';
 import type { Slab } from './slab.ts';
 
 /**
  * A hash table that finds znodes by path. It stores no paths: a candidate is confirmed by comparing
  * names up to the root.
  *
- * A bucket has 64 bytes, one line of the processor's cache: seven pairs of hash and znode, filled
- * from the front, and the number of an overflow bucket. So neither a missing path nor growth reads
- * any row of the node table, which is rarely in the cache.
+ * A bucket has 64 bytes, the size of a line of the processor's cache: a header and up to 15 entries.
+ * The header has their number in its low four bits, and above them the number of an overflow bucket.
  *
- * The table grows by linear hashing: an insertion above the load factor splits one bucket, so no
- * request pays for a whole new table. It does not shrink.
+ * An entry is a hash whose low bits are replaced by the number of the znode. All but four of those
+ * bits have chosen the bucket, so they need not be stored, and the number fits because the table has
+ * a bucket for every eight numbers. The other bits reject most wrong candidates, and tell where an
+ * entry goes when the table grows, without reading a row of the node table.
+ *
+ * The table grows by linear hashing: every eighth new number splits one bucket, so no request pays
+ * for a whole new table. It does not shrink.
  */
 export class PathIndex {
   readonly #nodes: NodeTable;
   readonly #slab: Slab;
-  readonly #buckets: Int32Array[] = [new Int32Array(bucketsFirst << intsShift)];
-  /** Overflow buckets. The first one is never used. */
-  readonly #overflow: Int32Array[] = [];
-  #overflowCount = 1;
-  /** The first free overflow bucket. The next one is in its link. */
-  #freeOverflow = 0;
-  /** Number of buckets at the last doubling, minus one. */
-  #mask = bucketsFirst - 1;
+  /** The table starts with row 0 as its only bucket. */
+  readonly #buckets = new RowPool(bucketInts);
+  readonly #overflow = new RowPool(bucketInts);
+  /** The bits for the znode in the buckets that were not split since the last doubling. */
+  #idMask = countMask;
   /** Number of buckets split since then. */
   #split = 0;
-  #count = 0;
 
   constructor(nodes: NodeTable, slab: Slab) {
     this.#nodes = nodes;
@@ -45,181 +37,184 @@ export class PathIndex {
 
   /** Size of the table, bytes. */
   get reservedBytes(): number {
-    const full = this.#buckets.length - 1 + this.#overflow.length;
-    return (full * pageInts + (this.#buckets[0] as Int32Array).length) * 4;
+    return this.#buckets.reservedBytes + this.#overflow.reservedBytes;
   }
 
   /** Returns the znode at `bytes[start, end)`, whose hash is given; `noNode` when there is none. */
   find(hash: number, bytes: Uint8Array, start: number, end: number): NodeId {
-    if (start === end) return rootNode;
-    const bucket = this.#bucketOf(hash);
-    let page = this.#buckets[bucket >>> bucketShift] as Int32Array;
-    let at = (bucket & bucketMask) << intsShift;
-    for (;;) {
-      for (let pair = at; pair < at + pairInts; pair += 2) {
-        const id = page[pair + 1] as number;
-        if (id === noNode) return noNode;
-        if (page[pair] === hash && this.#isAt(id, bytes, start, end)) return id;
-      }
-      const next = page[at + linkInt] as number;
-      if (next === 0) return noNode;
-      page = this.#overflow[next >>> bucketShift] as Int32Array;
-      at = (next & bucketMask) << intsShift;
+    return start === end ? rootNode : this.#search(hash, bytes, start, end);
+  }
+
+  /** Returns false if no znode has this hash. True is rare for the hash of a missing path. */
+  mayHave(hash: number): boolean {
+    return this.#search(hash, null, 0, 0) !== noNode;
+  }
+
+  /**
+   * Reads the buckets of `count` hashes, so that the processor waits for all of them at once.
+   * @returns a value without meaning, which keeps the compiler from removing the reads
+   */
+  prefetch(hashes: Int32Array, count: number): number {
+    let bits = 0;
+    for (let i = 0; i < count; i++) {
+      const mixed = mix(hashes[i] as number);
+      const bucket = (mixed & this.#idMaskOf(mixed)) >>> countBits;
+      const page = pageOf(this.#buckets, bucket);
+      bits |= (page[startOf(bucket)] as number) | (page[startOf(bucket) + entriesMax] as number);
     }
+    return bits;
   }
 
   /** Adds a znode whose name and parent are set. */
   insert(id: NodeId, hash: number): void {
-    this.#put(this.#bucketOf(hash), hash, id);
-    this.#count++;
-    while (this.#count > (this.#mask + 1 + this.#split) * bucketLoad) this.#splitNext();
-  }
-
-  /** Removes a znode. The last pair of its bucket takes its place. */
-  remove(id: NodeId, hash: number): void {
-    const bucket = this.#bucketOf(hash);
-    let page = this.#buckets[bucket >>> bucketShift] as Int32Array;
-    let at = (bucket & bucketMask) << intsShift;
-    let found: Int32Array | null = null;
-    let foundAt = 0;
-    let last = at;
-    let before: Int32Array | null = null;
-    let beforeAt = 0;
-    for (;;) {
-      for (let pair = at; pair < at + pairInts && page[pair + 1] !== noNode; pair += 2) {
-        last = pair;
-        if (page[pair + 1] !== id) continue;
-        found = page;
-        foundAt = pair;
-      }
-      const next = page[at + linkInt] as number;
-      if (next === 0) break;
-      before = page;
-      beforeAt = at;
-      page = this.#overflow[next >>> bucketShift] as Int32Array;
-      at = (next & bucketMask) << intsShift;
-    }
-    assert(found !== null, 'a removed znode is in its bucket', id, bucket);
-    found[foundAt] = page[last] as number;
-    found[foundAt + 1] = page[last + 1] as number;
-    page[last + 1] = noNode;
-    if (last === at && before !== null) this.#freeLast(before, beforeAt);
-    this.#count--;
-  }
-
-  #bucketOf(hash: number): number {
+    while (id >= (this.#buckets.count + 1) * bucketLoad) this.#splitNext();
     const mixed = mix(hash);
-    const bucket = mixed & this.#mask;
-    return bucket < this.#split ? mixed & (this.#mask * 2 + 1) : bucket;
+    const idMask = this.#idMaskOf(mixed);
+    this.#put((mixed & idMask) >>> countBits, (mixed & ~idMask) | id);
   }
 
-  /** Adds a pair to a bucket. */
-  #put(bucket: number, hash: number, id: NodeId): void {
-    let page = this.#buckets[bucket >>> bucketShift] as Int32Array;
-    let at = (bucket & bucketMask) << intsShift;
-    for (;;) {
-      for (let pair = at; pair < at + pairInts; pair += 2) {
-        if (page[pair + 1] !== noNode) continue;
-        page[pair] = hash;
-        page[pair + 1] = id;
+  /** Removes a znode. The last entry of its bucket takes its place. */
+  remove(id: NodeId, hash: number): void {
+    const mixed = mix(hash);
+    const idMask = this.#idMaskOf(mixed);
+    let bucket = (mixed & idMask) >>> countBits;
+    const last = this.#takeLast(bucket);
+    if ((last & idMask) === id) return;
+    for (let pool = this.#buckets; ; pool = this.#overflow) {
+      const page = pageOf(pool, bucket);
+      const first = startOf(bucket);
+      const header = page[first] as number;
+      for (let at = first + (header & countMask); at > first; at--) {
+        if (((page[at] as number) & idMask) !== id) continue;
+        page[at] = last;
         return;
       }
-      let next = page[at + linkInt] as number;
-      if (next === 0) {
-        next = this.#takeOverflow();
-        page[at + linkInt] = next;
-      }
-      page = this.#overflow[next >>> bucketShift] as Int32Array;
-      at = (next & bucketMask) << intsShift;
+      bucket = header >>> countBits;
+      assert(bucket !== 0, 'a removed znode is in its bucket', id);
     }
   }
 
-  /** Splits the next bucket: moves about half of its pairs to a new one. */
-  #splitNext(): void {
-    const from = this.#split;
-    const to = this.#mask + 1 + from;
-    if (to >>> bucketShift === this.#buckets.length) this.#buckets.push(new Int32Array(pageInts));
-    else if (to < bucketsInPage) this.#growFirstPage(to);
-    const bit = this.#mask + 1;
-    let page = this.#buckets[from >>> bucketShift] as Int32Array;
-    let at = (from & bucketMask) << intsShift;
-    let next = 0;
-    // All pairs are removed first. Those that stay are written to the front, which was read
-    // already.
-    let count = 0;
+  /** Returns the first candidate that has the path; without a path, the first of all. */
+  #search(hash: number, path: Uint8Array | null, start: number, end: number): NodeId {
+    const mixed = mix(hash);
+    const idMask = this.#idMaskOf(mixed);
+    let bucket = (mixed & idMask) >>> countBits;
+    let page = pageOf(this.#buckets, bucket);
     for (;;) {
-      for (let pair = at; pair < at + pairInts && page[pair + 1] !== noNode; pair += 2) {
-        if (2 * count === splitPairs.length) growSplitPairs();
-        splitPairs[2 * count] = page[pair] as number;
-        splitPairs[2 * count + 1] = page[pair + 1] as number;
-        page[pair + 1] = noNode;
-        count++;
+      const first = startOf(bucket);
+      const header = page[first] as number;
+      const last = first + (header & countMask);
+      for (let at = first + 1; at <= last; at++) {
+        const entry = page[at] as number;
+        if (((entry ^ mixed) & ~idMask) !== 0) continue;
+        if (path === null || this.#isAt(entry & idMask, path, start, end)) return entry & idMask;
       }
-      const link = page[at + linkInt] as number;
-      page[at + linkInt] = 0;
-      if (next !== 0) this.#releaseOverflow(next);
-      next = link;
-      if (next === 0) break;
-      page = this.#overflow[next >>> bucketShift] as Int32Array;
-      at = (next & bucketMask) << intsShift;
-    }
-    for (let i = 0; i < count; i++) {
-      const hash = splitPairs[2 * i] as number;
-      this.#put((mix(hash) & bit) === 0 ? from : to, hash, splitPairs[2 * i + 1] as number);
-    }
-    this.#split++;
-    if (this.#split > this.#mask) {
-      this.#mask = this.#mask * 2 + 1;
-      this.#split = 0;
+      bucket = header >>> countBits;
+      if (bucket === 0) return noNode;
+      page = pageOf(this.#overflow, bucket);
     }
   }
 
-  #growFirstPage(bucket: number): void {
-    const page = this.#buckets[0] as Int32Array;
-    if (bucket << intsShift < page.length) return;
-    const grown = new Int32Array(page.length * 2);
-    grown.set(page);
-    this.#buckets[0] = grown;
+  /** A bucket that was split has one more bit. A branch would be mispredicted half of the time. */
+  #idMaskOf(mixed: number): number {
+    const idMask = this.#idMask;
+    const splitBit = (((mixed & idMask) >>> countBits) - this.#split) >>> 31;
+    return (idMask << splitBit) | 1;
   }
 
-  #takeOverflow(): number {
-    let bucket = this.#freeOverflow;
-    if (bucket === 0) {
-      bucket = this.#overflowCount++;
-      if (bucket >>> bucketShift === this.#overflow.length) {
-        this.#overflow.push(new Int32Array(pageInts));
+  #put(bucket: number, entry: number): void {
+    let pool = this.#buckets;
+    for (let row = bucket; ; pool = this.#overflow) {
+      const page = pageOf(pool, row);
+      const first = startOf(row);
+      const header = page[first] as number;
+      if (header < entriesMax) {
+        page[first] = header + 1;
+        page[first + header + 1] = entry;
+        return;
       }
-      return bucket;
+      row = header >>> countBits || this.#addOverflow(pool, row);
     }
-    const page = this.#overflow[bucket >>> bucketShift] as Int32Array;
-    const at = ((bucket & bucketMask) << intsShift) + linkInt;
-    this.#freeOverflow = page[at] as number;
-    page[at] = 0;
-    return bucket;
   }
 
-  /** Releases an empty overflow bucket. */
-  #releaseOverflow(bucket: number): void {
-    const page = this.#overflow[bucket >>> bucketShift] as Int32Array;
-    page[((bucket & bucketMask) << intsShift) + linkInt] = this.#freeOverflow;
-    this.#freeOverflow = bucket;
+  #addOverflow(pool: RowPool, row: number): number {
+    const added = this.#overflow.allocate();
+    pageOf(pool, row)[startOf(row)] = (added << countBits) | entriesMax;
+    return added;
   }
 
-  /** Releases the empty last bucket of a chain. */
-  #freeLast(before: Int32Array, beforeAt: number): void {
-    this.#releaseOverflow(before[beforeAt + linkInt] as number);
-    before[beforeAt + linkInt] = 0;
+  /** Removes and returns the last entry of a bucket. Releases an overflow bucket without entries. */
+  #takeLast(bucket: number): number {
+    let page = pageOf(this.#buckets, bucket);
+    let first = startOf(bucket);
+    while ((page[first] as number) > entriesMax) {
+      const next = (page[first] as number) >>> countBits;
+      const nextPage = pageOf(this.#overflow, next);
+      if (nextPage[startOf(next)] === 1) {
+        const entry = nextPage[startOf(next) + 1] as number;
+        page[first] = entriesMax;
+        this.#overflow.release(next);
+        return entry;
+      }
+      page = nextPage;
+      first = startOf(next);
+    }
+    const count = page[first] as number;
+    assert(count > 0, 'the bucket of a removed znode has an entry', bucket);
+    page[first] = count - 1;
+    return page[first + count] as number;
+  }
+
+  /** Splits the next bucket by the lowest stored bit of the hashes, which goes to the numbers. */
+  #splitNext(): void {
+    const from = this.#split++;
+    const to = this.#buckets.allocate();
+    const bit = this.#idMask + 1;
+    const page = pageOf(this.#buckets, from);
+    const toPage = pageOf(this.#buckets, to);
+    const first = startOf(from);
+    const toFirst = startOf(to);
+    const header = page[first] as number;
+    let moved = 0;
+    for (let i = 1; i <= (header & countMask); i++) {
+      // Writes the entry to both buckets and counts it in one, which needs no branch.
+      const entry = page[first + i] as number;
+      page[first + i - moved] = entry;
+      toPage[toFirst + moved + 1] = entry & ~bit;
+      moved += (0 - (entry & bit)) >>> 31;
+    }
+    page[first] = (header & countMask) - moved;
+    toPage[toFirst] = moved;
+    this.#splitOverflow(header >>> countBits, from, to, bit);
+    if (this.#split < bit >>> countBits) return;
+    this.#idMask |= bit;
+    this.#split = 0;
+  }
+
+  /** Moves the entries of a chain of overflow buckets to the two halves of their bucket. */
+  #splitOverflow(chain: number, from: number, to: number, bit: number): void {
+    for (let row = chain; row !== 0; ) {
+      const page = pageOf(this.#overflow, row);
+      const header = page[startOf(row)] as number;
+      for (let i = 1; i <= (header & countMask); i++) {
+        const entry = page[startOf(row) + i] as number;
+        this.#put((entry & bit) === 0 ? from : to, entry & ~bit);
+      }
+      this.#overflow.release(row);
+      row = header >>> countBits;
+    }
   }
 
   /** Whether the znode's path is `bytes[start, end)`. Compares names from the end. */
   #isAt(id: NodeId, bytes: Uint8Array, start: number, end: number): boolean {
-    const pages = this.#nodes.pages;
+    const nodes = this.#nodes;
     let to = end;
     let node = id;
     while (node !== rootNode) {
-      const page = pages[node >>> pageShift] as Int32Array;
-      const at = (node & pageMask) * rowInts;
-      const length = (page[at + Column.nameLength] as number) & nameLengthMask;
+      const page = nodes.pageOf(node);
+      const at = rowStart(node);
+      let length = (page[at + sizesColumn] as number) & nameMask;
+      if (length === nameMask) length = nodes.nameLength(node);
       const from = to - length;
       if (from <= start || bytes[from - 1] !== slash) return false;
       const block = page[at + Column.block] as number;
@@ -248,28 +243,19 @@ export function continueHash(hash: number, bytes: Uint8Array, start: number, end
 }
 
 const slash = 0x2f;
-/** Integers in a bucket, as a shift. */
-const intsShift = 4;
-/** Number of integers used for pairs, and the position of the overflow bucket's number. */
-const pairInts = 14;
-const linkInt = 14;
-/** Buckets in a page, as a shift. */
-const bucketShift = 12;
-const bucketsInPage = 1 << bucketShift;
-const bucketMask = bucketsInPage - 1;
-/** Number of buckets of an empty table. The first page grows until it is complete. */
-const bucketsFirst = 64;
-const pageInts = bucketsInPage << intsShift;
-/** Average number of znodes per bucket above which the table grows. */
-const bucketLoad = 4;
+const countBits = 4;
+const bucketInts = 1 << countBits;
+const countMask = bucketInts - 1;
+const entriesMax = bucketInts - 1;
+/** Numbers of znodes per bucket. With more, the highest would not fit into an entry. */
+const bucketLoad = bucketInts / 2;
 
-/** The pairs of the bucket that is being split. */
-let splitPairs: Int32Array = new Int32Array(64);
+function pageOf(pool: RowPool, bucket: number): Int32Array {
+  return pool.pages[bucket >>> pageShift] as Int32Array;
+}
 
-function growSplitPairs(): void {
-  const grown = new Int32Array(splitPairs.length * 2);
-  grown.set(splitPairs);
-  splitPairs = grown;
+function startOf(bucket: number): number {
+  return (bucket & pageMask) << countBits;
 }
 
 /** Spreads a hash over all bits, because buckets are chosen by the low ones. */

@@ -3,41 +3,48 @@
  * from the front, so it never meets a child created behind it. The `previousSibling` of the newest
  * child is the oldest one, where reads in order of creation start.
  */
-import { Column, type NodeId, type NodeTable, noNode } from './node-table.ts';
+import { Column, Extra, extensionStart, Stamp } from './node-layout.ts';
+import { type NodeId, type NodeTable, noNode } from './node-table.ts';
 
-/** Adds the newest child. */
-export function addNewest(nodes: NodeTable, parent: NodeId, node: NodeId): void {
-  const newest = nodes.get(parent, Column.firstChild);
-  nodes.set(node, Column.nextSibling, newest);
-  nodes.set(node, Column.previousSibling, oldestChild(nodes, parent, node));
-  if (newest !== noNode) nodes.set(newest, Column.previousSibling, node);
-  nodes.set(parent, Column.firstChild, node);
-  nodes.set(parent, Column.childCount, nodes.get(parent, Column.childCount) + 1);
+/** Adds the newest child. Returns the number of children. */
+export function addNewest(nodes: NodeTable, parent: NodeId, node: NodeId): number {
+  return add(nodes, parent, node, true);
 }
 
-/** Adds the oldest child. Snapshots have the newest first. */
-export function addOldest(nodes: NodeTable, parent: NodeId, node: NodeId): void {
-  const newest = nodes.get(parent, Column.firstChild);
-  if (newest === noNode) return addNewest(nodes, parent, node);
-  const oldest = nodes.get(newest, Column.previousSibling);
-  nodes.set(node, Column.nextSibling, noNode);
+/** Adds the oldest child, because snapshots have the newest first. Returns their number. */
+export function addOldest(nodes: NodeTable, parent: NodeId, node: NodeId): number {
+  return add(nodes, parent, node, false);
+}
+
+function add(nodes: NodeTable, parent: NodeId, node: NodeId, isNewest: boolean): number {
+  const extension = nodes.extend(parent);
+  const extras = nodes.extensionPage(extension);
+  const at = extensionStart(extension);
+  const newest = extras[at + Extra.firstChild] as number;
+  const oldest = newest === noNode ? node : nodes.get(newest, Column.previousSibling);
   nodes.set(node, Column.previousSibling, oldest);
-  nodes.set(oldest, Column.nextSibling, node);
-  nodes.set(newest, Column.previousSibling, node);
-  nodes.set(parent, Column.childCount, nodes.get(parent, Column.childCount) + 1);
+  nodes.set(node, Column.nextSibling, isNewest ? newest : noNode);
+  if (newest !== noNode) nodes.set(newest, Column.previousSibling, node);
+  if (isNewest || newest === noNode) extras[at + Extra.firstChild] = node;
+  else nodes.set(oldest, Column.nextSibling, node);
+  const count = (extras[at + Extra.childCount] as number) + 1;
+  extras[at + Extra.childCount] = count;
+  return count;
 }
 
-/** Removes a child from its parent's list. */
-export function removeChild(nodes: NodeTable, node: NodeId): void {
+/** Removes a child from its parent's list. Returns the number of remaining children. */
+export function removeChild(nodes: NodeTable, node: NodeId): number {
   const parent = nodes.get(node, Column.parent);
-  const newest = nodes.get(parent, Column.firstChild);
+  const newest = nodes.extra(parent, Extra.firstChild);
   const next = nodes.get(node, Column.nextSibling);
   const previous = nodes.get(node, Column.previousSibling);
-  if (node === newest) nodes.set(parent, Column.firstChild, next);
+  if (node === newest) nodes.setExtra(parent, Extra.firstChild, next);
   else nodes.set(previous, Column.nextSibling, next);
   if (next !== noNode) nodes.set(next, Column.previousSibling, previous);
   else if (node !== newest) nodes.set(newest, Column.previousSibling, previous);
-  nodes.set(parent, Column.childCount, nodes.get(parent, Column.childCount) - 1);
+  const count = nodes.extra(parent, Extra.childCount) - 1;
+  nodes.setExtra(parent, Extra.childCount, count);
+  return count;
 }
 
 /**
@@ -45,7 +52,7 @@ export function removeChild(nodes: NodeTable, node: NodeId): void {
  * one.
  */
 export function oldestChild(nodes: NodeTable, parent: NodeId, orElse: NodeId = noNode): NodeId {
-  const newest = nodes.get(parent, Column.firstChild);
+  const newest = nodes.extra(parent, Extra.firstChild);
   return newest === noNode ? orElse : nodes.get(newest, Column.previousSibling);
 }
 
@@ -56,14 +63,14 @@ export function oldestChild(nodes: NodeTable, parent: NodeId, orElse: NodeId = n
 export function sortByAge(nodes: NodeTable, parent: NodeId): void {
   const children: NodeId[] = [];
   for (
-    let child = nodes.get(parent, Column.firstChild);
+    let child = nodes.extra(parent, Extra.firstChild);
     child !== noNode;
     child = nodes.get(child, Column.nextSibling)
   ) {
     children.push(child);
   }
-  children.sort((a, b) => nodes.getLong(b, Column.czxid) - nodes.getLong(a, Column.czxid));
-  nodes.set(parent, Column.firstChild, noNode);
-  nodes.set(parent, Column.childCount, 0);
+  children.sort((a, b) => nodes.zxid(b, Stamp.created) - nodes.zxid(a, Stamp.created));
+  nodes.setExtra(parent, Extra.firstChild, noNode);
+  nodes.setExtra(parent, Extra.childCount, 0);
   for (const child of children) addOldest(nodes, parent, child);
 }

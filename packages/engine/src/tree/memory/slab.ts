@@ -10,14 +10,13 @@ import { assert } from '@meerkat/protocol';
  */
 export class Slab {
   readonly #segments: Uint8Array[] = [];
-  /** The memory of `#segments` as integers, for the links of free blocks. */
-  readonly #words: Int32Array[] = [];
+  readonly #views: DataView[] = [];
   #pages: Int32Array = new Int32Array(16 * pageFields);
   #segmentsBytes = 0;
   #freePage = none;
   /** For each class, the first page with free blocks. */
   readonly #roomy: Int32Array = new Int32Array(classCount).fill(none);
-  readonly #large: (Uint8Array | undefined)[] = [];
+  readonly #large: (LargeBlock | undefined)[] = [];
   readonly #freeLarge: number[] = [];
   #largeBytes = 0;
   #usedBytes = 0;
@@ -49,8 +48,7 @@ export class Slab {
     const size = sizeOfClass(sizeClass);
     let block = pages[at + freeBlockField] as number;
     if (block !== noBlock) {
-      const words = this.#words[block >>> segmentUnitShift] as Int32Array;
-      pages[at + freeBlockField] = words[(block & segmentUnitMask) << 2] as number;
+      pages[at + freeBlockField] = this.viewOf(block).getInt32(this.offsetOf(block), true);
     } else {
       const used = pages[at + carvedField] as number;
       block = page * pageUnits + (used >>> unitShift);
@@ -89,8 +87,7 @@ export class Slab {
       this.#freeWholePage(page);
       return;
     }
-    const words = this.#words[block >>> segmentUnitShift] as Int32Array;
-    words[(block & segmentUnitMask) << 2] = pages[at + freeBlockField] as number;
+    this.viewOf(block).setInt32(this.offsetOf(block), pages[at + freeBlockField] as number, true);
     pages[at + freeBlockField] = block;
     if (!hadRoom) this.#link(page, sizeClass);
   }
@@ -105,8 +102,14 @@ export class Slab {
 
   /** Returns the array that contains a block. */
   arrayOf(block: BlockRef): Uint8Array {
-    if (block < 0) return this.#large[~block] as Uint8Array;
+    if (block < 0) return (this.#large[~block] as LargeBlock).array;
     return this.#segments[block >>> segmentUnitShift] as Uint8Array;
+  }
+
+  /** Returns a view of the array that contains a block. */
+  viewOf(block: BlockRef): DataView {
+    if (block < 0) return (this.#large[~block] as LargeBlock).view;
+    return this.#views[block >>> segmentUnitShift] as DataView;
   }
 
   /** Returns the offset of a block in its array. */
@@ -165,7 +168,7 @@ export class Slab {
     const buffer = new ArrayBuffer(pages * pageBytes);
     this.#segmentsBytes += buffer.byteLength;
     this.#segments.push(new Uint8Array(buffer));
-    this.#words.push(new Int32Array(buffer));
+    this.#views.push(new DataView(buffer));
     const first = number * segmentPages;
     if ((first + segmentPages) * pageFields > this.#pages.length) {
       const grown = new Int32Array(this.#pages.length * 2);
@@ -177,16 +180,16 @@ export class Slab {
   }
 
   #allocateLarge(bytes: number): BlockRef {
-    const block = new Uint8Array(bytes);
+    const array = new Uint8Array(bytes);
     this.#largeBytes += bytes;
     const index = this.#freeLarge.pop() ?? this.#large.length;
-    this.#large[index] = block;
+    this.#large[index] = { array, view: new DataView(array.buffer) };
     return ~index;
   }
 
   #releaseLarge(block: BlockRef): void {
     const index = ~block;
-    const array = this.#large[index];
+    const array = this.#large[index]?.array;
     assert(array !== undefined, 'a released block is in use', block);
     this.#largeBytes -= array.length;
     this.#large[index] = undefined;
@@ -210,6 +213,11 @@ export function blockBytesFor(bytes: number): number {
   return bytes === 0 ? 0 : sizeOfClass(classOf(bytes));
 }
 
+interface LargeBlock {
+  readonly array: Uint8Array;
+  readonly view: DataView;
+}
+
 const unitShift = 4;
 const unitBytes = 1 << unitShift;
 const segmentPages = 16;
@@ -230,7 +238,7 @@ const none = -1;
 const pageFields = 8;
 const classField = 0;
 const liveField = 1;
-/** The first released block of the page. */
+/** The first released block of the page. Each one begins with the address of the next. */
 const freeBlockField = 2;
 /** Bytes of the page that were cut into blocks so far. */
 const carvedField = 3;

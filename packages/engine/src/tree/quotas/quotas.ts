@@ -122,6 +122,6 @@ export class Quotas {
 
   #write(statsNode: NodeId, track: StatsTrack): void {
     const text = track.toBytes();
-    this.#store.replaceData(statsNode, text, 0, text.length);
+    this.#store.replaceData(statsNode, new DataView(text.buffer, text.byteOffset), 0, text.length);
   }
 }

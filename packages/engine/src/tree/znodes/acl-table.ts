@@ -98,6 +98,7 @@ export class AclTable {
 
   /** Counts another use. Ignores unknown numbers. */
   addUsage(id: number): void {
+    if (id === openAclId) return;
     const entry = this.#byId.get(id);
     if (entry !== undefined) entry.uses++;
   }

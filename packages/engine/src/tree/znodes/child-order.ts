@@ -1,5 +1,6 @@
 import { assert } from '@meerkat/protocol';
-import { Column, type NodeId, type NodeTable, noNode } from '../memory/node-table.ts';
+import { Column, Extra } from '../memory/node-layout.ts';
+import { type NodeId, type NodeTable, noNode } from '../memory/node-table.ts';
 import { oldestChild } from '../memory/siblings.ts';
 
 /**
@@ -47,7 +48,7 @@ export class ChildOrder {
 
   /** Sorts by hash bucket, then by creation, like the chains of Java's hash table. */
   #sort(parent: NodeId, start: number): void {
-    const count = this.#nodes.get(parent, Column.childCount);
+    const count = this.#nodes.extra(parent, Extra.childCount);
     assert(count <= shortListMax, 'a list that is ordered by names is short', count);
     const mask = count > smallTableMax ? 15 : 7;
     let child = oldestChild(this.#nodes, parent);

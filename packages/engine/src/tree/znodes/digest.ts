@@ -1,12 +1,10 @@
 /**
  * The digests of znodes and trees: CRC-32 over path, data and 60 bytes of stat, summed over all
- * znodes modulo 2^64. Source: `DigestCalculator.java` (version 2) and `AdHash.java`. Each znode
- * stores the CRC register after path and data, so that a changed stat costs 60 bytes only.
+ * znodes modulo 2^64. Source: `DigestCalculator.java` (version 2) and `AdHash.java`.
  */
 import { utf8 } from '@meerkat/protocol';
 import {
   crc32Initial,
-  crc32Update,
   crc32UpdateInt,
   crc32UpdateLong,
   crc32UpdateView,
@@ -17,32 +15,15 @@ export const digestVersion = 2;
 
 const two32 = 4294967296;
 
-/**
- * Returns the CRC-32 register after a znode's path and data. The path "/" counts as empty.
- *
- * @param data null counts as empty
- */
-export function prefixStateOf(
-  path: Uint8Array,
-  start: number,
-  end: number,
-  data: Uint8Array | null,
-  dataStart = 0,
-  dataEnd: number = data === null ? 0 : data.length,
-): number {
-  const isRoot = end - start <= 1;
-  const register = isRoot ? crc32Initial : crc32Update(crc32Initial, path, start, end);
-  return data === null ? register : crc32Update(register, data, dataStart, dataEnd);
+/** Returns the CRC-32 register after a znode's path. The path "/" counts as empty. */
+export function pathStateOf(view: DataView, start: number, end: number): number {
+  return end - start <= 1 ? crc32Initial : crc32UpdateView(crc32Initial, view, start, end);
 }
 
-/**
- * Like `prefixStateOf`, for the path and the data that begin the record at `at` of a transaction.
- */
+/** Returns the register after the path and the data that begin a transaction's record at `at`. */
 export function prefixStateAt(view: DataView, at: number): number {
-  const start = at + 4;
-  const end = start + view.getInt32(at);
-  const isRoot = end - start <= 1;
-  const register = isRoot ? crc32Initial : crc32UpdateView(crc32Initial, view, start, end);
+  const end = at + 4 + view.getInt32(at);
+  const register = pathStateOf(view, at + 4, end);
   return crc32UpdateView(register, view, end + 4, end + 4 + Math.max(0, view.getInt32(end)));
 }
 
@@ -71,6 +52,13 @@ export function nodeDigest(
   register = crc32UpdateLong(register, version, createCounter);
   register = crc32UpdateInt(register, aversion);
   return ~crc32UpdateLong(register, ownerHi, ownerLo);
+}
+
+/** Like `nodeDigest`, for a `StatPersisted` at an offset. Its pzxid is in another place. */
+export function persistedDigest(prefixState: number, stat: DataView, at: number): number {
+  let register = crc32UpdateView(prefixState, stat, at, at + 16);
+  register = crc32UpdateLong(register, stat.getInt32(at + 52), stat.getInt32(at + 56));
+  return ~crc32UpdateView(register, stat, at + 16, at + 52);
 }
 
 /** Whether the znode at this path counts in the tree digest: all but those below /zookeeper. */

@@ -1,4 +1,5 @@
-import { Column, type NodeId, type NodeTable } from '../memory/node-table.ts';
+import { Column, Extra } from '../memory/node-layout.ts';
+import type { NodeId, NodeTable } from '../memory/node-table.ts';
 
 /** The list of a znode's children. */
 export interface ChildList {
@@ -18,9 +19,8 @@ export class LargeParents {
     this.#nodes = nodes;
   }
 
-  /** Reports that one child was added or removed. */
-  changed(parent: NodeId): void {
-    const children = this.#nodes.get(parent, Column.childCount);
+  /** Reports the number of children after one was added or removed. */
+  changed(parent: NodeId, children: number): void {
     if (children === childrenMin) this.#parents.add(parent);
     else if (children === childrenMin - 1) this.#parents.delete(parent);
   }
@@ -30,7 +30,7 @@ export class LargeParents {
     const names = Math.ceil(sampledNames / this.#parents.size);
     let largest: ChildList | null = null;
     for (const node of this.#parents) {
-      const children = this.#nodes.get(node, Column.childCount);
+      const children = this.#nodes.extra(node, Extra.childCount);
       const bytes = Math.round(children * (lengthBytes + this.#meanNameBytes(node, names)));
       if (largest === null || bytes > largest.bytes) largest = { node, children, bytes };
     }
@@ -39,7 +39,7 @@ export class LargeParents {
 
   #meanNameBytes(parent: NodeId, names: number): number {
     let bytes = 0;
-    let child = this.#nodes.get(parent, Column.firstChild);
+    let child = this.#nodes.extra(parent, Extra.firstChild);
     for (let i = 0; i < names; i++) {
       bytes += this.#nodes.nameLength(child);
       child = this.#nodes.get(child, Column.nextSibling);

@@ -8,6 +8,8 @@ import { openAclId } from './acl-table.ts';
  */
 export class ZnodeChange {
   bytes: Uint8Array = new Uint8Array(0);
+  /** A view of `bytes`. It is set together with the data. */
+  view: DataView = new DataView(this.bytes.buffer);
   /** The path in `bytes`, as UTF-8. */
   readonly path: { start: number; end: number } = { start: 0, end: 0 };
   /** The data is `bytes[dataStart, dataEnd)`. */
@@ -39,6 +41,7 @@ export class ZnodeChange {
     change.dataEnd = pathBytes.length + (data?.length ?? 0);
     change.hasData = data !== null;
     change.bytes = new Uint8Array(change.dataEnd);
+    change.view = new DataView(change.bytes.buffer);
     change.bytes.set(pathBytes);
     if (data !== null) change.bytes.set(data, change.dataStart);
     return change;
@@ -55,6 +58,7 @@ export class ZnodeChange {
    */
   readData(reader: JuteReader): void {
     const length = reader.skipBuffer();
+    this.view = reader.view;
     this.hasData = length !== -1;
     this.dataEnd = reader.position;
     this.dataStart = reader.position - Math.max(0, length);
@@ -72,9 +76,7 @@ export type ChangeFields = Partial<
 export interface KnownChange {
   /** The znode that changes; for a creation, its parent. */
   node: NodeId;
-  /** CRC-32 register after path and data of the changed or created znode. */
-  prefixState: number;
-  /** Digest of that znode after the change. */
+  /** Digest of the changed or created znode after the change. */
   digest: number;
   /** For a creation: the hash of the path. */
   hash: number;

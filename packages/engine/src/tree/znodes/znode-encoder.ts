@@ -1,5 +1,7 @@
-import type { JuteWriter } from '@meerkat/protocol';
-import { Column, type NodeId, pageMask, pageShift, rowInts } from '../memory/node-table.ts';
+import { copyBytes, type JuteWriter } from '@meerkat/protocol';
+import { Column, Extra, extensionStart, rowStart, Stamp } from '../memory/node-layout.ts';
+import { type NodeId, rootNode } from '../memory/node-table.ts';
+import { OwnerColumn } from '../memory/owner-table.ts';
 import { shortListMax } from './child-order.ts';
 import { NodeKind } from './ephemeral-type.ts';
 import type { ZnodeReader } from './znode-reader.ts';
@@ -17,15 +19,9 @@ export class ZnodeEncoder {
 
   /** Writes the path as a jute string; "/" for the root. */
   writePath(writer: JuteWriter, node: NodeId): void {
-    const length = this.#znodes.pathLength(node);
-    if (length === 0) {
-      writer.writeInt(1);
-      writer.writeByte(slash);
-      return;
-    }
-    writer.writeInt(length);
-    const at = writer.reserve(length);
-    this.#znodes.copyPath(node, writer.bytes, at);
+    if (node !== rootNode) return this.#writeNames(writer, node);
+    writer.writeInt(1);
+    writer.writeByte(slash);
   }
 
   /** Writes the last segment of the path as a jute string. */
@@ -34,7 +30,7 @@ export class ZnodeEncoder {
     const length = this.#store.nodes.nameLength(node);
     const at = this.#store.slab.offsetOf(block);
     writer.writeInt(length);
-    writer.writeBytes(this.#store.slab.arrayOf(block), at, at + length);
+    writer.writeView(this.#store.slab.viewOf(block), at, at + length);
   }
 
   /** Writes the names of all children as a vector, in the order of `ChildOrder`. */
@@ -58,11 +54,13 @@ export class ZnodeEncoder {
 
   /** Writes the data as a jute buffer. */
   writeData(writer: JuteWriter, node: NodeId): void {
-    const length = this.#znodes.dataLength(node);
+    const { nodes, slab } = this.#store;
+    const length = nodes.dataLength(node);
     writer.writeInt(length);
     if (length <= 0) return;
-    const start = this.#znodes.dataStart(node);
-    writer.writeBytes(this.#znodes.dataArray(node), start, start + length);
+    const block = nodes.get(node, Column.block);
+    const start = slab.offsetOf(block) + nodes.nameLength(node);
+    writer.writeView(slab.viewOf(block), start, start + length);
   }
 
   /**
@@ -70,54 +68,80 @@ export class ZnodeEncoder {
    * owner is 0 unless it is a session (`DataNode.copyStat`).
    */
   writeStat(writer: JuteWriter, node: NodeId): void {
-    const page = this.#store.nodes.pages[node >>> pageShift] as Int32Array;
-    const row = (node & pageMask) * rowInts;
-    const isEphemeral = this.#znodes.kind(node) === NodeKind.ephemeral;
-    const childCount = page[row + Column.childCount] as number;
+    const { nodes } = this.#store;
     const at = writer.reserve(68);
-    const view = writer.view;
-    view.setInt32(at, page[row + Column.czxid] as number);
-    view.setInt32(at + 4, page[row + Column.czxid + 1] as number);
-    view.setInt32(at + 8, page[row + Column.mzxid] as number);
-    view.setInt32(at + 12, page[row + Column.mzxid + 1] as number);
-    view.setInt32(at + 16, page[row + Column.ctime] as number);
-    view.setInt32(at + 20, page[row + Column.ctime + 1] as number);
-    view.setInt32(at + 24, page[row + Column.mtime] as number);
-    view.setInt32(at + 28, page[row + Column.mtime + 1] as number);
-    view.setInt32(at + 32, page[row + Column.version] as number);
-    view.setInt32(at + 36, (page[row + Column.createCounter] as number) * 2 - childCount);
-    view.setInt32(at + 40, page[row + Column.aversion] as number);
-    view.setInt32(at + 44, isEphemeral ? this.#store.nodes.ownerHi(node) : 0);
-    view.setInt32(at + 48, isEphemeral ? this.#store.nodes.ownerLo(node) : 0);
-    view.setInt32(at + 52, Math.max(0, page[row + Column.dataLength] as number));
+    const { view } = writer;
+    this.#putSharedFields(view, at, at + 60, node);
+    const isEphemeral = this.#znodes.kind(node) === NodeKind.ephemeral;
+    const childCount = nodes.extra(node, Extra.childCount);
+    view.setInt32(at + 36, view.getInt32(at + 36) * 2 - childCount);
+    view.setInt32(at + 44, isEphemeral ? nodes.owners.get(node, OwnerColumn.hi) : 0);
+    view.setInt32(at + 48, isEphemeral ? nodes.owners.get(node, OwnerColumn.lo) : 0);
+    view.setInt32(at + 52, Math.max(0, nodes.dataLength(node)));
     view.setInt32(at + 56, childCount);
-    view.setInt32(at + 60, page[row + Column.pzxid] as number);
-    view.setInt32(at + 64, page[row + Column.pzxid + 1] as number);
   }
 
   /** Writes a znode in snapshot format: path ("" for the root), data, ACL number and stat. */
   writeRecord(writer: JuteWriter, node: NodeId): void {
-    const length = this.#znodes.pathLength(node);
-    writer.writeInt(length);
-    const at = writer.reserve(length);
-    this.#znodes.copyPath(node, writer.bytes, at);
+    this.#writeNames(writer, node);
     this.writeData(writer, node);
     writer.writeLongFromDouble(this.#znodes.aclId(node));
-    this.#writePersistedStat(writer, node);
+    const statAt = writer.reserve(persistedStatBytes);
+    this.putPersistedStat(writer.view, statAt, node);
   }
 
-  /** Writes the stat in snapshot format, 60 bytes. */
-  #writePersistedStat(writer: JuteWriter, node: NodeId): void {
-    writer.writeLongFromDouble(this.#znodes.czxid(node));
-    writer.writeLongFromDouble(this.#znodes.mzxid(node));
-    writer.writeLongFromDouble(this.#znodes.ctime(node));
-    writer.writeLongFromDouble(this.#znodes.mtime(node));
-    writer.writeInt(this.#znodes.version(node));
-    writer.writeInt(this.#znodes.createCounter(node));
-    writer.writeInt(this.#znodes.aversion(node));
-    writer.writeLong(this.#znodes.ownerHi(node), this.#znodes.ownerLo(node));
-    writer.writeLongFromDouble(this.#znodes.pzxid(node));
+  /** Puts the stat in snapshot format at an offset. */
+  putPersistedStat(view: DataView, at: number, node: NodeId): void {
+    this.#putSharedFields(view, at, at + 52, node);
+    view.setInt32(at + 44, this.#znodes.ownerHi(node));
+    view.setInt32(at + 48, this.#znodes.ownerLo(node));
+  }
+
+  /** Writes the path as a jute string; "" for the root. */
+  #writeNames(writer: JuteWriter, node: NodeId): void {
+    const { nodes, slab } = this.#store;
+    const pathLength = this.#znodes.pathLength(node);
+    writer.writeInt(pathLength);
+    let to = writer.reserve(pathLength) + pathLength;
+    for (let id = node; id !== rootNode; id = nodes.get(id, Column.parent)) {
+      const block = nodes.get(id, Column.block);
+      const length = nodes.nameLength(id);
+      const from = slab.offsetOf(block);
+      to -= length;
+      copyBytes(slab.viewOf(block), from, from + length, writer.view, to);
+      writer.view.setUint8(--to, slash);
+    }
+  }
+
+  /** Puts the first 44 bytes of both kinds of stat, with the persisted cversion, and the pzxid. */
+  #putSharedFields(view: DataView, at: number, pzxidAt: number, node: NodeId): void {
+    const { nodes } = this.#store;
+    const page = nodes.pageOf(node);
+    const row = rowStart(node);
+    const extension = nodes.extensionOf(node);
+    const extras = nodes.extensionPage(extension);
+    const extra = extensionStart(extension);
+    const createdHighs = page[row + Stamp.created + 2] as number;
+    const modifiedHighs = page[row + Stamp.modified + 2] as number;
+    const czxidHi = nodes.zxidHi(node, Stamp.created, createdHighs);
+    const czxidLo = page[row + Stamp.created] as number;
+    view.setInt32(at, czxidHi);
+    view.setInt32(at + 4, czxidLo);
+    view.setInt32(at + 8, nodes.zxidHi(node, Stamp.modified, modifiedHighs));
+    view.setInt32(at + 12, page[row + Stamp.modified] as number);
+    view.setInt32(at + 16, nodes.timeHi(node, Stamp.created, createdHighs));
+    view.setInt32(at + 20, page[row + Stamp.created + 1] as number);
+    view.setInt32(at + 24, nodes.timeHi(node, Stamp.modified, modifiedHighs));
+    view.setInt32(at + 28, page[row + Stamp.modified + 1] as number);
+    view.setInt32(at + 32, page[row + Column.version] as number);
+    view.setInt32(at + 36, extras[extra + Extra.createCounter] as number);
+    view.setInt32(at + 40, extras[extra + Extra.aversion] as number);
+    view.setInt32(pzxidAt, czxidHi ^ (extras[extra + Extra.pzxidHi] as number));
+    view.setInt32(pzxidAt + 4, czxidLo ^ (extras[extra + Extra.pzxidLo] as number));
   }
 }
+
+/** Size of a `StatPersisted`. */
+export const persistedStatBytes = 60;
 
 const slash = 0x2f;

@@ -1,5 +1,7 @@
 import { decodeUtf8, utf8 } from '@meerkat/protocol';
-import { Column, type NodeId, noNode, rootNode } from '../memory/node-table.ts';
+import { Column, Extra, extensionStart, rowStart, Stamp } from '../memory/node-layout.ts';
+import { joinHalves, type NodeId, noNode, rootNode } from '../memory/node-table.ts';
+import { OwnerColumn } from '../memory/owner-table.ts';
 import { oldestChild } from '../memory/siblings.ts';
 import { NodeKind } from './ephemeral-type.ts';
 import type { ChildList } from './large-parents.ts';
@@ -62,12 +64,12 @@ export class ZnodeReader {
 
   /** Returns the number of descendants. */
   allChildrenCount(node: NodeId): number {
-    return this.#store.nodes.get(node, Column.descendantCount);
+    return this.#store.nodes.extra(node, Extra.descendantCount);
   }
 
   /** Returns the size of the descendants' data, bytes. */
   allChildrenBytes(node: NodeId): number {
-    return this.#store.nodes.getLong(node, Column.descendantBytes);
+    return this.#store.nodes.descendantBytes(node);
   }
 
   /** Returns the path as a string; "/" for the root. */
@@ -77,6 +79,13 @@ export class ZnodeReader {
     if (pathScratch.length < length) pathScratch = new Uint8Array(length * 2);
     this.copyPath(node, pathScratch, 0);
     return decodeUtf8(pathScratch, 0, length);
+  }
+
+  /** Returns the path in a new array; an empty one for the root. */
+  pathBytesOf(node: NodeId): Uint8Array {
+    const path = new Uint8Array(this.pathLength(node));
+    this.copyPath(node, path, 0);
+    return path;
   }
 
   /** Returns the length of the path, bytes; 0 for the root. */
@@ -121,7 +130,7 @@ export class ZnodeReader {
 
   /** Returns the newest child; `noNode` when there is none. */
   firstChild(node: NodeId): NodeId {
-    return this.#store.nodes.get(node, Column.firstChild);
+    return this.#store.nodes.extra(node, Extra.firstChild);
   }
 
   /** Returns the oldest child; `noNode` when there is none. */
@@ -140,27 +149,62 @@ export class ZnodeReader {
   }
 
   childCount(node: NodeId): number {
-    return this.#store.nodes.get(node, Column.childCount);
+    return this.#store.nodes.extra(node, Extra.childCount);
+  }
+
+  /** Copies the whole stat, which is faster than reading its fields one by one. */
+  copyStat(node: NodeId, stat: StatFields): void {
+    const { nodes } = this.#store;
+    const page = nodes.pageOf(node);
+    const row = rowStart(node);
+    const extension = nodes.extensionOf(node);
+    const extras = nodes.extensionPage(extension);
+    const extra = extensionStart(extension);
+    const { created, modified } = Stamp;
+    const createdHighs = page[row + created + 2] as number;
+    const highs = page[row + modified + 2] as number;
+    stat.czxid = joinHalves(
+      nodes.zxidHi(node, created, createdHighs),
+      page[row + created] as number,
+    );
+    stat.ctime = joinHalves(
+      nodes.timeHi(node, created, createdHighs),
+      page[row + created + 1] as number,
+    );
+    stat.mzxid = joinHalves(nodes.zxidHi(node, modified, highs), page[row + modified] as number);
+    stat.mtime = joinHalves(
+      nodes.timeHi(node, modified, highs),
+      page[row + modified + 1] as number,
+    );
+    stat.pzxid = extension === 0 ? stat.czxid : nodes.pzxid(node);
+    stat.version = page[row + Column.version] as number;
+    stat.createCounter = extras[extra + Extra.createCounter] as number;
+    stat.aversion = extras[extra + Extra.aversion] as number;
+    stat.childCount = extras[extra + Extra.childCount] as number;
+    stat.dataLength = nodes.dataLength(node);
+    const isOwned = this.kind(node) !== NodeKind.persistent;
+    stat.ownerHi = isOwned ? this.ownerHi(node) : 0;
+    stat.ownerLo = isOwned ? this.ownerLo(node) : 0;
   }
 
   czxid(node: NodeId): number {
-    return this.#store.nodes.getLong(node, Column.czxid);
+    return this.#store.nodes.zxid(node, Stamp.created);
   }
 
   mzxid(node: NodeId): number {
-    return this.#store.nodes.getLong(node, Column.mzxid);
+    return this.#store.nodes.zxid(node, Stamp.modified);
   }
 
   pzxid(node: NodeId): number {
-    return this.#store.nodes.getLong(node, Column.pzxid);
+    return this.#store.nodes.pzxid(node);
   }
 
   ctime(node: NodeId): number {
-    return this.#store.nodes.getLong(node, Column.ctime);
+    return this.#store.nodes.timeMs(node, Stamp.created);
   }
 
   mtime(node: NodeId): number {
-    return this.#store.nodes.getLong(node, Column.mtime);
+    return this.#store.nodes.timeMs(node, Stamp.modified);
   }
 
   version(node: NodeId): number {
@@ -171,21 +215,25 @@ export class ZnodeReader {
    * Returns the number of children ever created: the persisted cversion. Sequential names use it.
    */
   createCounter(node: NodeId): number {
-    return this.#store.nodes.get(node, Column.createCounter);
+    return this.#store.nodes.extra(node, Extra.createCounter);
   }
 
   aversion(node: NodeId): number {
-    return this.#store.nodes.get(node, Column.aversion);
+    return this.#store.nodes.extra(node, Extra.aversion);
   }
 
   /** Returns the high half of the persisted ephemeralOwner. */
   ownerHi(node: NodeId): number {
-    return this.kind(node) === NodeKind.persistent ? 0 : this.#store.nodes.ownerHi(node);
+    return this.kind(node) === NodeKind.persistent
+      ? 0
+      : this.#store.nodes.owners.get(node, OwnerColumn.hi);
   }
 
   /** Returns the low half of the persisted ephemeralOwner. */
   ownerLo(node: NodeId): number {
-    return this.kind(node) === NodeKind.persistent ? 0 : this.#store.nodes.ownerLo(node);
+    return this.kind(node) === NodeKind.persistent
+      ? 0
+      : this.#store.nodes.owners.get(node, OwnerColumn.lo);
   }
 
   kind(node: NodeId): NodeKind {
@@ -194,12 +242,12 @@ export class ZnodeReader {
 
   /** Returns the number of the ACL in `Tree.acls`. */
   aclId(node: NodeId): number {
-    return this.#store.nodes.get(node, Column.aclId);
+    return this.#store.nodes.aclId(node);
   }
 
   /** Returns the size of the data, bytes; -1 for null. */
   dataLength(node: NodeId): number {
-    return this.#store.nodes.get(node, Column.dataLength);
+    return this.#store.nodes.dataLength(node);
   }
 
   /**
@@ -236,6 +284,22 @@ export class ZnodeReader {
     }
     return noNode;
   }
+}
+
+/** The results of the methods of `ZnodeReader` with the same names. */
+export interface StatFields {
+  czxid: number;
+  mzxid: number;
+  pzxid: number;
+  ctime: number;
+  mtime: number;
+  version: number;
+  createCounter: number;
+  aversion: number;
+  ownerHi: number;
+  ownerLo: number;
+  childCount: number;
+  dataLength: number;
 }
 
 const slash = 0x2f;
