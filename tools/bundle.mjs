@@ -38,8 +38,29 @@ const outdir = join(adminDist, 'bundle');
 rmSync(outdir, { recursive: true, force: true });
 await build({ ...options, entryPoints: [join(adminDist, 'thread.js')], outdir, splitting: true });
 writeFileSync(outfile, keepConstants(readFileSync(outfile, 'utf8')));
+await removeWhitespace(outfile);
 mkdirSync(folder, { recursive: true });
 writeFileSync(join(folder, 'inputs.json'), `${JSON.stringify(inputs, null, 2)}\n`);
+
+/**
+ * Removes comments and indentation, a third of the text that a server parses and keeps in memory.
+ * The rest is ASCII, which V8 stores with one byte per character instead of two. Names do not
+ * change, and the source map is updated.
+ * @param {string} file
+ */
+function removeWhitespace(file) {
+  return build({
+    entryPoints: [file],
+    outfile: file,
+    allowOverwrite: true,
+    minifyWhitespace: true,
+    // Node.js prints the line of an uncaught error.
+    lineLimit: 500,
+    sourcemap: true,
+    sourcesContent: false,
+    logLevel: 'warning',
+  });
+}
 
 /**
  * Modification times of the compiled packages in the bundle, in ms, by their path relative to the

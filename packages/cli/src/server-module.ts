@@ -16,8 +16,6 @@ export type { RunServerOptions };
 export async function importServer(): Promise<ServerModule> {
   const bundle = new URL('bundle/', import.meta.resolve('@meerkat/server'));
   if (!isCurrent(bundle)) return import('@meerkat/server');
-  // Stack traces name the source files.
-  process.setSourceMapsEnabled(true);
   return import(new URL('run-server.js', bundle).href) as Promise<ServerModule>;
 }
 

@@ -17,6 +17,7 @@ import { raiseInliningBudget } from './inlining.ts';
 import { formatAddress } from './listener/listening-socket.ts';
 import { createLog, type LogFormat, type LogLevel } from './logging/create-log.ts';
 import { type Log, silentLog } from './logging/log.ts';
+import { sourceTrace } from './logging/source-trace.ts';
 import { withDiskAdvice } from './messages/disk-advice.ts';
 import type { RunningServer } from './running-server.ts';
 import { startServer } from './start-server.ts';
@@ -120,7 +121,7 @@ function exitOnError(error: Error, log: Log): never {
   if (isDisk) log.fatal(`the server stops: ${withDiskAdvice(error.message)}`);
   else
     log.fatal('the server stops because of an internal error: please report it', {
-      error: error.stack,
+      error: sourceTrace(error),
     });
   log.flush();
   process.exit(ExitCode.unexpected);
@@ -197,7 +198,7 @@ function messageOf(error: unknown): string {
     return error.message;
   return isFileSystemError(error) || code !== undefined
     ? `Cannot start: ${error.message}`
-    : (error.stack ?? error.message);
+    : sourceTrace(error);
 }
 
 /** Only errors of `node:fs` have a path. */

@@ -4,7 +4,6 @@
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { build } from 'esbuild';
 import { installWhenNeeded, root } from '../../set-up.mjs';
 import { manifestOf, run, stagingFolder } from '../staging.mjs';
 import { writeEmbeddedFiles } from './embedded-files.mjs';
@@ -45,27 +44,7 @@ async function prepare() {
   installWhenNeeded(runtimes);
   const modules = stagingFolder('executable/common');
   await writeEmbeddedFiles(modules);
-  await removeWhitespace(join(modules, '@meerkat/server/dist/bundle/run-server.js'));
   return modules;
-}
-
-/**
- * Removes comments and indentation, a third of the text that a starting server parses. Names do not
- * change, and the source map is updated.
- * @param {string} file
- */
-function removeWhitespace(file) {
-  return build({
-    entryPoints: [file],
-    outfile: file,
-    allowOverwrite: true,
-    minifyWhitespace: true,
-    // Node.js prints the line of an uncaught error.
-    lineLimit: 500,
-    sourcemap: true,
-    sourcesContent: false,
-    logLevel: 'warning',
-  });
 }
 
 /**

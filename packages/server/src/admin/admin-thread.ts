@@ -11,6 +11,7 @@ import {
   type ToMain,
 } from '@meerkat/admin';
 import type { Log } from '../logging/log.ts';
+import { sourceTrace } from '../logging/source-trace.ts';
 import type { RouteAnswers } from './answers.ts';
 
 /** One admin thread, from its start to its end. None of its errors reach the main thread. */
@@ -109,5 +110,5 @@ function logAnswer(log: Log): Queries['log'] {
 }
 
 function errorText(error: unknown): string {
-  return error instanceof Error ? (error.stack ?? error.message) : String(error);
+  return error instanceof Error ? sourceTrace(error) : String(error);
 }

@@ -1,5 +1,4 @@
 import type { Transform } from 'node:stream';
-import { createGzip } from 'node:zlib';
 import type { DiskDone, WritableFile } from '@meerkat/engine';
 import { assert } from '@meerkat/protocol';
 import { toDiskError } from './disk-error.ts';
@@ -76,7 +75,8 @@ export class CompressedWritableFile implements WritableFile {
 }
 
 class GzipCompressor implements Compressor {
-  readonly #gzip: Transform = createGzip();
+  // Loaded on demand, because few servers compress their snapshots.
+  readonly #gzip: Transform = process.getBuiltinModule('node:zlib').createGzip();
   #pieces: Uint8Array[] = [];
   #failure: Error | null = null;
 

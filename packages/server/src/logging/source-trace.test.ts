@@ -1,0 +1,26 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { pathToFileURL } from 'node:url';
+import { sourceTrace } from './source-trace.ts';
+
+test('a stack trace names the sources of a bundle that has a map', async (t) => {
+  const folder = realpathSync(mkdtempSync(join(tmpdir(), 'source-trace-')));
+  t.after(() => rmSync(folder, { recursive: true, force: true }));
+  const traceOf = async (name: string): Promise<string> => {
+    const bundle = pathToFileURL(join(folder, name));
+    writeFileSync(bundle, "export const fail = () =>\nnew RangeError('too far');");
+    const { fail } = (await import(bundle.href)) as { fail: () => Error };
+    return sourceTrace(fail(), bundle);
+  };
+  // The second line comes from line 8, column 3.
+  const map = { version: 3, sources: ['src/a.ts'], names: [], mappings: 'AAAA;AAOE' };
+  writeFileSync(join(folder, 'mapped.mjs.map'), JSON.stringify(map));
+  assert.match(
+    await traceOf('mapped.mjs'),
+    /^RangeError: too far\n +at fail \(.*\/src\/a\.ts:8:3\)\n.*source-trace\.test/,
+  );
+  assert.match(await traceOf('plain.mjs'), /plain\.mjs:2:1\)/);
+});
