@@ -301,6 +301,7 @@ const folders = {
     'configuration/values': ['configuration/settings'],
     listener: ['base', 'configuration/settings', 'logging'],
     'io-threads': ['base', 'listener', 'logging'],
+    placement: ['base', 'io-threads', 'listener', 'logging'],
     security: ['configuration/settings', 'logging'],
     'security/access': ['configuration/settings', 'logging'],
     'configuration/keys': ['configuration/settings', 'configuration/values', 'logging'],

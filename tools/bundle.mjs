@@ -30,7 +30,11 @@ const options = {
     js: "import { createRequire as makeRequire } from 'node:module';\nconst require = makeRequire(import.meta.url);",
   },
 };
-const programs = [join(dist, 'run-server.js'), join(dist, 'security/tls-threads/tls-worker.js')];
+const programs = [
+  'run-server.js',
+  'security/tls-threads/tls-worker.js',
+  'placement/plain-worker.js',
+].map((file) => join(dist, file));
 await build({ ...options, entryPoints: programs, entryNames: '[name]', outdir: folder });
 // The routes of the admin thread become a file of their own, which the first request loads.
 const adminDist = join(root, 'packages', 'admin', 'dist');

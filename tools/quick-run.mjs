@@ -77,6 +77,11 @@ const slowTests = {
     'packages/engine/',
     'tests/peers/differential/',
   ],
+  'tests/peers/moving-connections': [
+    'packages/server/src/io-threads/',
+    'packages/server/src/placement/',
+    'packages/server/src/listener/',
+  ],
   'tests/peers/kill-9': ['packages/engine/src/storage/', 'packages/server/src/ports/'],
   'tests/peers/console/tree': ['packages/console/'],
   'tests/peers/playground/command': ['packages/cli/src/playground/', 'packages/admin/src/static/'],

@@ -19,6 +19,8 @@ import type { Log } from './logging/log.ts';
 import { withDiskAdvice } from './messages/disk-advice.ts';
 import { logEnsemble } from './messages/ensemble-log.ts';
 import { logReplica } from './messages/replica-log.ts';
+import { createPlacement } from './placement/create-placement.ts';
+import type { Placement } from './placement/placement.ts';
 import { NodeClock } from './ports/node-clock.ts';
 import { NodeDisk } from './ports/node-disk.ts';
 import { NodePeerNetwork } from './ports/node-peer-network.ts';
@@ -49,6 +51,7 @@ export class Server implements RunningServer {
   readonly #peers: NodePeerNetwork;
   readonly #tls: ClientTls | null;
   readonly #listener: ClientListener;
+  readonly #placement: Placement;
   readonly #view: ReplicaView;
   readonly #words: FourLetterWords;
   readonly #admin: AdminServer | null;
@@ -85,13 +88,10 @@ export class Server implements RunningServer {
     this.#throttle = new ConnectionThrottle(connectionThrottle, this.#clock, this.#random);
     this.#network = this.#createNetwork();
     this.#tls = this.#createClientTls();
-    this.#listener = new ClientListener(
-      config.listener,
-      this.#network,
-      this.#clock,
-      log,
-      this.#tls,
-    );
+    const [network, clock] = [this.#network, this.#clock];
+    const listener = new ClientListener(config.listener, network, clock, log, this.#tls);
+    this.#listener = listener;
+    this.#placement = createPlacement(config.listener.ioThreads, { network, listener, clock, log });
     this.#peers = new NodePeerNetwork(
       config.peers.keepAlive,
       () => this.#turn.scheduleEnd(),
@@ -148,6 +148,7 @@ export class Server implements RunningServer {
       throw error;
     }
     this.#purge.start();
+    this.#placement.start();
     this.#admin?.monitor.start();
     this.#setUp(true);
   }
@@ -243,7 +244,8 @@ export class Server implements RunningServer {
       view: this.#view,
       config: this.#config,
       portOf: (kind) => this.#listener.portOf(kind),
-      securityMetrics: () => [
+      featureMetrics: () => [
+        ...this.#placement.metrics(this.#tls?.threads ?? null),
         ...tlsMetrics(this.#tls, this.#security.tlsEndpoints),
         ...(this.#security.clientSasl?.metrics ?? []),
         ...(this.#audit?.metrics() ?? []),
@@ -304,7 +306,7 @@ export class Server implements RunningServer {
     this.#closePorts();
     await this.#admin?.close();
     this.replica.state.audit?.stop();
-    await this.#tls?.close();
+    await Promise.all([this.#tls?.close(), this.#placement.close()]);
     await this.#audit?.close();
     await this.#authors?.flush();
     for (const lock of this.#locks) lock.release();

@@ -39,8 +39,16 @@ export interface ServerLimits {
   readonly tlsPauseFactor: number;
   /** Length of that pause, ms. */
   readonly tlsPauseMsMax: number;
-  /** Number of I/O threads with `ioThreads=auto`. */
-  readonly ioAutoThreadsMax: number;
+  /** Number of I/O threads for TLS with `ioThreads=auto`. */
+  readonly ioTlsThreadsMax: number;
+  /** The same for plain connections. */
+  readonly ioPlainThreadsMax: number;
+  /** Number of connections that change their thread in one turn. */
+  readonly ioMovesPerTurnMax: number;
+  /** The fraction of the clients' descriptors in use from which no more sockets are lent. */
+  readonly ioLendingUsageMax: number;
+  /** The fraction from which all lent sockets are recalled, to make room for new clients. */
+  readonly ioLentUsageMax: number;
   /** File descriptors that are reserved for each I/O thread. */
   readonly ioThreadDescriptors: number;
   /** Size of each of the two rings of an I/O thread, bytes: 8 times `readBufferBytes`. */
@@ -53,10 +61,12 @@ export interface ServerLimits {
   readonly ioRecordBytesMin: number;
   /** Time per turn of the engine's thread for the records of one I/O thread, ms. */
   readonly ioSliceMs: number;
-  /** The nice value of I/O threads, relative to that of the engine's thread. */
+  /** The nice value of I/O threads for TLS, relative to that of the engine's thread. */
   readonly ioNiceness: number;
   /** Interval at which I/O threads are checked for progress, ms. */
   readonly ioCheckMs: number;
+  /** Number of checks without progress after which an I/O thread receives no more sockets. */
+  readonly ioSuspectChecks: number;
   /** Number of checks without progress after which an I/O thread is ended. */
   readonly ioIdleChecksMax: number;
   /** The same during its start. */
@@ -159,7 +169,11 @@ export const serverLimits: ServerLimits = {
   tlsSlowStepMs: 5,
   tlsPauseFactor: 9,
   tlsPauseMsMax: 2000,
-  ioAutoThreadsMax: 4,
+  ioTlsThreadsMax: 4,
+  ioPlainThreadsMax: 16,
+  ioMovesPerTurnMax: 10,
+  ioLendingUsageMax: 0.5,
+  ioLentUsageMax: 0.75,
   ioThreadDescriptors: 12,
   ioRingBytes: 512 * 1024,
   ioWindowBytes: 64 * 1024,
@@ -168,6 +182,7 @@ export const serverLimits: ServerLimits = {
   ioSliceMs: 1,
   ioNiceness: 5,
   ioCheckMs: 1000,
+  ioSuspectChecks: 2,
   ioIdleChecksMax: 10,
   ioStartChecksMax: 60,
   ioReplacementsMax: 8,

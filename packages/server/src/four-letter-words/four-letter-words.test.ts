@@ -162,7 +162,7 @@ function setUp(options: {
       view: makeView(options.view ?? {}),
       config: server satisfies ServerConfig,
       portOf: (kind) => (kind === 'client' ? 23817 : null),
-      securityMetrics: () => tlsMetrics(null, []),
+      featureMetrics: () => tlsMetrics(null, []),
       securitySettings: () => [],
       connections: () => connections,
       listenerCounters: () => ({

@@ -29,7 +29,7 @@ export function serverMetrics(context: WordContext): readonly Entry[] {
     ...gauges(context),
     ...(context.view.member?.gauges() ?? []),
     ...listenerCounters(context),
-    ...context.securityMetrics(),
+    ...context.featureMetrics(),
     ...context.view.counters(),
   ];
 }

@@ -11,7 +11,7 @@ export interface WordContext {
   /** The port in use; null if there is none. */
   readonly portOf: (kind: PortKind) => number | null;
   /** Names and values for `mntr`. */
-  readonly securityMetrics: () => readonly (readonly [string, number])[];
+  readonly featureMetrics: () => readonly (readonly [string, number])[];
   /** Further ones, from which other members describe this one. They need the admin server. */
   readonly figures?: () => Iterable<readonly [string, number]>;
   /** Lines for `conf`. */

@@ -63,6 +63,7 @@ test('a thread that stops reading is ended, and one that reads is not', unixOnly
   const { client, events } = await open();
   for (let round = 0; round < 4; round++) {
     clock.advance(limitMs / 2);
+    while (pool.size > pool.responsive.length) await nextTurn();
     await open();
   }
   await open('hang');
@@ -74,6 +75,16 @@ test('a thread that stops reading is ended, and one that reads is not', unixOnly
   await untilReplaced();
   assert.match(lines.join(), /no response for 10000 ms/);
   assert.deepEqual([pool.size, pool.failures], [1, 1]);
+});
+
+test('a thread that seems stuck receives no sockets', unixOnly, async (t) => {
+  const { clock, pool, open } = await setUp(t, 1);
+  await open('hang');
+  while (pool.gauge === 0) await nextTurn();
+  clock.advance((serverLimits.ioSuspectChecks + 1) * serverLimits.ioCheckMs);
+  assert.deepEqual([pool.size, pool.adopt(new Socket(), 'plain')], [1, null]);
+  pool.failures = serverLimits.ioReplacementsMax;
+  clock.advance(serverLimits.ioIdleChecksMax * serverLimits.ioCheckMs);
 });
 
 test('after too many failures, sockets stay with the caller', unixOnly, async (t) => {

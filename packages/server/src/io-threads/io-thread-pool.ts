@@ -20,7 +20,17 @@ export class IoThreadPool<Types extends ProgramTypes> {
     this.#log = log;
   }
 
-  /** Number of threads that accept sockets. */
+  /** The threads that accept sockets. A stuck one would cost its clients a second reconnect. */
+  get responsive(): IoThread<Types>[] {
+    return [...this.#threads].filter((thread) => thread.isResponsive);
+  }
+
+  /** Number of open streams. */
+  get streamCount(): number {
+    return [...this.#threads].reduce((sum, thread) => sum + thread.streamCount, 0);
+  }
+
+  /** Number of running threads. */
   get size(): number {
     return [...this.#threads].filter((thread) => thread.isReady).length;
   }
@@ -36,16 +46,16 @@ export class IoThreadPool<Types extends ProgramTypes> {
     const error = errors.find((one) => one !== null);
     if (error === undefined || this.#isClosed) return;
     this.#log.warn(
-      `Cannot start an I/O thread: ${error.message}. Without one, TLS runs on the main thread, where handshakes delay all clients. Check that TMPDIR is writable, or set ioThreads=0`,
+      `Cannot start an I/O thread: ${error.message}. Without one, the main thread serves all connections, and TLS handshakes delay other clients. Check that TMPDIR is writable, or set ioThreads=0`,
       { running: this.size },
     );
   }
 
-  /** Moves a socket to the thread with the fewest. Returns null if no thread is ready. */
+  /** Moves a socket to the thread with the fewest. Returns null if no thread is responsive. */
   adopt(socket: Socket, origin: Types['origin']): ClientStream | null {
     let best: IoThread<Types> | null = null;
-    for (const thread of this.#threads) {
-      if (thread.isReady && (best === null || thread.streamCount < best.streamCount)) best = thread;
+    for (const thread of this.responsive) {
+      if (best === null || thread.streamCount < best.streamCount) best = thread;
     }
     return best?.adopt(socket, origin) ?? null;
   }

@@ -4,6 +4,7 @@ import type { Clock, TimerListener } from '@meerkat/engine';
 import { assert } from '@meerkat/protocol';
 import { serverLimits } from '../base/limits.ts';
 import type { ClientStream } from '../listener/client-stream.ts';
+import { LentStream } from './lent-stream.ts';
 import { Link } from './link.ts';
 import { type Command, Kind, type Notice, type ProgramTypes, type ThreadData } from './records.ts';
 import { RemoteStream } from './remote-stream.ts';
@@ -56,9 +57,22 @@ export class IoThread<Types extends ProgramTypes> implements TimerListener {
     this.started = this.#start();
   }
 
-  /** Whether `adopt` may be called. */
+  /** Whether `adopt` and `lend` may be called. */
   get isReady(): boolean {
     return this.#channel !== null;
+  }
+
+  /** Whether it is ready and does not seem to be stuck. */
+  get isResponsive(): boolean {
+    const isSilent =
+      this.#idleChecks >= serverLimits.ioSuspectChecks &&
+      this.#link.progress === this.#lastProgress;
+    return this.isReady && !isSilent;
+  }
+
+  /** Time that its event loop has not been idle so far, ms. */
+  get busyMs(): number {
+    return this.#worker?.performance.eventLoopUtilization().active ?? 0;
   }
 
   /** Number of open streams. */
@@ -73,14 +87,14 @@ export class IoThread<Types extends ProgramTypes> implements TimerListener {
 
   /** Moves a socket to the thread. The stream has to be started in the same turn. */
   adopt(socket: Socket, origin: Types['origin']): ClientStream {
-    assert(this.#channel !== null, 'only a thread that is ready receives sockets');
-    do this.#lastId = (this.#lastId + 1) | 0;
-    while (this.#streams.has(this.#lastId));
-    const stream = new RemoteStream(this.#lastId, this.#link);
-    this.#streams.set(this.#lastId, stream);
-    this.#link.post({ type: 'open', stream: this.#lastId, origin });
-    this.#channel.pass(socket);
-    return stream;
+    this.#channel?.pass(socket);
+    return this.#openStream(origin);
+  }
+
+  /** Like `adopt`, but the socket can be recalled. See `LentStream` for the parameters. */
+  lend(socket: Socket, origin: Types['origin'], onEnded: () => void): LentStream {
+    this.#channel?.lend(socket);
+    return new LentStream(socket, this.#openStream(origin), onEnded);
   }
 
   /** Sends a value to the program. It arrives before all sockets that are adopted later. */
@@ -98,9 +112,9 @@ export class IoThread<Types extends ProgramTypes> implements TimerListener {
 
   onRecord(kind: number, id: number, bytes: Uint8Array, end: number): void {
     const stream = this.#streamOf(id);
-    if (kind !== Kind.close) return stream.onRecord(kind, bytes, end);
-    this.#streams.delete(id);
-    stream.onSocketClosed();
+    if (kind === Kind.close || kind === Kind.released) this.#streams.delete(id);
+    if (kind === Kind.close) stream.onSocketClosed();
+    else stream.onRecord(kind, bytes, end);
   }
 
   onMessage(notice: Notice<Types['report']>): void {
@@ -145,6 +159,16 @@ export class IoThread<Types extends ProgramTypes> implements TimerListener {
       .on('message', () => this.#link.onWake())
       .on('error', (error) => this.#end.abort(error))
       .on('exit', (code) => this.#end.abort(new Error(`exit with code ${code}`)));
+  }
+
+  #openStream(origin: Types['origin']): RemoteStream {
+    assert(this.isReady, 'only a thread that is ready receives sockets');
+    do this.#lastId = (this.#lastId + 1) | 0;
+    while (this.#streams.has(this.#lastId));
+    const stream = new RemoteStream(this.#lastId, this.#link);
+    this.#streams.set(this.#lastId, stream);
+    this.#link.post({ type: 'open', stream: this.#lastId, origin });
+    return stream;
   }
 
   #streamOf(id: number): RemoteStream {

@@ -14,6 +14,12 @@ export const Kind = {
   messagePart: 4,
   /** The message is complete. */
   messageEnd: 5,
+  /** Asks for a lent socket. No bytes follow before the answer: `released`, `kept` or `close`. */
+  recall: 6,
+  /** The I/O thread has sent all bytes and closed its descriptor. The last record of a stream. */
+  released: 7,
+  /** The I/O thread keeps the socket, because it has unsent bytes. */
+  kept: 8,
 } as const;
 
 /** The values that the program of an I/O thread exchanges with the engine's thread. */

@@ -20,6 +20,7 @@ export class Relay implements StreamReceiver {
   /** Bytes given to the stream for which no credit was returned. */
   #sentBytes = 0;
   #isPeerKnown = false;
+  #isReleased = false;
 
   constructor(id: number, link: RelayLink, onClosed: () => void) {
     this.#id = id;
@@ -49,6 +50,10 @@ export class Relay implements StreamReceiver {
       if (this.#receivedBytes < ioWindowBytes) stream.setReading(true);
     } else if (kind === Kind.end) {
       stream.close();
+    } else if (kind === Kind.recall) {
+      this.#isReleased = stream.unsentBytes === 0 && !stream.isFull;
+      if (this.#isReleased) stream.destroy();
+      else this.#link.send(Kind.kept, this.#id);
     } else {
       stream.destroy();
     }
@@ -75,7 +80,7 @@ export class Relay implements StreamReceiver {
   }
 
   onClose(): void {
-    this.#link.send(Kind.close, this.#id);
+    this.#link.send(this.#isReleased ? Kind.released : Kind.close, this.#id);
     this.#onClosed();
   }
 

@@ -26,8 +26,9 @@ export class RemoteStream implements ClientStream {
   #deliveredBytes = 0;
   #isPaused = false;
   #isWritable = true;
-  /** Whether the client has closed its half of the connection. */
+  /** Whether the client has closed its half of the connection, or the socket was released. */
   #hasEnded = false;
+  #onRecalled: ((isReleased: boolean) => void) | null = null;
 
   constructor(id: number, link: RecordSender) {
     this.#id = id;
@@ -67,6 +68,15 @@ export class RemoteStream implements ClientStream {
     this.#closeWith(Kind.close);
   }
 
+  /**
+   * Asks the thread to close its descriptor of a lent socket. Nothing may be sent until it answers
+   * or the stream closes. A released stream delivers its remaining bytes, and ends with `onEnd`.
+   */
+  recall(onAnswer: (isReleased: boolean) => void): void {
+    this.#onRecalled = onAnswer;
+    this.#link.send(Kind.recall, this.#id);
+  }
+
   /** Handles a record of the relay, except for `Kind.close`. */
   onRecord(kind: number, bytes: Uint8Array, end: number): void {
     if (kind === Kind.bytes) {
@@ -76,7 +86,10 @@ export class RemoteStream implements ClientStream {
     } else if (kind === Kind.credit) {
       this.#sentBytes -= ioCreditBytes;
       if (this.unsentBytes === 0) this.#receiver?.onDrain();
+    } else if (kind === Kind.kept) {
+      this.#onRecalled?.(false);
     } else {
+      if (kind === Kind.released) this.#onRecalled?.(true);
       this.#hasEnded = true;
       this.#scheduleCatchUp();
     }
@@ -110,7 +123,12 @@ export class RemoteStream implements ClientStream {
         this.#deliver(bytes, bytes.length);
       }
       // The replies to the last bytes are sent at the end of their turn, which comes first.
-      if (!this.#isPaused && this.#hasEnded) setImmediate(() => this.close());
+      if (!this.#isPaused && this.#hasEnded) setImmediate(() => this.#reportEnd());
     });
+  }
+
+  #reportEnd(): void {
+    if (this.#receiver?.onEnd === undefined) this.close();
+    else this.#receiver.onEnd();
   }
 }

@@ -64,6 +64,11 @@ export class SocketChannel {
     this.#write(handle, () => socket.destroy());
   }
 
+  /** Passes a second descriptor of a socket. This thread must not use its own meanwhile. */
+  lend(socket: Socket): void {
+    this.#write(handleOf(socket), () => {});
+  }
+
   #write(handle: Handle, onDone: () => void): void {
     const request = new this.#WriteWrap();
     request.oncomplete = (status) => {

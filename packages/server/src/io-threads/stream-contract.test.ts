@@ -2,8 +2,10 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { buffer, text } from 'node:stream/consumers';
 import test, { after, type TestContext } from 'node:test';
+import { NegotiatingStream } from '../listener/negotiating-stream.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
 import { IoThread } from './io-thread.ts';
+import { MovingStream } from './testing/moving-stream.ts';
 import { Recorder } from './testing/recorder.ts';
 import {
   localStream,
@@ -26,18 +28,26 @@ after(() => thread.close());
 /** One frame that is longer than a ring. */
 const long = randomBytes(1_500_001).fill(0x7f, 0, 4);
 
-for (const place of process.platform === 'win32' ? ['local'] : ['local', 'remote']) {
+for (const place of process.platform === 'win32'
+  ? ['local']
+  : ['local', 'remote', 'lent', 'moving']) {
   for (const transport of ['plain', 'TLS'] as const) {
+    const canMove = place === 'lent' || place === 'moving';
+    if (canMove && transport === 'TLS') continue;
     const kind = `${place} ${transport} stream`;
 
     /** Opens a connection whose first byte has arrived. */
     const open = async (t: TestContext) => {
       await thread.started;
       const [client, accepted] = await socketPair(t, transport);
-      const stream =
+      const moving = canMove ? new MovingStream(accepted, thread) : null;
+      const fixed = () =>
         place === 'local' ? localStream(accepted, transport) : thread.adopt(accepted, transport);
+      const stream = moving === null ? fixed() : new NegotiatingStream(moving);
       t.after(() => stream.destroy());
       const events = new Recorder(stream);
+      moving?.move();
+      if (place === 'moving') t.after(moving?.keepMoving());
       client.write('!');
       await events.until(() => events.length === 1);
       return { client, stream, events };

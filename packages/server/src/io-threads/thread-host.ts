@@ -36,7 +36,7 @@ export class ThreadHost<Types extends ProgramTypes> {
     parentPort?.on('message', () => this.#link.onWake());
     const onReady = (): void => {
       this.#link.post({ type: 'ready' });
-      lowerPriority();
+      if (program.hasLowPriority) lowerPriority();
     };
     receiveSockets(this.#data.channelPath, onReady, (socket) => {
       this.#sockets.push(socket);
@@ -94,12 +94,14 @@ export class ThreadHost<Types extends ProgramTypes> {
 
 /** The part of an I/O thread that knows the transport. */
 export interface ThreadProgram<Types extends ProgramTypes> {
+  /** Whether the thread lets the engine run first when cores are scarce. */
+  readonly hasLowPriority: boolean;
   /** Makes a stream of a socket that has just arrived. */
   open(socket: Socket, origin: Types['origin']): ClientStream;
   onUpdate(update: Types['update']): void;
 }
 
-/** Lets the engine run first when cores are scarce. Only Linux has a priority for each thread. */
+/** Only Linux has a priority for each thread. */
 function lowerPriority(): void {
   if (process.platform !== 'linux') return;
   try {

@@ -24,7 +24,8 @@ export type Phase = (typeof Phase)[keyof typeof Phase];
 /** A client connection. Small, because there can be tens of thousands. */
 export class ClientConnection {
   readonly id: ConnectionId;
-  readonly stream: ClientStream;
+  /** Replaced while the socket is lent to an I/O thread. */
+  stream: ClientStream;
   /** The client's address, without the prefix `::ffff:` of an IPv4 address. */
   readonly address: string;
   readonly port: number;
@@ -39,6 +40,8 @@ export class ClientConnection {
   argument = 0n;
   /** Whether the replica was notified of the connection and must be notified of its end. */
   isKnownToReplica = false;
+  /** Number of reads with requests since the load was last sampled. */
+  readCount = 0;
 
   constructor(id: ConnectionId, stream: ClientStream, peer: ClientPeer) {
     this.id = id;

@@ -48,6 +48,8 @@ export class ClientListener {
   readonly #connectionsMax: number;
   /** False until both ports are open, because the replica starts only then. */
   #isListening = false;
+  /** Number of descriptors of lent sockets and their threads, which new clients cannot use. */
+  lentDescriptors = 0;
   readonly counters: ListenerCounters = {
     addressLimitReached: 0,
     totalLimitReached: 0,
@@ -76,6 +78,11 @@ export class ClientListener {
         onAcceptError: (error) => this.#onAcceptError(error),
       });
     this.#sockets = { client: socketFor('client'), secureClient: socketFor('secureClient') };
+  }
+
+  /** The fraction of the descriptors for clients that is in use. */
+  get descriptorUsage(): number {
+    return (this.#network.connections.size + this.lentDescriptors) / this.#connectionsMax;
   }
 
   /** The port in use, chosen by the system when the configured one is 0; null if there is none. */
@@ -220,7 +227,7 @@ export class ClientListener {
       });
       return false;
     }
-    if (total >= this.#connectionsMax) {
+    if (this.descriptorUsage >= 1) {
       this.counters.outOfDescriptors += 1;
       logRefusal(
         this.#log,

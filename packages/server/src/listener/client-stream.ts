@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net';
 import type { Id } from '@meerkat/protocol';
 
 /**
@@ -13,6 +14,8 @@ export interface ClientStream {
   readonly unsentBytes: number;
   /** Whether a sender of much data has to wait for `onDrain`. Stays true when it is closed. */
   readonly isFull: boolean;
+  /** The socket, if another thread can take it over now: plain, open, without buffered bytes. */
+  readonly idleSocket?: Socket | null;
   /** Starts reading. */
   start(receiver: StreamReceiver): void;
   /** Returns true when the bytes can be reused at once; otherwise they must never change. */
@@ -33,7 +36,7 @@ export interface StreamReceiver {
   onDrain(): void;
   /**
    * The client has closed its half of the connection, and the receiver has to close the stream
-   * after its last reply. Without this method, and in remote streams, the stream closes itself.
+   * after its last reply. Without this method, the stream closes itself.
    */
   onEnd?(): void;
   /** The stream is closed. Called once, for every cause. */

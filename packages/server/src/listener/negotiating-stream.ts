@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net';
 import type { Id } from '@meerkat/protocol';
 import type { ClientStream, StreamReceiver } from './client-stream.ts';
 
@@ -23,6 +24,10 @@ export class NegotiatingStream implements ClientStream {
 
   get isFull(): boolean {
     return this.#negotiation.stream.isFull;
+  }
+
+  get idleSocket(): Socket | null {
+    return this.#negotiation.stream.idleSocket ?? null;
   }
 
   start(receiver: StreamReceiver): void {

@@ -147,6 +147,7 @@ export class NodeNetwork implements Network, ConnectionEvents {
 
   onBytes(connection: ClientConnection, bytes: Uint8Array, end: number): void {
     if (connection.phase === Phase.client) {
+      connection.readCount += 1;
       this.#options.turn.scheduleEnd();
       this.#options.events.onClientBytes(connection.id, bytes, 0, end);
       return;

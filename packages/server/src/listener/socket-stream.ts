@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import type { Id } from '@meerkat/protocol';
 import type { ClientStream, StreamReceiver } from './client-stream.ts';
-import { startReading } from './static-buffer-socket.ts';
+import { startReading, usesStaticBuffer } from './static-buffer-socket.ts';
 
 /** A stream over a socket of this thread. */
 export class SocketStream implements ClientStream {
@@ -19,6 +19,12 @@ export class SocketStream implements ClientStream {
 
   get isFull(): boolean {
     return this.#socket.writableNeedDrain || !this.#socket.writable;
+  }
+
+  get idleSocket(): Socket | null {
+    const socket = this.#socket;
+    const isIdle = socket.readable && socket.writable && socket.writableLength === 0;
+    return isIdle && !this.secure && usesStaticBuffer(socket) ? socket : null;
   }
 
   start(receiver: StreamReceiver): void {

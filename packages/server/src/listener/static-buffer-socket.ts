@@ -63,6 +63,11 @@ export function shareReadBuffer(socket: Socket): Socket {
   });
 }
 
+/** Whether a socket reads into the shared buffer. Other sockets read ahead while they are paused. */
+export function usesStaticBuffer(socket: Socket): boolean {
+  return (socket as ReadingSocket).hasStaticBuffer === true;
+}
+
 /** Starts reading, and passes the events of the socket to a receiver instead of an earlier one. */
 export function startReading(socket: Socket, receiver: StreamReceiver): void {
   const { receiver: earlier, hasStaticBuffer } = socket as ReadingSocket;

@@ -86,4 +86,6 @@ const ownCounters = [
   'meerkat_watch_replays',
   'meerkat_skipped_watch_replays',
   'meerkat_audit_dropped_events',
+  'meerkat_io_thread_failures',
+  'meerkat_io_thread_moves',
 ];

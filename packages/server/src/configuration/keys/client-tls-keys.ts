@@ -1,27 +1,14 @@
-import { invalidValue } from '../settings/configuration-error.ts';
 import { type ConfigurationKey, supported } from '../values/configuration-key.ts';
 import {
   decodedInteger,
   integer,
   lenientBoolean,
   orDefault,
-  type Reader,
   strictBoolean,
   text,
 } from '../values/readers.ts';
 import { listeningHost, port } from './basic-keys.ts';
 import { tlsKeys, unlessEmpty } from './tls-keys.ts';
-
-const threadsMax = 16;
-
-const threadCount: Reader<number | 'auto'> = {
-  type: 'number or `auto`',
-  read(value) {
-    if (value === 'auto') return value;
-    if (/^\d+$/.test(value) && Number(value) <= threadsMax) return Number(value);
-    throw invalidValue(value, `auto, or a whole number from 0 to ${threadsMax}`);
-  },
-};
 
 /** TLS for clients. */
 export const clientTlsKeys: readonly ConfigurationKey[] = [
@@ -82,15 +69,6 @@ export const clientTlsKeys: readonly ConfigurationKey[] = [
     'time between two checks for changed stores, revocation lists and JAAS files; only in Meerkat',
     (draft, value) => {
       draft.server.reloadIntervalMs = value;
-    },
-  ),
-  supported(
-    'ioThreads',
-    threadCount,
-    'auto',
-    'threads for the TLS of clients: `auto` is one less than the cores, from 1 to 4; 0 uses the main thread; only in Meerkat',
-    (draft, value) => {
-      draft.server.listener.ioThreads = value;
     },
   ),
   supported(

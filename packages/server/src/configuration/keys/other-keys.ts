@@ -1,8 +1,30 @@
-import { type ConfigurationKey, ignored, notYet } from '../values/configuration-key.ts';
+import { invalidValue } from '../settings/configuration-error.ts';
+import { type ConfigurationKey, ignored, notYet, supported } from '../values/configuration-key.ts';
+import type { Reader } from '../values/readers.ts';
+
+const threadsMax = 16;
+
+const threadCount: Reader<number | 'auto'> = {
+  type: 'number or `auto`',
+  read(value) {
+    if (value === 'auto') return value;
+    if (/^\d+$/.test(value) && Number(value) <= threadsMax) return Number(value);
+    throw invalidValue(value, `auto, or a whole number from 0 to ${threadsMax}`);
+  },
+};
 
 /** Sockets, metrics, JVM and clients. */
 export const otherKeys: readonly ConfigurationKey[] = [
-  ...ignored('one event loop serves all client connections', {
+  supported(
+    'ioThreads',
+    threadCount,
+    'auto',
+    'number of [I/O threads](threads.md) for TLS, and their maximum for plain connections under load: `auto` follows the cores; 0 keeps all connections on the main thread; only in Meerkat',
+    (draft, value) => {
+      draft.server.listener.ioThreads = value;
+    },
+  ),
+  ...ignored('`ioThreads` sets the threads for client connections', {
     serverCnxnFactory: 'org.apache.zookeeper.server.NIOServerCnxnFactory',
     'nio.numSelectorThreads': null,
     'nio.numWorkerThreads': null,

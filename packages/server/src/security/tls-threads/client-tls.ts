@@ -93,7 +93,7 @@ export class ClientTls implements TlsLayer {
 
 function threadCountOf({ ioThreads }: ClientPortConfig): number {
   if (ioThreads !== 'auto') return ioThreads;
-  return Math.max(1, Math.min(availableParallelism() - 1, serverLimits.ioAutoThreadsMax));
+  return Math.max(1, Math.min(availableParallelism() - 1, serverLimits.ioTlsThreadsMax));
 }
 
 /** The collaborators of `ClientTls`. */

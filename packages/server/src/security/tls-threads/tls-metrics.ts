@@ -15,8 +15,6 @@ export function tlsMetrics(
   const remainingMs = Math.min(...endpoints.map((endpoint) => endpoint.remainingMs));
   return [
     ...handshakes,
-    ['meerkat_io_threads', clients?.threads.size ?? 0],
-    ['meerkat_io_thread_failures', clients?.threads.failures ?? 0],
     ['meerkat_tls_reload_failed', endpoints.some((endpoint) => endpoint.hasReloadFailed) ? 1 : 0],
     ['meerkat_certificate_expires_seconds', Math.floor(remainingMs / 1000)],
   ];

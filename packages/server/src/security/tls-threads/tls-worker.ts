@@ -9,6 +9,7 @@ import { TlsAcceptor } from '../tls/tls-acceptor.ts';
 import type { TlsProgram } from './tls-program.ts';
 
 const host: ThreadHost<TlsProgram> = new ThreadHost<TlsProgram>({
+  hasLowPriority: true,
   open(socket, { address, received }) {
     assert(acceptor !== null, 'the certificates arrive before the first socket');
     return acceptor.accept(socket, address, Buffer.from(received, 'base64'));

@@ -1,0 +1,74 @@
+import { readFileSync } from 'node:fs';
+import { cpus } from 'node:os';
+
+/**
+ * Asks the operating system about the processor.
+ *
+ * @param read returns the text of a file, or an empty one if it cannot be read
+ */
+export function readProcessorTimes(read: ReadText = readText): ProcessorTimes {
+  const { user, system } = process.cpuUsage();
+  return {
+    timeMs: performance.now(),
+    processMs: (user + system) / 1000,
+    idleMs: idleMs(read),
+    quotaCores: quotaCores(read),
+  };
+}
+
+/** Counters of processor time at one moment. */
+export interface ProcessorTimes {
+  readonly timeMs: number;
+  /** The time of all threads of this process. */
+  readonly processMs: number;
+  /** The idle time of the cores on which this process may run. */
+  readonly idleMs: number;
+  /** The limit of the container or the systemd unit; Infinity without one. */
+  readonly quotaCores: number;
+}
+
+type ReadText = (path: string) => string;
+
+/** The unit of /proc/stat, fixed by the interface of Linux. */
+const tickMs = 10;
+
+/** On Linux, `cpus` would read a file for each core, and count waiting for a disk as work. */
+function idleMs(read: ReadText): number {
+  const mask = /^Cpus_allowed:\s*([\da-f][\da-f,]*)/m.exec(read('/proc/self/status'))?.[1];
+  if (mask === undefined) return cpus().reduce((sum, { times }) => sum + times.idle, 0);
+  const allowed = BigInt(`0x${mask.replaceAll(',', '')}`);
+  const lines = read('/proc/stat').matchAll(/^cpu(\d+) \d+ \d+ \d+ (\d+) (\d+)/gm);
+  let ticks = 0;
+  for (const [, core = '', idle, ioWait] of lines) {
+    if ((allowed >> BigInt(core)) % 2n === 1n) ticks += Number(idle) + Number(ioWait);
+  }
+  return ticks * tickMs;
+}
+
+/** The lowest quota of the control group and its ancestors, in version 1 or 2 of their files. */
+function quotaCores(read: ReadText): number {
+  const groups = read('/proc/self/cgroup');
+  const version1 = /^\d+:[^:]*\bcpu\b[^:]*:(.*)/m.exec(groups)?.[1];
+  const group = version1 ?? /^0::(.*)/m.exec(groups)?.[1] ?? '';
+  let folder = version1 === undefined ? '/sys/fs/cgroup' : '/sys/fs/cgroup/cpu';
+  let lowest = Number.POSITIVE_INFINITY;
+  for (const name of group.replace(/\/$/, '').split('/')) {
+    folder += `${name}/`;
+    const [quota, period] =
+      version1 === undefined
+        ? read(`${folder}cpu.max`).split(' ')
+        : [read(`${folder}cpu.cfs_quota_us`), read(`${folder}cpu.cfs_period_us`)];
+    const cores = Number(quota) / Number(period);
+    // A group without a limit has the quota `max` or -1.
+    if (cores > 0) lowest = Math.min(lowest, cores);
+  }
+  return lowest;
+}
+
+function readText(path: string): string {
+  try {
+    return readFileSync(path, 'latin1');
+  } catch {
+    return '';
+  }
+}
