@@ -92,7 +92,7 @@ export class Link<Sent, Received> implements RecordReceiver, RecordSender {
 
   readonly #wakeReader = (): void => {
     this.#isWakeScheduled = false;
-    if (this.#outgoing.takeReaderMark()) this.#options.wake();
+    if (this.#outgoing.publish()) this.#options.wake();
   };
 
   /** Records that arrive during the rest of this turn need no wake-up. */

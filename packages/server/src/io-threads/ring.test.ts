@@ -16,20 +16,28 @@ test('records of every length stay intact at the end of the memory and when posi
     for (let before = 8; before <= 80; before += 8) {
       for (let length = 0; length <= 64; length++) {
         const memory = Ring.allocate(512);
-        for (const at of [Control.head, Control.tail])
+        for (const at of [Control.head, Control.tail, Control.written])
           new Int32Array(memory)[at] = overflow - before;
         assert.ok(new Ring(memory).write(200, -7, source, 3, 3 + length));
+        new Ring(memory).publish();
         assert.deepEqual(readAll(new Ring(memory)), [[200, -7, source.slice(3, 3 + length)]]);
       }
     }
   }
 });
 
-test('a full ring refuses a record, and a read ends before records that are written meanwhile', () => {
+test('a full ring refuses a record, and a read ends before records that are published later', () => {
   const ring = new Ring(Ring.allocate(64));
   const write = (): boolean => ring.write(0, 0, new Uint8Array(8), 0, 8);
   assert.deepEqual(Array.from({ length: 5 }, write), [true, true, true, true, false]);
-  ring.read({ onRecord: () => assert.ok(write()) });
+  assert.equal(readAll(ring).length, 0);
+  ring.publish();
+  ring.read({
+    onRecord() {
+      assert.ok(write());
+      ring.publish();
+    },
+  });
   assert.equal(readAll(ring).length, 4);
 });
 
@@ -69,7 +77,7 @@ function findDeadlock(trySleep: (ring: Ring, control: Int32Array) => boolean): S
   const [ring, words] = [new Ring(memory), new Int32Array(memory)];
   const write = (side: Side, other: Side): void => {
     if (side.call === 'wakeOther') {
-      if (ring.takeReaderMark()) other.isWoken = true;
+      if (ring.publish()) other.isWoken = true;
       side.call = 'asleep';
     } else if (side.records < total && ring.write(0, side.records, new Uint8Array(8), 0, 8)) {
       side.records += 1;
@@ -98,7 +106,7 @@ function findDeadlock(trySleep: (ring: Ring, control: Int32Array) => boolean): S
       Object.assign(words.fill(0), state.words);
       if (side.call === 'asleep') Object.assign(side, { call: 'work', isWoken: false });
       else advance(side, () => (turn === 0 ? write(writer, reader) : read(reader, writer)));
-      assert.ok((words[Control.tail] ?? 0) - ring.readPosition <= 64);
+      assert.ok((words[Control.written] ?? 0) - ring.readPosition <= 64);
       state.words = Object.fromEntries([...words.entries()].filter(([, word]) => word !== 0));
       states.add(JSON.stringify(state));
     }

@@ -44,7 +44,7 @@ export class Ring {
   write(kind: number, stream: number, bytes: Uint8Array, start: number, end: number): boolean {
     const length = end - start;
     assert(length <= this.payloadBytesMax, 'a payload fits into a record', length);
-    const tail = Atomics.load(this.#control, Control.tail);
+    const tail = this.#control[Control.written] as number;
     const next = positionAfter(tail, length);
     if (!this.#hasRoomUntil(next)) {
       Atomics.store(this.#control, Control.writerWaits, 1);
@@ -57,17 +57,23 @@ export class Ring {
     const first = Math.min(length, this.#bytes.length - at);
     copy(bytes, start, this.#bytes, at, first);
     copy(bytes, start + first, this.#bytes, 0, length - first);
-    Atomics.store(this.#control, Control.tail, next);
+    this.#control[Control.written] = next;
     return true;
   }
 
-  /** After writing: whether the reader has to be woken. True once for each mark. */
-  takeReaderMark(): boolean {
+  /**
+   * Shows the written records to the reader. If it saw each at once, a reader that is faster than
+   * the writer would spend a turn of its event loop on every one.
+   *
+   * @returns whether the reader has to be woken; true once for each mark
+   */
+  publish(): boolean {
+    Atomics.store(this.#control, Control.tail, this.#control[Control.written] as number);
     return Atomics.exchange(this.#control, Control.readerWaits, 0) === 1;
   }
 
   /**
-   * Reads the records that exist now. Later ones wait, so a fast writer cannot keep it here.
+   * Reads the published records. Later ones wait, so a fast writer cannot keep it here.
    *
    * @param mustStop asked after each record
    */
@@ -113,10 +119,10 @@ export interface RecordReceiver {
   onRecord(kind: number, stream: number, bytes: Uint8Array, end: number): void;
 }
 
-/** Indexes of the control words, each in a cache line of its own. */
-export const Control = { tail: 0, head: 16, readerWaits: 32, writerWaits: 48 } as const;
+/** Indexes of the control words, each in a cache line of its own. Only the writer uses `written`. */
+export const Control = { tail: 0, head: 16, readerWaits: 32, writerWaits: 48, written: 64 } as const;
 
-const controlBytes = 256;
+const controlBytes = 320;
 const headerBytes = 8;
 /** Up to this length, a loop is cheaper than creating a view. */
 const loopBytesMax = 48;
