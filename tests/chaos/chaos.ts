@@ -26,6 +26,7 @@ checkers of the simulator read it.
   --think <ms>     the longest pause of a client between two bursts of requests (250)
   --seed <n>       which faults, when (random); processes are not replayed bit for bit
   --ports          ports of this machine in place of network namespaces
+  --moves          servers move connections between their threads at random moments
   --verbose        tell of each fault
   --keep           leave the folder with data, logs and history
   --check <folder> starts nothing: checks the history.jsonl in a folder once more
@@ -43,6 +44,7 @@ const { values } = parseArgs({
     think: { type: 'string', default: '250' },
     seed: { type: 'string' },
     ports: { type: 'boolean', default: false },
+    moves: { type: 'boolean', default: false },
     verbose: { type: 'boolean', default: false },
     keep: { type: 'boolean', default: false },
     check: { type: 'string' },
@@ -72,6 +74,7 @@ async function main(): Promise<number> {
   for (const what of removeLeftovers())
     console.log(`removed what an earlier run has left: ${what}`);
   const folder = mkdtempSync(join(tmpdir(), `${folderPrefix}${process.pid}-`));
+  if (values.moves) process.env.MEERKAT_PLACEMENT = 'random';
   const ensemble = await ChaosEnsemble.create(folder, Number(values.members), values.ports);
   const { network, disks } = ensemble;
   console.log(
@@ -90,11 +93,13 @@ async function main(): Promise<number> {
     const report = await new ChaosRun(ensemble, options).run(minutes * 60_000);
     recorder.close();
     console.log(summary(seed, report, await checkHistory(join(folder, 'history.jsonl'))));
+    if (values.moves) await reportMoves(ensemble);
     isWell = true;
   } catch (error) {
     recorder.close();
     console.error(error instanceof Error ? error.message : error);
-    console.error(`Something is wrong. Look at ${folder}; again: npm run chaos -- --seed ${seed}`);
+    const again = `npm run chaos -- --seed ${seed}${values.moves ? ' --moves' : ''}`;
+    console.error(`Something is wrong. Look at ${folder}; again: ${again}`);
     ensemble.keepDisks();
   }
   if (!isWell || values.keep) {
@@ -105,6 +110,20 @@ async function main(): Promise<number> {
   await ensemble.end();
   if (isWell && !values.keep) rmSync(folder, { recursive: true, force: true });
   return isWell ? 0 : 1;
+}
+
+/** @throws Error when nothing has moved or a thread has failed, which clients would tolerate */
+async function reportMoves({ members }: ChaosEnsemble): Promise<void> {
+  let moves = 0;
+  for (const member of members) {
+    if (member.log.includes('an I/O thread has failed'))
+      throw new Error(`An I/O thread of ${member.name} has failed`);
+    moves += Number(
+      /^zk_meerkat_io_thread_moves\t(\d+)/m.exec(await member.word('mntr'))?.[1] ?? 0,
+    );
+  }
+  if (moves === 0) throw new Error('No connection has moved to an I/O thread');
+  console.log(`${moves} moves to I/O threads since the last start of each member`);
 }
 
 function summary(

@@ -21,7 +21,7 @@ peerTest('the C client works with the server', ['libzookeeper_mt'], async () => 
     '-lpthread',
   ]);
   const systemProperties = { 'zookeeper.extendedTypesEnabled': 'true' };
-  await withServer({ systemProperties }, async (server) => {
+  await withServer({ systemProperties, movesConnections: true }, async (server) => {
     const result = await runProgram(program, [server.connectString]);
     assertChecks(result, [
       'async',

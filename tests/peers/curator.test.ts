@@ -12,7 +12,7 @@ peerTest(
   async () => {
     const args = await javaArguments('CuratorRecipes', 'curator');
     const systemProperties = { 'zookeeper.extendedTypesEnabled': 'true' };
-    await withServer({ systemProperties }, async (server) => {
+    await withServer({ systemProperties, movesConnections: true }, async (server) => {
       const result = await runProgram('java', [...args, server.connectString]);
       assertChecks(result, [
         'nodes',

@@ -78,7 +78,11 @@ for (const [index, round] of rounds.entries()) {
         superUser: true,
         subject: defaultTarget,
         differences: defaultTarget === 'java' ? [] : knownDifferences,
-        server: { config, systemProperties: round.systemProperties },
+        server: {
+          config,
+          systemProperties: round.systemProperties,
+          movesConnections: index % 2 === 0,
+        },
         requestCount: Math.ceil(requestCount * round.share),
       };
       await compareAndReport(context, options);

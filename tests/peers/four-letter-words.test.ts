@@ -62,6 +62,10 @@ const newer = [
   'zk_meerkat_fair_service_waits',
   'zk_meerkat_watch_replays',
   'zk_meerkat_skipped_watch_replays',
+  'zk_meerkat_io_threads',
+  'zk_meerkat_io_thread_failures',
+  'zk_meerkat_io_thread_connections',
+  'zk_meerkat_io_thread_moves',
 ];
 /** Summaries that a standalone Meerkat also has. */
 const summaries = new Set(

@@ -8,7 +8,7 @@ import { withServer } from './support/server-under-test.ts';
 /* Tests the Python client kazoo and its recipes with two clients on one server. */
 
 peerTest('kazoo and its recipes work with the server', ['kazoo'], () =>
-  withServer({}, async (server) => {
+  withServer({ movesConnections: true }, async (server) => {
     const program = join(programsDirectory, 'kazoo_recipes.py');
     const result = await runProgram(pythonPath, [program, server.connectString]);
     assertChecks(result, [

@@ -8,7 +8,7 @@ import { describeStep, type Step } from './step.ts';
 export interface ComparisonOptions extends GeneratorOptions {
   readonly subject: Target;
   readonly differences: readonly KnownDifference[];
-  readonly server: Pick<ServerOptions, 'config' | 'systemProperties'>;
+  readonly server: Pick<ServerOptions, 'config' | 'systemProperties' | 'movesConnections'>;
   /** Approximate number of requests. */
   readonly requestCount: number;
 }

@@ -1,23 +1,12 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
-import type { TestContext } from 'node:test';
 import { TLSSocket } from 'node:tls';
-import type { Worker } from 'node:worker_threads';
 import { peerTest } from '../support/peers.ts';
 import { until } from '../support/until.ts';
-import { ask, pki, putFile, TlsServer } from './support/tls-server.ts';
+import { ask, pki, putFile, TlsServer, watchWorkers } from './support/tls-server.ts';
 
 /* TLS with no I/O thread, with several, and with failing ones. The other files use one. */
-
-/** Collects the threads that start during a test. */
-function watchWorkers(t: TestContext): Worker[] {
-  const workers: Worker[] = [];
-  const add = (worker: Worker): void => void workers.push(worker);
-  process.on('worker', add);
-  t.after(() => process.off('worker', add));
-  return workers;
-}
 
 for (const ioThreads of [0, 2]) {
   peerTest(
@@ -83,7 +72,7 @@ peerTest('TLS runs in the main thread if sockets cannot be passed', ['openssl'],
   await server.admits();
 });
 
-peerTest('a server without TLS starts no I/O thread', ['openssl'], async (t) => {
+peerTest('an idle server without TLS starts no I/O thread', ['openssl'], async (t) => {
   const workers = watchWorkers(t);
   const server = await TlsServer.start(t, {
     'admin.enableServer': false,

@@ -25,6 +25,8 @@ export interface ServerOptions {
   readonly config?: Readonly<Record<string, string | number>>;
   /** JVM properties of the Java server (-Dkey=value). For Meerkat, they are written to zoo.cfg. */
   readonly systemProperties?: Readonly<Record<string, string | number>>;
+  /** Whether Meerkat moves connections between its threads at random moments. Default: false. */
+  readonly movesConnections?: boolean;
   /** A directory with an existing `data` directory. Default: a new temporary one. */
   readonly directory?: string;
 }
@@ -85,8 +87,10 @@ export class ServerUnderTest {
     writeFileSync(join(this.directory, 'zoo.cfg'), this.#configuration());
     const [command, args] = this.#commandLine();
     this.#log += `--- ${command} ${args.join(' ')}\n`;
+    const moves = this.#options.movesConnections === true ? { MEERKAT_PLACEMENT: 'random' } : {};
+    const env = { ...process.env, ...moves };
     const child = track(
-      spawn(command, args, { cwd: this.directory, stdio: ['ignore', 'pipe', 'pipe'] }),
+      spawn(command, args, { cwd: this.directory, env, stdio: ['ignore', 'pipe', 'pipe'] }),
     );
     const append = (chunk: Buffer): void => {
       this.#log += chunk.toString('utf8');

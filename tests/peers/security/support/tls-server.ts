@@ -4,6 +4,7 @@ import { connect as connectTcp, type Socket } from 'node:net';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { type ConnectionOptions, connect as connectTls, type TLSSocket } from 'node:tls';
+import type { Worker } from 'node:worker_threads';
 import { connect, type TlsOptions, type ZooKeeper } from '@meerkat/client';
 import {
   type LogFields,
@@ -118,6 +119,15 @@ export function ask(socket: Socket, request: string | Uint8Array): Promise<strin
     answer += bytes.toString('latin1');
   });
   return new Promise((resolve) => socket.once('close', () => resolve(answer)));
+}
+
+/** Collects the threads that start during a test. */
+export function watchWorkers(t: TestContext): Worker[] {
+  const workers: Worker[] = [];
+  const add = (worker: Worker): void => void workers.push(worker);
+  process.on('worker', add);
+  t.after(() => process.off('worker', add));
+  return workers;
 }
 
 interface Pki {
