@@ -17,6 +17,7 @@ import { buildCommandWhenNeeded, installWhenNeeded } from '../tools/set-up.mjs';
  * @property {number} logFiles
  * @property {string[] | undefined} floods
  * @property {string | undefined} quota
+ * @property {string[] | undefined} threadParts
  * @property {number} tlsClients
  * @property {number} watchers
  * @property {string | undefined} generator
@@ -44,6 +45,7 @@ Scenarios (default: throughput):
   history     the first line of meerkat history over 10 million transactions (2 GB in --data)
   console     the web console in Chromium: start, 100,000 children, a change of the leader
   playground  the playground in Chromium: first drawing, first leader, time of a frame
+  threads     processor time per request with and without I/O threads (Linux)
   tls-speed   reads and handshakes over TLS beside the Java server and beside plain reads
   tls-storm   many TLS clients return after a change of leader: the delay for plain clients
   tls-chains  forged certificate chains on client and member ports: the delay for clients
@@ -69,6 +71,7 @@ Options:
   --floods <a,b>       large-writes, long-lists, reads, writes, multis, watches, connections (all)
   --quota <n>          fairServiceQuota during floods; 0 turns fair service off
   --watchers <n>       of replay (1000)
+  --thread-parts <a,b> of threads: plain, tls, fed, alone, saturated, idle (all)
   --tls-clients <n>    of tls-storm (2000)
   --ephemerals <n>     of each session that expires (1)
 
@@ -94,6 +97,7 @@ const { values, positionals } = parseArgs({
     floods: { type: 'string' },
     quota: { type: 'string' },
     watchers: { type: 'string', default: '1000' },
+    'thread-parts': { type: 'string' },
     'tls-clients': { type: 'string', default: '2000' },
     help: { type: 'boolean', short: 'h', default: false },
   },
@@ -129,6 +133,7 @@ async function runScenarios(names) {
   const { client } = await import('./client.mjs');
   const { webConsole } = await import('./console.mjs');
   const { playground } = await import('./playground.mjs');
+  const { threads } = await import('./threads.mjs');
   const { tlsSpeed } = await import('./tls-speed.mjs');
   const { tlsStorm } = await import('./tls-storm.mjs');
   const { tlsChains } = await import('./tls-chains.mjs');
@@ -158,6 +163,7 @@ async function runScenarios(names) {
     console: webConsole,
     playground,
     show,
+    threads,
     ...tls,
   };
   const settings = readSettings();
@@ -189,6 +195,7 @@ function readSettings() {
     znodes: Number(values.znodes),
     logFiles: Number(values['log-files']),
     floods: values.floods?.split(','),
+    threadParts: values['thread-parts']?.split(','),
     quota: values.quota,
     generator: values.generator,
     only,

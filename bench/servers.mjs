@@ -16,6 +16,7 @@ import { fileURLToPath } from 'node:url';
  * servers have
  * @property {string[]} [nodeArguments] for Meerkat
  * @property {string | undefined} [executable] a single executable to run instead of this clone
+ * @property {Record<string, string>} [environment] additional variables
  * @property {string} [heap] for Java, as -Xmx takes it
  */
 
@@ -175,6 +176,7 @@ export class ServerProcess {
           ]
         : [options.executable ?? process.execPath, [...launcher, 'server', file]];
     const child = spawn(command, args, {
+      env: { ...process.env, ...options.environment },
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     const keep = (/** @type {Buffer} */ chunk) => {
@@ -296,7 +298,8 @@ export function fourLetterWord(port, word) {
   });
 }
 
-function connectRequest() {
+/** The frame that opens a session. */
+export function connectRequest() {
   const frame = Buffer.alloc(4 + 45);
   frame.writeInt32BE(45, 0);
   frame.writeInt32BE(30_000, 16);

@@ -1,0 +1,121 @@
+// Measures the processor time of a server's threads during a steady load.
+import { once } from 'node:events';
+import { readdirSync, readFileSync } from 'node:fs';
+import { connect } from 'node:net';
+import { setTimeout as delay } from 'node:timers/promises';
+import { dialPlain, parseMix, runLoad } from '@meerkat/cli';
+import { connectRequest } from './servers.mjs';
+
+/** @typedef {import('./servers.mjs').ServerProcess} ServerProcess */
+
+/**
+ * Times per request.
+ * @typedef {object} Cost
+ * @property {number} engineUs processor time of the engine's thread
+ * @property {number} processUs that of all threads
+ * @property {number} elapsedUs the inverse of the throughput
+ * @property {number} medianUs latency; NaN without clients
+ */
+
+/**
+ * @typedef {object} Load
+ * @property {number} connections
+ * @property {number} seconds
+ * @property {number} [settleSeconds] before the measurement, in which connections move
+ * @property {string} [mix]
+ * @property {number} [depth]
+ * @property {number} [port]
+ * @property {import('@meerkat/cli').Dial} [dial]
+ */
+
+const znodes = { root: '/bench', keys: 1000, payloadBytes: 100 };
+const fedConnections = 400;
+
+/**
+ * @param {ServerProcess} server
+ * @param {Load} load
+ * @returns {Promise<Cost>}
+ */
+export async function costOfLoad(server, load) {
+  const { connections, seconds, settleSeconds = 0.15, mix = 'get', depth = 1 } = load;
+  const hosts = [{ host: '127.0.0.1', port: load.port ?? server.port }];
+  const times = { warmUpMs: 0, durationMs: 3_600_000, sessionTimeoutMs: 30_000 };
+  const requests = { mix: parseMix(mix), depth, multiOperations: 1, keep: true };
+  const end = new AbortController();
+  const measure = async () => {
+    await untilAtLeast(server, 'zk_num_alive_connections', connections);
+    await delay(1000 * settleSeconds);
+    return await costDuring(server, seconds);
+  };
+  const [result, cost] = await Promise.all([
+    runLoad(
+      { ...znodes, ...times, ...requests, hosts, connections },
+      { dial: load.dial ?? dialPlain, signal: end.signal },
+    ),
+    measure().finally(() => end.abort()),
+  ]);
+  const failed = result.errorCount + result.requestsLost;
+  if (failed > 0) throw new Error(`Cannot measure: ${failed} requests failed`);
+  return { ...cost, medianUs: result.latencyUs.percentiles['50'] ?? Number.NaN };
+}
+
+/**
+ * Opens sessions with a server whose I/O thread is `feeding-thread.mjs`.
+ * @param {ServerProcess} server
+ * @param {number} seconds
+ */
+export async function costOfFeeding(server, seconds) {
+  const sockets = Array.from({ length: fedConnections }, () => connect(server.port, '127.0.0.1'));
+  try {
+    for (const socket of sockets) socket.write(connectRequest());
+    await Promise.all(sockets.map((socket) => once(socket, 'data')));
+    await untilAtLeast(server, 'zk_meerkat_io_thread_connections', fedConnections);
+    for (const socket of sockets) socket.write('!');
+    await delay(100);
+    return await costDuring(server, seconds);
+  } finally {
+    for (const socket of sockets) socket.destroy();
+  }
+}
+
+/**
+ * @param {ServerProcess} server
+ * @param {number} seconds
+ * @returns {Promise<Cost>}
+ */
+async function costDuring(server, seconds) {
+  const before = await readCounters(server);
+  await delay(1000 * seconds);
+  const after = await readCounters(server);
+  /** @param {keyof typeof before} name */
+  const each = (name) => (after[name] - before[name]) / (after.requests - before.requests);
+  return {
+    engineUs: each('engineUs'),
+    processUs: each('processUs'),
+    elapsedUs: each('timeUs'),
+    medianUs: Number.NaN,
+  };
+}
+
+/** @param {ServerProcess} server */
+async function readCounters(server) {
+  const requests = await server.monitored('zk_packets_received');
+  const tasks = `/proc/${server.pid}/task`;
+  /** @param {string | number} thread */
+  const usedUs = (thread) =>
+    Number.parseInt(readFileSync(`${tasks}/${thread}/schedstat`, 'latin1'), 10) / 1000;
+  const processUs = readdirSync(tasks).reduce((sum, thread) => sum + usedUs(thread), 0);
+  return { requests, engineUs: usedUs(server.pid), processUs, timeUs: 1000 * performance.now() };
+}
+
+/**
+ * @param {ServerProcess} server
+ * @param {string} metric
+ * @param {number} least
+ */
+async function untilAtLeast(server, metric, least) {
+  for (let attempts = 0; (await server.monitored(metric)) < least; attempts++) {
+    if (attempts === 1000) throw new Error(`Cannot measure: ${metric} stays below ${least}`);
+    await delay(20);
+  }
+}
