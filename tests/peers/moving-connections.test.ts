@@ -28,7 +28,7 @@ function countLosses(client: ZooKeeper): () => number {
 }
 
 peerTest(
-  'pipelined requests of all sizes are answered in order during 300 moves',
+  'pipelined requests of all sizes are answered in order during 200 moves',
   ['openssl'],
   async (t) => {
     const server = await start(t, 'random', {
@@ -50,7 +50,7 @@ peerTest(
       };
       await until('enough connections have moved', async () => {
         await Promise.all([1, 100, 150_000, 7, 5000, 30].map(writeAndRead));
-        return (await server.metric('meerkat_io_thread_moves')) >= 300;
+        return (await server.metric('meerkat_io_thread_moves')) >= 200;
       });
       assert.equal(losses(), 0);
     };

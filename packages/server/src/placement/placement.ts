@@ -94,7 +94,7 @@ export class Placement implements TimerListener {
     this.#timer = clock.startTimer(this.#options.rule.intervalMs(), this, 0);
   }
 
-  /** The first sample after light load also counts older work. No rule acts on one sample. */
+  /** The first sample after light load also counts older work. A peak needs several samples. */
   #sample(threads: Thread[], engineLoad: number, durationMs: number): Sample<ClientConnection> {
     const { cores, threadsMax } = this.#options;
     const withLoad = (load: number) => ({ load, clients: [] as ClientConnection[] });
