@@ -67,7 +67,7 @@ export class ChaosRun {
     this.#harvest = new LogHarvest(recorder);
     this.#roles = new RoleReader(recorder);
     const servers = ensemble.connectString;
-    const paths = new Map<string, null>();
+    const paths = new Map<string, null>([['/', null]]);
     this.#shared = { recorder, servers, paths, thinkMs, operations: 0, unknown: 0 };
     this.#clients = Array.from({ length: clients }, (_, index) => {
       const random = new Draws(this.#random.below(2 ** 31));
