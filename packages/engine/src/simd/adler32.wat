@@ -76,6 +76,24 @@
         (br $records)))
     (local.get $at))
 
+  ;; Returns the offset of the first log record in [0, end) that is incomplete or has a wrong low
+  ;; half of its checksum. The bytes are not trusted.
+  (func (export "verifyRecords") (param $end i32) (result i32)
+    (local $at i32) (local $body i32) (local $length i32)
+    (block $done
+      (loop $records
+        (local.set $body (i32.add (local.get $at) (i32.const 12)))
+        (br_if $done (i32.ge_u (local.get $body) (local.get $end)))
+        (local.set $length (call $swapBytes (i32.load offset=8 align=1 (local.get $at))))
+        (br_if $done (i32.ge_u (local.get $length) (i32.sub (local.get $end) (local.get $body))))
+        (br_if $done (i32.ne
+          (call $swapBytes (i32.load offset=4 align=1 (local.get $at)))
+          (call $sum (local.get $body) (i32.add (local.get $body) (local.get $length))
+            (i32.const 1))))
+        (local.set $at (i32.add (local.get $body) (i32.add (local.get $length) (i32.const 1))))
+        (br $records)))
+    (local.get $at))
+
   (func $addLanes (param $lanes v128) (result i32)
     (i32.add
       (i32.add (i32x4.extract_lane 0 (local.get $lanes)) (i32x4.extract_lane 1 (local.get $lanes)))

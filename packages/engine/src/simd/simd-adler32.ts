@@ -36,6 +36,15 @@ export class SimdAdler32 {
     return start + length;
   }
 
+  /**
+   * Verifies the checksums of the first log records in `bytes[start, end)`, which may be damaged.
+   *
+   * @returns the start of the first record that is wrong or does not fit into a window
+   */
+  verifyRecords(bytes: Uint8Array, start: number, end: number): number {
+    return start + this.#exports.verifyRecords(this.#load(bytes, start, end));
+  }
+
   #load(bytes: Uint8Array, start: number, end: number): number {
     const length = Math.min(end - start, this.#window.length);
     this.#window.set(bytes.subarray(start, start + length));
@@ -69,6 +78,7 @@ interface ModuleExports {
   readonly memory: { readonly buffer: ArrayBuffer };
   sum(start: number, end: number, seed: number): number;
   sumRecords(end: number): number;
+  verifyRecords(end: number): number;
 }
 
 declare const WebAssembly: {

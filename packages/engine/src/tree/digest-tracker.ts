@@ -1,5 +1,5 @@
 import { crc32UpdateView } from '../base/checksums.ts';
-import { Column, Extra } from './memory/node-layout.ts';
+import { Column, Extra, rowStart } from './memory/node-layout.ts';
 import { highHalf, type NodeId } from './memory/node-table.ts';
 import { DigestSum, pathStateOf, persistedDigest } from './znodes/digest.ts';
 import { digestDifference } from './znodes/digest-difference.ts';
@@ -51,8 +51,10 @@ export class DigestTracker {
 
   /** Sets the digest of a tracked znode. */
   set(node: NodeId, digest: number): void {
-    this.#sum.subtract(this.of(node));
-    this.#store.nodes.set(node, Column.digest, digest);
+    const page = this.#store.nodes.pageOf(node);
+    const at = rowStart(node) + Column.digest;
+    this.#sum.subtract(page[at] as number);
+    page[at] = digest;
     this.#sum.add(digest);
   }
 

@@ -2,9 +2,9 @@ import { assert, decodeUtf8, type JuteReader } from '@meerkat/protocol';
 import { crc32UpdateView } from '../base/checksums.ts';
 import { Ancestors } from './ancestors.ts';
 import type { DigestTracker } from './digest-tracker.ts';
+import { LoadedChildren } from './loaded-children.ts';
 import { Column, Extra, Stamp } from './memory/node-layout.ts';
-import { type NodeId, noNode, rootNode } from './memory/node-table.ts';
-import { addOldest, sortByAge } from './memory/siblings.ts';
+import { type NodeId, noNode } from './memory/node-table.ts';
 import type { Quotas } from './quotas/quotas.ts';
 import { TreeLoadError } from './tree-load-error.ts';
 import { type AclTable, unknownAclId } from './znodes/acl-table.ts';
@@ -27,8 +27,7 @@ export class TreeLoader {
   readonly #store: ZnodeStore;
   readonly #tree: LoadedParts;
   readonly #change = new ZnodeChange();
-  /** Parents whose children did not arrive newest first, as in snapshots of ZooKeeper. */
-  readonly #unordered = new Set<NodeId>();
+  readonly #children: LoadedChildren;
   readonly #ancestors: Ancestors;
   /** The hashes of the last znodes, which are not in the index yet. */
   readonly #batch = new Int32Array(batchZnodes);
@@ -38,6 +37,7 @@ export class TreeLoader {
   constructor(store: ZnodeStore, tree: LoadedParts) {
     this.#store = store;
     this.#tree = tree;
+    this.#children = new LoadedChildren(store.nodes);
     this.#ancestors = new Ancestors(tree.hashSeed);
   }
 
@@ -72,7 +72,7 @@ export class TreeLoader {
       digest.set(node, persistedDigest(register, reader.view, statAt));
     }
     if (parent === noNode) return;
-    this.#addChild(parent, node);
+    store.largeParents.changed(parent, this.#children.add(parent, node, change.dataBytes));
     this.#batch[this.#batchCount++] = path.hash;
     if (this.#batchCount === batchZnodes) this.#indexBatch();
   }
@@ -87,8 +87,7 @@ export class TreeLoader {
     if (store.nodes.count === 0) throw new TreeLoadError('The snapshot has no root');
     this.#isFinished = true;
     this.#indexBatch();
-    this.#sumDescendants();
-    for (const parent of this.#unordered) sortByAge(store.nodes, parent);
+    this.#children.finish();
     store.ephemerals.sortByAge();
     this.#tree.quotas.setUp();
     this.#tree.acls.purgeUnused();
@@ -130,16 +129,6 @@ export class TreeLoader {
     throw new TreeLoadError(`The snapshot contains ${path}, but not its parent`);
   }
 
-  #addChild(parent: NodeId, node: NodeId): void {
-    const { nodes, largeParents } = this.#store;
-    const count = addOldest(nodes, parent, node);
-    largeParents.changed(parent, count);
-    if (count === 1) return;
-    const before = nodes.get(node, Column.previousSibling);
-    if (nodes.zxid(node, Stamp.created) > nodes.zxid(before, Stamp.created))
-      this.#unordered.add(parent);
-  }
-
   /** The znodes of a load have consecutive numbers, so those of the batch are the highest. */
   #indexBatch(): void {
     const { index, nodes } = this.#store;
@@ -158,23 +147,6 @@ export class TreeLoader {
     const path = znodes.pathBytesOf(node);
     if (znodes.find(path, 0, path.length) === noNode) return;
     throw new TreeLoadError(`The snapshot contains ${znodes.pathOf(node)} twice`);
-  }
-
-  /** Children have higher numbers than their parents, so their own sums are complete in time. */
-  #sumDescendants(): void {
-    const store = this.#store;
-    const { nodes } = store;
-    for (let node = nodes.count; node > rootNode; ) {
-      const parent = nodes.get(node, Column.parent);
-      let count = 0;
-      let bytes = 0;
-      for (; nodes.get(node, Column.parent) === parent; node--) {
-        const descendants = nodes.extra(node, Extra.descendantCount);
-        count += 1 + descendants;
-        bytes += store.dataBytes(node) + (descendants === 0 ? 0 : nodes.descendantBytes(node));
-      }
-      nodes.addDescendants(parent, count, bytes);
-    }
   }
 
   /** The table can be older than the znode. Its ACL then comes with a replayed transaction. */

@@ -110,11 +110,11 @@ export class Tree {
     const slashAt = lastSlash(bytes, start, end);
     if (slashAt < start) return this.#refuse(aclId, ErrorCode.badArguments);
     if (slashAt === end - 1) return this.#refuse(aclId, ErrorCode.nodeExists);
-    const parentHash = known === null ? this.#store.hashOf(bytes, start, slashAt) : 0;
-    const parent = known?.node ?? index.find(parentHash, bytes, start, slashAt);
+    const found = known ?? this.#store.findParent(change, slashAt);
+    const parent = found.node;
     if (parent === noNode) return this.#refuse(aclId, ErrorCode.noNode);
     assert(nodes.isLive(parent), 'the parent of a created znode exists', parent);
-    const hash = known?.hash ?? continueHash(parentHash, bytes, slashAt, end);
+    const hash = known?.hash ?? continueHash(found.hash, bytes, slashAt, end);
     const existing = index.find(hash, bytes, start, end);
     this.#countCreation(parent, change);
     if (existing !== noNode) {

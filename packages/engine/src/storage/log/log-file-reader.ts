@@ -1,6 +1,7 @@
 import { assert, asZxid, type Zxid } from '@meerkat/protocol';
 import { adler32 } from '../../base/checksums.ts';
 import type { Disk, ReadableFile } from '../../base/ports.ts';
+import { simdFor } from '../../simd/simd-adler32.ts';
 import {
   bodyBytesMin,
   fileHeaderBytes,
@@ -27,6 +28,7 @@ export type LogFileEnd = 'empty' | 'clean' | 'partial' | 'mismatch' | 'foreign';
 export type LogSource = Pick<Disk, 'sizeBytes' | 'openForReading' | 'readRange'>;
 
 const two32 = 4294967296;
+const scalarRecords = 1000;
 const windowBytes = 1024 * 1024;
 
 /**
@@ -56,6 +58,8 @@ export class LogFileReader {
   #base = 0;
   /** Number of bytes in the buffer. */
   #filled = 0;
+  /** The records from the current one up to this file offset have correct checksums. */
+  #verifiedTo = 0;
   #ended = false;
 
   /**
@@ -96,7 +100,7 @@ export class LogFileReader {
     }
     const at = offset - this.#base;
     const checksumHigh = this.#view.getInt32(at);
-    const checksum = this.#view.getUint32(at + 4);
+    const checksum = this.#view.getInt32(at + 4);
     const length = this.#view.getInt32(at + 8);
     if (length === 0 && checksum === 0 && checksumHigh === 0) return this.#endWith('clean');
     if (length <= 0 || offset + recordHeadBytes + length + 1 > this.#fileBytes) {
@@ -106,8 +110,7 @@ export class LogFileReader {
     this.start = offset - this.#base + recordHeadBytes;
     this.end = this.start + length;
     if (this.bytes[this.end] !== recordEnd) return this.#endWith('partial');
-    const right =
-      checksumHigh === 0 && (!isChecked || adler32(this.bytes, this.start, this.end) === checksum);
+    const right = checksumHigh === 0 && (!isChecked || offset < this.#verifiedTo || this.#verify());
     if (!right || length < bodyBytesMin) return this.#endWith('mismatch');
     const zxidAt = this.start + zxidInBody;
     const zxid = this.#view.getInt32(zxidAt) * two32 + this.#view.getUint32(zxidAt + 4);
@@ -128,6 +131,16 @@ export class LogFileReader {
     this.#base = -1;
     this.#ended = true;
     this.#file.close();
+  }
+
+  /** Verifies the checksum of the current record, and if that is cheap, those of the next ones. */
+  #verify(): boolean {
+    const at = this.start - recordHeadBytes;
+    // Short logs do not pay for compiling the module.
+    const simd = this.record < scalarRecords ? null : simdFor(this.#filled - at);
+    const end = simd?.verifyRecords(this.bytes, at, this.#filled) ?? at;
+    this.#verifiedTo = this.#base + end;
+    return end > at || this.isSound;
   }
 
   #readHeader(): boolean {

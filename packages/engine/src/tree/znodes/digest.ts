@@ -77,16 +77,16 @@ export class DigestSum {
 
   /** Adds the digest of a znode. */
   add(digest: number): void {
-    const low = (this.lo >>> 0) + (digest >>> 0);
-    if (low >= two32) this.hi = (this.hi + 1) | 0;
-    this.lo = low | 0;
+    const lo = (this.lo + digest) | 0;
+    this.hi = (this.hi + carryOf(this.lo, digest, lo)) | 0;
+    this.lo = lo;
   }
 
   /** Subtracts the former digest of a znode. */
   subtract(digest: number): void {
-    const low = (this.lo >>> 0) - (digest >>> 0);
-    if (low < 0) this.hi = (this.hi - 1) | 0;
-    this.lo = low | 0;
+    const lo = (this.lo - digest) | 0;
+    this.hi = (this.hi - carryOf(lo, digest, this.lo)) | 0;
+    this.lo = lo;
   }
 
   /** Sets the sum to 0. */
@@ -97,6 +97,11 @@ export class DigestSum {
 }
 
 const subtree: Uint8Array = utf8('/zookeeper/');
+
+/** Returns the carry of an unsigned addition, without a branch: it could not be predicted. */
+function carryOf(a: number, b: number, sum: number): number {
+  return ((a & b) | ((a | b) & ~sum)) >>> 31;
+}
 
 function updateLong(register: number, value: number): number {
   return crc32UpdateLong(register, Math.floor(value / two32), value | 0);

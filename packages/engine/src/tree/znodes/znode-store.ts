@@ -10,6 +10,7 @@ import { asciiHashCode, ChildOrder, hashCode } from './child-order.ts';
 import { isDigestedPath } from './digest.ts';
 import { type EphemeralTypeOptions, NodeKind, nodeKindOf } from './ephemeral-type.ts';
 import { LargeParents } from './large-parents.ts';
+import { LastParent } from './last-parent.ts';
 import { charactersIn, charactersOf } from './path-bytes.ts';
 import type { ZnodeChange } from './znode-change.ts';
 
@@ -30,6 +31,7 @@ export class ZnodeStore {
   ttls: OwnedNodes = new OwnedNodes(this.nodes);
   /** See `Tree.approximateDataBytes`. `replaceData` does not change it. */
   approximateDataBytes = 0;
+  readonly #lastParent = new LastParent();
   readonly #hashSeed: number;
   readonly #ephemeralTypes: EphemeralTypeOptions;
 
@@ -46,6 +48,15 @@ export class ZnodeStore {
   /** Returns the znode at a path; `noNode` when there is none. The root has the empty path. */
   find(path: Uint8Array, start: number, end: number): NodeId {
     return this.index.find(this.hashOf(path, start, end), path, start, end);
+  }
+
+  /** Finds the parent for a creation, whose path ends at `end`. Valid until the next call. */
+  findParent({ bytes, view, path }: ZnodeChange, end: number): Pick<LastParent, 'node' | 'hash'> {
+    const parent = this.#lastParent;
+    if (parent.isAt(view, path.start, end)) return parent;
+    const hash = this.hashOf(bytes, path.start, end);
+    parent.set(this.index.find(hash, bytes, path.start, end), hash, view, path.start, end);
+    return parent;
   }
 
   kind(node: NodeId): NodeKind {
@@ -119,6 +130,7 @@ export class ZnodeStore {
     this.#countDescendants(parent, -1, -dataBytes);
     this.slab.release(nodes.get(node, Column.block), nodes.nameLength(node) + dataBytes);
     nodes.release(node);
+    if (node === this.#lastParent.node) this.#lastParent.node = noNode;
   }
 
   /** Returns the size of a znode's data, bytes; 0 for null. */
@@ -161,6 +173,7 @@ export class ZnodeStore {
     this.containers = new OwnedNodes(this.nodes);
     this.ttls = new OwnedNodes(this.nodes);
     this.approximateDataBytes = 0;
+    this.#lastParent.node = noNode;
   }
 
   /** Returns the memory used for znodes. */
