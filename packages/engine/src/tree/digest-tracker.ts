@@ -84,6 +84,14 @@ export class DigestTracker {
     this.set(node, this.of(node) ^ digestDifference(0, 0, 0, bits));
   }
 
+  /** Calls `change`, which may set any part of a znode's stat, and updates the digest. */
+  changeStat(node: NodeId, change: () => void): void {
+    // The difference of two digests does not depend on path and data.
+    const before = this.#withStat(0, node);
+    change();
+    if (this.tracks(node)) this.set(node, this.of(node) ^ before ^ this.#withStat(0, node));
+  }
+
   /** Subtracts the digest of a znode that is about to be removed. */
   remove(node: NodeId): void {
     this.#sum.subtract(this.of(node));
@@ -101,6 +109,10 @@ export class DigestTracker {
       dataStart,
       dataEnd,
     );
+    return this.#withStat(register, node);
+  }
+
+  #withStat(register: number, node: NodeId): number {
     this.#encoder.putPersistedStat(this.#stat, 0, node);
     return persistedDigest(register, this.#stat, 0);
   }

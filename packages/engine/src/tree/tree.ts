@@ -236,9 +236,12 @@ export class Tree {
 
   /** Overwrites a part of a znode's stat. Only for a tree that no replica serves. */
   overwriteStat(node: NodeId, field: StatField, value: number): void {
-    if (field === 'mtime') this.#store.nodes.setLong(node, Column.mtime, value);
-    else this.#store.nodes.set(node, Column[field], value);
-    this.digest.statChanged(node);
+    const { nodes } = this.#store;
+    this.digest.changeStat(node, () => {
+      if (field === 'mtime') nodes.setStamp(node, Stamp.modified, this.znodes.mzxid(node), value);
+      else if (field === 'version') nodes.set(node, Column.version, value);
+      else nodes.setExtra(node, Extra[field], value);
+    });
   }
 
   #clear(): void {

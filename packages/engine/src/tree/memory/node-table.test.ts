@@ -58,6 +58,16 @@ test('names, data and ACLs keep their values when a length outgrows the row', ()
   assertSurvivesSnapshot(tree);
 });
 
+test('an overwritten part of a stat counts in the digest', () => {
+  const tree = new Tree(defaultOptions);
+  tree.createNode(ZnodeChange.of('/a', utf8('data'), { zxid: 7 }));
+  for (const field of ['mtime', 'version', 'aversion', 'createCounter'] as const) {
+    tree.overwriteStat(tree.changedNode, field, 1234);
+    assert.equal(tree.znodes[field](tree.changedNode), 1234);
+    assertSurvivesSnapshot(tree);
+  }
+});
+
 test('a leaf takes 56 bytes of rows and about 10 of the index', () => {
   const tree = new Tree(defaultOptions);
   const count = 16_000;
