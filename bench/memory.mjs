@@ -1,24 +1,38 @@
 // Measures a large tree: memory per znode, a full garbage collection, a restart, and reads while
 // snapshots are written.
-import { cpSync } from 'node:fs';
+
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { measureRestarts } from './footprint.mjs';
 import { createZnodes, snapshotsIn, writeUntil } from './large-tree.mjs';
 import { measure } from './load.mjs';
 import { hasJava, ServerProcess, withDirectory } from './servers.mjs';
-import { median, megabytes, milliseconds, printTable, targetResult, whole } from './table.mjs';
+import { megabytes, milliseconds, printTable, targetResult, whole } from './table.mjs';
 
-const restarts = 3;
+const targetZnodeBytes = 180;
+const targetRestartRatio = 0.25;
 const gcOnSignal = new URL('gc-on-signal.mjs', import.meta.url).href;
 const nodeArguments = ['--expose-gc', '--import', gcOnSignal];
 
 /** @param {import('./run.mjs').BenchSettings} settings */
 export function memory(settings) {
+  return measureLargeTree(settings, [timeRestarts, readWhileSnapshotting]);
+}
+
+/** @param {import('./run.mjs').BenchSettings} settings */
+export function restart(settings) {
+  return measureLargeTree(settings, [timeRestarts]);
+}
+
+/**
+ * @param {import('./run.mjs').BenchSettings} settings
+ * @param {(typeof timeRestarts)[]} steps the measurements after that of the memory
+ */
+function measureLargeTree(settings, steps) {
   return withDirectory(settings.data, async (directory) => {
     const dataDirectory = join(directory, 'data');
     const rows = await loadAndWeigh(dataDirectory, settings);
-    rows.push(...(await restart(directory, dataDirectory)));
-    rows.push(...(await readWhileSnapshotting(dataDirectory, settings)));
+    for (const step of steps) rows.push(...(await step(dataDirectory, settings)));
     printTable(
       `${whole(settings.znodes)} znodes of 100 bytes`,
       ['', 'measured', 'target', ''],
@@ -36,12 +50,14 @@ async function loadAndWeigh(dataDirectory, { znodes }) {
   try {
     const empty = (await collect(server)).residentBytes;
     console.error(`empty server: ${megabytes(empty)} resident`);
-    await createZnodes(server, znodes);
+    const firstZnodes = await createZnodes(server, znodes / 4);
+    // By now the server has compiled its code and has the buffers of a busy one.
+    const warm = (await collect(server)).residentBytes;
+    const laterZnodes = (await createZnodes(server, znodes, firstZnodes)) - firstZnodes;
     // Waits for a snapshot that the last creates have started, since it uses memory too.
     await delay(5_000);
     const asItIs = server.residentBytes();
     const { residentBytes, gcMs } = await collect(server);
-    const perZnode = (residentBytes - empty) / znodes;
     console.error(
       `loaded: ${megabytes(asItIs)} resident, ${megabytes(residentBytes)} after a collection`,
     );
@@ -53,18 +69,8 @@ async function loadAndWeigh(dataDirectory, { znodes }) {
         '400 MB',
         targetResult(residentBytes <= 400e6),
       ],
-      [
-        'growth per znode, as loaded',
-        `${whole((asItIs - empty) / znodes)} bytes`,
-        '280 bytes',
-        targetResult((asItIs - empty) / znodes <= 280),
-      ],
-      [
-        'growth per znode, after a collection',
-        `${whole(perZnode)} bytes`,
-        '280 bytes',
-        targetResult(perZnode <= 280),
-      ],
+      growthRow('from an idle server', (residentBytes - empty) / znodes),
+      growthRow('after the first quarter', (residentBytes - warm) / laterZnodes),
       ['a full collection', `${gcMs.toFixed(0)} ms`, '100 ms', targetResult(gcMs <= 100)],
     ];
   } finally {
@@ -73,42 +79,37 @@ async function loadAndWeigh(dataDirectory, { znodes }) {
 }
 
 /**
- * Starts both servers one after the other from copies of the same directory.
- * @param {string} directory
- * @param {string} dataDirectory
+ * @param {string} name
+ * @param {number} bytes
  */
-async function restart(directory, dataDirectory) {
-  /** @type {import('./servers.mjs').Target[]} */
-  const targets = hasJava() ? ['meerkat', 'java'] : ['meerkat'];
-  /** @type {Record<string, number[]>} */
-  const timesMs = { java: [], meerkat: [] };
-  for (let i = 0; i < restarts; i++) {
-    for (const target of targets) {
-      const copy = join(directory, `${target}-${i}`);
-      // The socket of the directory lock cannot be copied.
-      const filter = (/** @type {string} */ path) => !path.includes('meerkat.lock');
-      cpSync(dataDirectory, copy, { recursive: true, filter });
-      const server = await ServerProcess.start({ target, dataDirectory: copy, heap: '4g' });
-      timesMs[target]?.push(server.startMs);
-      console.error(`restart of ${target}: ${whole(server.startMs)} ms`);
-      await server.stop();
-    }
-  }
-  const ours = median(timesMs.meerkat ?? []);
-  const java = median(timesMs.java ?? []);
+function growthRow(name, bytes) {
+  const result = targetResult(bytes <= targetZnodeBytes);
   return [
-    [
-      'restart to the first answer, Java',
-      Number.isFinite(java) ? `${whole(java)} ms` : '-',
-      '',
-      '',
-    ],
-    [
-      'restart to the first answer, Meerkat',
-      `${whole(ours)} ms`,
-      'half of it',
-      Number.isFinite(java) ? targetResult(ours <= java / 2) : '-',
-    ],
+    `growth per znode, ${name}`,
+    `${whole(bytes)} bytes`,
+    `${targetZnodeBytes} bytes`,
+    result,
+  ];
+}
+
+/**
+ * @param {string} dataDirectory
+ * @param {import('./run.mjs').BenchSettings} settings
+ */
+async function timeRestarts(dataDirectory, { rounds, only }) {
+  const withJava = hasJava() && only !== 'meerkat';
+  const { java, meerkat } = await measureRestarts(
+    dataDirectory,
+    withJava ? ['meerkat', 'java'] : ['meerkat'],
+    rounds,
+  );
+  const ours = ['restart to the first answer, Meerkat', `${whole(meerkat.restartMs)} ms`, '', ''];
+  if (!withJava) return [ours];
+  const ratio = meerkat.restartMs / java.restartMs;
+  return [
+    ours,
+    ['restart to the first answer, Java', `${whole(java.restartMs)} ms`, '', ''],
+    ['ratio', ratio.toFixed(2), `${targetRestartRatio}`, targetResult(ratio <= targetRestartRatio)],
   ];
 }
 

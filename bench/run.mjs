@@ -29,6 +29,7 @@ const usage = `npm run bench [-- [scenario...] [options]]
 Scenarios (default: throughput):
   throughput  operations per second beside the Java server, in alternating rounds
   memory      a large tree: bytes per znode, a full collection, restart, reads during snapshots
+  restart     the same without the reads
   tail        p99.9 of reads during snapshots, purges and other long work, beside Java
   sessions    many sessions: bytes each, watches, all reconnecting, all expiring
   client      the client library beside the C client and npm's, locks, a tree cache
@@ -57,14 +58,14 @@ Scenarios (default: throughput):
   all         all of these
 
 Options:
-  --rounds <n>         rounds of throughput (3)
+  --rounds <n>         rounds of throughput and of restarts (3)
   --seconds <s>        measured in each (8)
   --warm-up <s>        before that (3)
   --connections <n>    of the load (50)
   --generator <path>   load for throughput from this program, which takes zkload's arguments
   --only <server>      throughput of java or meerkat alone
   --data <directory>   where the servers keep their data (the system's folder for temporary files)
-  --znodes <n>         of memory (1100000)
+  --znodes <n>         of memory and restart (1100000)
   --sessions <n>       of sessions (10000); each takes a descriptor in two processes: see ulimit -n
   --failovers <n>      how often the leader of an ensemble is killed (10)
   --log-files <n>      of history, with 77,000 transactions each; at least 2 (130)
@@ -120,7 +121,7 @@ async function runScenarios(names) {
   const { writePath, writeTail } = await import('./write-path.mjs');
   const { watchReplay } = await import('./watch-replay.mjs');
   const { monitoring } = await import('./monitoring.mjs');
-  const { memory } = await import('./memory.mjs');
+  const { memory, restart } = await import('./memory.mjs');
   const { tail } = await import('./tail.mjs');
   const { sessions } = await import('./sessions.mjs');
   const { executableStartup, startup } = await import('./startup.mjs');
@@ -151,6 +152,7 @@ async function runScenarios(names) {
     replay: watchReplay,
     monitoring,
     memory,
+    restart,
     tail,
     sessions,
     restore,

@@ -7,6 +7,7 @@ import { ServerProcess, withDirectory } from './servers.mjs';
 import { median, printTable, targetResult, whole } from './table.mjs';
 
 const targetMs = 300;
+const targetMegabytes = 60;
 const starts = 11;
 /** Time for the admin thread to finish its start. */
 const settleMs = 500;
@@ -48,13 +49,23 @@ export async function startup(settings, executable) {
       `${whole(Math.max(...timesMs))} ms`,
       targetResult(median(timesMs) <= targetMs),
       cell('idleMegabytes', 'MB'),
+      targetResult(median(runs.map((run) => run.idleMegabytes)) < targetMegabytes),
       cell('firstPageMs'),
       cell('usedMegabytes', 'MB'),
     ]);
   }
   printTable(
     `An empty server's first answer after ${basename(executable ?? 'node')} was started, ${starts} starts`,
-    ['', 'median', 'slowest', `target ${targetMs} ms`, 'idle memory', 'first page', 'memory then'],
+    [
+      '',
+      'median',
+      'slowest',
+      `target ${targetMs} ms`,
+      'idle memory',
+      `target ${targetMegabytes} MB`,
+      'first page',
+      'memory then',
+    ],
     rows,
   );
 }
