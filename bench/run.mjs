@@ -6,6 +6,7 @@ import { buildCommandWhenNeeded, installWhenNeeded } from '../tools/set-up.mjs';
 /**
  * @typedef {object} BenchSettings
  * @property {string} data where the servers' directories are made: the disk that is measured
+ * @property {string[] | undefined} reportParts
  * @property {number} rounds
  * @property {number} seconds
  * @property {number} warmUpSeconds
@@ -30,6 +31,7 @@ Scenarios (default: throughput):
   throughput  operations per second beside the Java server, in alternating rounds
   memory      a large tree: bytes per znode, a full collection, restart, reads during snapshots
   restart     the same without the reads
+  engine      time per request of the engine alone, without sockets and disk
   tail        p99.9 of reads during snapshots, purges and other long work, beside Java
   sessions    many sessions: bytes each, watches, all reconnecting, all expiring
   client      the client library beside the C client and npm's, locks, a tree cache
@@ -56,6 +58,7 @@ Scenarios (default: throughput):
   startup     from the start of node to the first answer
   executable  the same for the single executable, which is built first (Linux)
   all         all of these
+  report      writes docs/performance.md: throughput, costs, tail and footprint beside Java (Linux)
 
 Options:
   --rounds <n>         rounds of throughput and of restarts (3)
@@ -67,6 +70,7 @@ Options:
   --data <directory>   where the servers keep their data (the system's folder for temporary files)
   --znodes <n>         of memory and restart (1100000)
   --sessions <n>       of sessions (10000); each takes a descriptor in two processes: see ulimit -n
+  --report-parts <a,b> measures only these parts of report, and keeps the others of the same day
   --failovers <n>      how often the leader of an ensemble is killed (10)
   --log-files <n>      of history, with 77,000 transactions each; at least 2 (130)
   --floods <a,b>       large-writes, long-lists, reads, writes, multis, watches, connections (all)
@@ -89,6 +93,7 @@ const { values, positionals } = parseArgs({
     connections: { type: 'string', default: '50' },
     generator: { type: 'string' },
     only: { type: 'string' },
+    'report-parts': { type: 'string' },
     data: { type: 'string', default: tmpdir() },
     znodes: { type: 'string', default: '1100000' },
     sessions: { type: 'string', default: '10000' },
@@ -122,6 +127,8 @@ async function runScenarios(names) {
   const { watchReplay } = await import('./watch-replay.mjs');
   const { monitoring } = await import('./monitoring.mjs');
   const { memory, restart } = await import('./memory.mjs');
+  const { engine } = await import('./engine.mjs');
+  const { report } = await import('./report/report.mjs');
   const { tail } = await import('./tail.mjs');
   const { sessions } = await import('./sessions.mjs');
   const { executableStartup, startup } = await import('./startup.mjs');
@@ -153,6 +160,7 @@ async function runScenarios(names) {
     monitoring,
     memory,
     restart,
+    engine,
     tail,
     sessions,
     restore,
@@ -170,7 +178,7 @@ async function runScenarios(names) {
   };
   const settings = readSettings();
   for (const name of names.includes('all') ? Object.keys(scenarios) : chosen) {
-    const scenario = scenarios[name];
+    const scenario = name === 'report' ? report : scenarios[name];
     if (scenario === undefined)
       throw new Error(`Cannot run "${name}": no such scenario\n\n${usage}`);
     await scenario(settings);
@@ -185,6 +193,7 @@ function readSettings() {
   }
   return {
     data: values.data,
+    reportParts: values['report-parts']?.split(','),
     rounds: Number(values.rounds),
     seconds: Number(values.seconds),
     warmUpSeconds: Number(values['warm-up']),

@@ -7,6 +7,15 @@
  * @param {(string | number)[][]} rows
  */
 export function printTable(title, head, rows) {
+  console.log(`\n${title}\n\n${formatTable(head, rows)}`);
+}
+
+/**
+ * Returns a table in Markdown.
+ * @param {string[]} head
+ * @param {(string | number)[][]} rows
+ */
+export function formatTable(head, rows) {
   const all = [head, ...rows.map((row) => row.map(String))];
   const widths = head.map((_, i) => Math.max(...all.map((row) => row[i]?.length ?? 0)));
   const line = (/** @type {string[]} */ row) =>
@@ -16,12 +25,8 @@ export function printTable(title, head, rows) {
         return i === 0 ? cell.padEnd(width) : cell.padStart(width);
       })
       .join(' | ')} |`;
-  console.log(`\n${title}\n`);
-  console.log(line(head));
-  console.log(
-    `|${widths.map((width, i) => (i === 0 ? '-'.repeat(width + 2) : `${'-'.repeat(width + 1)}:`)).join('|')}|`,
-  );
-  for (const row of all.slice(1)) console.log(line(row));
+  const rule = widths.map((width, i) => `${'-'.repeat(width + 1)}${i === 0 ? '-' : ':'}`);
+  return [line(head), `|${rule.join('|')}|`, ...all.slice(1).map(line)].join('\n');
 }
 
 /** @param {readonly number[]} values */

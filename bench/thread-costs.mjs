@@ -13,6 +13,7 @@ import { connectRequest } from './servers.mjs';
  * @typedef {object} Cost
  * @property {number} engineUs processor time of the engine's thread
  * @property {number} processUs that of all threads
+ * @property {Record<string, number>} namedUs that of the threads with each name
  * @property {number} elapsedUs the inverse of the throughput
  * @property {number} medianUs latency; NaN without clients
  */
@@ -87,12 +88,17 @@ async function costDuring(server, seconds) {
   const before = await readCounters(server);
   await delay(1000 * seconds);
   const after = await readCounters(server);
-  /** @param {keyof typeof before} name */
-  const each = (name) => (after[name] - before[name]) / (after.requests - before.requests);
+  const requests = after.requests - before.requests;
+  const usOf = (/** @type {string} */ id) =>
+    ((after.threads.get(id)?.usedUs ?? 0) - (before.threads.get(id)?.usedUs ?? 0)) / requests;
+  /** @type {Record<string, number>} */
+  const namedUs = {};
+  for (const [id, { name }] of after.threads) namedUs[name] = (namedUs[name] ?? 0) + usOf(id);
   return {
-    engineUs: each('engineUs'),
-    processUs: each('processUs'),
-    elapsedUs: each('timeUs'),
+    engineUs: usOf(`${server.pid}`),
+    processUs: Object.values(namedUs).reduce((sum, us) => sum + us, 0),
+    namedUs,
+    elapsedUs: (after.timeUs - before.timeUs) / requests,
     medianUs: Number.NaN,
   };
 }
@@ -101,11 +107,20 @@ async function costDuring(server, seconds) {
 async function readCounters(server) {
   const requests = await server.monitored('zk_packets_received');
   const tasks = `/proc/${server.pid}/task`;
-  /** @param {string | number} thread */
-  const usedUs = (thread) =>
-    Number.parseInt(readFileSync(`${tasks}/${thread}/schedstat`, 'latin1'), 10) / 1000;
-  const processUs = readdirSync(tasks).reduce((sum, thread) => sum + usedUs(thread), 0);
-  return { requests, engineUs: usedUs(server.pid), processUs, timeUs: 1000 * performance.now() };
+  /** @type {Map<string, { name: string, usedUs: number }>} */
+  const threads = new Map();
+  for (const id of readdirSync(tasks)) {
+    const read = (/** @type {string} */ file) => readFileSync(`${tasks}/${id}/${file}`, 'latin1');
+    try {
+      threads.set(id, {
+        name: read('comm').trim(),
+        usedUs: Number.parseInt(read('schedstat'), 10) / 1000,
+      });
+    } catch {
+      // The thread has ended: Java starts one for each four-letter word.
+    }
+  }
+  return { requests, threads, timeUs: 1000 * performance.now() };
 }
 
 /**

@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { dialOf } from '@meerkat/cli';
 import { freePort, ServerProcess, withDirectory } from './servers.mjs';
+import { alternateRounds } from './side-by-side.mjs';
 import { fixed, median, printTable, targetResult } from './table.mjs';
 import { costOfFeeding, costOfLoad } from './thread-costs.mjs';
 import { createTlsFiles } from './tls-files.mjs';
@@ -44,7 +45,9 @@ async function plain(start, settings) {
   const servers = [await start(oneThread), await start(allLent)];
   /** @type {(mix: string, depth: number) => Promise<Cost[][]>} */
   const compare = (mix, depth) =>
-    alternate(servers, settings, (server, round) => costOfLoad(server, { ...round, mix, depth }));
+    alternateRounds(servers, settings, (server, round) =>
+      costOfLoad(server, { ...round, mix, depth }),
+    );
   const reads = await compare('get', 1);
   return [
     row('getData: engine, µs', reads, 'engineUs', 0.3),
@@ -65,7 +68,7 @@ async function tls(start, settings) {
     const server = await start({ config: { ...config, ioThreads, secureClientPort: port } });
     servers.push({ server, port });
   }
-  const reads = await alternate(servers, settings, ({ server, port }, round) =>
+  const reads = await alternateRounds(servers, settings, ({ server, port }, round) =>
     costOfLoad(server, { ...round, port, dial }),
   );
   return [row('getData with TLS: engine, µs', reads, 'engineUs', 0.18)];
@@ -75,7 +78,7 @@ async function tls(start, settings) {
 async function fed(start, settings) {
   const nodeArguments = ['--import', new URL('./feeding-thread.mjs', import.meta.url).href];
   const servers = [await start(oneThread), await start({ ...allLent, nodeArguments })];
-  const reads = await alternate(servers, settings, (server, round) =>
+  const reads = await alternateRounds(servers, settings, (server, round) =>
     server === servers[0] ? costOfLoad(server, round) : costOfFeeding(server, round.seconds),
   );
   return [row('getData, fed without pause: engine, µs', reads, 'engineUs', 0.17)];
@@ -85,7 +88,7 @@ async function fed(start, settings) {
 async function alone(start, settings) {
   const servers = [await start(oneThread), await start({ config: { ioThreads: 1 } })];
   const load = { ...settings, connections: 1, warmUpSeconds: reactionSeconds };
-  const reads = await alternate(servers, load, costOfLoad);
+  const reads = await alternateRounds(servers, load, costOfLoad);
   const started = await servers[1]?.monitored('zk_meerkat_io_threads');
   return [
     row('one client: median latency, µs', reads, 'medianUs', 1.05),
@@ -97,7 +100,7 @@ async function alone(start, settings) {
 /** On two cores, the server and the load leave none idle. @type {Part} */
 async function saturated(start, settings) {
   const servers = [await start(oneThread), await start({})];
-  const reads = await alternate(servers, { ...settings, warmUpSeconds: 0 }, (server, round) =>
+  const reads = await alternateRounds(servers, { ...settings, warmUpSeconds: 0 }, (server, round) =>
     costOfLoad(server, { ...round, settleSeconds: reactionSeconds }),
   );
   const moves = await servers[1]?.monitored('zk_meerkat_io_thread_moves');
@@ -109,7 +112,7 @@ async function saturated(start, settings) {
 
 /** @type {Part} */
 async function idle(start, settings) {
-  const starts = await alternate([oneThread, {}], settings, async (variant) => {
+  const starts = await alternateRounds([oneThread, {}], settings, async (variant) => {
     const server = await start(variant);
     const megabytes = server.residentBytes() / 1e6;
     await server.stop();
@@ -143,24 +146,6 @@ function runPart(part, settings) {
       for (const server of servers) await server.stop();
     }
   });
-}
-
-/**
- * Warms up each subject, and then returns the results of its rounds.
- * @template Subject, Result
- * @param {Subject[]} subjects
- * @param {BenchSettings} settings
- * @param {(subject: Subject, round: BenchSettings) => Promise<Result>} measure
- */
-async function alternate(subjects, settings, measure) {
-  const warmUp = { ...settings, seconds: settings.warmUpSeconds };
-  if (warmUp.seconds > 0) for (const subject of subjects) await measure(subject, warmUp);
-  const series = subjects.map((subject) => ({ subject, results: /** @type {Result[]} */ ([]) }));
-  for (let round = 0; round < settings.rounds; round++) {
-    for (const { subject, results } of round % 2 === 0 ? series : series.toReversed())
-      results.push(await measure(subject, settings));
-  }
-  return series.map(({ results }) => results);
 }
 
 /**

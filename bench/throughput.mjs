@@ -1,94 +1,82 @@
 // Compares operations per second with the Java server.
-import { join } from 'node:path';
 import { measure } from './load.mjs';
-import { ServerProcess, withDirectory } from './servers.mjs';
-import { median, milliseconds, printTable, targetResult, whole } from './table.mjs';
-import { alternate } from './targets.mjs';
+import { withSideBySide } from './side-by-side.mjs';
+import { median, milliseconds, printTable, ratio, targetResult, whole } from './table.mjs';
+import { targetsOf } from './targets.mjs';
+
+/** @typedef {import('./run.mjs').BenchSettings} BenchSettings */
+/** @typedef {{ perSecond: number, p999Us: number }} Speed */
+/** @typedef {{ name: string, target: number | undefined, java: Speed, meerkat: Speed }} SpeedRow */
 
 /** The workloads with the required ratio to Java. */
 const workloads = [
-  { name: 'getData, one at a time', mix: 'get', depth: 1, ratio: 1.8 },
-  { name: 'getData, 50 pipelined', mix: 'get', depth: 50, ratio: 12 },
-  { name: 'getData, 100 pipelined', mix: 'get', depth: 100, ratio: 12 },
-  { name: 'setData, one at a time', mix: 'set', depth: 1, ratio: 1.4 },
-  { name: 'setData, 50 pipelined', mix: 'set', depth: 50, ratio: 8 },
-  { name: 'setData, 100 pipelined', mix: 'set', depth: 100, ratio: 8 },
-  { name: 'create, 20 pipelined', mix: 'create', depth: 20, ratio: 4 },
+  { name: 'getData, one at a time', mix: 'get', depth: 1, target: 1.8 },
+  { name: 'getData, 50 pipelined', mix: 'get', depth: 50, target: 12 },
+  { name: 'getData, 100 pipelined', mix: 'get', depth: 100, target: 12 },
+  { name: 'setData, one at a time', mix: 'set', depth: 1, target: 1.4 },
+  { name: 'setData, 50 pipelined', mix: 'set', depth: 50, target: 8 },
+  { name: 'setData, 100 pipelined', mix: 'set', depth: 100, target: 8 },
+  { name: 'getData, one client alone', mix: 'get', depth: 1, clients: 1 },
+  { name: 'setData, one client alone', mix: 'set', depth: 1, clients: 1 },
+  { name: 'create, 20 pipelined', mix: 'create', depth: 20, target: 4 },
 ];
 
-/**
- * @param {import('./run.mjs').BenchSettings} settings
- */
+/** @param {BenchSettings} settings */
 export async function throughput(settings) {
-  /** @type {Map<string, import('./load.mjs').Measured[]>} */
-  const measured = new Map();
-  for (const target of alternate(settings)) {
-    for (const [name, result] of await measureAll(target, settings)) {
-      const key = `${target} ${name}`;
-      measured.set(key, [...(measured.get(key) ?? []), result]);
-    }
-  }
-  report(measured, settings);
+  const { connections, rounds, seconds, generator } = settings;
+  const { head, rows } = throughputTable(await measureThroughput(settings));
+  const title =
+    `Operations per second: ${connections} connections, 100-byte values, forceSync on, median of ` +
+    `${rounds} rounds of ${seconds} s, load from ${generator ?? 'meerkat bench'}`;
+  printTable(title, head, rows);
 }
 
 /**
- * @param {import('./servers.mjs').Target} target
- * @param {import('./run.mjs').BenchSettings} settings
- * @returns {Promise<Map<string, import('./load.mjs').Measured>>}
+ * @param {BenchSettings} settings
+ * @returns {Promise<SpeedRow[]>}
  */
-function measureAll(target, settings) {
-  return withDirectory(settings.data, async (directory) => {
-    const server = await ServerProcess.start({ target, dataDirectory: join(directory, 'data') });
-    const { connections, seconds, warmUpSeconds, generator } = settings;
-    const load = { address: server.address, connections, seconds, warmUpSeconds };
-    /** @type {Map<string, import('./load.mjs').Measured>} */
-    const results = new Map();
-    try {
-      // Both servers compile frequently executed code, so they are warmed up first.
-      await measure({ ...load, mix: 'mix50', depth: 20, seconds: warmUpSeconds, warmUpSeconds: 0 });
-      for (const { name, mix, depth } of workloads) {
-        const result = await measure({ ...load, mix, depth }, generator);
-        const { operationsPerSecond, p999Us, errors } = result;
-        const wrong = errors > 0 ? `, ${errors} ERRORS` : '';
-        console.error(
-          `  ${name}: ${whole(operationsPerSecond)}/s, p99.9 ${milliseconds(p999Us)}${wrong}`,
-        );
-        results.set(name, result);
-      }
-    } finally {
-      await server.stop();
+export function measureThroughput(settings) {
+  const targets = targetsOf(settings.only);
+  const variants = targets.map((target) => ({ target, heap: '4g' }));
+  return withSideBySide(variants, settings, async (compare) => {
+    const rows = [];
+    for (const { name, mix, depth, target, clients } of workloads) {
+      const load = { mix, depth, connections: clients ?? settings.connections, warmUpSeconds: 1 };
+      const results = await compare(async (server, seconds) => {
+        const result = await measure({ ...load, address: server.address, seconds }, settings.generator);
+        if (result.errors > 0) throw new Error(`Cannot measure: ${result.errors} requests failed`);
+        console.error(`${name}, ${server.target}: ${whole(result.operationsPerSecond)}/s`);
+        return result;
+      });
+      const java = speedOf(results[targets.indexOf('java')]);
+      rows.push({ name, target, java, meerkat: speedOf(results[targets.indexOf('meerkat')]) });
     }
-    return results;
+    return rows;
   });
 }
 
-/**
- * @param {Map<string, import('./load.mjs').Measured[]>} measured
- * @param {import('./run.mjs').BenchSettings} settings
- */
-function report(measured, { connections, rounds, seconds, generator }) {
-  const medianOf = (
-    /** @type {string} */ key,
-    /** @type {(result: import('./load.mjs').Measured) => number} */ of,
-  ) => median((measured.get(key) ?? []).map(of));
-  const rows = workloads.map(({ name, ratio }) => {
-    const java = medianOf(`java ${name}`, (result) => result.operationsPerSecond);
-    const ours = medianOf(`meerkat ${name}`, (result) => result.operationsPerSecond);
+/** @param {SpeedRow[]} measured */
+export function throughputTable(measured) {
+  const rows = measured.map(({ name, target, java, meerkat }) => {
+    const factor = meerkat.perSecond / java.perSecond;
+    const hasResult = target !== undefined && Number.isFinite(factor);
     return [
       name,
-      whole(java),
-      whole(ours),
-      Number.isFinite(ours / java) ? `${(ours / java).toFixed(1)} x` : '-',
-      `${ratio} x`,
-      Number.isFinite(ours / java) ? targetResult(ours / java >= ratio) : '-',
-      milliseconds(medianOf(`java ${name}`, (result) => result.p999Us)),
-      milliseconds(medianOf(`meerkat ${name}`, (result) => result.p999Us)),
+      whole(java.perSecond),
+      whole(meerkat.perSecond),
+      ratio(meerkat.perSecond, java.perSecond),
+      hasResult ? `${target} x: ${targetResult(factor >= target)}` : '',
+      milliseconds(java.p999Us),
+      milliseconds(meerkat.p999Us),
     ];
   });
-  printTable(
-    `Operations per second: ${connections} connections, 100-byte values, forceSync on, median of ` +
-      `${rounds} rounds of ${seconds} s, load from ${generator ?? 'meerkat bench'}`,
-    ['workload', 'Java', 'Meerkat', 'ratio', 'target', '', 'p99.9 Java', 'p99.9 Meerkat'],
-    rows,
-  );
+  return { head: ['workload', 'Java', 'Meerkat', 'ratio', 'target', 'p99.9 Java', 'p99.9 Meerkat'], rows };
+}
+
+/** @param {import('./load.mjs').Measured[]} rounds */
+function speedOf(rounds = []) {
+  return {
+    perSecond: median(rounds.map((round) => round.operationsPerSecond)),
+    p999Us: median(rounds.map((round) => round.p999Us)),
+  };
 }

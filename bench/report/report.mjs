@@ -1,0 +1,84 @@
+// Measures Meerkat beside the Java server, and writes docs/performance.md, its pictures, and the
+// summary in the README. Linux only.
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { availableParallelism, cpus, totalmem } from 'node:os';
+import { join } from 'node:path';
+import { root } from '../../tools/set-up.mjs';
+import { measureFootprint } from '../footprint.mjs';
+import { classPath, hasJava } from '../servers.mjs';
+import { measureTail } from '../tail.mjs';
+import { measureThroughput } from '../throughput.mjs';
+import { measureCosts } from './costs.mjs';
+import { renderFiles, renderSummary } from './page.mjs';
+
+const parts = {
+  throughput: measureThroughput,
+  costs: measureCosts,
+  tail: measureTail,
+  footprint: measureFootprint,
+};
+
+/**
+ * @template {keyof typeof parts} Name
+ * @typedef {object} Part
+ * @property {string} command
+ * @property {import('../run.mjs').BenchSettings} settings
+ * @property {Awaited<ReturnType<(typeof parts)[Name]>>} measured
+ */
+
+/** @typedef {{ date: string, machine: string } & { [Name in keyof typeof parts]: Part<Name> }} Results */
+
+/** Keeps the results of a day, so that a part can be measured again without the others. */
+const resultsFile = join(root, '.build', 'report.json');
+
+/** @param {import('../run.mjs').BenchSettings} settings */
+export async function report(settings) {
+  if (!hasJava() || settings.only !== undefined) {
+    throw new Error('Cannot write the report: it needs both servers. Install the Java server, and omit --only');
+  }
+  const names = Object.keys(parts);
+  const chosen = settings.reportParts ?? names;
+  const unknown = chosen.find((name) => name !== 'none' && !names.includes(name));
+  if (unknown !== undefined) {
+    throw new Error(`Cannot write the report: --report-parts is ${unknown}, expected none or some of ${names.join(', ')}`);
+  }
+  const results = readResults();
+  const command = `npm run bench -- ${process.argv.slice(2).join(' ')}`;
+  mkdirSync(join(root, '.build'), { recursive: true });
+  for (const [name, measure] of Object.entries(parts)) {
+    if (!chosen.includes(name)) continue;
+    Object.assign(results, { [name]: { command, settings, measured: await measure(settings) } });
+    writeFileSync(resultsFile, JSON.stringify(results, null, 2));
+  }
+  const missing = names.filter((name) => !(name in results));
+  if (missing.length > 0) console.log(`The page still needs --report-parts ${missing.join()}`);
+  else writePages(/** @type {Results} */ (results));
+}
+
+/** @param {Results} results */
+function writePages(results) {
+  const readme = readFileSync(join(root, 'README.md'), 'utf8');
+  const summary = /(?<=<!-- report -->\n).*(?=<!-- \/report -->)/s;
+  const files = { ...renderFiles(results), 'README.md': readme.replace(summary, () => renderSummary(results)) };
+  for (const [path, text] of Object.entries(files)) writeFileSync(join(root, path), text);
+  console.log(`Wrote ${Object.keys(files).join(', ')}`);
+}
+
+/** @returns {Partial<Results>} */
+function readResults() {
+  const now = { date: new Date().toISOString().slice(0, 10), machine: describeMachine() };
+  if (!existsSync(resultsFile)) return now;
+  const kept = /** @type {Results} */ (JSON.parse(readFileSync(resultsFile, 'utf8')));
+  return kept.date === now.date && kept.machine === now.machine ? kept : now;
+}
+
+function describeMachine() {
+  const versionOf = (/** @type {string[]} */ ...args) =>
+    /\d+(\.\d+)+/.exec(spawnSync('java', args, { encoding: 'utf8' }).output.join())?.[0];
+  const zooKeeper = versionOf('-cp', classPath, 'org.apache.zookeeper.Version');
+  return (
+    `${availableParallelism()} cores (${cpus()[0]?.model}), ${Math.round(totalmem() / 2 ** 30)} GB, ` +
+    `Node.js ${process.versions.node}, ZooKeeper ${zooKeeper} on Java ${versionOf('-version')}`
+  );
+}

@@ -1,0 +1,63 @@
+// Measures several servers in short alternating rounds, because the speed of a shared machine changes
+// within a minute. All servers stay alive, so that their compilers have finished.
+import { join } from 'node:path';
+import { ServerProcess, withDirectory } from './servers.mjs';
+
+/** @typedef {import('./run.mjs').BenchSettings} BenchSettings */
+
+/**
+ * Warms up each server with `measure`, and returns the results of the later rounds, by server.
+ * @typedef {<Result>(measure: Measure<Result>) => Promise<Result[][]>} Compare
+ */
+
+/**
+ * @template Result
+ * @typedef {(server: ServerProcess, seconds: number, index: number) => Promise<Result>} Measure
+ */
+
+/**
+ * Starts the servers. Only the measured one runs: the others could be writing a snapshot.
+ * @template T
+ * @param {Omit<import('./servers.mjs').ServerOptions, 'dataDirectory'>[]} variants
+ * @param {BenchSettings} settings
+ * @param {(compare: Compare) => Promise<T>} use
+ */
+export function withSideBySide(variants, settings, use) {
+  return withDirectory(settings.data, async (directory) => {
+    /** @type {ServerProcess[]} */
+    const servers = [];
+    try {
+      for (const variant of variants) {
+        const dataDirectory = join(directory, `${servers.length}`);
+        servers.push(await ServerProcess.start({ ...variant, dataDirectory }));
+      }
+      return await use((measure) =>
+        alternateRounds(servers, settings, (server, { seconds }) => {
+          for (const other of servers) other.signal(other === server ? 'SIGCONT' : 'SIGSTOP');
+          return measure(server, seconds, servers.indexOf(server));
+        }),
+      );
+    } finally {
+      for (const server of servers) server.signal('SIGCONT');
+      for (const server of servers) await server.stop();
+    }
+  });
+}
+
+/**
+ * Warms up each subject, and then returns the results of its rounds.
+ * @template Subject, Result
+ * @param {Subject[]} subjects
+ * @param {BenchSettings} settings
+ * @param {(subject: Subject, round: BenchSettings) => Promise<Result>} measure
+ */
+export async function alternateRounds(subjects, settings, measure) {
+  const warmUp = { ...settings, seconds: settings.warmUpSeconds };
+  if (warmUp.seconds > 0) for (const subject of subjects) await measure(subject, warmUp);
+  const series = subjects.map((subject) => ({ subject, results: /** @type {Result[]} */ ([]) }));
+  for (let round = 0; round < settings.rounds; round++) {
+    for (const { subject, results } of round % 2 === 0 ? series : series.toReversed())
+      results.push(await measure(subject, settings));
+  }
+  return series.map(({ results }) => results);
+}
