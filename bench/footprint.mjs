@@ -17,7 +17,11 @@ export function measureFootprint({ data, znodes, rounds }) {
   return withDirectory(data, async (directory) => {
     const dataDirectory = join(directory, 'data');
     const server = await ServerProcess.start({ target: 'meerkat', dataDirectory });
-    await createZnodes(server, znodes).finally(() => server.stop());
+    try {
+      await createZnodes(server, znodes);
+    } finally {
+      await server.stop();
+    }
     const restarts = await measureRestarts(dataDirectory, ['meerkat', 'java'], rounds);
     const footprintOf = async (/** @type {Target} */ target) => {
       const idle = await startOnce(target, join(directory, target));

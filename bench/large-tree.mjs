@@ -22,18 +22,14 @@ const childrenPerParent = 1000;
  * Creates znodes below /bench, a thousand for each parent.
  * @param {ServerProcess} server
  * @param {number} count
- * @param {number} [existing] the result of an earlier call, to continue after it
- * @returns {Promise<number>} `count`, rounded up to whole parents
  */
-export async function createZnodes(server, count, existing = 0) {
-  const parents = Math.ceil(count / (childrenPerParent + 1));
-  await withSession(server, async (send) => {
-    if (existing === 0) await send(createPathTemplate('/bench'), 1);
-    for (let parent = existing / (childrenPerParent + 1); parent < parents; parent++) {
+export function createZnodes(server, count) {
+  return withSession(server, async (send) => {
+    await send(createPathTemplate('/bench'), 1);
+    for (let parent = 0; parent * (childrenPerParent + 1) < count; parent++) {
       await createParent(send, `/bench/d${String(parent).padStart(10, '0')}`, childrenPerParent);
     }
   });
-  return parents * (childrenPerParent + 1);
 }
 
 /**

@@ -50,10 +50,7 @@ async function loadAndWeigh(dataDirectory, { znodes }) {
   try {
     const empty = (await collect(server)).residentBytes;
     console.error(`empty server: ${megabytes(empty)} resident`);
-    const firstZnodes = await createZnodes(server, znodes / 4);
-    // By now the server has compiled its code and has the buffers of a busy one.
-    const warm = (await collect(server)).residentBytes;
-    const laterZnodes = (await createZnodes(server, znodes, firstZnodes)) - firstZnodes;
+    await createZnodes(server, znodes);
     // Waits for a snapshot that the last creates have started, since it uses memory too.
     await delay(5_000);
     const asItIs = server.residentBytes();
@@ -69,8 +66,8 @@ async function loadAndWeigh(dataDirectory, { znodes }) {
         '400 MB',
         targetResult(residentBytes <= 400e6),
       ],
-      growthRow('from an idle server', (residentBytes - empty) / znodes),
-      growthRow('after the first quarter', (residentBytes - warm) / laterZnodes),
+      growthRow('as loaded', (asItIs - empty) / znodes),
+      growthRow('after a collection', (residentBytes - empty) / znodes),
       ['a full collection', `${gcMs.toFixed(0)} ms`, '100 ms', targetResult(gcMs <= 100)],
     ];
   } finally {
