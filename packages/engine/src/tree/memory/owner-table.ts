@@ -1,8 +1,8 @@
 import { doubled, pageMask, pageRows, pageShift } from './row-pool.ts';
 
 /**
- * The columns that only ephemeral, container and TTL znodes need, by the number of the znode. A page
- * exists only where a value was not 0.
+ * The columns that only ephemeral, container and TTL znodes need, by the number of the znode. A
+ * page exists only where a value was not 0.
  */
 export class OwnerTable {
   /** The first page starts small and is replaced as it grows. */

@@ -8,13 +8,14 @@ import type { Slab } from './slab.ts';
  * A hash table that finds znodes by path. It stores no paths: a candidate is confirmed by comparing
  * names up to the root.
  *
- * A bucket has 64 bytes, the size of a line of the processor's cache: a header and up to 15 entries.
- * The header has their number in its low four bits, and above them the number of an overflow bucket.
+ * A bucket has 64 bytes, the size of a line of the processor's cache: a header and up to 15
+ * entries. The header has their number in its low four bits, and above them the number of an
+ * overflow bucket.
  *
  * An entry is a hash whose low bits are replaced by the number of the znode. All but four of those
- * bits have chosen the bucket, so they need not be stored, and the number fits because the table has
- * a bucket for every eight numbers. The other bits reject most wrong candidates, and tell where an
- * entry goes when the table grows, without reading a row of the node table.
+ * bits have chosen the bucket, so they need not be stored, and the number fits because the table
+ * has a bucket for every eight numbers. The other bits reject most wrong candidates, and tell where
+ * an entry goes when the table grows, without reading a row of the node table.
  *
  * The table grows by linear hashing: every eighth new number splits one bucket, so no request pays
  * for a whole new table. It does not shrink.
@@ -143,7 +144,9 @@ export class PathIndex {
     return added;
   }
 
-  /** Removes and returns the last entry of a bucket. Releases an overflow bucket without entries. */
+  /**
+   * Removes and returns the last entry of a bucket. Releases an overflow bucket without entries.
+   */
   #takeLast(bucket: number): number {
     let page = pageOf(this.#buckets, bucket);
     let first = startOf(bucket);
