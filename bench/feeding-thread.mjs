@@ -8,7 +8,9 @@ import { JuteWriter, OpCode, writeCreateRequest, writeGetDataRequest } from '@me
 import { ThreadHost } from '../packages/server/dist/io-threads/thread-host.js';
 import { SocketStream } from '../packages/server/dist/listener/socket-stream.js';
 
-/** @typedef {import('../packages/server/dist/listener/client-stream.js').StreamReceiver} Receiver */
+/**
+ * @typedef {import('../packages/server/dist/listener/client-stream.js').StreamReceiver} Receiver
+ */
 
 const xid = 1;
 const errorOffset = 16;

@@ -119,8 +119,15 @@ export interface RecordReceiver {
   onRecord(kind: number, stream: number, bytes: Uint8Array, end: number): void;
 }
 
-/** Indexes of the control words, each in a cache line of its own. Only the writer uses `written`. */
-export const Control = { tail: 0, head: 16, readerWaits: 32, writerWaits: 48, written: 64 } as const;
+/** Indexes of the control words, each in a cache line of its own. */
+export const Control = {
+  tail: 0,
+  head: 16,
+  readerWaits: 32,
+  writerWaits: 48,
+  /** The next tail. Only the writer uses it. */
+  written: 64,
+} as const;
 
 const controlBytes = 320;
 const headerBytes = 8;

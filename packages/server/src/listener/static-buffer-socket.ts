@@ -63,7 +63,7 @@ export function shareReadBuffer(socket: Socket): Socket {
   });
 }
 
-/** Whether a socket reads into the shared buffer. Other sockets read ahead while they are paused. */
+/** Whether a socket reads into the shared buffer. Others read ahead while they are paused. */
 export function usesStaticBuffer(socket: Socket): boolean {
   return (socket as ReadingSocket).hasStaticBuffer === true;
 }

@@ -40,7 +40,7 @@ export interface ClientPortConfig {
   readonly portUnification: boolean;
   /** Number of TLS handshakes that advance at a time. `netty.server.outstandingHandshake.limit`. */
   readonly tlsHandshakesMax: number;
-  /** Number of threads for the TLS of clients, and the maximum for plain connections. `ioThreads`. */
+  /** Number of threads for TLS, and the maximum for plain connections. `ioThreads`. */
   readonly ioThreads: number | 'auto';
   /** `netty.server.earlyDropSecureConnectionHandshakes`. */
   readonly dropsTlsWhenNotServing: boolean;
