@@ -76,14 +76,14 @@ export class SessionRequests {
    * Sends credentials, then watches, then the waiting requests over a new connection
    * (`ClientCnxn.primeConnection`).
    */
-  start(stream: Stream): void {
+  start(stream: Stream, isReadOnly: boolean): void {
     this.queue.attach(stream);
     for (const credential of this.#credentials.forNewConnection()) this.sendCredential(credential);
     const { rearmWatches, limits } = this.#context.settings;
     if (rearmWatches) {
       const { setWatchesBytesMax, requestBytesMax } = limits;
       const bytesMax = Math.min(setWatchesBytesMax, requestBytesMax - setWatchesHeadBytes);
-      this.#context.watches.rearm(this.queue, bytesMax);
+      this.#context.watches.rearm(this.queue, bytesMax, isReadOnly);
     }
     this.resume();
   }

@@ -257,7 +257,7 @@ export class Session implements ConnectionOwner, DialerOwner, DeadlineOwner {
       server: formatServer(this.#dialer.server),
       resumed: this.#isResumed,
     });
-    this.#requests.start(stream);
+    this.#requests.start(stream, this.#isReadOnly);
     if (this.#isReadOnly) this.#dialer.findReadWriteServer();
     this.#timer.arm();
   }

@@ -30,6 +30,9 @@ export class WatchManager {
   #unansweredRearms = 0;
   /** Whether this connection has brought the events that the persistent watches had missed. */
   #isReplayed = false;
+  #isReadOnly = false;
+  /** False if the position is that of a read-only server, whose last changes may be rolled back. */
+  #isPositionCommitted = true;
 
   constructor(chroot: string, dispatcher: Dispatcher, hooks: HookRunner | null) {
     this.#chroot = chroot;
@@ -92,12 +95,15 @@ export class WatchManager {
    * Sets all watches again on a new connection (`ClientCnxn.primeConnection`). Persistent watches
    * go first and in requests of their own, because they continue from another zxid.
    */
-  rearm(queue: RequestQueue, bytesMax: number): void {
+  rearm(queue: RequestQueue, bytesMax: number, isReadOnly: boolean): void {
+    this.#isReadOnly = isReadOnly;
     this.#unansweredRearms = 0;
     this.#isReplayed = false;
     this.#position.rewind();
+    // A rollback has no events. No server replays from -1, so the streams get a gap.
+    const replayAfterZxid = this.#isPositionCommitted ? this.#position.completeZxid : -1;
     for (const [operation, kinds, lastZxid] of [
-      [setWatches2, ['persistent', 'persistentRecursive'], this.#position.completeZxid],
+      [setWatches2, ['persistent', 'persistentRecursive'], replayAfterZxid],
       [setWatches, ['data', 'exist', 'child'], this.#oneShotZxid],
     ] as const) {
       for (const paths of this.registry.batches(bytesMax, kinds)) {
@@ -125,7 +131,9 @@ export class WatchManager {
 
   /** Notes that the server has passed `zxid`, so that a client that only listens stays in reach. */
   onProgress(zxid: number): void {
-    if (zxid > 0 && this.#unansweredRearms === 0) this.#position.advance(zxid);
+    if (zxid <= 0 || this.#unansweredRearms !== 0) return;
+    this.#position.advance(zxid);
+    this.#isPositionCommitted = !this.#isReadOnly;
   }
 
   /**

@@ -23,11 +23,11 @@ async function watching(options: ClientOptions = {}) {
     for (const zxid of zxids) ports.stream.notify(EventType.nodeDataChanged, '/a/b', zxid);
   };
   /** Returns the zxids in the handshake and in each setWatches. */
-  const reconnect = async (): Promise<number[]> => {
+  const reconnect = async (readOnly = false): Promise<number[]> => {
     await ports.stream.fail();
     await ports.pass(100);
     const { stream } = ports;
-    const zxids = [(await stream.acceptHandshake()).lastZxidSeen];
+    const zxids = [(await stream.acceptHandshake({ readOnly })).lastZxidSeen];
     while (stream.unseen > 0) zxids.push(readSetWatches(stream.next().reader).relativeZxid);
     return zxids;
   };
@@ -96,6 +96,19 @@ test('replies move the watches forward only after all of them are set again', as
   reply(0);
   reply(700);
   assert.deepEqual(await reconnect(), [700, 700, 700]);
+});
+
+test('a stream has a gap after a read-only server, whose changes may be rolled back', async () => {
+  const { reply, reconnect, delivered } = await watching({ canBeReadOnly: true });
+  const readOnly = true;
+  await reconnect(readOnly);
+  reply(20);
+  assert.deepEqual(await delivered(), ['gap']);
+  assert.deepEqual(await reconnect(), [20, -1]);
+  assert.deepEqual(await reconnect(), [20, -1]);
+  reply(30);
+  assert.deepEqual(await delivered(), ['gap']);
+  assert.deepEqual(await reconnect(), [30, 30]);
 });
 
 test('a stream has a gap unless the server confirms the replay', async () => {
