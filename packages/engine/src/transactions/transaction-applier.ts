@@ -9,7 +9,7 @@ import type { ReplicaState } from './replica-state.ts';
 import { readPath } from './request-path.ts';
 import { digestBytes, hasPathList } from './transaction-bytes.ts';
 import { type TransactionCode, unknownTransaction } from './transaction-codes.ts';
-import { type EventSink, WatchTrigger } from './watch-trigger.ts';
+import { type EventSink, type PathSource, WatchTrigger } from './watch-trigger.ts';
 
 /**
  * Applies transactions to the tree, directly from the bytes of the log (`DataTree.processTxn`).
@@ -203,12 +203,13 @@ export class TransactionApplier {
 
   #readAndDelete(): ErrorCode {
     const { start, end } = readPath(this.#reader, this.#change.path);
-    return this.#delete(this.#reader.bytes, start, end);
+    return this.#delete(this.#reader, start, end);
   }
 
-  #delete(path: Uint8Array, start: number, end: number): ErrorCode {
+  #delete(source: PathSource, start: number, end: number): ErrorCode {
+    const path = source.bytes;
     const { zxid } = this.#change;
-    this.#watches.beforeDeletion(path, start, end, zxid);
+    this.#watches.beforeDeletion(source, start, end, zxid);
     const error = this.#state.tree.deleteNode(path, start, end, zxid);
     if (error === ErrorCode.ok) this.#watches.deleted(path, start, end, zxid);
     return error;
@@ -258,7 +259,7 @@ export class TransactionApplier {
       if (!tree.znodes.isLive(node)) continue;
       const path = this.#scratch.clear();
       tree.encoder.writePath(path, node);
-      this.#deleteEphemeral(path.bytes, 4, path.length);
+      this.#deleteEphemeral(path, 4, path.length);
     }
     // The session has no ephemeral znodes left, but the tree keeps an entry for each session that
     // had one.
@@ -272,12 +273,13 @@ export class TransactionApplier {
     const { path } = this.#change;
     for (let i = 0; i < count; i++) {
       readPath(this.#reader, path);
-      this.#deleteEphemeral(this.#reader.bytes, path.start, path.end);
+      this.#deleteEphemeral(this.#reader, path.start, path.end);
     }
   }
 
-  #deleteEphemeral(bytes: Uint8Array, start: number, end: number): void {
-    if (this.#delete(bytes, start, end) !== ErrorCode.ok) return;
+  #deleteEphemeral(source: PathSource, start: number, end: number): void {
+    if (this.#delete(source, start, end) !== ErrorCode.ok) return;
+    const { bytes } = source;
     const { audit } = this.#state;
     const { zxid } = this.#change;
     audit?.onEphemeralDeleted(this.#sessionHi, this.#sessionLo, zxid, bytes.subarray(start, end));

@@ -37,8 +37,8 @@ export class WatchTrigger implements WatchSink {
   }
 
   /** Fires the watches of a created znode and its parent. */
-  created(node: NodeId, { bytes, path, zxid }: ZnodeChange): void {
-    this.#record(EventType.nodeCreated, node, bytes, path.start, path.end, zxid);
+  created(node: NodeId, { bytes, view, path, zxid }: ZnodeChange): void {
+    this.#record(EventType.nodeCreated, node, view, path.start, path.end, zxid);
     const { watches } = this.#state;
     if (watches.watchCount === 0) return;
     this.#keepAcls(node);
@@ -46,8 +46,8 @@ export class WatchTrigger implements WatchSink {
   }
 
   /** Fires the watches of a znode with new data. */
-  dataChanged(node: NodeId, { bytes, path, zxid }: ZnodeChange): void {
-    this.#record(EventType.nodeDataChanged, node, bytes, path.start, path.end, zxid);
+  dataChanged(node: NodeId, { bytes, view, path, zxid }: ZnodeChange): void {
+    this.#record(EventType.nodeDataChanged, node, view, path.start, path.end, zxid);
     const { watches } = this.#state;
     if (watches.watchCount === 0) return;
     if (this.#count >= this.#state.limits.repeatedEventsMax) {
@@ -60,12 +60,12 @@ export class WatchTrigger implements WatchSink {
   }
 
   /** Keeps the ACLs for `deleted`, while the znode still exists. */
-  beforeDeletion(path: Uint8Array, start: number, end: number, zxid: Zxid): void {
+  beforeDeletion({ bytes, view }: PathSource, start: number, end: number, zxid: Zxid): void {
     const { watches, recentChanges, tree } = this.#state;
     if (watches.watchCount === 0 && !recentChanges.keeps(zxid)) return;
-    const node = tree.znodes.find(path, start, end);
+    const node = tree.znodes.find(bytes, start, end);
     if (node === noNode || node === rootNode) return;
-    this.#record(EventType.nodeDeleted, node, path, start, end, zxid);
+    this.#record(EventType.nodeDeleted, node, view, start, end, zxid);
     this.#keepAcls(node);
   }
 
@@ -104,7 +104,7 @@ export class WatchTrigger implements WatchSink {
   #record(
     type: ZnodeEvent,
     node: NodeId,
-    path: Uint8Array,
+    path: DataView,
     start: number,
     end: number,
     zxid: Zxid,
@@ -145,3 +145,6 @@ export interface EventSink {
     acl: readonly Acl[],
   ): void;
 }
+
+/** The array that contains a path, and a view of it. */
+export type PathSource = Pick<ZnodeChange, 'bytes' | 'view'>;

@@ -17,9 +17,6 @@ export class RecentChanges {
   /** Memory of all blocks and their ACLs. */
   #bytes = 0;
   #completeAfterZxid: number;
-  /** The array of the last path, which has a whole group of transactions, and a view of it. */
-  #source = noBlock.bytes;
-  #sourceView: DataView = new DataView(noBlock.bytes.buffer);
 
   /** @param bytesMax limit for the memory; 0 keeps nothing */
   constructor(acls: AclTable, bytesMax: number) {
@@ -56,13 +53,12 @@ export class RecentChanges {
   /** Releases all changes, and continues with the next one. */
   release(): void {
     while (this.#blocks.length > 0) this.#dropOldest();
-    this.#useSource(noBlock.bytes);
   }
 
   /** Adds a change of the znode `path[start, end)`. Its ACLs must still be in the table. */
   add(
     type: ZnodeEvent,
-    path: Uint8Array,
+    path: DataView,
     start: number,
     end: number,
     zxid: number,
@@ -71,16 +67,10 @@ export class RecentChanges {
   ): void {
     const length = changeHeadBytes + end - start;
     if (this.#newest.end + length > this.#newest.bytes.length) this.#addBlock(length);
-    if (path !== this.#source) this.#useSource(path);
-    this.#newest.add(type, this.#sourceView, start, end, zxid, aclId, parentAclId);
+    this.#newest.add(type, path, start, end, zxid, aclId, parentAclId);
     if (aclId !== openAclId) this.#keepAcl(aclId);
     if (parentAclId !== openAclId) this.#keepAcl(parentAclId);
     while (this.#bytes > this.#bytesMax) this.#dropOldest();
-  }
-
-  #useSource(bytes: Uint8Array): void {
-    this.#source = bytes;
-    this.#sourceView = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   }
 
   #addBlock(lengthMin: number): void {
