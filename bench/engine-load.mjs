@@ -24,9 +24,17 @@ export function startEngine(directory, settings) {
     close: (done) => pending.push(done),
   });
   const ignore = () => {};
-  const network = { send: () => true, unsentBytes: () => 0, close: ignore, destroy: ignore, setReading: ignore };
+  const network = {
+    send: () => true,
+    unsentBytes: () => 0,
+    close: ignore,
+    destroy: ignore,
+    setReading: ignore,
+  };
   const clock = new NodeClock();
-  const events = /** @type {import('@meerkat/engine').ReplicaEvents} */ (new Proxy({}, { get: () => ignore }));
+  const events = /** @type {import('@meerkat/engine').ReplicaEvents} */ (
+    new Proxy({}, { get: () => ignore })
+  );
   const replica = new Replica(
     { clock, network, disk, random: new NodeRandom() },
     readConfigurationFile(file).config.replica,
@@ -36,7 +44,10 @@ export function startEngine(directory, settings) {
   replica.start();
   replica.onClientOpened(1, { address: '127.0.0.1', port: 1, secure: false });
   return {
-    /** Runs one turn, and returns the number of replies. @type {(bytes: Uint8Array, end: number) => number} */
+    /**
+     * Runs one turn, and returns the number of replies. @type {(bytes: Uint8Array, end: number) =>
+     * number}
+     */
     run(bytes, end) {
       const before = replica.intake.replies.framesSent;
       replica.onClientBytes(1, bytes, 0, end);

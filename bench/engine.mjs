@@ -25,7 +25,9 @@ const input = new Uint8Array(256 * requestsPerTurn);
 export function engine(settings) {
   raiseInliningBudget();
   return withDirectory(settings.data, async (directory) => {
-    const engines = await Promise.all(variants.map((variant, i) => start(join(directory, `${i}`), variant)));
+    const engines = await Promise.all(
+      variants.map((variant, i) => start(join(directory, `${i}`), variant)),
+    );
     const rows = [
       ['getData', ...compare(engines, getTemplate('/bench/k'), 0)],
       ['setData', ...compare(engines, setTemplate('/bench/k', payload), 0)],
@@ -44,11 +46,20 @@ export function engine(settings) {
  */
 async function start(directory, { define, settings = '' }) {
   const entryPoints = [fileURLToPath(new URL('engine-load.mjs', import.meta.url))];
-  const { outputFiles } = await build({ entryPoints, define: define ?? {}, bundle: true, platform: 'node', format: 'esm', write: false });
+  const { outputFiles } = await build({
+    entryPoints,
+    define: define ?? {},
+    bundle: true,
+    platform: 'node',
+    format: 'esm',
+    write: false,
+  });
   const file = join(directory, 'engine.mjs');
   mkdirSync(directory);
   writeFileSync(file, keepConstants(outputFiles[0]?.text ?? ''));
-  const bundle = /** @type {typeof import('./engine-load.mjs')} */ (await import(pathToFileURL(file).href));
+  const bundle = /** @type {typeof import('./engine-load.mjs')} */ (
+    await import(pathToFileURL(file).href)
+  );
   const started = bundle.startEngine(directory, `fairServiceQuota=0\n${settings}`);
   input.set(connectRequest());
   started.run(input, connectRequest().length);
@@ -68,7 +79,8 @@ function compare(engines, template, step) {
     const end = encodeTurn(template, turn * step);
     for (const [index, one] of engines.entries()) {
       const startMs = performance.now();
-      if (one.run(input, end) !== requestsPerTurn) throw new Error('Cannot measure: replies are missing');
+      if (one.run(input, end) !== requestsPerTurn)
+        throw new Error('Cannot measure: replies are missing');
       if (turn >= turns / 2) timesMs[index]?.push(performance.now() - startMs);
     }
   }

@@ -1,5 +1,5 @@
-// Measures several servers in short alternating rounds, because the speed of a shared machine changes
-// within a minute. All servers stay alive, so that their compilers have finished.
+// Measures several servers in short alternating rounds, because the speed of a shared machine
+// changes within a minute. All servers stay alive, so that their compilers have finished.
 import { join } from 'node:path';
 import { ServerProcess, withDirectory } from './servers.mjs';
 

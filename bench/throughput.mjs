@@ -43,7 +43,10 @@ export function measureThroughput(settings) {
     for (const { name, mix, depth, target, clients } of workloads) {
       const load = { mix, depth, connections: clients ?? settings.connections, warmUpSeconds: 1 };
       const results = await compare(async (server, seconds) => {
-        const result = await measure({ ...load, address: server.address, seconds }, settings.generator);
+        const result = await measure(
+          { ...load, address: server.address, seconds },
+          settings.generator,
+        );
         if (result.errors > 0) throw new Error(`Cannot measure: ${result.errors} requests failed`);
         console.error(`${name}, ${server.target}: ${whole(result.operationsPerSecond)}/s`);
         return result;
@@ -70,7 +73,10 @@ export function throughputTable(measured) {
       milliseconds(meerkat.p999Us),
     ];
   });
-  return { head: ['workload', 'Java', 'Meerkat', 'ratio', 'target', 'p99.9 Java', 'p99.9 Meerkat'], rows };
+  return {
+    head: ['workload', 'Java', 'Meerkat', 'ratio', 'target', 'p99.9 Java', 'p99.9 Meerkat'],
+    rows,
+  };
 }
 
 /** @param {import('./load.mjs').Measured[]} rounds */

@@ -37,7 +37,13 @@ export function drawChart(title, pairs, scale) {
 const drawPair = ({ name, java, meerkat }, y, factor) =>
   `<text x="${left - 10}" y="${y + 19}" text-anchor="end">${name}</text>` +
   drawBar(left, y, java * factor, colors.java, whole(java)) +
-  drawBar(left, y + 16, meerkat * factor, colors.meerkat, `${whole(meerkat)} (${ratio(meerkat, java)})`);
+  drawBar(
+    left,
+    y + 16,
+    meerkat * factor,
+    colors.meerkat,
+    `${whole(meerkat)} (${ratio(meerkat, java)})`,
+  );
 
 /** @type {(x: number, y: number, width: number, color: string, label: string) => string} */
 const drawBar = (x, y, width, color, label) =>

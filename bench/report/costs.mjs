@@ -1,4 +1,5 @@
-// Measures the processor time per request and thread, and calculates the throughput with more cores.
+// Measures the processor time per request and thread, and calculates the throughput with more
+// cores.
 import { dialOf } from '@meerkat/cli';
 import { freePorts } from '../ensembles.mjs';
 import { withDirectory } from '../servers.mjs';
@@ -35,17 +36,23 @@ const serialThreads = {
 export function measureCosts(settings) {
   return withDirectory(settings.data, async (directory) => {
     const { connections } = settings;
-    const plain = await withSideBySide(variantsOf(() => ({})), settings, async (compare) => {
-      const costsOf = (/** @type {string} */ mix) =>
-        compare((server, seconds) => costOfLoad(server, { connections, seconds, mix }));
-      return [rowOf('getData', await costsOf('get')), rowOf('setData', await costsOf('set'))];
-    });
+    const plain = await withSideBySide(
+      variantsOf(() => ({})),
+      settings,
+      async (compare) => {
+        const costsOf = (/** @type {string} */ mix) =>
+          compare((server, seconds) => costOfLoad(server, { connections, seconds, mix }));
+        return [rowOf('getData', await costsOf('get')), rowOf('setData', await costsOf('set'))];
+      },
+    );
     const { config, clientConfiguration } = createTlsFiles(directory);
     const dial = await dialOf(clientConfiguration);
     const ports = await freePorts(3);
     const variants = variantsOf((index) => ({ ...config, secureClientPort: ports[index] ?? 0 }));
     const secure = await withSideBySide(variants, settings, (compare) =>
-      compare((server, seconds, index) => costOfLoad(server, { connections, seconds, dial, port: ports[index] ?? 0 })),
+      compare((server, seconds, index) =>
+        costOfLoad(server, { connections, seconds, dial, port: ports[index] ?? 0 }),
+      ),
     );
     return [...plain, rowOf('getData with TLS', secure)];
   });
@@ -82,7 +89,12 @@ function variantsOf(configOf) {
  * @param {import('../thread-costs.mjs').Cost[][]} results
  */
 function rowOf(name, [java = [], oneThread = [], ioThread = []]) {
-  return { name, java: timesOfJava(java), oneThread: timesOf(oneThread), ioThread: timesOf(ioThread) };
+  return {
+    name,
+    java: timesOfJava(java),
+    oneThread: timesOf(oneThread),
+    ioThread: timesOf(ioThread),
+  };
 }
 
 /** @param {import('../thread-costs.mjs').Cost[]} rounds */
@@ -97,11 +109,13 @@ function timesOf(rounds) {
 
 /** @param {import('../thread-costs.mjs').Cost[]} rounds */
 function timesOfJava(rounds) {
-  const usOf = (/** @type {string} */ name) => median(rounds.map(({ namedUs }) => namedUs[name] ?? 0));
+  const usOf = (/** @type {string} */ name) =>
+    median(rounds.map(({ namedUs }) => namedUs[name] ?? 0));
   const serial = Object.entries(serialThreads)
     .map(([name, serialThread]) => ({ serialThread, serialUs: usOf(name) }))
     .reduce((most, next) => (next.serialUs > most.serialUs ? next : most));
-  if (serial.serialUs === 0) throw new Error("Cannot measure: the names of Java's threads are unknown");
+  if (serial.serialUs === 0)
+    throw new Error("Cannot measure: the names of Java's threads are unknown");
   // A server that runs for days has finished compiling.
   const allUs = timesOf(rounds).allUs - usOf('C1 CompilerThre') - usOf('C2 CompilerThre');
   return { ...serial, allUs, selectorUs: usOf('NIOServerCxnFac') };

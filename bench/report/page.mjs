@@ -16,8 +16,16 @@ export function renderFiles(results) {
   const cores = coreRows(results).filter((row) => [2, 8, 32].includes(row.cores));
   return {
     'docs/performance.md': sections.map((section) => section(results)).join('\n'),
-    'docs/images/performance-throughput.svg': drawChart('Measured requests per second', speeds(results), 'a scale for each pair'),
-    'docs/images/performance-cores.svg': drawChart('Calculated requests per second', cores, 'one scale'),
+    'docs/images/performance-throughput.svg': drawChart(
+      'Measured requests per second',
+      speeds(results),
+      'a scale for each pair',
+    ),
+    'docs/images/performance-cores.svg': drawChart(
+      'Calculated requests per second',
+      cores,
+      'one scale',
+    ),
   };
 }
 
@@ -57,13 +65,23 @@ function weakPoints(results) {
   const slower = (/** @type {import('./chart.mjs').Pair[]} */ pairs, note = '') =>
     pairs
       .filter(({ java, meerkat }) => meerkat < clearFactor * java)
-      .map(({ name, java, meerkat }) => `- ${name}${note}: ${ratio(meerkat, java)} Java's throughput`);
-  const latencies = [...results.throughput.measured, ...results.tail.measured.map((row) => ({ ...row, name: `reads during ${row.name}` }))].map(
-    ({ name, java, meerkat }) => ({ name: `p99.9 of ${name}`, java: java.p999Us, meerkat: meerkat.p999Us, format: milliseconds }),
-  );
+      .map(
+        ({ name, java, meerkat }) => `- ${name}${note}: ${ratio(meerkat, java)} Java's throughput`,
+      );
+  const latencies = [
+    ...results.throughput.measured,
+    ...results.tail.measured.map((row) => ({ ...row, name: `reads during ${row.name}` })),
+  ].map(({ name, java, meerkat }) => ({
+    name: `p99.9 of ${name}`,
+    java: java.p999Us,
+    meerkat: meerkat.p999Us,
+    format: milliseconds,
+  }));
   const larger = [...latencies, ...footprintRows(results)]
     .filter(({ java, meerkat }) => java < clearFactor * meerkat)
-    .map(({ name, java, meerkat, format }) => `- ${name}: ${format(meerkat)}, Java ${format(java)}`);
+    .map(
+      ({ name, java, meerkat, format }) => `- ${name}: ${format(meerkat)}, Java ${format(java)}`,
+    );
   return [
     `**Where Meerkat is not ahead**, or by less than ${clearFactor} x:\n`,
     ...slower(speeds(results)),
@@ -89,15 +107,17 @@ ${formatTable(head, rows)}
 /** @param {Results} results */
 function costs({ costs: { measured, settings } }) {
   const rows = measured.flatMap(({ name, java, oneThread, ioThread }) =>
-    Object.entries({ Java: java, 'Meerkat, `ioThreads=0`': oneThread, 'Meerkat, one I/O thread': ioThread }).map(
-      ([server, { allUs, serialUs, serialThread, selectorUs }]) => [
-        `${name}: ${server}`,
-        fixed(allUs, 1),
-        `${serialThread} ${fixed(serialUs, 1)}`,
-        selectorUs > 0 ? fixed(selectorUs, 1) : '',
-        fixed(allUs - serialUs - selectorUs, 1),
-      ],
-    ),
+    Object.entries({
+      Java: java,
+      'Meerkat, `ioThreads=0`': oneThread,
+      'Meerkat, one I/O thread': ioThread,
+    }).map(([server, { allUs, serialUs, serialThread, selectorUs }]) => [
+      `${name}: ${server}`,
+      fixed(allUs, 1),
+      `${serialThread} ${fixed(serialUs, 1)}`,
+      selectorUs > 0 ? fixed(selectorUs, 1) : '',
+      fixed(allUs - serialUs - selectorUs, 1),
+    ]),
   );
   return `## Processor time per request
 
@@ -110,7 +130,11 @@ ${formatTable(['', 'all threads', 'busiest serial thread', 'selectors', 'others'
 
 /** @param {Results} results */
 function moreCores(results) {
-  const rows = coreRows(results).map(({ name, java, oneThread, meerkat }) => [name, ...[java, oneThread, meerkat].map(whole), ratio(meerkat, java)]);
+  const rows = coreRows(results).map(({ name, java, oneThread, meerkat }) => [
+    name,
+    ...[java, oneThread, meerkat].map(whole),
+    ratio(meerkat, java),
+  ]);
   return `## More cores
 
 **These numbers are calculated, not measured.** The throughput is the smallest of three limits:
@@ -145,7 +169,12 @@ ${formatTable(head, rows)}
 
 /** @param {Results} results */
 function footprint(results) {
-  const rows = footprintRows(results).map(({ name, java, meerkat, format }) => [name, format(java), format(meerkat), fixed(meerkat / java, 2)]);
+  const rows = footprintRows(results).map(({ name, java, meerkat, format }) => [
+    name,
+    format(java),
+    format(meerkat),
+    fixed(meerkat / java, 2),
+  ]);
   return `## Restart and memory
 
 Both servers start from copies of one directory. Java may use a heap of 4 GB; with a smaller one, it
@@ -171,20 +200,37 @@ ${[...new Set(parts.map(({ command }) => command))].join('\n')}
 
 /** @param {Results} results */
 function speeds({ throughput: { measured } }) {
-  return measured.map(({ name, java, meerkat }) => ({ name, java: java.perSecond, meerkat: meerkat.perSecond }));
+  return measured.map(({ name, java, meerkat }) => ({
+    name,
+    java: java.perSecond,
+    meerkat: meerkat.perSecond,
+  }));
 }
 
 /** @param {Results} results */
 function coreRows({ costs: { measured } }) {
-  return measured.flatMap((row) => coreCounts.map((cores) => ({ name: `${row.name}, ${cores} cores`, cores, ...calculate(row, cores) })));
+  return measured.flatMap((row) =>
+    coreCounts.map((cores) => ({
+      name: `${row.name}, ${cores} cores`,
+      cores,
+      ...calculate(row, cores),
+    })),
+  );
 }
 
 /** @param {Results} results */
 function footprintRows({ footprint: { measured, settings } }) {
   const tree = `${whole(settings.znodes)} znodes`;
-  const both = (/** @type {'restartMs' | 'idleBytes' | 'loadedBytes'} */ key) => ({ java: measured.java[key], meerkat: measured.meerkat[key] });
+  const both = (/** @type {'restartMs' | 'idleBytes' | 'loadedBytes'} */ key) => ({
+    java: measured.java[key],
+    meerkat: measured.meerkat[key],
+  });
   return [
-    { name: `restart with ${tree}`, ...both('restartMs'), format: (/** @type {number} */ ms) => `${whole(ms)} ms` },
+    {
+      name: `restart with ${tree}`,
+      ...both('restartMs'),
+      format: (/** @type {number} */ ms) => `${whole(ms)} ms`,
+    },
     { name: `resident memory with ${tree}`, ...both('loadedBytes'), format: megabytes },
     { name: 'resident memory of an idle server', ...both('idleBytes'), format: megabytes },
   ];

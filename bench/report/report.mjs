@@ -27,7 +27,10 @@ const parts = {
  * @property {Awaited<ReturnType<(typeof parts)[Name]>>} measured
  */
 
-/** @typedef {{ date: string, machine: string } & { [Name in keyof typeof parts]: Part<Name> }} Results */
+/**
+ * @typedef {{ date: string, machine: string } & { [Name in keyof typeof parts]: Part<Name> }}
+ * Results
+ */
 
 /** Keeps the results of a day, so that a part can be measured again without the others. */
 const resultsFile = join(root, '.build', 'report.json');
@@ -35,13 +38,17 @@ const resultsFile = join(root, '.build', 'report.json');
 /** @param {import('../run.mjs').BenchSettings} settings */
 export async function report(settings) {
   if (!hasJava() || settings.only !== undefined) {
-    throw new Error('Cannot write the report: it needs both servers. Install the Java server, and omit --only');
+    throw new Error(
+      'Cannot write the report: it needs both servers. Install the Java server, and omit --only',
+    );
   }
   const names = Object.keys(parts);
   const chosen = settings.reportParts ?? names;
   const unknown = chosen.find((name) => name !== 'none' && !names.includes(name));
   if (unknown !== undefined) {
-    throw new Error(`Cannot write the report: --report-parts is ${unknown}, expected none or some of ${names.join(', ')}`);
+    throw new Error(
+      `Cannot write the report: --report-parts is ${unknown}, expected none or some of ${names.join(', ')}`,
+    );
   }
   const results = readResults();
   const command = `npm run bench -- ${process.argv.slice(2).join(' ')}`;
@@ -60,7 +67,10 @@ export async function report(settings) {
 function writePages(results) {
   const readme = readFileSync(join(root, 'README.md'), 'utf8');
   const summary = /(?<=<!-- report -->\n).*(?=<!-- \/report -->)/s;
-  const files = { ...renderFiles(results), 'README.md': readme.replace(summary, () => renderSummary(results)) };
+  const files = {
+    ...renderFiles(results),
+    'README.md': readme.replace(summary, () => renderSummary(results)),
+  };
   for (const [path, text] of Object.entries(files)) writeFileSync(join(root, path), text);
   console.log(`Wrote ${Object.keys(files).join(', ')}`);
 }
