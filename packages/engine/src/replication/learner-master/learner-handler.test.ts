@@ -10,10 +10,11 @@ class Network {
   sent: Uint8Array[] = [];
   unsent = 0;
   isDestroyed = false;
+  busyMs = 0;
   timers: TimerListener[] = [];
   /** Each send takes a millisecond. */
   readonly clock: Clock = {
-    monotonicMs: () => this.sent.length,
+    monotonicMs: () => this.sent.length + this.busyMs,
     wallMs: () => 0,
     startTimer: (_delayMs, listener) => this.timers.push(listener),
     cancelTimer: () => this.timers.pop(),
@@ -110,6 +111,16 @@ test('a learner that reads at once gets its snapshot in slices, and later packet
   network.timers.pop()?.onTimer(0);
   assert.deepEqual(sent(), [1, 2, 3, 9]);
   assert.deepEqual(network.timers, []);
+});
+
+test('a saturated leader spends a third of its time on a snapshot', () => {
+  const network = new Network();
+  const link = linkOf(network, {});
+  link.startStream({ writeNext: () => true, close: () => {} });
+  link.flush();
+  network.busyMs += 30;
+  network.timers.pop()?.onTimer(0);
+  assert.equal(network.sent.length, 2 + 15);
 });
 
 test('a failing stream closes the connection once, and nothing more is sent', () => {
