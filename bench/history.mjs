@@ -1,23 +1,13 @@
 // The time to the first line of `meerkat history`, over generated logs of about 200 bytes a record.
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import {
-  cpSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { adler32 } from '@meerkat/engine';
 import { JuteWriter, OpCode, utf8, writeSetDataTxn } from '@meerkat/protocol';
-import { bundleModules } from '../tools/release/linux/embedded-files.mjs';
-import { root } from '../tools/set-up.mjs';
+import { meerkat } from './servers.mjs';
 import { fixed, median, printTable, targetResult, whole } from './table.mjs';
 
-const cli = join(root, 'packages/cli');
 const recordsPerLog = 77_000;
 const pathCount = 20_000;
 /** Written only at the start of the oldest log, so that a query passes all the others. */
@@ -28,9 +18,6 @@ const pathOf = (/** @type {number} */ n) => `/services/service-${n % 100}/instan
 export async function history({ data, rounds, logFiles }) {
   const folder = mkdtempSync(join(data, 'meerkat-history-'));
   try {
-    // The command as it is released. In a clone, it first loads hundreds of modules.
-    cpSync(join(cli, 'package.json'), join(folder, 'package.json'));
-    await bundleModules(cli, ['main.js'], folder);
     mkdirSync(join(folder, 'version-2'));
     for (let log = 0; log < logFiles; log++) writeLog(folder, 1 + log * recordsPerLog);
     /** @type {(title: string, ms: number, targetMs?: number) => string[]} */
@@ -46,7 +33,6 @@ export async function history({ data, rounds, logFiles }) {
     const times = [];
     while (times.length < rounds) times.push(await firstLineMs(folder, rarePath));
     rows.push(row('index, changed in the oldest log', median(times), 1000));
-    rows.push(row('the same from a clone', await firstLineMs(folder, rarePath, cli)));
     if (process.platform === 'linux') {
       for (const name of ['version-2', 'history']) filesIn(folder, name).forEach(dropFromCache);
       rows.push(row('index, cold page cache', await firstLineMs(folder, rarePath), 5000));
@@ -63,12 +49,10 @@ export async function history({ data, rounds, logFiles }) {
 /**
  * @param {string} folder
  * @param {string} path
- * @param {string} home the package of the command
  */
-async function firstLineMs(folder, path, home = folder) {
+async function firstLineMs(folder, path) {
   const startMs = performance.now();
-  const program = join(home, 'dist/main.js');
-  const args = [program, 'history', path, '--source', folder, '--store', '', '-n', '1'];
+  const args = [meerkat, 'history', path, '--source', folder, '--store', '', '-n', '1'];
   const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] });
   let ms = Number.NaN;
   child.stdout.once('data', () => (ms = performance.now() - startMs));

@@ -9,11 +9,12 @@ import { root } from './set-up.mjs';
 const dist = join(root, 'packages', 'server', 'dist');
 const folder = join(dist, 'bundle');
 const outfile = join(folder, 'run-server.js');
+const serverPackages = ['protocol', 'engine', 'archive', 'client', 'api', 'admin', 'server'];
 
 // A server that is started meanwhile loads the single modules.
 rmSync(join(folder, 'inputs.json'), { force: true });
 // Recorded before the modules are read, so that later changes make the bundle outdated.
-const inputs = modificationTimes();
+const inputs = modificationTimes(folder, serverPackages);
 /** @type {import('esbuild').BuildOptions} */
 const options = {
   bundle: true,
@@ -46,6 +47,25 @@ await removeWhitespace(outfile);
 mkdirSync(folder, { recursive: true });
 writeFileSync(join(folder, 'inputs.json'), `${JSON.stringify(inputs, null, 2)}\n`);
 
+await bundleOperations();
+
+/** Bundles the commands for backups, history and files. Each still loads only its own code. */
+async function bundleOperations() {
+  const cliDist = join(root, 'packages', 'cli', 'dist');
+  const target = join(cliDist, 'bundle');
+  rmSync(target, { recursive: true, force: true });
+  const times = modificationTimes(target, [...serverPackages, 'tls', 'sasl', 'cli']);
+  await build({
+    ...options,
+    entryPoints: [join(cliDist, 'operations', 'operation-commands.js')],
+    external: ['commander', 'minio'],
+    outdir: target,
+    splitting: true,
+    sourcemap: false,
+  });
+  writeFileSync(join(target, 'inputs.json'), JSON.stringify(times));
+}
+
 /**
  * Removes comments and indentation, a third of the text that a server parses and keeps in memory.
  * The rest is ASCII, which V8 stores with one byte per character instead of two. Names do not
@@ -69,13 +89,13 @@ function removeWhitespace(file) {
 /**
  * Modification times of the compiled packages in the bundle, in ms, by their path relative to the
  * bundle.
+ * @param {string} bundle its folder
+ * @param {string[]} packages
  * @returns {Record<string, number>}
  */
-function modificationTimes() {
-  const files = ['protocol', 'engine', 'archive', 'client', 'api', 'admin', 'server'].map((name) =>
-    join(root, 'packages', name, 'dist', '.src.tsbuildinfo'),
-  );
+function modificationTimes(bundle, packages) {
+  const files = packages.map((name) => join(root, 'packages', name, 'dist', '.src.tsbuildinfo'));
   return Object.fromEntries(
-    files.map((file) => [relative(folder, file).split(sep).join('/'), statSync(file).mtimeMs]),
+    files.map((file) => [relative(bundle, file).split(sep).join('/'), statSync(file).mtimeMs]),
   );
 }

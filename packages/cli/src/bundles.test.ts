@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { isCurrent } from './server-module.ts';
+import { isCurrent } from './bundles.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'bundle-'));
 after(() => rmSync(folder, { recursive: true, force: true }));

@@ -19,12 +19,22 @@ export async function importServer(): Promise<ServerModule> {
   return import(new URL('run-server.js', bundle).href) as Promise<ServerModule>;
 }
 
+/** Loads the commands for backups, history and files, whose modules take a second to load. */
+export async function importOperations(): Promise<Operations> {
+  const bundle = new URL('bundle/', import.meta.url);
+  const entry = 'operation-commands.js';
+  if (!isCurrent(bundle, entry)) return import('./operations/operation-commands.ts');
+  return import(new URL(entry, bundle).href) as Promise<Operations>;
+}
+
+type Operations = typeof import('./operations/operation-commands.ts');
+
 /**
  * Whether a bundle (`tools/bundle.mjs`) is newer than the modules it was made from. Modules that do
  * not exist, as in an installed package, are ignored.
  */
-export function isCurrent(bundle: URL): boolean {
-  if (!existsSync(new URL('run-server.js', bundle))) return false;
+export function isCurrent(bundle: URL, entry = 'run-server.js'): boolean {
+  if (!existsSync(new URL(entry, bundle))) return false;
   let inputs: Readonly<Record<string, number>>;
   try {
     inputs = JSON.parse(readFileSync(new URL('inputs.json', bundle), 'utf8')) as typeof inputs;

@@ -4,7 +4,7 @@ import { commandName } from './base/invocation.ts';
 
 const [command, ...args] = process.argv.slice(2);
 if (command === 'server' && args.every((arg) => !arg.startsWith('-'))) {
-  const { importServer } = await import('./server-module.ts');
+  const { importServer } = await import('./bundles.ts');
   const { runServer } = await importServer();
   process.exit(await runServer(args, { commandName }));
 }

@@ -4,12 +4,11 @@ import { adminCommands } from './admin/admin-commands.ts';
 import { commandName } from './base/invocation.ts';
 import { packageVersion } from './base/package-version.ts';
 import { benchCommand } from './bench/bench-command.ts';
+import { importOperations, importServer } from './bundles.ts';
 import { completionCommand } from './completion/completion-command.ts';
 import { ensembleCommand } from './ensemble/ensemble-command.ts';
 import { initCommand } from './init/init-command.ts';
-import { operationCommands } from './operations/operation-commands.ts';
 import { playgroundCommand } from './playground/playground-command.ts';
-import { importServer } from './server-module.ts';
 import { testServerCommand } from './test-server/test-server-command.ts';
 
 const examples = `
@@ -57,6 +56,7 @@ export async function runProgram(argv: readonly string[]): Promise<void> {
     .addCommand(playgroundCommand())
     .addCommand(benchCommand())
     .addCommand(testServerCommand());
+  const { operationCommands } = await importOperations();
   for (const command of [...adminCommands(), ...operationCommands()]) program.addCommand(command);
   program.addCommand(completionCommand(program));
   await program.parseAsync([...argv]);

@@ -56,7 +56,7 @@ export async function writeEmbeddedFiles(modules) {
  * @param {readonly string[]} entries
  * @param {string} target
  */
-export function bundleModules(source, entries, target) {
+function bundleModules(source, entries, target) {
   return build({
     ...options,
     entryPoints: entries.map((entry) => join(source, 'dist', entry)),

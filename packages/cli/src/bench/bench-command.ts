@@ -1,8 +1,6 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { asArgument, wholeNumber } from '../base/argument-parsers.ts';
 import { type BenchOptions, parseHosts, parseMix } from './bench-options.ts';
-import { runLoad } from './load.ts';
-import { dialOf, dialPlain } from './load-socket.ts';
 import { formatProgress, formatResult } from './report.ts';
 
 const examples = `
@@ -83,6 +81,8 @@ export function benchCommand(): Command {
 }
 
 async function runBench(parsed: ParsedOptions): Promise<void> {
+  const { runLoad } = await import('./load.ts');
+  const { dialOf, dialPlain } = await import('./load-socket.ts');
   const stop = new AbortController();
   // A second Ctrl-C terminates the process.
   process.once('SIGINT', () => stop.abort());
