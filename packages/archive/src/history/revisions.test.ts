@@ -56,7 +56,7 @@ test('the end of a session deletes the same znodes whether or not the log lists 
     (await revisionsIn(javaFiles(name), { afterZxid, newestFirst: true }))
       .filter(({ transaction }) => transaction.type === OpCode.closeSession)
       .map(({ transaction, change }) => [transaction.zxid, change.path] as const)
-      .sort();
+      .sort((a, b) => String(a).localeCompare(String(b)));
   const listed = await deletions('restarted', 0);
   assert.ok(listed.length > 0);
   for (const afterZxid of [0, ...listed.map(([zxid]) => zxid - 1)]) {

@@ -87,7 +87,7 @@ export function checkNumbers(tree: ModelTree, history: ModelHistory, zxid: numbe
 }
 
 function modelNodeOf({
-  path: _,
+  path: _path,
   data,
   kind,
   owner,
