@@ -93,8 +93,9 @@ export class IoThread<Types extends ProgramTypes> implements TimerListener {
 
   /** Like `adopt`, but the socket can be recalled. See `LentStream` for the parameters. */
   lend(socket: Socket, origin: Types['origin'], onEnded: () => void): LentStream {
-    this.#channel?.lend(socket);
-    return new LentStream(socket, this.#openStream(origin), onEnded);
+    const stream = new LentStream(socket, this.#openStream(origin), onEnded);
+    this.#channel?.lend(socket, () => stream.onChannelDone());
+    return stream;
   }
 
   /** Sends a value to the program. It arrives before all sockets that are adopted later. */

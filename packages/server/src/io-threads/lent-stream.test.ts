@@ -6,6 +6,7 @@ import { serverLimits } from '../base/limits.ts';
 import { NegotiatingStream } from '../listener/negotiating-stream.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
 import { IoThread } from './io-thread.ts';
+import { SocketChannel } from './socket-channel.ts';
 import { MovingStream } from './testing/moving-stream.ts';
 import { Recorder } from './testing/recorder.ts';
 import { socketPair, type TestProgram, testProgram } from './testing/transports.ts';
@@ -112,4 +113,19 @@ test('a stuck thread closes its lent and recalled streams, and no other', unixOn
   }
   local.client.write('a');
   await local.events.until(() => local.events.length === 1);
+});
+
+test('a socket that waits in the channel of a failed thread stays open', unixOnly, async (t) => {
+  const clock = new ManualClock();
+  const thread = startThread(clock);
+  t.after(() => thread.close());
+  const { client, moving, events } = await open(t, thread);
+  const { mock } = t.mock.method(SocketChannel.prototype, 'lend', () => {});
+  moving.move();
+  const [socket, onDone] = mock.calls[0]?.arguments ?? [];
+  while (thread.isReady) clock.advance(serverLimits.ioCheckMs);
+  assert.equal(await text(client), '');
+  assert.equal(socket?.destroyed, false);
+  onDone?.();
+  await events.untilClosed();
 });

@@ -30,6 +30,7 @@ export class LentStream implements ClientStream, StreamReceiver {
   #queuedBytes = 0;
   #closing: 'close' | 'destroy' | null = null;
   #isReading: boolean;
+  #isInChannel = true;
 
   /**
    * @param socket the `idleSocket` of a stream. It still reports its close to its own receiver.
@@ -115,7 +116,14 @@ export class LentStream implements ClientStream, StreamReceiver {
 
   onClose(): void {
     // Unlike `destroy`, this reaches the client even if a stuck thread keeps its descriptor.
-    this.#local.close();
+    if (this.#isInChannel) this.#socket.end();
+    else this.#local.close();
+  }
+
+  /** The `SocketChannel` no longer needs the socket, so it may be closed. */
+  onChannelDone(): void {
+    this.#isInChannel = false;
+    if (this.#socket.writableEnded) this.#local.close();
   }
 
   readonly #end = (): void => {

@@ -64,9 +64,14 @@ export class SocketChannel {
     this.#write(handle, () => socket.destroy());
   }
 
-  /** Passes a second descriptor of a socket. This thread must not use its own meanwhile. */
-  lend(socket: Socket): void {
-    this.#write(handleOf(socket), () => {});
+  /**
+   * Passes a second descriptor of a socket. This thread must not use its own meanwhile.
+   *
+   * @param onDone called later, also after a failure. The socket must stay open until then: a write
+   * that waits in a full channel points to the memory of its handle.
+   */
+  lend(socket: Socket, onDone: () => void): void {
+    this.#write(handleOf(socket), onDone);
   }
 
   #write(handle: Handle, onDone: () => void): void {
