@@ -69,15 +69,17 @@ export class ZnodeEncoder {
    */
   writeStat(writer: JuteWriter, node: NodeId): void {
     const { nodes } = this.#store;
+    // Read first: after a write to a view, V8 looks up the page of the row again.
+    const isEphemeral = this.#znodes.kind(node) === NodeKind.ephemeral;
+    const childCount = nodes.extra(node, Extra.childCount);
+    const dataBytes = this.#store.dataBytes(node);
     const at = writer.reserve(68);
     const { view } = writer;
     this.#putSharedFields(view, at, at + 60, node);
-    const isEphemeral = this.#znodes.kind(node) === NodeKind.ephemeral;
-    const childCount = nodes.extra(node, Extra.childCount);
     view.setInt32(at + 36, view.getInt32(at + 36) * 2 - childCount);
     view.setInt32(at + 44, isEphemeral ? nodes.owners.get(node, OwnerColumn.hi) : 0);
     view.setInt32(at + 48, isEphemeral ? nodes.owners.get(node, OwnerColumn.lo) : 0);
-    view.setInt32(at + 52, Math.max(0, nodes.dataLength(node)));
+    view.setInt32(at + 52, dataBytes);
     view.setInt32(at + 56, childCount);
   }
 
@@ -125,19 +127,30 @@ export class ZnodeEncoder {
     const modifiedHighs = page[row + Stamp.modified + 2] as number;
     const czxidHi = nodes.zxidHi(node, Stamp.created, createdHighs);
     const czxidLo = page[row + Stamp.created] as number;
+    const mzxidHi = nodes.zxidHi(node, Stamp.modified, modifiedHighs);
+    const mzxidLo = page[row + Stamp.modified] as number;
+    const ctimeHi = nodes.timeHi(node, Stamp.created, createdHighs);
+    const ctimeLo = page[row + Stamp.created + 1] as number;
+    const mtimeHi = nodes.timeHi(node, Stamp.modified, modifiedHighs);
+    const mtimeLo = page[row + Stamp.modified + 1] as number;
+    const version = page[row + Column.version] as number;
+    const createCounter = extras[extra + Extra.createCounter] as number;
+    const aversion = extras[extra + Extra.aversion] as number;
+    const pzxidHi = czxidHi ^ (extras[extra + Extra.pzxidHi] as number);
+    const pzxidLo = czxidLo ^ (extras[extra + Extra.pzxidLo] as number);
     view.setInt32(at, czxidHi);
     view.setInt32(at + 4, czxidLo);
-    view.setInt32(at + 8, nodes.zxidHi(node, Stamp.modified, modifiedHighs));
-    view.setInt32(at + 12, page[row + Stamp.modified] as number);
-    view.setInt32(at + 16, nodes.timeHi(node, Stamp.created, createdHighs));
-    view.setInt32(at + 20, page[row + Stamp.created + 1] as number);
-    view.setInt32(at + 24, nodes.timeHi(node, Stamp.modified, modifiedHighs));
-    view.setInt32(at + 28, page[row + Stamp.modified + 1] as number);
-    view.setInt32(at + 32, page[row + Column.version] as number);
-    view.setInt32(at + 36, extras[extra + Extra.createCounter] as number);
-    view.setInt32(at + 40, extras[extra + Extra.aversion] as number);
-    view.setInt32(pzxidAt, czxidHi ^ (extras[extra + Extra.pzxidHi] as number));
-    view.setInt32(pzxidAt + 4, czxidLo ^ (extras[extra + Extra.pzxidLo] as number));
+    view.setInt32(at + 8, mzxidHi);
+    view.setInt32(at + 12, mzxidLo);
+    view.setInt32(at + 16, ctimeHi);
+    view.setInt32(at + 20, ctimeLo);
+    view.setInt32(at + 24, mtimeHi);
+    view.setInt32(at + 28, mtimeLo);
+    view.setInt32(at + 32, version);
+    view.setInt32(at + 36, createCounter);
+    view.setInt32(at + 40, aversion);
+    view.setInt32(pzxidAt, pzxidHi);
+    view.setInt32(pzxidAt + 4, pzxidLo);
   }
 }
 

@@ -141,13 +141,24 @@ export class ZnodeStore {
   /** Replaces the data of a znode. Stat and digest stay the same. */
   replaceData(node: NodeId, data: DataView | null, dataStart: number, dataEnd: number): void {
     const { nodes, slab } = this;
+    assert(dataEnd >= dataStart, 'data does not end before its start', dataStart, dataEnd);
+    const length = data === null ? -1 : dataEnd - dataStart;
+    if (length !== nodes.dataLength(node)) this.#resizeData(node, length);
+    if (data === null) return;
+    const block = nodes.get(node, Column.block);
+    const at = slab.offsetOf(block) + nodes.nameLength(node);
+    copyBytes(data, dataStart, dataEnd, slab.viewOf(block), at);
+  }
+
+  /** @param length -1 for null */
+  #resizeData(node: NodeId, length: number): void {
+    const { nodes, slab } = this;
     const nameLength = nodes.nameLength(node);
     const bytesBefore = nameLength + this.dataBytes(node);
-    const dataLength = data === null ? 0 : dataEnd - dataStart;
-    assert(dataLength >= 0, 'data does not end before its start', dataStart, dataEnd);
+    const dataLength = Math.max(0, length);
     const bytesMore = nameLength + dataLength - bytesBefore;
     if (bytesMore !== 0) this.#countDescendants(nodes.get(node, Column.parent), 0, bytesMore);
-    let block = nodes.get(node, Column.block);
+    const block = nodes.get(node, Column.block);
     if (!slab.isSameClass(bytesBefore, nameLength + dataLength)) {
       const moved = slab.allocate(nameLength + dataLength);
       const from = slab.offsetOf(block);
@@ -155,11 +166,8 @@ export class ZnodeStore {
       copyBytes(names, from, from + nameLength, slab.viewOf(moved), slab.offsetOf(moved));
       slab.release(block, bytesBefore);
       nodes.set(node, Column.block, moved);
-      block = moved;
     }
-    nodes.setDataLength(node, data === null ? -1 : dataLength);
-    if (data === null) return;
-    copyBytes(data, dataStart, dataEnd, slab.viewOf(block), slab.offsetOf(block) + nameLength);
+    nodes.setDataLength(node, length);
   }
 
   /** Removes all znodes, including the root. */
