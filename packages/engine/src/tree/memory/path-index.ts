@@ -221,9 +221,8 @@ export class PathIndex {
       const from = to - length;
       if (from <= start || bytes[from - 1] !== slash) return false;
       const block = page[at + Column.block] as number;
-      const names = this.#slab.arrayOf(block);
-      let nameAt = this.#slab.offsetOf(block);
-      for (let i = from; i < to; i++) if (bytes[i] !== names[nameAt++]) return false;
+      if (!isName(this.#slab.viewOf(block), this.#slab.offsetOf(block), bytes, from, to))
+        return false;
       to = from - 1;
       node = page[at + Column.parent] as number;
     }
@@ -252,6 +251,26 @@ const countMask = bucketInts - 1;
 const entriesMax = bucketInts - 1;
 /** Numbers of znodes per bucket. With more, the highest would not fit into an entry. */
 const bucketLoad = bucketInts / 2;
+
+/** Whether `names` has `bytes[start, end)` at an offset. Compares four bytes at a time. */
+function isName(
+  names: DataView,
+  offset: number,
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+): boolean {
+  let bits = 0;
+  let at = start;
+  const distance = offset - start;
+  for (; at + 4 <= end; at += 4) {
+    const low = (bytes[at] as number) | ((bytes[at + 1] as number) << 8);
+    const word = low | ((bytes[at + 2] as number) << 16) | ((bytes[at + 3] as number) << 24);
+    bits |= word ^ names.getInt32(at + distance, true);
+  }
+  for (; at < end; at++) bits |= (bytes[at] as number) ^ names.getUint8(at + distance);
+  return bits === 0;
+}
 
 function pageOf(pool: RowPool, bucket: number): Int32Array {
   return pool.pages[bucket >>> pageShift] as Int32Array;
