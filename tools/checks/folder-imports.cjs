@@ -302,7 +302,7 @@ const folders = {
       'configuration/values',
       'ports',
     ],
-    offline: ['configuration', 'ports'],
+    offline: ['configuration', 'directory-lock', 'ports'],
     'security/members': [
       'base',
       'configuration/settings',

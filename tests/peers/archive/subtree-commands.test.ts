@@ -8,6 +8,7 @@ import { pipeline } from 'node:stream';
 import { after, test } from 'node:test';
 import { creatorAllAcl, type MultiOperation, openAcl } from '@meerkat/client';
 import { formatZxid } from '@meerkat/protocol';
+import { PlanFolder } from '#packages/cli/dist/operations/subtree/plan-folder.js';
 import { superuserKey } from '../admin/support/superuser.ts';
 import { runProgram, track } from '../support/child-processes.ts';
 import { meerkatPath, temporaryDirectory } from '../support/paths.ts';
@@ -164,6 +165,18 @@ test('a restore of 50 MB that is killed halfway can be rolled back, or resumed',
   assert.match(await meerkat(`${restore} --resume --apply`), /not atomic: 3\d parts/);
   assert.deepEqual(await root.dump('/big'), before);
   assert.deepEqual(readdirSync(journal), []);
+});
+
+test('a plan that is being written can be neither rolled back nor written a second time', async () => {
+  const journal = temporaryDirectory('journal');
+  await zk.create('/twice');
+  const restore = `${restoreLine('/twice')} --journal ${journal} --apply`;
+  await zk.delete('/twice');
+  const lock = await new PlanFolder({ journal, server: server.connectString }, '/twice').lock();
+  for (const line of [restore, `${restore} --roll-back`])
+    assert.match(await meerkat(line, 1), /another run is still writing/);
+  lock.release();
+  assert.match(await meerkat(restore), /created 1 znode/);
 });
 
 test('the options for a running ensemble and for a stopped member do not mix', async () => {

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { ArchiveError, type EditPlan, type Journal, type Progress } from '@meerkat/archive';
-import { NodeDisk } from '@meerkat/server/offline';
+import { DataDirectoryLock, DirectoryLockedError, NodeDisk } from '@meerkat/server/offline';
 import type { ShownPlan } from './shown-plan.ts';
 import { stateFolder } from './state-folder.ts';
 import type { WritingOptions } from './subtree-options.ts';
@@ -26,6 +26,24 @@ export class PlanFolder {
   constructor({ journal, server }: Pick<WritingOptions, 'journal' | 'server'>, subject: string) {
     const parent = journal ?? stateFolder();
     this.path = join(parent, `plan-${checksum(`${server} ${subject}`).toString('hex', 0, 8)}`);
+  }
+
+  /**
+   * Keeps other runs from writing, until the lock is released or this process ends. The journal of
+   * a running command looks like that of an interrupted one.
+   *
+   * @throws ArchiveError when another run has the lock, or the folder is not writable
+   */
+  async lock(): Promise<DataDirectoryLock> {
+    try {
+      this.#create();
+      return await DataDirectoryLock.acquire(this.path);
+    } catch (error) {
+      if (!(error instanceof DirectoryLockedError)) throw unwritable(error);
+      throw new ArchiveError(
+        `Cannot use ${this.path}: another run is still writing this plan. Wait for it, or stop it.`,
+      );
+    }
   }
 
   /** The plan that was shown last; null when there is none. */
@@ -91,16 +109,18 @@ export class PlanFolder {
   #write<Name extends keyof Files>(name: Name, value: Files[Name]): void {
     const body = serialize(value);
     try {
-      mkdirSync(this.path, { recursive: true, mode: 0o700 });
+      this.#create();
       new NodeDisk().replaceSmallFile(
         join(this.path, name),
         Buffer.concat([checksum(format, name, body), body]),
       );
     } catch (error) {
-      throw new ArchiveError(
-        `Cannot save the plan: ${(error as Error).message}. Pass --journal with a writable folder.`,
-      );
+      throw unwritable(error);
     }
+  }
+
+  #create(): void {
+    mkdirSync(this.path, { recursive: true, mode: 0o700 });
   }
 
   #damaged(): ArchiveError {
@@ -108,6 +128,12 @@ export class PlanFolder {
       `${this.path} is damaged, or from another version of Meerkat. Delete it and make a new plan, which continues from the present state.`,
     );
   }
+}
+
+function unwritable(error: unknown): ArchiveError {
+  return new ArchiveError(
+    `Cannot save the plan: ${(error as Error).message}. Pass --journal with a writable folder.`,
+  );
 }
 
 function checksum(...parts: (string | Uint8Array)[]): Buffer {

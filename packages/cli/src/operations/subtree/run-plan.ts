@@ -39,13 +39,28 @@ export async function runPlan(
   subject: string,
   planner: Planner,
 ): Promise<number> {
-  const { server, maxBuffer } = options;
+  const { server } = options;
   if (server.includes('/')) {
     throw new ArchiveError(
       `Cannot connect: --server is ${server}, expected no chroot, because the log has whole paths.`,
     );
   }
   const folder = new PlanFolder(options, subject);
+  const lock = options.apply ? await folder.lock() : null;
+  try {
+    return await runInFolder(folder, options, subject, planner);
+  } finally {
+    lock?.release();
+  }
+}
+
+async function runInFolder(
+  folder: PlanFolder,
+  options: WritingOptions,
+  subject: string,
+  planner: Planner,
+): Promise<number> {
+  const { server, maxBuffer } = options;
   const journal = folder.readJournal();
   if (journal === null && (options.resume || options.rollBack)) {
     throw new ArchiveError(
