@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { DiskError } from '@meerkat/engine';
 import { collect } from '../testing/collect.ts';
 import { LogDirectory, type Write } from '../testing/log-directory.ts';
+import { logOf } from '../testing/logged-history.ts';
 import { extendSource } from './extend-source.ts';
 import { BackgroundIndexer } from './index/background-indexer.ts';
 import { IndexFolder } from './index/index-folder.ts';
@@ -103,6 +104,14 @@ test('closed logs are indexed in the background, and their indexes go with them'
   disk.remove('data/version-2/log.1');
   await indexer.step();
   assert.deepEqual(disk.list('data/history'), ['authors.0', 'index.2']);
+});
+
+test('a segment of a store beside the data directory does not replace the index of a log', async () => {
+  const disk = directoryOf([1, 2, 3], [4]);
+  await find(disk);
+  const index = disk.bytesOf(indexPath);
+  await new IndexFolder(disk, 'data', 'write').build({ ...logOf([1]), path: 'data-backup/log.1' });
+  assert.deepEqual(disk.bytesOf(indexPath), index);
 });
 
 test('a full disk costs one scan in the background, and does not fail a query', async () => {

@@ -6,6 +6,7 @@ import {
   type LogSource,
   recordHeadBytes,
   transactionBytesMin,
+  versionDirectory,
 } from '@meerkat/engine';
 import { JuteError } from '@meerkat/protocol';
 import type { SourceLog } from '../../source/source.ts';
@@ -77,8 +78,10 @@ export class IndexFolder {
     });
   }
 
-  #isLocal(log: SourceLog): boolean {
-    return log.path.startsWith(this.#dataLogDir);
+  /** The path of a store may start with `dataLogDir` too. */
+  #isLocal({ path }: SourceLog): boolean {
+    const parent = this.#dataLogDir;
+    return path.startsWith(parent) && path.startsWith(versionDirectory, parent.length + 1);
   }
 
   #pathOf(log: SourceLog): string {
