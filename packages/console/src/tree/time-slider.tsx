@@ -20,8 +20,8 @@ export function TimeSlider({ path, point }: { path: string; point: PastPoint | u
   const [moved, setMoved] = useState<{ position: number; endMs: number; isPending: boolean }>();
   const chosenMs = at?.startsWith('0x') ? point?.time : Number(at);
   const endMs = moved && (at || moved.isPending) ? Math.max(moved.endMs, chosenMs || 0) : nowMs;
-  const startMs = Math.min(since ?? endMs, endMs - steps);
-  const stepMs = (endMs - startMs) / steps;
+  const startMs = since ?? endMs;
+  const stepMs = Math.max(1, (endMs - startMs) / steps);
   const timeAt = (position: number) =>
     position < steps ? Math.ceil(startMs + position * stepMs) : undefined;
   useEffect(() => {
