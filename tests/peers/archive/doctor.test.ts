@@ -9,6 +9,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from '@meerkat/client';
+import { asZxid } from '@meerkat/protocol';
 import { runProgram, runProgramOk } from '../support/child-processes.ts';
 import type { EnsembleMember } from '../support/ensemble-member.ts';
 import { Ensemble } from '../support/ensemble-of.ts';
@@ -17,6 +18,7 @@ import { peerTest } from '../support/peers.ts';
 import { quietPort } from '../support/quiet-port.ts';
 import { until } from '../support/until.ts';
 import { backup, configurationOf } from './support/backup-commands.ts';
+import { untilLogged } from './support/edited-tree.ts';
 import { assertSameAsJava, type ToolRun } from './support/java-file-tools.ts';
 
 async function enableAdminServer(member: EnsembleMember): Promise<string> {
@@ -52,11 +54,11 @@ peerTest(
         ),
       );
     }
-    const client = await connect(first.connectString);
+    const client = await connect(first.connectString, { sessionTimeoutMs: 60_000 });
     t.after(() => client.close());
     await Promise.all(Array.from({ length: 130 }, (_, i) => client.create(`/n${i}`, `value ${i}`)));
     await client.close();
-    await ensemble.untilEqual();
+    await untilLogged(first.dataDirectory, asZxid(await ensemble.untilEqual()));
     const store = temporaryDirectory('store');
     await backup(['init', file, '--store', store]);
     await backup(['now', file]);
@@ -104,6 +106,8 @@ peerTest(
     });
 
     await third.kill();
+    await ensemble.leader();
+    await ensemble.untilServing();
 
     await t.test('a closed port is named with its member', async () => {
       const [, port] = /^server.3=.*:(\d+):participant/m.exec(readFileSync(file, 'utf8')) ?? [];

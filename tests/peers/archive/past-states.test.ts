@@ -98,9 +98,12 @@ test('the HTTP API shows the tree as it was', async (suite) => {
   await suite.test('after a purge, old data comes from a snapshot', async () => {
     const folder = join(server.dataDirectory, 'version-2');
     const logged = Number((await writer.setData('/a', '')).mzxid);
-    for (let count = 0; count < 70; count++) await writer.setData('/a', '');
     const isNewSnapshot = (name: string) => Number(name.replace('snapshot.', '0x')) >= logged;
-    await until('a snapshot is written', () => readdirSync(folder).some(isNewSnapshot));
+    // A snapshot that is due during another one is skipped, so no number of writes is enough.
+    await until('a snapshot is written', async () => {
+      for (let count = 0; count < 10; count++) await writer.setData('/a', '');
+      return readdirSync(folder).some(isNewSnapshot);
+    });
     const { mzxid } = await writer.setData('/a/public', 'new');
     for (const name of ['log.1', 'snapshot.0']) rmSync(join(folder, name));
     const { before } = await api.get<ChangeDetail>(`/changes/0x${mzxid.toString(16)}/0`);

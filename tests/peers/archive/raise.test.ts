@@ -6,6 +6,8 @@ import { Ensemble } from '../support/ensemble-of.ts';
 import { peerTest } from '../support/peers.ts';
 import { EditedTree } from './support/edited-tree.ts';
 
+const config = { ...superuserKey, syncLimit: 60, initLimit: 60 };
+
 /** Deletes a queue, restores it through a member, and returns its numbers on each member. */
 async function restoredNumbers(ensemble: Ensemble, through: EnsembleMember, path: string) {
   await using editor = await EditedTree.open(through);
@@ -37,7 +39,7 @@ async function restoredNumbers(ensemble: Ensemble, through: EnsembleMember, path
 
 // With two voters, both have logged a transaction when it is acknowledged, and the second leads.
 peerTest('a Java follower forwards and applies a raise', ['java', 'zookeeper.jar'], async (t) => {
-  const ensemble = await Ensemble.of(t, { voters: ['java', 'meerkat'], config: superuserKey });
+  const ensemble = await Ensemble.of(t, { voters: ['java', 'meerkat'], config });
   await ensemble.start(2);
   for (const member of ensemble.members) {
     assert.deepEqual(
@@ -51,7 +53,7 @@ peerTest(
   'a Java leader refuses a raise, and the counter advances in steps',
   ['java', 'zookeeper.jar'],
   async (t) => {
-    const ensemble = await Ensemble.of(t, { voters: ['meerkat', 'java'], config: superuserKey });
+    const ensemble = await Ensemble.of(t, { voters: ['meerkat', 'java'], config });
     await ensemble.start(2);
     for (const member of ensemble.members) {
       await using editor = await EditedTree.open(member);

@@ -38,8 +38,11 @@ peerTest(
         const names = await visit(server, async (zk) => {
           let isLoaded = true;
           const writers = Array.from({ length: 4 }, async () => {
-            while (isLoaded)
-              await zk.setData(await zk.create('/n', '', { mode: 'persistentSequential' }), 'x');
+            // The tree stops growing, or each delay of the drill would make the snapshots larger.
+            for (let count = 0, path = ''; isLoaded; count++) {
+              if (count < 500) path = await zk.create('/n', '', { mode: 'persistentSequential' });
+              await zk.setData(path, 'x');
+            }
           });
           try {
             await archiver.untilStored(1000);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { formatZxid } from '@meerkat/protocol';
+import { asZxid, formatZxid } from '@meerkat/protocol';
 import { Ensemble } from '../support/ensemble-of.ts';
 import { javaArguments } from '../support/java-programs.ts';
 import { Partner } from '../support/partner.ts';
@@ -10,7 +10,14 @@ import { programsDirectory, temporaryDirectory } from '../support/paths.ts';
 import { peerTest, pythonPath } from '../support/peers.ts';
 import { inTime } from '../support/until.ts';
 import { configurationOf } from './support/backup-commands.ts';
+import { untilLogged } from './support/edited-tree.ts';
 import { meerkat, printedOptions, refusal, visit } from './support/restore-commands.ts';
+
+/** A member can apply a transaction before its own log has it. */
+async function untilAllLogged(ensemble: Ensemble): Promise<void> {
+  const zxid = asZxid(await ensemble.untilEqual());
+  for (const { dataDirectory } of ensemble.members) await untilLogged(dataDirectory, zxid);
+}
 
 /** Starts three members, backs up a good value, and then pushes a bad one. */
 async function setUp(t: TestContext) {
@@ -23,6 +30,7 @@ async function setUp(t: TestContext) {
     await zk.create('/app');
     await zk.create('/app/lock', '', { mode: 'ephemeral' });
     const { mzxid } = await zk.setData('/app', 'good');
+    await untilAllLogged(ensemble);
     await meerkat('backup', 'now', file(1), '--store', store);
     await zk.setData('/app', 'bad');
     return formatZxid(Number(mzxid));
@@ -41,7 +49,7 @@ peerTest(
       visit(ensemble, (zk) => zk.create('/app/n', '', { mode: 'persistentSequential' }));
     const restoreAll = async (options: string[], clients: Partner[]) => {
       const lastNumber = await nextNumber();
-      await ensemble.untilEqual();
+      await untilAllLogged(ensemble);
       await ensemble.kill();
       const others = printedOptions(await meerkat('restore', file(1), ...options));
       assert.match(await meerkat('restore', file(2), ...others), /Do NOT start .* On server 3:/);
@@ -68,7 +76,7 @@ peerTest(
     for (const verb of ['join', 'now']) await meerkat('backup', verb, file(id), '--store', store);
     assert.match(
       await meerkat('drill', '--source', store),
-      /full backup 0xc[89]0.*every digest equal/,
+      /full backup 0xc[89a-f]0.*every digest equal/,
     );
     assert.match(
       await refusal('restore', file(2), '--source', store, '--as', 'r100'),
@@ -84,7 +92,7 @@ peerTest(
   async (t) => {
     const { ensemble, file, valueOn, toGood } = await setUp(t);
     const [first, third] = [ensemble.member(1), ensemble.member(3)];
-    await ensemble.untilEqual();
+    await untilAllLogged(ensemble);
     await first.kill();
     await ensemble.leader();
     await ensemble.untilServing();

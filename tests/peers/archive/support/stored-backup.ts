@@ -33,8 +33,11 @@ export async function connectedServer(
   t: TestContext,
   options: ServerOptions = {},
 ): Promise<ConnectedServer> {
-  const server = await ServerUnderTest.start(options);
-  const zk = await connect(server.connectString, { sessionTimeoutMs: 40_000 });
+  // A copy of the data has this session without its client. An expiry would add a transaction.
+  const sessionTimeoutMs = 600_000;
+  const config = { maxSessionTimeout: sessionTimeoutMs, ...options.config };
+  const server = await ServerUnderTest.start({ ...options, config });
+  const zk = await connect(server.connectString, { sessionTimeoutMs });
   t.after(async () => {
     await zk.close();
     await server.kill();
