@@ -69,6 +69,7 @@ function allChecks(local: LoadedConfiguration | null, survey: Survey): Record<st
   const config = local?.config ?? null;
   const replica = config?.replica;
   const files = replica && probeDataFiles(replica, own.failure !== 'ECONNREFUSED');
+  const hasMembers = Boolean(replica?.ensemble);
   const tree = files?.tree ?? null;
   const remote = [skipped('needs the files of a member', 'Pass its zoo.cfg on its machine.')];
   return {
@@ -81,7 +82,7 @@ function allChecks(local: LoadedConfiguration | null, survey: Survey): Record<st
     clocks: () => checkClocks(members),
     numbers: () => checkNumbers(survey, tree, Date.now()),
     sizes: () => (replica ? checkSizes(tree, replica.limits.frameBytesMax) : remote),
-    sessions: async () => checkSessions(await probeExpiries(members), Date.now()),
+    sessions: async () => checkSessions(await probeExpiries(members, hasMembers), Date.now()),
     backup: async () =>
       replica ? checkBackup(await probeBackup(replica.dataDir), Date.now()) : remote,
     security: () => (config ? checkSecurity(config, tree?.rootAcl ?? null) : remote),
