@@ -139,6 +139,10 @@ peerTest(
           for (const id of [2, 3])
             assert.deepEqual(readFileSync(snapshot(id)), readFileSync(snapshot(1)));
           assert.ok(!existsSync(identity));
+          assert.match(
+            await refusal(...on(1), '--source', store, '--back', '--apply'),
+            /is a clone/,
+          );
           assert.deepEqual(contentOf(server.directory), before);
         },
       );

@@ -1,5 +1,3 @@
-import { existsSync, renameSync } from 'node:fs';
-import { join } from 'node:path';
 import {
   ArchiveError,
   joinRestore,
@@ -10,6 +8,7 @@ import {
 } from '@meerkat/archive';
 import { readConfigurationFile } from '@meerkat/server';
 import { temporaryFile } from '../stores/temporary-file.ts';
+import { markClone, refuseClone } from './clone-marker.ts';
 import { localMember, withLock } from './local-member.ts';
 import type { RestoreOptions } from './restore-options.ts';
 import { type Outcome, printRestore } from './restore-output.ts';
@@ -66,6 +65,7 @@ class MemberRestore {
   }
 
   run(): Promise<Outcome> {
+    if (this.#repository !== null && !this.#options.clone) refuseClone(this.#member);
     const interrupted = this.#member.interruptedEpoch();
     if (interrupted !== null) return this.#finish(interrupted);
     return this.#options.as === undefined ? this.#begin() : this.#join(this.#options.as);
@@ -122,10 +122,7 @@ class MemberRestore {
   }
 
   #install(epoch: number): Promise<void> {
-    // The identity would let the archiver of a clone write to the store of the original.
-    const identity = join(this.#member.config.dataDir, 'backup.id');
-    if (this.#options.clone && existsSync(identity))
-      renameSync(identity, `${identity}.before-clone`);
+    if (this.#options.clone) markClone(this.#member);
     return this.#member.install(epoch);
   }
 
