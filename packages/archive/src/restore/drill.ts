@@ -24,6 +24,7 @@ export async function drill(repository: Repository, options: DrillOptions): Prom
       `The newest line of ${repository.objects.store.address} has no usable full backup. Take one with \`meerkat backup now\`.`,
     );
   }
+  await requireNewestRange(line);
   // The restore comes first: an old damaged object must not prevent new full backups.
   const restored = await restoreEnd(line, newest, options);
   for (const each of await repository.lines()) await verifyLine(each);
@@ -70,6 +71,17 @@ export interface DrillGap {
   readonly beforeZxid: Zxid;
   /** Whether no earlier drill has reported it. */
   readonly isNew: boolean;
+}
+
+/** Without its manifests, a range is not listed, and the one before it passes for the end. */
+async function requireNewestRange(line: Line): Promise<void> {
+  const chain = (await line.chains()).at(-1);
+  const backups = await line.fullBackups();
+  if (chain === undefined || backups.some(({ zxid }) => zxid >= chain.baseZxid)) return;
+  throw new ArchiveError(
+    `The transactions from ${formatZxid(chain.baseZxid)} on cannot be restored: their full backup ` +
+      'is missing. Take one with `meerkat backup now`.',
+  );
 }
 
 async function restoreEnd(line: Line, range: Range, options: DrillOptions) {

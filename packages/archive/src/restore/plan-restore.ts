@@ -11,7 +11,7 @@ import { loadTarget, type Target } from './load-target.ts';
 import { memberLines, membersDifference } from './members.ts';
 import { findProducts, type Product } from './products.ts';
 import { digestOf } from './rebuild-tree.ts';
-import { epochAfter, epochTooEarly, requireLaterClock } from './refusals.ts';
+import { epochAfter, epochTooEarly, isElectedEpoch, requireLaterClock } from './refusals.ts';
 import type { StoppedMember } from './stopped-member.ts';
 
 /**
@@ -28,7 +28,7 @@ export async function planRestore(
   const database = member.newDatabase();
   const { tree } = database;
   const target = await loadTarget(request.source, request.point, database, request.fuzzyIsFine);
-  if (!request.newMembers) requireSameMembers(member, tree, request.recordedMembers);
+  if (!request.newMembers) requireSameMembers(member, tree, target.zxid, request.recordedMembers);
   const numbers = request.exact ? null : new HighestNumbers(tree);
   const future = await readFuture(member, request, target.zxid, numbers);
   const nowMs = member.ports.clock.wallMs();
@@ -146,11 +146,18 @@ async function readFuture(
 function requireSameMembers(
   { config }: StoppedMember,
   tree: Tree,
+  zxid: Zxid,
   recorded?: readonly string[],
 ): void {
   const inTree = memberLines(tree);
   const known = [inTree.length > 0 ? inTree : undefined, recorded].filter((lines) => !!lines);
-  const differences = known.map((lines) => membersDifference(config, lines));
+  // A backup that was set up without a zoo.cfg records no members, like that of a single server.
+  const isOfEnsemble = inTree.length > 0 || isElectedEpoch(epochOf(zxid));
+  const differences = known.map((lines) =>
+    lines.length === 0 && isOfEnsemble
+      ? 'an ensemble whose members it has not recorded'
+      : membersDifference(config, lines),
+  );
   if (known.length === 0 || differences.includes(null)) return;
   throw new ArchiveError(
     `Cannot restore: the backup is of other members (${differences[0]}). Pass --clone for a copy ` +

@@ -9,6 +9,11 @@ export function epochAfter(knownEpoch: number): number {
   return Math.ceil((knownEpoch + 50) / 100) * 100;
 }
 
+/** Whether an epoch is neither the first one of a standalone server nor a result of `epochAfter`. */
+export function isElectedEpoch(epoch: number): boolean {
+  return epoch % 100 !== 0;
+}
+
 /** Returns the error for an epoch that is not after all known ones. */
 export function epochTooEarly(epoch: number, knownEpoch: number): ArchiveError {
   return new ArchiveError(

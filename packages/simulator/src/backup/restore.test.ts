@@ -268,3 +268,15 @@ test('only the first drill after a gap reports it as new', async () => {
     assert.deepEqual((await runDrill()).gaps, [{ afterZxid, beforeZxid: zxid, isNew }]);
   }
 });
+
+test('a standalone server does not pass for an ensemble whose members are not recorded', async () => {
+  const { cluster, plan } = await setUp([create('/a')]);
+  cluster.member(1).config = { ...cluster.member(1).config, ensemble: null };
+  await assert.rejects(plan({ newMembers: false, recordedMembers: [] }), /other members.*--clone/);
+});
+
+test('a drill fails when the newest range has lost its full backup', async () => {
+  const { line, zxid, runDrill } = await setUp([create('/a')]);
+  await line.objects.putDocument(line.rangeKey(2), { baseZxid: zxid + 5 });
+  await assert.rejects(runDrill(), /their full backup is missing/);
+});
