@@ -7,6 +7,7 @@ import { loadSnapshot } from '../source/load-snapshot.ts';
 import { damageAtEnd, type LogRecord, openLogs } from '../source/read-records.ts';
 import { SnapshotDecoder } from '../source/snapshot-decoder.ts';
 import type { Source, SourceLog } from '../source/source.ts';
+import { returnDamage } from '../store/store-errors.ts';
 import type { HighestNumbers } from './highest-numbers.ts';
 
 /** Reads the history that a restore takes back, from sources that may have gaps and damage. */
@@ -35,7 +36,14 @@ export class LaterHistory {
   }
 
   /** Reads the logs, and the snapshots that stand for missing logs. */
-  async read(source: Source): Promise<void> {
+  read(source: Source): Promise<void> {
+    return this.#read(source).catch((error: unknown) => {
+      const damage = returnDamage(error);
+      this.damage ??= damage;
+    });
+  }
+
+  async #read(source: Source): Promise<void> {
     const snapshots = await source.snapshots();
     this.#unreached = new Set(snapshots.map(({ zxid }) => zxid));
     await this.readLogs(source);

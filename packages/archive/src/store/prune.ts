@@ -3,6 +3,7 @@ import type { FullBackup } from './documents.ts';
 import { zxidOfKey } from './layout.ts';
 import { type Line, manifestKey } from './line.ts';
 import { originKey, type Repository } from './repository.ts';
+import { returnDamage } from './store-errors.ts';
 import { listAuthorPieces } from './stored-authors.ts';
 
 /** The objects that are older than the retention period. */
@@ -24,7 +25,12 @@ export async function planPrune(repository: Repository, sinceMs: number): Promis
   const lines = await repository.lines();
   const usable: { line: Line; backup: FullBackup }[] = [];
   for (const line of lines) {
-    for (const { fullBackups } of await line.ranges()) {
+    // The remedy for damage is a new line, and the old one has to expire.
+    const ranges = await (line === lines.at(-1)
+      ? line.ranges()
+      : line.ranges().catch(returnDamage));
+    if (ranges instanceof Error) continue;
+    for (const { fullBackups } of ranges) {
       usable.push(...fullBackups.map((backup) => ({ line, backup })));
     }
   }
@@ -34,7 +40,8 @@ export async function planPrune(repository: Repository, sinceMs: number): Promis
   const oldest = drilled && usable.find((entry, index) => entry === drilled || isNeeded(index));
   if (oldest === undefined) return { oldest: null, steps: [] };
   const keys: string[] = [];
-  const oldLines = lines.filter(({ number }) => number < oldest.line.number);
+  const coversPeriod = oldest.backup.createdMs <= sinceMs;
+  const oldLines = lines.filter(({ number }) => coversPeriod && number < oldest.line.number);
   for (const { prefix } of oldLines) {
     for await (const key of repository.objects.store.list(prefix)) keys.push(key);
   }

@@ -24,6 +24,12 @@ export class DamagedObjectError extends ArchiveError {
   }
 }
 
+/** A handler for `catch` that returns the error of a damaged object, and throws all others. */
+export function returnDamage(error: unknown): DamagedObjectError {
+  if (error instanceof DamagedObjectError) return error;
+  throw error;
+}
+
 function reasonOf(cause: unknown): string {
   if (cause instanceof AggregateError) return reasonOf(cause.errors[0]);
   return cause instanceof Error ? cause.message : String(cause);

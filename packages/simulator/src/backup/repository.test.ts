@@ -107,3 +107,15 @@ test('every listed range can be read at each step of a prune, and the archiver c
   await archiverOf(member.log(9)).runRound();
   assert.deepEqual(await boundsOf(line), [[8, 9]]);
 });
+
+test('a damaged line is pruned when the next one covers the period, and not before', async () => {
+  const { repository, store, line: old, member, archiverOf, clock, logKeys } = await backupOf([1]);
+  const [key = ''] = logKeys;
+  store.objects.set(key, utf8('damage'));
+  const line = await repository.beginLine({ ...old.origin, reason: 'fork' });
+  clock.advance(100);
+  await archiverOf(member).archiveNow();
+  for (const createdMs of [200, 300]) await addDrilled(line, 1, createdMs);
+  assert.deepEqual((await planPrune(repository, 50)).steps.flat(), []);
+  assert.ok((await planPrune(repository, 150)).steps.flat().includes(key));
+});

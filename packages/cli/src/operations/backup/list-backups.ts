@@ -1,5 +1,5 @@
 import { bytesText } from '@meerkat/api/text';
-import type { FullBackup, Line, Range } from '@meerkat/archive';
+import { type FullBackup, type Line, type Range, returnDamage } from '@meerkat/archive';
 import { formatZxid } from '@meerkat/protocol';
 import { printJson, printLine } from '../base/run-operation.ts';
 import { timeText } from '../base/time-text.ts';
@@ -26,7 +26,9 @@ export async function printLines(
   const listed: ListedLine[] = [];
   for (const line of lines) {
     const source = `${line.objects.store.address}/${line.prefix.slice(0, -1)}`;
-    listed.push({ line, source, ranges: await line.ranges() });
+    const ranges = await line.ranges().catch(returnDamage);
+    if (ranges instanceof Error) listed.push({ line, source, ranges: [], damage: ranges.message });
+    else listed.push({ line, source, ranges, damage: null });
   }
   if (json) printJson({ lines: listed.map(lineJson) });
   else for (const line of listed) for (const text of lineTexts(line)) printLine(text);
@@ -37,12 +39,15 @@ interface ListedLine {
   /** The value of `--source` for this line. */
   readonly source: string;
   readonly ranges: readonly Range[];
+  /** The reason why the ranges are unknown. */
+  readonly damage: string | null;
 }
 
-function* lineTexts({ line, source, ranges }: ListedLine): Generator<string> {
+function* lineTexts({ line, source, ranges, damage }: ListedLine): Generator<string> {
   const { reason, name, createdMs } = line.origin;
   yield `line ${source}: ${name === null ? reason : `${reason} ${name}`}, ${timeText(createdMs)}`;
-  if (ranges.length === 0) yield '  nothing can be restored yet';
+  if (damage !== null) yield `  DAMAGED: ${damage}`;
+  else if (ranges.length === 0) yield '  nothing can be restored yet';
   for (const [index, { fromZxid, throughZxid, throughTimeMs, fullBackups }] of ranges.entries()) {
     for (const { after, before } of gapBefore(ranges, index))
       yield `  GAP between ${after} and ${before}`;
@@ -57,13 +62,14 @@ function fullBackupText({ zxid, createdMs, sizeBytes, drilled }: FullBackup): st
   return `    full backup ${formatZxid(zxid)}, ${facts.join(', ')}`;
 }
 
-function lineJson({ line: { number, origin }, source, ranges }: ListedLine): object {
+function lineJson({ line: { number, origin }, source, ranges, damage }: ListedLine): object {
   const { createdMs, ...facts } = origin;
   return {
     number,
     source,
     ...facts,
     created: new Date(createdMs),
+    damage,
     gaps: ranges.flatMap((_, index) => gapBefore(ranges, index)),
     ranges: ranges.map(({ fromZxid, throughZxid, throughTimeMs, fullBackups }) => ({
       from: formatZxid(fromZxid),

@@ -6,6 +6,7 @@ import {
   type Point,
   type Repository,
   type RestoreRequest,
+  returnDamage,
   type Source,
   type SourceSnapshot,
   type StoppedMember,
@@ -26,8 +27,12 @@ export async function openHistories(
 ): Promise<Pick<RestoreRequest, 'source' | 'point' | 'otherSources' | 'recordedMembers'>> {
   const point = options.before ? pointBefore(options.before) : (options.at ?? { kind: 'latest' });
   const lines = (await repository?.lines()) ?? [];
+  const currentNumber = (await repository?.currentLine())?.number ?? 0;
   const stored = await Promise.all(
-    lines.map(async (line) => ({ line, source: await storeSource(line) })),
+    lines.map(async (line) => ({
+      line,
+      source: await (line.number < currentNumber ? earlierSource(line) : storeSource(line)),
+    })),
   );
   const sources = stored.map(({ source }) => source);
   if (options.back) return { source: formerFiles(member), point, otherSources: sources };
@@ -61,6 +66,14 @@ interface StoredLine {
   readonly source: Source;
 }
 
+/** Reports damage only when the line is read, so that the later lines can be restored. */
+async function earlierSource(line: Line): Promise<Source> {
+  const source = await storeSource(line).catch(returnDamage);
+  if (!(source instanceof Error)) return source;
+  const fail = () => Promise.reject(source);
+  return { name: line.prefix, snapshots: fail, logs: fail };
+}
+
 /** Returns the line that `place` names, or the newest one that had begun at the point. */
 async function chooseLine(
   lines: readonly StoredLine[],
@@ -69,14 +82,17 @@ async function chooseLine(
 ): Promise<StoredLine> {
   const { number } = splitPlace(place);
   let chosen: StoredLine | undefined;
-  for (const each of lines.filter(({ line }) => number === null || line.number === number)) {
+  for (const each of lines
+    .filter(({ line }) => number === null || line.number === number)
+    .reverse()) {
     const [first] = await each.source.snapshots();
     if (first === undefined) continue;
     const isLater =
       point.kind === 'zxid'
         ? first.zxid > point.zxid
         : point.kind === 'time' && each.line.origin.createdMs > point.timeMs;
-    if (chosen === undefined || !isLater) chosen = each;
+    chosen = each;
+    if (!isLater) break;
   }
   if (chosen !== undefined) return chosen;
   throw new ArchiveError(`${place} has no full backup. See \`meerkat backup list\`.`);
