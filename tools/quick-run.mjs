@@ -41,6 +41,7 @@ const slowTests = {
     'packages/simulator/',
   ],
   'packages/simulator/src/backup/backup-simulation': ['packages/archive/', 'packages/simulator/'],
+  'tests/peers/archive/backup-mishaps': ['packages/cli/src/operations/backup/'],
   'tests/peers/archive/backup-s3': ['packages/cli/src/operations/stores/'],
   'tests/peers/archive/backup.': ['packages/cli/src/operations/backup/'],
   'packages/simulator/src/mutants/mutants.': ['packages/simulator/'],

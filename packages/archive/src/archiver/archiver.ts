@@ -8,7 +8,7 @@ import type { LogPosition } from '../store/segment.ts';
 import { StoreError } from '../store/store-errors.ts';
 import type { ArchiverStatus } from './archiver-status.ts';
 import { AuthorCollector } from './author-collector.ts';
-import { type ArchivedMember, ForkError, type MemberProgress } from './member.ts';
+import { type ArchivedMember, ForkError, type MemberProgress, shortLogsError } from './member.ts';
 import { type LogEnd, MemberLog } from './member-log.ts';
 import { storeSnapshot } from './member-snapshot.ts';
 import type { LinePosition, Spool } from './spool.ts';
@@ -32,6 +32,9 @@ export class Archiver {
   /** A zxid that the member had at some time, and that the backup has not reached yet. */
   #awaited: { readonly zxid: number; readonly timeMs: number } | null = null;
   #completeMs: number | null = null;
+  /** The zxid at which the member's logs have last ended before its state. */
+  #unwrittenAfter: number | null = null;
+  #mayAppend = true;
 
   constructor(ports: ArchiverPorts) {
     this.#ports = ports;
@@ -64,8 +67,8 @@ export class Archiver {
    */
   async archiveNow(): Promise<Line> {
     const { member, clock } = this.#ports;
-    const { target, mayAppend } = await this.#refresh();
-    if (!mayAppend) {
+    const target = await this.#refresh();
+    if (!this.#mayAppend) {
       throw new ArchiveError('This member may not archive. Use the one named with --only-from.');
     }
     if ((await this.#catchUp(target)) === 'gap') await this.#beginRange(target);
@@ -77,26 +80,35 @@ export class Archiver {
   }
 
   async #archive(): Promise<'archiving' | 'standby'> {
-    const { target, mayAppend } = await this.#refresh();
+    const target = await this.#refresh();
     const { line, chain } = target;
     if (chain !== null) {
-      if (mayAppend) await this.#ports.spool?.drain(line.number, chain);
+      if (this.#mayAppend) await this.#ports.spool?.drain(line.number, chain);
       await this.#findEnd(line, chain);
     }
     const { isLeader } = await this.#ask();
     const quietRoundsMin = isLeader ? patienceRounds.leader : patienceRounds.learner;
-    if (!mayAppend || this.#quietRounds < quietRoundsMin) return 'standby';
-    if ((await this.#catchUp(target)) === 'gap') {
+    if (!this.#mayAppend || this.#quietRounds < quietRoundsMin) return 'standby';
+    const end = await this.#catchUp(target);
+    if (end === 'gap') {
       if (chain !== null && ++this.#gapRounds <= patienceRounds.gap) throw this.#gapError();
       await this.#beginRange(target);
       await this.#catchUp(target);
     }
     this.#gapRounds = 0;
+    if (end === 'unwritten') this.#requireGrowingLogs();
     return 'archiving';
   }
 
+  /** A member may apply a transaction before it has logged it, but not for a whole interval. */
+  #requireGrowingLogs(): void {
+    const zxid = this.#stored?.zxid ?? 0;
+    if (zxid === this.#unwrittenAfter) throw shortLogsError(this.#ports.member, zxid);
+    this.#unwrittenAfter = zxid;
+  }
+
   /** Moves to the newest line and range. */
-  async #refresh(): Promise<{ target: Target; mayAppend: boolean }> {
+  async #refresh(): Promise<Target> {
     const { member } = this.#ports;
     const repository = await this.#ports.openRepository();
     const line = await repository.currentLine(this.#target?.line.number);
@@ -113,7 +125,8 @@ export class Archiver {
     }
     await moveToNewestChain(target);
     this.#quietRounds++;
-    return { target, mayAppend: (repository.settings.onlyFrom ?? member.id) === member.id };
+    this.#mayAppend = (repository.settings.onlyFrom ?? member.id) === member.id;
+    return target;
   }
 
   /** Extends the chain until it has the zxid that the member has now. */
@@ -181,7 +194,7 @@ export class Archiver {
   async #fillSpool(): Promise<void> {
     const { spool, member } = this.#ports;
     const position = (await spool?.end()) ?? this.#stored;
-    if (position === null) return;
+    if (position === null || !this.#mayAppend) return;
     await spool?.fill(position.lineNumber, this.#log.segments(position, await member.ask()));
   }
 

@@ -43,3 +43,11 @@ export function requireSameRecord({ zxid, record }: LogPosition, own: Uint8Array
   if (record === null || startsWith(own, record) || startsWith(record, own)) return;
   throw new ForkError(zxid);
 }
+
+/** Returns the error for logs that do not reach the last transaction of their member. */
+export function shortLogsError({ folders }: ArchivedMember, endZxid: number): ArchiveError {
+  return new ArchiveError(
+    `The backup is incomplete: ${folders.logs} lacks the transactions after ${formatZxid(endZxid)}. ` +
+      'Name the zoo.cfg if the server has a dataLogDir, and check that --server is this member.',
+  );
+}

@@ -28,6 +28,8 @@ export const cliLimits = {
 export const storeLimits = {
   /** A request to S3 fails when its connection is idle for this time. */
   silenceMsMax: 15_000,
+  /** The last of the doubling pauses in which `backup now` waits for the log of its member. */
+  logPauseMsMax: 1600,
   /** Size of the parts of an upload. S3 allows 10,000 parts of at least 5 MiB. */
   partBytes: 5_242_880,
   /** Number of keys in one answer of S3. */

@@ -190,3 +190,22 @@ test('each complete line about an author is stored once, also across a restart',
     utf8('two\n'),
   ]);
 });
+
+test('logs that stay behind their member are reported in the second round', async () => {
+  const { member, archiver } = await begun();
+  member.zxid = 3;
+  assert.equal(await statesOf(archiver, 2), 'archiving waiting');
+  member.log(3).zxid = 4;
+  assert.equal(await statesOf(archiver, 1), 'archiving');
+});
+
+test('a member that may not archive does not fill a spool that it could never drain', async () => {
+  const { archiverOf, network } = await scriptedBackup({ onlyFrom: '1' });
+  await archiverOf(new ScriptedMember().log(1)).runRound();
+  const other = new ScriptedMember().log(1, 2);
+  other.id = '2';
+  const archiver = archiverOf(other);
+  await archiver.runRound();
+  network.isDown = true;
+  assert.equal((await archiver.runRound()).spoolBytes, 0);
+});

@@ -1,7 +1,10 @@
 /** The commands that connect a member with a store: `init`, `join` and `now`. */
 import { mkdirSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { ArchiveError, Archiver, Repository } from '@meerkat/archive';
+import { setTimeout as delay } from 'node:timers/promises';
+import { ArchiveError, Archiver, Repository, shortLogsError } from '@meerkat/archive';
+import { counterOf } from '@meerkat/protocol';
+import { storeLimits } from '../../base/limits.ts';
 import { printJson, printLine } from '../base/run-operation.ts';
 import { isBucket, openCodec, openRepository, openStore } from '../stores/open-repository.ts';
 import { type ListOptions, printLines } from './list-backups.ts';
@@ -73,14 +76,22 @@ export async function backUpNow(argument: string | undefined, options: NowOption
   const settings = settingsOf(local, options);
   const member = local.archived(settings);
   lowerPriority();
-  await member.ask();
+  const { zxid } = await member.ask();
   const isNew = readIdentity(local.dataDir) === null;
   const repository = await (isNew
     ? createRepository(local, settings)
     : openJoined(local, settings));
   const clock = { wallMs: Date.now };
   const archiver = new Archiver({ member, clock, openRepository: async () => repository });
-  await printLines([await archiver.archiveNow()], options);
+  for (let pauseMs = 100; ; pauseMs *= 2) {
+    const line = await archiver.archiveNow();
+    const endZxid = (await line.ranges()).at(-1)?.throughZxid;
+    // A zxid with the counter 0 is the start of an epoch, not a transaction.
+    if (endZxid !== undefined && (endZxid >= zxid || counterOf(zxid) === 0))
+      return printLines([line], options);
+    if (pauseMs > storeLimits.logPauseMsMax) throw shortLogsError(member, endZxid ?? 0);
+    await delay(pauseMs);
+  }
 }
 
 type Settings = Pick<BackupIdentity, 'store' | 'keyFile' | 'server' | 'clientConfiguration'>;
