@@ -44,8 +44,8 @@ export function requireIdentity(dataDir: string): BackupIdentity {
   const identity = readIdentity(dataDir);
   if (identity === null) {
     throw new ArchiveError(
-      `${dataDir} has no valid ${identityName}. Run \`meerkat backup init\` on the first member of ` +
-        'an ensemble, and `meerkat backup join` on the others.',
+      `${dataDir} has no valid ${identityName}. Run \`meerkat backup join\` if the store has a backup of ` +
+        'this ensemble, also after a restore. For a new store, run `meerkat backup init`.',
     );
   }
   const [here, there] = [

@@ -10,7 +10,7 @@ import type { DrillCommandOptions, RestoreOptions } from './restore-options.ts';
 /** Returns `meerkat restore`. */
 export function restoreCommand(): Command {
   const command = new Command('restore')
-    .description('bring back the state at a zxid or time')
+    .description('Bring back the state at a zxid or time')
     .argument('[zoo.cfg]', 'the stopped member whose files are replaced')
     .addOption(sourceOption())
     .option('--at <point>', 'the last transaction or time to include', pointArgument)
@@ -42,7 +42,7 @@ export function restoreCommand(): Command {
 /** Returns `meerkat drill`. */
 export function drillCommand(): Command {
   return new Command('drill')
-    .description('restore the newest backup in memory, verify it, and store it as a full backup')
+    .description('Restore the newest backup in memory, verify it, and store it as a full backup')
     .addOption(new Option('--source <store>', 'the backup store').env('MEERKAT_STORE'))
     .option('--member <zoo.cfg>', "compare with this member's files if the log has no digests")
     .option('--no-save', 'write nothing to the store')

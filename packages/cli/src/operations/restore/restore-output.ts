@@ -118,7 +118,12 @@ function nextSteps(report: Report): string[] {
   const missing = missingVoters(report);
   if (missing.length === 0) {
     const count = voters(member).length;
-    return [count > 1 ? `All ${count} voters are ready: start them.` : 'Start the server.'];
+    const start = count > 1 ? `All ${count} voters are ready: start them.` : 'Start the server.';
+    if (stored === undefined || options.clone) return [start];
+    return [
+      start,
+      'On each new disk, run `meerkat backup join`, and restart `meerkat backup run`.',
+    ];
   }
   if (stored === undefined && kind === 'further')
     return ['Start the members when all voters have this snapshot.'];
