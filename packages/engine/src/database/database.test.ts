@@ -4,11 +4,14 @@ import { asZxid } from '@meerkat/protocol';
 import type { Clock } from '../base/ports.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
 import { TransactionApplier } from '../transactions/transaction-applier.ts';
+import { AclTable } from '../tree/znodes/acl-table.ts';
+import { RecentChanges } from '../watches/recent-changes.ts';
 import { Database } from './database.ts';
 
 test('a tree that a leader sent while it changed is saved without a digest until it is complete', () => {
   const tree = { beginLoad: () => ({ finish: () => {} }), digest: { hi: 1, lo: 2 } };
-  const state = { tree, config: { digestEnabled: true }, lastProcessedZxid: 0 };
+  const recentChanges = new RecentChanges(new AclTable(), 0);
+  const state = { tree, recentChanges, config: { digestEnabled: true }, lastProcessedZxid: 0 };
   const applier = new TransactionApplier(state as unknown as ReplicaState, {
     deliver: () => {},
     disconnect: () => {},

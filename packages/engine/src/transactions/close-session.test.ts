@@ -4,13 +4,22 @@ import { JuteWriter, OpCode } from '@meerkat/protocol';
 import { SessionTable } from '../sessions/session-table.ts';
 import { defaultOptions } from '../tree/testing/tree-testing.ts';
 import { Tree, ZnodeChange } from '../tree/tree.ts';
+import { AclTable } from '../tree/znodes/acl-table.ts';
+import { RecentChanges } from '../watches/recent-changes.ts';
 import type { ReplicaState } from './replica-state.ts';
 import { TransactionApplier } from './transaction-applier.ts';
 
 test('a session ends although a replay has put one of its ephemerals below another', () => {
   const tree = new Tree(defaultOptions);
   for (const path of ['/a', '/a/b']) tree.createNode(ZnodeChange.of(path, null, { ownerLo: 7 }));
-  const state = { tree, sessions: new SessionTable(2000), watches: { watchCount: 0 }, config: {} };
+  const recentChanges = new RecentChanges(new AclTable(), 0);
+  const state = {
+    tree,
+    recentChanges,
+    sessions: new SessionTable(2000),
+    watches: { watchCount: 0 },
+    config: {},
+  };
   const applier = new TransactionApplier(state as unknown as ReplicaState, {
     deliver: () => {},
     disconnect: () => {},
