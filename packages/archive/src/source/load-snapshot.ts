@@ -1,5 +1,5 @@
 import { type LoadedSnapshot, readSnapshot, type SnapshotTarget } from '@meerkat/engine';
-import { formatZxid, type Zxid } from '@meerkat/protocol';
+import { counterOf, formatZxid, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import { archiveLimits } from '../base/limits.ts';
 import { findBoundary } from './resolve-point.ts';
@@ -38,7 +38,7 @@ export async function loadSnapshotFor(
     const hasSuccessor = file.zxid !== files[0]?.zxid;
     if (
       loaded.coveredZxid <= zxid &&
-      (isEndKnown || hasSuccessor || (await endsBy(file, zxid, source)))
+      (isEndKnown || hasSuccessor || isOfNewEnsemble(loaded) || (await endsBy(file, zxid, source)))
     ) {
       return { ...loaded, file };
     }
@@ -65,6 +65,14 @@ export async function loadSnapshot(
   throw new ArchiveError(
     `Cannot read ${file.path} at offset ${loaded.offset}: ${loaded.reason}. Use another snapshot.`,
   );
+}
+
+/**
+ * Whether a snapshot is the one that a new ensemble sends to a late member. It has only the four
+ * znodes of every tree, and no session that could have changed them meanwhile.
+ */
+function isOfNewEnsemble({ zxid, nodeCount, sessionCount }: LoadedSnapshot): boolean {
+  return counterOf(zxid) === 0 && nodeCount === 4 && sessionCount === 0;
 }
 
 /**
