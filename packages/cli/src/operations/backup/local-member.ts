@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { constants, getPriority, setPriority } from 'node:os';
 import { dirname, join } from 'node:path';
 import { parseMntr, parseSrvr } from '@meerkat/admin';
@@ -84,9 +84,18 @@ export class LocalMember {
   }
 }
 
-/** Lets the member go before this thread when the processors are busy. */
+/** Lets the member go before this process when the processors are busy. */
 export function lowerPriority(): void {
-  setPriority(Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL));
+  const priority = Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL);
+  // On Linux each thread has its own priority, and those that compress exist already.
+  const threads = '/proc/self/task';
+  for (const id of existsSync(threads) ? readdirSync(threads).map(Number) : [0]) {
+    try {
+      setPriority(id, priority);
+    } catch {
+      // The thread has ended, or a sandbox forbids the call. A backup works at any priority.
+    }
+  }
 }
 
 type Connection = Pick<BackupIdentity, 'server' | 'clientConfiguration'>;
