@@ -150,7 +150,8 @@ describe('events and changes', () => {
       const detail = await api.get<ChangeDetail>(`/changes/${zxid}/${index}`);
       pairs.push([detail.before, detail.after].map(({ data, state }) => data ?? state).join(' '));
     }
-    assert.deepEqual(pairs, ['absent a', 'a b', 'b c', 'c c', 'c absent', 'unknown root']);
+    // The empty data of the root comes from the snapshot.
+    assert.deepEqual(pairs, ['absent a', 'a b', 'b c', 'c c', 'c absent', ' root']);
   });
 
   for (const [language, peer, command] of [

@@ -33,6 +33,8 @@ peerTest('Prometheus reads the metrics of an ensemble', ['prometheus'], async (t
   // A restart replays transactions from the log.
   await zk.create('/tasks');
   await untilData(['count(sync_processor_request_queued >= 2) == 3']);
+  // A rate needs a sample from before the other writes.
+  await untilData(['count(ack_latency_count > 0) == 3']);
   const follower = ensemble.member((leader.id % 3) + 1);
   await follower.kill();
   follower.start();
