@@ -39,6 +39,9 @@ ${results.machine}.
 
 ${weakPoints(results)}
 
+[docs/performance.md](docs/performance.md) has the whole comparison: latency, memory, processor time
+per thread, and a calculation for more cores. \`npm run bench -- report\` repeats it on your machine.
+
 `;
 }
 

@@ -64,7 +64,8 @@ test('the commands for the worst night bring back a subtree, a value, and the en
     initLimit: 60,
   };
   const ensemble = await Ensemble.of(t, { voters: ['meerkat', 'meerkat', 'meerkat'], config });
-  // The files of a late member begin with a snapshot from the leader, which does not record its end.
+  // The files of a late member begin with a snapshot from the leader, which does not record its
+  // end.
   for (const id of [2, 3]) ensemble.member(id).start();
   await ensemble.untilServing();
   await ensemble.start();

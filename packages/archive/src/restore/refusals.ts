@@ -9,7 +9,9 @@ export function epochAfter(knownEpoch: number): number {
   return Math.ceil((knownEpoch + 50) / 100) * 100;
 }
 
-/** Whether an epoch is neither the first one of a standalone server nor a result of `epochAfter`. */
+/**
+ * Whether an epoch is neither the first one of a standalone server nor a result of `epochAfter`.
+ */
 export function isElectedEpoch(epoch: number): boolean {
   return epoch % 100 !== 0;
 }
