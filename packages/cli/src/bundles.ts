@@ -1,5 +1,6 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import type { RunServerOptions, runServer } from '@meerkat/server';
+import type * as operations from './operations/operation-commands.ts';
 
 /** The exports of the server that the command uses. */
 export interface ServerModule {
@@ -27,7 +28,7 @@ export async function importOperations(): Promise<Operations> {
   return import(new URL(entry, bundle).href) as Promise<Operations>;
 }
 
-type Operations = typeof import('./operations/operation-commands.ts');
+type Operations = typeof operations;
 
 /**
  * Whether a bundle (`tools/bundle.mjs`) is newer than the modules it was made from. Modules that do
