@@ -4,7 +4,7 @@
  * of two histories is ever recovered.
  *
  * ZooKeeper does not know the marker. Everything that it would replay on top of the snapshot is
- * therefore cut before the snapshot gets its name, if an older snapshot remains to recover from.
+ * therefore cut before the snapshot gets its name, if the remaining files lose nothing before it.
  */
 import { decodeUtf8, formatZxid, utf8, type Zxid } from '@meerkat/protocol';
 import type { Disk } from '../base/ports.ts';
@@ -13,6 +13,7 @@ import { listLogs, listSnapshots, versionDirectory } from './files/file-names.ts
 import { StorageError } from './files/storage-error.ts';
 import { LogFileReader } from './log/log-file-reader.ts';
 import { lastLoggedZxid } from './log/log-replay.ts';
+import { canCutAfter } from './log/truncate-log.ts';
 import { looksWhole } from './snapshot/snapshot-reader.ts';
 
 /**
@@ -40,13 +41,17 @@ export function announceAdoption(
 }
 
 /**
- * Cuts a history after `zxid`, so that a crash at any time leaves a prefix of it. Does nothing
- * without a snapshot to recover from.
+ * Cuts a history after `zxid`, so that a crash at any time leaves a prefix of it. Does nothing if
+ * that prefix would lack transactions up to `zxid`.
  */
 function cutBeyond(disk: Disk, { logs, snapshots }: DataDirectories, zxid: Zxid): void {
   const files = listSnapshots(disk, snapshots);
   if (!files.some((file) => file.zxid <= zxid && looksWhole(disk, file))) return;
-  for (const file of files.reverse()) if (file.zxid > zxid) disk.remove(file.path);
+  const later = files.filter((file) => file.zxid > zxid);
+  // A snapshot from an earlier leader has no logs before it, so it can be the only copy of
+  // committed transactions, although its name is beyond `zxid`.
+  if (later.length > 0 && !canCutAfter(disk, snapshots, logs, zxid)) return;
+  for (const file of later.reverse()) disk.remove(file.path);
   for (const { path, zxid: firstZxid } of listLogs(disk, logs).reverse()) {
     if (firstZxid > zxid) disk.remove(path);
     else return cutLog(disk, path, zxid);

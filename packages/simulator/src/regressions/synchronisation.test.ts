@@ -93,6 +93,26 @@ test('ZOOKEEPER-3642: half a snapshot is never built upon', () => {
   }
 });
 
+test('a member keeps the snapshot of an epoch without transactions until the next one replaces it', () => {
+  for (const operation of crashPoints) {
+    const ensemble = new ScriptedEnsemble({ commitLogCount: 2, snapshotSizeFactor: -1 }).begin();
+    const first = ensemble.theLeader();
+    const [late, other] = ensemble.theFollowers();
+    ensemble.crash(late, 'power');
+    ensemble.write(ensemble.client(1, first), 'kept', 5);
+    ensemble.crashAll([first, other]);
+    // The late member gets the writes in a snapshot that is named after the start of epoch 2.
+    ensemble.begin([first, other]).begin([late]);
+    assert.equal(late.lastProcessedZxid, zxidOf(2, 0));
+    // The next leader has the same history, but its snapshot is named after the last write.
+    ensemble.crash(ensemble.theLeader(), 'power');
+    late.crashAfter(operation, 'power');
+    ensemble.runFor(3000);
+    ensemble.crashAll(ensemble.members);
+    ensemble.finish();
+  }
+});
+
 test('a member that restarts on a snapshot sent while the tree changed counts no digest mismatches', () => {
   const ensemble = new ScriptedEnsemble({ commitLogCount: 2, snapshotSizeFactor: -1 }).begin();
   const [late] = ensemble.theFollowers();

@@ -82,6 +82,19 @@ test('a marker without its snapshot keeps the old history up to the zxid from th
   assert.equal(recover(disk, recoveryOptions, new ModelState()).lastZxid, 12);
 });
 
+test('a later snapshot stays until it is replaced if the logs do not lead to the new one', () => {
+  // Snapshot 40 came from an earlier leader, and is the only copy of the transactions after 20.
+  const { clock, disk } = oldHistory([3, 40]);
+  announceAdoption(disk, directories, asZxid(30), false);
+  const after = disk.crash(new SeededRandom(1));
+  finishAdoption(after, '/data', '/logs');
+  assert.equal(recover(after, recoveryOptions, new ModelState()).lastZxid, 40);
+  announceAdoption(after, directories, asZxid(30), false);
+  place(clock, after, 30);
+  finishAdoption(after, '/data', '/logs');
+  assert.deepEqual(after.list(directories.snapshots), ['snapshot.1e']);
+});
+
 test('a history that ends before the snapshot of a leader stays beside it', () => {
   const { clock, disk } = oldHistory([3]);
   const before = disk.list(directories.logs);

@@ -49,6 +49,17 @@ export function truncateLog(
   return { lastZxid: zxid, removed };
 }
 
+/** Whether a log has transaction `zxid`, or a snapshot was taken at it. */
+export function canCutAfter(
+  disk: Disk,
+  snapshotDirectory: string,
+  logDirectory: string,
+  zxid: Zxid,
+): boolean {
+  const isSnapshot = listSnapshots(disk, snapshotDirectory).some((file) => file.zxid === zxid);
+  return findCut(disk, listLogs(disk, logDirectory), zxid, isSnapshot) !== null;
+}
+
 /**
  * Finds the file that contains `zxid`, and the end of its record; null when there is none. If a
  * snapshot exists at `zxid`, it is enough that all logs end before it or start after it; index -1
