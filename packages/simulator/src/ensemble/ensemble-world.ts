@@ -57,6 +57,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
   readonly #service: ServiceChecker;
   readonly #durability: DurabilityChecker;
   readonly #recovery: RecoveryChecker;
+  #exhaustedEpochs = 0;
 
   /** @param random draws latencies and the state of disks after a crash */
   constructor(settings: EnsembleSettings, random: SeededRandom) {
@@ -109,6 +110,11 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
   get leader(): EnsembleMember | undefined {
     const leaders = this.members.filter(({ role }) => role === 'leading');
     return leaders.sort((a, b) => b.epoch - a.epoch)[0];
+  }
+
+  /** How often a leader has resigned because its epoch had no zxids left. */
+  get exhaustedEpochs(): number {
+    return this.#exhaustedEpochs;
   }
 
   isBehindFollower(host: string): boolean {
@@ -357,6 +363,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
       `${member.id} is ${role} in epoch ${detail.epoch} at ${at}, leader ${detail.leader}, ${detail.sync} ${describeReason(detail.reason)}`,
     );
     if (role === 'looking' && detail.reason?.code === 'zxidsExhausted') {
+      this.#exhaustedEpochs++;
       this.#service.begin(this.nowMs());
     }
     if (role !== 'looking') {

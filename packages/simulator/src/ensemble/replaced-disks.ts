@@ -78,12 +78,11 @@ export class ReplacedDisks {
   /** The ensemble sees the disk without any other fault. */
   #startOnDisk(member: EnsembleMember, isForeign: boolean): void {
     const world = this.#world;
-    const before = world.leader;
+    const { leader, exhaustedEpochs } = world;
     world.start(member);
     world.runFor(3 * world.tickTimeMs);
-    demand(world.leader === before, 'a foreign disk does not depose the leader', () =>
-      world.describeMembers(),
-    );
+    const isExpected = world.leader === leader || world.exhaustedEpochs > exhaustedEpochs;
+    demand(isExpected, 'a foreign disk does not depose the leader', () => world.describeMembers());
     if (!isForeign) return;
     this.#waitUntilMet(member);
     this.#foreign.add(member);
