@@ -40,7 +40,7 @@ const folders = {
     connections: ['base', 'sessions', 'watches'],
     authentication: ['base', 'access', 'connections', 'transactions'],
     database: ['base', 'access', 'storage', 'transactions', ...tree],
-    'requests/reads': ['access', 'connections', 'transactions', ...tree, 'watches'],
+    'requests/reads': ['base', 'access', 'connections', 'transactions', ...tree, 'watches'],
     'requests/writes': [
       'base',
       'access',

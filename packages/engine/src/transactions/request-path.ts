@@ -3,13 +3,8 @@
  * up a path.
  */
 import { JuteError, type JuteReader } from '@meerkat/protocol';
+import { PathRange } from '../base/path-range.ts';
 import { type NodeId, noNode, rootNode, type Tree } from '../tree/tree.ts';
-
-/** The position of a path in the bytes of its reader. */
-export interface PathRange {
-  start: number;
-  end: number;
-}
 
 /**
  * Skips a path and returns its position: in `range`, or in an object that the next call reuses.
@@ -33,7 +28,7 @@ export function readNullablePath(reader: JuteReader, range: PathRange = shared):
   return range;
 }
 
-const shared: PathRange = { start: 0, end: 0 };
+const shared = new PathRange();
 
 /** Whether a path is null. */
 export function isNull(range: PathRange): boolean {

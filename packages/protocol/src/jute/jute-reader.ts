@@ -29,8 +29,9 @@ export class JuteReader {
       this.bytes = bytes;
       this.view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
     }
-    this.position = start;
-    this.end = end;
+    // One offset that V8 stores as a double would slow down all readers (decision 0044).
+    this.position = start | 0;
+    this.end = end | 0;
     return this;
   }
 

@@ -10,9 +10,10 @@ import {
 } from '@meerkat/protocol';
 import { writeAclVector } from '../../access/acl-wire.ts';
 import { maskedEntry, userName } from '../../access/masking.ts';
+import type { PathRange } from '../../base/path-range.ts';
 import type { ClientConnection } from '../../connections/client-connection.ts';
 import type { ReplicaState } from '../../transactions/replica-state.ts';
-import { findZnode, type PathRange, readPath } from '../../transactions/request-path.ts';
+import { findZnode, readPath } from '../../transactions/request-path.ts';
 import { type NodeId, noNode } from '../../tree/tree.ts';
 import { inOrderOfHashes } from '../../tree/znodes/child-order.ts';
 

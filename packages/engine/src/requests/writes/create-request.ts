@@ -9,20 +9,16 @@ import {
 } from '@meerkat/protocol';
 import { openAcl } from '../../access/access.ts';
 import { type RequestedAcl, readAclVector } from '../../access/acl-wire.ts';
-import { type PathRange, readNullablePath } from '../../transactions/request-path.ts';
+import { PathRange } from '../../base/path-range.ts';
+import { readNullablePath } from '../../transactions/request-path.ts';
 
 /** The fields of a create, create2, createContainer or createTTL. One object is reused for all. */
 export class CreateRequest {
   type: OpCode = OpCode.create;
   /** The path in the request. */
-  readonly path: PathRange = { start: 0, end: 0 };
+  readonly path: PathRange = new PathRange();
   /** The path of the new znode: `bytes[start, end)`. Set by `setName`. */
-  readonly name: PathRange & { bytes: Uint8Array; view: DataView } = {
-    bytes: sequentialPath.bytes,
-    view: sequentialPath.view,
-    start: 0,
-    end: 0,
-  };
+  readonly name: CreatedPath = new CreatedPath();
   /** Hash of `name`; see `OutstandingChanges.hashOf`. */
   hash = 0;
   /** Offset of the data in the reader's bytes. */
@@ -71,3 +67,9 @@ export class CreateRequest {
 }
 
 const sequentialPath = new JuteWriter(256);
+
+/** A path together with the bytes that contain it. */
+class CreatedPath extends PathRange {
+  bytes: Uint8Array = sequentialPath.bytes;
+  view: DataView = sequentialPath.view;
+}

@@ -6,9 +6,10 @@
 import { ErrorCode, JuteError, type JuteReader, OpCode, Perms } from '@meerkat/protocol';
 import { fixupAcl, openAcl } from '../../access/access.ts';
 import { readAclVector } from '../../access/acl-wire.ts';
+import { PathRange } from '../../base/path-range.ts';
 import type { ClientConnection } from '../../connections/client-connection.ts';
 import type { ReplicaState } from '../../transactions/replica-state.ts';
-import { findZnode, lastSlash, type PathRange, readPath } from '../../transactions/request-path.ts';
+import { findZnode, lastSlash, readPath } from '../../transactions/request-path.ts';
 import { noNode } from '../../tree/tree.ts';
 
 /**
@@ -78,4 +79,4 @@ function permissionError(
   return state.permissions.isPermitted(acl, perms, authIds) ? ErrorCode.ok : ErrorCode.noAuth;
 }
 
-const path: PathRange = { start: 0, end: 0 };
+const path = new PathRange();

@@ -12,10 +12,7 @@ export class LogGroup {
 
   /** Start of the next part to write. */
   #partStart = fileHeaderBytes;
-  #partEnds: number[] = [];
-  #partCounts: number[] = [];
-  #partFirstZxids: Zxid[] = [];
-  #partLastZxids: Zxid[] = [];
+  readonly #parts: Part[] = [];
   #next = 0;
 
   /** Start of the open part, and its number of records. */
@@ -50,10 +47,12 @@ export class LogGroup {
   /** Closes the open part, if it has records. */
   seal(): void {
     if (this.#openCount === 0) return;
-    this.#partEnds.push(this.writer.length);
-    this.#partCounts.push(this.#openCount);
-    this.#partFirstZxids.push(this.#openFirstZxid);
-    this.#partLastZxids.push(this.#openLastZxid);
+    this.#parts.push({
+      endOffset: this.writer.length,
+      count: this.#openCount,
+      firstZxid: this.#openFirstZxid,
+      lastZxid: this.#openLastZxid,
+    });
     this.#openStart = this.writer.length;
     this.#openCount = 0;
   }
@@ -65,20 +64,20 @@ export class LogGroup {
 
   /** End of the next part. */
   get partEnd(): number {
-    return at(this.#partEnds, this.#next);
+    return this.#nextPart.endOffset;
   }
 
   /** Number of records in the next part. */
   get partCount(): number {
-    return at(this.#partCounts, this.#next);
+    return this.#nextPart.count;
   }
 
   get partFirstZxid(): Zxid {
-    return at(this.#partFirstZxids, this.#next);
+    return this.#nextPart.firstZxid;
   }
 
   get partLastZxid(): Zxid {
-    return at(this.#partLastZxids, this.#next);
+    return this.#nextPart.lastZxid;
   }
 
   /**
@@ -105,7 +104,7 @@ export class LogGroup {
     this.count -= this.partCount;
     this.#partStart = this.partEnd;
     this.#next++;
-    if (this.#next < this.#partEnds.length) return;
+    if (this.#next < this.#parts.length) return;
     assert(this.count === 0, 'every record is in a part', this.count);
     this.clear();
     if (this.writer.bytes.length > 4 * partBytesMax) {
@@ -117,20 +116,25 @@ export class LogGroup {
   /** Removes everything. */
   clear(): void {
     this.count = 0;
-    this.#partEnds.length = 0;
-    this.#partCounts.length = 0;
-    this.#partFirstZxids.length = 0;
-    this.#partLastZxids.length = 0;
+    this.#parts.length = 0;
     this.#next = 0;
     this.#openCount = 0;
     this.writer.length = fileHeaderBytes;
     this.#partStart = fileHeaderBytes;
     this.#openStart = fileHeaderBytes;
   }
+
+  get #nextPart(): Part {
+    const part = this.#parts[this.#next];
+    assert(part !== undefined, 'a log group has parts', this.#next, this.#parts.length);
+    return part;
+  }
 }
 
-function at<Item>(items: readonly Item[], index: number): Item {
-  const item = items[index];
-  assert(item !== undefined, 'a log group has parts', index, items.length);
-  return item;
+/** Records that are written together. */
+interface Part {
+  readonly endOffset: number;
+  readonly count: number;
+  readonly firstZxid: Zxid;
+  readonly lastZxid: Zxid;
 }

@@ -1,4 +1,5 @@
 import { asZxid, type JuteReader, utf8, type Zxid } from '@meerkat/protocol';
+import { PathRange } from '../../base/path-range.ts';
 import type { NodeId } from '../memory/node-table.ts';
 import { openAclId } from './acl-table.ts';
 
@@ -11,7 +12,7 @@ export class ZnodeChange {
   /** A view of `bytes`. It is set together with the data. */
   view: DataView = new DataView(this.bytes.buffer);
   /** The path in `bytes`, as UTF-8. */
-  readonly path: { start: number; end: number } = { start: 0, end: 0 };
+  readonly path: PathRange = new PathRange();
   /** The data is `bytes[dataStart, dataEnd)`. */
   dataStart = 0;
   dataEnd = 0;
