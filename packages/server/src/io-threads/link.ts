@@ -1,3 +1,4 @@
+import { performance } from 'node:perf_hooks';
 import { Kind } from './records.ts';
 import { type RecordReceiver, Ring } from './ring.ts';
 

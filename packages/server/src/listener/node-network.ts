@@ -1,3 +1,4 @@
+import { Buffer } from 'node:buffer';
 import type { Clock, ConnectionId, Network } from '@meerkat/engine';
 import { assert, type Id } from '@meerkat/protocol';
 import { serverLimits } from '../base/limits.ts';

@@ -1,3 +1,4 @@
+import { performance } from 'node:perf_hooks';
 import type { Clock, TimerListener } from '@meerkat/engine';
 
 /** The system clock and Node's timers. */

@@ -1,3 +1,4 @@
+import { Buffer } from 'node:buffer';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import type {
   DialTarget,
