@@ -186,6 +186,11 @@ export class RawConnection {
     }
   }
 
+  /** Stops reading from the socket. */
+  pause(): void {
+    this.#socket.pause();
+  }
+
   /** Closes the socket, but not the session. */
   destroy(): void {
     this.#socket.destroy();

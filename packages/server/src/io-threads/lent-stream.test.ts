@@ -81,6 +81,17 @@ test('a close during a recall follows the replies and ends the loan', unixOnly, 
   assert.equal(moving.returnCount, 1);
 });
 
+test('a recalled stream reports a long queue, and destroy drops it', unixOnly, async (t) => {
+  const { client, moving, stream } = await open(t);
+  moving.move();
+  moving.move();
+  assert.equal(stream.send(Buffer.alloc(serverLimits.ioWindowBytes - 1)), true);
+  assert.equal(stream.send(Buffer.alloc(1)), false);
+  stream.destroy();
+  assert.equal(stream.unsentBytes, 0);
+  assert.equal(await text(client), '');
+});
+
 test('a thread keeps a socket with unsent bytes, and goes on reading it', unixOnly, async (t) => {
   const { client, moving, stream, events } = await open(t);
   const long = Buffer.alloc(16_000_000);

@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import type { Id } from '@meerkat/protocol';
+import { serverLimits } from '../base/limits.ts';
 import type { ClientStream, StreamReceiver } from '../listener/client-stream.ts';
 import { SocketStream } from '../listener/socket-stream.ts';
 import type { RemoteStream } from './remote-stream.ts';
@@ -65,7 +66,7 @@ export class LentStream implements ClientStream, StreamReceiver {
     if (this.#state !== 'recalled') return this.#output.send(bytes);
     this.#queue.push(Buffer.from(bytes));
     this.#queuedBytes += bytes.length;
-    return true;
+    return this.unsentBytes < serverLimits.ioWindowBytes;
   }
 
   setReading(reading: boolean): void {
@@ -80,6 +81,8 @@ export class LentStream implements ClientStream, StreamReceiver {
 
   destroy(): void {
     this.#closing = 'destroy';
+    this.#queue.length = 0;
+    this.#queuedBytes = 0;
     this.#applyClosing();
   }
 

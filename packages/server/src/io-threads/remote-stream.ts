@@ -52,7 +52,7 @@ export class RemoteStream implements ClientStream {
     if (!this.#isWritable) return true;
     this.#sentBytes += bytes.length;
     this.#link.send(Kind.bytes, this.#id, bytes);
-    return true;
+    return this.#sentBytes < ioWindowBytes;
   }
 
   setReading(reading: boolean): void {

@@ -6,6 +6,7 @@ import type { TestContext } from 'node:test';
 import { type ConnectionOptions, connect as connectTls, type TLSSocket } from 'node:tls';
 import type { Worker } from 'node:worker_threads';
 import { connect, type TlsOptions, type ZooKeeper } from '@meerkat/client';
+import type { Limits } from '@meerkat/engine';
 import {
   type LogFields,
   type RunningServer,
@@ -27,7 +28,11 @@ export class TlsServer {
   readonly #lines: string[];
 
   /** Starts a server, by default with the certificates of `pki`. Rejects if the start fails. */
-  static async start(t: TestContext, settings: Settings = {}): Promise<TlsServer> {
+  static async start(
+    t: TestContext,
+    settings: Settings = {},
+    limits: Partial<Limits> = {},
+  ): Promise<TlsServer> {
     const dataDir = temporaryDirectory('tls');
     const all = { ...defaults, dataDir, ...pki().server.settings('ssl.'), ...settings };
     const entries = Object.entries(all).filter(([, value]) => value !== null);
@@ -37,7 +42,9 @@ export class TlsServer {
     const add = (message: string, fields: LogFields = {}): void => {
       lines.push(`${message} ${JSON.stringify(fields)}`);
     };
-    const running = await startServer(readConfigurationFile(join(dataDir, 'zoo.cfg')).config, {
+    const { config } = readConfigurationFile(join(dataDir, 'zoo.cfg'));
+    Object.assign(config.replica.limits, limits);
+    const running = await startServer(config, {
       ...silentLog,
       info: add,
       warn: add,
