@@ -84,6 +84,7 @@ const slowTests = {
     'packages/server/src/listener/',
   ],
   'tests/peers/slow-readers': ['packages/server/src/io-threads/', 'packages/server/src/listener/'],
+  'tests/peers/stuck-threads': ['packages/server/src/io-threads/', 'packages/server/src/listener/'],
   'tests/peers/kill-9': ['packages/engine/src/storage/', 'packages/server/src/ports/'],
   'tests/peers/console/tree': ['packages/console/'],
   'tests/peers/playground/command': ['packages/cli/src/playground/', 'packages/admin/src/static/'],

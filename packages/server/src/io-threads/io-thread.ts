@@ -34,6 +34,8 @@ export class IoThread<Types extends ProgramTypes> implements TimerListener {
   #timer = 0;
   #lastProgress = 0;
   #idleChecks = 0;
+  /** The state that the streams were told last. */
+  #isStuck = false;
 
   constructor(options: IoThreadOptions<Types>) {
     this.#options = options;
@@ -112,6 +114,8 @@ export class IoThread<Types extends ProgramTypes> implements TimerListener {
   }
 
   onRecord(kind: number, id: number, bytes: Uint8Array, end: number): void {
+    // A released stream would miss the next check.
+    if (kind === Kind.released) this.#setStuck(false);
     const stream = this.#streamOf(id);
     if (kind === Kind.close || kind === Kind.released) this.#streams.delete(id);
     if (kind === Kind.close) stream.onSocketClosed();
@@ -128,14 +132,21 @@ export class IoThread<Types extends ProgramTypes> implements TimerListener {
 
   /** Ends a stuck thread. It counts checks instead of time, so a pause of the process ends none. */
   onTimer(): void {
-    const { ioCheckMs, ioIdleChecksMax, ioStartChecksMax } = serverLimits;
+    const { ioCheckMs, ioIdleChecksMax, ioStartChecksMax, ioSuspectChecks } = serverLimits;
     const { progress } = this.#link;
     this.#idleChecks = progress === this.#lastProgress ? this.#idleChecks + 1 : 0;
     this.#lastProgress = progress;
     if (this.#idleChecks >= (this.isReady ? ioIdleChecksMax : ioStartChecksMax))
       return this.#end.abort(new Error(`no response for ${this.#idleChecks * ioCheckMs} ms`));
+    this.#setStuck(this.#idleChecks >= ioSuspectChecks);
     this.#link.post({ type: 'ping' });
     this.#timer = this.#options.clock.startTimer(ioCheckMs, this, 0);
+  }
+
+  #setStuck(isStuck: boolean): void {
+    if (isStuck === this.#isStuck) return;
+    this.#isStuck = isStuck;
+    for (const stream of this.#streams.values()) stream.onStuck(isStuck);
   }
 
   async #start(): Promise<boolean> {

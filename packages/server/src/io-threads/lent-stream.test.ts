@@ -6,6 +6,7 @@ import { serverLimits } from '../base/limits.ts';
 import { NegotiatingStream } from '../listener/negotiating-stream.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
 import { IoThread } from './io-thread.ts';
+import { Link } from './link.ts';
 import { SocketChannel } from './socket-channel.ts';
 import { MovingStream } from './testing/moving-stream.ts';
 import { Recorder } from './testing/recorder.ts';
@@ -124,6 +125,27 @@ test('a stuck thread closes its lent and recalled streams, and no other', unixOn
   }
   local.client.write('a');
   await local.events.until(() => local.events.length === 1);
+});
+
+test('a stream is stuck only until its thread responds or releases it', unixOnly, async (t) => {
+  const clock = new ManualClock();
+  const thread = startThread(clock);
+  t.after(() => thread.close());
+  const { moving, events } = await open(t, thread);
+  moving.move();
+  let progress = -1;
+  t.mock.getter(Link.prototype, 'progress', () => progress);
+  const suspectMs = (serverLimits.ioSuspectChecks + 1) * serverLimits.ioCheckMs;
+  clock.advance(suspectMs);
+  assert.equal(events.isStuck, true);
+  progress -= 1;
+  clock.advance(serverLimits.ioCheckMs);
+  assert.equal(events.isStuck, false);
+  clock.advance(suspectMs);
+  assert.equal(events.isStuck, true);
+  moving.move();
+  while (moving.returnCount === 0) await nextTurn();
+  assert.equal(events.isStuck, false);
 });
 
 test('a socket that waits in the channel of a failed thread stays open', unixOnly, async (t) => {

@@ -108,6 +108,10 @@ export class LentStream implements ClientStream, StreamReceiver {
     if (!this.isFull) this.#receiver?.onDrain();
   }
 
+  onStuck(isStuck: boolean): void {
+    this.#receiver?.onStuck?.(isStuck);
+  }
+
   /** All bytes from the thread are delivered. */
   onEnd(): void {
     if (this.#state === 'ended') return;

@@ -95,6 +95,11 @@ export class RemoteStream implements ClientStream {
     }
   }
 
+  /** The thread has stopped responding, or responds again. */
+  onStuck(isStuck: boolean): void {
+    this.#receiver?.onStuck?.(isStuck);
+  }
+
   /** The socket is closed, or its thread has ended. */
   onSocketClosed(): void {
     this.#isWritable = false;

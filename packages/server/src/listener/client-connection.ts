@@ -59,10 +59,11 @@ export type ClientPeer = Pick<ClientConnection, 'address' | 'port' | 'portKind'>
 export interface ConnectionEvents {
   onBytes(connection: ClientConnection, bytes: Uint8Array, end: number): void;
   onDrain(connection: ClientConnection): void;
+  onStuck(connection: ClientConnection, isStuck: boolean): void;
   onClose(connection: ClientConnection): void;
 }
 
-/** Adds the connection to the events of its stream, in less memory than three closures. */
+/** Adds the connection to the events of its stream, in less memory than closures. */
 export class ConnectionReceiver implements StreamReceiver {
   readonly #connection: ClientConnection;
   readonly #events: ConnectionEvents;
@@ -78,6 +79,10 @@ export class ConnectionReceiver implements StreamReceiver {
 
   onDrain(): void {
     this.#events.onDrain(this.#connection);
+  }
+
+  onStuck(isStuck: boolean): void {
+    this.#events.onStuck(this.#connection, isStuck);
   }
 
   onClose(): void {

@@ -205,8 +205,9 @@ export class ClientListener {
 
   #admits(address: string, count: number): boolean {
     const { maxClientCnxns, maxCnxns } = this.#config;
-    const total = this.#network.connections.size;
-    if (maxClientCnxns > 0 && count >= maxClientCnxns) {
+    const { connections, stuck } = this.#network;
+    const total = connections.size;
+    if (maxClientCnxns > 0 && count >= stuck.raise(maxClientCnxns, address)) {
       this.counters.addressLimitReached += 1;
       logRefusal(
         this.#log,
@@ -219,7 +220,7 @@ export class ClientListener {
       );
       return false;
     }
-    if (maxCnxns > 0 && total >= maxCnxns) {
+    if (maxCnxns > 0 && total >= stuck.raise(maxCnxns)) {
       this.counters.totalLimitReached += 1;
       logRefusal(this.#log, 'max-cnxns', 'connection rejected: maxCnxns is reached', {
         address,

@@ -43,6 +43,8 @@ export interface StreamReceiver {
    * after its last reply. Without this method, the stream closes itself.
    */
   onEnd?(): void;
+  /** The I/O thread of the stream has stopped responding, or responds again. May be repeated. */
+  onStuck?(isStuck: boolean): void;
   /** The stream is closed. Called once, for every cause. */
   onClose(): void;
 }

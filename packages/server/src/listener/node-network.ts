@@ -13,6 +13,7 @@ import {
 import { type ClientStream, tlsFirstByte } from './client-stream.ts';
 import { DeadlineQueue } from './deadline-queue.ts';
 import { LongAnswers, type WordAnswer } from './long-answers.ts';
+import { StuckConnections } from './stuck-connections.ts';
 
 /** Receives the events of client connections. `Replica` has these methods. */
 export interface ClientEvents {
@@ -62,6 +63,7 @@ export interface NodeNetworkOptions {
  * The connections of clients. It parses only the first length; the replica parses the requests.
  */
 export class NodeNetwork implements Network, ConnectionEvents {
+  readonly stuck: StuckConnections = new StuckConnections();
   readonly #options: NodeNetworkOptions;
   readonly #connections = new Map<ConnectionId, ClientConnection>();
   readonly #handshakes: DeadlineQueue<ClientConnection>;
@@ -165,8 +167,13 @@ export class NodeNetwork implements Network, ConnectionEvents {
     else if (connection.phase === Phase.client) this.#options.turn.scheduleEnd();
   }
 
+  onStuck(connection: ClientConnection, isStuck: boolean): void {
+    this.stuck.set(connection, isStuck && this.#connections.has(connection.id));
+  }
+
   onClose(connection: ClientConnection): void {
     connection.phase = Phase.closing;
+    this.stuck.set(connection, false);
     this.#handshakes.remove(connection);
     this.#closings.remove(connection);
     const known = this.#connections.delete(connection.id);

@@ -6,6 +6,7 @@ export class Recorder implements StreamReceiver {
   readonly parts: Buffer[] = [];
   length = 0;
   isClosed = false;
+  isStuck = false;
   afterBytes: () => void = () => {};
   #onEvent: () => void = () => {};
 
@@ -37,6 +38,10 @@ export class Recorder implements StreamReceiver {
 
   onDrain(): void {
     this.#onEvent();
+  }
+
+  onStuck(isStuck: boolean): void {
+    this.isStuck = isStuck;
   }
 
   onClose(): void {
