@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import type { Socket } from 'node:net';
 import { buffer, text } from 'node:stream/consumers';
 import test, { after, type TestContext } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
@@ -38,6 +39,17 @@ async function openWithHeldByte(t: TestContext) {
   opened.client.write('a');
   while (!mock.calls.some(({ arguments: [, , , length] }) => length === 1)) await nextTurn();
   return opened;
+}
+
+/** Sends the byte of the next socket alone, as it arrives when no descriptor is free. */
+function loseNextDescriptor(t: TestContext, method: 'lend' | 'pass' = 'lend'): void {
+  const lend = Reflect.get(SocketChannel.prototype, 'lend');
+  function lose(this: SocketChannel, socket: Socket, onDone?: () => void): void {
+    // Node does not report the end of a write without a handle.
+    lend.call(this, {} as Socket, () => {});
+    process.nextTick(onDone ?? (() => socket.destroy()));
+  }
+  t.mock.method(SocketChannel.prototype, method, lose, { times: 1 });
 }
 
 test('an echo has each byte once and in order during 100 loans', unixOnly, async (t) => {
@@ -146,6 +158,38 @@ test('a stream is stuck only until its thread responds or releases it', unixOnly
   moving.move();
   while (moving.returnCount === 0) await nextTurn();
   assert.equal(events.isStuck, false);
+});
+
+for (const next of ['send', 'recall', 'close', 'destroy'] as const) {
+  test(`a loan without a descriptor loses nothing before a ${next}`, unixOnly, async (t) => {
+    const { client, moving, stream, events } = await open(t);
+    loseNextDescriptor(t);
+    moving.move();
+    stream.send(Buffer.from('1'));
+    if (next === 'recall') moving.move();
+    stream.send(Buffer.from('2'));
+    if (next === 'close' || next === 'destroy') {
+      stream[next]();
+    } else {
+      client.write('a');
+      await events.until(() => events.length === 1);
+      stream.close();
+    }
+    assert.equal(await text(client), next === 'destroy' ? '' : '12');
+    await events.untilClosed();
+    assert.equal(moving.returnCount, 1);
+  });
+}
+
+test('a socket that was given away closes if no descriptor arrives', unixOnly, async (t) => {
+  await shared.started;
+  const [client, accepted] = await socketPair(t, 'plain');
+  loseNextDescriptor(t, 'pass');
+  const stream = shared.adopt(accepted, 'plain');
+  const events = new Recorder(stream);
+  stream.send(Buffer.from('1'));
+  await events.untilClosed();
+  assert.equal(await text(client), '');
 });
 
 test('a socket that waits in the channel of a failed thread stays open', unixOnly, async (t) => {

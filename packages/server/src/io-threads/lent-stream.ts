@@ -3,7 +3,7 @@ import type { Id } from '@meerkat/protocol';
 import { serverLimits } from '../base/limits.ts';
 import type { ClientStream, StreamReceiver } from '../listener/client-stream.ts';
 import { SocketStream } from '../listener/socket-stream.ts';
-import type { RemoteStream } from './remote-stream.ts';
+import type { Lender, RemoteStream } from './remote-stream.ts';
 
 /**
  * Stands in for a plain stream while an I/O thread has a second descriptor of its socket. The
@@ -16,7 +16,7 @@ import type { RemoteStream } from './remote-stream.ts';
  * | `released` | the bytes that the thread has read before | the socket |
  * | `ended` | the socket | the socket |
  */
-export class LentStream implements ClientStream, StreamReceiver {
+export class LentStream implements ClientStream, StreamReceiver, Lender {
   readonly secure = false;
   readonly identities: readonly Id[] = [];
   readonly #socket: Socket;
@@ -29,6 +29,8 @@ export class LentStream implements ClientStream, StreamReceiver {
   /** Bounded by the sender, because it counts as unsent. */
   readonly #queue: Buffer[] = [];
   #queuedBytes = 0;
+  /** Bytes that precede the queue. The remote stream still counts them as unsent. */
+  readonly #returned: Buffer[] = [];
   #closing: 'close' | 'destroy' | null = null;
   #isReading: boolean;
   #isInChannel = true;
@@ -42,6 +44,7 @@ export class LentStream implements ClientStream, StreamReceiver {
     this.#local = new SocketStream(socket);
     this.#isReading = !socket.isPaused();
     this.#remote = remote;
+    remote.lender = this;
     this.#output = remote;
     this.#onEnded = onEnded;
   }
@@ -88,16 +91,15 @@ export class LentStream implements ClientStream, StreamReceiver {
 
   /** Asks the thread for the socket. The loan continues if the thread has unsent bytes for it. */
   recall(): void {
-    if (this.#state !== 'lent' || this.#closing !== null) return;
-    this.#state = 'recalled';
-    this.#remote.recall((isReleased) => {
-      this.#state = isReleased ? 'released' : 'lent';
-      if (isReleased) this.#output = this.#local;
-      this.#queuedBytes = 0;
-      for (const bytes of this.#queue.splice(0)) this.#output.send(bytes);
-      this.#applyClosing();
-      this.onDrain();
-    });
+    if (this.#closing === null) this.#recall();
+  }
+
+  onMissing(): void {
+    this.#recall();
+  }
+
+  onReturned(bytes: Buffer): void {
+    this.#returned.push(bytes);
   }
 
   onBytes(bytes: Uint8Array, end: number): void {
@@ -138,6 +140,20 @@ export class LentStream implements ClientStream, StreamReceiver {
     this.#socket.off('close', this.#end);
     this.#onEnded();
   };
+
+  #recall(): void {
+    if (this.#state !== 'lent' || this.#closing === 'destroy') return;
+    this.#state = 'recalled';
+    this.#remote.recall((isReleased) => {
+      this.#state = isReleased ? 'released' : 'lent';
+      if (isReleased) this.#output = this.#local;
+      this.#queuedBytes = 0;
+      for (const bytes of this.#returned.splice(0)) this.#output.send(bytes);
+      for (const bytes of this.#queue.splice(0)) this.#output.send(bytes);
+      this.#applyClosing();
+      this.onDrain();
+    });
+  }
 
   #applyClosing(): void {
     if (this.#closing !== null && this.#state !== 'recalled') this.#output[this.#closing]();

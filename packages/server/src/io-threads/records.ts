@@ -20,6 +20,10 @@ export const Kind = {
   released: 7,
   /** The I/O thread keeps the socket, because it has unsent bytes. */
   kept: 8,
+  /** No descriptor was free for the socket. The I/O thread waits for `recall` or `close`. */
+  missing: 9,
+  /** Bytes that the I/O thread cannot send, because the socket is missing. */
+  returned: 10,
 } as const;
 
 /** The values that the program of an I/O thread exchanges with the engine's thread. */

@@ -21,6 +21,7 @@ export class Relay implements StreamReceiver {
   #sentBytes = 0;
   #isPeerKnown = false;
   #isReleased = false;
+  #isMissing = false;
 
   constructor(id: number, link: RelayLink, onClosed: () => void) {
     this.#id = id;
@@ -32,13 +33,22 @@ export class Relay implements StreamReceiver {
   start(stream: ClientStream): void {
     this.#stream = stream;
     stream.start(this);
-    for (const [kind, bytes] of this.#early.splice(0)) this.onRecord(kind, bytes, bytes.length);
+    this.#handleEarly();
+  }
+
+  /** Starts if no descriptor was free. A lent socket is still open in the engine's thread. */
+  startWithoutSocket(): void {
+    this.#isMissing = true;
+    this.#link.send(Kind.missing, this.#id);
+    this.#handleEarly();
   }
 
   /** Handles a record of the remote stream. */
   onRecord(kind: number, bytes: Uint8Array, end: number): void {
     const stream = this.#stream;
-    if (stream === null) {
+    if (this.#isMissing) {
+      this.#handleWithoutSocket(kind, bytes, end);
+    } else if (stream === null) {
       this.#early.push([kind, Buffer.from(bytes.subarray(0, end))]);
     } else if (kind === Kind.bytes) {
       this.#sentBytes += end;
@@ -82,6 +92,19 @@ export class Relay implements StreamReceiver {
   onClose(): void {
     this.#link.send(this.#isReleased ? Kind.released : Kind.close, this.#id);
     this.#onClosed();
+  }
+
+  #handleEarly(): void {
+    for (const [kind, bytes] of this.#early.splice(0)) this.onRecord(kind, bytes, bytes.length);
+  }
+
+  #handleWithoutSocket(kind: number, bytes: Uint8Array, end: number): void {
+    if (kind === Kind.bytes) return this.#link.send(Kind.returned, this.#id, bytes, end);
+    if (kind !== Kind.recall && kind !== Kind.close) return;
+    this.#isReleased = kind === Kind.recall;
+    // Nothing may follow the last record of a stream, not even for a second early `close`.
+    this.#isMissing = false;
+    this.onClose();
   }
 
   #returnCredit(unsentBytes: number): void {

@@ -16,6 +16,8 @@ const { ioCreditBytes, ioWindowBytes, ioRecordBytesMin } = serverLimits;
 export class RemoteStream implements ClientStream {
   secure = false;
   identities: readonly Id[] = [];
+  /** Set if the socket is lent. Otherwise a stream whose socket does not arrive is closed. */
+  lender: Lender | null = null;
   readonly #id: number;
   readonly #link: RecordSender;
   #receiver: StreamReceiver | null = null;
@@ -86,6 +88,11 @@ export class RemoteStream implements ClientStream {
     } else if (kind === Kind.credit) {
       this.#sentBytes -= ioCreditBytes;
       if (this.unsentBytes === 0) this.#receiver?.onDrain();
+    } else if (kind === Kind.missing) {
+      if (this.lender === null) this.destroy();
+      else this.lender.onMissing();
+    } else if (kind === Kind.returned) {
+      this.lender?.onReturned(Buffer.from(bytes.subarray(0, end)));
     } else if (kind === Kind.kept) {
       this.#onRecalled?.(false);
     } else {
@@ -136,4 +143,12 @@ export class RemoteStream implements ClientStream {
     if (this.#receiver?.onEnd === undefined) this.close();
     else this.#receiver.onEnd();
   }
+}
+
+/** Has its own descriptor of a socket, and continues with it if the thread has received none. */
+export interface Lender {
+  /** The stream has to be recalled, even after `close`. */
+  onMissing(): void;
+  /** Receives the bytes that were sent before the recall, in order. */
+  onReturned(bytes: Buffer): void;
 }

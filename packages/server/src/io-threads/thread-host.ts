@@ -87,7 +87,7 @@ export class ThreadHost<Types extends ProgramTypes> {
     this.#sockets.shift();
     this.#described.shift();
     const [relay, origin] = described;
-    if (socket === null) relay.onClose();
+    if (socket === null) relay.startWithoutSocket();
     else relay.start(this.#program.open(socketOver(socket), origin));
   }
 }
