@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
 import type { TestContext } from 'node:test';
 import { connect, type ZooKeeper } from '@meerkat/client';
+import { SocketStream } from '#packages/server/dist/listener/socket-stream.js';
 import { type Settings, TlsServer, watchWorkers } from './security/support/tls-server.ts';
 import { peerTest } from './support/peers.ts';
 import { until } from './support/until.ts';
@@ -74,13 +76,35 @@ peerTest(
       );
     await untilMoves(1);
     await plain.create('/mine', '', { mode: 'ephemeral' });
-    await workers.at(-1)?.terminate();
-    await untilMoves(2);
-    for (const client of [plain, secure]) await client.getData('/mine');
+    // This plain client stays in the main thread.
+    const lend = t.mock.getter(SocketStream.prototype, 'idleSocket', () => null);
+    const bystander = await session(t, server);
+    losses.push(countLosses(bystander));
+    const read = (client: ZooKeeper) => Array.from({ length: 100 }, () => client.getData('/mine'));
+    const interrupted = Promise.allSettled(read(plain));
+    await Promise.all([workers.at(-1)?.terminate(), ...read(secure), ...read(bystander)]);
+    await interrupted;
+    lend.mock.restore();
+    await untilMoves(3);
+    for (const client of [plain, secure, bystander]) await client.getData('/mine');
     assert.deepEqual(
       losses.map((count) => count()),
-      [1, 0],
+      [1, 0, 0],
     );
     assert.equal(await server.metric('meerkat_io_thread_failures'), 1);
   },
 );
+
+peerTest('replies of a megabyte arrive intact during 20 moves', ['openssl'], async (t) => {
+  const server = await start(t, 'random');
+  const data = randomBytes(1_000_000);
+  const clients = await Promise.all(Array.from({ length: 4 }, () => session(t, server)));
+  const losses = clients.map(countLosses);
+  await clients[0]?.create('/long', data);
+  await until('enough connections have moved', async () => {
+    const reads = [...clients, ...clients].map((client) => client.getData('/long'));
+    for (const read of await Promise.all(reads)) assert.ok(data.equals(read.data ?? assert.fail()));
+    return (await server.metric('meerkat_io_thread_moves')) >= 20;
+  });
+  assert.ok(losses.every((count) => count() === 0));
+});

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { fstatSync, readdirSync, statSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { buffer, text } from 'node:stream/consumers';
 import test, { after, type TestContext } from 'node:test';
@@ -68,6 +69,20 @@ test('an echo has each byte once and in order during 100 loans', unixOnly, async
   client.end();
   assert.equal(await echo, sent);
   assert.ok(moving.returnCount >= 100);
+});
+
+test('50 loans leave no descriptor open', { skip: process.platform !== 'linux' }, async (t) => {
+  const { moving } = await open(t);
+  const { _handle } = moving.stream.idleSocket as unknown as { _handle: { fd: number } };
+  const inode = fstatSync(_handle.fd).ino;
+  while (moving.returnCount < 50) {
+    moving.move();
+    await nextTurn();
+  }
+  const files = readdirSync('/proc/self/fd').map((name) =>
+    statSync(`/proc/self/fd/${name}`, { throwIfNoEntry: false }),
+  );
+  assert.equal(files.filter((file) => file?.isSocket() && file.ino === inode).length, 1);
 });
 
 test('bytes that the thread has read come before those in the socket', unixOnly, async (t) => {

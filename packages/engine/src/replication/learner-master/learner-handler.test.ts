@@ -113,6 +113,18 @@ test('a learner that reads at once gets its snapshot in slices, and later packet
   assert.deepEqual(network.timers, []);
 });
 
+test('a learner that closes during a pause leaves no timer and no open stream', () => {
+  const network = new Network();
+  const link = linkOf(network, {});
+  let closes = 0;
+  link.startStream({ writeNext: () => true, close: () => void closes++ });
+  link.flush();
+  assert.equal(network.timers.length, 1);
+  link.close();
+  link.onDrained();
+  assert.deepEqual([network.timers, closes, network.sent.length], [[], 1, 2]);
+});
+
 test('a saturated leader spends a third of its time on a snapshot', () => {
   const network = new Network();
   const link = linkOf(network, {});
