@@ -6,6 +6,7 @@ export * from './authors/author-notes.ts';
 export * from './authors/authors.ts';
 export * from './base/archive-error.ts';
 export * from './base/limits.ts';
+export { hidesRecords } from './base/log-end.ts';
 export * from './base/paths.ts';
 export * from './base/point.ts';
 export * from './base/transaction.ts';

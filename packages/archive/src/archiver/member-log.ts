@@ -1,6 +1,7 @@
 import { follows, LogFileReader, type LogSource, listLogs, listSnapshots } from '@meerkat/engine';
 import { counterOf, epochOf, JuteWriter, type Zxid } from '@meerkat/protocol';
 import { backupLimits } from '../base/limits.ts';
+import { hidesRecords } from '../base/log-end.ts';
 import { type LogPosition, type Segment, SegmentBuilder } from '../store/segment.ts';
 import {
   type ArchivedMember,
@@ -65,7 +66,7 @@ export class MemberLog {
     visit: (record: LogFileReader) => boolean,
   ): LogEnd | null {
     let last = after.record === null ? after.zxid : null;
-    let isDamaged = false;
+    const ended: OpenLog[] = [];
     for (const { path, reader } of this.#readers(after.zxid)) {
       while (reader.next()) {
         const { zxid } = reader;
@@ -76,7 +77,7 @@ export class MemberLog {
           this.#mark(path, reader);
         } else if (zxid > after.zxid) {
           if (last === progress.zxid) return 'complete';
-          if (last === null || !this.#isNext(last, zxid, progress, isDamaged)) return 'gap';
+          if (last === null || !this.#isNext(last, zxid, progress, ended)) return 'gap';
           if (last < after.zxid) throw new ForkError(after.zxid);
           if (zxid > progress.zxid) return 'complete';
           const isStopped = !visit(reader);
@@ -84,18 +85,26 @@ export class MemberLog {
           if (isStopped) return null;
         }
         last = zxid;
-        isDamaged = false;
+        if (ended.length > 0) ended.length = 0;
       }
-      isDamaged ||= reader.ending !== 'clean' && reader.ending !== 'empty';
+      ended.push({ path, reader });
     }
     if (last === progress.zxid || after.zxid === progress.zxid) return 'complete';
     if (last === null || !this.#isUnbroken(last, progress.zxid + 1, progress)) return 'gap';
-    return counterOf(progress.zxid) === 0 && last >= after.zxid ? 'complete' : 'unwritten';
+    if (counterOf(progress.zxid) !== 0 || last < after.zxid) return 'unwritten';
+    return ended.some((log) => this.#hidesRecords(log)) ? 'gap' : 'complete';
   }
 
-  #isNext(last: Zxid, next: Zxid, progress: MemberProgress, isDamaged: boolean): boolean {
+  /** @param ended the logs that have ended since `last` */
+  #isNext(last: Zxid, next: Zxid, progress: MemberProgress, ended: readonly OpenLog[]): boolean {
     if (next === last + 1) return true;
-    return !isDamaged && follows(last, next) && this.#isUnbroken(last, next, progress);
+    const isDamaged = (log: OpenLog) =>
+      (log.reader.ending !== 'clean' && log.reader.ending !== 'empty') || this.#hidesRecords(log);
+    return follows(last, next) && !ended.some(isDamaged) && this.#isUnbroken(last, next, progress);
+  }
+
+  #hidesRecords({ path, reader }: OpenLog): boolean {
+    return hidesRecords(this.#member.disk, path, reader);
   }
 
   /**
@@ -111,7 +120,7 @@ export class MemberLog {
     return !provesGap && unbrokenFrom !== null && unbrokenFrom <= last;
   }
 
-  *#readers(fromZxid: Zxid): Generator<{ path: string; reader: LogFileReader }> {
+  *#readers(fromZxid: Zxid): Generator<OpenLog> {
     const { disk, folders } = this.#member;
     const logs = listLogs(disk, folders.logs);
     const first = logs.findLastIndex(({ zxid }) => zxid <= fromZxid);
@@ -153,6 +162,11 @@ export class MemberLog {
  * | `gap` | the logs do not have the position, or do not continue it |
  */
 export type LogEnd = 'complete' | 'unwritten' | 'behind' | 'gap';
+
+interface OpenLog {
+  readonly path: string;
+  readonly reader: LogFileReader;
+}
 
 interface Bookmark {
   readonly path: string;

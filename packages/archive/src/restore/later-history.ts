@@ -79,9 +79,9 @@ export class LaterHistory {
   async #readUntilDamage(logs: readonly SourceLog[], readAhead?: number): Promise<number> {
     let count = 0;
     await this.#attempt(async () => {
-      for await (const { log, reader } of openLogs(logs, readAhead)) {
+      for await (const { log, file, reader } of openLogs(logs, readAhead)) {
         while (reader.next()) this.#add(reader);
-        const damage = damageAtEnd(log, reader);
+        const damage = damageAtEnd(log, file, reader);
         if (damage !== null) throw damage;
         count++;
       }

@@ -1,6 +1,7 @@
 import { follows, LogFileReader, type LogSource, logsFrom } from '@meerkat/engine';
 import { counterOf, formatZxid, JuteError, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
+import { endingNow, hidesRecords } from '../base/log-end.ts';
 import type { Source, SourceLog, SourceSnapshot } from './source.ts';
 
 /** A record of a log. Its body is `bytes[start, end)`, valid until the next record is read. */
@@ -31,7 +32,7 @@ export async function readRecords(
   let last = afterZxid;
   // An unreadable end is harmless if another log has the very next transaction.
   let damage: ArchiveError | null = null;
-  for await (const { log, reader } of openLogs(logs, source.readAhead)) {
+  for await (const { log, file, reader } of openLogs(logs, source.readAhead)) {
     while (reader.next()) {
       const { zxid } = reader;
       if (zxid <= last) continue;
@@ -48,7 +49,7 @@ export async function readRecords(
       last = zxid;
       damage = null;
     }
-    damage = damageAtEnd(log, reader) ?? damage;
+    damage = damageAtEnd(log, file, reader) ?? damage;
   }
   if (damage !== null) throw damage;
   // A zxid with the counter 0 is the start of an epoch, not a transaction.
@@ -60,11 +61,11 @@ export async function readRecords(
 export async function* openLogs(
   logs: readonly SourceLog[],
   readAhead = 0,
-): AsyncGenerator<{ log: SourceLog; reader: LogFileReader }> {
+): AsyncGenerator<{ log: SourceLog; file: LogSource; reader: LogFileReader }> {
   for await (const { log, file } of openAhead(logs, readAhead)) {
     const reader = new LogFileReader(file, log.path);
     try {
-      yield { log, reader };
+      yield { log, file, reader };
     } finally {
       reader.close();
     }
@@ -104,10 +105,23 @@ export function isNext(
   return !snapshots.some(({ zxid }) => zxid > last && zxid < next);
 }
 
-/** Returns the error for a log that cannot be read to its end. A torn last record is no error. */
-export function damageAtEnd(log: SourceLog, reader: LogFileReader): ArchiveError | null {
+/**
+ * Returns the error for a log that cannot be read to its end. A last record that is torn, or that a
+ * server is writing, is no error.
+ */
+export function damageAtEnd(
+  log: SourceLog,
+  file: LogSource,
+  reader: LogFileReader,
+): ArchiveError | null {
   if (reader.ending === 'foreign') return damagedLog(log, reader, 'it does not start with "ZKLG"');
-  return reader.ending === 'mismatch' ? damagedLog(log, reader, 'the checksum is wrong') : null;
+  if (reader.ending === 'mismatch') {
+    const isWrong = endingNow(file, log.path, reader) === 'mismatch';
+    return isWrong ? damagedLog(log, reader, 'the checksum is wrong') : null;
+  }
+  if (!hidesRecords(file, log.path, reader)) return null;
+  const place = reader.record === 0 ? 'at its start' : `after ${formatZxid(reader.zxid)}`;
+  return damagedLog(log, reader, `it is damaged ${place}, and has later transactions`);
 }
 
 /** Returns the error for the current record of a reader. */

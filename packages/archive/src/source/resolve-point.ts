@@ -68,7 +68,9 @@ export async function findBoundary(source: Source, point: Point): Promise<Bounda
   let lastIn: Stamp | null = null;
   let damage: ArchiveError | null = null;
   for (const run of orderedRuns(await source.logs(), point)) {
-    for await (const { log, reader } of openLogs(run.slice(await lastIncludedLog(run, point)))) {
+    for await (const { log, file, reader } of openLogs(
+      run.slice(await lastIncludedLog(run, point)),
+    )) {
       while (reader.next()) {
         if (lastIn !== null && reader.zxid <= lastIn.zxid) continue;
         const stamp = { zxid: reader.zxid, timeMs: timeIn(reader.bytes, reader.start) };
@@ -80,7 +82,7 @@ export async function findBoundary(source: Source, point: Point): Promise<Bounda
         damage = null;
       }
       const isExact = point.kind === 'zxid' && point.zxid === lastIn?.zxid;
-      if (!isExact) damage ??= damageAtEnd(log, reader);
+      if (!isExact) damage ??= damageAtEnd(log, file, reader);
     }
   }
   if (damage !== null) throw damage;

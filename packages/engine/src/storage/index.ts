@@ -16,6 +16,7 @@ export * from './files/storage-error.ts';
 export * from './log/log-file-reader.ts';
 export { fileHeaderBytes, follows, recordHeadBytes, writeLogHeader } from './log/log-format.ts';
 export * from './log/log-replay.ts';
+export { classifyTail, findRecord } from './log/log-tail.ts';
 export * from './log/transaction-log.ts';
 export * from './log/truncate-log.ts';
 export * from './purge.ts';

@@ -99,6 +99,14 @@ test('a damaged end of a log is not taken for the end of its epoch', async () =>
   assert.equal((await archiver.runRound()).storedZxid, 2);
 });
 
+test('zeros in the middle of a log are not taken for the end of its epoch', async () => {
+  const { member, archiver } = await begun();
+  const [headerBytes, recordBytes] = [16, 45];
+  member.log(3, 4, 5).log(epoch + 1);
+  member.files.get('log.3')?.fill(0, headerBytes + recordBytes, headerBytes + 2 * recordBytes);
+  assert.equal((await archiver.runRound()).storedZxid, 2);
+});
+
 test('a history with another last transaction, or without it, is a fork', async () => {
   const { member, archiver } = await begun();
   member.log(1, epoch + 1);

@@ -46,7 +46,7 @@ export function scanLog(log: SourceLog, file: LogSource): ScannedLog {
     }
     offsets.push(reader.offset);
     const layout = { runs, offsets, lastOffset, bareCloses };
-    return { layout, recordsByPath, damage: damageAtEnd(log, reader) };
+    return { layout, recordsByPath, damage: damageAtEnd(log, file, reader) };
   } catch (error) {
     throw error instanceof JuteError ? damagedLog(log, reader, error.message) : error;
   } finally {

@@ -1,4 +1,4 @@
-import { ArchiveError } from '@meerkat/archive';
+import { ArchiveError, hidesRecords } from '@meerkat/archive';
 import { fileHeaderBytes, LogFileReader, type LogSource, recordHeadBytes } from '@meerkat/engine';
 import { printable } from '../../terminal/printable.ts';
 
@@ -38,7 +38,7 @@ export class LogFile {
   /**
    * Yields all complete records.
    *
-   * @throws PartialRecordError when a record lacks its end mark
+   * @throws PartialRecordError when a record lacks its end mark, or records follow after zeros
    */
   *records(): Generator<RawRecord> {
     let reader = new LogFileReader(this.#disk, this.path);
@@ -54,6 +54,11 @@ export class LogFile {
         reader = new LogFileReader(this.#disk, this.path, from);
       }
       if (reader.ending === 'partial') this.#reportPartial(reader.offset);
+      if (hidesRecords(this.#disk, this.path, reader)) {
+        throw new PartialRecordError(
+          `${this.path} is damaged at offset ${reader.offset}, and has later transactions.`,
+        );
+      }
     } finally {
       reader.close();
     }

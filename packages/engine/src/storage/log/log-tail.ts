@@ -1,7 +1,6 @@
 import { assert } from '@meerkat/protocol';
 import { adler32 } from '../../base/checksums.ts';
-import type { Disk } from '../../base/ports.ts';
-import { isZero } from './log-file-reader.ts';
+import { isZero, type LogSource } from './log-file-reader.ts';
 import { bodyBytesMin, recordEnd, recordHeadBytes } from './log-format.ts';
 
 /**
@@ -37,7 +36,7 @@ const sectorBytes = 512;
  * @param tearBytesMax reach of unsynced writes, except for a single longer record
  */
 export function classifyTail(
-  disk: Disk,
+  disk: LogSource,
   path: string,
   offset: number,
   whole: boolean,
@@ -75,7 +74,7 @@ export function findRecord(bytes: Uint8Array, from: number): number {
 }
 
 /** Returns the length that a record claims, if the file is long enough; else 0. */
-function claimedBytes(disk: Disk, path: string, offset: number, restBytes: number): number {
+function claimedBytes(disk: LogSource, path: string, offset: number, restBytes: number): number {
   const head = disk.readRange(path, offset, recordHeadBytes);
   if (head.length < recordHeadBytes) return 0;
   const length = new DataView(head.buffer, head.byteOffset).getInt32(8);
