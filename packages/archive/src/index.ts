@@ -41,6 +41,7 @@ export * from './store/chunks.ts';
 export * from './store/documents.ts';
 export * from './store/line.ts';
 export * from './store/line-source.ts';
+export * from './store/lost-end.ts';
 export * from './store/ports.ts';
 export * from './store/prune.ts';
 export * from './store/repository.ts';

@@ -4,6 +4,7 @@ import { ArchiveError } from '../base/archive-error.ts';
 import type { Source } from '../source/source.ts';
 import type { Line, Range } from '../store/line.ts';
 import { lineSource, type Stage } from '../store/line-source.ts';
+import { requireEnd } from '../store/lost-end.ts';
 import type { Repository } from '../store/repository.ts';
 import { verifyLine } from '../store/verify-line.ts';
 import { digestOf, rebuildTree } from './rebuild-tree.ts';
@@ -17,6 +18,7 @@ import { digestOf, rebuildTree } from './rebuild-tree.ts';
  */
 export async function drill(repository: Repository, options: DrillOptions): Promise<DrillReport> {
   const line = await repository.currentLine();
+  if (line !== null) await requireEnd(line);
   const ranges = (await line?.ranges()) ?? [];
   const newest = ranges.at(-1);
   if (line === null || newest === undefined) {
@@ -24,7 +26,6 @@ export async function drill(repository: Repository, options: DrillOptions): Prom
       `The newest line of ${repository.objects.store.address} has no usable full backup. Take one with \`meerkat backup now\`.`,
     );
   }
-  await requireNewestRange(line);
   // The restore comes first: an old damaged object must not prevent new full backups.
   const restored = await restoreEnd(line, newest, options);
   for (const each of await repository.lines()) await verifyLine(each);
@@ -71,17 +72,6 @@ export interface DrillGap {
   readonly beforeZxid: Zxid;
   /** Whether no earlier drill has reported it. */
   readonly isNew: boolean;
-}
-
-/** Without its manifests, a range is not listed, and the one before it passes for the end. */
-async function requireNewestRange(line: Line): Promise<void> {
-  const chain = (await line.chains()).at(-1);
-  const backups = await line.fullBackups();
-  if (chain === undefined || backups.some(({ zxid }) => zxid >= chain.baseZxid)) return;
-  throw new ArchiveError(
-    `The transactions from ${formatZxid(chain.baseZxid)} on cannot be restored: their full backup ` +
-      'is missing. Take one with `meerkat backup now`.',
-  );
 }
 
 async function restoreEnd(line: Line, range: Range, options: DrillOptions) {

@@ -69,6 +69,10 @@ export interface RestoreRequest extends TreeEdits {
   readonly point: Point;
   /** Further histories of the ensemble: the other lines of its store. */
   readonly otherSources?: readonly Source[];
+  /** The highest epoch that the store shows, also in objects that no source has. */
+  readonly storedEpoch?: number;
+  /** Whether the store has lost transactions from after the end of `source`. */
+  readonly hasLostEnd?: boolean;
   /** The `server.N` lines that the store has recorded for `source`. */
   readonly recordedMembers?: readonly string[] | undefined;
   /** Whether the members may differ from those of the source. */
@@ -134,10 +138,11 @@ async function readFuture(
   const configVersion = member.config.ensemble?.members.version ?? 0;
   const zxid = Math.max(targetZxid, stored.highestZxid, own.highestZxid, configVersion);
   return {
-    epoch: Math.max(epochOf(asZxid(zxid)), member.acceptedEpoch()),
+    epoch: Math.max(epochOf(asZxid(zxid)), member.acceptedEpoch(), request.storedEpoch ?? 0),
     lastTimeMs: Math.max(stored.last?.timeMs ?? 0, own.last?.timeMs ?? 0),
     // The files of a stale member, or of an ensemble that was started empty, prove nothing.
-    isComplete: own.hasWanted && own.damage === null && !own.hasGap && !stored.hasGap,
+    isComplete:
+      own.hasWanted && own.damage === null && !own.hasGap && !stored.hasGap && !request.hasLostEnd,
     unstored: own.hasWanted && own.last?.zxid !== stored.last?.zxid ? own.last : null,
   };
 }

@@ -3,7 +3,6 @@ import { counterOf } from '@meerkat/protocol';
 import { backupLimits } from '../base/limits.ts';
 import { memoryFile } from '../source/memory-file.ts';
 import type { Source, SourceLog, SourceSnapshot } from '../source/source.ts';
-import { numberName } from './layout.ts';
 import type { Line, Range } from './line.ts';
 import type { Chunks } from './ports.ts';
 
@@ -25,7 +24,7 @@ export async function lineSource(line: Line, stage: Stage): Promise<Source> {
   const logs: SourceLog[] = [];
   for (const range of ranges) for await (const log of logsOf(address, range)) logs.push(log);
   return {
-    name: `${address}/${numberName(line.number)}`,
+    name: line.address,
     readAhead: backupLimits.fetchesMax,
     snapshots: async () => snapshots,
     logs: async () => logs,

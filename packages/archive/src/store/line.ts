@@ -33,6 +33,21 @@ export class Line {
     this.#suffix = suffix;
   }
 
+  /** The value of `--source` that names this line. */
+  get address(): string {
+    return `${this.objects.store.address}/${numberName(this.number)}`;
+  }
+
+  /** Whether a range has begun. Logs and restored members show that even if its start is lost. */
+  async hasBegun(): Promise<boolean> {
+    for (const folder of ['ranges/', 'logs/', 'restore/ready/']) {
+      for await (const key of this.objects.store.list(`${this.prefix}${folder}`)) {
+        if (/\/(\d+\.json|log\.[^/]+)$/.test(key)) return true;
+      }
+    }
+    return false;
+  }
+
   /** Returns the manifests, oldest first. The log may not reach the `coveredZxid` of some. */
   async fullBackups(): Promise<FullBackup[]> {
     const backups: FullBackup[] = [];

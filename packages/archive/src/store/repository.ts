@@ -89,7 +89,7 @@ export class Repository {
   async currentLine(afterNumber = 0): Promise<Line | null> {
     for (const number of (await this.#lineNumbers(afterNumber)).reverse()) {
       const line = this.#line(number, await this.objects.document(originKey(number), originShape));
-      if (line.origin.reason !== 'restore' || (await line.chains()).length > 0) return line;
+      if (line.origin.reason !== 'restore' || (await line.hasBegun())) return line;
     }
     return null;
   }

@@ -278,5 +278,14 @@ test('a standalone server does not pass for an ensemble whose members are not re
 test('a drill fails when the newest range has lost its full backup', async () => {
   const { line, zxid, runDrill } = await setUp([create('/a')]);
   await line.objects.putDocument(line.rangeKey(2), { baseZxid: zxid + 5 });
-  await assert.rejects(runDrill(), /their full backup is missing/);
+  await assert.rejects(runDrill(), /its full backup is missing/);
+});
+
+test('a drill fails when the newest range has lost its start', async () => {
+  const { line, runDrill } = await setUp([create('/a')]);
+  await line.objects.put(
+    `${line.prefix}logs/000002/1970-01-01/log.0000000200000001`,
+    Uint8Array.of(),
+  );
+  await assert.rejects(runDrill(), /ranges\/000002\.json is missing/);
 });

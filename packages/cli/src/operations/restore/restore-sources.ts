@@ -3,13 +3,14 @@ import { basename, resolve } from 'node:path';
 import {
   ArchiveError,
   type Line,
-  type Point,
+  lostEndOf,
   type Repository,
   type RestoreRequest,
   returnDamage,
   type Source,
   type SourceSnapshot,
   type StoppedMember,
+  shownEpoch,
 } from '@meerkat/archive';
 import { compressionOf, listSnapshots } from '@meerkat/engine';
 import { asZxid } from '@meerkat/protocol';
@@ -17,6 +18,7 @@ import { NodeDisk } from '@meerkat/server';
 import { pointBefore } from '../base/arguments.ts';
 import { openSource } from '../source/open-source.ts';
 import { isStore, openRepository, splitPlace, storeSource } from '../stores/open-repository.ts';
+import { chooseLine, type StoredLine } from './choose-line.ts';
 import type { RestoreOptions } from './restore-options.ts';
 
 /** Returns the histories that the first member reads, and the point in them. */
@@ -24,23 +26,28 @@ export async function openHistories(
   member: StoppedMember,
   repository: Repository | null,
   options: RestoreOptions,
-): Promise<Pick<RestoreRequest, 'source' | 'point' | 'otherSources' | 'recordedMembers'>> {
+): Promise<RestoreRequest> {
   const point = options.before ? pointBefore(options.before) : (options.at ?? { kind: 'latest' });
   const lines = (await repository?.lines()) ?? [];
   const currentNumber = (await repository?.currentLine())?.number ?? 0;
   const stored = await Promise.all(
-    lines.map(async (line) => ({
-      line,
-      source: await (line.number < currentNumber ? earlierSource(line) : storeSource(line)),
-    })),
+    lines.map((line) => (line.number < currentNumber ? earlierLine(line) : storedLine(line))),
   );
+  const storedEpoch = Math.max(0, ...(await Promise.all(lines.map(shownEpoch))));
   const sources = stored.map(({ source }) => source);
-  if (options.back) return { source: formerFiles(member), point, otherSources: sources };
+  if (options.back)
+    return { source: formerFiles(member), point, otherSources: sources, storedEpoch };
   const place = options.source ?? '';
   if (repository === null) return { source: await openFiles(place), point };
   const { line, source } = await chooseLine(stored, place, point);
-  const otherSources = sources.filter((each) => each !== source);
-  return { source, point, otherSources, recordedMembers: line.origin.members };
+  return {
+    source,
+    point,
+    storedEpoch,
+    otherSources: sources.filter((each) => each !== source),
+    recordedMembers: line.origin.members,
+    hasLostEnd: stored.some((each) => each.line.number >= line.number && each.lostEnd !== null),
+  };
 }
 
 /** Opens the value of `--source` if it is a store or one of its lines; otherwise returns null. */
@@ -61,41 +68,16 @@ export function snapshotFile(path: string): SourceSnapshot {
   };
 }
 
-interface StoredLine {
-  readonly line: Line;
-  readonly source: Source;
-}
-
 /** Reports damage only when the line is read, so that the later lines can be restored. */
-async function earlierSource(line: Line): Promise<Source> {
-  const source = await storeSource(line).catch(returnDamage);
-  if (!(source instanceof Error)) return source;
-  const fail = () => Promise.reject(source);
-  return { name: line.prefix, snapshots: fail, logs: fail };
+async function earlierLine(line: Line): Promise<StoredLine> {
+  const stored = await storedLine(line).catch(returnDamage);
+  if (!(stored instanceof Error)) return stored;
+  const fail = () => Promise.reject(stored);
+  return { line, source: { name: line.prefix, snapshots: fail, logs: fail }, lostEnd: null };
 }
 
-/** Returns the line that `place` names, or the newest one that had begun at the point. */
-async function chooseLine(
-  lines: readonly StoredLine[],
-  place: string,
-  point: Point,
-): Promise<StoredLine> {
-  const { number } = splitPlace(place);
-  let chosen: StoredLine | undefined;
-  for (const each of lines
-    .filter(({ line }) => number === null || line.number === number)
-    .reverse()) {
-    const [first] = await each.source.snapshots();
-    if (first === undefined) continue;
-    const isLater =
-      point.kind === 'zxid'
-        ? first.zxid > point.zxid
-        : point.kind === 'time' && each.line.origin.createdMs > point.timeMs;
-    chosen = each;
-    if (!isLater) break;
-  }
-  if (chosen !== undefined) return chosen;
-  throw new ArchiveError(`${place} has no full backup. See \`meerkat backup list\`.`);
+async function storedLine(line: Line): Promise<StoredLine> {
+  return { line, lostEnd: await lostEndOf(line), source: await storeSource(line) };
 }
 
 function formerFiles(member: StoppedMember): Source {

@@ -7,6 +7,7 @@ import {
   lineSource,
   type ObjectStore,
   Repository,
+  requireEnd,
   type Source,
 } from '@meerkat/archive';
 import { AesCipher } from './aes-cipher.ts';
@@ -30,7 +31,7 @@ export async function openRepository(
 /**
  * Opens a line: `<store>/000002`, or the newest one with a usable full backup for `<store>`.
  *
- * @throws ArchiveError
+ * @throws ArchiveError also when `<store>` has lost the end of its history
  */
 export async function openLine(
   place: string,
@@ -39,6 +40,7 @@ export async function openLine(
   const { address, number } = splitPlace(place);
   const repository = await openRepository(address, keyFile);
   for (const line of (await repository.lines()).reverse()) {
+    if (number === null) await requireEnd(line);
     const isWanted = number === null ? (await line.ranges()).length > 0 : line.number === number;
     if (isWanted) return { repository, line };
   }

@@ -1,0 +1,62 @@
+/** Finds the history that a store still shows after it has lost the objects to restore it. */
+import { epochOf } from '@meerkat/protocol';
+import { ArchiveError } from '../base/archive-error.ts';
+import { leadingNumber, numberName, zxidOfKey } from './layout.ts';
+import type { Line } from './line.ts';
+
+/**
+ * Returns the reason why the newest range of a line cannot be restored. An earlier range or line
+ * must not pass for the end of the backup then. Returns null also for a line that has not begun.
+ */
+export async function lostEndOf(line: Line): Promise<string | null> {
+  // In this order, a range that begins meanwhile does not look like one that has lost objects.
+  const loggedNumber = await lastLoggedRange(line, 0);
+  const hasBegun = await line.hasBegun();
+  const chains = await line.chains();
+  const number = Math.max(loggedNumber, chains.at(-1)?.number ?? 0, hasBegun ? 1 : 0);
+  if (number <= ((await line.ranges()).at(-1)?.chain.number ?? 0)) return null;
+  const chain = chains.find((each) => each.number === number);
+  if (chain === undefined) return `${line.rangeKey(number)} is missing`;
+  if (!(await line.fullBackups()).some(({ zxid }) => zxid >= chain.baseZxid)) {
+    return `range ${number} has begun, but its full backup is missing`;
+  }
+  return loggedNumber < number ? null : `the logs of range ${number} end within its full backup`;
+}
+
+/** Returns the error for a result of `lostEndOf`. */
+export function lostEndError(line: Line, reason: string): ArchiveError {
+  return new ArchiveError(
+    `The end of ${line.address} cannot be restored: ${reason}. Replace the objects with copies. ` +
+      'If the ensemble runs, begin a new backup with `meerkat backup init --new-line`. ' +
+      'For an earlier state, pass the address of a line from `meerkat backup list` instead of the store.',
+  );
+}
+
+/** @throws ArchiveError when the newest range of a line cannot be restored */
+export async function requireEnd(line: Line): Promise<void> {
+  const reason = await lostEndOf(line);
+  if (reason !== null) throw lostEndError(line, reason);
+}
+
+/** Returns the highest epoch in the name and the keys of a line, whether it is usable or not. */
+export async function shownEpoch(line: Line): Promise<number> {
+  let epoch = Number(/^r(\d+)$/.exec(line.origin.name ?? '')?.[1] ?? 0);
+  for await (const key of line.objects.store.list(line.prefix)) {
+    const zxid = zxidOfKey(key);
+    if (zxid !== null) epoch = Math.max(epoch, epochOf(zxid));
+  }
+  return epoch;
+}
+
+/** Looks at one key of each range, and skips the others. */
+async function lastLoggedRange(line: Line, afterNumber: number): Promise<number> {
+  const folder = `${line.prefix}logs/`;
+  for await (const key of line.objects.store.list(
+    folder,
+    `${folder}${numberName(afterNumber)}/~`,
+  )) {
+    const number = leadingNumber(key.slice(folder.length)) ?? 0;
+    if (number > afterNumber) return lastLoggedRange(line, number);
+  }
+  return afterNumber;
+}
