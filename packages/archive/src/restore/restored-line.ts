@@ -44,7 +44,12 @@ export class RestoredLine {
   /** Returns the newest line of a store if a restore has begun it; otherwise null. */
   static async newest(repository: Repository): Promise<RestoredLine | null> {
     const line = await repository.currentLine();
-    if (line?.origin.reason !== 'restore') return null;
+    return line && RestoredLine.of(line);
+  }
+
+  /** Returns null unless a restore has begun the line. */
+  static async of(line: Line): Promise<RestoredLine | null> {
+    if (line.origin.reason !== 'restore') return null;
     return new RestoredLine(line, await line.objects.document(factsKey(line), factsShape));
   }
 

@@ -1,4 +1,13 @@
-import { ArchiveError, type Line, lostEndError, type Point, type Source } from '@meerkat/archive';
+import {
+  ArchiveError,
+  type Line,
+  lostEndError,
+  type Point,
+  RestoredLine,
+  returnDamage,
+  type Source,
+} from '@meerkat/archive';
+import { formatZxid } from '@meerkat/protocol';
 import { splitPlace } from '../stores/open-repository.ts';
 
 /** A line of the store that a restore reads. */
@@ -38,6 +47,7 @@ export async function chooseLine(
   if (chosen === undefined) {
     throw new ArchiveError(`${place} has no full backup. See \`meerkat backup list\`.`);
   }
+  if (isOpen) await refuseUnusedRestore(chosen, lines);
   return chosen;
 }
 
@@ -45,4 +55,31 @@ async function refuseLostEnd({ line, lostEnd }: StoredLine, point: Point): Promi
   if (lostEnd === null) return;
   const endMs = (await line.ranges()).at(-1)?.throughTimeMs ?? 0;
   if (point.kind !== 'time' || point.timeMs >= endMs) throw lostEndError(line, lostEnd);
+}
+
+/** A restore that no server has run may be a mistake, which a second try must not repeat. */
+async function refuseUnusedRestore(
+  chosen: StoredLine,
+  lines: readonly StoredLine[],
+): Promise<void> {
+  const restore = (await isUnusedRestore(chosen)) ? await RestoredLine.of(chosen.line) : null;
+  if (restore === null) return;
+  const { name, facts } = restore;
+  for (const earlier of lines.slice(0, lines.indexOf(chosen)).reverse()) {
+    const ranges = await earlier.line.ranges().catch(returnDamage);
+    if (ranges instanceof Error) return;
+    const endZxid = ranges.at(-1)?.throughZxid;
+    if (endZxid === undefined || (await isUnusedRestore(earlier))) continue;
+    if (endZxid <= facts.targetZxid) return;
+    const same = chosen === lines.at(-1) ? `--as ${name}` : `--source ${chosen.line.address}`;
+    throw new ArchiveError(
+      `Cannot choose a line: the restore ${name} went back to ${formatZxid(facts.targetZxid)}, and ` +
+        `the store has no transaction after it. The line before it goes on to ${formatZxid(endZxid)}. ` +
+        `For the state of ${name}, pass ${same}. For the other one, pass --source ${earlier.line.address}.`,
+    );
+  }
+}
+
+async function isUnusedRestore({ line, source }: StoredLine): Promise<boolean> {
+  return line.origin.reason === 'restore' && (await source.logs()).length === 0;
 }
