@@ -29,7 +29,7 @@ export * from './restore/restored-line.ts';
 export * from './restore/stopped-member.ts';
 export * from './source/folder-source.ts';
 export * from './source/load-snapshot.ts';
-export * from './source/memory-file.ts';
+export * from './base/memory-file.ts';
 export * from './source/read-records.ts';
 export * from './source/resolve-point.ts';
 export * from './source/snapshot-decoder.ts';

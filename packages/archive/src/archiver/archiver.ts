@@ -8,6 +8,7 @@ import type { LogPosition } from '../store/segment.ts';
 import { StoreError } from '../store/store-errors.ts';
 import type { ArchiverStatus } from './archiver-status.ts';
 import { AuthorCollector } from './author-collector.ts';
+import { hasStartedEmpty } from './empty-start.ts';
 import { type ArchivedMember, ForkError, type MemberProgress, shortLogsError } from './member.ts';
 import { type LogEnd, MemberLog } from './member-log.ts';
 import { storeSnapshot } from './member-snapshot.ts';
@@ -179,6 +180,9 @@ export class Archiver {
   async #beginRange(target: Target): Promise<void> {
     const { member, clock } = this.#ports;
     const { line, chain } = target;
+    if (chain !== null && (await hasStartedEmpty(member, line, chain))) {
+      throw new ForkError((await chain.end()).zxid, true);
+    }
     const zxidMin = chain === null ? 0 : Math.max(chain.baseZxid + 1, (await chain.end()).zxid);
     const backup = await storeSnapshot(member, line, zxidMin, clock.wallMs());
     if (backup === null) {
@@ -244,7 +248,7 @@ async function moveToNewestChain(target: Target): Promise<void> {
 function behindError(stored: LogPosition, { zxid }: MemberProgress): ArchiveError {
   return new ArchiveError(
     `The member is at ${formatZxid(zxid)}, behind the backup at ${formatZxid(stored.zxid)}. ` +
-      'If the ensemble has started over, run `meerkat backup init --new-line`.',
+      'If the ensemble has started over, restore it, or keep it with `meerkat backup init --new-line`.',
   );
 }
 

@@ -25,10 +25,14 @@ export interface MemberProgress {
 
 /** The history of a member contradicts the stored one. */
 export class ForkError extends ArchiveError {
-  constructor(zxid: Zxid) {
+  /** @param hasStartedEmpty whether the member's history is known to begin after `zxid` */
+  constructor(zxid: Zxid, hasStartedEmpty = false) {
+    const cause = hasStartedEmpty
+      ? 'The ensemble has started with an empty tree. To get the old one back, see docs/worst-night.md.'
+      : 'The member has lost writes (forceSync=no), or has other files.';
     super(
       `The history has forked: the backup ends with a transaction ${formatZxid(zxid)} that is not ` +
-        "in this member's history. The member has lost writes (forceSync=no), or has other files. " +
+        `in this member's history. ${cause} ` +
         'If its state is the right one, continue with `meerkat backup init --new-line`.',
     );
   }

@@ -35,6 +35,8 @@ export const archiveLimits = {
   counterStepsMax: 100_000,
   /** Number of transactions with which a plan advances one ACL version. */
   aclVersionStepsMax: 100,
+  /** Size of a snapshot that may have only sessions and the znodes of an empty tree. */
+  emptySnapshotBytesMax: 33_554_432,
   /** Assumed limit for the difference between the clocks of two members. */
   clockSkewMsMax: 60_000,
 } as const;

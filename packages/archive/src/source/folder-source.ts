@@ -9,7 +9,7 @@ import {
 import { JuteWriter } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import { archiveLimits } from '../base/limits.ts';
-import { memoryFile } from './memory-file.ts';
+import { memoryFile } from '../base/memory-file.ts';
 import type { Source } from './source.ts';
 
 /** The methods of a disk that a folder source uses. */

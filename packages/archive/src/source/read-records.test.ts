@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { asZxid } from '@meerkat/protocol';
+import { memoryFile } from '../base/memory-file.ts';
 import { logOf, sourceOf } from '../testing/logged-history.ts';
-import { memoryFile } from './memory-file.ts';
 import { readRecords } from './read-records.ts';
 import { resolvePoint } from './resolve-point.ts';
 import type { Source } from './source.ts';

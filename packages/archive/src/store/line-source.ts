@@ -1,7 +1,7 @@
 import type { LogSource } from '@meerkat/engine';
 import { counterOf } from '@meerkat/protocol';
 import { backupLimits } from '../base/limits.ts';
-import { memoryFile } from '../source/memory-file.ts';
+import { memoryFile } from '../base/memory-file.ts';
 import type { Source, SourceLog, SourceSnapshot } from '../source/source.ts';
 import type { Line, Range } from './line.ts';
 import type { Chunks } from './ports.ts';

@@ -7,7 +7,7 @@ import {
   writeLogHeader,
 } from '@meerkat/engine';
 import { asZxid, formatZxid, JuteError, JuteWriter, type Zxid } from '@meerkat/protocol';
-import { memoryFile } from '../source/memory-file.ts';
+import { memoryFile } from '../base/memory-file.ts';
 import { startsWith } from './chunks.ts';
 
 /**

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { memoryFile } from '../base/memory-file.ts';
 import { folderSource, type SourceDisk } from '../source/folder-source.ts';
-import { memoryFile } from '../source/memory-file.ts';
 import type { Source } from '../source/source.ts';
 
 /** The folder with data directories of a Java server. */

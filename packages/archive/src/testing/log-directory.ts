@@ -1,7 +1,7 @@
 import { adler32, type ReadableFile } from '@meerkat/engine';
 import { JuteWriter, OpCode, utf8, writeSetDataTxn } from '@meerkat/protocol';
+import { memoryFile } from '../base/memory-file.ts';
 import { folderSource } from '../source/folder-source.ts';
-import { memoryFile } from '../source/memory-file.ts';
 import type { Source } from '../source/source.ts';
 
 /** A data directory in memory, for logs of setData transactions and their indexes. */

@@ -1,6 +1,6 @@
 import { adler32 } from '@meerkat/engine';
 import { asZxid, JuteWriter, OpCode, utf8 } from '@meerkat/protocol';
-import { memoryFile } from '../source/memory-file.ts';
+import { memoryFile } from '../base/memory-file.ts';
 import type { Source, SourceLog } from '../source/source.ts';
 
 /** A transaction without changes. Its time defaults to 0. */

@@ -1,8 +1,8 @@
 import { LogFileReader, type LogSource } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
 import { ArchiveError } from '../../base/archive-error.ts';
+import { memoryFile } from '../../base/memory-file.ts';
 import { decodeTransaction, type Transaction } from '../../base/transaction.ts';
-import { memoryFile } from '../../source/memory-file.ts';
 import type { SourceLog } from '../../source/source.ts';
 import { IndexFile } from './index-file.ts';
 import { type IndexFolder, unlessUnusable } from './index-folder.ts';

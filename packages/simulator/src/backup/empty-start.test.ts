@@ -1,0 +1,79 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { Archiver, ForkError } from '@meerkat/archive';
+import { epochOf } from '@meerkat/protocol';
+import { ScriptedCluster } from '../cluster/scripted-cluster.ts';
+import { create, type Operation, remove } from '../model/operations.ts';
+import { ScriptedClient } from '../standalone/scripted-client.ts';
+import { scriptedBackup } from '../testing/scripted-backup.ts';
+import { archivedMember } from './archived-member.ts';
+
+/** Three members, and a backup of some operations in epoch 1. */
+async function setUp(...operations: Operation[]) {
+  const cluster = new ScriptedCluster({}).start();
+  const { line, openRepository } = await scriptedBackup();
+  const write = (...writes: Operation[]) => {
+    const client = ScriptedClient.open(cluster.server(cluster.leader));
+    for (const each of writes) assert.equal(client.call(...each).err, 0);
+    cluster.advance(20);
+  };
+  const archive = (member = cluster.leader) => {
+    const ports = { member: archivedMember(member, true), clock: cluster.clock, openRepository };
+    return new Archiver(ports).archiveNow();
+  };
+  const restart = (wipedIds: number[]) => {
+    for (const member of cluster.members) member.crash('kill');
+    for (const member of wipedIds.map((id) => cluster.member(id))) {
+      member.wipe();
+      member.disk.place(`${member.config.dataDir}/initialize`, new Uint8Array(0));
+    }
+    cluster.start();
+  };
+  const takeSnapshots = () => {
+    for (const { replica } of cluster.members) replica?.member?.context.storage.beginSnapshot();
+    cluster.advance(100);
+  };
+  write(...operations);
+  await archive();
+  return { cluster, line, write, archive, restart, takeSnapshots };
+}
+
+for (const [state, writes, hasSnapshot] of [
+  ['no transaction', [], true],
+  ['new znodes', [create('/a'), create('/b')], true],
+  ['new znodes that only its log has', [create('/a')], false],
+  ['znodes that it has deleted again', [create('/b'), remove('/b')], true],
+] as const) {
+  test(`an ensemble that has started empty is a fork, with ${state}`, async () => {
+    const { cluster, line, write, archive, restart, takeSnapshots } = await setUp(create('/a'));
+    restart([1, 2, 3]);
+    restart([]);
+    if (writes.length > 0) write(...writes);
+    if (hasSnapshot) takeSnapshots();
+    const [chain] = await line.chains();
+    assert.ok(chain && cluster.leader.lastProcessedZxid > (await chain.end()).zxid);
+    assert.equal(epochOf((await chain.end()).zxid), 1);
+    // Without a transaction, a follower is still behind the backup.
+    for (const member of writes.length > 0 ? cluster.members : [cluster.leader]) {
+      await assert.rejects(archive(member), ForkError);
+    }
+    assert.equal((await line.chains()).length, 1);
+  });
+}
+
+for (const [state, operations] of [
+  ['has znodes', [create('/a')]],
+  ['is empty again', [create('/a'), remove('/a')]],
+  ['has never had a znode', []],
+] as const) {
+  test(`a wiped member with the snapshot of a leader whose tree ${state} is no fork`, async () => {
+    const { cluster, line, write, archive, restart, takeSnapshots } = await setUp(...operations);
+    write();
+    takeSnapshots();
+    restart([1]);
+    write(create('/new'));
+    takeSnapshots();
+    await archive(cluster.member(1));
+    assert.equal((await line.chains()).length, 2);
+  });
+}
