@@ -2,7 +2,7 @@ import { defaultReplicaConfig, OfflineDatabase, type Ports, snapshotChunks } fro
 import { formatZxid, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import type { Source } from '../source/source.ts';
-import type { Line, Range } from '../store/line.ts';
+import { gapsBetween, type Line, type Range, type RangeGap } from '../store/line.ts';
 import { lineSource, type Stage } from '../store/line-source.ts';
 import { requireEnd } from '../store/lost-end.ts';
 import type { Repository } from '../store/repository.ts';
@@ -66,10 +66,8 @@ export interface DrillReport {
   readonly gaps: readonly DrillGap[];
 }
 
-/** The states between two zxids, which cannot be restored. */
-export interface DrillGap {
-  readonly afterZxid: Zxid;
-  readonly beforeZxid: Zxid;
+/** A gap that a drill has found. */
+export interface DrillGap extends RangeGap {
   /** Whether no earlier drill has reported it. */
   readonly isNew: boolean;
 }
@@ -119,13 +117,9 @@ async function compareWithMember(
 }
 
 function gapsOf(ranges: readonly Range[]): DrillGap[] {
-  const lastDrilled = ranges.findLastIndex(({ fullBackups }) =>
+  const lastDrilled = ranges.findLast(({ fullBackups }) =>
     fullBackups.some((each) => each.drilled),
   );
-  return ranges.flatMap(({ fromZxid: beforeZxid }, index) => {
-    const afterZxid = ranges[index - 1]?.throughZxid ?? beforeZxid;
-    return beforeZxid > afterZxid + 1
-      ? [{ afterZxid, beforeZxid, isNew: index > lastDrilled }]
-      : [];
-  });
+  const reportedZxid = lastDrilled?.fromZxid ?? -1;
+  return gapsBetween(ranges).map((gap) => ({ ...gap, isNew: gap.beforeZxid > reportedZxid }));
 }

@@ -3,6 +3,7 @@ import { asZxid, epochOf, makeZxid, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import type { Point, Stamp } from '../base/point.ts';
 import type { Source } from '../source/source.ts';
+import type { RangeGap } from '../store/line.ts';
 import type { Chunks } from '../store/ports.ts';
 import { type Ephemeral, editTree, listEphemerals, type TreeEdits } from './edit-tree.ts';
 import { HighestNumbers } from './highest-numbers.ts';
@@ -55,6 +56,7 @@ export async function planRestore(
     raised,
     lastTimeMs: future.lastTimeMs,
     unstored: future.unstored,
+    gap: request.gaps?.findLast(({ beforeZxid }) => beforeZxid <= target.zxid) ?? null,
     znodeCount: tree.znodes.count - 1,
     products: findProducts(tree),
     members: memberLines(tree),
@@ -73,6 +75,8 @@ export interface RestoreRequest extends TreeEdits {
   readonly storedEpoch?: number;
   /** Whether the store has lost transactions from after the end of `source`. */
   readonly hasLostEnd?: boolean;
+  /** The gaps of `source`, oldest first. */
+  readonly gaps?: readonly RangeGap[];
   /** The `server.N` lines that the store has recorded for `source`. */
   readonly recordedMembers?: readonly string[] | undefined;
   /** Whether the members may differ from those of the source. */
@@ -109,6 +113,8 @@ export interface RestorePlan extends RestoredSnapshot {
   readonly lastTimeMs: number;
   /** The end of the member's own files, if they continue the source. */
   readonly unstored: Stamp | null;
+  /** The last gap before the target. The history before it may be another one. */
+  readonly gap: RangeGap | null;
   readonly products: readonly Product[];
   /** The `server.N` lines. */
   readonly members: readonly string[];

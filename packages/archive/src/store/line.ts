@@ -132,6 +132,20 @@ export interface Range {
   readonly throughTimeMs: number | null;
 }
 
+/** The states between two zxids, which cannot be restored. */
+export interface RangeGap {
+  readonly afterZxid: Zxid;
+  readonly beforeZxid: Zxid;
+}
+
+/** Returns the gaps between ranges, oldest first. */
+export function gapsBetween(ranges: readonly Range[]): RangeGap[] {
+  return ranges.flatMap(({ fromZxid: beforeZxid }, index) => {
+    const afterZxid = ranges[index - 1]?.throughZxid ?? beforeZxid;
+    return beforeZxid > afterZxid + 1 ? [{ afterZxid, beforeZxid }] : [];
+  });
+}
+
 /** Returns the key of a snapshot's manifest. */
 export function manifestKey({ key }: FullBackup): string {
   return key.replace(/(\.gz)?$/, '.json');

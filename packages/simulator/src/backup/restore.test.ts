@@ -3,6 +3,7 @@ import test from 'node:test';
 import {
   Archiver,
   drill,
+  gapsBetween,
   joinRestore,
   lineSource,
   planRestore,
@@ -256,8 +257,8 @@ for (const digestEnabled of [true, false]) {
   });
 }
 
-test('only the first drill after a gap reports it as new', async () => {
-  const { cluster, line, zxid: afterZxid, write, runDrill } = await setUp([]);
+test('only the first drill after a gap reports it as new, and every plan names it', async () => {
+  const { cluster, line, zxid: afterZxid, write, plan, runDrill } = await setUp([]);
   const zxid = write(create('/a'), create('/b'));
   cluster.leader.replica?.member?.context.storage.beginSnapshot();
   cluster.advance(100);
@@ -267,6 +268,9 @@ test('only the first drill after a gap reports it as new', async () => {
   for (const isNew of [true, false]) {
     assert.deepEqual((await runDrill()).gaps, [{ afterZxid, beforeZxid: zxid, isNew }]);
   }
+  const gaps = gapsBetween(await line.ranges());
+  assert.deepEqual((await plan({ gaps })).gap, { afterZxid, beforeZxid: zxid });
+  assert.equal((await plan({ gaps, point: { kind: 'zxid', zxid: afterZxid } })).gap, null);
 });
 
 test('a standalone server does not pass for an ensemble whose members are not recorded', async () => {

@@ -63,11 +63,14 @@ function description(report: Report): string[] {
 }
 
 function planNotes(plan: RestorePlan, { file, options }: Report): (string | false)[] {
-  const { expiringCount, unstored, target } = plan;
+  const { expiringCount, unstored, target, gap } = plan;
   return [
     `${counted(plan.znodeCount, 'znode')} in epoch ${plan.epoch}; ${digestTexts[target.digest]}`,
     `${counted(plan.sessionCount, 'session')} and ${counted(plan.ephemerals.length, 'ephemeral')} left out`,
     raisedText(plan),
+    gap !== null &&
+      `the backup has a gap between ${formatZxid(gap.afterZxid)} and ${formatZxid(gap.beforeZxid)}; ` +
+        `for the state before it, pass --at ${formatZxid(gap.afterZxid)}`,
     options.openAcl === true && 'every client has all permissions',
     expiringCount > 0 &&
       `${counted(expiringCount, 'TTL znode')} will expire within a minute${options.renewTtl ? '' : '; see --renew-ttl'}`,
@@ -186,6 +189,7 @@ function reportJson(report: Report): object {
 function planJson(plan: RestorePlan): object {
   const {
     target,
+    gap,
     unstored,
     znodeCount,
     sessionCount,
@@ -199,6 +203,7 @@ function planJson(plan: RestorePlan): object {
     lastIn: target.lastIn && stampJson(target.lastIn),
     firstOut: target.firstOut && stampJson(target.firstOut),
     unstored: unstored && stampJson(unstored),
+    gap: gap && { after: formatZxid(gap.afterZxid), before: formatZxid(gap.beforeZxid) },
     digest: target.digest,
     znodeCount,
     sessionCount,

@@ -2,6 +2,7 @@ import { statSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import {
   ArchiveError,
+  gapsBetween,
   type Line,
   lostEndOf,
   type Repository,
@@ -45,6 +46,7 @@ export async function openHistories(
     point,
     storedEpoch,
     otherSources: sources.filter((each) => each !== source),
+    gaps: gapsBetween(await line.ranges()),
     recordedMembers: line.origin.members,
     hasLostEnd: stored.some((each) => each.line.number >= line.number && each.lostEnd !== null),
   };
