@@ -9,12 +9,18 @@ export async function runOperation(
   options: { readonly json?: boolean },
   action: () => Promise<number> | Promise<void>,
 ): Promise<void> {
+  let hasLostOutput = false;
+  // Neither a full disk nor a reader that leaves, as `head` does, interrupts an operation.
+  process.stderr.on('error', () => {});
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-    // A reader that leaves, such as `head`, must not interrupt an operation that writes.
-    if (error.code !== 'EPIPE') throw error;
+    if (error.code === 'EPIPE' || hasLostOutput) return;
+    hasLostOutput = true;
+    process.exitCode = 1;
+    printNote(`Cannot write the output: ${error.message}. Free some space, or send it elsewhere.`);
   });
   try {
-    process.exitCode = (await action()) ?? 0;
+    const status = (await action()) ?? 0;
+    process.exitCode = hasLostOutput ? 1 : status;
   } catch (error) {
     if (!(error instanceof Error) || programmingErrors.has(error.name)) throw error;
     if (options.json) printJson({ error: error.message });

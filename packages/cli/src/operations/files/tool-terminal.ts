@@ -8,10 +8,11 @@ import { printable } from '../../terminal/printable.ts';
  */
 export class ToolTerminal {
   #pending = '';
+  #outputError: unknown;
   #input: Interface | undefined;
   #answers: AsyncIterator<string, undefined> | undefined;
 
-  /** Runs a tool, which ends without an error when its reader has left, as `head` does. */
+  /** Runs a tool until it ends or its output fails. `runOperation` reports such a failure. */
   static async run(tool: (terminal: ToolTerminal) => Promise<void>): Promise<void> {
     const terminal = new ToolTerminal();
     try {
@@ -21,7 +22,7 @@ export class ToolTerminal {
         await terminal.flush();
       }
     } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'EPIPE') throw error;
+      if (error !== terminal.#outputError) throw error;
     } finally {
       terminal.#input?.close();
     }
@@ -53,7 +54,11 @@ export class ToolTerminal {
     this.#pending = '';
     if (text === '') return;
     await new Promise<void>((resolve, reject) => {
-      process.stdout.write(text, (error) => (error ? reject(error) : resolve()));
+      process.stdout.write(text, (error) => {
+        if (!error) return resolve();
+        this.#outputError = error;
+        reject(error);
+      });
     });
   }
 }
