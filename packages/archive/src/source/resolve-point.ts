@@ -123,6 +123,7 @@ function includes(point: Point, { zxid, timeMs }: Stamp): boolean {
 
 function describePoint(point: Point): string {
   if (point.kind === 'latest') return 'the latest state';
+  if (point.kind === 'zxid' && point.zxid < 0) return 'a state before 0x0';
   return point.kind === 'zxid' ? formatZxid(point.zxid) : new Date(point.timeMs).toJSON();
 }
 

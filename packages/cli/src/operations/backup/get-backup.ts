@@ -33,18 +33,27 @@ export async function getBackup(folder: string, options: GetOptions): Promise<vo
     await storeSource(line),
     options.at ?? { kind: 'latest' },
   );
-  await mkdir(folder, { recursive: true });
-  const unfinished = await mkdtemp(join(folder, 'unfinished-'));
-  try {
-    await writeFiles(line, zxid, unfinished);
-    await rename(unfinished, target);
-  } finally {
-    await rm(unfinished, { recursive: true, force: true });
-  }
+  await writeFolder(line, zxid, folder).catch((error: unknown) => {
+    if (!(error instanceof Error && 'syscall' in error)) throw error;
+    throw new ArchiveError(
+      `Cannot write to ${folder}: ${error.message}. Free some space, or name another folder.`,
+    );
+  });
   if (options.json)
     return printJson({ folder, zxid: formatZxid(zxid), ...(lastIn && stampJson(lastIn)) });
   printLine(`wrote ${target} at ${lastIn === null ? formatZxid(zxid) : stampText(lastIn)}`);
   printLine('It has the old sessions and zxids. To serve the old clients, use `meerkat restore`.');
+}
+
+async function writeFolder(line: Line, zxid: Zxid, folder: string): Promise<void> {
+  await mkdir(folder, { recursive: true });
+  const unfinished = await mkdtemp(join(folder, 'unfinished-'));
+  try {
+    await writeFiles(line, zxid, unfinished);
+    await rename(unfinished, join(folder, versionDirectory));
+  } finally {
+    await rm(unfinished, { recursive: true, force: true });
+  }
 }
 
 async function writeFiles(line: Line, zxid: Zxid, folder: string): Promise<void> {

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import {
   ArchiveError,
   joinRestore,
@@ -95,6 +96,11 @@ class MemberRestore {
 
   async #join(name: string): Promise<Outcome> {
     const line = /^r\d+$/.test(name) ? await this.#lineNamed(name) : null;
+    if (line === null && !existsSync(name)) {
+      throw new ArchiveError(
+        `Cannot restore: --as is ${name}, expected a name like r100 or the path of a snapshot. The first member has printed it.`,
+      );
+    }
     const file = (await line?.snapshot(temporaryFile)) ?? snapshotFile(name);
     const restored = await joinRestore(
       this.#member,

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { closeSync, fstatSync, openSync, readSync, unlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Chunks } from '@meerkat/archive';
+import { ArchiveError, type Chunks } from '@meerkat/archive';
 import type { LogSource } from '@meerkat/engine';
 
 /**
@@ -11,10 +11,10 @@ import type { LogSource } from '@meerkat/engine';
  */
 export async function temporaryFile(content: Chunks): Promise<LogSource> {
   const path = join(tmpdir(), `meerkat-${randomUUID()}`);
-  const file = openSync(path, 'wx+', 0o600);
+  const file = inTemporaryFolder(() => openSync(path, 'wx+', 0o600));
   try {
     unlinkSync(path);
-    for await (const chunk of content) writeFileSync(file, chunk);
+    for await (const chunk of content) inTemporaryFolder(() => writeFileSync(file, chunk));
   } catch (error) {
     closeSync(file);
     throw error;
@@ -37,4 +37,15 @@ export async function temporaryFile(content: Chunks): Promise<LogSource> {
       };
     },
   };
+}
+
+function inTemporaryFolder<Result>(write: () => Result): Result {
+  try {
+    return write();
+  } catch (error) {
+    throw new ArchiveError(
+      `Cannot write a temporary file in ${tmpdir()}: ${(error as Error).message}. ` +
+        'Free some space, or set TMPDIR to a folder with room for an uncompressed snapshot.',
+    );
+  }
 }

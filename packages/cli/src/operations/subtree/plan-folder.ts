@@ -115,6 +115,8 @@ export class PlanFolder {
         Buffer.concat([checksum(format, name, body), body]),
       );
     } catch (error) {
+      const unfinished = join(this.path, `${name}.tmp`);
+      if (existsSync(unfinished)) rmSync(unfinished);
       throw unwritable(error);
     }
   }

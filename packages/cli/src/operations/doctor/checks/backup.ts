@@ -23,9 +23,11 @@ export function checkBackup(backup: BackupState | null, nowMs: number): Finding[
       ),
     ];
   }
+  // The probe is an empty object, which even a full store accepts.
+  const writable = status?.state === 'spooling' ? '' : 'is writable and ';
   return [
     archiver,
-    ...orOk(gapsOf(ranges), 'the store is writable and has no gap'),
+    ...orOk(gapsOf(ranges), `the store ${writable}has no gap`),
     lastDrill(ranges, nowMs),
   ];
 }

@@ -180,6 +180,7 @@ test('a backup is reported for its age, spool, gaps, store and last drill', () =
   expect(check({ completeMs: nowMs - 60_000 }), /^warning the backup is/);
   expect(check({ completeMs: 0, updatedMs: 0 }), /^critical the archiver last ran/);
   expect(check({ state: 'spooling', isSpoolFull: true }), /^critical.*full spool/);
+  assert.ok(!JSON.stringify(check({ state: 'spooling' })).includes('writable'));
   expect(check({}, [range(1, 2), range(5, 6)]), /gap between 0x2 and 0x5/, /last drilled/);
   expect(checkBackup({ status, ranges: new Error('Denied.') }, nowMs), /^critical Denied$/);
 });
