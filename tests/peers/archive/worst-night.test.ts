@@ -94,6 +94,13 @@ test('the commands for the worst night bring back a subtree, a value, and the en
   await reader.runNext([first], zxidBeside('40 -> 4000', await reader.runNext([first])));
   assert.equal((await zk.getData('/app/config')).text, '{"max":40,"log":"debug"}');
 
+  for (const member of ensemble.members) {
+    const history = [meerkatPath, 'history', '-r', '/', '--source', configurationOf(member)];
+    await untilLogged(member.dataDirectory, app.zxid);
+    const { stderr } = await runProgramOk(process.execPath, history);
+    assert.doesNotMatch(stderr, /has no transactions before/);
+  }
+
   const store = temporaryDirectory('store');
   await zk.close();
   await backup(['now', configurationOf(first), '--store', store]);

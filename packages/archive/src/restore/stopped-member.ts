@@ -75,9 +75,10 @@ export class StoppedMember {
     return `${this.#directory}/${snapshotFileName(makeZxid(epoch, 0), 'none')}`;
   }
 
-  /** Returns the directory in `dataDir` to which the restore into an epoch moves the old files. */
-  formerDirectory(epoch: number): string {
-    return `${this.config.dataDir}/${formerPrefix}${epoch}`;
+  /** Returns the directories to which the restore into an epoch moves the old files. */
+  formerDirectories(epoch: number): string[] {
+    const { dataDir, dataLogDir } = this.config;
+    return [...new Set([dataDir, dataLogDir])].map((parent) => `${parent}/${formerPrefix}${epoch}`);
   }
 
   /** Writes the snapshot beside the old files, where no server reads it. */

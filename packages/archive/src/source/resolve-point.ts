@@ -3,7 +3,7 @@ import { counterOf, epochOf, formatZxid, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import type { Point, Stamp } from '../base/point.ts';
 import { damageAtEnd, isNext, openLogs } from './read-records.ts';
-import type { Source, SourceLog } from './source.ts';
+import { earlierLineHint, type Source, type SourceLog } from './source.ts';
 
 /** The logged transactions on both sides of a point. */
 export interface Boundary {
@@ -34,14 +34,15 @@ export async function resolvePoint(source: Source, point: Point): Promise<Resolv
       includes(point, file),
   );
   const zxid = (snapshot ?? lastIn)?.zxid;
-  const missing = (reason: string) =>
+  const missing = (reason: string, hint = '') =>
     new ArchiveError(
       `Cannot find ${describePoint(point)} in ${source.name}: ${reason}. ` +
-        'Choose another zxid or time, or another source.',
+        `Choose another zxid or time, or another source.${hint}`,
     );
   if (zxid === undefined) {
     const first = firstOut ?? snapshots[0];
-    throw missing(first ? `it starts at ${describeStamp(first)}` : 'it has no snapshot or log');
+    const reason = first ? `it starts at ${describeStamp(first)}` : 'it has no snapshot or log';
+    throw missing(reason, earlierLineHint(source));
   }
   const resolved = { zxid, lastIn: snapshot === undefined ? lastIn : null, firstOut };
   if (point.kind === 'zxid' && point.zxid === zxid) return resolved;

@@ -7,6 +7,8 @@ export interface Source {
   readonly name: string;
   /** The parent of the logs' `version-2` on this machine; absent for stores and loose files. */
   readonly dataLogDir?: string;
+  /** The address of the line that has the history before this one. */
+  readonly earlierName?: string;
   /** Number of logs that are opened ahead of the one that is read. Default: 0. */
   readonly readAhead?: number;
   /** Lists the snapshots, oldest first. */
@@ -36,4 +38,11 @@ export interface SourceSnapshot extends SourceFile {
   readonly coveredZxid?: Zxid;
   /** It contains no change from after this time, ms since 1970. */
   readonly timeMs: number;
+}
+
+/** Returns a sentence about the line before a source, after a space; empty if there is none. */
+export function earlierLineHint({ earlierName }: Source): string {
+  return earlierName === undefined
+    ? ''
+    : ` For the time before this line, pass --source ${earlierName}.`;
 }

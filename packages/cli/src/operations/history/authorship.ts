@@ -36,7 +36,9 @@ export function fullAuthorText(authorship: Authorship): string {
   const text = authorText(authorship);
   if (session === noSession) return text;
   if (author !== null) return `${text} (session ${session})`;
-  return leader === null ? text : `${text} (server ${leader} led then; its notes are not here)`;
+  return leader === null
+    ? text
+    : `${text} (server ${leader} led then; for the author, use its files or the store)`;
 }
 
 /** The session of the deletions of containers and of znodes with a TTL. */

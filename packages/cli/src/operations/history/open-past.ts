@@ -14,7 +14,7 @@ import { NodeDisk } from '@meerkat/server/offline';
 import { printNote } from '../base/run-operation.ts';
 import { openIndexes } from '../source/open-indexes.ts';
 import { openSource } from '../source/open-source.ts';
-import { isStore, openLine, storeSource } from '../stores/open-repository.ts';
+import { isStore, namedSource, openLine } from '../stores/open-repository.ts';
 
 /**
  * Opens `--source`. The files of a member are continued by `--store`, if it has the same history.
@@ -51,8 +51,8 @@ interface Files {
 }
 
 async function storeFiles(place: string): Promise<Files> {
-  const { line } = await openLine(place);
-  return { source: await storeSource(line), notes: storedAuthors(line) };
+  const opened = await openLine(place);
+  return { source: await namedSource(opened), notes: storedAuthors(opened.line) };
 }
 
 async function memberFiles(place: string | undefined): Promise<Files> {

@@ -1,5 +1,7 @@
 import {
+  beginsEmpty,
   type Change,
+  earlierLineHint,
   findBoundary,
   foldDeletions,
   type Gap,
@@ -78,6 +80,7 @@ function print(
     let count = 0;
     for await (const result of results) {
       if (isGap(result)) {
+        if (await isStartOfHistory(result, source)) continue;
         if (options.json) await terminal.line(JSON.stringify(gapJson(result)));
         else printNote(gapText(result, source));
       } else if (isWanted(result, options)) {
@@ -90,7 +93,8 @@ function print(
         if (++count === options.limit) return;
       }
     }
-    const hint = options.recursive ? '' : ' Add -r for the descendants.';
+    const hint =
+      (options.recursive ? '' : ' Add -r for the descendants.') + earlierLineHint(source);
     if (count === 0 && !options.json) printNote(`${source.name} has no matching change.${hint}`);
   });
 }
@@ -100,12 +104,18 @@ function isWanted({ change, transaction }: Revision, { only, session }: ChangesO
   return only?.includes(change.type) ?? true;
 }
 
+async function isStartOfHistory({ afterZxid, beforeZxid }: Gap, source: Source): Promise<boolean> {
+  return afterZxid === 0 && source.earlierName === undefined && beginsEmpty(source, beforeZxid);
+}
+
 function gapJson({ afterZxid, beforeZxid }: Gap): object {
   return { type: 'gap', after: formatZxid(afterZxid), before: formatZxid(beforeZxid) };
 }
 
-function gapText({ afterZxid, beforeZxid }: Gap, { name }: Source): string {
+function gapText({ afterZxid, beforeZxid }: Gap, source: Source): string {
+  const { name } = source;
   const [after, before] = [afterZxid, beforeZxid].map(formatZxid);
-  if (afterZxid === 0) return `${name} has no transactions before ${before}.`;
+  if (afterZxid === 0)
+    return `${name} has no transactions before ${before}.${earlierLineHint(source)}`;
   return `${name} may lack transactions between ${after} and ${before}. Try another source.`;
 }

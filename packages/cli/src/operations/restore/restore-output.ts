@@ -105,10 +105,10 @@ function afterPlan({ running }: Report): string[] {
 }
 
 function afterApply(report: Report): string[] {
-  const former = formerDirectory(report);
+  const former = formerDirectories(report);
   const isOutsideStore = report.kind === 'first' && !report.beginsLine && !report.options.clone;
   return [
-    ...(former === null ? [] : [`The old files are in ${former}.`]),
+    ...(former.length === 0 ? [] : [`The old files are in ${former.join(' and ')}.`]),
     ...(isOutsideStore
       ? ['If this ensemble has a backup, continue it with `meerkat backup init --new-line`.']
       : []),
@@ -166,9 +166,8 @@ function missingVoters({ member, stored }: Report): number[] {
   return voters(member).filter((id) => !ready.includes(id));
 }
 
-function formerDirectory({ member, epoch }: Report): string | null {
-  const path = member.formerDirectory(epoch);
-  return existsSync(path) ? path : null;
+function formerDirectories({ member, epoch }: Report): string[] {
+  return member.formerDirectories(epoch).filter((path) => existsSync(path));
 }
 
 function reportJson(report: Report): object {
@@ -181,7 +180,8 @@ function reportJson(report: Report): object {
     name: stored?.name ?? null,
     missingVoters: stored === undefined ? null : missingVoters(report),
     snapshot: report.member.snapshotPath(epoch),
-    oldFiles: formerDirectory(report),
+    oldFiles: formerDirectories(report)[0] ?? null,
+    oldLogs: formerDirectories(report).at(-1) ?? null,
     ...(kind === 'first' ? planJson(report.plan) : {}),
   };
 }

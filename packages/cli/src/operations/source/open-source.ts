@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import { ArchiveError, folderSource, type Source } from '@meerkat/archive';
 import { versionDirectory } from '@meerkat/engine';
 import { NodeDisk, readConfigurationFile } from '@meerkat/server/offline';
-import { isStore, openLine, storeSource } from '../stores/open-repository.ts';
+import { isStore, namedSource, openLine } from '../stores/open-repository.ts';
 
 /**
  * Opens the value of `--source`.
@@ -17,7 +17,7 @@ export async function openSource(place: string | undefined): Promise<Source> {
         'or set MEERKAT_STORE.',
     );
   }
-  if (isStore(place)) return storeSource((await openLine(place)).line);
+  if (isStore(place)) return namedSource(await openLine(place));
   return folderSource(new NodeDisk(), dataFolders(place));
 }
 

@@ -54,6 +54,23 @@ export function storeSource(line: Line): Promise<Source> {
   return lineSource(line, temporaryFile);
 }
 
+/** Returns the result of `openLine` as a source that can name the line before it. */
+export async function namedSource({
+  repository,
+  line,
+}: {
+  repository: Repository;
+  line: Line;
+}): Promise<Source> {
+  const source = await storeSource(line);
+  for (const earlier of (await repository.lines()).reverse()) {
+    if (earlier.number < line.number && (await earlier.hasBegun())) {
+      return { ...source, earlierName: earlier.address };
+    }
+  }
+  return source;
+}
+
 /** Whether a value of `--source` is a store or one of its lines. */
 export function isStore(place: string): boolean {
   return isBucket(place) || existsSync(join(splitPlace(place).address, 'repository.json'));

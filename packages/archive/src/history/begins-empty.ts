@@ -1,0 +1,18 @@
+import { follows } from '@meerkat/engine';
+import { asZxid, counterOf } from '@meerkat/protocol';
+import { archiveLimits } from '../base/limits.ts';
+import { readRootCreations } from '../base/root-creations.ts';
+import type { Source } from '../source/source.ts';
+
+/**
+ * Whether a transaction directly follows a tree that has never had a znode of a client. The members
+ * of a new ensemble get such a snapshot from their leader, so it stands for no missing log.
+ */
+export async function beginsEmpty(source: Source, firstZxid: number): Promise<boolean> {
+  const snapshot = (await source.snapshots()).findLast(({ zxid }) => zxid < firstZxid);
+  if (snapshot === undefined || counterOf(snapshot.zxid) !== 0) return false;
+  if (!follows(snapshot.zxid, asZxid(firstZxid))) return false;
+  const file = await snapshot.open();
+  if (file.sizeBytes(snapshot.path) > archiveLimits.emptySnapshotBytesMax) return false;
+  return readRootCreations(file, snapshot)?.count === 0;
+}
