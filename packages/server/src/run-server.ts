@@ -13,6 +13,7 @@ import { ConfigurationError } from './configuration/settings/configuration-error
 import type { ServerConfig } from './configuration/settings/server-config.ts';
 import { DirectoryLockedError } from './directory-lock/data-directory-lock.ts';
 import { ExitCode } from './exit-codes.ts';
+import { raiseHeapGrowth } from './heap-growth.ts';
 import { raiseInliningBudget } from './inlining.ts';
 import { formatAddress } from './listener/listening-socket.ts';
 import { createLog, type LogFormat, type LogLevel } from './logging/create-log.ts';
@@ -64,6 +65,8 @@ export async function runServer(
     process.once('uncaughtException', (error) => exitOnError(error, log));
     for (;;) {
       const server = await startServer(config, log);
+      // After the start, because a changed flag invalidates the code cache of Node's modules.
+      raiseHeapGrowth();
       announce(server, config, format, log, options.commandName);
       void announceConsole(server, format, log);
       const cause = await Promise.race([signal, server.failed, server.restored]);
