@@ -17,18 +17,22 @@ export const duplicateIdFaults: readonly Fault[] = [
       const id = ensemble.ids[1 + random.below(ensemble.ids.length - 1)] ?? 1;
       const server = ensemble.serverWithDuplicateId(id);
       server.start();
-      await until('it reports the duplicate id', () => advice.exec(server.log)?.[0], {
-        detail: () => server.logTail(),
-      });
-      await delay(random.below(4000));
-      const mode = await server.mode();
-      await server.kill();
-      rmSync(server.place.directory, { recursive: true, force: true });
-      if (mode !== 'none') throw new Error(`A second server ${id} serves as ${mode}`);
-      return `server ${id}, which reports: ${advice.exec(server.log)?.[0]}`;
+      try {
+        const reported = await until(
+          'it reports the duplicate id',
+          () => advice.exec(server.log)?.[0],
+          { detail: () => server.logTail() },
+        );
+        await delay(random.below(4000));
+        const mode = await server.mode();
+        if (mode !== 'none') throw new Error(`A second server ${id} serves as ${mode}`);
+        return `server ${id}, which reports: ${reported}`;
+      } finally {
+        await server.kill();
+        rmSync(server.place.directory, { recursive: true, force: true });
+      }
     },
   },
 ];
 
-const advice =
-  /write the same server\.N lines everywhere|give (one of them|each server|the server) [^\n"]*/;
+const advice = /Use the same server\.N lines|Give (each server|the server) [^\n"]*/;
