@@ -7,10 +7,8 @@ import { type OddRequest, oddRequests } from './differential/odd-requests.ts';
 import type { MemberKind } from './support/ensemble-member.ts';
 import { Ensemble } from './support/ensemble-of.ts';
 import { peerTest } from './support/peers.ts';
-import { pingRequest } from './support/requests.ts';
 import { defaultTarget, ServerUnderTest, type Target } from './support/server-under-test.ts';
 import { inTime } from './support/until.ts';
-import { RawConnection } from './support/wire.ts';
 
 /*
  * Replaces each value of each request record by null, an empty value or an invalid length, or
@@ -47,8 +45,6 @@ peerTest(
     const start = async (kind: MemberKind): Promise<number> => {
       const ensemble = await Ensemble.of(t, { voters: [kind, kind], config });
       await ensemble.start(2);
-      if (kind === 'java')
-        for (const { place } of ensemble.members) await keepAwake(t, place.clientPort);
       return ensemble.member(1).place.clientPort;
     };
     // Without truncated records, which test nothing new here, since each request takes a round trip
@@ -81,20 +77,6 @@ peerTest(
  */
 function stopsJavaEnsemble(text: string): boolean {
   return text.endsWith('in a multi: path null') || /^reconfig: .* of length/.test(text);
-}
-
-/**
- * Pings a Java member until the test ends. Its `CommitProcessor` can miss a notification, and then
- * sleeps until the next request arrives (ZOOKEEPER-4537, fixed in 3.8.1). A probe sends no pings,
- * so it would wait forever.
- */
-async function keepAwake(t: TestContext, port: number): Promise<void> {
-  const connection = await RawConnection.connect(port);
-  const timer = setInterval(() => connection.send(pingRequest), 200);
-  t.after(() => {
-    clearInterval(timer);
-    connection.destroy();
-  });
 }
 
 async function compare(

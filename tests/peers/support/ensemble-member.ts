@@ -3,8 +3,8 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { join } from 'node:path';
 import { track } from './child-processes.ts';
 import { fourLetterWord } from './four-letter-words.ts';
+import { javaServerArguments } from './java-server.ts';
 import { meerkatPath } from './paths.ts';
-import { zooKeeperClassPath } from './peers.ts';
 import { until } from './until.ts';
 
 /** The implementation of a member. */
@@ -236,19 +236,7 @@ export class EnsembleMember {
       const options = ['--log-format', 'pretty', '--log-level', 'info'];
       return [process.execPath, [meerkatPath, 'server', ...options, this.#configurationPath]];
     }
-    return [
-      'java',
-      [
-        '-Xmx256m',
-        '-XX:+UseSerialGC',
-        '-XX:TieredStopAtLevel=1',
-        '-Xshare:auto',
-        '-cp',
-        zooKeeperClassPath,
-        'org.apache.zookeeper.server.quorum.QuorumPeerMain',
-        this.#configurationPath,
-      ],
-    ];
+    return ['java', [...javaServerArguments(), this.#configurationPath]];
   }
 }
 

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { track } from './child-processes.ts';
 import { fourLetterWord } from './four-letter-words.ts';
+import { javaServerArguments } from './java-server.ts';
 import { temporaryDirectory } from './paths.ts';
-import { zooKeeperClassPath } from './peers.ts';
 import { freePort } from './server-under-test.ts';
 
 /** One Java member of an ensemble. */
@@ -56,20 +56,10 @@ export class JavaMember {
   /** Starts the process. Use `untilMode` to wait until it serves. */
   start(): void {
     const child = track(
-      spawn(
-        'java',
-        [
-          '-Xmx256m',
-          '-XX:+UseSerialGC',
-          '-XX:TieredStopAtLevel=1',
-          '-Xshare:auto',
-          '-cp',
-          zooKeeperClassPath,
-          'org.apache.zookeeper.server.quorum.QuorumPeerMain',
-          join(this.#directory, 'zoo.cfg'),
-        ],
-        { cwd: this.#directory, stdio: ['ignore', 'pipe', 'pipe'] },
-      ),
+      spawn('java', [...javaServerArguments(), join(this.#directory, 'zoo.cfg')], {
+        cwd: this.#directory,
+        stdio: ['ignore', 'pipe', 'pipe'],
+      }),
     );
     const append = (chunk: Buffer): void => {
       this.#log += chunk.toString('utf8');

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { track } from './child-processes.ts';
 import { isServing } from './four-letter-words.ts';
+import { javaServerArguments } from './java-server.ts';
 import { meerkatPath, temporaryDirectory } from './paths.ts';
-import { zooKeeperClassPath } from './peers.ts';
 
 /** The implementation of the server: Java's or ours. */
 export type Target = 'java' | 'meerkat';
@@ -168,14 +168,8 @@ export class ServerUnderTest {
     return [
       'java',
       [
-        '-Xmx512m',
-        '-XX:+UseSerialGC',
-        '-XX:TieredStopAtLevel=1',
-        '-Xshare:auto',
         ...properties.map(([key, value]) => `-D${key}=${value}`),
-        '-cp',
-        zooKeeperClassPath,
-        'org.apache.zookeeper.server.quorum.QuorumPeerMain',
+        ...javaServerArguments(512),
         join(this.directory, 'zoo.cfg'),
       ],
     ];

@@ -4,8 +4,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { createInterface } from 'node:readline';
 import { track } from '../../support/child-processes.ts';
+import { javaServerArguments } from '../../support/java-server.ts';
 import { meerkatPath } from '../../support/paths.ts';
-import { zooKeeperClassPath } from '../../support/peers.ts';
 import { defaultTarget } from '../../support/server-under-test.ts';
 import { until } from '../../support/until.ts';
 
@@ -48,7 +48,7 @@ export class SuiteServers {
     writeFileSync(file, `${linesOf({ ...all, ...(isJava ? {} : properties) }).join('\n')}\n`);
     const flags = linesOf(properties).map((line) => `-D${line}`);
     const child = isJava
-      ? spawn('java', [...flags, ...javaArguments, file])
+      ? spawn('java', [...flags, ...javaServerArguments(), file])
       : spawn(process.execPath, [meerkatPath, 'server', file]);
     for (const output of [child.stdout, child.stderr]) {
       output.on('data', (chunk: Buffer) => {
@@ -87,15 +87,6 @@ export function propertiesOf(args: readonly string[]): Settings {
 
 /** Java has TLS only with Netty. */
 export const netty = { serverCnxnFactory: 'org.apache.zookeeper.server.NettyServerCnxnFactory' };
-
-const javaArguments = [
-  '-Xmx256m',
-  '-XX:+UseSerialGC',
-  '-XX:TieredStopAtLevel=1',
-  '-cp',
-  zooKeeperClassPath,
-  'org.apache.zookeeper.server.quorum.QuorumPeerMain',
-];
 
 function isListening(port: number): Promise<boolean> {
   const socket = connect(port, '127.0.0.1');
