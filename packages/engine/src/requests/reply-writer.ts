@@ -187,7 +187,7 @@ export class ReplyWriter {
     connection.outbox = null;
     const reusable = this.#network.send(connection.id, writer.bytes, 0, writer.length);
     if (reusable) this.#pool.release(writer);
-    else this.#host.onSlowClient(connection);
+    if (this.#network.unsentBytes(connection.id) > 0) this.#host.onSlowClient(connection);
   }
 
   #count(length: number): void {

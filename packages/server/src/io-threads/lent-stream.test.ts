@@ -113,8 +113,8 @@ test('a recalled stream reports a long queue, and destroy drops it', unixOnly, a
   const { client, moving, stream } = await open(t);
   moving.move();
   moving.move();
-  assert.equal(stream.send(Buffer.alloc(serverLimits.ioWindowBytes - 1)), true);
-  assert.equal(stream.send(Buffer.alloc(1)), false);
+  stream.send(Buffer.alloc(100_000));
+  assert.equal(stream.unsentBytes, 100_000);
   stream.destroy();
   assert.equal(stream.unsentBytes, 0);
   assert.equal(await text(client), '');

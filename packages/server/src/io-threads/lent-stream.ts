@@ -1,6 +1,5 @@
 import type { Socket } from 'node:net';
 import type { Id } from '@meerkat/protocol';
-import { serverLimits } from '../base/limits.ts';
 import type { ClientStream, StreamReceiver } from '../listener/client-stream.ts';
 import { SocketStream } from '../listener/socket-stream.ts';
 import type { Lender, RemoteStream } from './remote-stream.ts';
@@ -69,7 +68,7 @@ export class LentStream implements ClientStream, StreamReceiver, Lender {
     if (this.#state !== 'recalled') return this.#output.send(bytes);
     this.#queue.push(Buffer.from(bytes));
     this.#queuedBytes += bytes.length;
-    return this.unsentBytes < serverLimits.ioWindowBytes;
+    return true;
   }
 
   setReading(reading: boolean): void {

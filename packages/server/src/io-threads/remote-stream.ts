@@ -54,7 +54,7 @@ export class RemoteStream implements ClientStream {
     if (!this.#isWritable) return true;
     this.#sentBytes += bytes.length;
     this.#link.send(Kind.bytes, this.#id, bytes);
-    return this.#sentBytes < ioWindowBytes;
+    return true;
   }
 
   setReading(reading: boolean): void {

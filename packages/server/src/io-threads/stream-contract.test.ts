@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { buffer, text } from 'node:stream/consumers';
 import test, { after, type TestContext } from 'node:test';
-import { serverLimits } from '../base/limits.ts';
 import { NegotiatingStream } from '../listener/negotiating-stream.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
 import { IoThread } from './io-thread.ts';
@@ -100,12 +99,6 @@ for (const place of process.platform === 'win32'
       assert.ok(stream.isFull);
       client.resume();
       await events.until(() => !stream.isFull && stream.unsentBytes === 0);
-    });
-
-    test(`a ${kind} returns false from send while a window of bytes is unsent`, async (t) => {
-      const { stream } = await open(t);
-      while (stream.unsentBytes < serverLimits.ioWindowBytes) stream.send(long);
-      assert.equal(stream.send(Buffer.from('!')), false);
     });
 
     test(`a ${kind} answers a client that closes its half after the request`, async (t) => {

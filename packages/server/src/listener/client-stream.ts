@@ -18,11 +18,7 @@ export interface ClientStream {
   readonly idleSocket?: Socket | null;
   /** Starts reading. */
   start(receiver: StreamReceiver): void;
-  /**
-   * Returns true when the bytes can be reused at once; otherwise they must never change. The engine
-   * looks for a slow client only after false. So even a stream that copies the bytes returns false
-   * while `ioWindowBytes` are unsent.
-   */
+  /** Returns true when the bytes can be reused at once; otherwise they must never change. */
   send(bytes: Buffer): boolean;
   /** Pauses or resumes calls of `onBytes`. */
   setReading(reading: boolean): void;
