@@ -85,7 +85,8 @@ async function throughFollower(
   await ensemble.start(2);
   const port = ensemble.member(1).place.clientPort;
   const acls = kinds.follower === kinds.leader ? allAcls : writeAcls;
-  const table = await recordAclTable(port, await identities.connect(port, securePorts[0]), acls);
+  const clients = await identities.connect(port, securePorts[0]);
+  const table = await recordAclTable(port, clients, acls, ensemble.member(2).place.clientPort);
   assert.doesNotMatch(ensemble.member(2).log, /authentication schemes/);
   await ensemble.kill();
   return table;

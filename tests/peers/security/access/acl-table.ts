@@ -18,14 +18,19 @@ export type AclTable = Map<string, Record<string, string>>;
 
 type Clients = ReadonlyMap<string, WireClient>;
 
-/** Tries every operation with every ACL and identity. */
+/**
+ * Tries every operation with every ACL and identity.
+ * @param leaderPort the port of the leader, if `port` is that of a follower
+ */
 export async function recordAclTable(
   port: number,
   clients: Clients,
   acls = allAcls,
+  leaderPort = port,
 ): Promise<AclTable> {
   const table: AclTable = new Map();
   const root = await WireClient.open(port, ['super:secret']);
+  const rootOnLeader = await WireClient.open(leaderPort, ['super:secret']);
   await root.succeed(op.create('/open'));
   for (const [i, acl] of acls.entries()) {
     const rows = [...clients].map(([name, client]) => ({ name, client, cells: {} }));
@@ -33,7 +38,7 @@ export async function recordAclTable(
     await recordEvents(root, rows, `/t${i}`, acl);
     // A reconfiguration is slow, so only the ACLs that matter are tried.
     if (acl[0]?.perms === Perms.write || acl.length > 1) {
-      await recordReconfig(root, rows, acl);
+      await recordReconfig(rootOnLeader, rows, acl);
     }
     for (const { name, cells } of rows) table.set(`${aclText(acl)} for ${name}`, cells);
   }
@@ -143,11 +148,13 @@ const eventNames = new Map<number, string>(
 
 /** Removes a server that is no member, which succeeds without a change of members. */
 async function recordReconfig(
-  root: WireClient,
+  rootOnLeader: WireClient,
   rows: readonly Row[],
   acl: readonly Acl[],
 ): Promise<void> {
-  await root.succeed(op.setAcl('/zookeeper/config', acl));
+  // A Java leader checks writes against the old ACL until it has applied the new one, and a
+  // follower can answer before that ("Writes after a `setACL`" in docs/compatibility.md).
+  await rootOnLeader.succeed(op.setAcl('/zookeeper/config', acl));
   const request = op.reconfig({ joining: null, leaving: '9', newMembers: null, fromConfig: -1 });
   for (const { client, cells } of rows)
     cells.reconfig = errorName((await client.call(request)).err);
