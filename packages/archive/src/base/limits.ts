@@ -4,6 +4,9 @@ export const archiveLimits = {
   itemBytesMax: 268_435_456,
   /** Size of a compressed log file after decompression, which takes place in memory. */
   unpackedLogBytesMax: 2_147_483_647,
+  /** Size and distance of the samples of a log's zeros, from 8 MB behind its last record on. */
+  tailSampleBytes: 512,
+  tailSampleDistanceBytes: 1_048_576,
   /** Estimated memory of the znodes of a `Subtree`. */
   subtreeBytesMax: 2_147_483_648,
   /** Size of values that are compared by keys or lines, unless the user asks for more. */

@@ -11,22 +11,33 @@ import {
   zxidIn,
 } from '@meerkat/engine';
 import type { Zxid } from '@meerkat/protocol';
+import { archiveLimits } from './limits.ts';
+
+const { logGroupBytesMax } = defaultLimits;
 
 /**
  * Whether a file has transactions behind the place at which its reader has ended.
  *
- * A server cuts them off if they may be of a group that was never synced. Other readers cannot know
- * that the machine has stopped at that moment, so they must not take the place for the end.
+ * This is stricter than the recovery of a server, on purpose. After a power failure, the last group
+ * can lack a sector and have complete records behind it. A server therefore cuts off all records
+ * within 4 MB of a missing sector in its newest log, and reports that. A sector that was lost later
+ * gives the same bytes, and then the cut drops up to tens of thousands of committed transactions.
+ * A server has to start unattended, and has its leader to copy from. A restore may be reading the
+ * last copy, so it leaves the decision to the operator, who can name the last readable zxid.
  */
 export function hidesRecords(file: LogSource, path: string, reader: LogFileReader): boolean {
   const { offset } = reader;
-  const { usedBytes } = classifyTail(file, path, offset, false, defaultLimits.logGroupBytesMax);
+  const { usedBytes } = classifyTail(file, path, offset, false, logGroupBytesMax);
+  const hasRecord =
+    (usedBytes > 0 && hasLaterRecord(file.readRange(path, offset, usedBytes), reader)) ||
+    hasDistantRecord(file, path, offset + Math.max(usedBytes, 2 * logGroupBytesMax));
   // A log is written in order: once a later record is there, the earlier ones are complete.
-  return (
-    usedBytes > 0 &&
-    hasLaterRecord(file.readRange(path, offset, usedBytes), reader) &&
-    endingNow(file, path, reader) !== null
-  );
+  return hasRecord && endingNow(file, path, reader) !== null;
+}
+
+/** Whether a server takes a record with a wrong checksum for the torn end of its newest log. */
+export function isTornRecord(file: LogSource, path: string, { offset }: LogFileReader): boolean {
+  return classifyTail(file, path, offset, true, logGroupBytesMax).kind === 'torn';
 }
 
 /** Reads the place at which a reader has ended again. Returns null if it has a record now. */
@@ -52,6 +63,21 @@ function hasLaterRecord(bytes: Uint8Array, reader: LogFileReader): boolean {
   const ownBytes = reader.ending === 'partial' && isHeadSound ? length : 0;
   for (let at = findRecord(bytes, 1); at >= 0; at = findRecord(bytes, at + 1)) {
     if (at > ownBytes || zxidIn(bytes, at + recordHeadBytes) === ownZxid + 1) return true;
+  }
+  return false;
+}
+
+/**
+ * Searches the part of a file that `classifyTail` does not read. That is usually most of the 64 MB
+ * of a preallocated log, so only samples are read. Records between two samples are not found.
+ */
+function hasDistantRecord(file: LogSource, path: string, start: number): boolean {
+  const { tailSampleBytes, tailSampleDistanceBytes } = archiveLimits;
+  const sizeBytes = file.sizeBytes(path);
+  for (let at = start; at < sizeBytes; at += tailSampleDistanceBytes) {
+    if (file.readRange(path, at, tailSampleBytes).every((byte) => byte === 0)) continue;
+    const from = at - tailSampleDistanceBytes;
+    return findRecord(file.readRange(path, from, 2 * logGroupBytesMax), 0) >= 0;
   }
   return false;
 }

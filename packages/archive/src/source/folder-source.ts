@@ -38,7 +38,11 @@ export function folderSource(
     logs: async () =>
       listLogs(disk, folders.logs)
         .filter(({ name }) => !toolOutput.test(name))
-        .map((file) => ({ ...file, open: async () => openLogFile(disk, file.path) })),
+        .map((file, index, { length }) => ({
+          ...file,
+          isNewest: index === length - 1,
+          open: async () => openLogFile(disk, file.path),
+        })),
   };
 }
 

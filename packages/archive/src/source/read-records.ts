@@ -1,7 +1,7 @@
 import { follows, LogFileReader, type LogSource, logsFrom } from '@meerkat/engine';
 import { counterOf, formatZxid, JuteError, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
-import { endingNow, hidesRecords } from '../base/log-end.ts';
+import { endingNow, hidesRecords, isTornRecord } from '../base/log-end.ts';
 import type { Source, SourceLog, SourceSnapshot } from './source.ts';
 
 /** A record of a log. Its body is `bytes[start, end)`, valid until the next record is read. */
@@ -115,13 +115,14 @@ export function damageAtEnd(
   reader: LogFileReader,
 ): ArchiveError | null {
   if (reader.ending === 'foreign') return damagedLog(log, reader, 'it does not start with "ZKLG"');
-  if (reader.ending === 'mismatch') {
-    const isWrong = endingNow(file, log.path, reader) === 'mismatch';
-    return isWrong ? damagedLog(log, reader, 'the checksum is wrong') : null;
+  if (hidesRecords(file, log.path, reader)) {
+    const place = reader.record === 0 ? 'at its start' : `after ${formatZxid(reader.zxid)}`;
+    return damagedLog(log, reader, `it is damaged ${place}, and has later transactions`);
   }
-  if (!hidesRecords(file, log.path, reader)) return null;
-  const place = reader.record === 0 ? 'at its start' : `after ${formatZxid(reader.zxid)}`;
-  return damagedLog(log, reader, `it is damaged ${place}, and has later transactions`);
+  if (reader.ending !== 'mismatch') return null;
+  if (log.isNewest && isTornRecord(file, log.path, reader)) return null;
+  const isWrong = endingNow(file, log.path, reader) === 'mismatch';
+  return isWrong ? damagedLog(log, reader, 'the checksum is wrong') : null;
 }
 
 /** Returns the error for the current record of a reader. */

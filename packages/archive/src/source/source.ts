@@ -30,6 +30,8 @@ export interface SourceFile extends DataFile {
 export interface SourceLog extends SourceFile {
   /** The zxid that this log continues, if transactions up to it may be missing in earlier logs. */
   readonly previousZxid?: Zxid;
+  /** Whether it is the newest log of a server: the only one that a crash can leave torn. */
+  readonly isNewest?: boolean;
 }
 
 /** A snapshot, named after the last transaction that it contains completely. */
