@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { classifyTail, defaultLimits, fileHeaderBytes } from '@meerkat/engine';
 import { asZxid } from '@meerkat/protocol';
 import { LogDirectory, type Write } from '../testing/log-directory.ts';
+import { readRecords } from './read-records.ts';
 import { resolvePoint } from './resolve-point.ts';
 
 const latest = { kind: 'latest' } as const;
@@ -80,4 +81,12 @@ test('only a small part of the zeros of a preallocated log is read', async (t) =
   assert.equal((await resolvePoint(source, latest)).zxid, 3);
   const readBytes = mock.calls.reduce((sum, { result }) => sum + (result?.length ?? 0), 0);
   assert.ok(readBytes < 9 * megabyte, `${readBytes} bytes`);
+});
+
+test('the end of a log is not examined if the next log continues it directly', async (t) => {
+  const { directory, source } = preallocatedLog(3, 10);
+  directory.addLog([[4, '/a']]);
+  const { mock } = t.mock.method(directory, 'readRange');
+  await readRecords(source, { afterZxid: asZxid(0), throughZxid: asZxid(4) }, () => {});
+  assert.equal(mock.callCount(), 0);
 });

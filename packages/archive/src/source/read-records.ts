@@ -30,14 +30,16 @@ export async function readRecords(
   const snapshots = await source.snapshots();
   const logs = logsFrom(await source.logs(), afterZxid).filter(({ zxid }) => zxid <= throughZxid);
   let last = afterZxid;
-  // An unreadable end is harmless if another log has the very next transaction.
-  let damage: ArchiveError | null = null;
+  // The logs that have ended since `last`. Examining an end takes a buffer of 8 MB, and is not
+  // necessary if another log has the very next transaction.
+  const ended: OpenLog[] = [];
   for await (const { log, file, reader } of openLogs(logs, source.readAhead)) {
     while (reader.next()) {
       const { zxid } = reader;
       if (zxid <= last) continue;
-      if (zxid !== last + 1 && (damage !== null || !isNext(last, zxid, log, snapshots))) {
-        throw damage ?? gapAfter(last, source);
+      if (zxid !== last + 1) {
+        requireSoundEnds(ended);
+        if (!isNext(last, zxid, log, snapshots)) throw gapAfter(last, source);
       }
       if (zxid > throughZxid) return last;
       try {
@@ -47,21 +49,28 @@ export async function readRecords(
       }
       if (zxid === throughZxid) return zxid;
       last = zxid;
-      damage = null;
+      if (ended.length > 0) ended.length = 0;
     }
-    damage = damageAtEnd(log, file, reader) ?? damage;
+    ended.unshift({ log, file, reader });
   }
-  if (damage !== null) throw damage;
+  requireSoundEnds(ended);
   // A zxid with the counter 0 is the start of an epoch, not a transaction.
   if (range.throughZxid === undefined || counterOf(range.throughZxid) === 0) return last;
   throw gapAfter(last, source);
+}
+
+/** A log and its reader. */
+export interface OpenLog {
+  readonly log: SourceLog;
+  readonly file: LogSource;
+  readonly reader: LogFileReader;
 }
 
 /** Yields a reader for each log, and closes it afterwards. */
 export async function* openLogs(
   logs: readonly SourceLog[],
   readAhead = 0,
-): AsyncGenerator<{ log: SourceLog; file: LogSource; reader: LogFileReader }> {
+): AsyncGenerator<OpenLog> {
   for await (const { log, file } of openAhead(logs, readAhead)) {
     const reader = new LogFileReader(file, log.path);
     try {
@@ -131,6 +140,13 @@ export function damagedLog(log: SourceLog, reader: LogFileReader, reason: string
     `Cannot read ${log.path} at offset ${reader.offset}: ${reason}. ` +
       'Use a backup or the files of another member.',
   );
+}
+
+function requireSoundEnds(logs: readonly OpenLog[]): void {
+  for (const { log, file, reader } of logs) {
+    const damage = damageAtEnd(log, file, reader);
+    if (damage !== null) throw damage;
+  }
 }
 
 function gapAfter(zxid: Zxid, source: Source): ArchiveError {
