@@ -403,7 +403,7 @@ const folders = {
     ],
     'operations/files': ['base', 'terminal', 'shell/base', 'operations/base', 'operations/source'],
     'operations/doctor/probes': ['admin', 'bench', 'operations/backup', 'operations/stores'],
-    'operations/doctor/checks': ['operations/doctor/probes'],
+    'operations/doctor/checks': ['base', 'operations/doctor/probes'],
     'operations/doctor': [
       'base',
       'bench',

@@ -73,7 +73,7 @@ test('two commands bring back 800 znodes with data, ACLs and counters in one tra
   const output = await meerkat(`${restore} --apply`);
   assert.deepEqual(await root.dump('/billing', 'version', 'cversion', 'aversion'), before);
   const [, undo = ''] =
-    /created 800 znodes at 0x\w+\. To take it back: .*meerkat (.*)/.exec(output) ?? [];
+    /created 800 znodes at 0x\w+\. To take it back: npx meerkat (.*)/.exec(output) ?? [];
   assert.match(await meerkat(`${undo} --apply`), /deleted 800 znodes/);
   assert.equal(await zk.exists('/billing'), null);
 });

@@ -17,7 +17,7 @@ export async function refusal(...args: string[]): Promise<string> {
 
 /** Returns the options of the command that a restore has printed for the other members. */
 export function printedOptions(output: string): string[] {
-  const options = /^ {2}meerkat restore \S+ (.*)$/m.exec(output)?.[1];
+  const options = /^ {2}npx meerkat restore \S+ (.*)$/m.exec(output)?.[1];
   assert.ok(options !== undefined, output);
   return options.split(' ');
 }

@@ -10,6 +10,7 @@ import {
   writeLogHeader,
 } from '@meerkat/engine';
 import { formatZxid, JuteWriter, type Zxid } from '@meerkat/protocol';
+import { commandName } from '../../base/invocation.ts';
 import { printJson, printLine } from '../base/run-operation.ts';
 import { stampJson, stampText } from '../base/time-text.ts';
 import { openLine, storeSource } from '../stores/open-repository.ts';
@@ -25,7 +26,7 @@ export async function getBackup(folder: string, options: GetOptions): Promise<vo
   const target = join(folder, versionDirectory);
   if (existsSync(target)) {
     throw new ArchiveError(
-      `${target} exists. Name a new folder, or replace the files of a server with \`meerkat restore\`.`,
+      `${target} exists. Name a new folder, or replace the files of a server with \`${commandName} restore\`.`,
     );
   }
   const { line } = await openLine(options.store, options.keyFile);
@@ -42,7 +43,9 @@ export async function getBackup(folder: string, options: GetOptions): Promise<vo
   if (options.json)
     return printJson({ folder, zxid: formatZxid(zxid), ...(lastIn && stampJson(lastIn)) });
   printLine(`wrote ${target} at ${lastIn === null ? formatZxid(zxid) : stampText(lastIn)}`);
-  printLine('It has the old sessions and zxids. To serve the old clients, use `meerkat restore`.');
+  printLine(
+    `It has the old sessions and zxids. To serve the old clients, use \`${commandName} restore\`.`,
+  );
 }
 
 async function writeFolder(line: Line, zxid: Zxid, folder: string): Promise<void> {
@@ -61,7 +64,7 @@ async function writeFiles(line: Line, zxid: Zxid, folder: string): Promise<void>
   const backup = range?.fullBackups.findLast(({ coveredZxid }) => coveredZxid <= zxid);
   if (range === undefined || backup === undefined || zxid > range.throughZxid) {
     throw new ArchiveError(
-      `${formatZxid(zxid)} cannot be restored. \`meerkat backup list\` shows the ranges that can.`,
+      `${formatZxid(zxid)} cannot be restored. \`${commandName} backup list\` shows the ranges that can.`,
     );
   }
   const snapshotPath = join(folder, snapshotFileName(backup.zxid, 'none'));

@@ -1,9 +1,11 @@
 /** The commands that connect a member with a store: `init`, `join` and `now`. */
+
 import { mkdirSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { ArchiveError, Archiver, Repository, shortLogsError } from '@meerkat/archive';
 import { counterOf } from '@meerkat/protocol';
+import { commandName } from '../../base/invocation.ts';
 import { storeLimits } from '../../base/limits.ts';
 import { printJson, printLine } from '../base/run-operation.ts';
 import { isBucket, openCodec, openRepository, openStore } from '../stores/open-repository.ts';
@@ -43,7 +45,7 @@ export async function initBackup(place: string, options: InitOptions): Promise<v
   if (options.newLine) {
     const { number } = await (await openJoined(member, settings)).beginLine(member.origin('fork'));
     if (options.json) return printJson({ store, line: number });
-    return printLine(`began line ${number} of ${store}. Next: meerkat backup run ${place}`);
+    return printLine(`began line ${number} of ${store}. Next: ${commandName} backup run ${place}`);
   }
   const { id, encryption } = (await createRepository(member, settings, options)).settings;
   if (options.json) return printJson({ store, line: 1, id, encryption });
@@ -51,9 +53,11 @@ export async function initBackup(place: string, options: InitOptions): Promise<v
   if (settings.keyFile !== null) {
     printLine(`Keep a copy of ${settings.keyFile} elsewhere: a restore needs it.`);
   }
-  printLine(`Nothing is stored yet. Next: meerkat backup run ${place}`);
+  printLine(`Nothing is stored yet. Next: ${commandName} backup run ${place}`);
   if (member.origin('init').members.length > 1) {
-    printLine(`On each other member, before that: meerkat backup join <zoo.cfg> --store ${store}`);
+    printLine(
+      `On each other member, before that: ${commandName} backup join <zoo.cfg> --store ${store}`,
+    );
   }
 }
 
@@ -65,7 +69,7 @@ export async function joinBackup(place: string, options: JoinOptions): Promise<v
   const { id } = (await openRepository(store, keyFile)).settings;
   writeIdentity(member.dataDir, { ...settings, storeId: id });
   if (options.json) printJson({ store, id });
-  else printLine(`joined ${store}. Next: meerkat backup run ${place}`);
+  else printLine(`joined ${store}. Next: ${commandName} backup run ${place}`);
 }
 
 /** Takes one backup, and prints the line. */

@@ -1,5 +1,6 @@
 import { backupLimits, drilledBackupsMin, type ObjectStore, planPrune } from '@meerkat/archive';
 import { formatZxid } from '@meerkat/protocol';
+import { commandName } from '../../base/invocation.ts';
 import { printJson, printLine } from '../base/run-operation.ts';
 import { timeText } from '../base/time-text.ts';
 import { openRepository } from '../stores/open-repository.ts';
@@ -23,7 +24,7 @@ export async function pruneBackups(options: PruneOptions): Promise<void> {
     return printJson({ applied: apply, oldestKept: oldest?.backup.key ?? null, keys });
   if (oldest === null) {
     return printLine(
-      `nothing is removed until ${drilledBackupsMin} full backups are drilled. Run \`meerkat drill\` every night.`,
+      `nothing is removed until ${drilledBackupsMin} full backups are drilled. Run \`${commandName} drill\` every night.`,
     );
   }
   const { zxid, createdMs } = oldest.backup;

@@ -10,6 +10,7 @@ import {
   valueText,
 } from '@meerkat/archive';
 import { formatZxid } from '@meerkat/protocol';
+import { commandName } from '../../base/invocation.ts';
 import { printable } from '../../terminal/printable.ts';
 import { type Column, displayOf, tableLines } from '../../terminal/table.ts';
 import { pointBefore } from '../base/arguments.ts';
@@ -76,7 +77,7 @@ async function stateOf(source: Source, path: string, { at, before, recursive }: 
   const root = subtree.get(path);
   if (root !== undefined) return { zxid, when, root, subtree };
   throw new ArchiveError(
-    `${path} does not exist at ${when}. Find its deletion with "meerkat history ${path}", ` +
+    `${path} does not exist at ${when}. Find its deletion with "${commandName} history ${path}", ` +
       'and pass that zxid as --before.',
   );
 }

@@ -8,6 +8,7 @@ import {
   type Source,
 } from '@meerkat/archive';
 import { formatZxid } from '@meerkat/protocol';
+import { commandName } from '../../base/invocation.ts';
 import { splitPlace } from '../stores/open-repository.ts';
 
 /** A line of the store that a restore reads. */
@@ -45,7 +46,7 @@ export async function chooseLine(
     if (!isLater) break;
   }
   if (chosen === undefined) {
-    throw new ArchiveError(`${place} has no full backup. See \`meerkat backup list\`.`);
+    throw new ArchiveError(`${place} has no full backup. See \`${commandName} backup list\`.`);
   }
   if (isOpen) await refuseUnusedRestore(chosen, lines);
   return chosen;

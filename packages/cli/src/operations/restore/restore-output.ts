@@ -4,6 +4,7 @@ import { counted } from '@meerkat/api/text';
 import type { RestorePlan, StoppedMember } from '@meerkat/archive';
 import { votersOf } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
+import { commandName } from '../../base/invocation.ts';
 import { printJson, printLine } from '../base/run-operation.ts';
 import { stampJson, stampText } from '../base/time-text.ts';
 import type { RestoreOptions } from './restore-options.ts';
@@ -110,7 +111,9 @@ function afterApply(report: Report): string[] {
   return [
     ...(former.length === 0 ? [] : [`The old files are in ${former.join(' and ')}.`]),
     ...(isOutsideStore
-      ? ['If this ensemble has a backup, continue it with `meerkat backup init --new-line`.']
+      ? [
+          `If this ensemble has a backup, continue it with \`${commandName} backup init --new-line\`.`,
+        ]
       : []),
     ...nextSteps(report),
   ];
@@ -125,7 +128,7 @@ function nextSteps(report: Report): string[] {
     if (stored === undefined || options.clone) return [start];
     return [
       start,
-      'On each new disk, run `meerkat backup join`, and restart `meerkat backup run`.',
+      `On each new disk, run \`${commandName} backup join\`, and restart \`${commandName} backup run\`.`,
     ];
   }
   if (stored === undefined && kind === 'further')
@@ -133,7 +136,7 @@ function nextSteps(report: Report): string[] {
   const servers = `server${missing.length > 1 ? 's' : ''} ${missing.join(', ')}`;
   const stop = `Do NOT start this member before the other voters are restored. On ${servers}`;
   const command = (...words: string[]): string =>
-    `  meerkat restore ${[report.file, ...words, ...(options.clone ? ['--clone'] : [])].map(quoted).join(' ')} --apply`;
+    `  ${commandName} restore ${[report.file, ...words, ...(options.clone ? ['--clone'] : [])].map(quoted).join(' ')} --apply`;
   const source = ['--source', options.source ?? ''];
   if (stored !== undefined) return [`${stop}:`, command(...source, '--as', stored.name)];
   if (kind === 'first' && isRepeatable(options)) {

@@ -10,6 +10,7 @@ import {
   requireEnd,
   type Source,
 } from '@meerkat/archive';
+import { commandName } from '../../base/invocation.ts';
 import { AesCipher } from './aes-cipher.ts';
 import { FolderStore } from './folder-store.ts';
 import { nodeCodec } from './node-codec.ts';
@@ -45,7 +46,7 @@ export async function openLine(
     if (isWanted) return { repository, line };
   }
   throw new ArchiveError(
-    `${place} has no full backup. See \`meerkat backup list\`, or take one with \`meerkat backup now\`.`,
+    `${place} has no full backup. See \`${commandName} backup list\`, or take one with \`${commandName} backup now\`.`,
   );
 }
 

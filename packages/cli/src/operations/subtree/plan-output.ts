@@ -10,6 +10,7 @@ import {
   zxidRangeText,
 } from '@meerkat/archive';
 import { formatZxid, type Zxid } from '@meerkat/protocol';
+import { commandName } from '../../base/invocation.ts';
 import { cliLimits } from '../../base/limits.ts';
 import { printJson, printLine } from '../base/run-operation.ts';
 import { stampJson, stampText } from '../base/time-text.ts';
@@ -74,7 +75,7 @@ export function undoHint(
   const words = Object.entries(values).flatMap(([name, value]) =>
     value === undefined ? [] : [`--${name}`, quoted(value)],
   );
-  return ['meerkat undo', rangeOf(zxids), ...words].join(' ');
+  return [commandName, 'undo', rangeOf(zxids), ...words].join(' ');
 }
 
 /** Returns a line for each of the first conflicts. */

@@ -13,6 +13,7 @@ import {
 } from '@meerkat/archive';
 import { connect } from '@meerkat/client';
 import type { Zxid } from '@meerkat/protocol';
+import { commandName } from '../../base/invocation.ts';
 import { cliLimits } from '../../base/limits.ts';
 import { timeText } from '../base/time-text.ts';
 import { connectOptionsOf } from '../connection/client-security.ts';
@@ -110,7 +111,7 @@ async function begin(run: Run, planner: Planner): Promise<number> {
   }
   refuse(
     conflictLines(unchecked.conflicts),
-    'meerkat history <path> shows the later changes. Undo them first, or limit the plan with --path.',
+    `${commandName} history <path> shows the later changes. Undo them first, or limit the plan with --path.`,
   );
   const plan = await check(run, unchecked);
   if (!options.apply) folder.saveShown(shownPlanOf(plan, target?.zxid));

@@ -1,6 +1,7 @@
 import { bytesText, elapsedText } from '@meerkat/api/text';
 import type { ArchiverStatus } from '@meerkat/archive';
 import { formatZxid } from '@meerkat/protocol';
+import { commandName } from '../../../base/invocation.ts';
 import type { BackupState, StoredRange } from '../probes/backup.ts';
 import { critical, type Finding, ok, orOk, warning } from './finding.ts';
 import { thresholds } from './thresholds.ts';
@@ -9,7 +10,10 @@ import { thresholds } from './thresholds.ts';
 export function checkBackup(backup: BackupState | null, nowMs: number): Finding[] {
   if (backup === null) {
     return [
-      warning('this member has no backup', 'Run `meerkat backup init` or `join`: docs/backup.md.'),
+      warning(
+        'this member has no backup',
+        `Run \`${commandName} backup init\` or \`join\`: docs/backup.md.`,
+      ),
     ];
   }
   const { status, ranges } = backup;
@@ -33,7 +37,7 @@ export function checkBackup(backup: BackupState | null, nowMs: number): Finding[
 }
 
 function archiverState(status: ArchiverStatus | null, nowMs: number): Finding {
-  const start = 'Start `meerkat backup run`.';
+  const start = `Start \`${commandName} backup run\`.`;
   if (status === null) return warning('the archiver has never run', start);
   const { state, problem, updatedMs, completeMs, spoolBytes, isSpoolFull } = status;
   const ageMs = Math.max(0, nowMs - (completeMs ?? updatedMs));
@@ -41,7 +45,7 @@ function archiverState(status: ArchiverStatus | null, nowMs: number): Finding {
   if (nowMs - updatedMs >= thresholds.backupWarningMs) {
     return report(`the archiver last ran ${elapsedText(nowMs - updatedMs, 'en')} ago`, start);
   }
-  const remedy = problem ?? 'Read the output of `meerkat backup run`.';
+  const remedy = problem ?? `Read the output of \`${commandName} backup run\`.`;
   const age =
     completeMs === null
       ? 'the backup has not caught up'
@@ -67,7 +71,7 @@ function* gapsOf(ranges: readonly StoredRange[]): Generator<Finding> {
 }
 
 function lastDrill(ranges: readonly StoredRange[], nowMs: number): Finding {
-  const remedy = 'Run `meerkat drill` every night.';
+  const remedy = `Run \`${commandName} drill\` every night.`;
   const last = ranges.flatMap(({ fullBackups }) => fullBackups).findLast(({ drilled }) => drilled);
   if (last === undefined) return warning('no drill has restored the backup', remedy);
   const ageMs = Math.max(0, nowMs - last.createdMs);

@@ -1,4 +1,5 @@
 import { counted } from '@meerkat/api/text';
+import { commandName } from '../../../base/invocation.ts';
 import type { Expiry } from '../probes/expiries.ts';
 import { type Finding, orOk, skipped, warning } from './finding.ts';
 import { thresholds } from './thresholds.ts';
@@ -14,7 +15,7 @@ export function checkSessions(expiries: readonly Expiry[] | string, nowMs: numbe
     if (example === undefined) return [];
     return warning(
       `${counted(ids.size, 'session')} expired in the last hour ${text}`,
-      `${remedy} See \`meerkat sessions ${example}\` and docs/explanations.md.`,
+      `${remedy} See \`${commandName} sessions ${example}\` and docs/explanations.md.`,
     );
   });
   return orOk(findings, 'no known expiry in the last hour');
