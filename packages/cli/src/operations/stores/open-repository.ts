@@ -50,7 +50,11 @@ export async function openLine(
   );
 }
 
-/** Returns a line as a source. */
+/**
+ * Returns a line as a source, without checking its end. A command that is given a store takes its
+ * line from `openLine`. The check cannot be here: the lost end may be that of a later line, and a
+ * damaged line remains readable by its address, and for the numbers that a restore raises.
+ */
 export function storeSource(line: Line): Promise<Source> {
   return lineSource(line, temporaryFile);
 }
