@@ -139,6 +139,10 @@ export class Archiver {
     let segments = this.#log.segments(position, progress);
     let next = segments.next();
     if (next.value === 'behind') throw behindError(position, progress);
+    // A chain that has only its full backup has no last record to compare with the member's.
+    if (!next.done && position.record === null) {
+      await this.#refuseEmptyStart(line, chain, position);
+    }
     for (; !next.done; next = segments.next()) {
       if (await chain.append(next.value)) {
         this.#stored = { ...next.value.end, lineNumber: line.number };
@@ -180,9 +184,7 @@ export class Archiver {
   async #beginRange(target: Target): Promise<void> {
     const { member, clock } = this.#ports;
     const { line, chain } = target;
-    if (chain !== null && (await hasStartedEmpty(member, line, chain))) {
-      throw new ForkError((await chain.end()).zxid, true);
-    }
+    if (chain !== null) await this.#refuseEmptyStart(line, chain, await chain.end());
     const zxidMin = chain === null ? 0 : Math.max(chain.baseZxid + 1, (await chain.end()).zxid);
     const backup = await storeSnapshot(member, line, zxidMin, clock.wallMs());
     if (backup === null) {
@@ -193,6 +195,12 @@ export class Archiver {
     }
     if (await line.beginRange((chain?.number ?? 0) + 1, backup)) this.#stored = null;
     await moveToNewestChain(target);
+  }
+
+  async #refuseEmptyStart(line: Line, chain: Chain, end: LogPosition): Promise<void> {
+    if (await hasStartedEmpty(this.#ports.member, line, chain, end.zxid)) {
+      throw new ForkError(end.zxid, true);
+    }
   }
 
   async #fillSpool(): Promise<void> {

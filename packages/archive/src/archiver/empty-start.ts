@@ -24,8 +24,8 @@ export async function hasStartedEmpty(
   member: ArchivedMember,
   line: Line,
   chain: Chain,
+  endZxid: Zxid,
 ): Promise<boolean> {
-  const { zxid: endZxid } = await chain.end();
   const progress = await member.ask();
   // A member keeps the files of a history that a snapshot from its leader has replaced.
   const isCurrent = (zxid: Zxid | null) =>

@@ -3,13 +3,14 @@ import test from 'node:test';
 import { Archiver, ForkError } from '@meerkat/archive';
 import { epochOf } from '@meerkat/protocol';
 import { ScriptedCluster } from '../cluster/scripted-cluster.ts';
+import { filesOf } from '../ensemble/replaced-disks.ts';
 import { create, type Operation, remove } from '../model/operations.ts';
 import { ScriptedClient } from '../standalone/scripted-client.ts';
 import { scriptedBackup } from '../testing/scripted-backup.ts';
 import { archivedMember } from './archived-member.ts';
 
-/** Three members, and a backup of some operations in epoch 1. */
-async function setUp(...operations: Operation[]) {
+/** Three members, and a backup of some operations in epoch 1: in its logs, or its full backup. */
+async function setUp(operations: readonly Operation[], storedIn: 'log' | 'snapshot' = 'log') {
   const cluster = new ScriptedCluster({}).start();
   const { line, openRepository } = await scriptedBackup();
   const write = (...writes: Operation[]) => {
@@ -34,6 +35,7 @@ async function setUp(...operations: Operation[]) {
     cluster.advance(100);
   };
   write(...operations);
+  if (storedIn === 'snapshot') takeSnapshots();
   await archive();
   return { cluster, line, write, archive, restart, takeSnapshots };
 }
@@ -45,7 +47,7 @@ for (const [state, writes, hasSnapshot] of [
   ['znodes that it has deleted again', [create('/b'), remove('/b')], true],
 ] as const) {
   test(`an ensemble that has started empty is a fork, with ${state}`, async () => {
-    const { cluster, line, write, archive, restart, takeSnapshots } = await setUp(create('/a'));
+    const { cluster, line, write, archive, restart, takeSnapshots } = await setUp([create('/a')]);
     restart([1, 2, 3]);
     restart([]);
     if (writes.length > 0) write(...writes);
@@ -55,11 +57,44 @@ for (const [state, writes, hasSnapshot] of [
     assert.equal(epochOf((await chain.end()).zxid), 1);
     // Without a transaction, a follower is still behind the backup.
     for (const member of writes.length > 0 ? cluster.members : [cluster.leader]) {
-      await assert.rejects(archive(member), ForkError);
+      await assert.rejects(archive(member), (error) => {
+        assert.ok(error instanceof ForkError);
+        assert.match(error.message, /has started with an empty tree.*worst-night/);
+        return true;
+      });
     }
     assert.equal((await line.chains()).length, 1);
   });
 }
+
+test('an empty start is a fork also if only the full backup has the old znodes', async () => {
+  const { write, archive, restart, takeSnapshots } = await setUp([create('/a')], 'snapshot');
+  restart([1, 2, 3]);
+  restart([]);
+  write(create('/b'));
+  takeSnapshots();
+  await assert.rejects(archive(), ForkError);
+});
+
+test('the log of an empty start is no fork after a snapshot from the leader has replaced it', async () => {
+  const emptied = await setUp([create('/a')]);
+  emptied.restart([1, 2, 3]);
+  emptied.restart([]);
+  emptied.write(create('/b'));
+  const log = filesOf(emptied.cluster.leader).get('log.200000001') ?? assert.fail();
+
+  const { cluster, line, write, archive, restart, takeSnapshots } = await setUp([create('/a')]);
+  restart([]);
+  write(create('/c'), create('/d'));
+  takeSnapshots();
+  restart([1]);
+  write(create('/e'));
+  takeSnapshots();
+  const member = cluster.member(1);
+  member.disk.place(`${member.config.dataLogDir}/version-2/log.200000001`, log);
+  await archive(member);
+  assert.equal((await line.chains()).length, 2);
+});
 
 for (const [state, operations] of [
   ['has znodes', [create('/a')]],
@@ -67,7 +102,7 @@ for (const [state, operations] of [
   ['has never had a znode', []],
 ] as const) {
   test(`a wiped member with the snapshot of a leader whose tree ${state} is no fork`, async () => {
-    const { cluster, line, write, archive, restart, takeSnapshots } = await setUp(...operations);
+    const { cluster, line, write, archive, restart, takeSnapshots } = await setUp(operations);
     write();
     takeSnapshots();
     restart([1]);
