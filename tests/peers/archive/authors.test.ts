@@ -37,7 +37,10 @@ peerTest(
     };
     await ensemble.untilEqual();
     await historyShows(2, /created \/a +by digest:deploy from 127\.0\.0\.7 \(session 0x1/);
-    await historyShows(3, /created \/a .*session 0x1\w+ \(server 2 led then/);
+    await historyShows(
+      3,
+      /created \/a .*session 0x1\w+ \(server 2 led then; .* its files or the store/,
+    );
     assert.ok(!existsSync(join(withoutAuthors.dataDirectory, 'history')));
   },
 );

@@ -64,6 +64,17 @@ test('a command that fails says why in one line', async (t) => {
     assert.match(message, /^Cannot write to .*folder: .*another folder/);
   });
 
+  await t.test('a line that does not exist is named, with a command that lists them', async () => {
+    const source = ['--source', `${store}/000007`];
+    for (const command of [
+      ['restore', file, '--at', 'latest'],
+      ['show', '/'],
+    ]) {
+      const message = await refusal(...command, ...source);
+      assert.match(message, /000007 has no full backup\. See `npx meerkat backup list`/);
+    }
+  });
+
   await t.test('a wrong --as or --before is explained', async () => {
     const restore = ['restore', file, '--source', store];
     assert.match(await refusal(...restore, '--as', '100'), /--as is 100, expected .*r100/);

@@ -97,6 +97,18 @@ test('a compressed log is read, and no filter hides a damaged record', async () 
   ]);
 });
 
+test('a log with zeros in the place of a record is printed up to them, and reported', async () => {
+  const second = 16 + 12 + log.readInt32BE(16 + 8) + 1;
+  const folder = folderWith({ log: Buffer.from(log).fill(0, second, second + 100) });
+  const { code, stdout, stderr } = await meerkat('log log', folder);
+  assert.match(stdout, /zxid 0x1 /);
+  assert.match(
+    stderr,
+    new RegExp(`log is damaged at offset ${second}, and has later transactions`),
+  );
+  assert.equal(code, 1);
+});
+
 test('a failed repair or cut leaves no copy, and overwrites none', async () => {
   const folder = folderWith({ log: damaged, 'log.chopped2': log });
   for (const [line, message] of [

@@ -52,7 +52,8 @@ for (const [place, start] of [
 ] as const) {
   test(`zeros that begin ${place} are not the end of a log with later records`, async () => {
     const source = sourceOf([logOf(hundred, (bytes) => bytes.fill(0, start, start + 1024))], [0]);
-    const damage = /Cannot read log\.1 at offset \d+: .*later transactions/;
+    const where = start === 0 ? 'at its start' : 'after 0x1e';
+    const damage = new RegExp(`log\\.1 at offset \\d+: it is damaged ${where}, and has later`);
     await assert.rejects(resolvePoint(source, latest), damage);
     await assert.rejects(
       readRecords(source, { afterZxid: asZxid(0) }, () => {}),

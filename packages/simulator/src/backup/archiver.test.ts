@@ -113,7 +113,7 @@ test('a history with another last transaction, or without it, is a fork', async 
   await assert.rejects(archiver.runRound(), ForkError);
   member.timeMs = 1;
   member.log(1, 2, 3);
-  await assert.rejects(archiver.runRound(), ForkError);
+  await assert.rejects(archiver.runRound(), /has forked.* 0x2 .*has lost writes/);
 });
 
 test('the first full backup is the newest snapshot that is complete and committed', async () => {

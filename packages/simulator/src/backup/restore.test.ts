@@ -285,6 +285,18 @@ test('a drill fails when the newest range has lost its full backup', async () =>
   await assert.rejects(runDrill(), /its full backup is missing/);
 });
 
+test('a drill fails when the newest range has lost the logs that complete its full backup', async () => {
+  const { store, line, write, archiver, runDrill } = await setUp([create('/a')]);
+  const [first = assert.fail()] = await line.fullBackups();
+  const coveredZxid = write(create('/b'));
+  await archiver.archiveNow();
+  await line.addFullBackup({ ...first, coveredZxid }, []);
+  const keys = [...store.objects.keys()];
+  store.objects.delete(`${first.key}.json`);
+  store.objects.delete(keys.findLast((key) => key.includes('/logs/')) ?? assert.fail());
+  await assert.rejects(runDrill(), /the logs of range 1 end within its full backup/);
+});
+
 test('a drill fails when the newest range has lost its start', async () => {
   const { line, runDrill } = await setUp([create('/a')]);
   await line.objects.put(
