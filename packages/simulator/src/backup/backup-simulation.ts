@@ -8,7 +8,7 @@ import { demand } from '../world/violation.ts';
 import { archivedMember } from './archived-member.ts';
 import { type ArchiverHost, ArchiverProcess } from './archiver-process.ts';
 import { forkedMember } from './forked-member.ts';
-import { MemoryStore, simulatedCodec } from './memory-store.ts';
+import { beginFirstLine, MemoryStore, simulatedCodec } from './memory-store.ts';
 import { StoreChecker } from './store-checker.ts';
 
 /**
@@ -46,13 +46,7 @@ export class BackupSimulation extends EnsembleSimulation implements ArchiverHost
       packing: 'none',
       onlyFrom: null,
     });
-    const line = await repository.beginLine({
-      reason: 'init',
-      name: null,
-      ensembleName: null,
-      members: [],
-      createdMs: this.clock.wallMs(),
-    });
+    const line = await beginFirstLine(repository, this.clock.wallMs());
     const archivers = this.members.map((member) => new ArchiverProcess(member, this));
     // With a single archiver, a gap in the logs of its member becomes a gap in the backup.
     const count = this.archiveRandom.percent(40) ? 1 : archivers.length;

@@ -1,6 +1,13 @@
 import { createHash } from 'node:crypto';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { type Chunks, type Codec, collect, type ObjectStore } from '@meerkat/archive';
+import {
+  type Chunks,
+  type Codec,
+  collect,
+  type Line,
+  type ObjectStore,
+  type Repository,
+} from '@meerkat/archive';
 import type { Random } from '@meerkat/engine';
 
 /** A store that answers at once and never fails. */
@@ -60,4 +67,10 @@ export function simulatedCodec(random: Random): Codec {
     randomHex: (byteCount) => Array.from({ length: 2 * byteCount }, randomDigit).join(''),
     cipher: null,
   };
+}
+
+/** Begins the first line of a repository, without recorded members. */
+export function beginFirstLine(repository: Repository, createdMs = 0): Promise<Line> {
+  const origin = { reason: 'init', name: null, ensembleName: null, members: [] } as const;
+  return repository.beginLine({ ...origin, createdMs });
 }

@@ -21,7 +21,7 @@ import { acl, create, type Operation, remove, setAcl, setData } from '../model/o
 import { ScriptedClient } from '../standalone/scripted-client.ts';
 import { SeededRandom } from '../world/seeded-random.ts';
 import { archivedMember } from './archived-member.ts';
-import { MemoryStore, simulatedCodec } from './memory-store.ts';
+import { beginFirstLine, MemoryStore, simulatedCodec } from './memory-store.ts';
 import { install, stageInMemory, stoppedMember, withClock } from './restore-operator.ts';
 import { restoredTree } from './restored-tree-checker.ts';
 
@@ -34,13 +34,7 @@ async function setUp(operations: Operation[], config: Partial<ReplicaConfig> = {
     packing: 'none',
     onlyFrom: null,
   });
-  const line = await repository.beginLine({
-    reason: 'init',
-    name: null,
-    ensembleName: null,
-    members: [],
-    createdMs: 0,
-  });
+  const line = await beginFirstLine(repository);
   const write = (...writes: Operation[]) => {
     for (const each of writes) assert.equal(client.call(...each).err, 0);
     cluster.advance(20);

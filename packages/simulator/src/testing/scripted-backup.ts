@@ -11,7 +11,7 @@ import {
 } from '@meerkat/archive';
 import { adler32, DiskError, writeLogHeader } from '@meerkat/engine';
 import { asZxid, JuteWriter, OpCode } from '@meerkat/protocol';
-import { MemoryStore, simulatedCodec } from '../backup/memory-store.ts';
+import { beginFirstLine, MemoryStore, simulatedCodec } from '../backup/memory-store.ts';
 import { ManualClock } from '../world/manual-clock.ts';
 import { SeededRandom } from '../world/seeded-random.ts';
 
@@ -25,13 +25,7 @@ export async function scriptedBackup(settings: Partial<RepositorySettings> = {})
     onlyFrom: null,
     ...settings,
   });
-  const line = await repository.beginLine({
-    reason: 'init',
-    name: null,
-    ensembleName: null,
-    members: [],
-    createdMs: 0,
-  });
+  const line = await beginFirstLine(repository);
   const network = { isDown: false };
   async function openRepository(): Promise<Repository> {
     if (network.isDown) throw new StoreError('reach the store', 'it is down');
