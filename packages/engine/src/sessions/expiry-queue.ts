@@ -15,6 +15,8 @@ export class ExpiryQueue {
   readonly #buckets = new Map<number, Set<Session>>();
   readonly #time = new RunningTime();
   #nextMs = 0;
+  /** The position in the bucket of `#nextMs`. A new iterator would pass all removed sessions. */
+  #due: Iterator<Session, undefined> | undefined;
 
   /** @param tickMs width of a bucket: `tickTime` */
   constructor(tickMs: number) {
@@ -32,6 +34,7 @@ export class ExpiryQueue {
   start(nowMs: number, beatMs: number): void {
     for (const bucket of this.#buckets.values()) for (const session of bucket) session.bucketMs = 0;
     this.#buckets.clear();
+    this.#due = undefined;
     this.#time.start(nowMs, Math.max(2 * beatMs, this.#tickMs / 2));
     this.#nextMs = this.#roundUp(nowMs);
   }
@@ -67,14 +70,15 @@ export class ExpiryQueue {
   takeExpired(nowMs: number): Session | null {
     const untilMs = this.#time.at(nowMs);
     while (this.#nextMs <= untilMs) {
-      const bucket = this.#buckets.get(this.#nextMs);
-      if (bucket !== undefined) {
-        for (const session of bucket) {
-          this.remove(session);
-          return session;
-        }
+      this.#due ??= this.#buckets.get(this.#nextMs)?.values();
+      const session = this.#due?.next().value;
+      if (session !== undefined) {
+        this.remove(session);
+        return session;
       }
-      this.#nextMs += this.#tickMs;
+      this.#due = undefined;
+      // An emptied bucket is deleted, and a touch may have begun another one for the same time.
+      if (!this.#buckets.has(this.#nextMs)) this.#nextMs += this.#tickMs;
     }
     return null;
   }

@@ -98,3 +98,33 @@ test('a session of a dead client ends although the server pauses for 0.4 s every
   for (let i = 1; !server.hasEnded; i++) server.beatAfter(i % 9 === 0 ? 450 : beatMs);
   assert.ok(server.nowMs - startMs <= 7000);
 });
+
+test('many sessions expire in small groups, which grow when the beats are late', () => {
+  const table = new SessionTable(tickMs);
+  const expired = new Set<unknown>();
+  const expirer = new SessionExpirer(table, beatMs, (session) => expired.add(session));
+  expirer.start(startMs);
+  for (let i = 0; i < 100; i++) table.create(2 * tickMs, startMs);
+  let nowMs = startMs;
+  const countAfter = (gapMs: number): number => {
+    const before = expired.size;
+    nowMs += gapMs;
+    expirer.beat(nowMs);
+    return expired.size - before;
+  };
+  while (expired.size === 0) countAfter(beatMs);
+  assert.equal(expired.size, 8);
+  assert.deepEqual([1, 4, 50, 50, 50, 50].map(countAfter), [8, 16, 25, 25, 18, 0]);
+});
+
+test('a session that is heard while others of its bucket expire stays open', () => {
+  const table = new SessionTable(tickMs);
+  table.expiry.start(startMs, Number.POSITIVE_INFINITY);
+  const [first, second, third] = [1, 2, 3].map(() => table.create(2 * tickMs, startMs));
+  const nowMs = startMs + 3 * tickMs;
+  assert.equal(table.expiry.takeExpired(nowMs), first);
+  table.expiry.touch(second ?? assert.fail(), nowMs, 2 * tickMs);
+  assert.equal(table.expiry.takeExpired(nowMs), third);
+  assert.equal(table.expiry.takeExpired(nowMs), null);
+  assert.equal(table.expiry.takeExpired(nowMs + 3 * tickMs), second);
+});

@@ -9,6 +9,8 @@ export class SessionExpirer {
   readonly #sessions: SessionTable;
   readonly #expire: (session: Session) => void;
   readonly #beatMs: number;
+  /** The time of the previous beat if it has left sessions behind, otherwise null. */
+  #unfinishedMs: number | null = null;
 
   /**
    * @param beatMs interval of `beat`, ms
@@ -36,21 +38,27 @@ export class SessionExpirer {
   }
 
   /**
-   * Closes up to `expiriesPerBeat` expired sessions.
+   * Closes some expired sessions. A busy server calls this less often, so a late call closes more.
    * @returns whether there may be more: call again soon
    */
   beat(nowMs: number): boolean {
-    for (let i = 0; i < expiriesPerBeat; i++) {
+    const dueCount = Math.floor((nowMs - (this.#unfinishedMs ?? nowMs)) * expiriesPerMs);
+    const count = Math.min(Math.max(dueCount, expiriesPerBeat.min), expiriesPerBeat.max);
+    this.#unfinishedMs = null;
+    for (let i = 0; i < count; i++) {
       const session = this.#sessions.expiry.takeExpired(nowMs);
       if (session === null) return false;
       this.#expire(session);
     }
+    this.#unfinishedMs = nowMs;
     return true;
   }
 }
 
 /**
  * Number of sessions closed per call. Each is a transaction and a closed connection, together about
- * two milliseconds.
+ * 0.1 ms, and other clients often wait for two calls.
  */
-const expiriesPerBeat = 25;
+const expiriesPerBeat = { min: 8, max: 25 };
+/** The rate that late calls try to keep. It takes less than half of the thread's time. */
+const expiriesPerMs = 4;

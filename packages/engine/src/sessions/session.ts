@@ -15,6 +15,8 @@ export class Session {
   isLocal = false;
   /** Sequence number of its newest transaction in the log; 0 for none. */
   newestPendingSequence = 0;
+  /** The zxid of its newest create of an ephemeral znode that this replica has prepared, or 0. */
+  newestEphemeralZxid = 0;
   /** Whether it was active since the last report to the leader. Used by learners only. */
   wasTouched = false;
   /**

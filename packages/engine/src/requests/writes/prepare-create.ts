@@ -89,6 +89,8 @@ function checkMode(context: WriteContext, request: CreateRequest): ErrorCode {
     if (context.ephemeralError !== ErrorCode.ok) return context.ephemeralError;
     request.ownerHi = context.sessionHi;
     request.ownerLo = context.sessionLo;
+    const session = context.state.sessions.get(context.sessionHi, context.sessionLo);
+    if (session !== undefined) session.newestEphemeralZxid = context.zxid;
   }
   return ErrorCode.ok;
 }
