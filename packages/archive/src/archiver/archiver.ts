@@ -8,7 +8,7 @@ import type { LogPosition } from '../store/segment.ts';
 import { StoreError } from '../store/store-errors.ts';
 import type { ArchiverStatus } from './archiver-status.ts';
 import { AuthorCollector } from './author-collector.ts';
-import { hasStartedEmpty } from './empty-start.ts';
+import { hasStartedEmpty, wasEmptyAt } from './empty-start.ts';
 import { type ArchivedMember, ForkError, type MemberProgress, shortLogsError } from './member.ts';
 import { type LogEnd, MemberLog } from './member-log.ts';
 import { storeSnapshot } from './member-snapshot.ts';
@@ -207,6 +207,8 @@ export class Archiver {
     const { spool, member } = this.#ports;
     const position = (await spool?.end()) ?? this.#stored;
     if (position === null || !this.#mayAppend) return;
+    // Only the store can tell whether the empty tree is a fork. The logs keep its transactions.
+    if (position.record === null && (await wasEmptyAt(member, position.zxid))) return;
     await spool?.fill(position.lineNumber, this.#log.segments(position, await member.ask()));
   }
 

@@ -1,18 +1,20 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { Archiver, ForkError } from '@meerkat/archive';
+import { Archiver, CheckedStore, ForkError, Spool } from '@meerkat/archive';
 import { epochOf } from '@meerkat/protocol';
 import { ScriptedCluster } from '../cluster/scripted-cluster.ts';
 import { filesOf } from '../ensemble/replaced-disks.ts';
 import { create, type Operation, remove } from '../model/operations.ts';
 import { ScriptedClient } from '../standalone/scripted-client.ts';
 import { scriptedBackup } from '../testing/scripted-backup.ts';
+import { SeededRandom } from '../world/seeded-random.ts';
 import { archivedMember } from './archived-member.ts';
+import { MemoryStore, simulatedCodec } from './memory-store.ts';
 
 /** Three members, and a backup of some operations in epoch 1: in its logs, or its full backup. */
 async function setUp(operations: readonly Operation[], storedIn: 'log' | 'snapshot' = 'log') {
   const cluster = new ScriptedCluster({}).start();
-  const { line, openRepository } = await scriptedBackup();
+  const { line, network, openRepository } = await scriptedBackup();
   const write = (...writes: Operation[]) => {
     const client = ScriptedClient.open(cluster.server(cluster.leader));
     for (const each of writes) assert.equal(client.call(...each).err, 0);
@@ -37,7 +39,7 @@ async function setUp(operations: readonly Operation[], storedIn: 'log' | 'snapsh
   write(...operations);
   if (storedIn === 'snapshot') takeSnapshots();
   await archive();
-  return { cluster, line, write, archive, restart, takeSnapshots };
+  return { cluster, line, network, openRepository, write, archive, restart, takeSnapshots };
 }
 
 for (const [state, writes, hasSnapshot] of [
@@ -74,6 +76,30 @@ test('an empty start is a fork also if only the full backup has the old znodes',
   write(create('/b'));
   takeSnapshots();
   await assert.rejects(archive(), ForkError);
+});
+
+test('an empty start does not enter the backup through the spool', async () => {
+  const { cluster, network, openRepository, write, restart, takeSnapshots } = await setUp(
+    [create('/a')],
+    'snapshot',
+  );
+  const spooled = new MemoryStore();
+  const space = { bytesMax: 1e6, usedBytes: () => spooled.sizeBytes, freeBytes: () => Infinity };
+  const archiver = new Archiver({
+    member: archivedMember(cluster.leader, true),
+    clock: cluster.clock,
+    openRepository,
+    spool: new Spool(new CheckedStore(spooled, simulatedCodec(new SeededRandom(1))), space),
+  });
+  await archiver.runRound();
+  network.isDown = true;
+  restart([1, 2, 3]);
+  restart([]);
+  write(create('/b'));
+  takeSnapshots();
+  assert.equal((await archiver.runRound()).state, 'spooling');
+  network.isDown = false;
+  await assert.rejects(archiver.runRound(), ForkError);
 });
 
 test('the log of an empty start is no fork after a snapshot from the leader has replaced it', async () => {
