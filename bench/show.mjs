@@ -5,9 +5,16 @@ import { createZnodes } from './large-tree.mjs';
 import { meerkat, ServerProcess, withDirectory } from './servers.mjs';
 import { median, printTable, targetResult, whole } from './table.mjs';
 
-/** Makes a process print the peak of its resident size, KiB. */
-const reportPeak =
-  'data:text/javascript,process.on("exit", () => console.error(process.resourceUsage().maxRSS))';
+/**
+ * Makes a process print the peak of its resident size, KiB. `maxRSS` would not do: on Linux, a new
+ * process inherits that of its parent.
+ */
+const reportPeak = `data:text/javascript,${encodeURIComponent(`
+  import { readFileSync } from 'node:fs';
+  process.on('exit', () => {
+    console.error(/VmHWM:\\s*([0-9]+)/.exec(readFileSync('/proc/self/status', 'latin1'))[1]);
+  });
+`)}`;
 
 /** @param {import('./run.mjs').BenchSettings} settings */
 export function show({ data, znodes, rounds }) {
