@@ -58,5 +58,5 @@ export type { SessionEphemerals } from './tree/memory/owned-nodes.ts';
 export { StatsTrack } from './tree/quotas/stats-track.ts';
 export { type NodeId, noNode, rootNode, Tree, ZnodeChange } from './tree/tree.ts';
 export type { TreeObserver } from './tree/tree-observer.ts';
-export { NodeKind, nodeKindOf, ttlMsOf } from './tree/znodes/ephemeral-type.ts';
+export { NodeKind, nodeKindNames, nodeKindOf, ttlMsOf } from './tree/znodes/ephemeral-type.ts';
 export { type WatcherId, WatchTable } from './watches/watch-table.ts';

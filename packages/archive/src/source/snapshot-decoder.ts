@@ -1,4 +1,4 @@
-import { NodeKind, nodeKindOf, type SnapshotTarget, ttlMsOf } from '@meerkat/engine';
+import { nodeKindNames, nodeKindOf, type SnapshotTarget, ttlMsOf } from '@meerkat/engine';
 import {
   type Acl,
   formatLong,
@@ -67,7 +67,7 @@ export class SnapshotDecoder implements SnapshotTarget {
     const { ephemeralOwnerHi: hi, ephemeralOwnerLo: lo, cversion: createCounter } = stat;
     // The writer's settings are not known. Only server 255 could have session ids like TTLs.
     const options = { extendedTypesEnabled: hi >>> 8 === 0xff0000, emulate353TtlNodes: false };
-    const kind = kindNames[nodeKindOf(hi, lo, options)];
+    const kind = nodeKindNames[nodeKindOf(hi, lo, options)];
     const owner = kind === 'ephemeral' ? formatLong(hi, lo) : null;
     const ttlMs = kind === 'ttl' ? ttlMsOf(hi, lo) : null;
     this.#visitor.onZnode({
@@ -103,10 +103,3 @@ const slash = 0x2f;
 
 /** This id is in no snapshot's table of ACLs (`ReferenceCountedACLCache.java`). */
 const openAclId = -1;
-
-const kindNames = {
-  [NodeKind.persistent]: 'persistent',
-  [NodeKind.ephemeral]: 'ephemeral',
-  [NodeKind.container]: 'container',
-  [NodeKind.ttl]: 'ttl',
-} as const;

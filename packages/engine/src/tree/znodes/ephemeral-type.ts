@@ -11,6 +11,9 @@ export const NodeKind = { persistent: 0, ephemeral: 1, container: 2, ttl: 3 } as
 /** One of the kinds. */
 export type NodeKind = (typeof NodeKind)[keyof typeof NodeKind];
 
+/** The name of each kind, as the HTTP API and the tools for files show it. */
+export const nodeKindNames = ['persistent', 'ephemeral', 'container', 'ttl'] as const;
+
 /** The encodings of `ephemeralOwner` in use. */
 export interface EphemeralTypeOptions {
   /** `zookeeper.extendedTypesEnabled`: a top byte of 0xff marks an extended type. */

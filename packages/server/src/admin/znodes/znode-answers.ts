@@ -8,7 +8,7 @@ import {
   type ZnodeQueries,
 } from '@meerkat/admin';
 import type { AclEntry, Quota } from '@meerkat/api';
-import { maskedEntry, type NodeId, NodeKind, type Tree } from '@meerkat/engine';
+import { maskedEntry, type NodeId, nodeKindNames, type Tree } from '@meerkat/engine';
 import {
   type Acl,
   decodeUtf8,
@@ -89,19 +89,12 @@ function factsOf(context: AdminContext, visitor: Visitor, node: NodeId, path: st
   const perms = [Perms.create, Perms.delete, Perms.read, Perms.write, Perms.admin];
   const granted = perms.filter((perm) => context.access.isPermitted(visitor, node, perm));
   return {
-    kind: kindNames[context.replica.state.tree.znodes.kind(node)],
+    kind: nodeKindNames[context.replica.state.tree.znodes.kind(node)],
     permissions: granted.map(formatPerms).join(''),
     quota: context.commits.isTreeCommitted ? quotaOf(context, visitor, path) : null,
     zxid: formatZxid(context.commits.zxid),
   };
 }
-
-const kindNames = {
-  [NodeKind.persistent]: 'persistent',
-  [NodeKind.ephemeral]: 'ephemeral',
-  [NodeKind.container]: 'container',
-  [NodeKind.ttl]: 'ttl',
-} as const;
 
 /** Returns the quota that covers a path, if the visitor may read the two znodes of the quota. */
 function quotaOf({ access, replica }: AdminContext, visitor: Visitor, path: string): Quota | null {
