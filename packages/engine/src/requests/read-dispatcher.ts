@@ -139,7 +139,8 @@ export class ReadDispatcher {
   #replay(connection: ClientConnection, request: ClientRequest): boolean {
     const { config, limits, tree } = this.#state;
     if (request.type !== OpCode.setWatches2 || !config.watchReplay) return false;
-    const { replies, counters, fairService } = this.#host;
+    const { replies, counters, fairService, clock } = this.#host;
+    const startMs = clock.monotonicMs();
     const events = replies.outbox(connection);
     const before = events.length;
     this.#replayWatches ??= new WatchTable(limits, tree.hashSeed);
@@ -148,7 +149,7 @@ export class ReadDispatcher {
     const isComplete = !this.#order.pipeline.isReadOnly && replay.run(request.rewind());
     const units = Math.ceil(replay.units);
     connection.replayUnits += units;
-    this.#order.waiting.replayUnits += units;
+    this.#order.waiting.spendOnReplay(units, clock.monotonicMs() - startMs);
     fairService.charge(connection, units);
     if (!isComplete) {
       counters.skippedWatchReplays++;

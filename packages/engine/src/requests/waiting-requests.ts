@@ -86,6 +86,15 @@ export class WaitingRequests {
   }
 
   /**
+   * Counts a replay by its cost or by its duration, whichever is more. Replays are rare, so the
+   * first ones run before V8 has compiled their code, and take ten times as long.
+   */
+  spendOnReplay(units: number, elapsedMs: number): void {
+    const timeUnits = Math.floor((elapsedMs / replayMsPerPass) * replayUnitsPerPass);
+    this.replayUnits += Math.max(units, timeUnits);
+  }
+
+  /**
    * Stores a request until the newest transaction of its connection is applied.
    *
    * @param error the answer, when it is known already
@@ -206,3 +215,5 @@ const longUnitsPerTurn = 10_000;
  * let a request wait for the replays of all connections that are read before its own.
  */
 const replayUnitsPerPass = 4000;
+/** Duration of the replays during one pass, after which the others wait. */
+const replayMsPerPass = 3;

@@ -171,6 +171,21 @@ test('a read does not wait for the replays of all clients that reconnect before 
   assert.equal(replayed(), 10);
 });
 
+test('a read waits for only one replay if that one is slow', (t) => {
+  const { server, writer, write, startZxid } = start();
+  write(...changes(10));
+  const clients = Array.from({ length: 10 }, () => ScriptedClient.open(server));
+  const replayed = (): number => clients.filter(({ received }) => received.length > 10).length;
+  let nowMs = 0;
+  const slowClock = t.mock.method(server.replica.intake.clock, 'monotonicMs', () => (nowMs += 5));
+  for (const client of clients) client.send(...setWatches(startZxid, below));
+  writer.call(...exists('/a'));
+  assert.equal(replayed(), 1);
+  slowClock.mock.restore();
+  server.advance(20);
+  assert.equal(replayed(), 10);
+});
+
 test('a server without sessions keeps no changes', () => {
   const { server, write } = start();
   const { recentChanges } = server.replica.state;
