@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ErrorCode, OpCode } from '@meerkat/protocol';
+import { ScriptedCluster } from '../cluster/scripted-cluster.ts';
 import {
   create,
   ephemeral,
@@ -10,6 +11,7 @@ import {
   onPath,
   readStrings,
   remove,
+  setData,
 } from '../model/operations.ts';
 import { InProcessServer } from '../standalone/in-process-server.ts';
 import { ScriptedClient } from '../standalone/scripted-client.ts';
@@ -180,6 +182,22 @@ test('a closeSession keeps a znode that another client has created in its place'
   assert.deepEqual(other.takeSummary(), ['session 10000', '#1']);
   assert.equal(other.call(...exists('/a')).err, ErrorCode.ok);
   assert.equal(server.replica.applier.digestMismatches, 0);
+});
+
+test('a closeSession deletes an ephemeral whose create is applied and whose change is not', () => {
+  const cluster = new ScriptedCluster({}).start();
+  const client = ScriptedClient.open(cluster.server(cluster.leader));
+  const other = ScriptedClient.open(cluster.server(cluster.leader));
+  other.take();
+  client.send(...ephemeral('/e'));
+  cluster.advance(1);
+  client.send(...setData('/e', 'x'));
+  cluster.advance(1);
+  client.send(OpCode.closeSession);
+  other.send(...create('/e'));
+  cluster.advance(50);
+  assert.deepEqual(other.takeSummary(), ['#1']);
+  assert.equal(cluster.leader.replica?.applier.digestMismatches, 0);
 });
 
 test('requests pipelined right after the ConnectRequest wait for the session', () => {

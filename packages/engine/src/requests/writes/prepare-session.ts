@@ -66,9 +66,10 @@ function ephemeralsOf({ state, sessionHi, sessionLo }: WriteContext): Ephemeral[
     const pending = outstanding.pendingAt(node as NodeId);
     return pending === null || (pending.exists && pending.node === node);
   });
-  // The search below passes the pending creates of all sessions, which can be many thousands.
-  const session = state.sessions.get(sessionHi, sessionLo);
-  if (session !== undefined && session.newestEphemeralZxid <= state.lastProcessedZxid) return left;
+  // The search below passes the pending creates of all sessions, which can be many thousands. It
+  // also finds an applied create whose record a later change keeps, which the filter has dropped.
+  const createZxid = state.sessions.get(sessionHi, sessionLo)?.newestEphemeralZxid ?? Infinity;
+  if (createZxid <= state.lastProcessedZxid && left.length === ephemerals.length) return left;
   for (const record of outstanding.created()) {
     const isOwned = record.ownerHi === sessionHi && record.ownerLo === sessionLo;
     if (record.exists && isOwned) left.push(record);
