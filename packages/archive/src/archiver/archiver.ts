@@ -8,7 +8,7 @@ import type { LogPosition } from '../store/segment.ts';
 import { StoreError } from '../store/store-errors.ts';
 import type { ArchiverStatus } from './archiver-status.ts';
 import { AuthorCollector } from './author-collector.ts';
-import { hasStartedEmpty, wasEmptyAt } from './empty-start.ts';
+import { hasStartedEmpty } from './empty-start.ts';
 import { type ArchivedMember, ForkError, type MemberProgress, shortLogsError } from './member.ts';
 import { type LogEnd, MemberLog } from './member-log.ts';
 import { storeSnapshot } from './member-snapshot.ts';
@@ -84,7 +84,7 @@ export class Archiver {
     const target = await this.#refresh();
     const { line, chain } = target;
     if (chain !== null) {
-      if (this.#mayAppend) await this.#ports.spool?.drain(line.number, chain);
+      if (this.#mayAppend) await this.#drainSpool(line, chain);
       await this.#findEnd(line, chain);
     }
     const { isLeader } = await this.#ask();
@@ -203,12 +203,18 @@ export class Archiver {
     }
   }
 
+  /** The spool was filled without the store, so it has not been checked for an empty start. */
+  async #drainSpool(line: Line, chain: Chain): Promise<void> {
+    const { spool } = this.#ports;
+    const end = (spool?.sizeBytes ?? 0) > 0 ? await chain.end() : null;
+    if (end?.record === null) await this.#refuseEmptyStart(line, chain, end);
+    await spool?.drain(line.number, chain);
+  }
+
   async #fillSpool(): Promise<void> {
     const { spool, member } = this.#ports;
     const position = (await spool?.end()) ?? this.#stored;
     if (position === null || !this.#mayAppend) return;
-    // Only the store can tell whether the empty tree is a fork. The logs keep its transactions.
-    if (position.record === null && (await wasEmptyAt(member, position.zxid))) return;
     await spool?.fill(position.lineNumber, this.#log.segments(position, await member.ask()));
   }
 

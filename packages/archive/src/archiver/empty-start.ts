@@ -26,18 +26,15 @@ export async function hasStartedEmpty(
   chain: Chain,
   endZxid: Zxid,
 ): Promise<boolean> {
-  return (await wasEmptyAt(member, endZxid)) && hasStoredZnode(line, chain, endZxid);
-}
-
-/** Whether the files of a member prove that its history had no znode at a zxid. */
-export async function wasEmptyAt(member: ArchivedMember, endZxid: Zxid): Promise<boolean> {
   const progress = await member.ask();
   // A member keeps the files of a history that a snapshot from its leader has replaced.
   const isCurrent = (zxid: Zxid | null) =>
     zxid !== null &&
     zxid <= progress.zxid &&
     new MemberLog(member).walk({ zxid, record: null }, progress, () => true) !== 'gap';
-  return isCurrent(proofInSnapshot(member, endZxid)) || isCurrent(proofInLog(member, endZxid));
+  const wasEmpty =
+    isCurrent(proofInSnapshot(member, endZxid)) || isCurrent(proofInLog(member, endZxid));
+  return wasEmpty && (await hasStoredZnode(line, chain, endZxid));
 }
 
 /** Returns the newest snapshot, if all children that its root ever had are from after a zxid. */

@@ -97,7 +97,7 @@ test('an empty start does not enter the backup through the spool', async () => {
   restart([]);
   write(create('/b'));
   takeSnapshots();
-  assert.equal((await archiver.runRound()).state, 'spooling');
+  assert.ok((await archiver.runRound()).spoolBytes > 0);
   network.isDown = false;
   await assert.rejects(archiver.runRound(), ForkError);
 });
