@@ -36,3 +36,13 @@ test('items are stuck since the last progress, and idle time does not count', ()
   time.update(2, 1, 800);
   assert.equal(time.stuckMs(850), 50);
 });
+
+test('the sum grows only together with the count, so no average is infinite', () => {
+  const time = new WaitingTime();
+  time.update(0, 0, 0);
+  time.update(2, 0, 100);
+  time.update(2, 0, 130);
+  assert.deepEqual([time.count, time.sumMs], [0, 0]);
+  time.update(2, 2, 150);
+  assert.deepEqual([time.count, time.sumMs], [2, 100]);
+});

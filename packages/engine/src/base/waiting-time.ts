@@ -6,11 +6,15 @@
 export class WaitingTime {
   /** Number of items that have finished waiting. */
   count = 0;
-  /** The time that all items have waited up to the last update, ms. */
+  /**
+   * The time that all items had waited when the last one finished, ms. It grows only together with
+   * {@link count}: an average over any period, such as Prometheus computes, is never infinite.
+   */
   sumMs = 0;
   /** Number of items that wait. */
   pending = 0;
   #finished = -1;
+  #waitedMs = 0;
   #updatedMs = 0;
   #progressMs = 0;
 
@@ -19,9 +23,12 @@ export class WaitingTime {
    * Items that have finished before the first call do not count.
    */
   update(newest: number, finished: number, nowMs: number): void {
-    this.sumMs += this.pending * (nowMs - this.#updatedMs);
+    this.#waitedMs += this.pending * (nowMs - this.#updatedMs);
     if (this.pending === 0 || finished > this.#finished) this.#progressMs = nowMs;
-    if (this.#finished >= 0) this.count += finished - this.#finished;
+    if (this.#finished >= 0 && finished > this.#finished) {
+      this.count += finished - this.#finished;
+      this.sumMs = this.#waitedMs;
+    }
     this.pending = newest - finished;
     this.#finished = finished;
     this.#updatedMs = nowMs;

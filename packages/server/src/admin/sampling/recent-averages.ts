@@ -25,8 +25,7 @@ export class RecentAverages {
       }
       const average = (sum - before.sum) / (count - before.count);
       const averages = [...before.averages, average].slice(-adminLimits.recentSeconds);
-      // Waiting time grows before its item counts. It belongs to the second in which that happens.
-      this.#series.set(name, { count, sum: count === before.count ? before.sum : sum, averages });
+      this.#series.set(name, { count, sum, averages });
     }
   }
 
