@@ -66,11 +66,12 @@ function proofInLog({ disk, folders }: ArchivedMember, endZxid: Zxid): Zxid | nu
 }
 
 async function hasStoredZnode(line: Line, chain: Chain, endZxid: Zxid): Promise<boolean> {
-  const backup = (await line.fullBackups()).findLast(
-    ({ zxid, coveredZxid }) => zxid >= chain.baseZxid && coveredZxid <= endZxid,
+  const backups = (await line.fullBackups()).filter(
+    ({ zxid }) => zxid >= chain.baseZxid && zxid <= endZxid,
   );
+  const backup = backups.findLast(({ coveredZxid }) => coveredZxid <= endZxid) ?? backups[0];
   if (backup === undefined) return false;
-  if (await showsCreation(line, backup)) return true;
+  if (await showsCreation(line, backup, endZxid)) return true;
   for await (const { bytes } of chain.segments(backup.zxid, endZxid)) {
     const reader = segmentReader(bytes);
     if (nextCreation(reader) !== undefined) return reader.zxid <= endZxid;
@@ -78,7 +79,8 @@ async function hasStoredZnode(line: Line, chain: Chain, endZxid: Zxid): Promise<
   return false;
 }
 
-async function showsCreation(line: Line, backup: FullBackup): Promise<boolean> {
+/** A fuzzy backup also has creations from after `endZxid`, which do not count. */
+async function showsCreation(line: Line, backup: FullBackup, endZxid: Zxid): Promise<boolean> {
   const chunks: Uint8Array[] = [];
   let sizeBytes = 0;
   for await (const chunk of line.readSnapshot(backup)) {
@@ -87,7 +89,9 @@ async function showsCreation(line: Line, backup: FullBackup): Promise<boolean> {
     chunks.push(Uint8Array.from(chunk));
   }
   const file = { name: 'snapshot', path: 'snapshot', zxid: backup.zxid };
-  return (readRootCreations(memoryFile(concatenate(chunks)), file)?.count ?? 0) > 0;
+  const creations = readRootCreations(memoryFile(concatenate(chunks)), file);
+  if (creations === null || creations.count === 0) return false;
+  return creations.lastChangeZxid <= endZxid || creations.zxids.some((zxid) => zxid <= endZxid);
 }
 
 /** Moves to the next creation outside `/zookeeper`, which implies a created child of the root. */

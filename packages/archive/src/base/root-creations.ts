@@ -8,6 +8,8 @@ export interface RootCreations {
   readonly count: number;
   /** The `czxid` of those that still exist. */
   readonly zxids: readonly number[];
+  /** The last creation or deletion of a child. */
+  readonly lastChangeZxid: number;
 }
 
 /** Reads the creations that a snapshot shows; null if it is damaged or incomplete. */
@@ -36,5 +38,5 @@ export function readRootCreations(disk: LogSource, file: DataFile): RootCreation
     finishLoad() {},
   };
   const loaded = readSnapshot(disk, file, target, archiveLimits.itemBytesMax);
-  return 'reason' in loaded ? null : { count: root.cversion, zxids };
+  return 'reason' in loaded ? null : { count: root.cversion, zxids, lastChangeZxid: root.pzxid };
 }

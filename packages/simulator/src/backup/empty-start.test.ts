@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import test from 'node:test';
-import { Archiver, CheckedStore, ForkError, Spool } from '@meerkat/archive';
-import { epochOf } from '@meerkat/protocol';
+import test, { type TestContext } from 'node:test';
+import { Archiver, CheckedStore, ForkError, Line, Spool } from '@meerkat/archive';
+import { asZxid, epochOf } from '@meerkat/protocol';
 import { ScriptedCluster } from '../cluster/scripted-cluster.ts';
 import { filesOf } from '../ensemble/replaced-disks.ts';
 import { create, type Operation, remove } from '../model/operations.ts';
@@ -76,6 +76,32 @@ test('an empty start is a fork also if only the full backup has the old znodes',
   write(create('/b'));
   takeSnapshots();
   await assert.rejects(archive(), ForkError);
+});
+
+/** Makes the next full backup fuzzy: it begins and ends that many zxids away from its snapshot. */
+function blurNextBackup(t: TestContext, before: number, after: number): void {
+  const add = Line.prototype.addFullBackup;
+  const addFuzzy: typeof add = function (this: Line, facts, snapshot) {
+    const [zxid, coveredZxid] = [asZxid(facts.zxid - before), asZxid(facts.zxid + after)];
+    return add.call(this, { ...facts, zxid, coveredZxid, digest: null }, snapshot);
+  };
+  t.mock.method(Line.prototype, 'addFullBackup', addFuzzy, { times: 1 });
+}
+
+test('an empty start is a fork also if only a fuzzy full backup has the old znodes', async (t) => {
+  blurNextBackup(t, 0, 1);
+  const { write, archive, restart } = await setUp([create('/a')], 'snapshot');
+  restart([1, 2, 3]);
+  restart([]);
+  write(create('/b'));
+  await assert.rejects(archive(), ForkError);
+});
+
+test('a first znode that was created while the full backup was written is no fork', async (t) => {
+  blurNextBackup(t, 1, 0);
+  const { cluster, line } = await setUp([create('/a')], 'snapshot');
+  const [chain] = await line.chains();
+  assert.equal((await chain?.end())?.zxid, cluster.leader.lastProcessedZxid);
 });
 
 test('an empty start does not enter the backup through the spool', async () => {
