@@ -36,6 +36,19 @@ test('a page of zeros in the log of a member is not taken for its end', () =>
     assert.match(plan, /restore to 0x1e/);
   }));
 
+test('the plan of a restore names a log whose last transaction has lost a page', () =>
+  withServer({ target: 'meerkat' }, async (server) => {
+    const file = join(server.directory, 'zoo.cfg');
+    await visit(server, (zk) => createZnodes(zk, 3, 'x'.repeat(100_000)));
+    await server.stop();
+    const plan = () => meerkat(...restoreOn(file, file, '--at', 'latest'));
+    assert.doesNotMatch(await plan(), /unreadable/);
+    const log = join(server.dataDirectory, 'version-2/log.1');
+    const bytes = readFileSync(log);
+    writeFileSync(log, bytes.fill(0, bytes.indexOf('/n-0000000002') + 2048));
+    assert.match(await plan(), /restore to 0x3,.*\n.*log\.1 ends with an unreadable transaction/);
+  }));
+
 test('the commands do not take an earlier state of a store for the latest one', (t) =>
   withServer({ target: 'meerkat' }, async (server) => {
     const [file, store] = [join(server.directory, 'zoo.cfg'), join(server.directory, 'store')];

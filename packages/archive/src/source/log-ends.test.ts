@@ -37,10 +37,12 @@ function preallocatedLog(count: number, dataBytes: number, fileBytes = megabyte)
   return { directory, source: directory.source, bytes, offsetOf, tear };
 }
 
-test('a last record that lacks a sector after a crash is the end of the newest log', async () => {
+test('a last record that lacks a sector after a crash ends the newest log, and is reported', async () => {
   const { source, tear } = preallocatedLog(3, 2000);
+  assert.equal((await resolvePoint(source, latest)).tornLogPath, null);
   tear(3);
-  assert.equal((await resolvePoint(source, latest)).zxid, 2);
+  const { zxid, tornLogPath } = await resolvePoint(source, latest);
+  assert.deepEqual([zxid, tornLogPath], [2, (await source.logs())[0]?.path]);
 });
 
 test('a last record that lacks a sector is damage in an older log', async () => {

@@ -11,6 +11,11 @@ export interface Boundary {
   readonly lastIn: Stamp | null;
   /** The first one that it excludes; null at the end of the logs. */
   readonly firstOut: Stamp | null;
+  /**
+   * The path of the last log, if the point is at its end and an unreadable record follows. A crash
+   * leaves one, but so does a disk that has lost a sector of a committed transaction.
+   */
+  readonly tornLogPath: string | null;
 }
 
 /** A point in the history of a source. */
@@ -26,7 +31,8 @@ export interface ResolvedPoint extends Boundary {
  */
 export async function resolvePoint(source: Source, point: Point): Promise<ResolvedPoint> {
   const snapshots = await source.snapshots();
-  const { lastIn, firstOut } = await findBoundary(source, point);
+  const boundary = await findBoundary(source, point);
+  const { lastIn, firstOut } = boundary;
   const snapshot = snapshots.findLast(
     (file) =>
       file.zxid > (lastIn?.zxid ?? -1) &&
@@ -44,7 +50,7 @@ export async function resolvePoint(source: Source, point: Point): Promise<Resolv
     const reason = first ? `it starts at ${describeStamp(first)}` : 'it has no snapshot or log';
     throw missing(reason, earlierLineHint(source));
   }
-  const resolved = { zxid, lastIn: snapshot === undefined ? lastIn : null, firstOut };
+  const resolved = { ...boundary, zxid, lastIn: snapshot === undefined ? lastIn : null };
   if (point.kind === 'zxid' && point.zxid === zxid) return resolved;
   const gap = (end: Stamp) =>
     missing(`it has a gap between ${formatZxid(zxid)} and ${describeStamp(end)}`);
@@ -68,6 +74,7 @@ export async function resolvePoint(source: Source, point: Point): Promise<Resolv
 export async function findBoundary(source: Source, point: Point): Promise<Boundary> {
   let lastIn: Stamp | null = null;
   let damage: ArchiveError | null = null;
+  let tornLogPath: string | null = null;
   for (const run of orderedRuns(await source.logs(), point)) {
     for await (const { log, file, reader } of openLogs(
       run.slice(await lastIncludedLog(run, point)),
@@ -77,17 +84,18 @@ export async function findBoundary(source: Source, point: Point): Promise<Bounda
         const stamp = { zxid: reader.zxid, timeMs: timeIn(reader.bytes, reader.start) };
         if (!includes(point, stamp)) {
           if (damage !== null && stamp.zxid - 1 !== lastIn?.zxid) throw damage;
-          return { lastIn, firstOut: stamp };
+          return { lastIn, firstOut: stamp, tornLogPath: null };
         }
         lastIn = stamp;
         damage = null;
       }
       const isExact = point.kind === 'zxid' && point.zxid === lastIn?.zxid;
       if (!isExact) damage ??= damageAtEnd(log, file, reader);
+      tornLogPath = reader.ending === 'partial' || reader.ending === 'mismatch' ? log.path : null;
     }
   }
   if (damage !== null) throw damage;
-  return { lastIn, firstOut: null };
+  return { lastIn, firstOut: null, tornLogPath };
 }
 
 /** Splits logs into runs that allow a binary search: times are in order only under one leader. */

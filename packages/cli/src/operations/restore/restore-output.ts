@@ -49,9 +49,11 @@ function description(report: Report): string[] {
       `${verb} the same snapshot as on the first member: ${counted(report.znodeCount, 'znode')}, epoch ${epoch}`,
     ];
   }
-  const { zxid, lastIn, firstOut } = report.plan.target;
+  const { zxid, lastIn, firstOut, tornLogPath } = report.plan.target;
   const notes = [
     firstOut !== null && `the first transaction left out is ${stampText(firstOut)}`,
+    tornLogPath !== null &&
+      `${tornLogPath} ends with an unreadable transaction, as after a crash; another member may have it`,
     ...planNotes(report.plan, report),
     report.beginsLine &&
       !options.apply &&
@@ -205,6 +207,7 @@ function planJson(plan: RestorePlan): object {
     zxid: formatZxid(target.zxid),
     lastIn: target.lastIn && stampJson(target.lastIn),
     firstOut: target.firstOut && stampJson(target.firstOut),
+    tornLog: target.tornLogPath,
     unstored: unstored && stampJson(unstored),
     gap: gap && { after: formatZxid(gap.afterZxid), before: formatZxid(gap.beforeZxid) },
     digest: target.digest,
