@@ -1,7 +1,7 @@
-import { connect } from 'node:net';
 import { bracketed, isWildcardHost } from '@meerkat/engine';
 import type { ServerConfig } from '@meerkat/server';
 import { cliLimits } from '../../base/limits.ts';
+import { dialPort } from '../base/dial-port.ts';
 
 /**
  * Looks for this member, since a Java server takes no lock, and for a leader. Only a leader listens
@@ -23,15 +23,12 @@ export async function findRunningMember({
   return (await Promise.all([...own, ...leaders])).find((found) => found !== null) ?? null;
 }
 
-function probe(meaning: string, listedHost: string | null, port: number): Promise<string | null> {
+async function probe(
+  meaning: string,
+  listedHost: string | null,
+  port: number,
+): Promise<string | null> {
   const host = listedHost === null || isWildcardHost(listedHost) ? 'localhost' : listedHost;
-  return new Promise((resolve) => {
-    const socket = connect({ host, port, timeout: cliLimits.runningMemberTimeoutMs });
-    const finish = (found: string | null): void => {
-      socket.destroy();
-      resolve(found);
-    };
-    socket.on('connect', () => finish(`${meaning} (${bracketed(host)}:${port} is open)`));
-    socket.on('error', () => finish(null)).on('timeout', () => finish(null));
-  });
+  const failure = await dialPort({ host, port }, cliLimits.runningMemberTimeoutMs);
+  return failure === null ? `${meaning} (${bracketed(host)}:${port} is open)` : null;
 }

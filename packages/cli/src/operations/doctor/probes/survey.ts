@@ -1,8 +1,8 @@
-import { connect } from 'node:net';
 import { isWildcardHost, type QuorumConfig, type QuorumMember } from '@meerkat/engine';
 import type { ServerConfig } from '@meerkat/server';
 import type { HostAndPort } from '../../../bench/bench-options.ts';
 import { type Dial, dialPlain } from '../../../bench/load-socket.ts';
+import { dialPort } from '../../base/dial-port.ts';
 import { probeLimits } from './limits.ts';
 import { addressText, askMember, type MemberAnswers, notAsked } from './member.ts';
 
@@ -125,23 +125,11 @@ function dialPorts({ addresses }: QuorumMember, client: HostAndPort | null): Pro
     (['election', 'quorum'] as const).map(async (kind) => {
       const host = specific(line.host) ?? client?.host ?? 'localhost';
       const address = { host, port: line[`${kind}Port`] };
-      return { kind, address: addressText(address), failure: await dialPort(address) };
+      const failure = await dialPort(address, probeLimits.timeoutMs);
+      return { kind, address: addressText(address), failure };
     }),
   );
   return Promise.all(ports);
-}
-
-function dialPort(address: HostAndPort): Promise<string | null> {
-  return new Promise((resolve) => {
-    const finish = (failure: string | null) => {
-      socket.destroy();
-      resolve(failure);
-    };
-    const socket = connect({ ...address, timeout: probeLimits.timeoutMs })
-      .on('connect', () => finish(null))
-      .on('timeout', () => finish('ETIMEDOUT'))
-      .on('error', (error: NodeJS.ErrnoException) => finish(error.code ?? error.message));
-  });
 }
 
 function hostOf(line: QuorumMember | undefined): string | null {
