@@ -40,6 +40,12 @@ export function isTornRecord(file: LogSource, path: string, { offset }: LogFileR
   return classifyTail(file, path, offset, true, logGroupBytesMax).kind === 'torn';
 }
 
+/** Whether a reader has ended at an unreadable record, which no server has completed since. */
+export function endsUnreadable(file: LogSource, path: string, reader: LogFileReader): boolean {
+  const isBroken = reader.ending === 'partial' || reader.ending === 'mismatch';
+  return isBroken && endingNow(file, path, reader) !== null;
+}
+
 /** Reads the place at which a reader has ended again. Returns null if it has a record now. */
 export function endingNow(
   file: LogSource,

@@ -1,6 +1,7 @@
 import { timeIn } from '@meerkat/engine';
 import { counterOf, epochOf, formatZxid, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
+import { endsUnreadable } from '../base/log-end.ts';
 import type { Point, Stamp } from '../base/point.ts';
 import { damageAtEnd, isNext, openLogs } from './read-records.ts';
 import { earlierLineHint, type Source, type SourceLog } from './source.ts';
@@ -31,8 +32,7 @@ export interface ResolvedPoint extends Boundary {
  */
 export async function resolvePoint(source: Source, point: Point): Promise<ResolvedPoint> {
   const snapshots = await source.snapshots();
-  const boundary = await findBoundary(source, point);
-  const { lastIn, firstOut } = boundary;
+  const { lastIn, firstOut, tornLogPath } = await findBoundary(source, point);
   const snapshot = snapshots.findLast(
     (file) =>
       file.zxid > (lastIn?.zxid ?? -1) &&
@@ -50,7 +50,10 @@ export async function resolvePoint(source: Source, point: Point): Promise<Resolv
     const reason = first ? `it starts at ${describeStamp(first)}` : 'it has no snapshot or log';
     throw missing(reason, earlierLineHint(source));
   }
-  const resolved = { ...boundary, zxid, lastIn: snapshot === undefined ? lastIn : null };
+  const resolved =
+    snapshot === undefined
+      ? { zxid, lastIn, firstOut, tornLogPath }
+      : { zxid, lastIn: null, firstOut, tornLogPath: null };
   if (point.kind === 'zxid' && point.zxid === zxid) return resolved;
   const gap = (end: Stamp) =>
     missing(`it has a gap between ${formatZxid(zxid)} and ${describeStamp(end)}`);
@@ -91,7 +94,7 @@ export async function findBoundary(source: Source, point: Point): Promise<Bounda
       }
       const isExact = point.kind === 'zxid' && point.zxid === lastIn?.zxid;
       if (!isExact) damage ??= damageAtEnd(log, file, reader);
-      tornLogPath = reader.ending === 'partial' || reader.ending === 'mismatch' ? log.path : null;
+      tornLogPath = endsUnreadable(file, log.path, reader) ? log.path : null;
     }
   }
   if (damage !== null) throw damage;
