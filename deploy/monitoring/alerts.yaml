@@ -43,6 +43,12 @@ groups:
         annotations:
           summary: "server.{{ $labels.key }} takes over 100 ms to acknowledge. meerkat status names the cause."
 
+      - alert: MeerkatStuckMember
+        expr: meerkat_ack_stuck_seconds > 30
+        labels: { severity: critical }
+        annotations:
+          summary: "server.{{ $labels.member }} acknowledges no writes. Check its disk and its network."
+
       - alert: MeerkatSlowDisk
         expr: fsynctime{quantile="0.99"} > 100
         for: 5m

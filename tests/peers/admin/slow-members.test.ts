@@ -4,8 +4,10 @@ import { join } from 'node:path';
 import { connect } from '@meerkat/client';
 import type { EnsembleMember } from '../support/ensemble-member.ts';
 import { peerTest } from '../support/peers.ts';
+import { until } from '../support/until.ts';
 import { startAdminEnsemble } from './support/admin-servers.ts';
 import { safeToStop, untilCluster, untilStopAnswer } from './support/cluster-answers.ts';
+import { request } from './support/http.ts';
 import type { Handicap } from './support/slow-member.ts';
 
 process.env.NODE_OPTIONS = `--import=${new URL('support/slow-member.js', import.meta.url).href}`;
@@ -65,11 +67,18 @@ peerTest('members that are slow or cut off are recognised', [], async (t) => {
     ['follower', first],
     ['leader', leader],
   ] as const) {
-    await t.test(`a ${role} whose disk hangs does not count`, async () => {
+    await t.test(`a ${role} whose disk hangs does not count, and the metrics name it`, async () => {
       await untilStopAnswer(url, /^200/);
       handicap(member, { diskMs: 1e9 });
       await zk.setData('/', 'y');
       assert.match(await safeToStop(url), /^409/);
+      const isStuck = new RegExp(
+        `^meerkat_ack_stuck_seconds\\{member="${member.id}"\\} [1-9]`,
+        'm',
+      );
+      await until('the member is stuck for a second', async () =>
+        isStuck.test((await request(`${urlOf(leader.id)}/metrics`)).text),
+      );
       handicap(member, {});
     });
   }

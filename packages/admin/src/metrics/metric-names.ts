@@ -19,6 +19,8 @@ const counters = new Set(
 );
 
 const descriptions: Readonly<Record<string, string>> = {
+  meerkat_ack_stuck_seconds:
+    'Time in which a voter has acknowledged none of its waiting proposals.',
   meerkat_audit_dropped_events_total: 'Events that are missing in the audit log.',
   meerkat_build_info: 'Always 1. The label has the version.',
   meerkat_busy_seconds_total: 'Time in which the main thread was not waiting for input.',

@@ -60,8 +60,9 @@ export class Monitor implements TimerListener {
   onTimer(): void {
     const { clock, replica, words } = this.#parts;
     clock.startTimer(adminLimits.sampleIntervalMs, this, 0);
-    this.#averages.add(figureTotals(replica, this.stalls, clock.monotonicMs()));
-    const numbers = sampledNumbers(replica, words, this.stalls);
+    const nowMs = clock.monotonicMs();
+    this.#averages.add(figureTotals(replica, this.stalls, nowMs));
+    const numbers = sampledNumbers(replica, words, this.stalls, nowMs);
     for (const source of this.#sources) Object.assign(numbers, source());
     this.#publish(numbers, sampledSummaries(replica, words.view, this.stalls));
   }

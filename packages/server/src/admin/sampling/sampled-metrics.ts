@@ -13,6 +13,7 @@ export function sampledNumbers(
   replica: Replica,
   words: WordContext,
   { stalls }: StallMonitor,
+  nowMs: number,
 ): Record<string, number> {
   const { state, config } = replica;
   const numbers: Record<string, number> = {};
@@ -42,6 +43,8 @@ export function sampledNumbers(
     if (type === 'participant')
       numbers[`meerkat_learner_lag_transactions{member="${sid}"}`] = ackTime.pending;
   }
+  for (const [id, time] of ackTimes(replica))
+    numbers[`meerkat_ack_stuck_seconds{member="${id}"}`] = time.stuckMs(nowMs) / 1000;
   return numbers;
 }
 
