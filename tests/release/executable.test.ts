@@ -84,7 +84,7 @@ executableTest(
       ioThreads: 1,
     });
     await until('an I/O thread runs', async () =>
-      /^zk_meerkat_io_threads\t1$/m.test(await fourLetterWord(port, 'mntr', patienceMs)),
+      /^zk_meerkat_io_threads\t1$/m.test(await fourLetterWord(port, 'mntr')),
     );
     const zk = await connect(`127.0.0.1:${secureClientPort}`, {
       ...patient,

@@ -70,6 +70,8 @@ test('three archivers make one chain, although they are killed 50 times and memb
     await backup([file === files[0] ? 'init' : 'join', file, '--store', store]);
   const zk = await connect(ensemble.member(2).connectString, { sessionTimeoutMs: 60_000 });
   t.after(() => zk.close());
+  // A member that has joined late lacks the start of the log, and would begin a second range.
+  await backup(['now', configurationOf(ensemble.member(3))]);
 
   const program = await bundledArchiver();
   let killsLeft = 50;

@@ -7,7 +7,7 @@ import test from 'node:test';
 import { CreateFlag, ErrorCode, OpCode } from '@meerkat/protocol';
 import { operations as op } from '@meerkat/simulator';
 import { Ensemble } from '../support/ensemble-of.ts';
-import { fourLetterWord } from '../support/four-letter-words.ts';
+import { fourLetterWord, pollTimeoutMs } from '../support/four-letter-words.ts';
 import { repositoryRoot, temporaryDirectory } from '../support/paths.ts';
 import { peerTest } from '../support/peers.ts';
 import { quietPort } from '../support/quiet-port.ts';
@@ -228,7 +228,7 @@ peerTest(
     await member.untilUp();
     const port = Number(/server\.1=[^:]+:\d+:(\d+)/.exec(member.place.lines.join())?.[1]);
     await member.until('records a plain connection', async () => {
-      await fourLetterWord(port, 'ruok').catch(() => '');
+      await fourLetterWord(port, 'ruok', pollTimeoutMs).catch(() => '');
       return /"connect","reason":".*to the election port/.test(auditText(member));
     });
     const other = await RawConnection.open(

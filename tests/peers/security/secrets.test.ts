@@ -145,7 +145,7 @@ async function usePasswords(port: number): Promise<void> {
       await recordFailure(zk.setAcl(path, [{ ...entry, scheme: 'digets' }]));
       await zk.exists(path, { watch: () => {} });
       for (const word of words.split(' ')) {
-        ledger.record(word, await fourLetterWord(port, word, 30_000));
+        ledger.record(word, await fourLetterWord(port, word));
       }
       ledger.record('client', zk);
       await recordFailure(zk.addAuth('unknown', secret('unknown scheme')));

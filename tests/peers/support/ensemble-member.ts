@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { track } from './child-processes.ts';
-import { fourLetterWord } from './four-letter-words.ts';
+import { fourLetterWord, pollTimeoutMs } from './four-letter-words.ts';
 import { javaServerArguments } from './java-server.ts';
 import { meerkatPath } from './paths.ts';
 import { until } from './until.ts';
@@ -145,30 +145,30 @@ export class EnsembleMember {
   }
 
   /** The reply to a four-letter word; empty when there is none. */
-  word(word: string): Promise<string> {
-    return fourLetterWord(this.place.clientPort, word, 2_000, this.host).catch(() => '');
+  word(word: string, timeoutMs?: number): Promise<string> {
+    return fourLetterWord(this.place.clientPort, word, timeoutMs, this.host).catch(() => '');
   }
 
   /** The current mode of the member. */
-  async mode(): Promise<MemberMode> {
-    const mode = /^Mode: (.*)$/m.exec(await this.word('srvr'))?.[1];
+  async mode(timeoutMs?: number): Promise<MemberMode> {
+    const mode = /^Mode: (.*)$/m.exec(await this.word('srvr', timeoutMs))?.[1];
     return (mode as MemberMode | undefined) ?? 'none';
   }
 
   /** The zxid of the last applied transaction; -1 while the member does not serve. */
-  async zxid(): Promise<number> {
-    return Number(/^Zxid: (0x[0-9a-f]+)$/m.exec(await this.word('srvr'))?.[1] ?? -1);
+  async zxid(timeoutMs?: number): Promise<number> {
+    return Number(/^Zxid: (0x[0-9a-f]+)$/m.exec(await this.word('srvr', timeoutMs))?.[1] ?? -1);
   }
 
   /** Waits until the process replies to four-letter words. */
   untilUp(): Promise<unknown> {
-    return this.until('is up', async () => (await this.word('ruok')) === 'imok');
+    return this.until('is up', async () => (await this.word('ruok', pollTimeoutMs)) === 'imok');
   }
 
   /** Waits until the member serves in one of these modes. */
   untilMode(...modes: readonly MemberMode[]): Promise<MemberMode> {
     return this.until(`serves as ${modes.join(' or ')}`, async () => {
-      const mode = await this.mode();
+      const mode = await this.mode(pollTimeoutMs);
       return modes.includes(mode) && mode;
     });
   }

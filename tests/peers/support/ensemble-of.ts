@@ -2,6 +2,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { EnsembleMember, type MemberKind } from './ensemble-member.ts';
+import { pollTimeoutMs } from './four-letter-words.ts';
 import { temporaryDirectory } from './paths.ts';
 import { quietPort } from './quiet-port.ts';
 import { until } from './until.ts';
@@ -92,7 +93,20 @@ export class Ensemble {
     }
     for (const member of this.members) if (!member.isRunning) member.start();
     await this.untilServing();
-    if (leaderId !== undefined) await this.member(leaderId).untilMode('leader');
+    if (leaderId !== undefined) await this.#elect(this.member(leaderId));
+  }
+
+  /** On a busy machine, the others can finish an election before the best member has voted. */
+  async #elect(wanted: EnsembleMember): Promise<void> {
+    for (let attempt = 0; attempt < 3; attempt++) {
+      const leader = await this.leader();
+      if (leader === wanted) return;
+      await leader.kill();
+      await this.leader();
+      leader.start();
+      await this.untilServing();
+    }
+    await wanted.untilMode('leader');
   }
 
   /** Waits until all running members serve. */
@@ -106,7 +120,7 @@ export class Ensemble {
     return until(
       'a member leads',
       async () => {
-        const modes = await Promise.all(this.members.map((member) => member.mode()));
+        const modes = await Promise.all(this.members.map((member) => member.mode(pollTimeoutMs)));
         return this.members[modes.indexOf('leader')] ?? false;
       },
       { detail: () => this.logTails() },
@@ -121,7 +135,7 @@ export class Ensemble {
       'all members have applied the same',
       async () => {
         const running = this.members.filter(({ isRunning }) => isRunning);
-        const zxids = await Promise.all(running.map((member) => member.zxid()));
+        const zxids = await Promise.all(running.map((member) => member.zxid(pollTimeoutMs)));
         const [zxid = -1] = zxids;
         return zxid >= 0 && zxids.every((other) => other === zxid) && { zxid };
       },

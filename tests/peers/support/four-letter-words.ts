@@ -1,4 +1,8 @@
 import { connect } from 'node:net';
+import { patienceMs } from './until.ts';
+
+/** Timeout of a word that is repeated until it has the expected reply, ms. */
+export const pollTimeoutMs = 2_000;
 
 /**
  * Sends a four-letter word and returns the reply, or an empty string when the server closes the
@@ -7,7 +11,7 @@ import { connect } from 'node:net';
 export function fourLetterWord(
   port: number,
   word: string,
-  timeoutMs = 2_000,
+  timeoutMs: number = patienceMs,
   host = '127.0.0.1',
 ): Promise<string> {
   return new Promise((resolve, reject) => {
@@ -25,7 +29,7 @@ export function fourLetterWord(
 /** Whether the server at `port` serves requests: its reply to `srvr` has a mode. */
 export async function isServing(port: number): Promise<boolean> {
   try {
-    return (await fourLetterWord(port, 'srvr')).includes('Mode:');
+    return (await fourLetterWord(port, 'srvr', pollTimeoutMs)).includes('Mode:');
   } catch {
     return false;
   }

@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { track } from './child-processes.ts';
-import { fourLetterWord } from './four-letter-words.ts';
+import { fourLetterWord, pollTimeoutMs } from './four-letter-words.ts';
 import { javaServerArguments } from './java-server.ts';
 import { temporaryDirectory } from './paths.ts';
 import { freePort } from './server-under-test.ts';
@@ -82,7 +82,7 @@ export class JavaMember {
   /** Waits until the member serves in this mode: `leader`, `follower`, `observer`. */
   untilMode(mode: string): Promise<void> {
     return this.#until(`serves as ${mode}`, async () => {
-      const answer = await fourLetterWord(this.#clientPort, 'srvr').catch(() => '');
+      const answer = await fourLetterWord(this.#clientPort, 'srvr', pollTimeoutMs).catch(() => '');
       return answer.includes(`Mode: ${mode}`);
     });
   }
