@@ -71,8 +71,10 @@ export class LongLists {
 
 /** Number of children from which on a list is collected in parts: about half a millisecond. */
 const longListMin = 8192;
-/** Number of names per part. */
-const childrenPerPart = 2048;
+/**
+ * Number of names per part. It is small, because the first parts run before V8 has compiled them.
+ */
+const childrenPerPart = 512;
 /** Number of lists that are kept. */
 const listsMax = 8;
 /** Time until an unused list is removed, ms. */
