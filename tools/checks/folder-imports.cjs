@@ -402,7 +402,13 @@ const folders = {
       'operations/stores',
     ],
     'operations/files': ['base', 'terminal', 'shell/base', 'operations/base', 'operations/source'],
-    'operations/doctor/probes': ['admin', 'bench', 'operations/backup', 'operations/stores'],
+    'operations/doctor/probes': [
+      'admin',
+      'bench',
+      'operations/base',
+      'operations/backup',
+      'operations/stores',
+    ],
     'operations/doctor/checks': ['base', 'operations/doctor/probes'],
     'operations/doctor': [
       'base',

@@ -80,12 +80,12 @@ test('an empty start is a fork also if only the full backup has the old znodes',
 
 /** Makes the next full backup fuzzy: it begins and ends that many zxids away from its snapshot. */
 function blurNextBackup(t: TestContext, before: number, after: number): void {
-  const add = Line.prototype.addFullBackup;
-  const addFuzzy: typeof add = function (this: Line, facts, snapshot) {
+  const addFuzzy: Line['addFullBackup'] = function (this: Line, facts, snapshot) {
+    mock.restore();
     const [zxid, coveredZxid] = [asZxid(facts.zxid - before), asZxid(facts.zxid + after)];
-    return add.call(this, { ...facts, zxid, coveredZxid, digest: null }, snapshot);
+    return this.addFullBackup({ ...facts, zxid, coveredZxid, digest: null }, snapshot);
   };
-  t.mock.method(Line.prototype, 'addFullBackup', addFuzzy, { times: 1 });
+  const { mock } = t.mock.method(Line.prototype, 'addFullBackup', addFuzzy);
 }
 
 test('an empty start is a fork also if only a fuzzy full backup has the old znodes', async (t) => {

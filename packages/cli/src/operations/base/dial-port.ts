@@ -1,12 +1,11 @@
-import { connect } from 'node:net';
-import type { HostAndPort } from '../../bench/bench-options.ts';
+import { connect, type TcpNetConnectOpts } from 'node:net';
 
 /**
  * Tests whether a TCP port accepts connections.
  *
  * @returns null if it does; otherwise the code of the error, `ETIMEDOUT` for silence
  */
-export function dialPort(address: HostAndPort, timeoutMs: number): Promise<string | null> {
+export function dialPort(address: TcpNetConnectOpts, timeoutMs: number): Promise<string | null> {
   return new Promise((resolve) => {
     const socket = connect(address)
       .on('connect', () => finish(null))
