@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { ErrorCode, JuteWriter, utf8 } from '@meerkat/protocol';
 import { defaultOptions } from '../testing/tree-testing.ts';
 import { Tree, ZnodeChange } from '../tree.ts';
+import { LongLists } from './long-lists.ts';
 
 /** Pseudo-random numbers that are the same in every run. */
 function numbersFrom(seed: number): (below: number) => number {
@@ -98,4 +99,17 @@ test('an emptied tree closes its lists', () => {
   const list = folder.tree.walks.openLongList(folder.tree.znodes.findString('/a'));
   folder.tree.reset();
   assert.equal(list.isClosed, true);
+});
+
+test('a list is completed although its parent gains more than a part in each turn', () => {
+  const folder = new Folder();
+  const create = (count: number): void =>
+    folder.create(...Array.from({ length: count }, (_, i) => `n${folder.names.length + i}`));
+  create(8192);
+  const { znodes, walks } = folder.tree;
+  const lists = new LongLists(znodes, walks);
+  for (let turn = 1; !lists.prepare(znodes.findString('/a'), turn, Infinity); turn++) {
+    assert.ok(turn < 20, 'the list is complete after as many turns as without new children');
+    create(3000);
+  }
 });

@@ -30,6 +30,8 @@ export class LongList {
   /** Offset and creation zxid of every `markSpacing`th name. */
   readonly #marks: { readonly offset: number; readonly czxid: number }[] = [];
   #untilMark = 0;
+  /** Number of children that the last part has left. */
+  #leftCount = 0;
   readonly #name = new JuteWriter(256);
 
   constructor(znodes: ZnodeReader, encoder: ZnodeEncoder, parent: NodeId) {
@@ -59,6 +61,20 @@ export class LongList {
       next = this.#next();
     }
     return next === noNode;
+  }
+
+  /**
+   * Collects `count` names, and as many more as the parent has gained since an incomplete part.
+   * Otherwise the list of a parent that grows by more than `count` in each turn would never end.
+   *
+   * @returns whether the list is complete
+   */
+  collectPart(count: number): boolean {
+    const childCount = this.#znodes.childCount(this.parent);
+    const gained = this.#leftCount === 0 ? 0 : childCount - this.#count - this.#leftCount;
+    const isComplete = this.collect(count + Math.max(0, gained));
+    this.#leftCount = childCount - this.#count;
+    return isComplete;
   }
 
   /** Removes a child that is about to be deleted. It can belong to another znode. */

@@ -32,7 +32,7 @@ export class LongLists {
   prepare(node: NodeId, nowMs: number, bytesMax: number): boolean {
     if (this.#znodes.childCount(node) < longListMin) return true;
     const list = this.#open(node, nowMs);
-    return list.length > bytesMax || list.collect(childrenPerPart);
+    return list.length > bytesMax || list.collectPart(childrenPerPart);
   }
 
   /** Returns a list that is complete. */
