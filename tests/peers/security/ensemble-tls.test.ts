@@ -28,7 +28,12 @@ peerTest(
       { portUnification: false },
     ]) {
       for (const member of ensemble.members) {
+        // A Java 3.8.0 follower can drop unlogged proposals when its leader stops: see "A gap in
+        // the log of a Java follower" in docs/compatibility.md.
+        await Promise.all(load.clients.map((client) => client.pause()));
+        await ensemble.untilEqual();
         await member.stop();
+        load.run();
         configure(member, step);
         member.start();
         await ensemble.untilServing();
