@@ -62,6 +62,12 @@ test('the style check reports forbidden words in names, comments and messages', 
   assert.deepEqual(linesWithErrors(source), [1, 2, 3]);
 });
 
+test('the style check allows a forbidden name only as a deprecated alias', () => {
+  const [alias, other] = [['give', 'Back'].join(''), ['who', 'ever'].join('')];
+  const source = [`/** @deprecated */`, `${alias}();`, `${alias}();`, `${other}(); // deprecated`];
+  assert.deepEqual(linesWithErrors(source.join('\n')), [3, 4]);
+});
+
 test('the style check reports sentences that begin with "What", but not questions', () => {
   const begin = '/** What ';
   const source = `${begin}a session holds. */\nlet a;\n${begin}does a session hold? */\nlet b;\n`;

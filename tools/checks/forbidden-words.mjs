@@ -1,7 +1,11 @@
 // Words that the sources do not use, each with its replacement. One thing has one name in Meerkat,
 // in identifiers, comments, messages and test names alike; CONTRIBUTING.md has the rules of style.
 
-/** @typedef {{ pattern: RegExp, instead: string }} ForbiddenWord */
+/**
+ * `alias` is a name that a release has offered, and that therefore stays as a deprecated alias. It
+ * may occur on a line that says "deprecated", and on the next one.
+ * @typedef {{ pattern: RegExp, instead: string, alias?: string }} ForbiddenWord
+ */
 
 /** @type {readonly ForbiddenWord[]} */
 export const forbiddenWords = [
@@ -18,7 +22,7 @@ export const forbiddenWords = [
   { pattern: /stranger/i, instead: 'removed member, foreign voter' },
   { pattern: /honoured/i, instead: 'supported' },
   { pattern: /withoutEffect/i, instead: 'ignored' },
-  { pattern: /giveBack|\bgives? back\b/i, instead: 'release' },
+  { pattern: /giveBack|\bgives? back\b/i, instead: 'release', alias: 'giveBack' },
   { pattern: /since long\b/i, instead: 'long ago' },
   { pattern: /\b(is|are) told of\b/i, instead: 'receives, learns of' },
   { pattern: /\bst(and|ands|anding|ood) ?still/i, instead: 'pause, is paused' },

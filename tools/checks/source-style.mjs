@@ -45,12 +45,13 @@ export function checkSourceStyle() {
 export function findStyleErrors(path, text) {
   /** @type {StyleError[]} */
   const errors = [];
-  for (const [index, line] of text.split('\n').entries()) {
+  const lines = text.split('\n');
+  for (const [index, line] of lines.entries()) {
     const add = (/** @type {string} */ message) => errors.push({ line: index + 1, message });
     if (line.length > maxCommentColumns && /^\s*(\/\/|\/?\*)/.test(line)) {
       add(`comment has ${line.length} columns, at most ${maxCommentColumns} are allowed`);
     }
-    if (path !== wordList) findForbiddenWords(line).forEach(add);
+    if (path !== wordList) findForbiddenWords(line, lines[index - 1]).forEach(add);
   }
   const addAt = (/** @type {number} */ offset, /** @type {string} */ message) =>
     errors.push({ line: text.slice(0, offset).split('\n').length, message });
@@ -78,25 +79,28 @@ export function findDocumentErrors(text) {
   /** @type {StyleError[]} */
   const errors = [];
   let isCode = false;
-  for (const [index, line] of text.split('\n').entries()) {
+  const lines = text.split('\n');
+  for (const [index, line] of lines.entries()) {
     const add = (/** @type {string} */ message) => errors.push({ line: index + 1, message });
     if (line.trimStart().startsWith('```')) isCode = !isCode;
     if (isCode) continue;
     if (line.length > maxDocumentColumns && !line.startsWith('|')) {
       add(`line has ${line.length} columns, at most ${maxDocumentColumns} are allowed`);
     }
-    findForbiddenWords(line).forEach(add);
+    findForbiddenWords(line, lines[index - 1]).forEach(add);
   }
   return errors;
 }
 
 /**
  * @param {string} line
+ * @param {string} [previous] the line before it
  * @returns {string[]} error messages
  */
-function findForbiddenWords(line) {
-  return forbiddenWords.flatMap(({ pattern, instead }) => {
-    const found = pattern.exec(line);
+function findForbiddenWords(line, previous = '') {
+  const isDeprecated = /deprecated/i.test(previous + line);
+  return forbiddenWords.flatMap(({ pattern, instead, alias }) => {
+    const found = pattern.exec(isDeprecated && alias ? line.replaceAll(alias, '') : line);
     return found === null ? [] : [`forbidden word "${found[0]}", use: ${instead}`];
   });
 }
