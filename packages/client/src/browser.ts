@@ -81,6 +81,7 @@ export type {
   ClientHooks,
   DialEnd,
   WatchEventDelivery,
+  WatchEventTold,
 } from './requests/hooks.ts';
 export type { RequestOptions } from './requests/request.ts';
 export type { SaslCredential } from './sasl/mechanism.ts';
@@ -89,6 +90,7 @@ export type { SessionTicket } from './session/handshake.ts';
 export {
   type WatchChange,
   type WatchGap,
+  type WatchNews,
   type WatchSource,
   WatchStream,
   type WatchStreamEvent,

@@ -4,6 +4,8 @@ import { ErrorCode, errorTable } from '@meerkat/protocol';
 export interface ZooKeeperErrorDetails {
   /** The failed action, as in "get the data of". */
   readonly action?: string;
+  /** @deprecated Use `action`. */
+  readonly doing?: string;
   /** The path as the caller gave it. */
   readonly path?: string;
   /** Replaces the meaning of the code in the error table. */
@@ -390,8 +392,9 @@ function formatMessage(code: number, details: ZooKeeperErrorDetails): string {
     details.neverSent === true ? 'the request was not sent' : lowerFirst(row?.meaning ?? '');
   const meaning = details.meaning ?? known;
   const reason = row === undefined ? `code ${code}` : `${row.name}, ${meaning}`;
-  if (details.action === undefined) return reason;
-  return `Cannot ${details.action}${details.path === undefined ? '' : ` ${details.path}`}: ${reason}`;
+  const action = details.action ?? details.doing;
+  if (action === undefined) return reason;
+  return `Cannot ${action}${details.path === undefined ? '' : ` ${details.path}`}: ${reason}`;
 }
 
 function lowerFirst(text: string): string {

@@ -2,12 +2,16 @@ import { randomInt } from 'node:crypto';
 import dns from 'node:dns';
 import { createConnection } from 'node:net';
 import { performance } from 'node:perf_hooks';
-import type { ClientPorts, HostPort, Stream, StreamHandler } from '../base/ports.ts';
+import type { ClientPorts, HostPort, Resolver, Stream, StreamHandler } from '../base/ports.ts';
 import { kerberos } from './kerberos.ts';
 import { SocketStream } from './socket-stream.ts';
 
+interface NodePorts extends ClientPorts {
+  readonly resolver: Required<Resolver>;
+}
+
 /** The client's ports on Node: TCP, monotonic time, random numbers, Kerberos and DNS. */
-export const nodePorts: ClientPorts = {
+export const nodePorts: NodePorts = {
   transport: { dial },
   clock: {
     nowMs: () => performance.now(),

@@ -28,6 +28,7 @@ export type {
   ConfigValues,
 } from './config/config-keys.ts';
 export type { StandardIssue, StandardResult, StandardSchema } from './config/validate-value.ts';
+export * from './deprecated.ts';
 export {
   type BindOptions,
   type BoundName,

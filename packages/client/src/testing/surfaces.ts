@@ -77,6 +77,7 @@ const workCalls = {
   tryTake: nothing,
   work: nothing,
   putItems: () => ['', ['x']],
+  putAt: () => ['', ['x']],
 };
 
 const electionPath = '/taken/latch';
@@ -390,7 +391,8 @@ export const results: Readonly<Record<string, Surface>> = {
       await queue.put('x');
       return queue.take();
     },
-    calls: { done: nothing, release: nothing, '[asyncDispose]': nothing },
+    // giveBack is deprecated.
+    calls: { done: nothing, release: nothing, giveBack: nothing, '[asyncDispose]': nothing },
   },
 };
 
@@ -401,6 +403,7 @@ export const functions: Readonly<Record<string, Arguments>> = {
   createParents: ({ zk, own }) => [zk, `${own}/a/b`],
   createProtected: ({ zk, own }) => [zk, `${own}/job-`],
   deleteGuaranteed: ({ zk, own }) => [zk, own],
+  deleteSurely: ({ zk, own }) => [zk, own],
   serviceNames: ({ zk, own }) => [zk, own],
 };
 

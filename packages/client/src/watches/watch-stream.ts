@@ -78,6 +78,10 @@ export interface WatchSource {
   onState(listener: (state: ConnectionState) => void): () => void;
 }
 
+interface GapSource {
+  onGap(listener: () => void): () => void;
+}
+
 /**
  * The events of one watch, for `for await`. `ZooKeeper.watch` creates it.
  *
@@ -97,6 +101,7 @@ export class WatchStream implements AsyncIterableIterator<WatchStreamEvent>, Asy
   #result: { error: Error | null } | null = null;
   #closing: Promise<void> | null = null;
   #isDisconnected = false;
+  #hasGapSource = false;
   readonly #subscriptions: (() => void)[] = [];
 
   constructor(source: WatchSource, path: string, options: WatchStreamOptions, lagMax: number) {
@@ -108,12 +113,14 @@ export class WatchStream implements AsyncIterableIterator<WatchStreamEvent>, Asy
   }
 
   /** Sets the watch. Called once, by `ZooKeeper.watch`. */
-  async start(
-    gaps: { onGap(listener: () => void): () => void },
-    options: RequestOptions,
-  ): Promise<this> {
+  start(gaps: GapSource, options: RequestOptions): Promise<this>;
+  /** @deprecated Use `ZooKeeper.watch`. This form reports a gap after each reconnect. */
+  start(options: RequestOptions): Promise<this>;
+  async start(first: GapSource | RequestOptions, second: RequestOptions = {}): Promise<this> {
+    const [gaps, options] = 'onGap' in first ? [first, second] : [null, first];
+    this.#hasGapSource = gaps !== null;
     this.#subscriptions.push(this.#source.onState((state) => this.#onState(state)));
-    if (!isOneShot(this.mode))
+    if (gaps !== null && !isOneShot(this.mode))
       this.#subscriptions.push(gaps.onGap(() => this.#pushGap('reconnected')));
     try {
       await this.#setWatch(options);
@@ -208,6 +215,7 @@ export class WatchStream implements AsyncIterableIterator<WatchStreamEvent>, Asy
   #onReconnected(): void {
     this.#isDisconnected = false;
     if (!this.#source.rearmsWatches) void this.#resetWatch(true);
+    else if (!this.#hasGapSource && !isOneShot(this.mode)) this.#pushGap('reconnected');
   }
 
   /**
@@ -323,3 +331,6 @@ const watchTypesByMode = {
 function isOneShot(mode: WatchStreamMode): boolean {
   return mode === 'data' || mode === 'children';
 }
+
+/** @deprecated Use `WatchStreamEvent`. */
+export type WatchNews = WatchStreamEvent;

@@ -83,7 +83,10 @@ export class ValidationError extends Error {
 
 /** Details of a `CodecError`. */
 export interface CodecErrorDetails {
-  readonly action: 'encode' | 'decode';
+  /** Default: `decode` if there is `data`, else `encode`. */
+  readonly action?: 'encode' | 'decode';
+  /** @deprecated Use `action`. */
+  readonly doing?: 'encode' | 'decode';
   readonly path: string;
   /** The bytes that could not be decoded; undefined when encoding failed. */
   readonly data?: Uint8Array | null;
@@ -106,7 +109,8 @@ export class CodecError extends Error {
   readonly issues: readonly StandardIssue[];
 
   constructor(details: CodecErrorDetails) {
-    const { action, path, data, cause } = details;
+    const { path, data, cause } = details;
+    const action = details.action ?? details.doing ?? (data === undefined ? 'encode' : 'decode');
     const reason = cause instanceof Error ? cause.message : String(cause);
     // The value itself may be a secret.
     const size = action === 'encode' ? '' : ` (${sizeOf(data)})`;
@@ -115,6 +119,11 @@ export class CodecError extends Error {
     this.path = path;
     this.data = data;
     this.issues = cause instanceof ValidationError ? cause.issues : [];
+  }
+
+  /** @deprecated Use `action`. */
+  get doing(): 'encode' | 'decode' {
+    return this.action;
   }
 }
 

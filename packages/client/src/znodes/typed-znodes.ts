@@ -15,7 +15,7 @@ export interface ValueAndStat<Value> {
 /** The part of a client that `TypedZnodes` needs. */
 export interface ZnodeAccess {
   create(path: string, value?: Data, options?: CreateOptions): Promise<string>;
-  getData(path: string, options?: WatchOptions): Promise<NodeData>;
+  getData(path: string, options?: WatchOptions): Promise<Omit<NodeData, 'text'>>;
   setData(path: string, value: Data, options?: VersionOptions): Promise<Stat>;
 }
 

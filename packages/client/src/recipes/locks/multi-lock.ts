@@ -8,6 +8,8 @@ import { type WaitOptions, withTimeout } from '../primitives/waiting.ts';
 export interface MultiLease extends AsyncDisposable {
   /** One lease per lock, in the given order. */
   readonly leases: readonly Lease[];
+  /** @deprecated Use `leases`. */
+  readonly holds: readonly Lease[];
   /** The fencing tokens, in the given order. */
   readonly tokens: readonly bigint[];
   /** Aborts when the first of the leases is lost. */
@@ -74,6 +76,10 @@ class LeaseGroup implements MultiLease {
       else addAbortListener(lost, onLost);
       addAbortListener(this.#released.signal, () => removeAbortListener(lost, onLost));
     }
+  }
+
+  get holds(): readonly Lease[] {
+    return this.leases;
   }
 
   get tokens(): readonly bigint[] {

@@ -48,6 +48,8 @@ export interface Work extends AsyncDisposable {
    * `lockPath`.
    */
   release(): Promise<void>;
+  /** @deprecated Use `release`. */
+  giveBack(): Promise<void>;
 }
 
 /** The consumer side of all work queues. */
@@ -120,6 +122,11 @@ export abstract class WorkSource {
   /** Adds items in one znode. `order` goes between `queue-` and the sequence number. */
   protected async putItems(order: string, items: readonly Data[]): Promise<void> {
     await this.#nodes.put(itemName + order, encodeItems(items));
+  }
+
+  /** @deprecated Use `putItems`. */
+  protected putAt(order: string, items: readonly Data[]): Promise<void> {
+    return this.putItems(order, items);
   }
 
   #work(item: TakenItem): Work {
@@ -287,6 +294,11 @@ class TakenWork implements Work {
     this.#lease?.release();
     this.#finishing ??= this.#nodes.release(this.#item);
     return this.#finishing;
+  }
+
+  /** @deprecated Use `release`. */
+  giveBack(): Promise<void> {
+    return this.release();
   }
 
   [Symbol.asyncDispose](): Promise<void> {
