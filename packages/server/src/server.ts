@@ -158,6 +158,11 @@ export class Server implements RunningServer {
     return this.#closed;
   }
 
+  /** @deprecated Use `close`. */
+  stop(): Promise<void> {
+    return this.close();
+  }
+
   #stopServing(): Promise<void> {
     this.#stopped ??= new Promise((resolve) => {
       this.#setUp(false);

@@ -1,10 +1,12 @@
 import type { ClientOptions } from '@meerkat/client';
 import {
+  applyReplicaSettings,
   defaultEnsembleConfig,
   defaultReplicaConfig,
   type EnsembleConfig,
   parseQuorumConfig,
   type ReplicaConfig,
+  type ReplicaSettings,
 } from '@meerkat/engine';
 import { testLimits } from './limits.ts';
 import { peerHostOf } from './member.ts';
@@ -38,7 +40,7 @@ export interface TestEnsembleOptions {
   /** The maximum session timeout, ms. Default 60,000, or 20 ticks if that is more. */
   readonly maxSessionTimeoutMs?: number;
   /** Other settings of the members, by their names in the engine. */
-  readonly config?: Partial<ReplicaConfig>;
+  readonly config?: ReplicaSettings;
 }
 
 /** Options of `TestEnsemble.client`: those of `connect`. */
@@ -77,7 +79,7 @@ export function configOf(
   dataDirectory: string,
 ): ReplicaConfig {
   const tickTimeMs = options.tickTimeMs ?? 2000;
-  return {
+  const base: ReplicaConfig = {
     ...defaultReplicaConfig,
     serverId: memberIndex + 1,
     tickTimeMs,
@@ -91,7 +93,9 @@ export function configOf(
     ...(options.clock === 'manual' && {
       limits: { ...defaultReplicaConfig.limits, quotaUnits: 0 },
     }),
-    ...options.config,
+  };
+  return {
+    ...applyReplicaSettings(base, options.config ?? {}),
     dataDir: dataDirectory,
     dataLogDir: dataDirectory,
   };

@@ -63,6 +63,8 @@ export interface Limits {
   readonly authIdsMax: number;
   /** Total length of its ids, bytes. Not in ZooKeeper. */
   readonly authIdBytesMax: number;
+  /** @deprecated Use `authIdBytesMax`, which this replaces if a program sets it. */
+  readonly authIdCharactersMax?: number;
   /**
    * Number of connections with the same identity; 0 for no limit. `maxClientCnxnsPerId`. Not in
    * ZooKeeper.

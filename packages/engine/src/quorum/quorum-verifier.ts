@@ -17,6 +17,8 @@ export interface QuorumVerifier {
 export interface Oracle {
   /** Returns whether this member may run alone: the first character of the file is `1`. */
   isChosen(): boolean;
+  /** @deprecated Use `isChosen`. */
+  isGranted?(): boolean;
 }
 
 /**

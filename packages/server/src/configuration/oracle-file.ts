@@ -17,4 +17,9 @@ export class OracleFile implements Oracle {
       return false;
     }
   }
+
+  /** @deprecated Use `isChosen`. */
+  isGranted(): boolean {
+    return this.isChosen();
+  }
 }

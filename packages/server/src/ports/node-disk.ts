@@ -17,6 +17,12 @@ import { PlainWritableFile } from './plain-writable-file.ts';
 import { openReadableFile } from './readable-files.ts';
 import { syncDirectoryLater } from './sync-directory.ts';
 
+interface FileOptions extends Partial<CreateOptions> {
+  readonly replace: boolean;
+  /** @deprecated Use `compression`. */
+  readonly packing?: CreateOptions['compression'];
+}
+
 /** The file system, through `node:fs`. */
 export class NodeDisk implements Disk {
   readonly #onRead: (bytes: number) => void;
@@ -151,12 +157,13 @@ export class NodeDisk implements Disk {
     };
   }
 
-  create(path: string, options: CreateOptions): WritableFile {
+  create(path: string, options: FileOptions): WritableFile {
+    const compression = options.compression ?? options.packing ?? 'none';
     const flags = options.replace ? 'w' : 'wx';
     const file = attempt(path, 'create', () => fs.openSync(path, flags, fileModes.file));
     const plain = new PlainWritableFile(path, file);
-    if (options.compression === 'none') return plain;
-    return new CompressedWritableFile(path, plain, options.compression);
+    if (compression === 'none') return plain;
+    return new CompressedWritableFile(path, plain, compression);
   }
 
   freeBytes(path: string): number {

@@ -52,6 +52,8 @@ export interface ClientPortConfig {
   readonly maxCnxns: number;
   /** Time limit for the handshake, ms. `nio.sessionlessCnxnTimeout`. */
   readonly handshakeTimeoutMs: number;
+  /** @deprecated Use `handshakeTimeoutMs`, which this replaces if a program sets it. */
+  readonly handshakeMs?: number;
   /** `clientTcpKeepAlive`. */
   readonly tcpKeepAlive: boolean;
 }
