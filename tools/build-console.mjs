@@ -3,8 +3,9 @@ import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
+import { replaceFiles } from './built-files.mjs';
 import { root } from './set-up.mjs';
-import { kilobytes, licenses, pageOptions, replaceFiles } from './static-files.mjs';
+import { kilobytes, licenses, pageOptions } from './static-files.mjs';
 
 const folder = join(root, 'packages', 'console');
 

@@ -1,101 +1,159 @@
-// Bundles the modules of the server into one file, because finding and linking them takes most of a
-// server's start (docs/decisions/0010-one-file-for-the-server.md). Run after tsc.
-import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { join, relative, sep } from 'node:path';
+// Writes the command as a clone runs it and as it is shipped. The files have the layout of
+// installed packages, so that threads, pages and libraries are found as in any installation. Each
+// entry point is a bundle (docs/decisions/0010-one-file-for-the-server.md). Run after tsc and the
+// build of the console.
+import { basename, dirname, join } from 'node:path';
 import { build } from 'esbuild';
+import { copiesOf, replaceFiles } from './built-files.mjs';
 import { keepConstants } from './keep-constants.mjs';
-import { root } from './set-up.mjs';
+import { manifestOf } from './release/staging.mjs';
+import { commandModules, root } from './set-up.mjs';
 
-const dist = join(root, 'packages', 'server', 'dist');
-const folder = join(dist, 'bundle');
-const outfile = join(folder, 'run-server.js');
-const serverPackages = ['protocol', 'engine', 'archive', 'client', 'api', 'admin', 'server'];
+/** @typedef {import('./built-files.mjs').BuiltFile} BuiltFile */
+/** @typedef {import('esbuild').BuildOptions} BuildOptions */
 
-// A server that is started meanwhile loads the single modules.
-rmSync(join(folder, 'inputs.json'), { force: true });
-// Recorded before the modules are read, so that later changes make the bundle outdated.
-const inputs = modificationTimes(folder, serverPackages);
-/** @type {import('esbuild').BuildOptions} */
-const options = {
-  bundle: true,
-  // Loaded only by servers whose settings need them.
-  external: ['@meerkat/sasl', '@meerkat/tls'],
+/** The libraries that are loaded by their name at run time, which bundlers do not follow. */
+const libraries = ['jks-js', 'koffi', 'minizlib', 'node-forge'];
+
+/** A server loads these packages only if its settings need them. */
+const optionalPackages = ['@meerkat/sasl', '@meerkat/tls'];
+
+/** @satisfies {BuildOptions} */
+const common = {
+  absWorkingDir: root,
+  write: false,
   platform: 'node',
-  format: 'esm',
   target: 'node20.19',
-  sourcemap: true,
   sourcesContent: false,
   logLevel: 'warning',
-  banner: {
-    // For CommonJS dependencies.
-    js: "import { createRequire as makeRequire } from 'node:module';\nconst require = makeRequire(import.meta.url);",
-  },
 };
-const programs = [
-  'run-server.js',
-  'security/tls-threads/tls-worker.js',
-  'placement/plain-worker.js',
-].map((file) => join(dist, file));
-await build({ ...options, entryPoints: programs, entryNames: '[name]', outdir: folder });
-// The routes of the admin thread become a file of their own, which the first request loads.
-const adminDist = join(root, 'packages', 'admin', 'dist');
-const outdir = join(adminDist, 'bundle');
-rmSync(outdir, { recursive: true, force: true });
-await build({ ...options, entryPoints: [join(adminDist, 'thread.js')], outdir, splitting: true });
-writeFileSync(outfile, keepConstants(readFileSync(outfile, 'utf8')));
-await removeWhitespace(outfile);
-mkdirSync(folder, { recursive: true });
-writeFileSync(join(folder, 'inputs.json'), `${JSON.stringify(inputs, null, 2)}\n`);
 
-await bundleOperations();
+/** Entry points share chunks, and load the code behind `import()` on demand. */
+const split = {
+  splitting: true,
+  // At the depth of the modules that read ../../package.json.
+  chunkNames: 'dist/chunks/[name]-[hash]',
+};
 
-/** Bundles the commands for backups, history and files. Each still loads only its own code. */
-async function bundleOperations() {
-  const cliDist = join(root, 'packages', 'cli', 'dist');
-  const target = join(cliDist, 'bundle');
-  rmSync(target, { recursive: true, force: true });
-  const times = modificationTimes(target, [...serverPackages, 'tls', 'sasl', 'cli']);
-  await build({
+/** Classes that the bundler renames keep their names in errors. */
+const named = { ...split, keepNames: true };
+
+const files = await Promise.all([
+  bundle('cli', ['main'], {
+    ...named,
+    entryNames: 'bin/meerkat',
+    external: ['@meerkat/server/run-server'],
+  }),
+  bundleServer(),
+  bundle('server', ['security/tls-threads/tls-worker', 'placement/plain-worker'], {
+    entryNames: 'dist/bundle/[name]',
+    external: optionalPackages,
+  }),
+  bundle(
+    'server',
+    ['audit/audit-worker', 'admin/backup/copy-worker', 'admin/past/past-worker'],
+    named,
+  ),
+  bundle('admin', ['thread'], { ...split, external: optionalPackages }),
+  bundle('tls', ['index', 'stores/index'], named),
+  bundle('sasl', ['index'], named),
+  ...libraries.map(bundleLibrary),
+]);
+replaceFiles(commandModules, [
+  ...files.flat(),
+  ...['static', 'playground'].flatMap((page) =>
+    copiesOf(join(sourceOf('console'), 'dist', page), join(targetOf('console'), 'dist', page)),
+  ),
+  ...['cli', 'admin', 'console', 'tls', 'sasl'].map((name) => manifest(name)),
+  manifest('server', { exports: { './run-server': './dist/bundle/run-server.js' } }),
+]);
+
+/**
+ * Bundles compiled modules of a package. By default, each bundle has the path of its module.
+ * @param {string} name a folder in `packages`
+ * @param {readonly string[]} entries paths in its `dist`, without `.js`
+ * @param {BuildOptions} options
+ */
+async function bundle(name, entries, options) {
+  const { outputFiles } = await build({
+    ...common,
+    entryPoints: entries.map((entry) => join(sourceOf(name), 'dist', `${entry}.js`)),
+    outbase: sourceOf(name),
+    outdir: targetOf(name),
+    bundle: true,
+    format: 'esm',
+    sourcemap: true,
+    banner: {
+      // For CommonJS dependencies.
+      js: "const require = process.getBuiltinModule('module').createRequire(import.meta.url);",
+    },
     ...options,
-    entryPoints: [join(cliDist, 'operations', 'operation-commands.js')],
-    external: ['commander', 'minio'],
-    outdir: target,
-    splitting: true,
-    sourcemap: false,
   });
-  writeFileSync(join(target, 'inputs.json'), JSON.stringify(times));
+  return outputFiles ?? [];
 }
 
 /**
- * Removes comments and indentation, a third of the text that a server parses and keeps in memory.
- * The rest is ASCII, which V8 stores with one byte per character instead of two. Names do not
- * change, and the source map is updated.
- * @param {string} file
+ * The main thread of a server is one file without comments and indentation, a third of the text
+ * that it would parse and keep in memory. The rest is ASCII, which V8 stores with one byte per
+ * character instead of two. Names do not change.
+ * @returns {Promise<BuiltFile[]>}
  */
-function removeWhitespace(file) {
-  return build({
-    entryPoints: [file],
-    outfile: file,
-    allowOverwrite: true,
+async function bundleServer() {
+  const [file] = await bundle('server', ['run-server'], {
+    entryNames: 'dist/bundle/[name]',
+    external: optionalPackages,
+    sourcemap: 'inline',
+  });
+  if (file === undefined) throw new Error('a bundle has a file');
+  const { path, text } = file;
+  const { outputFiles } = await build({
+    ...common,
+    stdin: { contents: keepConstants(text), sourcefile: basename(path), resolveDir: dirname(path) },
+    outfile: path,
     minifyWhitespace: true,
     // Node.js prints the line of an uncaught error.
     lineLimit: 500,
     sourcemap: true,
-    sourcesContent: false,
-    logLevel: 'warning',
   });
+  return outputFiles;
 }
 
 /**
- * Modification times of the compiled packages in the bundle, in ms, by their path relative to the
- * bundle.
- * @param {string} bundle its folder
- * @param {string[]} packages
- * @returns {Record<string, number>}
+ * @param {string} name
+ * @returns {Promise<BuiltFile[]>}
  */
-function modificationTimes(bundle, packages) {
-  const files = packages.map((name) => join(root, 'packages', name, 'dist', '.src.tsbuildinfo'));
-  return Object.fromEntries(
-    files.map((file) => [relative(bundle, file).split(sep).join('/'), statSync(file).mtimeMs]),
-  );
+async function bundleLibrary(name) {
+  const folder = join(commandModules, name);
+  const { outputFiles } = await build({
+    ...common,
+    stdin: { contents: `module.exports = require('${name}');`, resolveDir: root },
+    outfile: join(folder, 'index.js'),
+    bundle: true,
+    format: 'cjs',
+    external: ['@koromix/*', ...libraries.filter((other) => other !== name)],
+  });
+  const contents = JSON.stringify({ name, type: 'commonjs' });
+  return [...outputFiles, { path: join(folder, 'package.json'), contents }];
+}
+
+/**
+ * The part of a package.json that is read at run time.
+ * @param {string} folder in `packages`
+ * @param {object} [changes]
+ * @returns {BuiltFile}
+ */
+function manifest(folder, changes) {
+  const { name, version, type, exports, imports } = manifestOf(sourceOf(folder));
+  const contents = JSON.stringify({ name, version, type, exports, imports, ...changes });
+  return { path: join(targetOf(folder), 'package.json'), contents };
+}
+
+/** @param {string} name */
+function sourceOf(name) {
+  return join(root, 'packages', name);
+}
+
+/** @param {string} name */
+function targetOf(name) {
+  return join(commandModules, '@meerkat', name);
 }

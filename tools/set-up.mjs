@@ -1,17 +1,48 @@
 // Installs the dependencies and compiles the sources. Imports only Node modules, because it runs
 // before the installation.
 import { spawnSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { contentHash, copiesOf, filesBelow, replaceFiles } from './built-files.mjs';
 
 /** The repository's top folder. */
 export const root = dirname(dirname(fileURLToPath(import.meta.url)));
 
-/** These files hold the fingerprint of the sources at the last build. */
-const commandStamp = join(root, '.build', 'command-sources');
-const playgroundStamp = join(root, '.build', 'playground-sources');
+/** The files of the command. A clone runs them, and a release copies them. */
+export const commandModules = join(root, '.build', 'command', 'node_modules');
+
+const pages = join(root, 'packages', 'console', 'dist');
+const shippedPlayground = join(commandModules, '@meerkat', 'console', 'dist', 'playground');
+
+/**
+ * A part of the build. Its stamp holds the hash of the sources that it was built from.
+ * @typedef {{ stamp: string, outputs: readonly string[] }} Part
+ */
+
+/** @type {Part} */
+const commandPart = {
+  stamp: join(root, '.build', 'command-sources'),
+  outputs: [
+    join(root, 'packages', 'cli', 'dist', 'main.js'),
+    join(pages, 'static', 'index.html'),
+    join(commandModules, '@meerkat', 'cli', 'bin', 'meerkat.js'),
+  ],
+};
+
+/** @type {Part} */
+const playgroundPart = {
+  stamp: join(root, '.build', 'playground-sources'),
+  outputs: [join(pages, 'playground', 'index.html'), join(shippedPlayground, 'index.html')],
+};
 
 const onWindows = process.platform === 'win32';
 
@@ -31,65 +62,91 @@ export function installWhenNeeded(folder = root) {
 }
 
 /**
- * Compiles the command and the packages that it needs, if a source has changed.
- * @throws when the compiler reports errors
+ * Compiles all sources and tests. If a source has changed, builds the command and the playground.
+ * @throws when a step fails
  */
-export function buildCommandWhenNeeded() {
-  const sources = sourcesFingerprint();
-  const built = existsSync(join(root, 'packages/cli/dist/main.js'));
-  if (built && readStamp(commandStamp) === sources) return;
-  console.error('Building (tsc -b packages/cli) ...');
-  const status = runTool('tsc', ['-b', 'packages/cli']);
-  if (status !== 0) throw new Error(`Cannot build: tsc ended with ${status}`);
-  bundleServer();
-  if (!buildConsole()) console.error('Cannot build the console: servers will run without it');
-  mkdirSync(dirname(commandStamp), { recursive: true });
-  writeFileSync(commandStamp, sources);
+export function buildAll() {
+  buildPlaygroundWhenNeeded();
+  compile();
 }
 
-/** Whether the playground was built from the same sources as the command. */
-export function isPlaygroundBuilt() {
-  const page = join(root, 'packages/console/dist/playground/index.html');
-  return existsSync(page) && readStamp(playgroundStamp) === readStamp(commandStamp);
+/**
+ * Builds the command with the console, if a source has changed.
+ * @returns {string} the hash of the sources
+ * @throws when a step fails
+ */
+export function buildCommandWhenNeeded() {
+  const sources = sourcesHash();
+  buildPart(commandPart, sources, () => {
+    console.error('Building the command ...');
+    makeCompilerReadSources();
+    compile('packages/cli');
+    runBuildScript('build-console.mjs');
+    runBuildScript('bundle.mjs');
+  });
+  return sources;
 }
 
 /**
  * Builds the command and the playground, if a source has changed.
- * @throws when a build fails
+ * @throws when a step fails
  */
 export function buildPlaygroundWhenNeeded() {
-  buildCommandWhenNeeded();
-  if (isPlaygroundBuilt()) return;
-  const sources = readStamp(commandStamp);
-  console.error('Building (tsc -b packages/playground) ...');
-  if (runTool('tsc', ['-b', 'packages/playground']) !== 0 || !buildPlayground())
-    throw new Error('Cannot build the playground: see the errors above');
-  writeFileSync(playgroundStamp, sources);
+  buildPart(playgroundPart, buildCommandWhenNeeded(), () => {
+    console.error('Building the playground ...');
+    compile('packages/playground');
+    runBuildScript('build-playground.mjs');
+    replaceFiles(shippedPlayground, copiesOf(join(pages, 'playground'), shippedPlayground));
+  });
+}
+
+/** Whether the playground was built from the same sources as the command. */
+export function isPlaygroundBuilt() {
+  return isBuilt(playgroundPart, readStamp(commandPart.stamp));
 }
 
 /**
- * Bundles the modules of the server. A failure is not fatal: without the bundle, servers only start
- * more slowly.
+ * @param {Part} part
+ * @param {string} sources their hash
+ * @param {() => void} build
  */
-export function bundleServer() {
-  const status = runToEnd(process.execPath, [join(root, 'tools', 'bundle.mjs')]);
-  if (status !== 0) console.error('Cannot bundle the server: servers will start more slowly');
+function buildPart(part, sources, build) {
+  if (isBuilt(part, sources)) return;
+  rmSync(part.stamp, { force: true });
+  build();
+  mkdirSync(dirname(part.stamp), { recursive: true });
+  writeFileSync(part.stamp, sources);
 }
 
 /**
- * Builds the static files of the web console.
- * @returns {boolean} whether that succeeded
+ * @param {Part} part
+ * @param {string} sources their hash
  */
-export function buildConsole() {
-  return runToEnd(process.execPath, [join(root, 'tools', 'build-console.mjs')]) === 0;
+function isBuilt({ stamp, outputs }, sources) {
+  return outputs.every(existsSync) && readStamp(stamp) === sources;
 }
 
 /**
- * Builds the static files of the playground.
- * @returns {boolean} whether that succeeded
+ * `tsc -b` skips a project whose sources are older than its last build, such as a file that was
+ * restored from a copy. When its records are older than all sources, it compares the contents.
  */
-export function buildPlayground() {
-  return runToEnd(process.execPath, [join(root, 'tools', 'build-playground.mjs')]) === 0;
+function makeCompilerReadSources() {
+  for (const name of readdirSync(join(root, 'packages'))) {
+    const record = join(root, 'packages', name, 'dist', '.src.tsbuildinfo');
+    if (existsSync(record)) utimesSync(record, 1, 1);
+  }
+}
+
+/** @param {string[]} projects by default all */
+function compile(...projects) {
+  const status = runTool('tsc', ['-b', ...projects]);
+  if (status !== 0) throw new Error(`Cannot build: tsc ended with ${status}`);
+}
+
+/** @param {string} name a file in `tools` */
+function runBuildScript(name) {
+  const status = runToEnd(process.execPath, [join(root, 'tools', name)]);
+  if (status !== 0) throw new Error(`Cannot build: tools/${name} ended with ${status}`);
 }
 
 /**
@@ -150,42 +207,11 @@ function readStamp(file) {
   return existsSync(file) ? readFileSync(file, 'utf8') : '';
 }
 
-/** A hash of path, size and modification time of all sources of the command. */
-function sourcesFingerprint() {
-  const hash = createHash('sha1');
-  /** @param {string} path */
-  const add = (path) => {
-    const { mtimeMs, size } = statSync(path);
-    hash.update(`${path} ${mtimeMs} ${size}\n`);
-  };
-  add(join(root, 'package-lock.json'));
-  add(join(root, 'tsconfig.base.json'));
-  add(join(root, 'tools', 'bundle.mjs'));
-  for (const name of [
-    'protocol',
-    'api',
-    'sasl',
-    'tls',
-    'engine',
-    'archive',
-    'client',
-    'console',
-    'admin',
-    'server',
-    'simulator',
-    'testing',
-    'cli',
-    'playground',
-  ]) {
-    const folder = join(root, 'packages', name);
-    add(join(folder, 'tsconfig.json'));
-    for (const entry of readdirSync(join(folder, 'src'), {
-      recursive: true,
-      withFileTypes: true,
-    })) {
-      const isSource = /\.(tsx?|css|html)$/.test(entry.name) && !entry.name.endsWith('.test.ts');
-      if (isSource) add(join(entry.parentPath, entry.name));
-    }
-  }
-  return hash.digest('hex');
+/** A hash of the sources of the command and the playground, and of the tools that build them. */
+function sourcesHash() {
+  const skipped = /^\.|^(node_modules|dist|testdata)$|\.(test\.tsx?|md)$/;
+  return contentHash([
+    ...['package-lock.json', 'tsconfig.base.json'].map((file) => join(root, file)),
+    ...['packages', 'tools'].flatMap((folder) => filesBelow(join(root, folder), skipped)),
+  ]);
 }

@@ -1,5 +1,5 @@
 // The steps that the builds of the console and the playground share.
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from './set-up.mjs';
 
@@ -18,17 +18,6 @@ export const pageOptions = {
   loader: { '.html': 'copy', '.woff2': 'file' },
   logLevel: 'warning',
 };
-
-/**
- * Replaces the contents of `outdir`.
- * @param {string} outdir
- * @param {readonly { path: string, contents: string | Uint8Array }[]} files
- */
-export function replaceFiles(outdir, files) {
-  rmSync(outdir, { recursive: true, force: true });
-  mkdirSync(outdir, { recursive: true });
-  for (const { path, contents } of files) writeFileSync(path, contents);
-}
 
 /** The licenses of the bundled libraries and fonts, which must accompany their copies. */
 export function licenses() {

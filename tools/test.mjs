@@ -10,14 +10,7 @@ import { run } from 'node:test';
 import { spec } from 'node:test/reporters';
 import { check } from './check.mjs';
 import { changedFiles, isInQuickRun, isWholeRun, shortenSeries } from './quick-run.mjs';
-import {
-  buildConsole,
-  buildPlayground,
-  bundleServer,
-  installWhenNeeded,
-  root,
-  runTool,
-} from './set-up.mjs';
+import { buildAll, installWhenNeeded, root } from './set-up.mjs';
 import { groupTests } from './test-groups.mjs';
 
 /** @typedef {import('./test-groups.mjs').TestGroup} TestGroup */
@@ -34,11 +27,10 @@ const isQuick = parts.length === 0 && !args.includes('--all') && !isWholeRun(pro
 
 installWhenNeeded();
 if (parts.length > 0) {
-  if (runTool('tsc', ['-b']) !== 0) process.exitCode = 1;
-  if (!buildConsole() || !buildPlayground()) process.exitCode = 1;
+  buildAll();
   await runTests();
-} else if (check() && buildConsole() && buildPlayground()) {
-  bundleServer();
+} else if (check()) {
+  buildAll();
   if (isQuick) shortenSeries(process.env);
   await runTests();
   if (isQuick) console.log('This was the quick run. npm run test:all runs every test.');

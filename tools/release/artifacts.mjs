@@ -1,8 +1,8 @@
 // The files of a release. `node tools/release/artifacts.mjs <kind> ...` builds those of some kinds.
-import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { contentHash } from '../built-files.mjs';
 import { repositoryFiles } from '../checks/source-files.mjs';
 import { buildCommandWhenNeeded, root } from '../set-up.mjs';
 
@@ -33,7 +33,7 @@ export async function buildArtifacts(kind) {
   }
   const folder = join(root, '.build', 'release', kind);
   const stamp = join(root, '.build', `release-${kind}-sources`);
-  const sources = sourcesFingerprint();
+  const sources = sourcesHash();
   if ([folder, stamp].every(existsSync) && readFileSync(stamp, 'utf8') === sources) return folder;
   for (const path of [stamp, folder]) rmSync(path, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
@@ -43,16 +43,10 @@ export async function buildArtifacts(kind) {
   return folder;
 }
 
-/** A hash of path, size and modification time of the sources; undefined outside a git clone. */
-function sourcesFingerprint() {
+/** A hash of the sources of all artifacts; undefined outside a git clone. */
+function sourcesHash() {
   const files = repositoryFiles(['.'])?.filter((file) => !/^(bench|docs|tests)\//.test(file));
-  if (files === undefined) return undefined;
-  const hash = createHash('sha1');
-  for (const file of files) {
-    const { mtimeMs, size } = statSync(join(root, file));
-    hash.update(`${file} ${mtimeMs} ${size}\n`);
-  }
-  return hash.digest('hex');
+  return files && contentHash(files.map((file) => join(root, file)));
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {

@@ -1,9 +1,10 @@
 // The steps that the builders of all artifacts share.
 import { execFile } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
-import { root } from '../set-up.mjs';
+import { copiesOf, replaceFiles } from '../built-files.mjs';
+import { buildPlaygroundWhenNeeded, commandModules, root } from '../set-up.mjs';
 
 /**
  * @typedef {object} Manifest
@@ -38,6 +39,24 @@ export function stagingFolder(path) {
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
   return folder;
+}
+
+/**
+ * Copies the files of the command, without source maps and the comments that name them.
+ * @param {string} modules the folder `node_modules` to fill
+ * @param {string} [keptMap] the name of a source map that is copied too
+ */
+export function copyCommand(modules, keptMap) {
+  buildPlaygroundWhenNeeded();
+  const files = copiesOf(commandModules, modules)
+    .filter(({ path }) => !path.endsWith('.map') || basename(path) === keptMap)
+    .map(({ path, contents }) => ({
+      path,
+      contents: path.endsWith('.js')
+        ? contents.toString().replace(/^\/\/# sourceMappingURL=.*/gm, '')
+        : contents,
+    }));
+  replaceFiles(modules, files);
 }
 
 /**

@@ -2,10 +2,21 @@
 // parser, so that the server starts faster.
 import { commandName } from './base/invocation.ts';
 
+// npx puts a shell between itself and this process. A signal to npx ends that shell and goes no
+// further, so the end of the shell is taken for the signal.
+if (process.env.npm_lifecycle_event === 'npx') {
+  const shell = process.ppid;
+  const watch = setInterval(() => {
+    if (process.ppid === shell) return;
+    clearInterval(watch);
+    process.kill(process.pid, 'SIGTERM');
+  }, 100);
+  watch.unref();
+}
+
 const [command, ...args] = process.argv.slice(2);
 if (command === 'server' && args.every((arg) => !arg.startsWith('-'))) {
-  const { importServer } = await import('./bundles.ts');
-  const { runServer } = await importServer();
+  const { runServer } = await import('@meerkat/server/run-server');
   process.exit(await runServer(args, { commandName }));
 }
 const { runProgram } = await import('./program.ts');

@@ -4,10 +4,10 @@ import { adminCommands } from './admin/admin-commands.ts';
 import { commandName } from './base/invocation.ts';
 import { packageVersion } from './base/package-version.ts';
 import { benchCommand } from './bench/bench-command.ts';
-import { importOperations, importServer } from './bundles.ts';
 import { completionCommand } from './completion/completion-command.ts';
 import { ensembleCommand } from './ensemble/ensemble-command.ts';
 import { initCommand } from './init/init-command.ts';
+import { operationCommands } from './operations/operation-commands.ts';
 import { playgroundCommand } from './playground/playground-command.ts';
 import { testServerCommand } from './test-server/test-server-command.ts';
 
@@ -56,7 +56,6 @@ export async function runProgram(argv: readonly string[]): Promise<void> {
     .addCommand(playgroundCommand())
     .addCommand(benchCommand())
     .addCommand(testServerCommand());
-  const { operationCommands } = await importOperations();
   for (const command of [...adminCommands(), ...operationCommands()]) program.addCommand(command);
   program.addCommand(completionCommand(program));
   await program.parseAsync([...argv]);
@@ -82,7 +81,7 @@ function serverCommand(): Command {
     )
     .addHelpText('after', serverHelp)
     .action(async (args: string[], options: RunServerOptions) => {
-      const { runServer } = await importServer();
+      const { runServer } = await import('@meerkat/server/run-server');
       process.exit(await runServer(args, { ...options, commandName }));
     });
 }

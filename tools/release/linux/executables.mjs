@@ -5,8 +5,7 @@ import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { installWhenNeeded, root } from '../../set-up.mjs';
-import { manifestOf, run, stagingFolder } from '../staging.mjs';
-import { writeEmbeddedFiles } from './embedded-files.mjs';
+import { copyCommand, manifestOf, run, stagingFolder } from '../staging.mjs';
 import { architectures, archiveName } from './targets.mjs';
 import { thirdPartyLicenses } from './third-party-licenses.mjs';
 
@@ -43,7 +42,8 @@ async function prepare() {
   }
   installWhenNeeded(runtimes);
   const modules = stagingFolder('executable/common');
-  await writeEmbeddedFiles(modules);
+  // A server reads this map to name the sources in the trace of an internal error.
+  copyCommand(modules, 'run-server.js.map');
   return modules;
 }
 

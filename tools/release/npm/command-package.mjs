@@ -1,12 +1,11 @@
 // `meerkat`, the command. It has the files of the single executable, so that an installation
 // downloads no tree of dependencies and runs the versions that were tested.
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../../set-up.mjs';
-import { writeEmbeddedFiles } from '../linux/embedded-files.mjs';
 import { architectures } from '../linux/targets.mjs';
 import { thirdPartyLicenses } from '../linux/third-party-licenses.mjs';
-import { manifestOf, stagingFolder } from '../staging.mjs';
+import { copyCommand, manifestOf, stagingFolder } from '../staging.mjs';
 import { writeDeclarations } from './declarations.mjs';
 
 const launcher = "#!/usr/bin/env node\nimport './node_modules/@meerkat/cli/bin/meerkat.js';\n";
@@ -17,9 +16,7 @@ const launcher = "#!/usr/bin/env node\nimport './node_modules/@meerkat/cli/bin/m
  */
 export async function stageCommand(dist) {
   // Package managers leave this folder alone, unlike a node_modules at the top.
-  const modules = join(dist, 'node_modules');
-  await writeEmbeddedFiles(modules);
-  removeBuildData(modules);
+  copyCommand(join(dist, 'node_modules'));
   writeFileSync(join(dist, 'meerkat.mjs'), launcher, { mode: 0o755 });
   writeFileSync(join(dist, 'THIRD-PARTY-LICENSES'), await thirdPartyLicenses());
   await writeProviderTypes(dist);
@@ -33,27 +30,6 @@ export async function stageCommand(dist) {
       Object.keys(architectures).map((arch) => [`@koromix/koffi-linux-${arch}`, koffi.version]),
     ),
   };
-}
-
-/**
- * Removes the data that refers to files of the clone: source maps, the times of the bundle's
- * inputs, and the dependencies and file lists of the workspaces.
- * @param {string} modules
- */
-function removeBuildData(modules) {
-  for (const entry of readdirSync(modules, { recursive: true, withFileTypes: true })) {
-    const path = join(entry.parentPath, entry.name);
-    if (entry.name.endsWith('.map')) {
-      rmSync(path);
-    } else if (entry.name.endsWith('.js')) {
-      writeFileSync(path, readFileSync(path, 'utf8').replace(/^\/\/# sourceMappingURL=.*/gm, ''));
-    } else if (entry.name === 'inputs.json') {
-      writeFileSync(path, '{}');
-    } else if (entry.name === 'package.json') {
-      const { name, version, type, exports, imports } = manifestOf(entry.parentPath);
-      writeFileSync(path, JSON.stringify({ name, version, type, exports, imports }));
-    }
-  }
 }
 
 /**

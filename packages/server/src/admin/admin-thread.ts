@@ -25,7 +25,7 @@ export class AdminThread {
   #isStuck = false;
 
   constructor(settings: AdminSettings, answers: RouteAnswers, log: Log) {
-    this.#worker = new Worker(programUrl(), {
+    this.#worker = new Worker(new URL(import.meta.resolve('@meerkat/admin/thread')), {
       name: 'admin',
       workerData: settings,
       execArgv: [],
@@ -94,12 +94,6 @@ export class AdminThread {
     this.#worker.on('message', (message: ToMain) => runner.onMessage(message));
     this.#worker.once('exit', () => runner.close());
   }
-}
-
-/** Both bundles are built together, and that of the server runs only while they are up to date. */
-function programUrl(): URL {
-  const isBundled = new URL('.', import.meta.url).pathname.endsWith('/bundle/');
-  return new URL(import.meta.resolve(`@meerkat/admin/${isBundled ? 'bundled-thread' : 'thread'}`));
 }
 
 function logAnswer(log: Log): Queries['log'] {

@@ -1,0 +1,9 @@
+// `npm run build`.
+import { buildAll } from './set-up.mjs';
+
+try {
+  buildAll();
+} catch (error) {
+  console.error(error instanceof Error ? error.message : error);
+  process.exitCode = 1;
+}
