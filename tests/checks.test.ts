@@ -13,7 +13,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { repositoryRoot } from './peers/support/paths.ts';
+import { repositoryRoot } from './harness/paths.ts';
 
 interface StyleCheck {
   findDocumentErrors: (text: string) => { line: number }[];
@@ -166,7 +166,7 @@ test('the quick run has the unit tests, and the slow tests whose subject has cha
       (name) => name.endsWith('.test.ts') && isInQuickRun(`tests/peers/${name}`, changed),
     );
   assert.deepEqual(peerTestsFor(), []);
-  assert.deepEqual(peerTestsFor('tests/peers/naming.test.ts'), ['naming.test.ts']);
+  assert.deepEqual(peerTestsFor('tests/soak/clients/naming.test.ts'), ['naming.test.ts']);
   assert.deepEqual(peerTestsFor('packages/engine/src/storage/recover.ts'), [
     'differential.test.ts',
     'handover.test.ts',

@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import * as client from '@meerkat/client';
-import { repositoryRoot } from './peers/support/paths.ts';
+import { repositoryRoot } from './harness/paths.ts';
 
 /* Checks the examples and the tables of docs/client.md. */
 

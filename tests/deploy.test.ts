@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { readConfigurationFile } from '@meerkat/server';
-import { repositoryRoot, temporaryDirectory } from './peers/support/paths.ts';
+import { repositoryRoot, temporaryDirectory } from './harness/paths.ts';
 
 /* Checks that the configurations in deploy/ and in the documents are valid. */
 

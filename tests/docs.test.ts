@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { test } from 'node:test';
-import { repositoryRoot } from './peers/support/paths.ts';
+import { repositoryRoot } from './harness/paths.ts';
 
 /* Checks links, file names and the completeness of lists in the documents. */
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import * as client from '@meerkat/client';
 import * as recipes from '@meerkat/client/recipes';
-import { repositoryRoot } from './peers/support/paths.ts';
+import { repositoryRoot } from './harness/paths.ts';
 
 /* Checks the examples of docs/recipes.md. */
 

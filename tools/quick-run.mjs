@@ -73,10 +73,10 @@ const slowTests = {
     'packages/server/src/io-threads/',
     'packages/server/src/listener/',
   ],
-  'tests/peers/differential': [
+  'tests/support/differential': [
     'packages/protocol/',
     'packages/engine/',
-    'tests/peers/differential/',
+    'tests/support/differential/',
   ],
   'tests/peers/moving-connections': [
     'packages/server/src/io-threads/',
@@ -85,7 +85,7 @@ const slowTests = {
   ],
   'tests/peers/slow-readers': ['packages/server/src/io-threads/', 'packages/server/src/listener/'],
   'tests/peers/stuck-threads': ['packages/server/src/io-threads/', 'packages/server/src/listener/'],
-  'tests/peers/kill-9': ['packages/engine/src/storage/', 'packages/server/src/ports/'],
+  'tests/process/kill-9': ['packages/engine/src/storage/', 'packages/server/src/ports/'],
   'tests/peers/console/tree': ['packages/console/'],
   'tests/peers/playground/command': ['packages/cli/src/playground/', 'packages/admin/src/static/'],
   'tests/peers/playground/fault-lab': [
@@ -99,7 +99,7 @@ const slowTests = {
   'tests/peers/ensemble.': ['packages/engine/src/replication/wire/'],
   'tests/peers/election': ['packages/engine/src/election/'],
   'tests/peers/kazoo': ['packages/engine/src/sessions/', 'packages/server/src/listener/'],
-  'tests/peers/settings': ['packages/server/src/configuration/'],
+  'tests/soak/server/settings': ['packages/server/src/configuration/'],
   'tests/peers/four-letter-words': ['packages/server/src/four-letter-words/'],
   'tests/peers/security/sasl-': [
     'packages/sasl/',

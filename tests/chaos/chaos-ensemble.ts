@@ -1,7 +1,7 @@
 import { cpSync, mkdirSync, mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
-import { EnsembleMember } from '../peers/support/ensemble-member.ts';
-import { Ensemble } from '../peers/support/ensemble-of.ts';
+import { Ensemble } from '../harness/ensemble.ts';
+import { EnsembleMember } from '../harness/ensemble-member.ts';
 import { clients, type MembersNetwork, unusedPlace, type WayState } from './members-network.ts';
 import { NamespaceNetwork } from './namespace-network.ts';
 import { PortNetwork } from './port-network.ts';

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { SeededRandom as Draws, Workload } from '@meerkat/simulator';
-import { SeededRandom } from '../peers/support/seeded-random.ts';
-import { until } from '../peers/support/until.ts';
+import { until } from '../harness/until.ts';
+import { SeededRandom } from '../support/seeded-random.ts';
 import { type ChaosEnsemble, tickTimeMs } from './chaos-ensemble.ts';
 import type { Fault } from './fault.ts';
 import { faults } from './faults.ts';

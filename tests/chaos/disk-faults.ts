@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { EnsembleMember } from '../peers/support/ensemble-member.ts';
+import type { EnsembleMember } from '../harness/ensemble-member.ts';
 import { type Fault, some } from './fault.ts';
 
 /** Faults of the members' disks. */

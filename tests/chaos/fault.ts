@@ -1,4 +1,4 @@
-import type { SeededRandom } from '../peers/support/seeded-random.ts';
+import type { SeededRandom } from '../support/seeded-random.ts';
 import type { ChaosEnsemble } from './chaos-ensemble.ts';
 
 /** A kind of fault: causes it, and has repaired it when it returns. */

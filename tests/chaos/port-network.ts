@@ -1,4 +1,4 @@
-import { quietPort } from '../peers/support/quiet-port.ts';
+import { quietPort } from '../harness/ports.ts';
 import type { MemberAddress, MembersNetwork, WayState } from './members-network.ts';
 import { PeerProxy } from './peer-proxy.ts';
 

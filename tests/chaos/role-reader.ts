@@ -1,4 +1,4 @@
-import type { EnsembleMember } from '../peers/support/ensemble-member.ts';
+import type { EnsembleMember } from '../harness/ensemble-member.ts';
 import type { Recorder } from './recorder.ts';
 
 /** Reads the roles and epochs of the members from their log output. */

@@ -6,7 +6,7 @@ import * as client from '@meerkat/client';
 import * as opentelemetry from '@meerkat/client/opentelemetry';
 import * as recipes from '@meerkat/client/recipes';
 import * as testing from '@meerkat/testing';
-import { repositoryRoot } from '../peers/support/paths.ts';
+import { repositoryRoot } from '../harness/paths.ts';
 import type { ExampleBlock } from './example-blocks.ts';
 import { surroundingsDeclarations } from './surroundings.ts';
 

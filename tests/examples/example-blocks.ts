@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { repositoryRoot } from '../peers/support/paths.ts';
+import { repositoryRoot } from '../harness/paths.ts';
 
 /** A TypeScript code block in a document or a doc comment. */
 export interface ExampleBlock {

@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { basename, dirname, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { runProgram } from '../peers/support/child-processes.ts';
-import { repositoryRoot } from '../peers/support/paths.ts';
+import { runProgram } from '../harness/child-processes.ts';
+import { repositoryRoot } from '../harness/paths.ts';
 import { Fuzzer, type FuzzJob } from './fuzzer/fuzzer.ts';
 import { divideInputs, findTarget, targetTable } from './target-table.ts';
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { runProgramOk } from '../peers/support/child-processes.ts';
-import { repositoryRoot } from '../peers/support/paths.ts';
-import { type PeerName, peerTest } from '../peers/support/peers.ts';
-import { until } from '../peers/support/until.ts';
+import { runProgramOk } from '../harness/child-processes.ts';
+import { repositoryRoot } from '../harness/paths.ts';
+import { type PeerName, peerTest } from '../harness/peers.ts';
+import { until } from '../harness/until.ts';
 import { artifactsOf } from './support/artifacts.ts';
 import { type RootShell, startOverlayRoot } from './support/overlay-root.ts';
 

@@ -3,7 +3,7 @@ import { execSync, spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { repositoryRoot, temporaryDirectory } from '../peers/support/paths.ts';
+import { repositoryRoot, temporaryDirectory } from '../harness/paths.ts';
 
 /* Runs `npm run release` in new repositories that have the manifests of this one. */
 

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { runProgramOk } from '../peers/support/child-processes.ts';
-import { repositoryRoot } from '../peers/support/paths.ts';
+import { runProgramOk } from '../harness/child-processes.ts';
+import { repositoryRoot } from '../harness/paths.ts';
 import { condaTest, withCondaTools } from './support/conda-tools.ts';
 
 const folder = join(repositoryRoot, '.github/workflows');

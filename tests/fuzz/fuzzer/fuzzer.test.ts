@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { temporaryDirectory } from '../../peers/support/paths.ts';
+import { temporaryDirectory } from '../../harness/paths.ts';
 import { type Finding, Fuzzer, type FuzzJob, type Reach } from './fuzzer.ts';
 import type { PlantedFault } from './instrument.ts';
 

@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { inspect } from 'node:util';
 import { Worker } from 'node:worker_threads';
-import { repositoryRoot, temporaryDirectory } from '../../peers/support/paths.ts';
+import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
 import type { PlantedFault } from './instrument.ts';
 import { SharedProgress } from './shared-progress.ts';
 

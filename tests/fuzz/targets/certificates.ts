@@ -17,7 +17,7 @@ import {
 import { DerError, DerValue } from '#packages/tls/dist/x509/der.js';
 import { PeerCertificate } from '#packages/tls/dist/x509/peer-certificate.js';
 import { formatX500Name } from '#packages/tls/dist/x509/x500-name.js';
-import { repositoryRoot } from '../../peers/support/paths.ts';
+import { repositoryRoot } from '../../harness/paths.ts';
 import type { Target } from '../target.ts';
 
 const authority = new X509Certificate(seed('ca.pem'));

@@ -9,7 +9,7 @@ import {
   decompressBlock,
   SnappyError,
 } from '#packages/server/dist/ports/snappy/snappy-block.js';
-import { repositoryRoot } from '../../peers/support/paths.ts';
+import { repositoryRoot } from '../../harness/paths.ts';
 import { InputFile } from '../input-file.ts';
 import type { Target } from '../target.ts';
 

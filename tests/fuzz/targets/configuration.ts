@@ -6,7 +6,7 @@ import {
   quorumVerifierOf,
 } from '#packages/engine/dist/quorum/index.js';
 import { ConfigurationError } from '#packages/server/dist/configuration/settings/configuration-error.js';
-import { temporaryDirectory } from '../../peers/support/paths.ts';
+import { temporaryDirectory } from '../../harness/paths.ts';
 import { InputFile } from '../input-file.ts';
 import { joinParts, separator, splitParts } from '../inputs.ts';
 import type { Target } from '../target.ts';

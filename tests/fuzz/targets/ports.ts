@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { goldenFrames } from '#packages/protocol/dist/testing/golden.js';
-import { temporaryDirectory } from '../../peers/support/paths.ts';
+import { temporaryDirectory } from '../../harness/paths.ts';
 import type { Target } from '../target.ts';
 
 /** The first bytes on the client port: four-letter words, handshakes, other protocols. */

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { runProgramOk } from '../../peers/support/child-processes.ts';
+import { runProgramOk } from '../../harness/child-processes.ts';
 import { condaTest, withCondaTools } from '../support/conda-tools.ts';
 import { startApiServer } from './support/api-server.ts';
 import { readDeployFile } from './support/image.ts';

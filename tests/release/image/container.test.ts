@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { chmodSync, chownSync, existsSync, readdirSync, writeFileSync } from 'node:fs';
 import type { TestContext } from 'node:test';
-import { runProgramOk } from '../../peers/support/child-processes.ts';
-import { peerTest } from '../../peers/support/peers.ts';
+import { runProgramOk } from '../../harness/child-processes.ts';
+import { peerTest } from '../../harness/peers.ts';
 import { Container } from './support/container.ts';
 import { image, imageRoot, readDeployFile } from './support/image.ts';
 import { createNetwork } from './support/network.ts';

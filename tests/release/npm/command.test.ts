@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { S3Service } from '../../peers/archive/support/s3-service.ts';
-import { peerTest } from '../../peers/support/peers.ts';
+import { peerTest } from '../../harness/peers.ts';
+import { S3Service } from '../../support/archive/s3-service.ts';
 import { assertServes } from '../support/built-pages.ts';
 import { nodePath, nodeVersions } from './support/consumers.ts';
 import { Project } from './support/project.ts';

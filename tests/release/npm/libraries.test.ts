@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { TestEnsemble } from '@meerkat/testing';
 import { type BuildOptions, build } from 'esbuild';
-import { repositoryRoot, runnersPath, temporaryDirectory } from '../../peers/support/paths.ts';
-import { peerTest } from '../../peers/support/peers.ts';
+import { repositoryRoot, runnersPath, temporaryDirectory } from '../../harness/paths.ts';
+import { peerTest } from '../../harness/peers.ts';
 import { consumerPath, nodePath, nodeVersions } from './support/consumers.ts';
 import { Project } from './support/project.ts';
 

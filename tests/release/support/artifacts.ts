@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { runProgramOk } from '../../peers/support/child-processes.ts';
-import { repositoryRoot } from '../../peers/support/paths.ts';
+import { runProgramOk } from '../../harness/child-processes.ts';
+import { repositoryRoot } from '../../harness/paths.ts';
 
 const folders = new Map<string, Promise<string>>();
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { repositoryRoot } from '../../peers/support/paths.ts';
+import { repositoryRoot } from '../../harness/paths.ts';
 
 /** Checks that an installed command serves every built file of the console or the playground. */
 export async function assertServes(url: string, name: keyof typeof scripts): Promise<void> {

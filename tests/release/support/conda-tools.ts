@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { repositoryRoot } from '../../peers/support/paths.ts';
-import { peerTest } from '../../peers/support/peers.ts';
+import { repositoryRoot } from '../../harness/paths.ts';
+import { peerTest } from '../../harness/peers.ts';
 
 const prefix = join(repositoryRoot, '.build/conda');
 

@@ -1,9 +1,9 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { MeerkatProcess } from '../../peers/security/support/meerkat-process.ts';
-import { runProgramOk } from '../../peers/support/child-processes.ts';
-import { temporaryDirectory } from '../../peers/support/paths.ts';
+import { runProgramOk } from '../../harness/child-processes.ts';
+import { MeerkatProcess } from '../../harness/meerkat-process.ts';
+import { temporaryDirectory } from '../../harness/paths.ts';
 import { artifactsOf } from './artifacts.ts';
 
 /** The names of the processors in QEMU and in Debian's libraries for cross-compiling. */

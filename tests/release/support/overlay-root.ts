@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { runProgramOk, track } from '../../peers/support/child-processes.ts';
-import { repositoryRoot, temporaryDirectory } from '../../peers/support/paths.ts';
+import { runProgramOk, track } from '../../harness/child-processes.ts';
+import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
 
 /** Runs a script of bash, in which all commands must succeed, and returns its standard output. */
 export type RootShell = (script: string) => Promise<string>;

@@ -16,7 +16,7 @@ import { ScriptedClient } from '../standalone/scripted-client.ts';
 
 /*
  * Null in the place of text or of a list: some clients write an empty string as null.
- * `tests/peers/odd-requests.test.ts` compares every such value with Java's answer.
+ * `tests/soak/server/odd-requests.test.ts` compares every such value with Java's answer.
  */
 
 /** An ACL of one entry whose id is null. */

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { type ChildProcess, type SpawnOptionsWithoutStdio, spawn } from 'node:child_process';
 import type { TestContext } from 'node:test';
-import { type ProgramResult, track } from '../../../peers/support/child-processes.ts';
-import { until } from '../../../peers/support/until.ts';
+import { type ProgramResult, track } from '../../../harness/child-processes.ts';
+import { until } from '../../../harness/until.ts';
 import type { Host } from './network.ts';
 
 /** A program that runs on a host, at most until the test ends. */

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { runProgramOk } from '../../../peers/support/child-processes.ts';
-import { repositoryRoot, temporaryDirectory } from '../../../peers/support/paths.ts';
+import { runProgramOk } from '../../../harness/child-processes.ts';
+import { repositoryRoot, temporaryDirectory } from '../../../harness/paths.ts';
 import { artifactsOf } from '../../support/artifacts.ts';
 
 const lastStage =

@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { TestContext } from 'node:test';
-import { runProgramOk, track } from '../../../peers/support/child-processes.ts';
-import { inTime } from '../../../peers/support/until.ts';
+import { runProgramOk, track } from '../../../harness/child-processes.ts';
+import { inTime } from '../../../harness/until.ts';
 
 /** A network namespace with ports of its own and no route to this machine. */
 export interface Host {

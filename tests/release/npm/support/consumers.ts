@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { consumersPath } from '../../../peers/support/paths.ts';
+import { consumersPath } from '../../../harness/paths.ts';
 
 /** The tested versions of Node.js. Of version 20 it is the oldest supported release. */
 export const nodeVersions: readonly number[] = [20, 22, 24, 26];

@@ -2,8 +2,8 @@ import { spawn } from 'node:child_process';
 import { cpSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { type ProgramResult, runProgramOk } from '../../../peers/support/child-processes.ts';
-import { repositoryRoot, temporaryDirectory } from '../../../peers/support/paths.ts';
+import { type ProgramResult, runProgramOk } from '../../../harness/child-processes.ts';
+import { repositoryRoot, temporaryDirectory } from '../../../harness/paths.ts';
 import { startRegistry } from './registry.ts';
 import { Service } from './service.ts';
 

@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { basename, dirname, join } from 'node:path';
-import { repositoryRoot } from '../../../peers/support/paths.ts';
+import { repositoryRoot } from '../../../harness/paths.ts';
 import { artifactsOf } from '../../support/artifacts.ts';
 
 /** A package with its package.json. */

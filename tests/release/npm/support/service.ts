@@ -1,5 +1,5 @@
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
-import { inTime, until } from '../../../peers/support/until.ts';
+import { inTime, until } from '../../../harness/until.ts';
 
 /** A running command in a process group of its own, as a terminal starts it. */
 export class Service {

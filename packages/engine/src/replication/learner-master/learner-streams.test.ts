@@ -22,7 +22,7 @@ const names = new Map(
   Object.entries(PacketType).map(([key, type]): [number, string] => [type, key.toUpperCase()]),
 );
 
-/** The output of `tests/peers/capture-learner-streams.ts`. */
+/** The output of `tests/capture/capture-learner-streams.ts`. */
 interface RecordedLink {
   readonly description: string;
   readonly packets: readonly {

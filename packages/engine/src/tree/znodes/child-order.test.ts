@@ -5,7 +5,7 @@ import { defaultOptions, loadSnapshot, snapshotOf } from '../testing/tree-testin
 import { Tree, ZnodeChange } from '../tree.ts';
 import { hashCode, shortListMax } from './child-order.ts';
 
-/* tests/peers/child-order.test.ts compares with a Java server. */
+/* tests/soak/server/child-order.test.ts compares with a Java server. */
 
 let zxid = 100;
 

@@ -1,0 +1,46 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { BackupSimulation } from '../backup/backup-simulation.ts';
+import { simulateBackups } from '../backup/simulate-backups.ts';
+import { chosenSettings } from '../ensemble/chosen-settings.ts';
+import { EnsembleSimulation } from '../ensemble/ensemble-simulation.ts';
+
+const [from = 1, last = from] = (process.env.BACKUP_SEEDS ?? '1..20').split('..').map(Number);
+const plain = chosenSettings({ plain: true });
+
+test(`backups keep their guarantees under the faults of seeds ${from} to ${last}`, async () => {
+  const lines: string[] = [];
+  const print = (line: string) => lines.push(line);
+  const runs = {
+    from,
+    count: last - from + 1,
+    overrides: {},
+    untilFailure: false,
+    isTraced: false,
+  };
+  assert.equal(await simulateBackups({ ...runs, print }), 0, lines.join('\n'));
+});
+
+test('a seed gives the same backup each time', async () => {
+  const [one, other] = [new BackupSimulation(1, plain), new BackupSimulation(1, plain)];
+  await Promise.all([one.runBackup(), other.runBackup()]);
+  assert.deepEqual(one.store.objects, other.store.objects);
+});
+
+test('archivers with a dead store delay no event of the members and their clients', async () => {
+  const [alone, archived] = [new EnsembleSimulation(1, plain), new BackupSimulation(1, plain)];
+  const [expected, actual] = [eventsOf(alone), eventsOf(archived)];
+  archived.isStoreDown = true;
+  alone.run();
+  await archived.runBackup();
+  assert.ok(actual.some((line) => line.includes('spooling')));
+  const count = expected.findIndex((line) => line.includes('the faults end'));
+  const others = actual.filter((line) => !line.includes('archiver'));
+  assert.deepEqual(others.slice(0, count), expected.slice(0, count));
+});
+
+function eventsOf({ trace }: EnsembleSimulation): string[] {
+  const lines: string[] = [];
+  trace.onLine = (line) => lines.push(line);
+  return lines;
+}

@@ -1,0 +1,196 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { connect as connectTcp } from 'node:net';
+import { join } from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import { type Change, type ChangeDetail, ChangesPage, type Znode } from '@meerkat/api';
+import { connect, readAcl, type ZooKeeper } from '@meerkat/client';
+import { Check } from 'typebox/value';
+import { runProgramOk } from '../../harness/child-processes.ts';
+import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
+import { peerTest, pythonPath } from '../../harness/peers.ts';
+import { until } from '../../harness/until.ts';
+import { type AdminServer, startAdminServer } from '../../support/admin/admin-servers.ts';
+import { ApiUser, refused } from '../../support/admin/api-user.ts';
+import { EventReader } from '../../support/admin/event-reader.ts';
+
+describe('events and changes', () => {
+  let admin: AdminServer;
+  let api: ApiUser;
+  let zk: ZooKeeper;
+  before(async () => {
+    admin = await startAdminServer({ 'admin.writes': 'open', snapCount: 500 });
+    api = new ApiUser(admin.url);
+    zk = await connect(admin.server.connectString);
+  });
+  after(async () => {
+    await zk?.close();
+    await admin?.server.stop();
+  });
+
+  async function changes(query: string): Promise<Change[]> {
+    const all: Change[] = [];
+    for (let cursor = ''; ; ) {
+      const page = await api.get<ChangesPage>(`/changes?${query}${cursor}`);
+      assert.ok(Check(ChangesPage, page));
+      all.push(...page.changes);
+      if (page.next === null) return all.reverse();
+      cursor = `&after=${page.next}`;
+    }
+  }
+
+  test('a stream has one event for each transaction that changes its subtree', async () => {
+    const stream = await EventReader.open(api, 'path=/s');
+    assert.equal(stream.response.headers['x-accel-buffering'], 'no');
+    const owner = await connect(admin.server.connectString);
+    await zk.multi(['/s', '/sibling', '/s/a'].map((path) => ({ op: 'create', path })));
+    await assert.rejects(zk.multi(['/s/b', '/s'].map((path) => ({ op: 'create', path }))));
+    await zk.setAcl('/s/a', readAcl);
+    await owner.create('/s/e', '', { mode: 'ephemeral' });
+    await owner.close();
+    assert.deepEqual(await stream.take(4), [
+      'create /s 0, create /s/a 0',
+      'setAcl /s/a 1',
+      'create /s/e 0',
+      'delete /s/e',
+    ]);
+    stream.close();
+    assert.deepEqual(
+      (await changes('path=/s/e')).map(({ cause }) => cause),
+      ['request', 'sessionEnd'],
+    );
+  });
+
+  test('a stream that resumes during writes and new log files misses and repeats nothing', async () => {
+    await zk.create('/busy');
+    let { zxid } = await api.get<Znode>('/znodes/busy');
+    const write = async (): Promise<void> => {
+      for (let i = 0; i < 100; i++) await zk.setData('/busy', 'x'.repeat(i === 50 ? 200_000 : 500));
+    };
+    const writers = Array.from({ length: 20 }, write);
+    const events: string[] = [];
+    for (let part = 0; part < 5; part++) {
+      const user = api.with({ localAddress: '127.0.0.2' });
+      const stream = await EventReader.open(user, `path=/busy&after=${zxid}`);
+      events.push(...(await stream.take(400)));
+      zxid = stream.lastId;
+      stream.close();
+    }
+    await Promise.all(writers);
+    assert.deepEqual(
+      events,
+      events.map((_, index) => `set /busy ${index + 1}`),
+    );
+    const versions = (await changes('path=/busy&limit=700')).map(({ version }) => version);
+    assert.deepEqual(
+      versions,
+      Array.from({ length: 2001 }, (_, index) => index),
+    );
+  });
+
+  test('pipelined requests for streams end with their connection', async () => {
+    const localAddress = '127.0.0.8';
+    const socket = connectTcp({ host: '127.0.0.1', port: +new URL(admin.url).port, localAddress });
+    socket.write('GET /api/v1/events HTTP/1.1\r\nHost: localhost\r\n\r\n'.repeat(8));
+    await once(socket, 'readable');
+    socket.destroy();
+    const streams: EventReader[] = [];
+    await until('eight new streams', async () => {
+      const stream = await EventReader.open(api.with({ localAddress }), '');
+      if (stream.response.statusCode === 200) streams.push(stream);
+      else stream.close();
+      return streams.length === 8;
+    });
+    for (const stream of streams) stream.close();
+  });
+
+  test('changes are filtered, and paged also within a multi', async () => {
+    const other = await connect(admin.server.connectString);
+    const session = `0x${other.sessionId.toString(16)}`;
+    await zk.multi(['/f', '/f/a', '/f/b'].map((path) => ({ op: 'create', path })));
+    await other.setData('/f/a', 'four');
+    await other.close();
+    await zk.delete('/f/b');
+    const all = await changes('path=/f&limit=1');
+    assert.deepEqual(
+      all.map(({ path, size }) => `${path} ${size}`),
+      ['/f 0', '/f/a 0', '/f/b 0', '/f/a 4', '/f/b null'],
+    );
+    const set = all[3] as Change;
+    assert.deepEqual(await changes('path=/f&exact'), [all[0]]);
+    assert.deepEqual(await changes(`session=${session}`), [set]);
+    assert.deepEqual(await changes(`from=${set.zxid}&to=${set.zxid}`), [set]);
+    assert.deepEqual(
+      await changes(`path=/f&from=${set.time}&to=${new Date(set.time).toISOString()}`),
+      all.filter(({ time }) => time === set.time),
+    );
+    await refused(api.send('GET', '/changes?from=yesterday'), 400, 'BADARGUMENTS');
+  });
+
+  test('a change has the address of its client', async () => {
+    await zk.create('/by');
+    await api.with({ localAddress: '127.0.0.7' }).set('/by', 'x');
+    const all = await changes('path=/by');
+    assert.deepEqual(
+      all.map(({ address }) => address),
+      ['127.0.0.1', '127.0.0.7'],
+    );
+    assert.deepEqual(await changes('address=127.0.0.7'), [all[1]]);
+  });
+
+  test('a change has the data before and after it', async () => {
+    await zk.create('/d', 'a');
+    await zk.multi(['b', 'c'].map((data) => ({ op: 'setData', path: '/d', data })));
+    await zk.setAcl('/d', readAcl);
+    await zk.delete('/d');
+    await zk.setData('/', 'root');
+    const pairs: string[] = [];
+    for (const { zxid, index } of [...(await changes('path=/d')), ...(await changes('exact'))]) {
+      const detail = await api.get<ChangeDetail>(`/changes/${zxid}/${index}`);
+      pairs.push([detail.before, detail.after].map(({ data, state }) => data ?? state).join(' '));
+    }
+    // The empty data of the root comes from the snapshot.
+    assert.deepEqual(pairs, ['absent a', 'a b', 'b c', 'c c', 'c absent', ' root']);
+  });
+
+  for (const [language, peer, command] of [
+    ['sh', 'curl', ['sh', '-ec']],
+    ['python', 'python', [pythonPath, '-c']],
+  ] as const) {
+    peerTest(`the ${language} client of the documentation prints its output`, [peer], async () => {
+      const page = readFileSync(join(repositoryRoot, 'docs/http-api.md'), 'utf8');
+      const blocks = new RegExp(`\`{3}${language} run\n(.*?)\`{3}\n.*?\`{3}text\n(.*?)\`{3}`, 's');
+      const [, source = '', output] = blocks.exec(page) ?? [];
+      const program = source.replace('http://127.0.0.1:8080', admin.url);
+      const options = { cwd: temporaryDirectory('http-client'), env: { no_proxy: '*' } };
+      assert.equal((await runProgramOk(command[0], [command[1], program], options)).stdout, output);
+    });
+  }
+});
+
+test('of 1,000 idle streams 64 are accepted, 8 for an address, and clients are served', async (t) => {
+  const { server, url } = await startAdminServer();
+  const zk = await connect(server.connectString);
+  t.after(() => zk.close().then(() => server.stop()));
+  const open = (host: number): Promise<EventReader> =>
+    EventReader.open(new ApiUser(url, { localAddress: `127.0.2.${host}` }), 'path=/idle');
+  const streams: EventReader[] = [];
+  for (let host = 1; host <= 50; host++) {
+    for (const stream of await Promise.all(Array.from({ length: 20 }, () => open(host)))) {
+      if (stream.response.statusCode === 200) streams.push(stream);
+      else assert.equal(stream.response.destroy().statusCode, 429);
+    }
+    assert.equal(streams.length, Math.min(8 * host, 64));
+    assert.equal(await zk.exists('/idle'), null);
+  }
+  await zk.create('/idle');
+  for (const stream of streams) {
+    assert.deepEqual(await stream.take(1), ['create /idle 0']);
+    stream.close();
+  }
+  await until(
+    'room for a stream',
+    async () => (await open(1)).response.destroy().statusCode === 200,
+  );
+});

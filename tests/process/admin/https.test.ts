@@ -1,0 +1,104 @@
+import assert from 'node:assert/strict';
+import { copyFileSync, readFileSync } from 'node:fs';
+import { type TestContext, test } from 'node:test';
+import { peerTest } from '../../harness/peers.ts';
+import { quietPort } from '../../harness/ports.ts';
+import { until } from '../../harness/until.ts';
+import { startAdminServer } from '../../support/admin/admin-servers.ts';
+import { request } from '../../support/admin/http.ts';
+import { expired, TestAuthority, type TestCertificate } from '../../support/security/pki.ts';
+
+const superuser = { 'X509AuthenticationProvider.superUser': 'CN=ann' };
+
+async function start(t: TestContext, config: Record<string, string | number>) {
+  const { server, url } = await startAdminServer(config);
+  t.after(() => server.stop());
+  return { plain: url, secure: url.replace('http', 'https') };
+}
+
+function tlsOf(authority: TestAuthority, own?: TestCertificate) {
+  return { ...own?.tls, ca: readFileSync(authority.trustStore()) };
+}
+
+peerTest(
+  'a unified port accepts both protocols, and reloads its certificate',
+  ['openssl'],
+  async (t) => {
+    const [first, second] = [new TestAuthority(), new TestAuthority('Second')];
+    const stores = first.issue('server').settings('ssl.quorum.');
+    const { plain, secure } = await start(t, {
+      ...stores,
+      'admin.portUnification': 'true',
+      'security.reloadIntervalMs': 20,
+    });
+    assert.equal((await request(`${plain}/commands/ruok`)).status, 200);
+    const { headers } = await request(`${secure}/commands/ruok`, tlsOf(first));
+    assert.equal(headers['strict-transport-security'], 'max-age=86400');
+    copyFileSync(second.issue('server').keyStore(), stores['ssl.quorum.keyStore.location'] ?? '');
+    await until('the new certificate is used', () =>
+      request(secure, tlsOf(second)).catch(() => false),
+    );
+  },
+);
+
+peerTest(
+  "only valid certificates connect, and a client's is an identity",
+  ['openssl'],
+  async (t) => {
+    const authority = new TestAuthority();
+    const revoked = authority.revoke(authority.issue('revoked'));
+    const { plain, secure } = await start(t, {
+      ...authority.issue('server').settings('ssl.', 'PKCS12'),
+      ...superuser,
+      'ssl.crlFile': authority.revocationList(),
+      'admin.forceHttps': 'true',
+      'admin.needClientAuth': 'true',
+      'admin.stores': 'client',
+    });
+    assert.match((await request(`${plain}/commands/ruok`)).text, /needs TLS/);
+    const snapshot = (own?: TestCertificate) =>
+      request(`${secure}/commands/snapshot?streaming=false`, {
+        ...tlsOf(authority, own),
+        headers: { authorization: 'x509' },
+      });
+    const foreign = new TestAuthority('Foreign').issue('ann');
+    for (const own of [undefined, foreign, revoked, authority.issue('old', expired)]) {
+      await assert.rejects(snapshot(own));
+    }
+    assert.equal((await snapshot(authority.issue('bob'))).status, 403);
+    assert.equal((await snapshot(authority.issue('ann'))).status, 200);
+  },
+);
+
+peerTest("a certificate of the members' authority is no identity", ['openssl'], async (t) => {
+  const members = new TestAuthority();
+  const { secure } = await start(t, {
+    ...members.issue('server').settings('ssl.quorum.'),
+    ...new TestAuthority('Clients').issue('server').settings('ssl.'),
+    ...superuser,
+    'admin.forceHttps': 'true',
+    'admin.needClientAuth': 'true',
+  });
+  const asAnn = { ...tlsOf(members, members.issue('ann')), headers: { authorization: 'x509' } };
+  assert.equal((await request(`${secure}/commands/snapshot`, asAnn)).status, 401);
+});
+
+peerTest('the HTTPS port for Prometheus needs a certificate by default', ['openssl'], async (t) => {
+  const authority = new TestAuthority();
+  const port = await quietPort();
+  await start(t, {
+    ...authority.issue('server').settings('metricsProvider.ssl.'),
+    'metricsProvider.className':
+      'org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider',
+    'metricsProvider.httpHost': '127.0.0.1',
+    'metricsProvider.httpsPort': port,
+  });
+  const url = `https://127.0.0.1:${port}/metrics`;
+  await assert.rejects(request(url, tlsOf(authority)));
+  assert.equal((await request(url, tlsOf(authority, authority.issue('scraper')))).status, 200);
+});
+
+test('settings for HTTPS that cannot take effect prevent the start', async (t) => {
+  await assert.rejects(start(t, { 'admin.forceHttps': 'true' }), /ssl.quorum.keyStore.location/);
+  await assert.rejects(start(t, { 'admin.needClientAuth': 'true' }), /admin.forceHttps=true/);
+});

@@ -1,0 +1,121 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import type { Worker } from 'node:worker_threads';
+import { connect } from '@meerkat/client';
+import { readConfigurationFile, silentLog, startServer } from '@meerkat/server';
+import { isServing } from '../../harness/four-letter-words.ts';
+import { MeerkatProcess } from '../../harness/meerkat-process.ts';
+import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
+import { until } from '../../harness/until.ts';
+import { request } from '../../support/admin/http.ts';
+
+const prometheus = [
+  'admin.enableServer=false',
+  'metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider',
+  'metricsProvider.httpHost=127.0.0.1',
+];
+
+/** Writes the configuration of `npm start` with a free client port and further lines. */
+function configure(lines: readonly string[]): string {
+  const directory = temporaryDirectory('admin');
+  const text = readFileSync(join(repositoryRoot, 'conf/standalone.cfg'), 'utf8')
+    .replace('clientPort=2181', 'clientPort=0')
+    .replace('./data', directory);
+  writeFileSync(join(directory, 'zoo.cfg'), text + lines.join('\n'));
+  return join(directory, 'zoo.cfg');
+}
+
+function run(t: TestContext, lines: readonly string[], options: string[] = []): MeerkatProcess {
+  const server = new MeerkatProcess(['server', ...options, configure(lines)], repositoryRoot);
+  t.after(() => server.close());
+  return server;
+}
+
+/** Takes a port, unless another program has it. */
+async function occupy(t: TestContext, port: number): Promise<number> {
+  const other = createServer().listen(port, '127.0.0.1');
+  t.after(() => other.close());
+  await once(other, 'listening').catch(() => {});
+  return (other.address() as AddressInfo | null)?.port ?? port;
+}
+
+test('the output names the URL of the console, which browsers can cache', async (t) => {
+  const server = run(t, ['admin.serverPort=0'], ['--log-format', 'pretty']);
+  const [, url = ''] = await server.printed(/Console: (http:\/\/127\.0\.0\.1:\d+\/)\n/);
+  const page = await fetch(url);
+  assert.equal(page.url, `${url}ui/`);
+  assert.equal(page.headers.get('content-encoding'), 'gzip');
+  assert.match(await page.text(), /<script/);
+  const headers = { 'if-none-match': page.headers.get('etag') ?? '' };
+  assert.equal((await request(page.url, { headers })).status, 304);
+});
+
+test('a server serves although port 8080 is in use, and says so in one line', async (t) => {
+  await occupy(t, 8080);
+  const server = run(t, [], ['--log-format', 'pretty']);
+  await server.printed(/127\.0\.0\.1:8080: another process uses the port.*runs without it/);
+  const [, port] = await server.printed(/listens on 127\.0\.0\.1:(\d+),/);
+  assert.ok(await isServing(Number(port)));
+  await server.close();
+  assert.equal(server.output.match(/.*admin server.*/g)?.length, 1);
+});
+
+test("a configured port that is in use ends the start with Java's exit code", async (t) => {
+  const port = await occupy(t, 0);
+  const admin = run(t, [`admin.serverPort=${port}`]);
+  const metrics = run(t, [...prometheus, `metricsProvider.httpPort=${port}`]);
+  assert.deepEqual([await admin.exitCode, await metrics.exitCode], [4, 1]);
+  assert.match(admin.output, /change admin.serverPort/);
+  assert.match(metrics.output, /change metricsProvider.httpPort/);
+});
+
+test('the port for Prometheus serves only the metrics', async (t) => {
+  const server = run(t, [...prometheus, 'metricsProvider.httpPort=0']);
+  const [, url] = await server.printed(/serving metrics at (\S+)\/metrics.*listens on/s);
+  assert.equal((await request(`${url}/metrics`)).status, 200);
+  for (const path of ['/', '/commands/ruok', '/health/live', '/api/v1/cluster']) {
+    assert.equal((await request(url + path)).status, 404);
+  }
+});
+
+test('a thread that dies is replaced on the same port, and clients notice nothing', async (t) => {
+  const created = once(process, 'worker') as Promise<[Worker]>;
+  const errors: string[] = [];
+  const { config } = readConfigurationFile(configure(['admin.serverPort=0']));
+  const server = await startServer(config, { ...silentLog, error: (text) => errors.push(text) });
+  const zk = await connect(`127.0.0.1:${server.port}`);
+  t.after(() => zk.close().then(() => server.close()));
+  const [thread] = await created;
+  await thread.terminate();
+  await zk.create('/meanwhile', '');
+  const url = `${await server.consoleUrl}api/v1/znodes/meanwhile`;
+  const response = await until('a new thread listens', () => request(url).catch(() => undefined));
+  assert.equal(response.status, 200);
+  assert.match(errors.join(), /^the admin server has failed and starts again/);
+});
+
+test('a thread is replaced only when it does not answer for a minute', async (t) => {
+  t.mock.timers.enable({ apis: ['setInterval'] });
+  const reasons: unknown[] = [];
+  const { config } = readConfigurationFile(configure(['admin.serverPort=0']));
+  const server = await startServer(config, {
+    ...silentLog,
+    error: (_, fields) => reasons.push(fields?.reason),
+  });
+  t.after(() => server.close());
+  const url = `${await server.consoleUrl}api/v1/znodes/zookeeper`;
+  for (let round = 0; round < 8; round++) {
+    t.mock.timers.tick(10_000);
+    assert.equal((await request(url)).status, 200);
+  }
+  assert.equal(reasons.length, 0);
+  // No answer can arrive during one call.
+  t.mock.timers.tick(60_000);
+  await until('the thread has ended', () => reasons.length > 0);
+  assert.deepEqual(reasons, ['the thread did not answer']);
+  await until('a new thread listens', () => request(url).catch(() => undefined));
+});

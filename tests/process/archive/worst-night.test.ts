@@ -1,0 +1,119 @@
+import assert from 'node:assert/strict';
+import { readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { creatorAllAcl } from '@meerkat/client';
+import { runProgramOk } from '../../harness/child-processes.ts';
+import { Ensemble } from '../../harness/ensemble.ts';
+import type { EnsembleMember } from '../../harness/ensemble-member.ts';
+import { meerkatPath, repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
+import { digestOf } from '../../soak/security/access/wire-client.ts';
+import { backup, configurationOf } from '../../support/archive/backup-commands.ts';
+import { EditedTree, untilLogged } from '../../support/archive/edited-tree.ts';
+
+/** Follows docs/worst-night.md, as a user without a home directory. */
+class Reader {
+  readonly #blocks: string[];
+  readonly #signIn: string;
+  readonly #env = {
+    HOME: '/dev/null/none',
+    XDG_STATE_HOME: '',
+    TMPDIR: temporaryDirectory('night'),
+  };
+
+  constructor() {
+    const page = readFileSync(join(repositoryRoot, 'docs/worst-night.md'), 'utf8');
+    [this.#signIn = '', ...this.#blocks] = page.match(/(?<=```sh\n)[^`]*/g) ?? [];
+  }
+
+  get unreadBlocks(): number {
+    return this.#blocks.length;
+  }
+
+  /** Runs the next block on each member, with `value` as its zxid or store. Returns the output. */
+  async runNext(members: readonly EnsembleMember[], value = ''): Promise<string> {
+    const block =
+      this.#blocks.shift()?.replaceAll(/0x\w+|s3:\S+/g, `'${value}'`) ??
+      assert.fail('the page has ended');
+    const start = `meerkat() { '${process.execPath}' '${meerkatPath}' "$@"; }\n${this.#signIn}`;
+    let output = '';
+    for (const { connectString, place } of members) {
+      const script = start + block.replaceAll('zk1:2181', connectString);
+      output += (
+        await runProgramOk('sh', ['-ec', script], { cwd: place.directory, env: this.#env })
+      ).stdout;
+    }
+    return output;
+  }
+}
+
+/** Returns the first zxid in the line that has a text. */
+function zxidBeside(text: string, output: string): string {
+  return (
+    output
+      .split('\n')
+      .find((line) => line.includes(text))
+      ?.match(/0x\w+/)?.[0] ?? assert.fail(output)
+  );
+}
+
+test('the commands for the worst night bring back a subtree, a value, and the ensemble', async (t) => {
+  const config = {
+    'DigestAuthenticationProvider.superDigest': digestOf('super:secret'),
+    syncLimit: 60,
+    initLimit: 60,
+  };
+  const ensemble = await Ensemble.of(t, { voters: ['meerkat', 'meerkat', 'meerkat'], config });
+  // The files of a late member begin with a snapshot from the leader, which does not record its
+  // end.
+  for (const id of [2, 3]) ensemble.member(id).start();
+  await ensemble.untilServing();
+  await ensemble.start();
+  const first = ensemble.member(1);
+  const reader = new Reader();
+  await using app = await EditedTree.open(first, 'deploy:d');
+  const { zk } = app;
+
+  for (const data of ['a', 'b', 'c']) {
+    await zk.create('/billing/jobs/job-', data, {
+      mode: 'persistentSequential',
+      parents: 'persistent',
+      acl: creatorAllAcl,
+    });
+  }
+  const billing = await app.dump('/billing');
+  await zk.deleteTree('/billing');
+  await untilLogged(first.dataDirectory, app.zxid);
+  await reader.runNext([first], zxidBeside('deleted /billing and', await reader.runNext([first])));
+  assert.deepEqual(await app.dump('/billing'), billing);
+
+  await zk.create('/app/config', '{"max":40,"log":"info"}', { parents: 'persistent' });
+  await zk.setData('/app/config', '{"max":4000,"log":"info"}');
+  await zk.setData('/app/config', '{"max":4000,"log":"debug"}');
+  await untilLogged(first.dataDirectory, app.zxid);
+  await reader.runNext([first], zxidBeside('40 -> 4000', await reader.runNext([first])));
+  assert.equal((await zk.getData('/app/config')).text, '{"max":40,"log":"debug"}');
+
+  for (const member of ensemble.members) {
+    const history = [meerkatPath, 'history', '-r', '/', '--source', configurationOf(member)];
+    await untilLogged(member.dataDirectory, app.zxid);
+    const { stderr } = await runProgramOk(process.execPath, history);
+    assert.doesNotMatch(stderr, /has no transactions before/);
+  }
+
+  const store = temporaryDirectory('store');
+  await zk.close();
+  await backup(['now', configurationOf(first), '--store', store]);
+  await ensemble.kill();
+  for (const member of ensemble.members) {
+    member.wipe();
+    rmSync(join(member.dataDirectory, 'backup.id'), { force: true });
+  }
+  assert.match(await reader.runNext([first], store), /--as r100 --apply/);
+  assert.match(await reader.runNext(ensemble.members.slice(1), store), /All 3 voters are ready/);
+  await ensemble.start();
+  await reader.runNext([first], store);
+  await using returned = await EditedTree.open(ensemble.member(3), 'deploy:d');
+  assert.deepEqual(await returned.dump('/billing'), billing);
+  assert.equal(reader.unreadBlocks, 0);
+});

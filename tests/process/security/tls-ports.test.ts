@@ -1,0 +1,228 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { connect, type Socket } from 'node:net';
+import { Duplex } from 'node:stream';
+import { connect as connectTls, TLSSocket } from 'node:tls';
+import { peerTest } from '../../harness/peers.ts';
+import { quietPort } from '../../harness/ports.ts';
+import { until } from '../../harness/until.ts';
+import { ask, pki, TlsServer } from '../../support/security/tls-server.ts';
+
+/* Secure and unified ports, with clients that are slow, silent or on the wrong port. */
+
+const noSecurePort = { secureClientPort: null, secureClientPortAddress: null };
+const noPlainPort = { clientPort: null, clientPortAddress: null };
+
+/** Wraps a socket so that each byte is sent in its own turn of the event loop. */
+function byteByByte(socket: Socket): Duplex {
+  const write = (bytes: Buffer, _encoding: string, done: () => void): void => {
+    socket.write(bytes.subarray(0, 1));
+    setImmediate(() => (bytes.length > 1 ? write(bytes.subarray(1), '', done) : done()));
+  };
+  const wrapper = new Duplex({ read() {}, write });
+  socket.on('data', (bytes) => wrapper.push(bytes)).on('close', () => wrapper.destroy());
+  return wrapper;
+}
+
+function clientHello(): Promise<Buffer> {
+  return new Promise((write) => connectTls({ socket: new Duplex({ read() {}, write }) }));
+}
+
+/** Opens connections from 100 addresses that send some bytes and then stay silent. */
+async function openSilent(server: TlsServer, count: number, bytes: Uint8Array): Promise<Socket[]> {
+  const sockets: Socket[] = [];
+  while (sockets.length < count) {
+    const batch = Array.from({ length: 100 }, (_, at) => {
+      // Only Linux has more than one loopback address by default.
+      const localAddress = `127.0.0.${process.platform === 'linux' ? at + 1 : 1}`;
+      return connect({ host: '127.0.0.1', port: server.tlsPort, localAddress })
+        .on('error', () => {})
+        .resume();
+    });
+    await Promise.all(batch.map((socket) => new Promise((sent) => socket.write(bytes, sent))));
+    // The server has accepted the batch when it answers a later connection.
+    await ask(server.dialPlain(server.tlsPort), 'ruok');
+    sockets.push(...batch);
+  }
+  return sockets;
+}
+
+async function memberAddress(): Promise<string> {
+  return `127.0.0.1:${await quietPort()}:${await quietPort()}`;
+}
+
+peerTest(
+  'a unified port answers plain words, and TLS that arrives byte by byte',
+  ['openssl'],
+  async (t) => {
+    const server = await TlsServer.start(t, { ...noSecurePort, 'client.portUnification': true });
+    await server.admits({ ...pki().alice.tls, socket: byteByByte(server.dialPlain()) });
+    assert.equal(await ask(server.dialPlain(), 'ruok'), 'imok');
+    await server.refuses({}, /it has no certificate/);
+    assert.match(JSON.stringify(await (await server.session()).whoAmI()), /CN=alice/);
+  },
+);
+
+peerTest(
+  'a client on the wrong port is disconnected at once, and the log names the remedy',
+  ['openssl'],
+  async (t) => {
+    const server = await TlsServer.start(t);
+    for (const bytes of ['ruok', 'r', '\0']) {
+      assert.equal(await ask(server.dialPlain(server.tlsPort), bytes), '');
+      await server.untilLogged(/does not use TLS.*client\.portUnification/);
+    }
+    await server.refuses(
+      { port: server.running.port },
+      /uses TLS on clientPort.*client\.portUnification/,
+    );
+  },
+);
+
+peerTest('garbage before and after the handshake closes the connection', ['openssl'], async (t) => {
+  const server = await TlsServer.start(t);
+  await ask(server.dialPlain(server.tlsPort), Buffer.from('160301000563000001ff', 'hex'));
+  await server.untilLogged(/its handshake has failed/);
+  await ask(server.dialPlain(server.tlsPort), Buffer.alloc(20_000, '160301ffff', 'hex'));
+  await server.untilLogged(/first message is too long/);
+  const plain = server.dialPlain(server.tlsPort);
+  await once(
+    server.dial({ ...pki().alice.tls, maxVersion: 'TLSv1.2', socket: byteByByte(plain) }),
+    'secureConnect',
+  );
+  await ask(plain.removeAllListeners('data'), Buffer.alloc(100, '1703030020', 'hex'));
+});
+
+peerTest(
+  "a client's certificate is read without the method of Node that leaks its issuers",
+  ['openssl'],
+  async (t) => {
+    const leaking = t.mock.method(TLSSocket.prototype, 'getPeerX509Certificate');
+    await (await TlsServer.start(t, { ioThreads: 0 })).admits();
+    assert.equal(leaking.mock.callCount(), 0);
+  },
+);
+
+peerTest(
+  '5,000 connections that are silent after one byte keep no client out',
+  ['openssl'],
+  async (t) => {
+    const server = await TlsServer.start(t);
+    const silent = await openSilent(server, 5000, Uint8Array.of(0x16));
+    assert.equal(await server.metric('outstanding_tls_handshake'), 0);
+    await server.admits();
+    assert.ok(silent.every((socket) => !socket.closed));
+  },
+);
+
+peerTest(
+  'handshakes that are silent after their first message keep no client out',
+  ['openssl'],
+  async (t) => {
+    const server = await TlsServer.start(t);
+    const silent = await openSilent(server, 200, await clientHello());
+    await Promise.all(Array.from({ length: 20 }, () => server.admits()));
+    assert.equal(await server.metric('outstanding_tls_handshake'), 200);
+    for (const socket of silent) socket.destroy();
+    await until(
+      'the queue is empty',
+      async () => (await server.metric('outstanding_tls_handshake')) === 0,
+    );
+  },
+);
+
+peerTest(
+  'silent connections are closed after the time limit of the handshake',
+  ['openssl'],
+  async (t) => {
+    const server = await TlsServer.start(t, { 'ssl.handshakeDetectionTimeoutMillis': 200 });
+    const silent = [
+      ...(await openSilent(server, 100, Uint8Array.of())),
+      ...(await openSilent(server, 100, await clientHello())),
+      ...(await openSilent(server, 5000, Uint8Array.of(0x16))),
+    ];
+    await until('all are closed', () => silent.every((socket) => socket.closed));
+    await server.untilLogged(/took longer than ssl.handshakeDetectionTimeoutMillis/);
+  },
+);
+
+peerTest(
+  'pipelined requests and replies of all sizes stay intact while reading pauses',
+  ['openssl'],
+  async (t) => {
+    const client = await (await TlsServer.start(t, { globalOutstandingLimit: 2 })).session();
+    const values = Array.from({ length: 200 }, (_, at) => Buffer.alloc(2 ** (at % 20), `${at},`));
+    await Promise.all(values.map((value, at) => client.create(`/${at}`, value)));
+    const replies = await Promise.all(values.map((_, at) => client.getData(`/${at}`)));
+    assert.ok(replies.every(({ data }, at) => values[at]?.equals(data ?? Uint8Array.of())));
+  },
+);
+
+peerTest(
+  'conf shows both ports, and cons and stat the connections of their own port',
+  ['openssl'],
+  async (t) => {
+    const server = await TlsServer.start(t);
+    await server.session();
+    assert.match(
+      await ask(server.dial(), 'conf'),
+      new RegExp(`^clientPort=${server.running.port}\nsecureClientPort=${server.tlsPort}\n`),
+    );
+    assert.match(await ask(server.dial(), 'cons'), /sid=0x/);
+    assert.doesNotMatch(await ask(server.dialPlain(), 'cons'), /sid=0x/);
+    assert.match(await ask(server.dial(), 'stat'), /\[1\]\(queued/);
+    assert.doesNotMatch(await ask(server.dialPlain(), 'stat'), /\[1\]\(queued/);
+    assert.match(
+      await ask((await TlsServer.start(t, noPlainPort)).dial(), 'conf'),
+      /^clientPort=-1\n/,
+    );
+  },
+);
+
+peerTest(
+  'reconfigurations move, add and remove the client ports of a member',
+  ['openssl'],
+  async (t) => {
+    const member = await memberAddress();
+    const [first, second, plain] = [await quietPort(), await quietPort(), await quietPort()];
+    const server = await TlsServer.start(t, {
+      ...noPlainPort,
+      ...noSecurePort,
+      initLimit: 10,
+      syncLimit: 5,
+      standaloneEnabled: false,
+      reconfigEnabled: true,
+      'X509AuthenticationProvider.superUser': 'CN=alice',
+      'server.1': `${member};;127.0.0.1:${first}`,
+    });
+    const client = await server.session();
+    await client.reconfig({ joining: `server.1=${member};127.0.0.1:${plain};127.0.0.1:${second}` });
+    await server.untilLogged(new RegExp(`now listening.*:${second}`));
+    await server.admits({ ...pki().alice.tls, port: second });
+    await assert.rejects(once(server.dialPlain(first), 'connect'), { code: 'ECONNREFUSED' });
+    const disconnected = ask(server.dialPlain(plain), 'r');
+    assert.equal(await ask(server.dialPlain(plain), 'ruok'), 'imok');
+    await client.reconfig({ joining: `server.1=${member};;127.0.0.1:${second}` });
+    await disconnected;
+    await assert.rejects(once(server.dialPlain(plain), 'connect'), { code: 'ECONNREFUSED' });
+  },
+);
+
+peerTest(
+  'with early drop, a member without a quorum starts no handshake',
+  ['openssl'],
+  async (t) => {
+    const key = 'netty.server.earlyDropSecureConnectionHandshakes';
+    for (const drops of [false, true]) {
+      const members = { 'server.1': await memberAddress(), 'server.2': await memberAddress() };
+      const server = await TlsServer.start(t, {
+        ...members,
+        initLimit: 10,
+        syncLimit: 5,
+        [key]: drops,
+      });
+      assert.equal(await ask(server.dial(), 'ruok'), drops ? '' : 'imok');
+    }
+    await (await TlsServer.start(t, { [key]: true })).admits();
+  },
+);

@@ -1,0 +1,176 @@
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { chmodSync, cpSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { TestContext } from 'node:test';
+import { runProgram, runProgramOk, track } from '../../harness/child-processes.ts';
+import { isServing } from '../../harness/four-letter-words.ts';
+import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
+import { peerTest, zooKeeperClassPath } from '../../harness/peers.ts';
+import { quietPort } from '../../harness/ports.ts';
+import { until } from '../../harness/until.ts';
+
+/* Runs the scripts of the image with the variables of the Dockerfile, without a container. */
+
+const peers = ['bash', 'nc', 'util-linux'] as const;
+const dockerfile = readFileSync(join(repositoryRoot, 'deploy/Dockerfile'), 'utf8');
+const imageCommand = JSON.parse(/^CMD (.*)/m.exec(dockerfile)?.[1] ?? '') as string[];
+
+/** A temporary directory in place of the root of a container. */
+class Container {
+  readonly root = temporaryDirectory('image');
+  readonly #entrypoint = join(this.root, 'docker-entrypoint.sh');
+  readonly #env: Record<string, string>;
+
+  constructor(variables: Readonly<Record<string, string>> = {}) {
+    cpSync(join(repositoryRoot, 'deploy/docker'), this.root, { recursive: true });
+    this.#env = { PATH: `${this.root}/bin:${repositoryRoot}node_modules/.bin:${process.env.PATH}` };
+    for (const [, name = '', value = ''] of dockerfile.matchAll(/(ZOO_\w+)=(\S+)/g)) {
+      this.#env[name] = value.startsWith('/') ? this.root + value : value;
+      if (value.startsWith('/')) mkdirSync(this.root + value);
+    }
+    Object.assign(this.#env, variables);
+  }
+
+  /** Like `docker run`, for a command that ends. */
+  run(...command: string[]) {
+    return runProgramOk(this.#entrypoint, command, { env: this.#env, cwd: this.root });
+  }
+
+  /** Like `docker exec`. */
+  exec(command: string, ...args: string[]) {
+    return runProgram(command, args, { env: this.#env });
+  }
+
+  /**
+   * Starts a server, waits until it serves, and returns a function that stops it. With `env` before
+   * the command the user stays the same: another one may be unable to read the repository.
+   */
+  async start(t: TestContext, port: number, command = imageCommand) {
+    const child = track(spawn(this.#entrypoint, ['env', ...command], { env: this.#env }));
+    const exited = once(child, 'exit');
+    let log = '';
+    for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (log += text));
+    const stop = async (): Promise<number | null> => {
+      child.kill();
+      await exited;
+      return child.exitCode;
+    };
+    t.after(stop);
+    const serves = (): Promise<boolean> => {
+      assert.equal(child.exitCode ?? child.signalCode, null, log);
+      return isServing(port);
+    };
+    await until('the server serves', serves, { detail: () => log });
+    return stop;
+  }
+
+  read(path: string): string {
+    return readFileSync(this.root + path, 'utf8').replaceAll(this.root, '');
+  }
+}
+
+async function memberLine(id: number, port: number): Promise<string> {
+  return `server.${id}=127.0.0.1:${await quietPort()}:${await quietPort()};127.0.0.1:${port}`;
+}
+
+peerTest('the default files are those of the official image', peers, async () => {
+  const container = new Container();
+  await container.run('true');
+  assert.equal(container.read('/data/myid'), '1\n');
+  assert.equal(
+    container.read('/conf/zoo.cfg'),
+    `dataDir=/data
+dataLogDir=/datalog
+tickTime=2000
+initLimit=5
+syncLimit=2
+autopurge.snapRetainCount=3
+autopurge.purgeInterval=0
+maxClientCnxns=60
+standaloneEnabled=true
+admin.enableServer=true
+server.1=localhost:2888:3888;2181
+`,
+  );
+});
+
+peerTest('variables become lines of zoo.cfg, but replace no existing file', peers, async () => {
+  const container = new Container({
+    ZOO_MY_ID: '2',
+    ZOO_SERVERS: 'server.1=a:1:2;3\n  server.2=[::]:1:2;3',
+    ZOO_4LW_COMMANDS_WHITELIST: 'srvr, *',
+    ZOO_CFG_EXTRA: 'a=1 b=2',
+  });
+  await container.run('true');
+  assert.equal(container.read('/data/myid'), '2\n');
+  assert.equal(
+    container.read('/conf/zoo.cfg').split('admin.enableServer=true\n')[1],
+    'server.1=a:1:2;3\nserver.2=[::]:1:2;3\n4lw.commands.whitelist=srvr, *\na=1\nb=2\n',
+  );
+  const files = ['/data/myid', '/conf/zoo.cfg'];
+  for (const file of files) writeFileSync(container.root + file, 'mounted');
+  await container.run('true');
+  for (const file of files) assert.equal(container.read(file), 'mounted');
+});
+
+// Debian's package of ZooKeeper creates the user `zookeeper`.
+peerTest('the server owns its volumes and is not root', [...peers, 'zkCli.sh'], async () => {
+  const container = new Container();
+  for (const path of ['', '/conf']) chmodSync(container.root + path, 0o777);
+  writeFileSync(`${container.root}/bin/meerkat`, '#!/bin/sh\nid -u', { mode: 0o755 });
+  const user = Number((await container.run(...imageCommand)).stdout);
+  assert.notEqual(user, 0);
+  for (const path of ['/data', '/datalog', '/logs', '/data/myid']) {
+    assert.equal(statSync(container.root + path).uid, user);
+  }
+});
+
+peerTest(
+  'Meerkat continues on the volumes of a Java server, with its system properties',
+  [...peers, 'java', 'zookeeper.jar'],
+  async (t) => {
+    const port = await quietPort();
+    const container = new Container({
+      ZOO_SERVERS: await memberLine(1, port),
+      ZOO_ADMINSERVER_ENABLED: 'false',
+      ZOO_CFG_EXTRA: 'preAllocSize=64 skipACL=no',
+      JVMFLAGS: '-Xmx1g -Dzookeeper.skipACL=yes',
+    });
+    const flags = 'SERVER_JVMFLAGS=-Dzookeeper.extendedTypesEnabled=true';
+    writeFileSync(`${container.root}/conf/java.env`, flags);
+    const zkCli = (line: string) =>
+      container.exec('zkCli.sh', '-server', `127.0.0.1:${port}`, ...line.split(' '));
+    const main = 'org.apache.zookeeper.server.quorum.QuorumPeerMain';
+    const java = ['java', '-cp', zooKeeperClassPath, main, `${container.root}/conf/zoo.cfg`];
+    const stopJava = await container.start(t, port, java);
+    await zkCli('create /kept by-java world:anyone:r');
+    await stopJava();
+    assert.equal((await container.exec('zkServer.sh', 'status')).code, 1);
+
+    const stop = await container.start(t, port);
+    assert.match((await zkCli('get /kept')).stdout, /^by-java$/m);
+    assert.match((await zkCli('create -t 60000 /ttl')).stderr, /Created/);
+    assert.match((await zkCli('set /kept x')).stderr, /Insufficient permission/);
+    const { code, stdout } = await container.exec('zkServer.sh', 'status');
+    assert.deepEqual([code, stdout], [0, 'Mode: standalone\n']);
+    assert.equal(await stop(), 0);
+  },
+);
+
+peerTest('ZOO_MY_ID and ZOO_SERVERS form an ensemble', peers, async (t) => {
+  const ports = [await quietPort(), await quietPort()];
+  const lines = await Promise.all(ports.map((port, i) => memberLine(i + 1, port)));
+  const modes = ports.map(async (port, i) => {
+    const container = new Container({
+      ZOO_MY_ID: String(i + 1),
+      ZOO_SERVERS: lines.join(' '),
+      ZOO_SYNC_LIMIT: '30',
+      ZOO_CFG_EXTRA: `admin.serverAddress=127.0.0.1 admin.serverPort=${await quietPort()}`,
+    });
+    await container.start(t, port);
+    return (await container.exec('zkServer.sh', 'status')).stdout;
+  });
+  assert.deepEqual((await Promise.all(modes)).sort(), ['Mode: follower\n', 'Mode: leader\n']);
+});

@@ -1,0 +1,77 @@
+import assert from 'node:assert/strict';
+import { appendFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { connect } from '@meerkat/client';
+import { Ensemble } from '../../harness/ensemble.ts';
+import type { EnsembleMember } from '../../harness/ensemble-member.ts';
+import { javaArguments } from '../../harness/java-programs.ts';
+import { peerTest } from '../../harness/peers.ts';
+import { Partner } from '../../support/partner.ts';
+
+const sessionTimeoutMs = 600_000;
+
+peerTest(
+  'a recursive watch misses none of 1,000 changes over a failover, and all with watchReplay=off',
+  ['java', 'javac', 'zookeeper.jar'],
+  async (t) => {
+    const config = { maxSessionTimeout: sessionTimeoutMs, syncLimit: 60 };
+    const ensemble = await Ensemble.of(t, { voters: ['meerkat', 'meerkat', 'meerkat'], config });
+    const [replaying, silent, leader] = [
+      ensemble.member(1),
+      ensemble.member(2),
+      ensemble.member(3),
+    ];
+    appendFileSync(join(silent.place.directory, 'zoo.cfg'), 'watchReplay=off\n');
+    const [java] = await Promise.all([javaArguments('RecursiveWatcher'), ensemble.start(3)]);
+    const own = await connect(leader.connectString, { sessionTimeoutMs });
+    t.after(() => own.close());
+    const stream = await own.watch('/');
+
+    await Partner.with('java', [...java, `${leader.place.clientPort}`, '/'], async (watcher) => {
+      await ensemble.untilEqual();
+      await fail(ensemble, leader);
+      const expected = await makeChanges(replaying);
+      assert.deepEqual((await watcher.ask(replaying.place.clientPort)).split(','), expected);
+
+      own.updateServerList(replaying.connectString);
+      await own.connected();
+      await own.exists('/');
+      const events = await Promise.all(Array.from({ length: stream.waiting }, () => stream.next()));
+      const texts = events.map(({ value }) => `${value?.type} ${value?.path}`.replace(/^n/, 'N'));
+      assert.deepEqual(texts, expected);
+      assert.match(await replaying.word('mntr'), /^zk_meerkat_watch_replays\t2$/m);
+
+      leader.start();
+      await ensemble.untilServing();
+      await fail(ensemble, replaying);
+      await makeChanges(silent);
+      assert.equal(await watcher.ask(silent.place.clientPort), '');
+    });
+  },
+);
+
+/** Kills a member, and waits until the others serve without it. */
+async function fail(ensemble: Ensemble, member: EnsembleMember): Promise<void> {
+  await member.kill();
+  await ensemble.leader();
+  await ensemble.untilServing();
+}
+
+/** Makes 1,000 changes, and returns their events as Java names them. */
+async function makeChanges(member: EnsembleMember): Promise<string[]> {
+  const zk = await connect(member.connectString, { sessionTimeoutMs });
+  const paths = Array.from({ length: 250 }, (_, index) => `/n${index}`);
+  const change = (path: string) => [
+    zk.create(path),
+    zk.setData(path, '1'),
+    zk.setData(path, '2'),
+    zk.delete(path),
+  ];
+  try {
+    await Promise.all(paths.flatMap(change));
+  } finally {
+    await zk.close();
+  }
+  const types = ['NodeCreated', 'NodeDataChanged', 'NodeDataChanged', 'NodeDeleted'];
+  return paths.flatMap((path) => types.map((type) => `${type} ${path}`));
+}

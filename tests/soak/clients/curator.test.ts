@@ -1,0 +1,38 @@
+import { runProgram } from '../../harness/child-processes.ts';
+import { javaArguments } from '../../harness/java-programs.ts';
+import { peerTest } from '../../harness/peers.ts';
+import { withServer } from '../../harness/server-under-test.ts';
+import { assertChecks } from '../../support/checks.ts';
+
+/* Tests the recipes of Curator with two clients on one server. */
+
+peerTest(
+  'Curator and its recipes work with the server',
+  ['java', 'javac', 'zookeeper.jar', 'curator'],
+  async () => {
+    const args = await javaArguments('CuratorRecipes', 'curator');
+    const systemProperties = { 'zookeeper.extendedTypesEnabled': 'true' };
+    await withServer({ systemProperties, movesConnections: true }, async (server) => {
+      const result = await runProgram('java', [...args, server.connectString]);
+      assertChecks(result, [
+        'nodes',
+        'transactions',
+        'mutex',
+        'readWriteLock',
+        'semaphore',
+        'leaderLatch',
+        'leaderSelector',
+        'queue',
+        'cache',
+        'persistentNode',
+        'persistentTtlNode',
+        'persistentWatcher',
+        'barriers',
+        'sharedCount',
+        'atomicLong',
+        'groupMember',
+        'expiry',
+      ]);
+    });
+  },
+);

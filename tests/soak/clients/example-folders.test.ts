@@ -1,0 +1,94 @@
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { connect } from '@meerkat/client';
+import { repositoryRoot } from '../../harness/paths.ts';
+import { type PeerName, peerTest } from '../../harness/peers.ts';
+import { defaultTarget, withServer } from '../../harness/server-under-test.ts';
+
+/*
+ * Runs the programs in examples/, each with its own Meerkat server, or on a Java server with
+ * `PEER_TARGET=java`.
+ */
+
+const folder = join(repositoryRoot, 'examples');
+const serverPeers: PeerName[] = defaultTarget === 'java' ? ['java', 'zookeeper.jar'] : [];
+
+const examples: readonly {
+  readonly name: string;
+  readonly peers?: readonly PeerName[];
+  readonly says: readonly RegExp[];
+}[] = [
+  {
+    name: 'distributed-lock',
+    says: [/without a lock: 20 sold of 10/, /with a lock: +10 sold of 10/, /Write rejected: token/],
+  },
+  { name: 'leader-election', says: [/ran 9 times, in one process at a time/, /NoNodeError/] },
+  { name: 'work-queue', says: [/all 20 images are processed/] },
+  {
+    name: 'two-phase-transfer',
+    says: [/committed: north 70, south 80/, /aborted: north 70/, /back: north 90, south 60/],
+  },
+  {
+    name: 'service-discovery',
+    says: [/two providers: \{ (ada|cem): \d+, (ada|cem): \d+ \}/, /two instances are registered/],
+  },
+  {
+    name: 'config-center',
+    peers: ['mariadb'],
+    says: [/green, .*: in use/, /rejected by the database/, /^0 requests failed/m],
+  },
+];
+
+for (const { name, peers = [], says } of examples) {
+  peerTest(`the example ${name} succeeds`, [...serverPeers, ...peers], async () => {
+    const said =
+      defaultTarget === 'java'
+        ? await withServer({}, (server) => run(name, server.connectString))
+        : await run(name, '');
+    for (const text of says) assert.match(said, text);
+  });
+}
+
+peerTest('an example deletes its znodes on an existing server', serverPeers, () =>
+  withServer({}, async (server) => {
+    await run('two-phase-transfer', server.connectString);
+    const zk = await connect(server.connectString);
+    assert.deepEqual(await zk.getChildren('/'), ['zookeeper']);
+    await zk.close();
+  }),
+);
+
+test('every example is listed and has a start command', () => {
+  const list = readFileSync(join(folder, 'README.md'), 'utf8');
+  const names = readdirSync(folder).filter((name) => existsSync(join(folder, name, 'main.ts')));
+  assert.deepEqual(names.sort(), examples.map(({ name }) => name).sort());
+  for (const name of names) {
+    assert.ok(list.includes(`(${name}/README.md)`), name);
+    const { scripts } = JSON.parse(readFileSync(join(folder, name, 'package.json'), 'utf8')) as {
+      scripts: { start: string };
+    };
+    assert.equal(scripts.start, `node ../../tools/example.mjs ${name}`);
+  }
+});
+
+/** Runs an example and returns its output. */
+async function run(name: string, zkConnect: string): Promise<string> {
+  const child = spawn(process.execPath, [join(folder, 'dist', name, 'main.js')], {
+    env: { ...process.env, ZK_CONNECT: zkConnect },
+    stdio: ['ignore', 'pipe', 'pipe'],
+    timeout: 100_000,
+  });
+  let said = '';
+  for (const stream of [child.stdout, child.stderr]) {
+    stream.on('data', (chunk: Buffer) => {
+      said += chunk.toString('utf8');
+    });
+  }
+  const [code] = (await once(child, 'close')) as [number | null];
+  assert.equal(code, 0, said);
+  return said;
+}

@@ -1,0 +1,30 @@
+import { join } from 'node:path';
+import { runProgram } from '../../harness/child-processes.ts';
+import { programsDirectory } from '../../harness/paths.ts';
+import { peerTest, pythonPath } from '../../harness/peers.ts';
+import { withServer } from '../../harness/server-under-test.ts';
+import { assertChecks } from '../../support/checks.ts';
+
+/* Tests the Python client kazoo and its recipes with two clients on one server. */
+
+peerTest('kazoo and its recipes work with the server', ['kazoo'], () =>
+  withServer({ movesConnections: true }, async (server) => {
+    const program = join(programsDirectory, 'kazoo_recipes.py');
+    const result = await runProgram(pythonPath, [program, server.connectString]);
+    assertChecks(result, [
+      'nodes',
+      'watches',
+      'transactions',
+      'access_control',
+      'lock',
+      'election',
+      'party',
+      'queues',
+      'counter',
+      'barrier',
+      'watchers',
+      'session',
+      'four_letter_words',
+    ]);
+  }),
+);

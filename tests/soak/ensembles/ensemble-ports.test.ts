@@ -1,0 +1,56 @@
+import assert from 'node:assert/strict';
+import { connect, type ZooKeeper } from '@meerkat/client';
+import { Ensemble } from '../../harness/ensemble.ts';
+import type { EnsembleMember, MemberKind } from '../../harness/ensemble-member.ts';
+import { isServing } from '../../harness/four-letter-words.ts';
+import { peerTest } from '../../harness/peers.ts';
+import { quietPort } from '../../harness/ports.ts';
+import { until } from '../../harness/until.ts';
+
+/*
+ * A reconfiguration changes the client port of a member (`ReconfigTest.testPortChange`): it listens
+ * on the new port, and connected clients are not affected.
+ */
+for (const kind of ['meerkat', 'java'] as const) {
+  peerTest(
+    `a ${kind} leader, follower and observer change their client port and keep their clients`,
+    kind === 'java' ? ['java', 'zookeeper.jar'] : [],
+    async (t) => {
+      const ensemble = await ensembleOf(t, kind);
+      for (const member of ensemble.members) {
+        const former = member.place.clientPort;
+        const client = await connect(`127.0.0.1:${former}`);
+        const session = client.sessionId;
+        const next = await quietPort();
+        await client.reconfig({ joining: lineOf(member, next) });
+        await until(`${member.name} serves at its new port`, () => isServing(next));
+        assert.equal(await isServing(former), false);
+        await client.create(`/kept-${member.id}`);
+        assert.equal(client.sessionId, session);
+        await client.close();
+        const comes: ZooKeeper = await connect(`127.0.0.1:${next}`);
+        assert.ok(await comes.exists(`/kept-${member.id}`));
+        // The old port can be used again.
+        await comes.reconfig({ joining: lineOf(member, former) });
+        await until(`${member.name} serves at its old port`, () => isServing(former));
+        await comes.close();
+      }
+    },
+  );
+}
+
+async function ensembleOf(
+  t: Parameters<typeof Ensemble.of>[0],
+  kind: MemberKind,
+): Promise<Ensemble> {
+  const config = { reconfigEnabled: 'true', skipACL: 'yes' };
+  const ensemble = await Ensemble.of(t, { voters: [kind, kind, kind], observers: [kind], config });
+  await ensemble.start();
+  return ensemble;
+}
+
+/** The `server.N` line of a member with another client port. */
+function lineOf({ id, place }: EnsembleMember, clientPort: number): string {
+  const own = place.lines.find((line) => line.startsWith(`server.${id}=`)) ?? '';
+  return `${own};127.0.0.1:${clientPort}`;
+}

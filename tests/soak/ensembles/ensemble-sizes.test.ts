@@ -1,0 +1,106 @@
+import assert from 'node:assert/strict';
+import {
+  connect,
+  creatorAllAcl,
+  MarshallingError,
+  type MultiOperation,
+  readAcl,
+} from '@meerkat/client';
+import { Ensemble } from '../../harness/ensemble.ts';
+import type { EnsembleMember } from '../../harness/ensemble-member.ts';
+import { peerTest } from '../../harness/peers.ts';
+import { assertSameTrees } from '../../support/trees.ts';
+
+/**
+ * The default size limit of Java's servers, without the session id that may precede a transaction.
+ */
+const transactionBytesMax = 2 * 0xfffff - 8;
+
+/**
+ * Create requests whose ACLs are replaced by all ids of the client. The last one has `dataBytes` of
+ * data.
+ */
+function creates(round: string, count: number, dataBytes = 0): MultiOperation[] {
+  return Array.from({ length: count }, (_, i) => ({
+    op: 'create',
+    path: `/${round}-${String(i).padStart(5, '0')}`,
+    data: i === count - 1 ? new Uint8Array(dataBytes) : new Uint8Array(0),
+    acl: [...creatorAllAcl, ...readAcl],
+  }));
+}
+
+/** Size of the newest proposal. */
+async function lastProposalBytes(leader: EnsembleMember): Promise<number> {
+  return Number(/^zk_last_proposal_size\t(\d+)$/m.exec(await leader.word('mntr'))?.[1]);
+}
+
+peerTest(
+  'Java learners accept the longest transaction of a leader and restart with it in their log',
+  ['java', 'zookeeper.jar'],
+  async (t) => {
+    const ensemble = await Ensemble.of(t, {
+      voters: ['java', 'java', 'meerkat'],
+      observers: ['java'],
+    });
+    await ensemble.start(3);
+    const leader = ensemble.member(3);
+    const zk = await connect(ensemble.member(1).connectString);
+    for (let i = 0; i < 5; i++) await zk.addAuth('digest', `${'u'.repeat(100)}${i}:secret`);
+    await zk.multi(creates('a', 1));
+    const one = await lastProposalBytes(leader);
+    await zk.multi(creates('b', 2));
+    const more = (await lastProposalBytes(leader)) - one;
+    const count = 1 + Math.floor((transactionBytesMax - one) / more);
+    const dataBytes = transactionBytesMax - one - (count - 1) * more;
+    await assert.rejects(zk.multi(creates('c', count, dataBytes + 1)), MarshallingError);
+    await zk.multi(creates('d', count, dataBytes));
+    assert.equal(await lastProposalBytes(leader), transactionBytesMax);
+    await zk.close();
+    await ensemble.untilEqual();
+    assert.deepEqual(await Promise.all(ensemble.members.map((member) => member.mode())), [
+      'follower',
+      'follower',
+      'leader',
+      'observer',
+    ]);
+    // Java's servers read the transaction from their own logs and from ours.
+    await ensemble.kill();
+    for (const member of ensemble.members) member.kind = 'java';
+    await ensemble.start();
+    const writer = await connect(ensemble.connectString);
+    await writer.create('/after');
+    await writer.close();
+    await ensemble.untilEqual();
+    // Java's members return the configuration only after they have received it.
+    await assertSameTrees(ensemble, '/zookeeper/config');
+  },
+);
+
+peerTest(
+  'Java followers close a session with more ephemeral nodes than fit into a transaction',
+  ['java', 'zookeeper.jar'],
+  async (t) => {
+    const ensemble = await Ensemble.of(t, { voters: ['java', 'java', 'meerkat'] });
+    await ensemble.start(3);
+    const zk = await connect(ensemble.member(1).connectString);
+    await zk.create('/e');
+    for (let start = 0; start < 12_000; start += 1000) {
+      await zk.multi(
+        Array.from({ length: 1000 }, (_, i) => ({
+          op: 'create',
+          path: `/e/${'x'.repeat(200)}-${start + i}`,
+          mode: 'ephemeral',
+        })),
+      );
+    }
+    await zk.close();
+    await ensemble.untilEqual();
+    for (const member of ensemble.members) {
+      const reader = await connect(member.connectString);
+      assert.deepEqual(await reader.getChildren('/e'), []);
+      await reader.close();
+    }
+    assert.equal(await ensemble.member(3).mode(), 'leader');
+    await assertSameTrees(ensemble);
+  },
+);

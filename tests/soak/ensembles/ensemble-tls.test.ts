@@ -1,0 +1,134 @@
+import assert from 'node:assert/strict';
+import { connect } from '@meerkat/client';
+import { Ensemble } from '../../harness/ensemble.ts';
+import { peerTest } from '../../harness/peers.ts';
+import { quietPort } from '../../harness/ports.ts';
+import { Load } from '../../support/load-client.ts';
+import {
+  configure,
+  issueCertificates,
+  untilLogged,
+} from '../../support/security/secured-ensemble.ts';
+import { assertSameTrees } from '../../support/trees.ts';
+
+const peers = ['java', 'zookeeper.jar', 'openssl'] as const;
+
+peerTest(
+  'two Java members and a Meerkat member change to TLS in three rolling restarts',
+  peers,
+  async (t) => {
+    const ensemble = await Ensemble.of(t, {
+      voters: ['java', 'meerkat', 'java'],
+      hasOwnHosts: true,
+    });
+    issueCertificates(ensemble);
+    await ensemble.start();
+    const load = await Load.begin(ensemble.connectString, 2);
+    load.run();
+    const plainLinks: boolean[] = [];
+    for (const step of [
+      { portUnification: true },
+      { sslQuorum: true },
+      { portUnification: false },
+    ]) {
+      for (const member of ensemble.members) {
+        // A Java 3.8.0 follower can drop unlogged proposals when its leader stops: see "A gap in
+        // the log of a Java follower" in docs/compatibility.md.
+        await Promise.all(load.clients.map((client) => client.pause()));
+        await ensemble.untilEqual();
+        await member.stop();
+        load.run();
+        configure(member, step);
+        member.start();
+        await ensemble.untilServing();
+        await load.untilProgress();
+      }
+      const meerkat = ensemble.member(2);
+      const count = await meerkat.until(
+        'counts its links',
+        async () => /plain_peer_links\t(\d+)/.exec(await meerkat.word('mntr'))?.[1],
+      );
+      plainLinks.push(count !== '0');
+    }
+    await load.pauseAndCheck(ensemble.connectString);
+    await load.close();
+    assert.deepEqual(plainLinks, [true, false, false]);
+    await ensemble.untilEqual();
+    await assertSameTrees(ensemble);
+  },
+  { timeoutMs: 300_000 },
+);
+
+for (const [learner, leader] of [
+  ['java', 'meerkat'],
+  ['meerkat', 'java'],
+] as const) {
+  peerTest(
+    `a ${learner} member gets SNAP and DIFF over TLS from a ${leader} leader, and serves an observer`,
+    peers,
+    async (t) => {
+      const ensemble = await Ensemble.of(t, {
+        voters: [learner, 'meerkat', leader],
+        observers: [leader],
+        hasOwnHosts: true,
+        config: { sslQuorum: 'true', snapshotSizeFactor: -1 },
+      });
+      issueCertificates(ensemble);
+      const [follower, observer] = [ensemble.member(1), ensemble.member(4)];
+      const observerMasterPort = await quietPort();
+      for (const member of [follower, observer]) configure(member, { observerMasterPort });
+      for (const id of [3, 2]) ensemble.member(id).start();
+      await ensemble.member(3).untilMode('leader');
+      const zk = await connect(ensemble.member(3).connectString);
+      t.after(() => zk.close());
+      // More transactions than a leader keeps in memory, and more bytes than a socket takes.
+      for (const [sync, count] of [
+        ['SNAP', 600],
+        ['DIFF', 30],
+      ] as const) {
+        await follower.kill();
+        await Promise.all(
+          Array.from({ length: count }, (_, n) => zk.create(`/${sync}-${n}`, `${n},`.repeat(2500))),
+        );
+        follower.start();
+        await follower.untilMode('follower');
+        assert.equal(await follower.untilSync(), sync);
+      }
+      observer.start();
+      await observer.untilMode('observer');
+      if (learner === 'meerkat') await untilLogged(follower, /quorum link with server 4: TLS/);
+      else await untilLogged(observer, /quorum link with server 1: TLS/);
+      await zk.close();
+      await ensemble.untilEqual();
+      await assertSameTrees(ensemble);
+    },
+    { timeoutMs: 300_000 },
+  );
+}
+
+peerTest('over TLS, a leader is removed and joins again', ['openssl'], async (t) => {
+  const ensemble = await Ensemble.of(t, {
+    voters: ['meerkat', 'meerkat', 'meerkat'],
+    hasOwnHosts: true,
+    config: {
+      sslQuorum: 'true',
+      reconfigEnabled: 'true',
+      skipACL: 'yes',
+      'ssl.quorum.allowedNames': '127.0.1.3',
+    },
+  });
+  issueCertificates(ensemble);
+  await ensemble.start(3);
+  const [first, removed] = [ensemble.member(1), ensemble.member(3)];
+  const zk = await connect(first.connectString, { sessionTimeoutMs: 60_000 });
+  t.after(() => zk.close());
+  // The change of the leader can close the connection before the answer.
+  await zk.reconfig({ leaving: '3' }).catch(() => {});
+  await removed.untilMode('follower');
+  await ensemble.untilServing();
+  const joining = removed.place.lines.find((line) => line.startsWith('server.3=')) ?? '';
+  assert.doesNotMatch(await first.word('conf'), /^server\.3=/m);
+  await zk.reconfig({ joining: `${joining};${removed.connectString}` });
+  assert.match(await first.word('conf'), /^server\.3=/m);
+  await zk.close();
+});

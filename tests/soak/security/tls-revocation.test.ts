@@ -1,0 +1,242 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
+import { appendFileSync, readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { dirname, join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import type { TestContext } from 'node:test';
+import { peerTest } from '../../harness/peers.ts';
+import { until } from '../../harness/until.ts';
+import { expired, TestAuthority, type TestCertificate } from '../../support/security/pki.ts';
+import { ask, pki, putFile, TlsServer } from '../../support/security/tls-server.ts';
+
+/* Revocation lists and OCSP responses that OpenSSL has made. */
+
+/** Starts an HTTP server and returns its address. It stays silent if `answer` returns null. */
+async function serve(t: TestContext, answer: (body: Buffer) => Uint8Array | null): Promise<string> {
+  const server = createServer((request, response) => {
+    void buffer(request)
+      .then(answer)
+      .then((bytes) => bytes !== null && response.end(bytes));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => server.close().closeAllConnections());
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
+}
+
+function openssl(args: readonly string[], input?: Buffer): Buffer {
+  return execFileSync('openssl', args, { input, stdio: 'pipe' });
+}
+
+function respond(
+  request: Buffer,
+  signer: { certPath: string; keyPath: string } = pki().authority,
+  ...flags: string[]
+): Buffer {
+  const { indexPath, certPath } = pki().authority;
+  const output = putFile('');
+  const keys = ['-CA', certPath, '-rsigner', signer.certPath, '-rkey', signer.keyPath];
+  openssl([
+    'ocsp',
+    '-index',
+    indexPath,
+    ...keys,
+    '-ndays',
+    '1',
+    '-reqin',
+    putFile(request),
+    '-respout',
+    output,
+    ...flags,
+  ]);
+  return readFileSync(output);
+}
+
+function withList(url: string, authority = pki().authority): TestCertificate {
+  return authority.issue('client', { extensions: [`crlDistributionPoints=URI:${url}`] });
+}
+
+function withResponder(url: string): TestCertificate {
+  return pki().authority.issue('client', { extensions: [`authorityInfoAccess=OCSP;URI:${url}`] });
+}
+
+peerTest(
+  'a changed crlFile takes effect, and a damaged one leaves the old lists',
+  ['openssl'],
+  async (t) => {
+    const { authority } = pki();
+    const bob = authority.issue('bob');
+    const path = authority.revocationList();
+    const server = await TlsServer.start(t, { 'ssl.crlFile': path });
+    await server.admits(bob.tls);
+    authority.revoke(bob);
+    putFile(readFileSync(authority.revocationList()), path);
+    await server.untilLogged(/reloaded the revocation lists/);
+    putFile('', path);
+    await server.untilLogged(/Cannot reload the revocation lists/);
+    await server.refuses(bob.tls, /is revoked/);
+    await server.admits();
+  },
+);
+
+peerTest(
+  'an expired list refuses all clients, and with crlSoftFail only revoked ones',
+  ['openssl'],
+  async (t) => {
+    const { authority, alice } = pki();
+    const lost = authority.revoke(authority.issue('lost'));
+    const settings = { 'ssl.crlFile': authority.revocationList(expired) };
+    await (await TlsServer.start(t, settings)).refuses(
+      alice.tls,
+      /the list of CN=Test CA has expired/,
+    );
+    const soft = await TlsServer.start(t, { ...settings, 'ssl.crlSoftFail': true });
+    await soft.admits();
+    await soft.refuses(lost.tls, /is revoked/);
+  },
+);
+
+peerTest('a revoked intermediate authority refuses its clients', ['openssl'], async (t) => {
+  const { authority, alice } = pki();
+  const middle = authority.issue('middle', { extensions: ['basicConstraints=critical,CA:true'] });
+  const request = openssl(['req', '-new', '-key', alice.keyPath, '-subj', '/CN=below']);
+  const leaf = openssl(
+    ['x509', '-req', '-CA', middle.certPath, '-CAkey', middle.keyPath, '-set_serial', '7'],
+    request,
+  );
+  const client = { key: alice.tls.key, cert: String(leaf) + middle.tls.cert };
+  const start = (isSoft: boolean) =>
+    TlsServer.start(t, { 'ssl.crlFile': authority.revocationList(), 'ssl.crlSoftFail': isSoft });
+  await (await start(false)).refuses(client, /no list that CN=middle has signed/);
+  await (await start(true)).admits(client);
+  authority.revoke(middle);
+  await (await start(true)).refuses(client, /is revoked/);
+});
+
+peerTest(
+  'a list for one distribution point does not cover other certificates',
+  ['openssl'],
+  async (t) => {
+    const authority = new TestAuthority('Partitioned');
+    appendFileSync(
+      join(dirname(authority.certPath), 'ca.cnf'),
+      '[authority]\ncrl_extensions=list\n[list]\nissuingDistributionPoint=critical,@point\n[point]\nfullname=URI:http://127.0.0.1/a\n',
+    );
+    const server = await TlsServer.start(t, {
+      'ssl.trustStore.location': authority.certPath,
+      'ssl.crlFile': authority.revocationList(),
+    });
+    await server.admits(withList('http://127.0.0.1/a', authority).tls);
+    await server.refuses(
+      withList('http://127.0.0.1/b', authority).tls,
+      /is for other certificates/,
+    );
+  },
+);
+
+peerTest(
+  'ssl.crl downloads a list once, and only for certificates of a trusted authority',
+  ['openssl'],
+  async (t) => {
+    const { authority, alice } = pki();
+    const download = t.mock.fn(() =>
+      openssl(['crl', '-in', authority.revocationList(), '-outform', 'DER']),
+    );
+    const url = await serve(t, download);
+    const [good, lost] = [withList(url), authority.revoke(withList(url))];
+    const forger = new TestAuthority();
+    const server = await TlsServer.start(t, { 'ssl.crl': true });
+    await server.refuses(withList(url, forger).tls, /client refused/);
+    assert.equal(download.mock.callCount(), 0);
+    await Promise.all([
+      server.admits(good.tls),
+      server.session(good.tls),
+      server.refuses(lost.tls, /is revoked/),
+    ]);
+    assert.equal(download.mock.callCount(), 1);
+    await server.refuses(alice.tls, /names no revocation list/);
+    const forged = await serve(t, () => readFileSync(forger.revocationList()));
+    await server.refuses(withList(forged).tls, /the list is not signed by CN=Test CA/);
+  },
+);
+
+peerTest(
+  'ssl.ocsp admits a client only with a current, authentic and good response',
+  ['openssl'],
+  async (t) => {
+    const { authority, alice } = pki();
+    const server = await TlsServer.start(t, { 'ssl.ocsp': true, 'ssl.crlSoftFail': true });
+    const clientOf = async (answer: (request: Buffer) => Uint8Array | null) =>
+      withResponder(await serve(t, answer));
+    const timedOut = server.refuses((await clientOf(() => null)).tls, /no answer in time/);
+    const responder = t.mock.fn(respond);
+    const good = await clientOf(responder);
+    await server.admits(good.tls);
+    await server.admits(good.tls);
+    assert.equal(responder.mock.callCount(), 1);
+    await server.refuses(authority.revoke(await clientOf(respond)).tls, /is revoked/);
+    await server.refuses(alice.tls, /no HTTP address/);
+    const delegation = { extensions: ['extendedKeyUsage=OCSPSigning'] };
+    const delegate = authority.issue('responder', { ...delegation, keyType: 'rsa' });
+    for (const padding of ['pkcs1', 'pss'])
+      await server.admits(
+        (
+          await clientOf((request) =>
+            respond(request, delegate, '-rsigopt', `rsa_padding_mode:${padding}`),
+          )
+        ).tls,
+      );
+    const forgers = [
+      alice,
+      new TestAuthority().issue('responder', delegation),
+      authority.issue('responder', { ...delegation, ...expired }),
+    ];
+    for (const signer of forgers)
+      await server.refuses(
+        (await clientOf((request) => respond(request, signer))).tls,
+        /not signed by the authority or its responder/,
+      );
+    for (const [bytes, reason] of [
+      [responder.mock.calls[0]?.result ?? null, /about another certificate/],
+      [Buffer.from('30030a0103', 'hex'), /reports the error 3/],
+      [Buffer.from('<html>'), /cannot be read/],
+      [Buffer.alloc(100_000), /has more than \d+ bytes/],
+    ] as const) {
+      await server.refuses((await clientOf(() => bytes)).tls, reason);
+    }
+    await timedOut;
+    // The clock can be replaced only in this thread.
+    const local = await TlsServer.start(t, { 'ssl.ocsp': true, ioThreads: 0 });
+    await local.admits(good.tls);
+    t.mock.method(Date, 'now', () => Date.parse('2090-01-01'));
+    await local.refuses(good.tls, /out of date/);
+  },
+);
+
+peerTest(
+  "with stapling, a client receives the response for the server's certificate",
+  ['openssl'],
+  async (t) => {
+    const own = withResponder(await serve(t, respond));
+    const server = await TlsServer.start(t, {
+      ...own.settings('ssl.'),
+      'ssl.tcnative.ocsp.stapling': true,
+    });
+    const options = { ...pki().alice.tls, requestOCSP: true };
+    const response = await until('a response is stapled', async () => {
+      const socket = server.dial(options);
+      const [[stapled], answer] = await Promise.all([
+        once(socket, 'OCSPResponse') as Promise<(Buffer | null)[]>,
+        ask(socket, 'ruok'),
+      ]);
+      assert.equal(answer, 'imok');
+      return stapled ?? false;
+    });
+    assert.ok(
+      response.includes(Buffer.from(new X509Certificate(own.tls.cert).serialNumber, 'hex')),
+    );
+  },
+);

@@ -1,0 +1,231 @@
+import assert from 'node:assert/strict';
+import { cpSync } from 'node:fs';
+import { AddWatchMode, CreateFlag, type JuteWriter, OpCode, writeAcl } from '@meerkat/protocol';
+import { fourLetterWord } from '../../harness/four-letter-words.ts';
+import { temporaryDirectory } from '../../harness/paths.ts';
+import { peerTest } from '../../harness/peers.ts';
+import {
+  defaultTarget,
+  type ServerUnderTest,
+  withServer,
+} from '../../harness/server-under-test.ts';
+import { encodeRequest, openAcl } from '../../support/requests.ts';
+import { RawConnection } from '../../support/wire.ts';
+
+/*
+ * Compares the four-letter words with those of Java. Two servers in the same state must reply
+ * identically except for times and names, since scripts parse the replies.
+ */
+
+const peers = ['java', 'zookeeper.jar'] as const;
+
+/** The words in order. Those that reset statistics are followed by one that shows the effect. */
+const words = [
+  'ruok isro conf cons dump gtmk hash srvr stat wchc wchp wchs dirs'.split(' '),
+  ['crst', 'cons', 'srst', 'srvr', 'stmk\0\0\0\0\0\0\u0001\u0003', 'gtmk'],
+  // Unknown and removed words: the connection is closed without a reply.
+  ['nope', 'kill', 'reqs', 'lsnp', 'RUOK'],
+].flat();
+
+peerTest('every four-letter word has the same lines as in Java', peers, () =>
+  withTwoServers({}, async (java, subject) => {
+    for (const word of words) {
+      const [expected, actual] = await Promise.all([say(java, word), say(subject, word)]);
+      assert.equal(lines(actual), lines(expected), word);
+    }
+  }),
+);
+
+peerTest('envi has the lines of Java in the same order, followed by those of Node', peers, () =>
+  withTwoServers({}, async (java, subject) => {
+    const [expected, actual] = await Promise.all([say(java, 'envi'), say(subject, 'envi')]);
+    const ofNode = ['node.version', 'node.path'];
+    const linesOf = (text: string): string[] =>
+      text.split('\n').map((line) => line.split('=')[0] ?? '');
+    assert.deepEqual(linesOf(actual), [...linesOf(expected).slice(0, -1), ...ofNode, '']);
+  }),
+);
+
+/**
+ * Metrics of Java's queues, caches, threads, handshakes and elections that do not exist in a
+ * standalone Meerkat.
+ */
+const withoutCounterpart = new Set(
+  `add_dead_watcher_stall_time cnxn_closed_without_zk_server_running commit_count dead_watchers_cleared
+  dead_watchers_queued diff_count ensemble_auth_fail ensemble_auth_skip ensemble_auth_success insecure_admin_count
+  learner_commit_received_count learner_proposal_received_count looking_count outstanding_changes_queued
+  outstanding_changes_removed prep_processor_request_queued proposal_count quit_leading_due_to_disloyal_voter
+  request_commit_queued requests_not_forwarded_to_commit_processor response_packet_cache_hits
+  response_packet_cache_misses response_packet_get_children_cache_hits response_packet_get_children_cache_misses
+  revalidate_count skip_learner_request_to_next_processor_count snap_count stale_replies stale_requests
+  sync_processor_request_queued tls_handshake_exceeded unsuccessful_handshake`.split(/\s+/),
+);
+/** Metrics of Java 3.9, and Meerkat's own. */
+const newer = [
+  'zk_snapshot_error_count',
+  'zk_meerkat_fair_service_waits',
+  'zk_meerkat_watch_replays',
+  'zk_meerkat_skipped_watch_replays',
+  'zk_meerkat_io_threads',
+  'zk_meerkat_io_thread_failures',
+  'zk_meerkat_io_thread_connections',
+  'zk_meerkat_io_thread_moves',
+];
+/** Summaries that a standalone Meerkat also has. */
+const summaries = new Set(
+  `latency client_response_size file_descriptor_count dbinittime fsynctime node_changed_watch_count
+  node_children_watch_count node_created_watch_count node_deleted_watch_count readlatency snapshottime
+  startup_snap_load_time startup_txns_load_time startup_txns_loaded sync_processor_batch_size updatelatency`.split(
+    /\s+/,
+  ),
+);
+/** The name of a summary metric; null for other metrics. */
+const summaryOf = (name: string): string | null =>
+  /^(?:avg|min|max|cnt|sum|p\d+)_(.*)$/.exec(name)?.[1] ?? null;
+
+peerTest('mntr has only metrics of Java, and all that apply', peers, () =>
+  withTwoServers({}, async (java, subject) => {
+    const expected = keys(await say(java, 'mntr'), '\t');
+    const actual = keys(await say(subject, 'mntr'), '\t');
+    assert.deepEqual(
+      actual.filter((key) => !expected.includes(key) && !newer.includes(key)),
+      [],
+    );
+    const missing = expected
+      .filter((key) => !actual.includes(key))
+      .map((key) => key.slice('zk_'.length));
+    assert.deepEqual(
+      missing.filter((name) => {
+        const summary = summaryOf(name);
+        return summary === null ? !withoutCounterpart.has(name) : summaries.has(summary);
+      }),
+      [],
+    );
+  }),
+);
+
+peerTest('hash has the same digests as Java for the same transactions', peers, () =>
+  withServer({ target: 'java' }, async (java) => {
+    const connection = await prepare(java);
+    for (let xid = 100; xid < 700; xid++) {
+      connection.send(encodeRequest(xid, OpCode.setData, setData('/n', `${xid}`)));
+    }
+    for (let replies = 0; replies < 600; replies++) await connection.next();
+    const running = await say(java, 'hash');
+    assert.equal(running.split('\n').length, 5);
+    connection.destroy();
+    await java.stop();
+    const directory = temporaryDirectory('hash');
+    cpSync(java.directory, directory, { recursive: true });
+    await java.restart();
+    const expected = await say(java, 'hash');
+    await withServer({ target: defaultTarget, directory }, async (subject) => {
+      const actual = await say(subject, 'hash');
+      assert.equal(actual, expected);
+      assert.equal(actual, running);
+    });
+  }),
+);
+
+peerTest('only srvr is enabled without a whitelist', peers, () =>
+  withTwoServers({ '4lw.commands.whitelist': 'srvr, isro,mntr' }, async (java, subject) => {
+    for (const word of ['ruok', 'conf', 'stat', 'wchs', 'isro', 'srvr', 'stmk12345678', 'nope']) {
+      const [expected, actual] = await Promise.all([say(java, word), say(subject, word)]);
+      assert.equal(lines(actual), lines(expected), word);
+    }
+  }),
+);
+
+/** Starts a Java server and the server under test with the same session, nodes and watches. */
+function withTwoServers(
+  config: Readonly<Record<string, string>>,
+  use: (java: ServerUnderTest, subject: ServerUnderTest) => Promise<void>,
+): Promise<void> {
+  return withServer({ target: 'java', config }, (java) =>
+    withServer({ target: defaultTarget, config }, async (subject) => {
+      const connections = await Promise.all([prepare(java), prepare(subject)]);
+      await use(java, subject);
+      for (const connection of connections) connection.destroy();
+    }),
+  );
+}
+
+async function prepare(server: ServerUnderTest): Promise<RawConnection> {
+  const connection = await RawConnection.connect(server.port, { timeoutMs: 30_000 });
+  let xid = 0;
+  const call = async (type: number, write: (writer: JuteWriter) => void): Promise<void> => {
+    connection.send(encodeRequest(++xid, type, write));
+    await connection.next();
+  };
+  await call(OpCode.create, create('/n', CreateFlag.persistent));
+  await call(OpCode.create, create('/n/e', CreateFlag.ephemeral));
+  await call(OpCode.getData, read('/n'));
+  await call(OpCode.exists, read('/none'));
+  await call(OpCode.addWatch, (writer) => {
+    writer.writeString('/p');
+    writer.writeInt(AddWatchMode.persistentRecursive);
+  });
+  return connection;
+}
+
+function create(path: string, flags: number): (writer: JuteWriter) => void {
+  return (writer) => {
+    writer.writeString(path);
+    writer.writeBuffer(Buffer.from('x'));
+    writer.writeInt(openAcl.length);
+    for (const entry of openAcl) writeAcl(writer, entry);
+    writer.writeInt(flags);
+  };
+}
+
+function setData(path: string, data: string): (writer: JuteWriter) => void {
+  return (writer) => {
+    writer.writeString(path);
+    writer.writeBuffer(Buffer.from(data));
+    writer.writeInt(-1);
+  };
+}
+
+function read(path: string): (writer: JuteWriter) => void {
+  return (writer) => {
+    writer.writeString(path);
+    writer.writeBoolean(true);
+  };
+}
+
+function say(server: ServerUnderTest, word: string): Promise<string> {
+  return fourLetterWord(server.port, word);
+}
+
+/**
+ * Removes the parts of a reply that depend on the server, and sorts lists without a defined order.
+ */
+function lines(text: string): string {
+  const masked = text
+    .split('\n')
+    // Java removes empty buckets with a delay.
+    .filter((line) => !line.startsWith('0 expire at '))
+    .map((line) => line.replace(/^(\w+ Sets )\(\d+\)/, '$1'))
+    .map((line) => line.replace(/^(Zookeeper version: |dataDir=|dataLogDir=).*/, '$1'))
+    .map((line) => line.replace(/^(clientPort=)\d+/, '$1'))
+    // A snapshot of 3.9 also has the zxid at its end.
+    .map((line) =>
+      line.replace(/^(dataDirSize=|dataLogSize=|datadir_size: |logdir_size: )\d+/, '$1'),
+    )
+    // In Java, the connection of the four-letter word itself has a time here.
+    .map((line) => line.replace(/at the end of their handshake:$/, 'at TIME:'))
+    .map((line) => line.replace(/at \w{3} \w{3} \d+ [\d:]+ \w+ \d+:$/, 'at TIME:'))
+    .map((line) => line.replace(/0x1[0-9a-f]{10,}/g, 'SESSION').replace(/:\d{4,5}\b/g, ':PORT'))
+    .map((line) => line.replace(/\b(est|lresp|llat|minlat|avglat|maxlat)=[\d.]+/g, '$1=N'))
+    // The count depends on how often the server was polled at its start.
+    .map((line) => line.replace(/^(Latency min\/avg\/max|Received|Sent): .*/, '$1'));
+  const isList = /^(\s|\d expire|Connections Sets|\/)/m.test(text);
+  return (isList ? masked.sort() : masked).join('\n');
+}
+
+function keys(text: string, separator: string): string[] {
+  return text
+    .split('\n')
+    .filter((line) => line.includes(separator))
+    .map((line) => line.slice(0, line.indexOf(separator)));
+}

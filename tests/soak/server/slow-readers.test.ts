@@ -1,0 +1,55 @@
+import { OpCode } from '@meerkat/protocol';
+import { operations } from '@meerkat/simulator';
+import { peerTest } from '../../harness/peers.ts';
+import { until } from '../../harness/until.ts';
+import { pki, TlsServer } from '../../support/security/tls-server.ts';
+import { WireClient } from '../security/access/wire-client.ts';
+
+/* A client that does not read, in each place where its socket can be. */
+
+const settings = {
+  'admin.enableServer': false,
+  forceSync: 'no',
+  // The client sends no pings.
+  minSessionTimeout: 600_000,
+  maxSessionTimeout: 600_000,
+};
+const path = `/${'x'.repeat(50_000)}`;
+const addPersistentWatch: operations.Operation = [
+  OpCode.addWatch,
+  (writer) => {
+    writer.writeString(path);
+    writer.writeInt(0);
+  },
+];
+
+for (const kind of ['local', 'lent', 'TLS'] as const) {
+  peerTest(`a ${kind} client that does not read its events is cut`, ['openssl'], async (t) => {
+    process.env.MEERKAT_PLACEMENT = 'threads';
+    const server = await TlsServer.start(
+      t,
+      { ...settings, ioThreads: kind === 'local' ? 0 : 1 },
+      { unsentBytesMax: 2_000_000 },
+    );
+    const untilInThreads = (count: number) =>
+      until(
+        `the threads have ${count} connections`,
+        async () => (await server.metric('meerkat_io_thread_connections')) === count,
+      );
+    const writer = await WireClient.open(server.running.port);
+    const watcher = await (kind === 'TLS'
+      ? WireClient.open(server.tlsPort, [], { ...pki().alice.tls, ca: pki().authority.cert })
+      : WireClient.open(server.running.port));
+    t.after(() => watcher.connection.destroy());
+    await writer.succeed(operations.create(path));
+    await watcher.succeed(addPersistentWatch);
+    await untilInThreads(kind === 'local' ? 0 : 2);
+    watcher.connection.pause();
+    // 30 MB, because the buffers of the kernel take some megabytes first.
+    for (let round = 0; round < 60; round++)
+      await writer.succeed(...Array.from({ length: 10 }, () => operations.setData(path, '')));
+    await server.untilLogged(/it has not read \d+ bytes/);
+    await writer.close();
+    await untilInThreads(0);
+  });
+}

@@ -1,0 +1,46 @@
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { TestContext } from 'node:test';
+import { track } from '../../harness/child-processes.ts';
+import { temporaryDirectory } from '../../harness/paths.ts';
+import { quietPort } from '../../harness/ports.ts';
+import { until } from '../../harness/until.ts';
+import { request } from './http.ts';
+
+/** Waits until each query returns a number other than NaN. */
+export type UntilData = (queries: readonly string[]) => Promise<void>;
+
+/** Starts a Prometheus that scrapes admin servers as the job `meerkat`, until the test ends. */
+export async function startPrometheus(t: TestContext, urls: readonly string[]): Promise<UntilData> {
+  const cwd = temporaryDirectory('prometheus');
+  const address = `127.0.0.1:${await quietPort()}`;
+  const targets = urls.map((url) => new URL(url).host);
+  const job = { job_name: 'meerkat', scrape_interval: '1s', static_configs: [{ targets }] };
+  writeFileSync(join(cwd, 'config.yml'), JSON.stringify({ scrape_configs: [job] }));
+  const args = [
+    '--config.file=config.yml',
+    '--storage.tsdb.path=data',
+    `--web.listen-address=${address}`,
+  ];
+  const child = track(spawn('prometheus', args, { cwd, stdio: ['ignore', 'ignore', 'pipe'] }));
+  let log = '';
+  child.stderr.on('data', (chunk) => (log += String(chunk)));
+  const ended = once(child, 'exit');
+  t.after(() => child.kill('SIGKILL') && ended);
+
+  const hasData = async (query: string): Promise<boolean> => {
+    assert.equal(child.exitCode, null, log);
+    const url = `http://${address}/api/v1/query?query=${encodeURIComponent(query)}`;
+    const response = await request(url).catch(() => null);
+    if (response === null || response.status === 503) return false;
+    assert.equal(response.status, 200, response.text);
+    const { data } = response.json<{ data: { result: { value: [number, string] }[] } }>();
+    return data.result.some(({ value }) => Number.isFinite(Number(value[1])));
+  };
+  return async (queries) => {
+    for (const query of queries) await until(`${query} has data`, () => hasData(query));
+  };
+}

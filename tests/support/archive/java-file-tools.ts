@@ -1,0 +1,55 @@
+import assert from 'node:assert/strict';
+import { cpSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { runProgramOk } from '../../harness/child-processes.ts';
+import { runJava } from '../../harness/java-programs.ts';
+import { meerkatPath, temporaryDirectory } from '../../harness/paths.ts';
+
+/** A command of Meerkat, with arguments and input that Java's tool takes too. */
+export type ToolRun = readonly [command: keyof typeof classes, args: string, input?: string];
+
+/**
+ * Runs Meerkat's file tools in `folder` and Java's in a copy, and expects the same output, except
+ * for durations and the current time. Returns the copy.
+ */
+export async function assertSameAsJava(
+  folder: string,
+  runs: readonly ToolRun[],
+  zone = 'UTC',
+): Promise<string> {
+  const copy = temporaryDirectory('java-tools');
+  cpSync(folder, copy, { recursive: true });
+  const env = { TZ: zone };
+  const javaRuns = runs.map(([command, args, input = ''], i) =>
+    [`output.${i}`, input, classes[command], ...args.split(' ')].join('\t'),
+  );
+  await runJava('FileTools', javaRuns, { cwd: copy, env, systemProperties });
+  for (const [i, [command, args, input]] of runs.entries()) {
+    const words = `${command} ${args}`.split(' ');
+    const options = { cwd: folder, env, ...(input !== undefined && { input }) };
+    const { stdout } = await runProgramOk(process.execPath, [meerkatPath, ...words], options);
+    const expected = readFileSync(join(copy, `output.${i}`), 'utf8');
+    assert.deepEqual([words, comparable(stdout)], [words, comparable(expected)]);
+  }
+  return copy;
+}
+
+const classes = {
+  log: 'persistence.TxnLogToolkit',
+  snapshot: 'SnapshotFormatter',
+  'snapshot compare': 'SnapshotComparer',
+} as const;
+
+const systemProperties = {
+  'user.language': 'en',
+  'user.country': 'US',
+  'zookeeper.preAllocSize': 64,
+};
+
+/** Java 20 and later put a narrow space before AM and PM. */
+function comparable(text: string): string[] {
+  return text
+    .replace(/"timestamp":\d+|\d+\.\d{6} seconds/g, '')
+    .replaceAll('\u202f', ' ')
+    .split('\n');
+}

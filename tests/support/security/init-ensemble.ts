@@ -1,0 +1,105 @@
+import assert from 'node:assert/strict';
+import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { connect, type ZooKeeper } from '@meerkat/client';
+import { MeerkatProcess } from '../../harness/meerkat-process.ts';
+import { temporaryDirectory } from '../../harness/paths.ts';
+import { quietPort } from '../../harness/ports.ts';
+import { patienceMs } from '../../harness/until.ts';
+
+/** The ids of the members. */
+export const memberIds: readonly number[] = [1, 2, 3];
+
+/**
+ * An ensemble of `meerkat init` with the user `orders`. Each member runs in a copy of its
+ * directory, as on a machine of its own.
+ */
+export class InitEnsemble {
+  readonly #root = temporaryDirectory('init');
+  readonly #clients: ZooKeeper[] = [];
+  readonly folder = join(this.#root, 'cluster');
+  /** The client port, quorum port and election port of each member. */
+  readonly ports: number[][] = [];
+  readonly members = new Map<number, MeerkatProcess>();
+
+  /** Creates the files and starts the members. @param settings additional lines of zoo.cfg */
+  async start(settings = ''): Promise<void> {
+    while (this.ports.length < memberIds.length) {
+      this.ports.push([await quietPort(), await quietPort(), await quietPort()]);
+    }
+    const members = this.ports.map((ports) => ['127.0.0.1', ...ports].join(':'));
+    await this.init('--members', members.join(), '--user', 'orders');
+    for (const id of memberIds) {
+      cpSync(join(this.folder, `zk${id}`), this.machine(id), { recursive: true });
+      const file = join(this.machine(id), 'zoo.cfg');
+      const text = readFileSync(file, 'utf8').replace(/^admin.serverPort=.*/m, '');
+      writeFileSync(file, `${text}admin.serverPort=0\n${settings}`);
+    }
+    await Promise.all(memberIds.map((id) => this.restart(id)));
+  }
+
+  /** Starts `meerkat init` for the folder. */
+  beginInit(...args: string[]): MeerkatProcess {
+    return new MeerkatProcess(['init', ...args, 'cluster'], this.#root);
+  }
+
+  /** Runs `meerkat init`, which must succeed, and returns its output. */
+  async init(...args: string[]): Promise<string> {
+    const run = this.beginInit(...args);
+    assert.equal(await run.exitCode, 0, run.output);
+    return run.output;
+  }
+
+  /** Stops a member if it runs, starts it, and waits until it serves clients. */
+  async restart(id: number): Promise<void> {
+    await this.members.get(id)?.close();
+    const member = new MeerkatProcess(['server', 'zoo.cfg'], this.machine(id));
+    this.members.set(id, member);
+    await member.printed(/serves clients/);
+  }
+
+  /** Copies the key stores and trust stores of a member to its machine. */
+  deliver(id: number): void {
+    const source = join(this.folder, `zk${id}`);
+    for (const name of readdirSync(source).filter((file) => file.endsWith('.pem'))) {
+      cpSync(join(source, name), join(this.machine(id), name));
+    }
+  }
+
+  /** The working directory of a member. */
+  machine(id: number): string {
+    return join(this.#root, `machine-${id}`);
+  }
+
+  /** The directory of a user. */
+  user(name: string): string {
+    return join(this.folder, 'clients', name);
+  }
+
+  /** The present content of a user's files. */
+  tlsOf(name: string): Record<'ca' | 'cert' | 'key', string> {
+    const own = readFileSync(join(this.user(name), 'client.pem'), 'utf8');
+    return { ca: readFileSync(join(this.user(name), 'ca.pem'), 'utf8'), cert: own, key: own };
+  }
+
+  clientPort(id: number): number {
+    return this.ports[id - 1]?.[0] ?? 0;
+  }
+
+  address(id: number): string {
+    return `127.0.0.1:${this.clientPort(id)}`;
+  }
+
+  /** Opens a session of a user on a member. It is closed with the ensemble. */
+  async connect(name: string, id: number): Promise<ZooKeeper> {
+    const options = { tls: this.tlsOf(name), connectTimeoutMs: patienceMs };
+    const zk = await connect(this.address(id), options);
+    this.#clients.push(zk);
+    return zk;
+  }
+
+  async close(): Promise<void> {
+    await Promise.all(this.#clients.map((zk) => zk.close()));
+    await Promise.all([...this.members.values()].map((member) => member.close()));
+  }
+}

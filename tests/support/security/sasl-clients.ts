@@ -1,0 +1,62 @@
+/** Clients that sign in with SASL. Each returns the id that the server has given it. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { connect, type SaslCredential } from '@meerkat/client';
+import { runProgramOk } from '../../harness/child-processes.ts';
+import { meerkatPath, programsDirectory, temporaryDirectory } from '../../harness/paths.ts';
+import { pythonPath, zooKeeperClassPath } from '../../harness/peers.ts';
+
+type Properties = Readonly<Record<string, string>>;
+
+/** Writes a JAAS file, and returns the property that names it. */
+export function jaasProperty(text: string): Properties {
+  const path = join(temporaryDirectory('jaas'), 'jaas.conf');
+  writeFileSync(path, text, { mode: 0o600 });
+  return { 'java.security.auth.login.config': path };
+}
+
+export async function signInWithClient(
+  server: string,
+  sasl: SaslCredential,
+): Promise<string | undefined> {
+  const zk = await connect(server, { sasl });
+  try {
+    return (await zk.whoAmI()).find(({ scheme }) => scheme === 'sasl')?.user;
+  } finally {
+    await zk.close();
+  }
+}
+
+export function signInWithShell(server: string, properties: Properties): Promise<string> {
+  return run(process.execPath, [
+    meerkatPath,
+    'shell',
+    ...flags(properties),
+    '-server',
+    server,
+    'whoami',
+  ]);
+}
+
+export function signInWithJava(server: string, properties: Properties): Promise<string> {
+  const jvm = ['-XX:TieredStopAtLevel=1', '-cp', zooKeeperClassPath, ...flags(properties)];
+  return run('java', [...jvm, 'org.apache.zookeeper.ZooKeeperMain', '-server', server, 'whoami']);
+}
+
+export function signInWithKazoo(server: string, options: Properties): Promise<string> {
+  return run(pythonPath, [
+    join(programsDirectory, 'kazoo_sasl.py'),
+    server,
+    JSON.stringify(options),
+  ]);
+}
+
+function flags(properties: Properties): string[] {
+  return Object.entries(properties).map(([key, value]) => `-D${key}=${value}`);
+}
+
+/** Returns the whole output if it has no id, so that a failed comparison shows it. */
+async function run(command: string, args: readonly string[]): Promise<string> {
+  const { stdout, stderr } = await runProgramOk(command, args);
+  return /^sasl: (.*)$/m.exec(stdout)?.[1] ?? stdout + stderr;
+}
