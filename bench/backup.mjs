@@ -6,9 +6,10 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { connect } from '@meerkat/client';
+import { meerkatPath } from '../tests/dist/harness/paths.js';
 import { createZnodes } from './large-tree.mjs';
 import { RawSession } from './raw-session.mjs';
-import { meerkat, processorMs, ServerProcess, withDirectory } from './servers.mjs';
+import { processorMs, startServer, withDirectory } from './servers.mjs';
 import { readUntil } from './steady-reads.mjs';
 import {
   fixed,
@@ -20,6 +21,8 @@ import {
   whole,
 } from './table.mjs';
 
+/** @import { ServerProcess } from '../tests/dist/harness/server-process.js' */
+
 const writesPerSecond = 5000;
 const head = ['', 'measured', 'target', ''];
 
@@ -29,7 +32,7 @@ const head = ['', 'measured', 'target', ''];
 export function archiver(settings) {
   return withServer(settings, async ({ server, data, args }) => {
     await backup('init', ...args);
-    const child = spawn(process.execPath, [meerkat, 'backup', 'run', '--json', data], {
+    const child = spawn(process.execPath, [meerkatPath, 'backup', 'run', '--json', data], {
       stdio: ['ignore', 'pipe', 'inherit'],
     });
     const nextRound = async () => {
@@ -96,7 +99,7 @@ export function fullBackup(settings) {
  * @param {() => Promise<void>} period
  */
 async function writeDuring(server, period) {
-  const zk = await connect(server.address);
+  const zk = await connect(server.connectString);
   const startMs = performance.now();
   /** @type {Promise<unknown> | undefined} */
   let last;
@@ -113,7 +116,7 @@ async function writeDuring(server, period) {
 
 /** @param {string[]} args */
 function backup(...args) {
-  return promisify(execFile)(process.execPath, [meerkat, 'backup', ...args]);
+  return promisify(execFile)(process.execPath, [meerkatPath, 'backup', ...args]);
 }
 
 /**
@@ -123,8 +126,8 @@ function backup(...args) {
 function withServer(settings, use) {
   return withDirectory(settings.data, async (directory) => {
     const [data, store] = [join(directory, 'data'), join(directory, 'store')];
-    const server = await ServerProcess.start({ target: 'meerkat', dataDirectory: data });
-    const args = [data, '--server', server.address, '--store', store];
+    const server = await startServer({ target: 'meerkat', dataDirectory: data });
+    const args = [data, '--server', server.connectString, '--store', store];
     try {
       await use({ server, data, store, args });
     } finally {

@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { ServerProcess, withDirectory } from './servers.mjs';
+import { startServer, withDirectory } from './servers.mjs';
 import { fixed, median, printTable, ratio, targetResult, whole } from './table.mjs';
 
 const loadProgram = fileURLToPath(new URL('./client-load.mjs', import.meta.url));
@@ -28,19 +28,24 @@ export async function client(settings) {
       ...addon(),
     ];
     for (const target of /** @type {const} */ (['java', 'meerkat'])) {
-      const server = await ServerProcess.start({ target, dataDirectory: join(directory, target) });
+      const server = await startServer({ target, dataDirectory: join(directory, target) });
       try {
-        await prepare(server.address);
+        await prepare(server.connectString);
         // Warms up the JVM of the server, which is the same for all clients.
-        const warmUp = ['meerkat', server.address, '/bench', String(pipelined)];
+        const warmUp = ['meerkat', server.connectString, '/bench', String(pipelined)];
         run(process.execPath, [loadProgram, ...warmUp, String(settings.warmUpSeconds * 2)]);
         const read = (/** @type {string} */ library, /** @type {number} */ depth) =>
           library === 'c'
-            ? run(cProgram, [server.address, '/bench', String(depth), String(settings.seconds)])
+            ? run(cProgram, [
+                server.connectString,
+                '/bench',
+                String(depth),
+                String(settings.seconds),
+              ])
             : run(process.execPath, [
                 loadProgram,
                 library,
-                server.address,
+                server.connectString,
                 '/bench',
                 String(depth),
                 String(settings.seconds),
@@ -102,13 +107,13 @@ function printReads(target, libraries, results) {
 
 /** @param {string} dataDirectory */
 async function recipes(dataDirectory) {
-  const server = await ServerProcess.start({ target: 'meerkat', dataDirectory });
+  const server = await startServer({ target: 'meerkat', dataDirectory });
   try {
     const result = run(process.execPath, [
       '--expose-gc',
       loadProgram,
       'recipes',
-      server.address,
+      server.connectString,
       '/',
       String(lockRounds),
     ]);

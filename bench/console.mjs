@@ -1,10 +1,9 @@
-// Measures the web console in Chromium: its start, a long child list, and a change of the leader.
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { connect } from '@meerkat/client';
+import { freePort } from '../tests/dist/harness/ports.js';
 import { measureInBrowser } from './browser.mjs';
-import { freePorts } from './ensembles.mjs';
-import { ServerProcess, withDirectory } from './servers.mjs';
+import { startEnsemble, withDirectory } from './servers.mjs';
+
+/** @import { ServerProcess } from '../tests/dist/harness/server-process.js' */
 
 /** @import { Page } from 'playwright-core' */
 /** @import { Result } from './browser.mjs' */
@@ -13,20 +12,17 @@ import { ServerProcess, withDirectory } from './servers.mjs';
 export async function webConsole(settings) {
   await measureInBrowser('The console of a follower in Chromium', (page) =>
     withDirectory(settings.data, async (directory) => {
-      const members = await startMembers(directory);
+      const ports = [await freePort(), await freePort(), await freePort()];
+      const ensemble = await startEnsemble('meerkat', directory, (id) => ({
+        'admin.enableServer': 'true',
+        'admin.serverAddress': '127.0.0.1',
+        'admin.serverPort': ports[id - 1],
+      }));
       try {
-        for (const { server } of members) await (await connect(server.address)).close();
-        const states = await Promise.all(
-          members.map(({ server }) => server.monitoredText('zk_server_state')),
-        );
-        const [leader, follower] = ['leader', 'follower'].map(
-          (state) => members[states.indexOf(state)],
-        );
-        if (!leader || !follower)
-          throw new Error(`Cannot measure: the states are ${states.join()}`);
-        return await measure(page, follower.url, leader.server);
+        const url = `http://127.0.0.1:${ports[(await ensemble.follower()).id - 1]}`;
+        return await measure(page, url, await ensemble.leader());
       } finally {
-        for (const { server } of members) await server.stop();
+        await ensemble.stop();
       }
     }),
   );
@@ -50,7 +46,7 @@ async function measure(page, url, leader) {
   };
   const open = (/** @type {string} */ route) => () => page.evaluate(`location.hash = '/${route}'`);
   const startMs = await timeUntil(/members serve/, () => page.goto(url));
-  await createTasks(leader.address);
+  await createTasks(leader.connectString);
   await timeUntil(/tasks100,000/, open('tree'));
   const firstRowsMs = await timeUntil(/task-100000/, open('tree?path=/tasks'));
   const lastRowMs = await timeUntil(/task-199999/, () => page.keyboard.press('End'));
@@ -78,28 +74,6 @@ const longestFrame = `(async () => {
   }
   return Math.max(...times.slice(1).map((time, index) => time - times[index]));
 })()`;
-
-/** Starts three members, each with an admin port. @param {string} directory */
-async function startMembers(directory) {
-  const ports = await freePorts(12);
-  /** @type {Record<string, string | number>} */
-  const shared = {
-    initLimit: 10,
-    syncLimit: 5,
-    'admin.enableServer': 'true',
-    'admin.serverAddress': '127.0.0.1',
-  };
-  for (const n of [0, 1, 2])
-    shared[`server.${n + 1}`] = `127.0.0.1:${ports[n + 3]}:${ports[n + 6]};127.0.0.1:${ports[n]}`;
-  return ports.slice(9).map((adminPort, n) => {
-    const dataDirectory = join(directory, String(n + 1));
-    mkdirSync(dataDirectory);
-    writeFileSync(join(dataDirectory, 'myid'), String(n + 1));
-    const config = { ...shared, 'admin.serverPort': adminPort };
-    const server = new ServerProcess({ target: 'meerkat', dataDirectory, config }, ports[n] ?? 0);
-    return { server, url: `http://127.0.0.1:${adminPort}` };
-  });
-}
 
 /** Creates 100,000 children. @param {string} address */
 async function createTasks(address) {

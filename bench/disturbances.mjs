@@ -6,13 +6,15 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { childrenTemplate } from '@meerkat/cli';
+import { zooKeeperClassPath } from '../tests/dist/harness/peers.js';
 import { Herd } from './herd.mjs';
 import { repeatUntil, snapshotsIn, withSession, writeUntil } from './large-tree.mjs';
-import { classPath } from './servers.mjs';
+
+/** @import { ServerProcess } from '../tests/dist/harness/server-process.js' */
 
 /**
  * @typedef {object} Trial
- * @property {import('./servers.mjs').ServerProcess} server
+ * @property {ServerProcess} server
  * @property {import('./run.mjs').BenchSettings} settings
  * @property {(work: Promise<unknown>) => Promise<void>} readDuring measures until `work` ends
  */
@@ -56,7 +58,7 @@ export function fullCollection({ server, readDuring }) {
     await delay(500);
     server.signal('SIGUSR2');
     await delay(500);
-    await until('a collection', () => server.output.includes('collected'));
+    await until('a collection', () => server.log.includes('collected'));
   };
   return readDuring(collect());
 }
@@ -76,7 +78,7 @@ export function purge({ server, readDuring }) {
   const tool = ['org.apache.zookeeper.server.PurgeTxnLog', server.dataDirectory, '-n', '3'];
   const remove = async () => {
     for (const name of names) await rename(join(staging, name), join(folder, name));
-    if (server.target === 'java') await run('java', ['-cp', classPath, ...tool]);
+    if (server.target === 'java') await run('java', ['-cp', zooKeeperClassPath, ...tool]);
     await until('a purge', () => !names.some((name) => existsSync(join(folder, name))));
     await delay(500);
   };

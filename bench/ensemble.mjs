@@ -4,11 +4,13 @@
 import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
 import { ConnectionLossError, connect } from '@meerkat/client';
-import { EnsembleProcesses } from './ensembles.mjs';
+import { hasPeer } from '../tests/dist/harness/peers.js';
 import { measure } from './load.mjs';
-import { hasJava, withDirectory } from './servers.mjs';
+import { startEnsemble, withDirectory } from './servers.mjs';
 import { median, milliseconds, printTable, targetResult, whole } from './table.mjs';
 import { wipedMember } from './wiped-member.mjs';
+
+/** @import { Ensemble } from '../tests/dist/harness/ensemble.js' */
 
 /** The workloads with the required ratio to Java. */
 const workloads = [
@@ -33,7 +35,7 @@ export async function ensemble(settings) {
   const targets = /** @type {const} */ (['java', 'meerkat']).filter(
     (target) => settings.only === undefined || settings.only === target,
   );
-  if (targets.includes('java') && !hasJava()) {
+  if (targets.includes('java') && !hasPeer('zookeeper.jar')) {
     throw new Error(
       'Cannot compare: no Java server here. Install it, or measure with --only meerkat',
     );
@@ -52,9 +54,9 @@ export async function ensemble(settings) {
  */
 function measureAll(target, settings) {
   return withDirectory(settings.data, async (directory) => {
-    const members = await EnsembleProcesses.start(target, directory);
+    const members = await startEnsemble(target, directory);
     const { connections, seconds, warmUpSeconds } = settings;
-    const load = { address: members.address, connections, seconds, warmUpSeconds };
+    const load = { address: members.connectString, connections, seconds, warmUpSeconds };
     /** @type {EnsembleResult} */
     const result = { loads: new Map(), failoversMs: [] };
     try {
@@ -83,11 +85,12 @@ function measureAll(target, settings) {
 /**
  * Measures the time from the SIGKILL of the leader to the next acknowledged write, ms. The client
  * retries without a delay, so that only the ensemble is measured.
- * @param {EnsembleProcesses} members
+ * @param {Ensemble} members
  */
 async function failover(members) {
   const leader = await members.leader();
-  const zk = await connect(members.addressWithout(leader), {
+  const others = members.without(leader).map(({ connectString }) => connectString);
+  const zk = await connect(others.join(), {
     sessionTimeoutMs: 30_000,
     retryDelayMs: 5,
     reconnectJitterMs: 1,
@@ -96,7 +99,7 @@ async function failover(members) {
   await zk.create(path).catch(() => {});
   await zk.setData(path, 'before');
   const startMs = performance.now();
-  members.killMember(leader);
+  const killed = leader.kill();
   // The first write may have been acknowledged by the killed leader, so the second one is measured.
   for (let isDone = false; !isDone; ) {
     isDone = await written(zk, path);
@@ -104,7 +107,8 @@ async function failover(members) {
   }
   const ms = performance.now() - startMs;
   await zk.close();
-  members.startMember(leader);
+  await killed;
+  leader.start();
   await members.untilServing();
   return ms;
 }

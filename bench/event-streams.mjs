@@ -4,7 +4,8 @@ import { get } from 'node:http';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { connect } from '@meerkat/client';
-import { freePort, ServerProcess, withDirectory } from './servers.mjs';
+import { freePort } from '../tests/dist/harness/ports.js';
+import { startServer, withDirectory } from './servers.mjs';
 import { fixed, median, printTable } from './table.mjs';
 
 const rounds = 5;
@@ -19,9 +20,9 @@ export async function eventStreams({ data, seconds }) {
   };
   await withDirectory(data, async (directory) => {
     const dataDirectory = join(directory, 'data');
-    const server = await ServerProcess.start({ target: 'meerkat', dataDirectory, config });
+    const server = await startServer({ target: 'meerkat', dataDirectory, config });
     try {
-      await compare(server.address, port, (1000 * seconds) / rounds);
+      await compare(server.connectString, port, (1000 * seconds) / rounds);
     } finally {
       await server.stop();
     }

@@ -5,10 +5,12 @@ import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
 import { connect } from '@meerkat/client';
-import { EnsembleProcesses } from './ensembles.mjs';
 import { floods } from './floods.mjs';
-import { ServerProcess, withDirectory } from './servers.mjs';
+import { residentBytes, startEnsemble, startServer, withDirectory } from './servers.mjs';
 import { median, megabytes, milliseconds, printTable, targetResult, whole } from './table.mjs';
+
+/** @import { Ensemble } from '../tests/dist/harness/ensemble.js' */
+/** @import { ServerProcess } from '../tests/dist/harness/server-process.js' */
 
 /** @typedef {import('@meerkat/client').ZooKeeper} ZooKeeper */
 
@@ -27,16 +29,16 @@ export async function flood(settings) {
   await withDirectory(settings.data, async (directory) => {
     /** @param {string} name */
     const start = (name) =>
-      ServerProcess.start({ target: 'meerkat', dataDirectory: join(directory, name), config });
+      startServer({ target: 'meerkat', dataDirectory: join(directory, name), config });
     const [server, other] = await Promise.all([start('single'), start('other')]);
-    /** @type {EnsembleProcesses | undefined} */
+    /** @type {Ensemble | undefined} */
     let ensemble;
     try {
       await createZnodes(other);
       await measureAll('a single server', { server, other }, settings);
       await server.stop();
-      ensemble = await EnsembleProcesses.start('meerkat', directory, config);
-      const follower = ensemble.member(((await ensemble.leader()) + 1) % 3);
+      ensemble = await startEnsemble('meerkat', directory, () => config);
+      const follower = await ensemble.follower();
       await measureAll('a follower', { server: follower, other }, settings);
     } finally {
       await Promise.all([server.stop(), other.stop(), ensemble?.stop()]);
@@ -53,13 +55,15 @@ export async function flood(settings) {
  */
 async function measureAll(title, { server, other }, settings) {
   await createZnodes(server);
-  const clients = await Promise.all(Array.from({ length: 20 }, () => connect(server.address)));
+  const clients = await Promise.all(
+    Array.from({ length: 20 }, () => connect(server.connectString)),
+  );
   const names = settings.floods ?? floods.map((each) => each.name);
   const results = names.flatMap((name) =>
     [server, other].map((target) => ({ name, target, rounds: /** @type {Round[]} */ ([]) })),
   );
   // A light client makes the other server slow the flood down in the same way.
-  const bystander = await connect(other.address);
+  const bystander = await connect(other.connectString);
   const timer = setInterval(() => void bystander.exists('/'), 200);
   const quietRounds = [];
   // While servers and clients are being compiled, the base is up to ten times too high.
@@ -129,11 +133,11 @@ async function measureFlood(name, server, clients, { seconds, warmUpSeconds }) {
     return Number((await once(flooder, 'message'))[0]);
   };
   await measureLatency(clients, warmUpSeconds);
-  const bytesBefore = server.residentBytes();
+  const bytesBefore = residentBytes(server);
   const answersBefore = await countAnswers();
   const latency = await measureLatency(clients, seconds);
   const perSecond = ((await countAnswers()) - answersBefore) / seconds;
-  const resident = [bytesBefore, server.residentBytes()];
+  const resident = [bytesBefore, residentBytes(server)];
   flooder.disconnect();
   await once(flooder, 'exit');
   return { ...latency, perSecond, resident };
@@ -173,7 +177,7 @@ function p99(values) {
 
 /** `/list` gets 50,000 children. @param {ServerProcess} server */
 async function createZnodes(server) {
-  const zk = await connect(server.address);
+  const zk = await connect(server.connectString);
   for (const path of ['/normal', '/flood', '/list']) await zk.create(path);
   for (let first = 0; first < 50_000; first += 1000) {
     await zk.multi(

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { createZnodes } from './large-tree.mjs';
-import { ServerProcess, withDirectory } from './servers.mjs';
+import { residentBytes, startServer, withDirectory } from './servers.mjs';
 import { median, whole } from './table.mjs';
 
 /** @typedef {import('./servers.mjs').Target} Target */
@@ -16,7 +16,7 @@ import { median, whole } from './table.mjs';
 export function measureFootprint({ data, znodes, rounds }) {
   return withDirectory(data, async (directory) => {
     const dataDirectory = join(directory, 'data');
-    const server = await ServerProcess.start({ target: 'meerkat', dataDirectory });
+    const server = await startServer({ target: 'meerkat', dataDirectory });
     try {
       await createZnodes(server, znodes);
     } finally {
@@ -68,9 +68,9 @@ export async function measureRestarts(dataDirectory, targets, rounds) {
  * @param {string} dataDirectory
  */
 async function startOnce(target, dataDirectory) {
-  const server = await ServerProcess.start({ target, dataDirectory, heap: '4g' });
+  const server = await startServer({ target, dataDirectory, heap: '4g' });
   try {
-    return { startMs: server.startMs, residentBytes: server.residentBytes() };
+    return { startMs: server.startMs, residentBytes: residentBytes(server) };
   } finally {
     await server.stop();
   }

@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } 
 import { join } from 'node:path';
 import { adler32 } from '@meerkat/engine';
 import { JuteWriter, OpCode, utf8, writeSetDataTxn } from '@meerkat/protocol';
-import { meerkat } from './servers.mjs';
+import { meerkatPath } from '../tests/dist/harness/paths.js';
 import { fixed, median, printTable, targetResult, whole } from './table.mjs';
 
 const recordsPerLog = 77_000;
@@ -52,7 +52,7 @@ export async function history({ data, rounds, logFiles }) {
  */
 async function firstLineMs(folder, path) {
   const startMs = performance.now();
-  const args = [meerkat, 'history', path, '--source', folder, '--store', '', '-n', '1'];
+  const args = [meerkatPath, 'history', path, '--source', folder, '--store', '', '-n', '1'];
   const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] });
   let ms = Number.NaN;
   child.stdout.once('data', () => (ms = performance.now() - startMs));

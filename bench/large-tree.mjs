@@ -11,7 +11,8 @@ import {
   setTemplate,
 } from '@meerkat/cli';
 
-/** @typedef {import('./servers.mjs').ServerProcess} ServerProcess */
+/** @import { ServerProcess } from '../tests/dist/harness/server-process.js' */
+
 /** @typedef {import('@meerkat/cli').RequestTemplate} RequestTemplate */
 /** @typedef {(template: RequestTemplate, count: number) => Promise<void>} Send */
 

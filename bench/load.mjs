@@ -1,6 +1,6 @@
 // Generates load in a child process, with `meerkat bench` or another generator.
 import { spawn } from 'node:child_process';
-import { meerkat } from './servers.mjs';
+import { meerkatPath } from '../tests/dist/harness/paths.js';
 
 /**
  * @typedef {object} Load
@@ -44,7 +44,7 @@ async function measureOurselves({
   keys = 1000,
 }) {
   const text = await outputOf(process.execPath, [
-    meerkat,
+    meerkatPath,
     'bench',
     '--json',
     '--server',

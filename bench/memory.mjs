@@ -3,11 +3,14 @@
 
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { hasPeer } from '../tests/dist/harness/peers.js';
 import { measureRestarts } from './footprint.mjs';
 import { createZnodes, snapshotsIn, writeUntil } from './large-tree.mjs';
 import { measure } from './load.mjs';
-import { hasJava, ServerProcess, withDirectory } from './servers.mjs';
+import { residentBytes, startServer, withDirectory } from './servers.mjs';
 import { megabytes, milliseconds, printTable, targetResult, whole } from './table.mjs';
+
+/** @import { ServerProcess } from '../tests/dist/harness/server-process.js' */
 
 const targetZnodeBytes = 180;
 const targetRestartRatio = 0.25;
@@ -46,28 +49,28 @@ function measureLargeTree(settings, steps) {
  * @param {import('./run.mjs').BenchSettings} settings
  */
 async function loadAndWeigh(dataDirectory, { znodes }) {
-  const server = await ServerProcess.start({ target: 'meerkat', dataDirectory, nodeArguments });
+  const server = await startServer({ target: 'meerkat', dataDirectory, nodeArguments });
   try {
     const empty = (await collect(server)).residentBytes;
     console.error(`empty server: ${megabytes(empty)} resident`);
     await createZnodes(server, znodes);
     // Waits for a snapshot that the last creates have started, since it uses memory too.
     await delay(5_000);
-    const asItIs = server.residentBytes();
-    const { residentBytes, gcMs } = await collect(server);
+    const asItIs = residentBytes(server);
+    const { residentBytes: collectedBytes, gcMs } = await collect(server);
     console.error(
-      `loaded: ${megabytes(asItIs)} resident, ${megabytes(residentBytes)} after a collection`,
+      `loaded: ${megabytes(asItIs)} resident, ${megabytes(collectedBytes)} after a collection`,
     );
     return [
       ['resident, as loaded', megabytes(asItIs), '400 MB', targetResult(asItIs <= 400e6)],
       [
         'resident, after a collection',
-        megabytes(residentBytes),
+        megabytes(collectedBytes),
         '400 MB',
-        targetResult(residentBytes <= 400e6),
+        targetResult(collectedBytes <= 400e6),
       ],
       growthRow('as loaded', (asItIs - empty) / znodes),
-      growthRow('after a collection', (residentBytes - empty) / znodes),
+      growthRow('after a collection', (collectedBytes - empty) / znodes),
       ['a full collection', `${gcMs.toFixed(0)} ms`, '100 ms', targetResult(gcMs <= 100)],
     ];
   } finally {
@@ -94,7 +97,7 @@ function growthRow(name, bytes) {
  * @param {import('./run.mjs').BenchSettings} settings
  */
 async function timeRestarts(dataDirectory, { rounds, only }) {
-  const withJava = hasJava() && only !== 'meerkat';
+  const withJava = hasPeer('zookeeper.jar') && only !== 'meerkat';
   const { java, meerkat } = await measureRestarts(
     dataDirectory,
     withJava ? ['meerkat', 'java'] : ['meerkat'],
@@ -116,14 +119,14 @@ async function timeRestarts(dataDirectory, { rounds, only }) {
  * @param {import('./run.mjs').BenchSettings} settings
  */
 async function readWhileSnapshotting(dataDirectory, { connections, seconds }) {
-  const server = await ServerProcess.start({
+  const server = await startServer({
     target: 'meerkat',
     dataDirectory,
     config: { snapCount: 2000 },
   });
   try {
     const quiet = {
-      address: server.address,
+      address: server.connectString,
       mix: 'get',
       depth: 1,
       connections,
@@ -156,11 +159,11 @@ async function readWhileSnapshotting(dataDirectory, { connections, seconds }) {
  * @param {ServerProcess} server
  */
 async function collect(server) {
-  const before = server.output.split('collected ').length;
+  const before = server.log.split('collected ').length;
   server.signal('SIGUSR2');
-  while (server.output.split('collected ').length === before) await delay(20);
+  while (server.log.split('collected ').length === before) await delay(20);
   await delay(200);
-  const text = server.output.split('collected ').at(-1)?.split('\n')[0] ?? '{}';
+  const text = server.log.split('collected ').at(-1)?.split('\n')[0] ?? '{}';
   const { gcMs } = /** @type {{ gcMs: number }} */ (JSON.parse(text));
-  return { gcMs, residentBytes: server.residentBytes() };
+  return { gcMs, residentBytes: residentBytes(server) };
 }

@@ -8,9 +8,13 @@ import { readFileSync } from 'node:fs';
 import { get } from 'node:http';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { fourLetterWord } from '../tests/dist/harness/four-letter-words.js';
+import { freePort } from '../tests/dist/harness/ports.js';
 import { measure } from './load.mjs';
-import { fourLetterWord, freePort, ServerProcess, withDirectory } from './servers.mjs';
+import { startServer, withDirectory } from './servers.mjs';
 import { fixed, median, printTable, targetResult, whole } from './table.mjs';
+
+/** @import { ServerProcess } from '../tests/dist/harness/server-process.js' */
 
 const lossPercentMax = 1;
 const windowMs = 30;
@@ -56,7 +60,7 @@ export async function monitoring(settings) {
 async function compare(server, port, mix, settings) {
   const { connections, warmUpSeconds, generator } = settings;
   const seconds = 5 * settings.seconds;
-  const load = { address: server.address, mix, depth: 10, connections, warmUpSeconds };
+  const load = { address: server.connectString, mix, depth: 10, connections, warmUpSeconds };
   const running = measure({ ...load, seconds: seconds + 2 }, generator);
   const startMs = performance.now() + 1000 * warmUpSeconds;
   // A server that is monitored has long compiled its routes.
@@ -185,7 +189,7 @@ function visit(port, second) {
  */
 function withServer({ data }, config, use) {
   return withDirectory(data, async (directory) => {
-    const server = await ServerProcess.start({
+    const server = await startServer({
       target: 'meerkat',
       dataDirectory: join(directory, 'data'),
       config,

@@ -4,9 +4,12 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { LoadConnection, Recorder, SequenceSource, setTemplate } from '@meerkat/cli';
+import { meerkatPath } from '../tests/dist/harness/paths.js';
 import { createZnodes } from './large-tree.mjs';
-import { meerkat, ServerProcess, withDirectory } from './servers.mjs';
+import { startServer, withDirectory } from './servers.mjs';
 import { printTable, targetResult, whole } from './table.mjs';
+
+/** @import { ServerProcess } from '../tests/dist/harness/server-process.js' */
 
 const targetSeconds = 30;
 
@@ -16,7 +19,7 @@ export function restore({ data, znodes }) {
     const [dataDirectory, store] = [join(directory, 'data'), join(directory, 'store')];
     const file = join(dataDirectory, 'meerkat.cfg');
     const config = { snapCount: 1e9 };
-    const server = await ServerProcess.start({ target: 'meerkat', dataDirectory, config });
+    const server = await startServer({ target: 'meerkat', dataDirectory, config });
     try {
       await createZnodes(server, znodes);
       await run('backup', 'now', file, '--store', store);
@@ -60,7 +63,7 @@ export function restore({ data, znodes }) {
  */
 async function run(...args) {
   const startMs = performance.now();
-  const { stdout } = await promisify(execFile)(process.execPath, [meerkat, ...args]);
+  const { stdout } = await promisify(execFile)(process.execPath, [meerkatPath, ...args]);
   console.error(stdout.trimEnd());
   return (performance.now() - startMs) / 1000;
 }

@@ -1,7 +1,7 @@
 // `npm run bench`: runs the benchmarks of this project. For options: `npm run bench -- --help`.
 import { tmpdir } from 'node:os';
 import { parseArgs } from 'node:util';
-import { buildCommandWhenNeeded, installWhenNeeded } from '../tools/set-up.mjs';
+import { buildAll, installWhenNeeded } from '../tools/set-up.mjs';
 
 /**
  * @typedef {object} BenchSettings
@@ -80,8 +80,8 @@ Options:
   --tls-clients <n>    of tls-storm (2000)
   --ephemerals <n>     of each session that expires (1)
 
-The load runs on the same machine, so leave it alone meanwhile. The Java server is Debian's (apt
-install zookeeper libzookeeper-java), or the class path in ZOOKEEPER_CLASSPATH.
+The load runs on the same machine, so leave it alone meanwhile. The Java server is that of the tests
+(.ci/install-peers gate), or the class path in ZOOKEEPER_CLASSPATH.
 `;
 
 const { values, positionals } = parseArgs({
@@ -113,7 +113,7 @@ if (values.help) {
   console.log(usage);
 } else {
   installWhenNeeded();
-  buildCommandWhenNeeded();
+  buildAll();
   await runScenarios(positionals.length === 0 ? ['throughput'] : positionals);
 }
 

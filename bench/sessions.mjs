@@ -5,8 +5,10 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { createPathTemplate, LoadConnection, Recorder, SequenceSource } from '@meerkat/cli';
 import { Herd } from './herd.mjs';
 import { measure } from './load.mjs';
-import { ServerProcess, withDirectory } from './servers.mjs';
+import { cpuMs, residentBytes, startServer, withDirectory } from './servers.mjs';
 import { milliseconds, printTable, targetResult, whole } from './table.mjs';
+
+/** @import { ServerProcess } from '../tests/dist/harness/server-process.js' */
 
 /** All sessions come from one address. */
 const config = { maxSessionsPerAddress: 0 };
@@ -32,17 +34,17 @@ export function sessions(settings) {
  */
 async function idleAndWatching(dataDirectory, settings) {
   const { sessions: count } = settings;
-  const server = await ServerProcess.start({ target: 'meerkat', dataDirectory, config });
+  const server = await startServer({ target: 'meerkat', dataDirectory, config });
   const herd = new Herd();
   try {
-    const empty = server.residentBytes();
+    const empty = residentBytes(server);
     await herd.ask('open', { port: server.port, count, timeoutMs, ephemerals: 0 });
     await delay(5_000);
-    const connected = server.residentBytes();
+    const connected = residentBytes(server);
     const share = await cpuShare(server, 20_000);
     await herd.ask('watch', { each: watchesEach });
     await delay(2_000);
-    const watching = server.residentBytes();
+    const watching = residentBytes(server);
     const deliveredMs = await deliveryMs(server, herd);
     const perSession = (connected - empty) / count;
     const perWatch = (watching - connected) / (count * watchesEach);
@@ -108,7 +110,7 @@ async function reconnectingTogether(server, herd, settings) {
  * @param {import('./run.mjs').BenchSettings} settings
  */
 async function expiringTogether(dataDirectory, settings) {
-  const server = await ServerProcess.start({ target: 'meerkat', dataDirectory, config });
+  const server = await startServer({ target: 'meerkat', dataDirectory, config });
   const herd = new Herd();
   try {
     const { sessions: count, ephemerals } = settings;
@@ -147,7 +149,7 @@ async function expiringTogether(dataDirectory, settings) {
  */
 function othersLoad(server, { connections, seconds }) {
   return {
-    address: server.address,
+    address: server.connectString,
     mix: 'mix50',
     depth: 1,
     connections,
@@ -180,7 +182,7 @@ async function deliveryMs(server, herd) {
  */
 async function cpuShare(server, periodMs) {
   const startMs = performance.now();
-  const cpuMs = server.cpuMs();
+  const startCpuMs = cpuMs(server);
   await delay(periodMs);
-  return (server.cpuMs() - cpuMs) / (performance.now() - startMs);
+  return (cpuMs(server) - startCpuMs) / (performance.now() - startMs);
 }

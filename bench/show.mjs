@@ -1,8 +1,9 @@
 // Time and memory of `meerkat show --at` for one znode in the files of a large tree.
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
+import { meerkatPath } from '../tests/dist/harness/paths.js';
 import { createZnodes } from './large-tree.mjs';
-import { meerkat, ServerProcess, withDirectory } from './servers.mjs';
+import { startServer, withDirectory } from './servers.mjs';
 import { median, printTable, targetResult, whole } from './table.mjs';
 
 /**
@@ -19,7 +20,7 @@ const reportPeak = `data:text/javascript,${encodeURIComponent(`
 /** @param {import('./run.mjs').BenchSettings} settings */
 export function show({ data, znodes, rounds }) {
   return withDirectory(data, async (dataDirectory) => {
-    const server = await ServerProcess.start({ target: 'meerkat', dataDirectory });
+    const server = await startServer({ target: 'meerkat', dataDirectory });
     try {
       await createZnodes(server, znodes);
     } finally {
@@ -41,7 +42,7 @@ export function show({ data, znodes, rounds }) {
       const { stderr } = await promisify(execFile)(process.execPath, [
         '--import',
         reportPeak,
-        meerkat,
+        meerkatPath,
         ...command,
       ]);
       timesMs.push(performance.now() - startMs);

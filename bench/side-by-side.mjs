@@ -1,7 +1,9 @@
 // Measures several servers in short alternating rounds, because the speed of a shared machine
 // changes within a minute. All servers stay alive, so that their compilers have finished.
 import { join } from 'node:path';
-import { ServerProcess, withDirectory } from './servers.mjs';
+import { startServer, withDirectory } from './servers.mjs';
+
+/** @import { ServerProcess } from '../tests/dist/harness/server-process.js' */
 
 /** @typedef {import('./run.mjs').BenchSettings} BenchSettings */
 
@@ -29,7 +31,7 @@ export function withSideBySide(variants, settings, use) {
     try {
       for (const variant of variants) {
         const dataDirectory = join(directory, `${servers.length}`);
-        servers.push(await ServerProcess.start({ ...variant, dataDirectory }));
+        servers.push(await startServer({ ...variant, dataDirectory }));
       }
       return await use((measure) =>
         alternateRounds(servers, settings, (server, { seconds }) => {

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { basename, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { root } from '../tools/set-up.mjs';
-import { ServerProcess, withDirectory } from './servers.mjs';
+import { residentBytes, startServer, withDirectory } from './servers.mjs';
 import { median, printTable, targetResult, whole } from './table.mjs';
 
 const targetMs = 300;
@@ -89,17 +89,17 @@ export function executableStartup(settings) {
  */
 async function measure(directory, config, executable) {
   const dataDirectory = join(directory, 'data');
-  const server = await ServerProcess.start({
+  const server = await startServer({
     target: 'meerkat',
     dataDirectory,
     config,
     executable,
   });
-  const megabytes = () => server.residentBytes() / 2 ** 20;
+  const megabytes = () => residentBytes(server) / 2 ** 20;
   try {
     await delay(settleMs);
     const idle = { startMs: server.startMs, idleMegabytes: megabytes() };
-    const url = /Console: (http:[^"]+)/.exec(server.output)?.[1];
+    const url = /Console: (http:[^"]+)/.exec(server.log)?.[1];
     if (url === undefined) return { ...idle, firstPageMs: Number.NaN, usedMegabytes: Number.NaN };
     const beforeMs = performance.now();
     await (await fetch(url)).text();

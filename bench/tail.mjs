@@ -4,14 +4,15 @@ import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import * as disturbances from './disturbances.mjs';
-import { EnsembleProcesses } from './ensembles.mjs';
 import { createParent, createZnodes, withSession } from './large-tree.mjs';
 import { measure } from './load.mjs';
 import { RawSession } from './raw-session.mjs';
-import { ServerProcess, withDirectory } from './servers.mjs';
+import { startEnsemble, startServer, untilAnswering, withDirectory } from './servers.mjs';
 import { readUntil } from './steady-reads.mjs';
 import { median, milliseconds, printTable, targetResult, whole } from './table.mjs';
 import { alternate } from './targets.mjs';
+
+/** @import { ServerProcess } from '../tests/dist/harness/server-process.js' */
 
 /** @typedef {import('./run.mjs').BenchSettings} BenchSettings */
 /** @typedef {import('./servers.mjs').Target} Target */
@@ -97,7 +98,7 @@ export function measureTail(settings) {
  */
 async function fill(dataDirectory, znodes) {
   const { path, children } = disturbances.wideParent;
-  const server = await ServerProcess.start({
+  const server = await startServer({
     target: 'meerkat',
     dataDirectory,
     config: frequentPurges,
@@ -116,7 +117,7 @@ async function withLargeTree(dataDirectory, round) {
   copyData(round.original, dataDirectory);
   const config = { snapCount: 500, ...(target === 'meerkat' && frequentPurges) };
   const nodeArguments = disturbances.collectOnSignal;
-  const server = await ServerProcess.start({ target, dataDirectory, config, heap, nodeArguments });
+  const server = await startServer({ target, dataDirectory, config, heap, nodeArguments });
   await runTrials(server, round, {
     'no other work': disturbances.nothing,
     [`lists of ${whole(disturbances.wideParent.children)} children`]: disturbances.longLists,
@@ -133,7 +134,7 @@ async function withLargeTree(dataDirectory, round) {
  */
 async function withManySessions(dataDirectory, round) {
   const config = { maxSessionsPerAddress: 0 };
-  const server = await ServerProcess.start({ target: round.target, dataDirectory, config, heap });
+  const server = await startServer({ target: round.target, dataDirectory, config, heap });
   const name = `the expiry of ${whole(round.settings.sessions)} sessions`;
   await runTrials(server, round, { [name]: disturbances.expiry });
   await server.stop();
@@ -146,14 +147,15 @@ async function withManySessions(dataDirectory, round) {
  */
 async function withFollower(directory, round) {
   for (const id of ['1', '2', '3']) copyData(round.original, join(directory, id));
-  const members = await EnsembleProcesses.start(round.target, directory, { initLimit: 60 }, heap);
+  const members = await startEnsemble(round.target, directory, () => ({ initLimit: 60 }), heap);
   const leader = await members.leader();
-  const follower = (leader + 1) % 3;
-  await members.wipeMember(follower);
-  await runTrials(members.member(leader), round, {
+  const follower = await members.follower();
+  await follower.kill();
+  follower.wipe();
+  await runTrials(leader, round, {
     'the return of an empty follower': ({ readDuring }) => {
-      members.startMember(follower);
-      return readDuring(members.untilServing(500));
+      follower.start();
+      return readDuring(untilAnswering(follower, 500));
     },
   });
   await members.stop();
@@ -166,7 +168,7 @@ async function withFollower(directory, round) {
  */
 async function runTrials(server, { settings, record }, trials) {
   const warmUp = { mix: 'exists', connections: 5, depth: 1, keys: 10, warmUpSeconds: 0 };
-  await measure({ ...warmUp, address: server.address, seconds: settings.warmUpSeconds });
+  await measure({ ...warmUp, address: server.connectString, seconds: settings.warmUpSeconds });
   const sessions = Array.from({ length: 20 }, () => new RawSession(server.port, 40_000));
   await Promise.all(sessions.map((session) => session.connect()));
   const pings = setInterval(() => {

@@ -1,4 +1,4 @@
-import { hasJava } from './servers.mjs';
+import { hasPeer } from '../tests/dist/harness/peers.js';
 
 /**
  * The servers to compare.
@@ -8,7 +8,7 @@ export function targetsOf(only) {
   const targets = /** @type {const} */ (['java', 'meerkat']).filter(
     (target) => only === undefined || only === target,
   );
-  if (targets.includes('java') && !hasJava()) {
+  if (targets.includes('java') && !hasPeer('zookeeper.jar')) {
     throw new Error(
       'Cannot compare: no Java server here. Install it, or measure with --only meerkat',
     );

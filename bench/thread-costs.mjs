@@ -6,7 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { dialPlain, parseMix, runLoad } from '@meerkat/cli';
 import { connectRequest } from './servers.mjs';
 
-/** @typedef {import('./servers.mjs').ServerProcess} ServerProcess */
+/** @import { ServerProcess } from '../tests/dist/harness/server-process.js' */
 
 /**
  * Times per request.

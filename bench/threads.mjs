@@ -1,16 +1,19 @@
 // Compares servers with and without I/O threads: processor time per request, by thread. Linux only.
 import { join } from 'node:path';
 import { dialOf } from '@meerkat/cli';
-import { freePort, ServerProcess, withDirectory } from './servers.mjs';
+import { freePort } from '../tests/dist/harness/ports.js';
+import { residentBytes, startServer, withDirectory } from './servers.mjs';
 import { alternateRounds } from './side-by-side.mjs';
 import { fixed, median, printTable, targetResult } from './table.mjs';
 import { costOfFeeding, costOfLoad } from './thread-costs.mjs';
 import { createTlsFiles } from './tls-files.mjs';
 
+/** @import { ServerProcess } from '../tests/dist/harness/server-process.js' */
+
 /** @typedef {import('./run.mjs').BenchSettings} BenchSettings */
 /** @typedef {import('./thread-costs.mjs').Cost} Cost */
 /** @typedef {Partial<import('./servers.mjs').ServerOptions>} Variant */
-/** @typedef {(variant: Variant) => Promise<ServerProcess>} Start */
+/** @typedef {(variant: Variant) => ReturnType<typeof startServer>} Start */
 /** @typedef {(start: Start, settings: BenchSettings) => Promise<string[][]>} Part */
 
 const oneThread = { config: { ioThreads: 0 } };
@@ -114,7 +117,7 @@ async function saturated(start, settings) {
 async function idle(start, settings) {
   const starts = await alternateRounds([oneThread, {}], settings, async (variant) => {
     const server = await start(variant);
-    const megabytes = server.residentBytes() / 1e6;
+    const megabytes = residentBytes(server) / 1e6;
     await server.stop();
     return { startMs: server.startMs, megabytes };
   });
@@ -136,7 +139,7 @@ function runPart(part, settings) {
     /** @type {Start} */
     const start = async (variant) => {
       const dataDirectory = join(data, `${servers.length}`);
-      const server = await ServerProcess.start({ ...variant, target: 'meerkat', dataDirectory });
+      const server = await startServer({ ...variant, target: 'meerkat', dataDirectory });
       servers.push(server);
       return server;
     };

@@ -44,7 +44,7 @@ export function measureThroughput(settings) {
       const load = { mix, depth, connections: clients ?? settings.connections, warmUpSeconds: 1 };
       const results = await compare(async (server, seconds) => {
         const result = await measure(
-          { ...load, address: server.address, seconds },
+          { ...load, address: server.connectString, seconds },
           settings.generator,
         );
         if (result.errors > 0) throw new Error(`Cannot measure: ${result.errors} requests failed`);

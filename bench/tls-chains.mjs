@@ -6,8 +6,9 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { connect as connectTls, createSecureContext } from 'node:tls';
+import { freePort } from '../tests/dist/harness/ports.js';
 import { RawSession } from './raw-session.mjs';
-import { freePort, ServerProcess, withDirectory } from './servers.mjs';
+import { startServer, withDirectory } from './servers.mjs';
 import { readUntil } from './steady-reads.mjs';
 import { milliseconds, printTable } from './table.mjs';
 import { clientOptions, createTlsFiles } from './tls-files.mjs';
@@ -77,7 +78,7 @@ async function startMember(dataDirectory, tls, ports) {
     'ssl.quorum.keyStore.location': tls['ssl.keyStore.location'],
     'ssl.quorum.trustStore.location': tls['ssl.trustStore.location'],
   };
-  return await ServerProcess.start({ target: 'meerkat', dataDirectory, config });
+  return await startServer({ target: 'meerkat', dataDirectory, config });
 }
 
 /**

@@ -3,14 +3,14 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createSecureContext } from 'node:tls';
-import { meerkat } from './servers.mjs';
+import { meerkatPath } from '../tests/dist/harness/paths.js';
 
 /** @typedef {ReturnType<typeof createTlsFiles>} TlsFiles */
 
 /** Creates certificates and the settings that use them. @param {string} directory */
 export function createTlsFiles(directory) {
   const folder = join(directory, 'certificates');
-  execFileSync(process.execPath, [meerkat, 'init', folder]);
+  execFileSync(process.execPath, [meerkatPath, 'init', folder]);
   const user = join(folder, 'clients', 'admin');
   const clientConfiguration = join(folder, 'bench.properties');
   const properties = [

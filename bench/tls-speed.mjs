@@ -2,10 +2,13 @@
 import { once } from 'node:events';
 import { connect } from 'node:tls';
 import { dialOf, dialPlain, parseMix, runLoad } from '@meerkat/cli';
-import { freePort, ServerProcess, withDirectory } from './servers.mjs';
+import { freePort } from '../tests/dist/harness/ports.js';
+import { cpuMs, startServer, withDirectory } from './servers.mjs';
 import { fixed, median, printTable, targetResult, whole } from './table.mjs';
 import { targetsOf } from './targets.mjs';
 import { clientOptions, createTlsFiles } from './tls-files.mjs';
+
+/** @import { ServerProcess } from '../tests/dist/harness/server-process.js' */
 
 /** @typedef {import('./run.mjs').BenchSettings} BenchSettings */
 
@@ -55,13 +58,13 @@ function measureServer(target, { config, user, clientConfiguration }, settings) 
   return withDirectory(settings.data, async (dataDirectory) => {
     const port = await freePort();
     const options = { target, dataDirectory, config: { ...config, secureClientPort: port } };
-    const server = await ServerProcess.start(options);
+    const server = await startServer(options);
     try {
       const tls = clientOptions(user);
       await shakeHands(port, tls, warmUpHandshakes);
-      const beforeMs = server.cpuMs();
+      const beforeMs = cpuMs(server);
       await shakeHands(port, tls, measuredHandshakes);
-      const handshakes = (1000 * measuredHandshakes) / (server.cpuMs() - beforeMs);
+      const handshakes = (1000 * measuredHandshakes) / (cpuMs(server) - beforeMs);
       const dial = await dialOf(clientConfiguration);
       /** @param {number} seconds */
       const measurePair = async (seconds) => {
@@ -92,11 +95,11 @@ function measureServer(target, { config, user, clientConfiguration }, settings) 
  */
 async function measureReads(server, port, dial, { connections, seconds }) {
   const load = { ...reads, connections, hosts: [{ host: '127.0.0.1', port }] };
-  const beforeMs = server.cpuMs();
+  const beforeMs = cpuMs(server);
   const result = await runLoad({ ...load, durationMs: 1000 * seconds }, { dial });
   const failed = result.errorCount + result.requestsLost;
   if (failed > 0) throw new Error(`Cannot measure: ${failed} reads failed`);
-  return [result.operationsPerSecond, (server.cpuMs() - beforeMs) / result.measuredMs];
+  return [result.operationsPerSecond, (cpuMs(server) - beforeMs) / result.measuredMs];
 }
 
 /**

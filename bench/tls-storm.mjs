@@ -7,12 +7,14 @@ import { performance } from 'node:perf_hooks';
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { EnsembleProcesses } from './ensembles.mjs';
+import { freePort } from '../tests/dist/harness/ports.js';
 import { RawSession } from './raw-session.mjs';
-import { withDirectory } from './servers.mjs';
+import { startEnsemble, withDirectory } from './servers.mjs';
 import { readUntil } from './steady-reads.mjs';
 import { median, milliseconds, printTable, ratio, targetResult, whole } from './table.mjs';
 import { createTlsFiles } from './tls-files.mjs';
+
+/** @import { Ensemble } from '../tests/dist/harness/ensemble.js' */
 
 /** @typedef {Record<'expired' | 'herdCpuMs', number>} Herd */
 
@@ -29,9 +31,9 @@ export async function tlsStorm({ data, rounds, tlsClients, warmUpSeconds }) {
   const calms = [];
   for (let round = 0; round < rounds; round++) {
     console.error(`storm ${round + 1} of ${rounds}`);
-    const storm = await withEnsemble(data, async (ensemble, user) => {
+    const storm = await withEnsemble(data, async (ensemble, user, securePorts) => {
       const leader = await ensemble.leader();
-      const ports = ensemble.securePorts.filter((_, index) => index !== leader);
+      const ports = securePorts.filter((_, index) => index !== leader.id - 1);
       const args = [join(user, 'client.pem'), tlsClients, ...ports].map(String);
       const herd = spawn(compileHerd(user), args, {
         stdio: ['pipe', 'pipe', 'inherit'],
@@ -67,14 +69,16 @@ function compileHerd(directory) {
 
 /**
  * @param {string} parent
- * @param {(ensemble: EnsembleProcesses, user: string) => Promise<Failover>} use
+ * @param {(ensemble: Ensemble, user: string, securePorts: number[]) => Promise<Failover>} use
  */
 function withEnsemble(parent, use) {
   return withDirectory(parent, async (directory) => {
     const { config, user } = createTlsFiles(directory);
-    const ensemble = await EnsembleProcesses.start('meerkat', directory, config);
+    const ports = [await freePort(), await freePort(), await freePort()];
+    const configOf = (/** @type {number} */ id) => ({ ...config, secureClientPort: ports[id - 1] });
+    const ensemble = await startEnsemble('meerkat', directory, configOf);
     try {
-      return await use(ensemble, user);
+      return await use(ensemble, user, ports);
     } finally {
       await ensemble.stop();
     }
@@ -83,14 +87,14 @@ function withEnsemble(parent, use) {
 
 /**
  * Kills the leader, which makes the followers close all connections.
- * @param {EnsembleProcesses} ensemble
+ * @param {Ensemble} ensemble
  * @param {number} warmUpSeconds
  * @param {() => Promise<Herd>} untilOver resolves at the end of the period to measure
  * @returns {Promise<Failover>}
  */
 async function failOver(ensemble, warmUpSeconds, untilOver) {
   const leader = await ensemble.leader();
-  const ports = ensemble.clientPorts.filter((_, index) => index !== leader);
+  const ports = ensemble.without(leader).map(({ port }) => port);
   const sessions = Array.from(
     { length: plainClients },
     (_, i) => new RawSession(ports[i % ports.length] ?? 0, 10_000),
@@ -99,7 +103,7 @@ async function failOver(ensemble, warmUpSeconds, untilOver) {
   await readUntil(sessions, delay(1000 * warmUpSeconds));
   const back = Promise.all(sessions.map((session) => session.reconnectWhenClosed()));
   const startMs = performance.now();
-  ensemble.killMember(leader);
+  leader.signal('SIGKILL');
   const over = untilOver();
   const [backMs, latencies] = await Promise.all([
     back.then(() => performance.now() - startMs),

@@ -2,11 +2,12 @@
 import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
 import { connect } from '@meerkat/client';
-import { EnsembleProcesses } from './ensembles.mjs';
 import { RawSession } from './raw-session.mjs';
-import { withDirectory } from './servers.mjs';
+import { startEnsemble, withDirectory } from './servers.mjs';
 import { readUntil } from './steady-reads.mjs';
 import { fixed, printTable, targetResult, whole } from './table.mjs';
+
+/** @import { Ensemble } from '../tests/dist/harness/ensemble.js' */
 
 const missedCount = 10_000;
 const doneMsMax = 2000;
@@ -19,7 +20,7 @@ export async function watchReplay({ data, watchers }) {
   for (const subtrees of [1000, 10]) {
     const { events, doneMs, readMs } = await withDirectory(data, async (directory) => {
       const config = { maxSessionTimeout: timeoutMs };
-      const ensemble = await EnsembleProcesses.start('meerkat', directory, config);
+      const ensemble = await startEnsemble('meerkat', directory, () => config);
       try {
         return await measureReplay(ensemble, watchers, subtrees);
       } finally {
@@ -50,15 +51,15 @@ export async function watchReplay({ data, watchers }) {
 }
 
 /**
- * @param {EnsembleProcesses} ensemble
+ * @param {Ensemble} ensemble
  * @param {number} watchers
  * @param {number} subtrees number of subtrees that watches and changes are spread over
  */
 async function measureReplay(ensemble, watchers, subtrees) {
   const pathOf = (/** @type {number} */ index) => `/service-${index % subtrees}`;
   const leader = await ensemble.leader();
-  const member = ensemble.member((leader + 1) % 3);
-  const writer = await connect(member.address, { sessionTimeoutMs: timeoutMs });
+  const member = await ensemble.follower();
+  const writer = await connect(member.connectString, { sessionTimeoutMs: timeoutMs });
   await Promise.all(Array.from({ length: subtrees }, (_, index) => writer.create(pathOf(index))));
   const sessions = Array.from({ length: watchers }, () => new RawSession(member.port, timeoutMs));
   const reader = new RawSession(member.port, timeoutMs);
@@ -74,7 +75,7 @@ async function measureReplay(ensemble, watchers, subtrees) {
       Array.from({ length: missedCount }, (_, i) => writer.create(`${pathOf(i)}/instance-${i}`)),
     );
     await reader.connect();
-    ensemble.killMember(leader);
+    leader.signal('SIGKILL');
     await reader.reconnectWhenClosed();
     for (const session of sessions) await session.connect();
     const startMs = performance.now();

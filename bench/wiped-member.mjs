@@ -2,9 +2,8 @@
 // until the member serves clients, and the effect on the leader's clients.
 import { performance } from 'node:perf_hooks';
 import { connect } from '../packages/client/dist/index.js';
-import { EnsembleProcesses } from './ensembles.mjs';
 import { measure } from './load.mjs';
-import { withDirectory } from './servers.mjs';
+import { startEnsemble, untilAnswering, withDirectory } from './servers.mjs';
 import { milliseconds, printTable, targetResult, whole } from './table.mjs';
 
 const servingSecondsMax = 10;
@@ -16,12 +15,12 @@ const loadSeconds = 12;
 /** @param {import('./run.mjs').BenchSettings} settings */
 export function wipedMember(settings) {
   return withDirectory(settings.data, async (directory) => {
-    const members = await EnsembleProcesses.start('meerkat', directory);
+    const members = await startEnsemble('meerkat', directory);
     try {
       const leader = await members.leader();
-      await fill(members.addressOf(leader));
+      await fill(leader.connectString);
       const load = {
-        address: members.addressOf(leader),
+        address: leader.connectString,
         connections: 20,
         mix: 'mix30',
         depth: 1,
@@ -29,12 +28,13 @@ export function wipedMember(settings) {
         warmUpSeconds: 1,
       };
       const quiet = await measure(load);
-      const follower = (leader + 1) % 3;
-      await members.wipeMember(follower);
+      const follower = await members.follower();
+      await follower.kill();
+      follower.wipe();
       const busy = measure(load);
       const startMs = performance.now();
-      members.startMember(follower);
-      await members.untilServing();
+      follower.start();
+      await untilAnswering(follower, 20);
       const seconds = (performance.now() - startMs) / 1000;
       report(quiet, await busy, seconds);
     } finally {

@@ -3,8 +3,10 @@ import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
 import { measure } from './load.mjs';
-import { ServerProcess, withDirectory } from './servers.mjs';
+import { cpuMs, startServer, withDirectory } from './servers.mjs';
 import { fixed, printTable, targetResult, whole } from './table.mjs';
+
+/** @import { ServerProcess } from '../tests/dist/harness/server-process.js' */
 
 /**
  * The speed of a shared machine changes within seconds. The servers therefore run in turn for this
@@ -70,7 +72,7 @@ async function measureRound(results, directory, { mix, depth }, settings) {
   const runs = await Promise.all(
     results.map(async ({ config, startCompanion, totals }, index) => {
       const dataDirectory = join(directory, `${index}`);
-      const server = await ServerProcess.start({ target: 'meerkat', dataDirectory, config });
+      const server = await startServer({ target: 'meerkat', dataDirectory, config });
       return { server, companion: startCompanion?.(server), totals };
     }),
   );
@@ -80,7 +82,9 @@ async function measureRound(results, directory, { mix, depth }, settings) {
   ];
   // The load outlasts the last turn of the servers.
   const load = { mix, depth, connections, warmUpSeconds, seconds: seconds + 2 };
-  const loads = runs.map(({ server }) => measure({ ...load, address: server.address }, generator));
+  const loads = runs.map(({ server }) =>
+    measure({ ...load, address: server.connectString }, generator),
+  );
   try {
     const [measured] = await Promise.all([
       Promise.all(loads),
@@ -135,8 +139,8 @@ function signal({ server, companion }, name) {
 async function addSample(totals, sign, server) {
   totals.writes += sign * (await server.monitored('zk_packets_received'));
   totals.ms += sign * performance.now();
-  totals.engineMs += sign * server.cpuMs('main thread');
-  totals.allMs += sign * server.cpuMs();
+  totals.engineMs += sign * cpuMs(server, 'main thread');
+  totals.allMs += sign * cpuMs(server);
 }
 
 /** @returns {Totals} */

@@ -1,10 +1,13 @@
 // Measures the cost of history for writes: authors, the changes for watches, and the archiver.
 import { execFileSync, spawn } from 'node:child_process';
 import { join } from 'node:path';
+import { meerkatPath } from '../tests/dist/harness/paths.js';
 import { measure } from './load.mjs';
-import { meerkat, ServerProcess, withDirectory } from './servers.mjs';
+import { startServer, withDirectory } from './servers.mjs';
 import { fixed, median, printTable } from './table.mjs';
 import { compareWrites } from './write-cost.mjs';
+
+/** @import { ServerProcess } from '../tests/dist/harness/server-process.js' */
 
 const off = { watchReplay: 'off', 'history.authors': 'off' };
 
@@ -39,10 +42,12 @@ export async function writeTail({ data, rounds, connections, warmUpSeconds, seco
     for (const { config, startCompanion, tailsUs } of results) {
       await withDirectory(data, async (directory) => {
         const dataDirectory = join(directory, 'data');
-        const server = await ServerProcess.start({ target: 'meerkat', dataDirectory, config });
+        const server = await startServer({ target: 'meerkat', dataDirectory, config });
         const archiver = startCompanion?.(server);
         try {
-          tailsUs.push((await measure({ ...load, address: server.address }, generator)).p999Us);
+          tailsUs.push(
+            (await measure({ ...load, address: server.connectString }, generator)).p999Us,
+          );
         } finally {
           archiver?.kill('SIGKILL');
           await server.stop();
@@ -58,10 +63,10 @@ export async function writeTail({ data, rounds, connections, warmUpSeconds, seco
 }
 
 /** @param {ServerProcess} server */
-function startArchiver({ dataDirectory, address }) {
+function startArchiver({ dataDirectory, connectString: address }) {
   const init = ['init', dataDirectory, '--server', address, '--store', `${dataDirectory}-store`];
-  execFileSync(process.execPath, [meerkat, 'backup', ...init]);
+  execFileSync(process.execPath, [meerkatPath, 'backup', ...init]);
   // A short interval spreads its work over all windows.
   const run = ['run', dataDirectory, '--interval', '1s'];
-  return spawn(process.execPath, [meerkat, 'backup', ...run], { stdio: 'ignore' });
+  return spawn(process.execPath, [meerkatPath, 'backup', ...run], { stdio: 'ignore' });
 }

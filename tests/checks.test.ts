@@ -34,9 +34,13 @@ interface WatCompiler {
   compileWat: () => Promise<string>;
 }
 
-interface QuickRun {
-  isInQuickRun: (source: string, changed: string[]) => boolean;
-  isWholeRun: (environment: Record<string, string>) => boolean;
+interface TestPhases {
+  levelOf: (source: string) => string;
+  planPhases: (tests: { source: string; compiled: string }[]) => { files: string[] }[];
+}
+
+interface SoakAreas {
+  soakAreas: (seed: number) => Record<string, { parts?: string[] }>;
 }
 
 interface CommentWrapper {
@@ -46,7 +50,6 @@ interface CommentWrapper {
 const { findDocumentErrors, findStyleErrors } = await tool<StyleCheck>('checks/source-style.mjs');
 const { findTitleErrors } = await tool<TitleCheck>('checks/commit-titles.mjs');
 const { findMessages, renderMessages } = await tool<MessageFinder>('messages.mjs');
-const { isInQuickRun, isWholeRun } = await tool<QuickRun>('quick-run.mjs');
 const { wrapComments } = await tool<CommentWrapper>('wrap-comments.mjs');
 
 /* Tests of the checks in `tools/`. */
@@ -158,27 +161,31 @@ test('the compiled WebAssembly module is up to date with its text', async () => 
   assert.equal(readFileSync(compiledWatPath, 'utf8'), await compileWat(), 'run `npm run generate`');
 });
 
-test('the quick run has the unit tests, and the slow tests whose subject has changed', () => {
-  assert.ok(isInQuickRun('packages/simulator/src/regressions/synchronisation.test.ts', []));
-  const names = readdirSync(join(repositoryRoot, 'tests/peers'));
-  const peerTestsFor = (...changed: string[]): string[] =>
-    names.filter(
-      (name) => name.endsWith('.test.ts') && isInQuickRun(`tests/peers/${name}`, changed),
-    );
-  assert.deepEqual(peerTestsFor(), []);
-  assert.deepEqual(peerTestsFor('tests/soak/clients/naming.test.ts'), ['naming.test.ts']);
-  assert.deepEqual(peerTestsFor('packages/engine/src/storage/recover.ts'), [
-    'differential.test.ts',
-    'handover.test.ts',
-    'kill-9.test.ts',
-  ]);
+test('the folder of a test decides its level, and no seeds run beside real servers', async () => {
+  const { levelOf, planPhases } = await tool<TestPhases>('test-phases.mjs');
+  const sources = [
+    'packages/engine/src/a.test.ts',
+    'packages/simulator/src/series/a.test.ts',
+    'tests/process/a.test.ts',
+    'tests/soak/admin/a.test.ts',
+    'tests/release/a.test.ts',
+  ];
+  assert.deepEqual(sources.map(levelOf), ['gate', 'gate', 'gate', 'soak', 'release']);
+  const phases = planPhases(sources.toReversed().map((source) => ({ source, compiled: source })));
+  assert.deepEqual(
+    phases.map(({ files }) => files.toReversed()),
+    [[sources[0]], [sources[1]], [sources[2]], sources.slice(3)],
+  );
 });
 
-test('build servers run all tests', () => {
-  assert.ok(isWholeRun({ CI: 'true' }));
-  assert.ok(isWholeRun({ PEERS: 'required' }));
-  assert.ok(!isWholeRun({ CI: 'false' }));
-  assert.ok(!isWholeRun({}));
+test('every folder of the soak belongs to an area', async () => {
+  const { soakAreas } = await tool<SoakAreas>('soak-areas.mjs');
+  const parts = Object.values(soakAreas(1)).flatMap((area) => area.parts ?? []);
+  const names = readdirSync(join(repositoryRoot, 'tests/soak'));
+  assert.deepEqual(
+    names.filter((name) => !parts.includes(`tests/soak/${name}/`)),
+    [],
+  );
 });
 
 function linesWithErrors(source: string): number[] {

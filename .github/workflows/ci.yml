@@ -1,4 +1,4 @@
-# Builds and tests everything. release.yml publishes the files that this workflow has tested.
+# The gate, and for a tag the release tests. release.yml publishes the files that they have tested.
 name: CI
 
 on:
@@ -17,8 +17,8 @@ defaults:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
-    # The tests use Debian's packages, and create namespaces and mounts.
+    timeout-minutes: 60
+    # The tests use Debian's packages. Those of a release create namespaces and mounts.
     container:
       image: node:20-bookworm
       options: --privileged --init --tmpfs /tmp:exec
@@ -27,6 +27,8 @@ jobs:
         with: { fetch-depth: 0, persist-credentials: false }
       - run: git config --global --add safe.directory "$PWD"
       - run: .ci/run
+      - if: github.ref_type == 'tag'
+        run: .ci/install-peers release && PEERS=required npm run release -- --dry-run
       - if: github.ref_type == 'tag'
         uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
         with:

@@ -27,8 +27,12 @@ jobs:
     needs: check
     uses: ./.github/workflows/ci.yml
 
+  soak:
+    needs: check
+    uses: ./.github/workflows/soak.yml
+
   npm:
-    needs: build
+    needs: [build, soak]
     runs-on: ubuntu-24.04
     environment: release
     permissions: { id-token: write }
@@ -49,7 +53,7 @@ jobs:
           done
 
   image-and-chart:
-    needs: build
+    needs: [build, soak]
     runs-on: ubuntu-24.04
     environment: release
     permissions: { contents: read, packages: write, id-token: write, attestations: write }
@@ -91,7 +95,7 @@ jobs:
           helm push meerkat-*.tgz "oci://${IMAGE%/*}/charts"
 
   downloads:
-    needs: build
+    needs: [build, soak]
     runs-on: ubuntu-24.04
     environment: release
     permissions: { contents: write, id-token: write, attestations: write }
@@ -128,7 +132,7 @@ jobs:
         with: { name: site, path: .build/site, include-hidden-files: true }
 
   site:
-    needs: [build, build-site]
+    needs: [build, soak, build-site]
     runs-on: ubuntu-24.04
     environment: release
     permissions: { contents: write }

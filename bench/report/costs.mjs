@@ -1,7 +1,7 @@
 // Measures the processor time per request and thread, and calculates the throughput with more
 // cores.
 import { dialOf } from '@meerkat/cli';
-import { freePorts } from '../ensembles.mjs';
+import { freePort } from '../../tests/dist/harness/ports.js';
 import { withDirectory } from '../servers.mjs';
 import { withSideBySide } from '../side-by-side.mjs';
 import { median } from '../table.mjs';
@@ -47,7 +47,7 @@ export function measureCosts(settings) {
     );
     const { config, clientConfiguration } = createTlsFiles(directory);
     const dial = await dialOf(clientConfiguration);
-    const ports = await freePorts(3);
+    const ports = [await freePort(), await freePort(), await freePort()];
     const variants = variantsOf((index) => ({ ...config, secureClientPort: ports[index] ?? 0 }));
     const secure = await withSideBySide(variants, settings, (compare) =>
       compare((server, seconds, index) =>

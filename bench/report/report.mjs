@@ -4,9 +4,9 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism, cpus, totalmem } from 'node:os';
 import { join } from 'node:path';
+import { hasPeer, zooKeeperClassPath } from '../../tests/dist/harness/peers.js';
 import { root } from '../../tools/set-up.mjs';
 import { measureFootprint } from '../footprint.mjs';
-import { classPath, hasJava } from '../servers.mjs';
 import { measureTail } from '../tail.mjs';
 import { measureThroughput } from '../throughput.mjs';
 import { measureCosts } from './costs.mjs';
@@ -37,7 +37,7 @@ const resultsFile = join(root, '.build', 'report.json');
 
 /** @param {import('../run.mjs').BenchSettings} settings */
 export async function report(settings) {
-  if (!hasJava() || settings.only !== undefined) {
+  if (!hasPeer('zookeeper.jar') || settings.only !== undefined) {
     throw new Error(
       'Cannot write the report: it needs both servers. Install the Java server, and omit --only',
     );
@@ -86,7 +86,7 @@ function readResults() {
 function describeMachine() {
   const versionOf = (/** @type {string[]} */ ...args) =>
     /\d+(\.\d+)+/.exec(spawnSync('java', args, { encoding: 'utf8' }).output.join())?.[0];
-  const zooKeeper = versionOf('-cp', classPath, 'org.apache.zookeeper.Version');
+  const zooKeeper = versionOf('-cp', zooKeeperClassPath, 'org.apache.zookeeper.Version');
   return (
     `${availableParallelism()} cores (${cpus()[0]?.model}), ${Math.round(totalmem() / 2 ** 30)} GB, ` +
     `Node.js ${process.versions.node}, ZooKeeper ${zooKeeper} on Java ${versionOf('-version')}`

@@ -1,7 +1,7 @@
 import { cpSync, mkdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { temporaryDirectory } from '../harness/paths.ts';
-import { ServerUnderTest } from '../harness/server-under-test.ts';
+import { ServerProcess } from '../harness/server-process.ts';
 import { logFiles, newestLog } from '../support/log-files.ts';
 import { makeTreeAndKill } from '../support/make-tree.ts';
 import { dumpTree } from '../support/tree-dump.ts';
@@ -103,7 +103,7 @@ async function captureDirectory(capture: Capture, target: string): Promise<void>
     ...capture.systemProperties,
   };
   // For snapCount and preAllocSize, keys in zoo.cfg would have precedence over JVM properties.
-  const server = await ServerUnderTest.start({
+  const server = await ServerProcess.start({
     target: 'java',
     config: { preAllocSize: 16, ...capture.config },
     systemProperties,

@@ -13,7 +13,7 @@ import { track } from '../harness/child-processes.ts';
 import { javaArguments } from '../harness/java-programs.ts';
 import { programsDirectory, repositoryRoot } from '../harness/paths.ts';
 import { javaZooKeeperVersion, pythonPath } from '../harness/peers.ts';
-import { ServerUnderTest } from '../harness/server-under-test.ts';
+import { ServerProcess } from '../harness/server-process.ts';
 import type { GoldenFrame } from '../support/golden-frame.ts';
 import { type RecordedFrame, RecordingProxy } from '../support/recording-proxy.ts';
 import { captureDataDirectories } from './capture-data-directories.ts';
@@ -22,7 +22,7 @@ import { handMadeExchanges } from './capture-hand-made.ts';
 const goldenDirectory = join(repositoryRoot, 'packages/protocol/src/testdata/golden');
 
 mkdirSync(goldenDirectory, { recursive: true });
-const server = await ServerUnderTest.start({
+const server = await ServerProcess.start({
   target: 'java',
   config: { reconfigEnabled: 'true' },
   systemProperties: { 'zookeeper.extendedTypesEnabled': 'true' },

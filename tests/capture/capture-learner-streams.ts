@@ -16,10 +16,10 @@ import {
   writeSetDataTxn,
   writeTxnHeader,
 } from '@meerkat/protocol';
-import { JavaMember } from '../harness/java-member.ts';
 import { repositoryRoot } from '../harness/paths.ts';
 import { javaZooKeeperVersion } from '../harness/peers.ts';
-import { freePort } from '../harness/server-under-test.ts';
+import { freePort } from '../harness/ports.ts';
+import { parseConfig, ServerProcess } from '../harness/server-process.ts';
 import { LearnerRecorder, type RecordedPacket } from '../support/learner-recorder.ts';
 import { RecordingProxy } from '../support/recording-proxy.ts';
 import { RawConnection } from '../support/wire.ts';
@@ -157,13 +157,14 @@ async function captureReconfiguration(zk: ZooKeeper): Promise<void> {
  * recorder for the leader. The version prevents the learner from replacing this configuration by
  * the leader's.
  */
-function member(id: number, portOfLeader: number): Promise<JavaMember> {
+async function member(id: number, portOfLeader: number): Promise<ServerProcess> {
   const lines = [1, 2, 3, 4].map((each, index) => {
     const quorumPort = each === 3 ? portOfLeader : ports[2 * index];
     const role = each === 4 ? 'observer' : 'participant';
     return `server.${each}=127.0.0.1:${quorumPort}:${ports[2 * index + 1]}:${role}`;
   });
-  return JavaMember.create(id, [...lines, 'version=1', 'reconfigEnabled=true', 'skipACL=yes']);
+  const config = { ...parseConfig(lines), version: 1, reconfigEnabled: 'true', skipACL: 'yes' };
+  return new ServerProcess(await freePort(), { target: 'java', id, config });
 }
 
 async function startFollower(): Promise<void> {
@@ -179,7 +180,7 @@ async function startObserver(): Promise<void> {
   await until(() => observing.has('learner', 'PING'));
 }
 
-function portOf({ connectString }: JavaMember): number {
+function portOf({ connectString }: ServerProcess): number {
   return Number(connectString.slice(connectString.indexOf(':') + 1));
 }
 
@@ -203,7 +204,10 @@ function addTransaction(zxid: number): void {
   file.writeInt(adler32(body.written()));
   file.writeBuffer(body.written());
   file.writeByte(0x42);
-  writeFileSync(join(follower.version2Directory, logFileName(asZxid(zxid))), file.written());
+  writeFileSync(
+    join(follower.dataDirectory, 'version-2', logFileName(asZxid(zxid))),
+    file.written(),
+  );
 }
 
 function adler32(bytes: Uint8Array): number {

@@ -11,8 +11,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { ZooKeeper } from '@meerkat/client';
 import { LeaderLatch, ReadWriteLock, Semaphore } from '@meerkat/client/recipes';
 import type { Page } from 'playwright-core';
-import { EnsembleMember } from '../harness/ensemble-member.ts';
-import { repositoryRoot, temporaryDirectory } from '../harness/paths.ts';
+import { repositoryRoot } from '../harness/paths.ts';
+import { parseConfig, ServerProcess } from '../harness/server-process.ts';
 import '../support/console/member-hosts.ts';
 import { button, openPage, see } from '../support/browser.ts';
 import { signIn, visit } from '../support/console/console-page.ts';
@@ -106,43 +106,41 @@ void test('the console is photographed', async (t) => {
   await scene('stale', 'overview', 'Not updated for');
 });
 
-function member(t: TestContext, id: number): EnsembleMember {
+function member(t: TestContext, id: number): ServerProcess {
   const host = `zk${id}`;
   const modules = [
     '../support/console/member-hosts.js',
     ...(id === 2 ? ['../support/admin/slow-member.js'] : []),
   ];
   const imports = modules.map((path) => `--import=${new URL(path, import.meta.url).href}`);
-  const created = new EnsembleMember('meerkat', {
+  const servers = [1, 2, 3].map((n) => `server.${n}=zk${n}:2888:3888;zk${n}:${2180 + n}`);
+  const created = new ServerProcess(2180 + id, {
+    target: 'meerkat',
     id,
     host,
-    role: 'participant',
-    clientPort: 2180 + id,
-    directory: temporaryDirectory('zk'),
-    launcher: ['env', `NODE_OPTIONS=${imports.join(' ')}`],
-    lines: [
-      'tickTime=2000',
-      'initLimit=10',
-      'syncLimit=5',
-      '4lw.commands.whitelist=*',
-      'admin.enableServer=true',
-      `admin.serverAddress=${host}`,
-      'admin.clusterName=orders-prod',
-      ...[1, 2, 3].map((n) => `server.${n}=zk${n}:2888:3888;zk${n}:${2180 + n}`),
-    ],
+    environment: { NODE_OPTIONS: imports.join(' ') },
+    config: {
+      tickTime: 2000,
+      initLimit: 10,
+      syncLimit: 5,
+      'admin.enableServer': 'true',
+      'admin.serverAddress': host,
+      'admin.clusterName': 'orders-prod',
+      ...parseConfig(servers),
+    },
   });
   t.after(() => created.kill());
   return created;
 }
 
-function delayDisk({ place }: EnsembleMember, diskMs: number): void {
-  const file = join(place.directory, 'handicap.json');
+function delayDisk({ directory }: ServerProcess, diskMs: number): void {
+  const file = join(directory, 'handicap.json');
   writeFileSync(`${file}.new`, JSON.stringify({ diskMs }));
   renameSync(`${file}.new`, file);
 }
 
 /** Starts clients that read, write and take locks, one every second. One of them vanishes. */
-async function runShop(t: TestContext, members: readonly EnsembleMember[]) {
+async function runShop(t: TestContext, members: readonly ServerProcess[]) {
   const client = (n: number, user: string, timeoutMs = 30_000) =>
     connectFrom(t, members[n % 3]?.connectString ?? '', `127.0.3.${n + 10}`, user, timeoutMs);
   const { zk: ops } = await client(30, 'ops');

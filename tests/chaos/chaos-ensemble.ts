@@ -1,8 +1,14 @@
 import { cpSync, mkdirSync, mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { Ensemble } from '../harness/ensemble.ts';
-import { EnsembleMember } from '../harness/ensemble-member.ts';
-import { clients, type MembersNetwork, unusedPlace, type WayState } from './members-network.ts';
+import { type Config, parseConfig, ServerProcess } from '../harness/server-process.ts';
+import {
+  clients,
+  type MemberAddress,
+  type MembersNetwork,
+  unusedPlace,
+  type WayState,
+} from './members-network.ts';
 import { NamespaceNetwork } from './namespace-network.ts';
 import { PortNetwork } from './port-network.ts';
 import { SmallDisk } from './small-disk.ts';
@@ -10,23 +16,21 @@ import { SmallDisk } from './small-disk.ts';
 /** The members' `tickTime`, ms. */
 export const tickTimeMs = 500;
 /** The configuration of all members, without their addresses. */
-const config = [
-  `tickTime=${tickTimeMs}`,
-  'initLimit=20',
-  'syncLimit=6',
-  'maxSessionTimeout=60000',
-  'maxClientCnxns=0',
-  'preAllocSize=64',
+const config: Config = {
+  tickTime: tickTimeMs,
+  syncLimit: 6,
+  preAllocSize: 64,
   // Frequent snapshots and logs, so that faults affect them. They are kept until they have been
   // read.
-  'snapCount=500',
-  'autopurge.purgeInterval=1s',
-  'autopurge.snapRetainCount=30',
-  'extendedTypesEnabled=true',
+  snapCount: 500,
+  'autopurge.purgeInterval': '1s',
+  'autopurge.snapRetainCount': 30,
+  extendedTypesEnabled: 'true',
   // Znodes are not deleted by the server, so that every change in the history has a request.
-  'znode.container.checkIntervalMs=1000000000',
-  '4lw.commands.whitelist=*',
-];
+  'znode.container.checkIntervalMs': 1_000_000_000,
+  // The default: the admin server runs where its port is free.
+  'admin.enableServer': undefined,
+};
 
 /**
  * Members in separate processes, with a network that can be partitioned and disks that can be full.
@@ -43,7 +47,7 @@ export class ChaosEnsemble extends Ensemble {
    * @param folder where the members' folders are made
    * @param wantsPorts takes ports even where namespaces can be had
    */
-  static async create(folder: string, count: number, wantsPorts: boolean): Promise<ChaosEnsemble> {
+  static async open(folder: string, count: number, wantsPorts: boolean): Promise<ChaosEnsemble> {
     const ids = Array.from({ length: count }, (_, index) => index + 1);
     const inNamespaces = wantsPorts ? 'that was asked for' : NamespaceNetwork.open(ids);
     const network =
@@ -54,21 +58,13 @@ export class ChaosEnsemble extends Ensemble {
       mkdirSync(join(directory, 'data'), { recursive: true });
       const disk = SmallDisk.mount(join(directory, 'data'));
       if (disk !== null) disks.set(id, disk);
-      const { servers, ...address } = network.addressOf(id);
-      const lines = [...config, ...servers];
-      return new EnsembleMember('meerkat', {
-        id,
-        role: 'participant',
-        directory,
-        lines,
-        ...address,
-      });
+      return createMember(id, directory, network.addressOf(id));
     });
     return new ChaosEnsemble(members, network, disks, folder);
   }
 
   private constructor(
-    members: readonly EnsembleMember[],
+    members: readonly ServerProcess[],
     network: MembersNetwork,
     disks: ReadonlyMap<number, SmallDisk>,
     folder: string,
@@ -84,15 +80,14 @@ export class ChaosEnsemble extends Ensemble {
   }
 
   /** A server with an empty disk and the id of a member, on a machine of its own. */
-  serverWithDuplicateId(id: number): EnsembleMember {
+  serverWithDuplicateId(id: number): ServerProcess {
     const directory = mkdtempSync(join(this.#folder, 'duplicate-id-'));
     const { servers, ...address } = this.network.addressOf(unusedPlace);
     const lines = servers.map((line) => {
       const own = this.network.addressOf(id).host;
       return line.startsWith(`server.${id}=`) ? line.replace(own, address.host) : line;
     });
-    const place = { id, role: 'participant', directory, ...address } as const;
-    return new EnsembleMember('meerkat', { ...place, lines: [...config, ...lines] });
+    return createMember(id, directory, { ...address, servers: lines });
   }
 
   /** Blocks the network between two groups of members. */
@@ -114,9 +109,9 @@ export class ChaosEnsemble extends Ensemble {
 
   /** Copies the data, since the disks are removed with the ensemble. */
   keepDisks(): void {
-    for (const { id, dataDirectory, place } of this.members) {
+    for (const { id, dataDirectory, directory } of this.members) {
       if (!this.disks.has(id)) continue;
-      cpSync(dataDirectory, join(place.directory, 'data-at-the-end'), {
+      cpSync(dataDirectory, join(directory, 'data-at-the-end'), {
         recursive: true,
         // The socket of the directory lock cannot be copied.
         filter: (path) => !path.endsWith('filler') && !path.includes('meerkat.lock'),
@@ -130,4 +125,10 @@ export class ChaosEnsemble extends Ensemble {
     this.network.close();
     for (const disk of this.disks.values()) disk.unmount();
   }
+}
+
+function createMember(id: number, directory: string, address: MemberAddress): ServerProcess {
+  const { clientPort, servers, ...place } = address;
+  const all = { ...config, ...parseConfig(servers) };
+  return new ServerProcess(clientPort, { target: 'meerkat', id, directory, config: all, ...place });
 }

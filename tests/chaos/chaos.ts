@@ -75,7 +75,7 @@ async function main(): Promise<number> {
     console.log(`removed what an earlier run has left: ${what}`);
   const folder = mkdtempSync(join(tmpdir(), `${folderPrefix}${process.pid}-`));
   if (values.moves) process.env.MEERKAT_PLACEMENT = 'random';
-  const ensemble = await ChaosEnsemble.create(folder, Number(values.members), values.ports);
+  const ensemble = await ChaosEnsemble.open(folder, Number(values.members), values.ports);
   const { network, disks } = ensemble;
   console.log(
     `seed ${seed}, ${values.members} members, ${values.minutes} minutes, folder ${folder}`,

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { EnsembleMember } from '../harness/ensemble-member.ts';
+import type { ServerProcess } from '../harness/server-process.ts';
 import { type Fault, some } from './fault.ts';
 
 /** Faults of the members' disks. */
@@ -43,7 +43,7 @@ export const diskFaults: readonly Fault[] = [
 ];
 
 /** Starts a member that has exited while its disk is still full, and reports the result. */
-async function startInVain(member: EnsembleMember, isWanted: boolean): Promise<string> {
+async function startInVain(member: ServerProcess, isWanted: boolean): Promise<string> {
   if (member.isRunning || !isWanted) return '';
   member.start();
   await delay(2000);

@@ -29,7 +29,7 @@ export const duplicateIdFaults: readonly Fault[] = [
         return `server ${id}, which reports: ${reported}`;
       } finally {
         await server.kill();
-        rmSync(server.place.directory, { recursive: true, force: true });
+        rmSync(server.directory, { recursive: true, force: true });
       }
     },
   },

@@ -1,4 +1,4 @@
-import { quietPort } from '../harness/ports.ts';
+import { freePort } from '../harness/ports.ts';
 import type { MemberAddress, MembersNetwork, WayState } from './members-network.ts';
 import { PeerProxy } from './peer-proxy.ts';
 
@@ -17,7 +17,7 @@ export class PortNetwork implements MembersNetwork {
   /** @param reason why there is nothing better */
   static async open(ids: readonly number[], reason: string): Promise<PortNetwork> {
     const ports = new Map<number, { quorum: number; election: number }>();
-    for (const id of ids) ports.set(id, { quorum: await quietPort(), election: await quietPort() });
+    for (const id of ids) ports.set(id, { quorum: await freePort(), election: await freePort() });
     const ways = new Map<string, readonly PeerProxy[]>();
     const addresses = new Map<number, MemberAddress>();
     for (const id of ids) {
@@ -31,7 +31,7 @@ export class PortNetwork implements MembersNetwork {
         ways.set(`${id} ${other}`, pair);
         servers.push(`server.${other}=127.0.0.1:${pair[0].port}:${pair[1].port}:participant`);
       }
-      addresses.set(id, { host: '127.0.0.1', clientPort: await quietPort(), servers });
+      addresses.set(id, { host: '127.0.0.1', clientPort: await freePort(), servers });
     }
     return new PortNetwork(ways, addresses, reason);
   }

@@ -1,4 +1,4 @@
-import type { EnsembleMember } from '../harness/ensemble-member.ts';
+import type { ServerProcess } from '../harness/server-process.ts';
 import type { Recorder } from './recorder.ts';
 
 /** Reads the roles and epochs of the members from their log output. */
@@ -11,7 +11,7 @@ export class RoleReader {
   }
 
   /** Reads the complete lines that a member has logged since the last call. */
-  read({ id, log }: EnsembleMember): void {
+  read({ id, log }: ServerProcess): void {
     const from = this.#readTo.get(id) ?? 0;
     const to = log.lastIndexOf('\n') + 1;
     this.#readTo.set(id, to);

@@ -1,71 +1,66 @@
-import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { EnsembleMember, type MemberKind } from './ensemble-member.ts';
 import { pollTimeoutMs } from './four-letter-words.ts';
 import { temporaryDirectory } from './paths.ts';
-import { quietPort } from './ports.ts';
+import { freePort } from './ports.ts';
+import { type Config, type ServerOptions, ServerProcess, type Target } from './server-process.ts';
 import { until } from './until.ts';
 
 /** Options of an ensemble. */
 export interface EnsembleOptions {
-  /** The kinds of the voters, which have the ids from 1. */
-  readonly voters: readonly MemberKind[];
-  /** The kinds of the observers, which have the ids after the voters. */
-  readonly observers?: readonly MemberKind[];
+  /** The voters, which have the ids from 1. */
+  readonly voters: readonly Target[];
+  /** The observers, which have the ids after the voters. */
+  readonly observers?: readonly Target[];
   /**
    * Whether each member has its own address for other members, 127.0.1.N, so that all can use the
    * same ports.
    */
   readonly hasOwnHosts?: boolean;
-  /** Additional lines of zoo.cfg, which replace the default ones. */
-  readonly config?: Readonly<Record<string, string | number>>;
+  /** Whether the keys `server.N` have the addresses for clients. Default: false. */
+  readonly hasClientAddresses?: boolean;
+  /** Keys of zoo.cfg for all members. */
+  readonly config?: Config;
+  /** Further options of each member. Its `config` adds to that of all members. */
+  readonly memberOptions?: (id: number) => ServerOptions;
 }
 
-const usualConfig: Readonly<Record<string, string | number>> = {
-  tickTime: 500,
-  initLimit: 20,
-  syncLimit: 10,
-  maxSessionTimeout: 60_000,
-  maxClientCnxns: 0,
-  preAllocSize: 256,
-  'admin.enableServer': 'false',
-  '4lw.commands.whitelist': '*',
-};
-
-/** An ensemble with members of either kind on this machine. */
+/** An ensemble of Java and Meerkat members on this machine. */
 export class Ensemble {
   /** The members by id, from 1. */
-  readonly members: readonly EnsembleMember[];
+  readonly members: readonly ServerProcess[];
 
-  protected constructor(members: readonly EnsembleMember[]) {
+  protected constructor(members: readonly ServerProcess[]) {
     this.members = members;
   }
 
-  /** Chooses ports and writes the configurations. All processes are killed after the test. */
-  static async of(t: TestContext, options: EnsembleOptions): Promise<Ensemble> {
-    const kinds = [
-      ...options.voters.map((kind) => ({ kind, role: 'participant' as const })),
-      ...(options.observers ?? []).map((kind) => ({ kind, role: 'observer' as const })),
-    ];
-    const servers = await Promise.all(
-      kinds.map(async ({ role }, index) => {
-        const host = options.hasOwnHosts === true ? `127.0.1.${index + 1}` : '127.0.0.1';
-        return `server.${index + 1}=${host}:${await quietPort(host)}:${await quietPort(host)}:${role}`;
-      }),
-    );
-    const config = Object.entries({ ...usualConfig, ...options.config });
-    const lines = [...config.map(([key, value]) => `${key}=${value}`), ...servers];
+  /** Chooses ports and writes the files. The caller starts and stops the members. */
+  static async create(options: EnsembleOptions): Promise<Ensemble> {
+    const { voters, observers = [] } = options;
+    const servers: Record<string, string> = {};
+    const places: { id: number; target: Target; port: number }[] = [];
+    for (const [index, target] of [...voters, ...observers].entries()) {
+      const [id, port] = [index + 1, await freePort()];
+      const host = options.hasOwnHosts === true ? `127.0.1.${id}` : '127.0.0.1';
+      const ports = `${await freePort(host)}:${await freePort(host)}`;
+      const role = index < voters.length ? 'participant' : 'observer';
+      const forClients = options.hasClientAddresses === true ? `;127.0.0.1:${port}` : '';
+      servers[`server.${id}`] = `${host}:${ports}:${role}${forClients}`;
+      places.push({ id, target, port });
+    }
     const folder = temporaryDirectory('ensemble');
-    const members = await Promise.all(
-      kinds.map(async ({ kind, role }, index) => {
-        const directory = join(folder, `${index + 1}`);
-        mkdirSync(directory);
-        const clientPort = await quietPort();
-        return new EnsembleMember(kind, { id: index + 1, role, directory, clientPort, lines });
-      }),
-    );
-    const ensemble = new Ensemble(members);
+    const members = places.map(({ id, target, port }) => {
+      const own = options.memberOptions?.(id);
+      const config = { ...options.config, ...own?.config, ...servers };
+      const directory = join(folder, `${id}`);
+      return new ServerProcess(port, { id, target, directory, ...own, config });
+    });
+    return new Ensemble(members);
+  }
+
+  /** Like `create`, but all processes are killed after the test. */
+  static async of(t: TestContext, options: EnsembleOptions): Promise<Ensemble> {
+    const ensemble = await Ensemble.create(options);
     t.after(() => ensemble.kill());
     return ensemble;
   }
@@ -76,15 +71,23 @@ export class Ensemble {
   }
 
   /** Returns the member with an id. */
-  member(id: number): EnsembleMember {
+  member(id: number): ServerProcess {
     const member = this.members[id - 1];
     if (member === undefined) throw new Error(`The ensemble has no member ${id}`);
     return member;
   }
 
+  /** All members except one. */
+  without(member: ServerProcess): ServerProcess[] {
+    return this.members.filter((other) => other !== member);
+  }
+
   /**
-   * Starts all members and waits until all serve. The future leader is started first. It is elected
-   * when it has the highest id and its data is not older than the others'.
+   * Starts all members and waits until all serve.
+   *
+   * @param leaderId is started first, and elected if it has the highest id and its data is not
+   * older than the others'. That can take several elections, so the tests of the gate must not pass
+   * it.
    */
   async start(leaderId?: number): Promise<void> {
     if (leaderId !== undefined) {
@@ -97,7 +100,7 @@ export class Ensemble {
   }
 
   /** On a busy machine, the others can finish an election before the best member has voted. */
-  async #elect(wanted: EnsembleMember): Promise<void> {
+  async #elect(wanted: ServerProcess): Promise<void> {
     for (let attempt = 0; attempt < 3; attempt++) {
       const leader = await this.leader();
       if (leader === wanted) return;
@@ -116,7 +119,7 @@ export class Ensemble {
   }
 
   /** Waits until there is a leader and returns it. */
-  leader(): Promise<EnsembleMember> {
+  leader(): Promise<ServerProcess> {
     return until(
       'a member leads',
       async () => {
@@ -141,6 +144,18 @@ export class Ensemble {
       },
       { detail: () => this.logTails() },
     ).then(({ zxid }) => zxid);
+  }
+
+  /** Waits until there is a leader and returns one of the other members. */
+  async follower(): Promise<ServerProcess> {
+    const [follower] = this.without(await this.leader());
+    if (follower === undefined) throw new Error('The ensemble has only one member');
+    return follower;
+  }
+
+  /** Stops all processes with SIGTERM. */
+  async stop(): Promise<void> {
+    await Promise.all(this.members.map((member) => member.stop()));
   }
 
   /** Kills all processes. */

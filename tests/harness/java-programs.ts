@@ -62,13 +62,9 @@ export async function runJava(
 async function compile(name: string, libraries: JavaLibraries): Promise<string> {
   const classes = join(temporaryDirectory('classes'), name);
   mkdirSync(classes, { recursive: true });
-  await runProgramOk('javac', compilerArguments(name, classPaths[libraries], classes));
-  return `${classes}:${classPaths[libraries]}`;
-}
-
-/** The arguments of `javac` that compile programs/NAME.java into the folder `classes`. */
-export function compilerArguments(name: string, classPath: string, classes: string): string[] {
   // -implicit:none, because one of Debian's jars has sources that javac would compile too.
-  const options = ['-implicit:none', '-proc:none', '-Xlint:-options'];
-  return [...options, '-d', classes, '-cp', classPath, join(programsDirectory, `${name}.java`)];
+  const options = ['-implicit:none', '-proc:none', '-Xlint:-options', '-d', classes];
+  const source = join(programsDirectory, `${name}.java`);
+  await runProgramOk('javac', [...options, '-cp', classPaths[libraries], source]);
+  return `${classes}:${classPaths[libraries]}`;
 }

@@ -1,6 +1,6 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, lstatSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 /** The root of the repository. This file runs as tests/dist/harness/paths.js. */
@@ -18,14 +18,23 @@ export const runnersPath: string = join(repositoryRoot, 'tests/runners');
 /** The runtimes, compilers and linters that the npm packages are tested with. */
 export const consumersPath: string = join(repositoryRoot, 'tools/release/downloads/consumers');
 
-/** Debian's source package of ZooKeeper, as `.ci/run` unpacks it. */
+/** Debian's source package of ZooKeeper, as `.ci/install-peers` unpacks it. */
 export const zooKeeperSourcePath: string = join(repositoryRoot, '.build/debian/zookeeper');
+
+/** The jars of the reference version of ZooKeeper, as `.ci/install-peers` copies them. */
+export const zooKeeperJarsPath: string = join(repositoryRoot, '.build/peers/zookeeper');
 
 /** The script that starts Meerkat: `meerkat.js server zoo.cfg`. */
 export const meerkatPath: string = join(repositoryRoot, 'packages/cli/bin/meerkat.js');
 
 const temporaryDirectories = new Set<string>();
 process.once('exit', removeTemporaryDirectories);
+
+/** The folder that receives the temporary directories of a test file that has failed. */
+const failuresFolder = process.env.KEEP_FAILED;
+const keptBytesMax = 16 << 20;
+let outputFolder: string | undefined;
+let outputCount = 0;
 
 /** Creates a temporary directory that is deleted at exit, unless KEEP_TEMP is set. */
 export function temporaryDirectory(prefix: string): string {
@@ -34,7 +43,29 @@ export function temporaryDirectory(prefix: string): string {
   return directory;
 }
 
-function removeTemporaryDirectories(): void {
-  if (process.env.KEEP_TEMP !== undefined) return;
-  for (const directory of temporaryDirectories) rmSync(directory, { recursive: true, force: true });
+/** Creates a file for the output of a program, if the files of failed tests are kept. */
+export function outputFile(firstLine: string): string | undefined {
+  if (failuresFolder === undefined) return undefined;
+  outputFolder ??= temporaryDirectory('output');
+  const path = join(outputFolder, `${++outputCount}.log`);
+  writeFileSync(path, firstLine);
+  return path;
+}
+
+function removeTemporaryDirectories(exitCode: number): void {
+  for (const directory of temporaryDirectories) {
+    if (exitCode !== 0 && failuresFolder !== undefined) keep(directory, failuresFolder);
+    if (process.env.KEEP_TEMP === undefined) rmSync(directory, { recursive: true, force: true });
+  }
+}
+
+function keep(directory: string, folder: string): void {
+  const filter = (path: string): boolean => {
+    const stats = lstatSync(path, { throwIfNoEntry: false });
+    return (
+      stats !== undefined && (stats.isFile() ? stats.size <= keptBytesMax : stats.isDirectory())
+    );
+  };
+  const target = join(folder, basename(process.argv[1] ?? '', '.js'), basename(directory));
+  cpSync(directory, target, { recursive: true, filter });
 }

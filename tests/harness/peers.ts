@@ -2,7 +2,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { type TestContext, test } from 'node:test';
-import { consumersPath, runnersPath, zooKeeperSourcePath } from './paths.ts';
+import { consumersPath, runnersPath, zooKeeperJarsPath, zooKeeperSourcePath } from './paths.ts';
 
 /**
  * The programs that the tests use, with their paths as installed by Debian or npm. A test names its
@@ -23,7 +23,6 @@ export type PeerName =
   | 'kazoo-suite'
   | 'c-suite'
   | 'libzookeeper_mt'
-  | 'netty-codec.jar'
   | 'keytool'
   | 'chromium'
   | 'prometheus'
@@ -58,17 +57,18 @@ export const chromiumPath: string = process.env.CHROMIUM ?? '/usr/bin/chromium';
 /** Debian's Python, which has Debian's kazoo, independent of the PATH. */
 export const pythonPath = '/usr/bin/python3';
 
+/** Whether `ZOOKEEPER=3.8` selects Debian's ZooKeeper instead of the reference version. */
+export const isZooKeeper38: boolean = process.env.ZOOKEEPER === '3.8';
+
 /**
- * The class path of ZooKeeper. Its manifest has all dependencies except the two for TLS.
- * slf4j-simple logs to stderr.
+ * The class path of ZooKeeper, with slf4j-simple, which logs to stderr. The manifest of Debian's
+ * jar has all its dependencies except the two for TLS.
  */
-export const zooKeeperClassPath: string = jars(
-  'zookeeper',
-  'zookeeper-jute',
-  'slf4j-simple',
-  'netty-codec',
-  'netty-resolver',
-);
+export const zooKeeperClassPath: string =
+  process.env.ZOOKEEPER_CLASSPATH ??
+  (isZooKeeper38
+    ? jars('zookeeper', 'zookeeper-jute', 'slf4j-simple', 'netty-codec', 'netty-resolver')
+    : `${zooKeeperJarsPath}/*`);
 
 /** The class path of ZooKeeper with Curator's recipes and service discovery. */
 export const curatorClassPath: string = jars(
@@ -89,8 +89,7 @@ const detectors: Record<PeerName, () => boolean> = {
   java: () => runs('java', ['-version']),
   javac: () => runs('javac', ['-version']),
   'zookeeper.jar': () =>
-    existsSync(`${javaLibraries}/zookeeper.jar`) &&
-    existsSync(`${javaLibraries}/zookeeper-jute.jar`),
+    zooKeeperClassPath.split(':').every((path) => existsSync(path.replace(/\*$/, ''))),
   'zkCli.sh': () => existsSync(zkCliPath),
   curator: () => existsSync(`${javaLibraries}/curator-recipes.jar`),
   'curator-x-discovery': () => existsSync(`${javaLibraries}/curator-x-discovery.jar`),
@@ -110,7 +109,6 @@ const detectors: Record<PeerName, () => boolean> = {
     ['make', 'g++'].every((program) => runs(program, ['--version'])),
   libzookeeper_mt: () =>
     existsSync('/usr/include/zookeeper/zookeeper.h') && runs('gcc', ['--version']),
-  'netty-codec.jar': () => existsSync(`${javaLibraries}/netty-codec.jar`),
   chromium: () => existsSync(chromiumPath),
   prometheus: () => ['prometheus', 'promtool'].every((program) => runs(program, ['--version'])),
   keytool: () => runs('keytool', ['-help']),
@@ -182,7 +180,9 @@ export function peerTest(
   const reason = `peer not installed: ${missing.join(', ')}`;
   if (process.env.PEERS === 'required') {
     void test(name, () => {
-      throw new Error(`Cannot run "${name}": ${reason}, and PEERS=required. Install the peer.`);
+      throw new Error(
+        `Cannot run "${name}": ${reason}, and PEERS=required. Install it with .ci/install-peers.`,
+      );
     });
     return;
   }
@@ -213,4 +213,11 @@ function resolves(name: string): boolean {
 
 function runs(command: string, args: readonly string[]): boolean {
   return spawnSync(command, args, { stdio: 'ignore' }).status === 0;
+}
+const quickStart = ['-Xmx512m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'];
+
+/** The arguments of `java` that start ZooKeeper's stock server, without the path of zoo.cfg. */
+export function javaServerArguments(options: readonly string[] = quickStart): string[] {
+  const main = 'org.apache.zookeeper.server.quorum.QuorumPeerMain';
+  return [...options, '-cp', zooKeeperClassPath, main];
 }

@@ -1,26 +1,55 @@
-import { createServer } from 'node:net';
+import { createServer, type Server } from 'node:net';
 
-/** Below the range of ephemeral ports, so that no outgoing connection uses one. */
-const firstPort = 10_000;
-const portCount = 20_000;
-const given = new Set<number>();
-
-/**
- * Returns a free port outside of the range of ephemeral ports, and a different one for each call.
+/*
+ * Each process takes its ports from blocks of its own. It holds a block by listening on the block's
+ * first port until it exits, so the kernel keeps other test processes out, also those of other
+ * clones. The blocks are below the ephemeral ports, so no outgoing connection takes a port between
+ * its choice and the start of its server.
  */
-export async function quietPort(host = '127.0.0.1'): Promise<number> {
+const firstPort = 10_000;
+const blockSize = 100;
+const blockCount = 200;
+
+let nextPort = 0;
+let endPort = 0;
+let lastChoice: Promise<unknown> = Promise.resolve();
+
+/** Returns a port that is free on `host`, and a different one for each call. */
+export function freePort(host = '127.0.0.1'): Promise<number> {
+  const choice = lastChoice.then(() => choosePort(host));
+  lastChoice = choice.catch(() => {});
+  return choice;
+}
+
+async function choosePort(host: string): Promise<number> {
   for (;;) {
-    const port = firstPort + Math.floor(Math.random() * portCount);
-    if (given.has(port) || !(await isFree(port, host))) continue;
-    given.add(port);
-    return port;
+    if (nextPort === endPort) await takeBlock();
+    const port = nextPort++;
+    // Programs other than tests may listen anywhere.
+    const probe = await listen(port, host);
+    if (probe !== undefined) return new Promise((resolve) => probe.close(() => resolve(port)));
   }
 }
 
-function isFree(port: number, host: string): Promise<boolean> {
-  return new Promise((resolve) => {
-    const probe = createServer();
-    probe.once('error', () => resolve(false));
-    probe.listen(port, host, () => probe.close(() => resolve(true)));
+async function takeBlock(): Promise<void> {
+  for (let attempt = 0; attempt < blockCount; attempt++) {
+    const port = firstPort + ((process.pid + attempt) % blockCount) * blockSize;
+    const holder = await listen(port, '127.0.0.1');
+    if (holder === undefined) continue;
+    holder.unref();
+    [nextPort, endPort] = [port + 1, port + blockSize];
+    return;
+  }
+  throw new Error(`Cannot choose a port: all ${blockCount} blocks from ${firstPort} are in use`);
+}
+
+/** Resolves to undefined if the port is in use. */
+function listen(port: number, host: string): Promise<Server | undefined> {
+  return new Promise((resolve, reject) => {
+    const server = createServer((socket) => socket.destroy());
+    server.once('error', (error: NodeJS.ErrnoException) =>
+      error.code === 'EADDRINUSE' ? resolve(undefined) : reject(error),
+    );
+    server.listen(port, host, () => resolve(server));
   });
 }

@@ -8,7 +8,7 @@ import {
   type ZooKeeper,
 } from '@meerkat/client';
 import { type PeerName, peerTest } from '../harness/peers.ts';
-import { defaultTarget, withServer } from '../harness/server-under-test.ts';
+import { defaultTarget, withServer } from '../harness/server-process.ts';
 import { withClients } from '../support/clients.ts';
 
 /*

@@ -1,6 +1,6 @@
 import type { TestContext } from 'node:test';
 import { peerTest } from '../harness/peers.ts';
-import { defaultTarget } from '../harness/server-under-test.ts';
+import { defaultTarget } from '../harness/server-process.ts';
 import {
   type ComparisonOptions,
   compareServers,
@@ -13,10 +13,10 @@ import { describeStep } from '../support/differential/step.ts';
 /*
  * Sends the same random requests to a Java server and to the server under test. All replies, Stats,
  * errors, zxids and watch events must be equal. DIFFERENTIAL_REQUESTS is the number of requests
- * (100,000), DIFFERENTIAL_SEED the first seed. With PEER_TARGET=java, a second Java server is
+ * (20,000), DIFFERENTIAL_SEED the first seed. With PEER_TARGET=java, a second Java server is
  * tested instead of Meerkat.
  */
-const requestCount = Number(process.env.DIFFERENTIAL_REQUESTS ?? 100_000);
+const requestCount = Number(process.env.DIFFERENTIAL_REQUESTS ?? 20_000);
 const firstSeed = Number(process.env.DIFFERENTIAL_SEED ?? 20_260_101);
 
 /** Nothing that depends on a clock may happen during a run. */

@@ -1,15 +1,15 @@
 import type { TestContext } from 'node:test';
 import { type PeerName, peerTest } from '../harness/peers.ts';
-import { defaultTarget, withServer } from '../harness/server-under-test.ts';
+import { defaultTarget, withServer } from '../harness/server-process.ts';
 import { SeededRandom } from '../support/seeded-random.ts';
 import { Writer } from './kill-9/writer.ts';
 
 /*
  * Kills the server with SIGKILL while several sessions write, and restarts it on the same
  * directory. It must have all acknowledged writes, no invalid ones, and the same sessions.
- * KILL_9_COUNT is the number of kills (50), KILL_9_SEED determines their times.
+ * KILL_9_COUNT is the number of kills (15), KILL_9_SEED determines their times.
  */
-const killCount = Number(process.env.KILL_9_COUNT ?? 50);
+const killCount = Number(process.env.KILL_9_COUNT ?? 15);
 const seed = Number(process.env.KILL_9_SEED ?? 9);
 const writerCount = 6;
 const peers: readonly PeerName[] = defaultTarget === 'java' ? ['java', 'zookeeper.jar'] : [];

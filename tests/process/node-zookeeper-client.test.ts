@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createRequire } from 'node:module';
 import { peerTest } from '../harness/peers.ts';
-import { type ServerUnderTest, withServer } from '../harness/server-under-test.ts';
+import { type ServerProcess, withServer } from '../harness/server-process.ts';
 
 /*
  * Tests the npm package node-zookeeper-client, which uses the protocol of ZooKeeper 3.4 and
@@ -174,7 +174,7 @@ peerTest('node-zookeeper-client keeps its session when the server restarts', pee
 );
 
 function withClients(
-  use: (library: Library, client: Client, other: Client, server: ServerUnderTest) => Promise<void>,
+  use: (library: Library, client: Client, other: Client, server: ServerProcess) => Promise<void>,
 ): Promise<void> {
   const library = createRequire(import.meta.url)('node-zookeeper-client') as Library;
   return withServer({}, async (server) => {
@@ -187,7 +187,7 @@ function withClients(
   });
 }
 
-function connect(library: Library, server: ServerUnderTest): Promise<Client> {
+function connect(library: Library, server: ServerProcess): Promise<Client> {
   const client = library.createClient(server.connectString, { sessionTimeout: 10_000 });
   return new Promise((resolve) => {
     client.once('connected', () => resolve(client));

@@ -22,7 +22,7 @@ import {
   type ZnodeCache,
 } from '@meerkat/client/recipes';
 import { type PeerName, peerTest } from '../harness/peers.ts';
-import { defaultTarget, withServer } from '../harness/server-under-test.ts';
+import { defaultTarget, withServer } from '../harness/server-process.ts';
 import { withClients } from '../support/clients.ts';
 
 /* Tests the recipes of our client with several clients on one server. */

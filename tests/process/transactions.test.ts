@@ -6,7 +6,7 @@ import {
   TransactionParticipant,
 } from '@meerkat/client/recipes';
 import { type PeerName, peerTest } from '../harness/peers.ts';
-import { defaultTarget, withServer } from '../harness/server-under-test.ts';
+import { defaultTarget, withServer } from '../harness/server-process.ts';
 import { withClients } from '../support/clients.ts';
 
 /*

@@ -7,7 +7,7 @@ import { runProgramOk } from '../harness/child-processes.ts';
 import { fourLetterWord } from '../harness/four-letter-words.ts';
 import { repositoryRoot, temporaryDirectory } from '../harness/paths.ts';
 import { type PeerName, peerTest } from '../harness/peers.ts';
-import { quietPort } from '../harness/ports.ts';
+import { freePort } from '../harness/ports.ts';
 import { patienceMs, until } from '../harness/until.ts';
 import { request } from '../support/admin/http.ts';
 import { asSuperuser, superuserKey } from '../support/admin/superuser.ts';
@@ -73,7 +73,7 @@ executableTest(
   'TLS runs in an I/O thread, with JKS and PKCS#12 stores',
   ['openssl', 'keytool'],
   async (t, meerkat) => {
-    const secureClientPort = await quietPort();
+    const secureClientPort = await freePort();
     const { port } = await startServer(t, meerkat, {
       ...pki().server.settings('ssl.', 'PKCS12'),
       'ssl.trustStore.location': pki().authority.trustStore('JKS'),
@@ -151,7 +151,7 @@ peerTest(
   async (t) => {
     const meerkat = await Executable.unpack(foreign);
     checkSize(t, meerkat);
-    const port = await quietPort();
+    const port = await freePort();
     const options = ['-DclientPortAddress=127.0.0.1', '-Dadmin.enableServer=false'];
     await meerkat
       .start(t, 'server', ...options, String(port), 'data')
@@ -182,7 +182,7 @@ async function startServer(
   settings: Readonly<Record<string, string | number>> = {},
   dataDir = temporaryDirectory('data'),
 ) {
-  const port = await quietPort();
+  const port = await freePort();
   const lines = Object.entries({
     dataDir,
     clientPort: port,

@@ -1,12 +1,12 @@
 import { connect, type ZooKeeper } from '@meerkat/client';
-import type { ServerUnderTest } from '../harness/server-under-test.ts';
+import type { ServerProcess } from '../harness/server-process.ts';
 
 /**
  * Runs `use` with `count` connected clients and closes them afterwards. Their session timeout is
  * long enough for a restart of the server on a busy machine.
  */
 export async function withClients<T>(
-  server: ServerUnderTest,
+  server: ServerProcess,
   count: number,
   use: (...clients: ZooKeeper[]) => Promise<T>,
 ): Promise<T> {

@@ -2,13 +2,13 @@ import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { track } from '../harness/child-processes.ts';
 import { javaArguments } from '../harness/java-programs.ts';
-import type { ServerUnderTest } from '../harness/server-under-test.ts';
+import type { ServerProcess } from '../harness/server-process.ts';
 
 /**
  * Runs TreeMaker.java, which creates nodes of all kinds under `/name`. Kills the server while one
  * of the two sessions is open, so that sessions and ephemeral nodes are also on disk.
  */
-export async function makeTreeAndKill(server: ServerUnderTest, name: string): Promise<void> {
+export async function makeTreeAndKill(server: ServerProcess, name: string): Promise<void> {
   const args = await javaArguments('TreeMaker');
   const maker = track(
     spawn('java', [...args, server.connectString, name], { stdio: ['pipe', 'pipe', 'inherit'] }),

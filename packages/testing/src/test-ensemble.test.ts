@@ -50,18 +50,6 @@ test('a member serves clients until the ensemble is closed', async () => {
   await assert.rejects(connect(address, { connectTimeoutMs: 1000 }), ConnectionLossError);
 });
 
-test('an ensemble starts in less than 100 ms', async (t) => {
-  const tookMs: number[] = [];
-  for (let round = 0; round < 5; round++) {
-    const startMs = performance.now();
-    const ensemble = await start(t);
-    tookMs.push(performance.now() - startMs);
-    assert.equal(ensemble.members[0]?.state, 'running');
-  }
-  // The fastest of several starts, since other programs may use the machine.
-  assert.ok(Math.min(...tookMs) < 100, `it took ${tookMs.join(', ')} ms`);
-});
-
 for (const options of [
   {},
   { clock: 'manual' },

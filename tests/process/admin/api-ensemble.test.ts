@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import type { ChangesPage, Znode } from '@meerkat/api';
 import { connect } from '@meerkat/client';
-import type { EnsembleMember } from '../../harness/ensemble-member.ts';
+import type { ServerProcess } from '../../harness/server-process.ts';
 import { startAdminEnsemble } from '../../support/admin/admin-servers.ts';
 import { ApiUser, accepted, refused } from '../../support/admin/api-user.ts';
 import { EventReader } from '../../support/admin/event-reader.ts';
@@ -14,7 +14,7 @@ test('the API of an ensemble shows each committed change, and no other', async (
   // The leader keeps its role while its followers are paused.
   const config = { 'admin.writes': 'open', syncLimit: 240 };
   const { ensemble, urlOf } = await startAdminEnsemble(t, { config });
-  const apiOf = ({ id }: EnsembleMember): ApiUser => new ApiUser(urlOf(id));
+  const apiOf = ({ id }: ServerProcess): ApiUser => new ApiUser(urlOf(id));
   const leader = await ensemble.leader();
   const [one, other] = ensemble.members.filter((member) => member !== leader);
   assert.ok(one !== undefined && other !== undefined);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { copyFileSync, readFileSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
 import { peerTest } from '../../harness/peers.ts';
-import { quietPort } from '../../harness/ports.ts';
+import { freePort } from '../../harness/ports.ts';
 import { until } from '../../harness/until.ts';
 import { startAdminServer } from '../../support/admin/admin-servers.ts';
 import { request } from '../../support/admin/http.ts';
@@ -85,7 +85,7 @@ peerTest("a certificate of the members' authority is no identity", ['openssl'], 
 
 peerTest('the HTTPS port for Prometheus needs a certificate by default', ['openssl'], async (t) => {
   const authority = new TestAuthority();
-  const port = await quietPort();
+  const port = await freePort();
   await start(t, {
     ...authority.issue('server').settings('metricsProvider.ssl.'),
     'metricsProvider.className':

@@ -8,8 +8,8 @@ import type { Worker } from 'node:worker_threads';
 import { connect } from '@meerkat/client';
 import { readConfigurationFile, silentLog, startServer } from '@meerkat/server';
 import { isServing } from '../../harness/four-letter-words.ts';
-import { MeerkatProcess } from '../../harness/meerkat-process.ts';
 import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
+import { RunningProgram } from '../../harness/running-program.ts';
 import { until } from '../../harness/until.ts';
 import { request } from '../../support/admin/http.ts';
 
@@ -29,8 +29,8 @@ function configure(lines: readonly string[]): string {
   return join(directory, 'zoo.cfg');
 }
 
-function run(t: TestContext, lines: readonly string[], options: string[] = []): MeerkatProcess {
-  const server = new MeerkatProcess(['server', ...options, configure(lines)], repositoryRoot);
+function run(t: TestContext, lines: readonly string[], options: string[] = []): RunningProgram {
+  const server = new RunningProgram(['server', ...options, configure(lines)], repositoryRoot);
   t.after(() => server.close());
   return server;
 }

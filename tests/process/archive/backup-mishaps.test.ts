@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { appendFileSync, cpSync, readdirSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { peerTest } from '../../harness/peers.ts';
-import { withServer } from '../../harness/server-under-test.ts';
+import { withServer } from '../../harness/server-process.ts';
 import { ArchiverProcess } from '../../support/archive/backup-commands.ts';
 import { meerkat, refusal, visit } from '../../support/archive/restore-commands.ts';
 

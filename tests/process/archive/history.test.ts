@@ -6,7 +6,7 @@ import { gzipSync } from 'node:zlib';
 import { formatZxid } from '@meerkat/protocol';
 import { runProgram } from '../../harness/child-processes.ts';
 import { meerkatPath, temporaryDirectory } from '../../harness/paths.ts';
-import { ServerUnderTest } from '../../harness/server-under-test.ts';
+import { ServerProcess } from '../../harness/server-process.ts';
 import { until } from '../../harness/until.ts';
 import { aclFor } from '../../support/admin/api-user.ts';
 import { ArchiverProcess, backup } from '../../support/archive/backup-commands.ts';
@@ -14,7 +14,7 @@ import { connectFrom } from '../../support/console/sample-data.ts';
 
 test('the history commands explain the files of a running server', async (suite) => {
   const config = { snapCount: 20, maxSessionTimeout: 60_000 };
-  const server = await ServerUnderTest.start({ target: 'meerkat', config });
+  const server = await ServerProcess.start({ target: 'meerkat', config });
   suite.after(() => server.stop());
   const zooCfg = join(server.directory, 'zoo.cfg');
   const folder = join(server.dataDirectory, 'history');

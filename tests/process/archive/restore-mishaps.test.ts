@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { formatZxid } from '@meerkat/protocol';
 import { runProgram } from '../../harness/child-processes.ts';
 import { meerkatPath, temporaryDirectory } from '../../harness/paths.ts';
-import { withServer } from '../../harness/server-under-test.ts';
+import { withServer } from '../../harness/server-process.ts';
 import { meerkat, refusal, visit } from '../../support/archive/restore-commands.ts';
 import { createZnodes } from '../../support/archive/stored-backup.ts';
 

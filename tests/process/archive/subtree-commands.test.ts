@@ -11,11 +11,11 @@ import { formatZxid } from '@meerkat/protocol';
 import { PlanFolder } from '#packages/cli/dist/operations/subtree/plan-folder.js';
 import { runProgram, track } from '../../harness/child-processes.ts';
 import { meerkatPath, temporaryDirectory } from '../../harness/paths.ts';
-import { ServerUnderTest } from '../../harness/server-under-test.ts';
+import { ServerProcess } from '../../harness/server-process.ts';
 import { superuserKey } from '../../support/admin/superuser.ts';
 import { EditedTree } from '../../support/archive/edited-tree.ts';
 
-const server = await ServerUnderTest.start({ target: 'meerkat', config: superuserKey });
+const server = await ServerProcess.start({ target: 'meerkat', config: superuserKey });
 const root = await EditedTree.open(server);
 const { zk } = root;
 const env = {

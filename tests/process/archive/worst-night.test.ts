@@ -5,8 +5,8 @@ import { test } from 'node:test';
 import { creatorAllAcl } from '@meerkat/client';
 import { runProgramOk } from '../../harness/child-processes.ts';
 import { Ensemble } from '../../harness/ensemble.ts';
-import type { EnsembleMember } from '../../harness/ensemble-member.ts';
 import { meerkatPath, repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
+import type { ServerProcess } from '../../harness/server-process.ts';
 import { digestOf } from '../../soak/security/access/wire-client.ts';
 import { backup, configurationOf } from '../../support/archive/backup-commands.ts';
 import { EditedTree, untilLogged } from '../../support/archive/edited-tree.ts';
@@ -31,17 +31,16 @@ class Reader {
   }
 
   /** Runs the next block on each member, with `value` as its zxid or store. Returns the output. */
-  async runNext(members: readonly EnsembleMember[], value = ''): Promise<string> {
+  async runNext(members: readonly ServerProcess[], value = ''): Promise<string> {
     const block =
       this.#blocks.shift()?.replaceAll(/0x\w+|s3:\S+/g, `'${value}'`) ??
       assert.fail('the page has ended');
     const start = `meerkat() { '${process.execPath}' '${meerkatPath}' "$@"; }\n${this.#signIn}`;
     let output = '';
-    for (const { connectString, place } of members) {
+    for (const { connectString, directory } of members) {
       const script = start + block.replaceAll('zk1:2181', connectString);
-      output += (
-        await runProgramOk('sh', ['-ec', script], { cwd: place.directory, env: this.#env })
-      ).stdout;
+      output += (await runProgramOk('sh', ['-ec', script], { cwd: directory, env: this.#env }))
+        .stdout;
     }
     return output;
   }

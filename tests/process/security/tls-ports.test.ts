@@ -4,7 +4,7 @@ import { connect, type Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { connect as connectTls, TLSSocket } from 'node:tls';
 import { peerTest } from '../../harness/peers.ts';
-import { quietPort } from '../../harness/ports.ts';
+import { freePort } from '../../harness/ports.ts';
 import { until } from '../../harness/until.ts';
 import { ask, pki, TlsServer } from '../../support/security/tls-server.ts';
 
@@ -48,7 +48,7 @@ async function openSilent(server: TlsServer, count: number, bytes: Uint8Array): 
 }
 
 async function memberAddress(): Promise<string> {
-  return `127.0.0.1:${await quietPort()}:${await quietPort()}`;
+  return `127.0.0.1:${await freePort()}:${await freePort()}`;
 }
 
 peerTest(
@@ -184,7 +184,7 @@ peerTest(
   ['openssl'],
   async (t) => {
     const member = await memberAddress();
-    const [first, second, plain] = [await quietPort(), await quietPort(), await quietPort()];
+    const [first, second, plain] = [await freePort(), await freePort(), await freePort()];
     const server = await TlsServer.start(t, {
       ...noPlainPort,
       ...noSecurePort,

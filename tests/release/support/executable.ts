@@ -2,8 +2,8 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { runProgramOk } from '../../harness/child-processes.ts';
-import { MeerkatProcess } from '../../harness/meerkat-process.ts';
 import { temporaryDirectory } from '../../harness/paths.ts';
+import { RunningProgram } from '../../harness/running-program.ts';
 import { artifactsOf } from './artifacts.ts';
 
 /** The names of the processors in QEMU and in Debian's libraries for cross-compiling. */
@@ -49,8 +49,8 @@ export class Executable {
   }
 
   /** Starts a command, which is stopped with the test. */
-  start(t: TestContext, ...args: string[]): MeerkatProcess {
-    const started = new MeerkatProcess(args, this.folder, ['env', ...this.#envArguments]);
+  start(t: TestContext, ...args: string[]): RunningProgram {
+    const started = new RunningProgram(args, this.folder, ['env', ...this.#envArguments]);
     t.after(() => started.close());
     t.diagnostic(`started: meerkat ${args.join(' ')}`);
     return started;

@@ -5,7 +5,7 @@ import { type TestContext, test } from 'node:test';
 import type { SignInState } from '@meerkat/api';
 import { temporaryDirectory } from '../../harness/paths.ts';
 import { peerTest } from '../../harness/peers.ts';
-import { quietPort } from '../../harness/ports.ts';
+import { freePort } from '../../harness/ports.ts';
 import { adminKeys, startAdminServer } from '../../support/admin/admin-servers.ts';
 import { ApiUser, accepted, digestId, refused } from '../../support/admin/api-user.ts';
 import { pki, TlsServer } from '../../support/security/tls-server.ts';
@@ -47,7 +47,7 @@ peerTest(
   'a server with only a TLS port needs a certificate over HTTP too',
   ['openssl'],
   async (t) => {
-    const port = await quietPort();
+    const port = await freePort();
     await TlsServer.start(t, {
       ...permissive,
       ...adminKeys(port),
@@ -72,7 +72,7 @@ peerTest(
   'a plain client port on loopback does not spare remote visitors the certificate',
   ['openssl'],
   async (t) => {
-    const port = await quietPort();
+    const port = await freePort();
     await TlsServer.start(t, {
       ...permissive,
       ...adminKeys(port),

@@ -1,11 +1,10 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import type { ClusterSettings, MemberStorage } from '@meerkat/api';
 import { connect } from '@meerkat/client';
 import { Ensemble } from '../../harness/ensemble.ts';
 import { peerTest } from '../../harness/peers.ts';
-import { quietPort } from '../../harness/ports.ts';
+import { freePort } from '../../harness/ports.ts';
 import { until } from '../../harness/until.ts';
 import { startAdminEnsemble, startAdminServer } from '../../support/admin/admin-servers.ts';
 import { safeToStop, untilCluster, untilStopAnswer } from '../../support/admin/cluster-answers.ts';
@@ -107,14 +106,13 @@ peerTest(
   'members without a plain client address are asked at their admin ports',
   ['java', 'zookeeper.jar'],
   async (t) => {
-    const port = await quietPort();
+    const port = await freePort();
     const ensemble = await Ensemble.of(t, {
       voters: ['meerkat', 'java', 'meerkat'],
       hasOwnHosts: true,
       config: { 'admin.enableServer': 'true', 'admin.serverPort': port, syncLimit: 60 },
     });
-    for (const { id, place } of ensemble.members) {
-      const file = join(place.directory, 'zoo.cfg');
+    for (const { id, configPath: file } of ensemble.members) {
       const text = `${readFileSync(file, 'utf8')}admin.serverAddress=127.0.1.${id}\n`;
       writeFileSync(file, id === 1 ? text.replace(/^server\.[23]=.*/gm, '$&;;2281') : text);
     }

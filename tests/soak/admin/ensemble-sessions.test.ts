@@ -29,7 +29,7 @@ test('each member says as much about a session as it can know', async (t) => {
   assert.ok(home !== undefined && other !== undefined);
 
   await t.test('without cons, a client of another member is not called disconnected', async (t) => {
-    const { id } = await openSilent(t, home.place.clientPort);
+    const { id } = await openSilent(t, home.port);
     await ensemble.untilEqual();
     const list = await getApi<SessionList>(urlOf(leader.id), '/sessions');
     const session = list.sessions.find((each) => each.id === id);
@@ -44,7 +44,7 @@ test('each member says as much about a session as it can know', async (t) => {
   });
 
   await t.test("only the leader and the client's member know the time of silence", async (t) => {
-    const { id } = await openSilent(t, home.place.clientPort, 4000);
+    const { id } = await openSilent(t, home.port, 4000);
     const at = async (member: { id: number }) =>
       (await untilEnded(urlOf(member.id), id)).explanation;
     assert.match(await at(home), /it was silent for .* Its connection was still open/);
@@ -57,7 +57,7 @@ test('each member says as much about a session as it can know', async (t) => {
   });
 
   await t.test("a follower recognises its client's closeSession with the cxid 0", async (t) => {
-    const { raw, id } = await openSilent(t, home.place.clientPort);
+    const { raw, id } = await openSilent(t, home.port);
     raw.send(encodeRequest(0, OpCode.closeSession));
     for (const member of [home, leader])
       assert.equal((await untilEnded(urlOf(member.id), id)).endedBy, 'client');
@@ -79,7 +79,7 @@ for (const role of ['leader', 'follower'] as const) {
       });
       const java = started.ensemble.member(role === 'leader' ? 2 : 1);
       await java.untilMode(role);
-      const { raw, id } = await openSilent(t, java.place.clientPort);
+      const { raw, id } = await openSilent(t, java.port);
       await started.ensemble.untilEqual();
       const untilState = (state: string) =>
         until(`the session is ${state}`, async () => {
@@ -96,7 +96,7 @@ for (const role of ['leader', 'follower'] as const) {
 }
 
 async function closeEach(t: TestContext, { ensemble, urlOf }: AdminEnsemble): Promise<void> {
-  const ours = ensemble.members.filter(({ kind }) => kind === 'meerkat');
+  const ours = ensemble.members.filter(({ target }) => target === 'meerkat');
   const clients: ZooKeeper[] = [];
   for (const asked of ours) {
     for (const home of ensemble.members) {

@@ -8,7 +8,7 @@ import { runProgram, runProgramOk, track } from '../../harness/child-processes.t
 import { isServing } from '../../harness/four-letter-words.ts';
 import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
 import { peerTest, zooKeeperClassPath } from '../../harness/peers.ts';
-import { quietPort } from '../../harness/ports.ts';
+import { freePort } from '../../harness/ports.ts';
 import { until } from '../../harness/until.ts';
 
 /* Runs the scripts of the image with the variables of the Dockerfile, without a container. */
@@ -72,7 +72,7 @@ class Container {
 }
 
 async function memberLine(id: number, port: number): Promise<string> {
-  return `server.${id}=127.0.0.1:${await quietPort()}:${await quietPort()};127.0.0.1:${port}`;
+  return `server.${id}=127.0.0.1:${await freePort()}:${await freePort()};127.0.0.1:${port}`;
 }
 
 peerTest('the default files are those of the official image', peers, async () => {
@@ -131,7 +131,7 @@ peerTest(
   'Meerkat continues on the volumes of a Java server, with its system properties',
   [...peers, 'java', 'zookeeper.jar'],
   async (t) => {
-    const port = await quietPort();
+    const port = await freePort();
     const container = new Container({
       ZOO_SERVERS: await memberLine(1, port),
       ZOO_ADMINSERVER_ENABLED: 'false',
@@ -160,14 +160,14 @@ peerTest(
 );
 
 peerTest('ZOO_MY_ID and ZOO_SERVERS form an ensemble', peers, async (t) => {
-  const ports = [await quietPort(), await quietPort()];
+  const ports = [await freePort(), await freePort()];
   const lines = await Promise.all(ports.map((port, i) => memberLine(i + 1, port)));
   const modes = ports.map(async (port, i) => {
     const container = new Container({
       ZOO_MY_ID: String(i + 1),
       ZOO_SERVERS: lines.join(' '),
       ZOO_SYNC_LIMIT: '30',
-      ZOO_CFG_EXTRA: `admin.serverAddress=127.0.0.1 admin.serverPort=${await quietPort()}`,
+      ZOO_CFG_EXTRA: `admin.serverAddress=127.0.0.1 admin.serverPort=${await freePort()}`,
     });
     await container.start(t, port);
     return (await container.exec('zkServer.sh', 'status')).stdout;

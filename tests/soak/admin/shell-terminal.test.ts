@@ -4,7 +4,7 @@ import { connect } from '@meerkat/client';
 import { runProgram, runProgramOk } from '../../harness/child-processes.ts';
 import { meerkatPath } from '../../harness/paths.ts';
 import { peerTest } from '../../harness/peers.ts';
-import { ServerUnderTest } from '../../harness/server-under-test.ts';
+import { ServerProcess } from '../../harness/server-process.ts';
 import { startAdminServer } from '../../support/admin/admin-servers.ts';
 import { PseudoTerminal } from '../../support/admin/pseudo-terminal.ts';
 
@@ -13,7 +13,7 @@ const [ctrlC, ctrlD] = ['\x03', '\x04'];
 const EDITOR = 'printf "text: "; head -n 1 >';
 
 /** Creates a setting and a lock with a waiter. Stops the server after the test. */
-async function prepare(t: TestContext, server: ServerUnderTest) {
+async function prepare(t: TestContext, server: ServerProcess) {
   const zk = await connect(server.connectString);
   t.after(() => zk.close().then(() => server.kill()));
   await zk.create('/app/config', '{"pool":20}', { parents: 'persistent' });
@@ -88,7 +88,7 @@ peerTest(
   ['java', 'zookeeper.jar'],
   async (t) => {
     const [java, meerkat] = await Promise.all([
-      ServerUnderTest.start({ target: 'java' }),
+      ServerProcess.start({ target: 'java' }),
       startAdminServer(),
     ]);
     t.after(() => meerkat.server.kill());

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from '@meerkat/client';
-import type { EnsembleMember } from '../../harness/ensemble-member.ts';
 import { peerTest } from '../../harness/peers.ts';
+import type { ServerProcess } from '../../harness/server-process.ts';
 import { until } from '../../harness/until.ts';
 import { startAdminEnsemble } from '../../support/admin/admin-servers.ts';
 import { safeToStop, untilCluster, untilStopAnswer } from '../../support/admin/cluster-answers.ts';
@@ -23,8 +23,8 @@ peerTest('members that are slow or cut off are recognised', [], async (t) => {
   assert.ok(healthy && first && second && third);
   const url = urlOf(healthy.id);
   const leaderPort = Number(/^quorumPort=(\d+)/m.exec(await leader.word('conf'))?.[1]);
-  const handicap = ({ place }: EnsembleMember, content: Handicap): void => {
-    const file = join(place.directory, 'handicap.json');
+  const handicap = ({ directory }: ServerProcess, content: Handicap): void => {
+    const file = join(directory, 'handicap.json');
     writeFileSync(`${file}.new`, JSON.stringify({ ...content, leaderPort }));
     renameSync(`${file}.new`, file);
   };

@@ -5,7 +5,7 @@ import { Mutex } from '@meerkat/client/recipes';
 import { runProgram } from '../../harness/child-processes.ts';
 import { meerkatPath } from '../../harness/paths.ts';
 import { peerTest } from '../../harness/peers.ts';
-import { quietPort } from '../../harness/ports.ts';
+import { freePort } from '../../harness/ports.ts';
 import { until } from '../../harness/until.ts';
 import { startAdminEnsemble, startAdminServer } from '../../support/admin/admin-servers.ts';
 import { PseudoTerminal } from '../../support/admin/pseudo-terminal.ts';
@@ -57,7 +57,7 @@ test('meerkat sessions closes a session, and explains it in the words of the API
 test('a script can tell "no" from "no answer"', async () => {
   assert.equal((await meerkat('sessions 0x1')).code, 1);
   assert.equal((await meerkat('status --can-stopp')).code, 3);
-  const { code, stdout, stderr } = await meerkat(`status --json -u 127.0.0.1:${await quietPort()}`);
+  const { code, stdout, stderr } = await meerkat(`status --json -u 127.0.0.1:${await freePort()}`);
   assert.deepEqual(
     [code, stdout, (JSON.parse(stderr) as ErrorBody).code],
     [3, '', 'CONNECTIONLOSS'],

@@ -12,17 +12,17 @@ import { connect } from '@meerkat/client';
 import { asZxid } from '@meerkat/protocol';
 import { runProgram, runProgramOk } from '../../harness/child-processes.ts';
 import { Ensemble } from '../../harness/ensemble.ts';
-import type { EnsembleMember } from '../../harness/ensemble-member.ts';
 import { meerkatPath, temporaryDirectory } from '../../harness/paths.ts';
 import { peerTest } from '../../harness/peers.ts';
-import { quietPort } from '../../harness/ports.ts';
+import { freePort } from '../../harness/ports.ts';
+import type { ServerProcess } from '../../harness/server-process.ts';
 import { until } from '../../harness/until.ts';
 import { backup, configurationOf } from '../../support/archive/backup-commands.ts';
 import { untilLogged } from '../../support/archive/edited-tree.ts';
 import { assertSameAsJava, type ToolRun } from '../../support/archive/java-file-tools.ts';
 
-async function enableAdminServer(member: EnsembleMember): Promise<string> {
-  const port = await quietPort();
+async function enableAdminServer(member: ServerProcess): Promise<string> {
+  const port = await freePort();
   const keys = ['enableServer=true', 'serverAddress=127.0.0.1', `serverPort=${port}`];
   appendFileSync(configurationOf(member), keys.map((key) => `admin.${key}\n`).join(''));
   return `http://127.0.0.1:${port}`;
@@ -136,7 +136,7 @@ peerTest('the doctor finds a full log disk', ['overlay-root'], async () => {
   mkdirSync(join(cwd, 'logs'));
   writeFileSync(
     join(cwd, 'zoo.cfg'),
-    `dataDir=.\ndataLogDir=logs\nclientPort=${await quietPort()}\n`,
+    `dataDir=.\ndataLogDir=logs\nclientPort=${await freePort()}\n`,
   );
   const script = 'mount -t tmpfs -o size=1m none logs && head -c 1M /dev/zero > logs/other && "$@"';
   const command = [process.execPath, meerkatPath, 'doctor', 'zoo.cfg'];

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { MarshallingError } from '@meerkat/client';
 import { Ensemble } from '../../harness/ensemble.ts';
-import type { EnsembleMember } from '../../harness/ensemble-member.ts';
 import { peerTest } from '../../harness/peers.ts';
+import type { ServerProcess } from '../../harness/server-process.ts';
 import { superuserKey } from '../../support/admin/superuser.ts';
 import { EditedTree } from '../../support/archive/edited-tree.ts';
 
 const config = { ...superuserKey, syncLimit: 60, initLimit: 60 };
 
 /** Deletes a queue, restores it through a member, and returns its numbers on each member. */
-async function restoredNumbers(ensemble: Ensemble, through: EnsembleMember, path: string) {
+async function restoredNumbers(ensemble: Ensemble, through: ServerProcess, path: string) {
   await using editor = await EditedTree.open(through);
   const { zk } = editor;
   await zk.create(path);
@@ -43,7 +43,7 @@ peerTest('a Java follower forwards and applies a raise', ['java', 'zookeeper.jar
   await ensemble.start(2);
   for (const member of ensemble.members) {
     assert.deepEqual(
-      await restoredNumbers(ensemble, member, `/${member.kind}`),
+      await restoredNumbers(ensemble, member, `/${member.target}`),
       Array(2).fill('version 7, cversion 15'),
     );
   }
@@ -62,7 +62,7 @@ peerTest(
         MarshallingError,
       );
       assert.deepEqual(
-        await restoredNumbers(ensemble, member, `/${member.kind}`),
+        await restoredNumbers(ensemble, member, `/${member.target}`),
         Array(2).fill('version 0, cversion 15'),
       );
     }

@@ -12,7 +12,7 @@ import { formatZxid } from '@meerkat/protocol';
 import { Ensemble } from '../../harness/ensemble.ts';
 import { temporaryDirectory } from '../../harness/paths.ts';
 import { peerTest } from '../../harness/peers.ts';
-import { withServer } from '../../harness/server-under-test.ts';
+import { withServer } from '../../harness/server-process.ts';
 import { ArchiverProcess, configurationOf } from '../../support/archive/backup-commands.ts';
 import { meerkat, printedOptions, refusal, visit } from '../../support/archive/restore-commands.ts';
 

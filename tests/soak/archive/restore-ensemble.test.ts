@@ -65,7 +65,7 @@ peerTest(
         await restoreAll(toGood, [javaClients, kazooClient]);
         assert.equal(await valueOn(2), 'good');
         assert.equal(await visit(ensemble, (zk) => zk.exists('/app/lock')), null);
-        ensemble.member(3).kind = 'java';
+        ensemble.member(3).target = 'java';
         await restoreAll(['--source', store, '--back', '--apply'], [javaClients, kazooClient]);
         assert.equal(await valueOn(3), 'bad');
       }),

@@ -11,11 +11,11 @@ import {
   writeParts,
 } from '@meerkat/archive';
 import { creatorAllAcl, NoAuthError } from '@meerkat/client';
-import { ServerUnderTest } from '../../harness/server-under-test.ts';
+import { ServerProcess } from '../../harness/server-process.ts';
 import { superuserKey } from '../../support/admin/superuser.ts';
 import { EditedTree, problems } from '../../support/archive/edited-tree.ts';
 
-const server = await ServerUnderTest.start({
+const server = await ServerProcess.start({
   target: 'meerkat',
   config: { ...superuserKey, forceSync: 'no' },
 });

@@ -3,7 +3,7 @@ import { after, test } from 'node:test';
 import { subtreeAt } from '@meerkat/archive';
 import { type Acl, creatorAllAcl, openAcl, parsePerms } from '@meerkat/client';
 import { openSource } from '#packages/cli/dist/operations/source/open-source.js';
-import { ServerUnderTest } from '../../harness/server-under-test.ts';
+import { ServerProcess } from '../../harness/server-process.ts';
 import { superuserKey } from '../../support/admin/superuser.ts';
 import { EditedTree, problems } from '../../support/archive/edited-tree.ts';
 
@@ -13,7 +13,7 @@ const config = {
   enforceQuota: 'true',
   'znode.container.checkIntervalMs': 3_600_000,
 };
-const server = await ServerUnderTest.start({ target: 'meerkat', config });
+const server = await ServerProcess.start({ target: 'meerkat', config });
 const root = await EditedTree.open(server);
 const ann = await EditedTree.open(server, 'ann:a');
 const { zk } = root;

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { creatorAllAcl, openAcl } from '@meerkat/client';
-import { ServerUnderTest } from '../../harness/server-under-test.ts';
+import { ServerProcess } from '../../harness/server-process.ts';
 import { superuserKey } from '../../support/admin/superuser.ts';
 import { EditedTree, problems } from '../../support/archive/edited-tree.ts';
 
-const server = await ServerUnderTest.start({ target: 'meerkat', config: superuserKey });
+const server = await ServerProcess.start({ target: 'meerkat', config: superuserKey });
 const root = await EditedTree.open(server);
 const { zk } = root;
 after(async () => {

@@ -1,11 +1,10 @@
 import assert from 'node:assert/strict';
 import { appendFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { connect } from '@meerkat/client';
 import { Ensemble } from '../../harness/ensemble.ts';
-import type { EnsembleMember } from '../../harness/ensemble-member.ts';
 import { javaArguments } from '../../harness/java-programs.ts';
 import { peerTest } from '../../harness/peers.ts';
+import type { ServerProcess } from '../../harness/server-process.ts';
 import { Partner } from '../../support/partner.ts';
 
 const sessionTimeoutMs = 600_000;
@@ -21,17 +20,17 @@ peerTest(
       ensemble.member(2),
       ensemble.member(3),
     ];
-    appendFileSync(join(silent.place.directory, 'zoo.cfg'), 'watchReplay=off\n');
+    appendFileSync(silent.configPath, 'watchReplay=off\n');
     const [java] = await Promise.all([javaArguments('RecursiveWatcher'), ensemble.start(3)]);
     const own = await connect(leader.connectString, { sessionTimeoutMs });
     t.after(() => own.close());
     const stream = await own.watch('/');
 
-    await Partner.with('java', [...java, `${leader.place.clientPort}`, '/'], async (watcher) => {
+    await Partner.with('java', [...java, `${leader.port}`, '/'], async (watcher) => {
       await ensemble.untilEqual();
       await fail(ensemble, leader);
       const expected = await makeChanges(replaying);
-      assert.deepEqual((await watcher.ask(replaying.place.clientPort)).split(','), expected);
+      assert.deepEqual((await watcher.ask(replaying.port)).split(','), expected);
 
       own.updateServerList(replaying.connectString);
       await own.connected();
@@ -45,20 +44,20 @@ peerTest(
       await ensemble.untilServing();
       await fail(ensemble, replaying);
       await makeChanges(silent);
-      assert.equal(await watcher.ask(silent.place.clientPort), '');
+      assert.equal(await watcher.ask(silent.port), '');
     });
   },
 );
 
 /** Kills a member, and waits until the others serve without it. */
-async function fail(ensemble: Ensemble, member: EnsembleMember): Promise<void> {
+async function fail(ensemble: Ensemble, member: ServerProcess): Promise<void> {
   await member.kill();
   await ensemble.leader();
   await ensemble.untilServing();
 }
 
 /** Makes 1,000 changes, and returns their events as Java names them. */
-async function makeChanges(member: EnsembleMember): Promise<string[]> {
+async function makeChanges(member: ServerProcess): Promise<string[]> {
   const zk = await connect(member.connectString, { sessionTimeoutMs });
   const paths = Array.from({ length: 250 }, (_, index) => `/n${index}`);
   const change = (path: string) => [

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { runProgram, runProgramOk } from '../../harness/child-processes.ts';
 import { programsDirectory, temporaryDirectory } from '../../harness/paths.ts';
 import { peerTest } from '../../harness/peers.ts';
-import { withServer } from '../../harness/server-under-test.ts';
+import { withServer } from '../../harness/server-process.ts';
 import { assertChecks } from '../../support/checks.ts';
 
 /* ZooKeeper's C client, libzookeeper_mt. */

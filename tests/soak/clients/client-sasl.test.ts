@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { AuthFailedError, connect, NoAuthError, SaslError, type ZooKeeper } from '@meerkat/client';
 import { temporaryDirectory } from '../../harness/paths.ts';
 import { type PeerName, peerTest } from '../../harness/peers.ts';
-import { type ServerUnderTest, withServer } from '../../harness/server-under-test.ts';
+import { type ServerProcess, withServer } from '../../harness/server-process.ts';
 
 /*
  * Tests the client's SASL authentication (DIGEST-MD5) with a Java server, which reads its users
@@ -82,7 +82,7 @@ peerTest('a server without users is reported', peers, () =>
 );
 
 async function withClient(
-  server: ServerUnderTest,
+  server: ServerProcess,
   username: string,
   password: string,
   use: (zk: ZooKeeper) => Promise<void>,
@@ -97,7 +97,7 @@ async function withClient(
 
 async function withSaslServer(
   systemProperties: Readonly<Record<string, string>>,
-  use: (server: ServerUnderTest) => Promise<void>,
+  use: (server: ServerProcess) => Promise<void>,
 ): Promise<void> {
   const jaas = join(temporaryDirectory('sasl'), 'jaas.conf');
   const users = String.raw`user_bob="bobs \"secret\", \\ ü" user_小王="密码"`;

@@ -7,7 +7,8 @@ import { connect, NoAuthError, type TlsOptions, type ZooKeeper } from '@meerkat/
 import { runProgramOk } from '../../harness/child-processes.ts';
 import { temporaryDirectory } from '../../harness/paths.ts';
 import { hasPeer, type PeerName, peerTest } from '../../harness/peers.ts';
-import { freePort, type ServerUnderTest, withServer } from '../../harness/server-under-test.ts';
+import { freePort } from '../../harness/ports.ts';
+import { type ServerProcess, withServer } from '../../harness/server-process.ts';
 import { until } from '../../harness/until.ts';
 
 /*
@@ -15,7 +16,7 @@ import { until } from '../../harness/until.ts';
  * certificates in all formats.
  */
 
-const peers: PeerName[] = ['java', 'zookeeper.jar', 'netty-codec.jar', 'openssl', 'keytool'];
+const peers: PeerName[] = ['java', 'zookeeper.jar', 'openssl', 'keytool'];
 const passphrase = 'changeit';
 let keys = '';
 
@@ -160,7 +161,7 @@ async function withClient(
  */
 async function withSecureServer(
   clientAuth: 'require' | 'none',
-  use: (connectString: string, server: ServerUnderTest) => Promise<void>,
+  use: (connectString: string, server: ServerProcess) => Promise<void>,
 ): Promise<void> {
   const port = await freePort();
   const netty = 'org.apache.zookeeper.server.NettyServerCnxnFactory';

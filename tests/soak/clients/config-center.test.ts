@@ -4,7 +4,7 @@ import { connect, fileStore, open } from '@meerkat/client';
 import { ConfigCenter, type StandardSchema } from '@meerkat/client/recipes';
 import { temporaryDirectory } from '../../harness/paths.ts';
 import { type PeerName, peerTest } from '../../harness/peers.ts';
-import { defaultTarget, withServer } from '../../harness/server-under-test.ts';
+import { defaultTarget, withServer } from '../../harness/server-process.ts';
 import { withClients } from '../../support/clients.ts';
 
 /* Tests the configuration centre with both servers and a local fallback file. */

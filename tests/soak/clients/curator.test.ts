@@ -1,7 +1,7 @@
 import { runProgram } from '../../harness/child-processes.ts';
 import { javaArguments } from '../../harness/java-programs.ts';
 import { peerTest } from '../../harness/peers.ts';
-import { withServer } from '../../harness/server-under-test.ts';
+import { withServer } from '../../harness/server-process.ts';
 import { assertChecks } from '../../support/checks.ts';
 
 /* Tests the recipes of Curator with two clients on one server. */

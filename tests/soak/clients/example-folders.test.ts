@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { connect } from '@meerkat/client';
 import { repositoryRoot } from '../../harness/paths.ts';
 import { type PeerName, peerTest } from '../../harness/peers.ts';
-import { defaultTarget, withServer } from '../../harness/server-under-test.ts';
+import { defaultTarget, withServer } from '../../harness/server-process.ts';
 
 /*
  * Runs the programs in examples/, each with its own Meerkat server, or on a Java server with

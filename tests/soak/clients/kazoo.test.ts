@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { runProgram } from '../../harness/child-processes.ts';
 import { programsDirectory } from '../../harness/paths.ts';
 import { peerTest, pythonPath } from '../../harness/peers.ts';
-import { withServer } from '../../harness/server-under-test.ts';
+import { withServer } from '../../harness/server-process.ts';
 import { assertChecks } from '../../support/checks.ts';
 
 /* Tests the Python client kazoo and its recipes with two clients on one server. */

@@ -7,7 +7,7 @@ import {
   WorkerId,
 } from '@meerkat/client/recipes';
 import { type PeerName, peerTest } from '../../harness/peers.ts';
-import { defaultTarget, withServer } from '../../harness/server-under-test.ts';
+import { defaultTarget, withServer } from '../../harness/server-process.ts';
 import { withClients } from '../../support/clients.ts';
 
 /* Tests generated ids and names with several concurrent clients on both servers. */

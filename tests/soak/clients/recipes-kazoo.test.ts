@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { Mutex } from '@meerkat/client/recipes';
 import { programsDirectory } from '../../harness/paths.ts';
 import { peerTest, pythonPath } from '../../harness/peers.ts';
-import { withServer } from '../../harness/server-under-test.ts';
+import { withServer } from '../../harness/server-process.ts';
 import { withClients } from '../../support/clients.ts';
 import { Partner } from '../../support/partner.ts';
 

@@ -10,9 +10,9 @@ import {
   reconfigured,
 } from '@meerkat/engine';
 import { errorName } from '@meerkat/protocol';
-import { JavaMember } from '../../harness/java-member.ts';
 import { peerTest } from '../../harness/peers.ts';
-import { freePort } from '../../harness/server-under-test.ts';
+import { freePort } from '../../harness/ports.ts';
+import { ServerProcess } from '../../harness/server-process.ts';
 
 /*
  * Sends valid and invalid reconfigurations to a Java ensemble of one server. Our rules, applied to
@@ -25,12 +25,16 @@ peerTest(
   ['java', 'zookeeper.jar'],
   async (t) => {
     const self = `127.0.0.1:${await freePort()}:${await freePort()}`;
-    const member = await JavaMember.create(1, [
-      `server.1=${self}`,
-      'standaloneEnabled=false',
-      'reconfigEnabled=true',
-      'skipACL=yes',
-    ]);
+    const member = new ServerProcess(await freePort(), {
+      target: 'java',
+      id: 1,
+      config: {
+        'server.1': self,
+        standaloneEnabled: 'false',
+        reconfigEnabled: 'true',
+        skipACL: 'yes',
+      },
+    });
     t.after(() => member.kill());
     member.start();
     await member.untilMode('leader');

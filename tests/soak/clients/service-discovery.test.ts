@@ -8,7 +8,7 @@ import {
 } from '@meerkat/client/recipes';
 import { javaArguments } from '../../harness/java-programs.ts';
 import { type PeerName, peerTest } from '../../harness/peers.ts';
-import { defaultTarget, withServer } from '../../harness/server-under-test.ts';
+import { defaultTarget, withServer } from '../../harness/server-process.ts';
 import { withClients } from '../../support/clients.ts';
 import { Partner } from '../../support/partner.ts';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type ProgramResult, runProgram } from '../../harness/child-processes.ts';
 import { meerkatPath } from '../../harness/paths.ts';
 import { peerTest, zkCliPath } from '../../harness/peers.ts';
-import { type ServerUnderTest, withServer } from '../../harness/server-under-test.ts';
+import { type ServerProcess, withServer } from '../../harness/server-process.ts';
 
 /*
  * Compares `meerkat shell` with zkCli: the same commands must print the same text and exit with the
@@ -195,13 +195,13 @@ peerTest('single commands exit with the same status as in zkCli.sh', peers, asyn
 });
 
 function onServerOfItsOwn(
-  run: (server: ServerUnderTest) => Promise<ProgramResult>,
+  run: (server: ServerProcess) => Promise<ProgramResult>,
 ): Promise<ProgramResult> {
   return withServer({ systemProperties }, run);
 }
 
 function zkCli(
-  server: ServerUnderTest,
+  server: ServerProcess,
   command: readonly string[],
   input?: string,
 ): Promise<ProgramResult> {
@@ -212,7 +212,7 @@ function zkCli(
 }
 
 function shell(
-  server: ServerUnderTest,
+  server: ServerProcess,
   command: readonly string[],
   input?: string,
 ): Promise<ProgramResult> {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { type ProgramResult, runProgram, track } from '../../harness/child-processes.ts';
 import { peerTest, zkCliPath } from '../../harness/peers.ts';
-import { type ServerUnderTest, withServer } from '../../harness/server-under-test.ts';
+import { type ServerProcess, withServer } from '../../harness/server-process.ts';
 
 /* Tests zkCli.sh of Debian with the server under test. */
 
@@ -152,15 +152,12 @@ peerTest('zkCli.sh prints watch events when they occur', peers, () =>
   }),
 );
 
-function once(server: ServerUnderTest, ...command: readonly string[]): Promise<ProgramResult> {
+function once(server: ServerProcess, ...command: readonly string[]): Promise<ProgramResult> {
   return runProgram(zkCliPath, ['-server', server.connectString, ...command]);
 }
 
 /** Executes commands in one session. */
-async function script(
-  server: ServerUnderTest,
-  commands: readonly string[],
-): Promise<ProgramResult> {
+async function script(server: ServerProcess, commands: readonly string[]): Promise<ProgramResult> {
   const input = `${commands.join('\n')}\nquit\n`;
   const result = await runProgram(zkCliPath, ['-server', server.connectString], { input });
   assert.equal(result.code, 0, result.stderr);
@@ -174,7 +171,7 @@ class Interactive {
   #child;
   #ended: Promise<number | null>;
 
-  constructor(server: ServerUnderTest) {
+  constructor(server: ServerProcess) {
     this.#child = track(spawn(zkCliPath, ['-server', server.connectString], { stdio: 'pipe' }));
     const append = (chunk: Buffer): void => {
       this.#text += chunk.toString('utf8');

@@ -11,9 +11,9 @@ import {
   quorumVerifierOf,
 } from '@meerkat/engine';
 import { NodeClock, NodePeerNetwork } from '@meerkat/server';
-import { JavaMember } from '../../harness/java-member.ts';
 import { type PeerName, peerTest } from '../../harness/peers.ts';
-import { freePort } from '../../harness/server-under-test.ts';
+import { freePort } from '../../harness/ports.ts';
+import { parseConfig, ServerProcess } from '../../harness/server-process.ts';
 
 /*
  * Tests our election algorithm with Java members over TCP. Our member only takes part in elections
@@ -47,7 +47,7 @@ peerTest(
     const decided = await one.look();
     assert.equal(decided.state, PeerState.following);
     assert.equal(decided.vote.leader, 2);
-    await two.untilLogged('LEADING - LEADER ELECTION TOOK');
+    await untilLogged(two, 'LEADING - LEADER ELECTION TOOK');
   },
 );
 
@@ -61,19 +61,19 @@ peerTest('a Java member is elected by the vote of a Meerkat member', peers, asyn
   assert.equal(state, PeerState.following);
   assert.equal(vote.leader, 2);
   assert.deepEqual(supporters, new Set([1, 2]));
-  await two.untilLogged('LEADING - LEADER ELECTION TOOK');
+  await untilLogged(two, 'LEADING - LEADER ELECTION TOOK');
 });
 
 peerTest('a Meerkat member is elected by the vote of a Java member', peers, async (t) => {
   const lines = await serverLines('participant', 'participant', 'participant');
   const two = await javaMember(t, 2, lines);
   two.start();
-  await two.untilLogged('New election');
+  await untilLogged(two, 'New election');
   const { state, vote, supporters } = await new Member(t, 3, lines).look();
   assert.equal(state, PeerState.leading);
   assert.equal(vote.leader, 3);
   assert.deepEqual(supporters, new Set([2, 3]));
-  await two.untilLogged('FOLLOWING - LEADER ELECTION TOOK');
+  await untilLogged(two, 'FOLLOWING - LEADER ELECTION TOOK');
 });
 
 /** The `server.N` lines of a local ensemble. */
@@ -89,10 +89,18 @@ async function javaMember(
   t: TestContext,
   id: number,
   lines: readonly string[],
-): Promise<JavaMember> {
-  const member = await JavaMember.create(id, lines);
+): Promise<ServerProcess> {
+  const member = new ServerProcess(await freePort(), {
+    target: 'java',
+    id,
+    config: parseConfig(lines),
+  });
   t.after(() => member.kill());
   return member;
+}
+
+function untilLogged(member: ServerProcess, text: string): Promise<unknown> {
+  return member.until(`logs ${text}`, async () => member.log.includes(text));
 }
 
 /** A Meerkat member that only takes part in elections. */

@@ -3,8 +3,8 @@ import { randomBytes } from 'node:crypto';
 import { connect } from 'node:net';
 import type { TestContext } from 'node:test';
 import { Ensemble } from '../../harness/ensemble.ts';
-import type { EnsembleMember } from '../../harness/ensemble-member.ts';
 import { peerTest } from '../../harness/peers.ts';
+import type { ServerProcess } from '../../harness/server-process.ts';
 import { Load } from '../../support/load-client.ts';
 import { assertSameTrees } from '../../support/trees.ts';
 
@@ -139,11 +139,10 @@ function tell(port: number, bytes: Buffer): Promise<void> {
   });
 }
 
-function portsOf(member: EnsembleMember): number[] {
-  const line = member.place.lines.find((text) => text.startsWith(`server.${member.id}=`)) ?? '';
-  return (line.split(':').slice(1, 3) ?? []).map(Number);
+function portsOf(member: ServerProcess): number[] {
+  return member.memberAddress.split(':').slice(1, 3).map(Number);
 }
 
-async function epochOf(member: EnsembleMember): Promise<number> {
+async function epochOf(member: ServerProcess): Promise<number> {
   return Math.floor((await member.zxid()) / 2 ** 32);
 }

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { type ProgramResult, runProgram } from '../../harness/child-processes.ts';
 import { Ensemble } from '../../harness/ensemble.ts';
-import type { EnsembleMember } from '../../harness/ensemble-member.ts';
 import { meerkatPath, temporaryDirectory } from '../../harness/paths.ts';
-import { quietPort } from '../../harness/ports.ts';
+import { freePort } from '../../harness/ports.ts';
+import type { ServerProcess } from '../../harness/server-process.ts';
 import { Load } from '../../support/load-client.ts';
 
 /*
@@ -65,16 +65,16 @@ test('a server with the data directory or id of a running member exits with an e
  * and waits until it exits.
  */
 async function startBeside(
-  member: EnsembleMember,
+  member: ServerProcess,
   dataDirectory: string,
   myId: string | null,
 ): Promise<ProgramResult> {
   const folder = temporaryDirectory('mistake');
   mkdirSync(dataDirectory, { recursive: true });
   if (myId !== null) writeFileSync(join(dataDirectory, 'myid'), `${myId}\n`);
-  const config = readFileSync(join(member.place.directory, 'zoo.cfg'), 'utf8')
+  const config = readFileSync(member.configPath, 'utf8')
     .replace(/^dataDir=.*$/m, `dataDir=${dataDirectory}`)
-    .replace(/^clientPort=.*$/m, `clientPort=${await quietPort()}`);
+    .replace(/^clientPort=.*$/m, `clientPort=${await freePort()}`);
   const path = join(folder, 'zoo.cfg');
   writeFileSync(path, config);
   return runProgram(process.execPath, [meerkatPath, 'server', path]);

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { connect, type ZooKeeper } from '@meerkat/client';
 import { Ensemble } from '../../harness/ensemble.ts';
-import type { EnsembleMember, MemberKind } from '../../harness/ensemble-member.ts';
 import { isServing } from '../../harness/four-letter-words.ts';
 import { peerTest } from '../../harness/peers.ts';
-import { quietPort } from '../../harness/ports.ts';
+import { freePort } from '../../harness/ports.ts';
+import type { ServerProcess, Target } from '../../harness/server-process.ts';
 import { until } from '../../harness/until.ts';
 
 /*
@@ -18,10 +18,10 @@ for (const kind of ['meerkat', 'java'] as const) {
     async (t) => {
       const ensemble = await ensembleOf(t, kind);
       for (const member of ensemble.members) {
-        const former = member.place.clientPort;
+        const former = member.port;
         const client = await connect(`127.0.0.1:${former}`);
         const session = client.sessionId;
-        const next = await quietPort();
+        const next = await freePort();
         await client.reconfig({ joining: lineOf(member, next) });
         await until(`${member.name} serves at its new port`, () => isServing(next));
         assert.equal(await isServing(former), false);
@@ -39,10 +39,7 @@ for (const kind of ['meerkat', 'java'] as const) {
   );
 }
 
-async function ensembleOf(
-  t: Parameters<typeof Ensemble.of>[0],
-  kind: MemberKind,
-): Promise<Ensemble> {
+async function ensembleOf(t: Parameters<typeof Ensemble.of>[0], kind: Target): Promise<Ensemble> {
   const config = { reconfigEnabled: 'true', skipACL: 'yes' };
   const ensemble = await Ensemble.of(t, { voters: [kind, kind, kind], observers: [kind], config });
   await ensemble.start();
@@ -50,7 +47,6 @@ async function ensembleOf(
 }
 
 /** The `server.N` line of a member with another client port. */
-function lineOf({ id, place }: EnsembleMember, clientPort: number): string {
-  const own = place.lines.find((line) => line.startsWith(`server.${id}=`)) ?? '';
-  return `${own};127.0.0.1:${clientPort}`;
+function lineOf({ id, memberAddress }: ServerProcess, clientPort: number): string {
+  return `server.${id}=${memberAddress};127.0.0.1:${clientPort}`;
 }

@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from '@meerkat/client';
 import { Ensemble } from '../../harness/ensemble.ts';
-import type { EnsembleMember, MemberKind } from '../../harness/ensemble-member.ts';
 import { type PeerName, peerTest } from '../../harness/peers.ts';
+import type { ServerProcess, Target } from '../../harness/server-process.ts';
 import { assertSameTrees } from '../../support/trees.ts';
 
 /*
@@ -29,14 +29,14 @@ for (const [first, second] of onlyJava
       await ensemble.start(3);
       const [one, two] = ensemble.members;
       assert.ok(one !== undefined && two !== undefined);
-      const own = one.place.lines.find((line) => line.startsWith('server.1=')) ?? '';
+      const own = `server.1=${one.memberAddress}`;
 
       const zk = await connect(`${two.connectString},${ensemble.member(3).connectString}`);
       await zk.create('/before', 'yes');
       const without = await zk.reconfig({ leaving: '1' });
       assert.doesNotMatch(textOf(without.data), /server\.1=/);
       const again = await zk.reconfig({
-        joining: `${own};127.0.0.1:${one.place.clientPort}`,
+        joining: `${own};127.0.0.1:${one.port}`,
       });
       const version = /^version=([0-9a-f]+)$/m.exec(textOf(again.data))?.[1] ?? '';
       assert.match(textOf(again.data), /server\.1=.*:participant;127\.0\.0\.1:/);
@@ -50,13 +50,10 @@ for (const [first, second] of onlyJava
         assert.doesNotMatch(text, /^server\./m);
         assert.equal(/^clientPort=/m.test(text), member !== one, text);
         assert.match(text, /^tickTime=500$/m);
-        assert.match(
-          readFileSync(join(member.place.directory, 'zoo.cfg.bak'), 'utf8'),
-          /^server\.1=/m,
-        );
+        assert.match(readFileSync(join(member.directory, 'zoo.cfg.bak'), 'utf8'), /^server\.1=/m);
       }
       await Promise.all(ensemble.members.map((member) => member.stop()));
-      for (const member of ensemble.members) member.kind = second;
+      for (const member of ensemble.members) member.target = second;
       await ensemble.start();
       const reader = await connect(ensemble.connectString);
       await reader.sync('/');
@@ -68,14 +65,14 @@ for (const [first, second] of onlyJava
   );
 }
 
-function zooCfg({ place }: EnsembleMember): string {
-  return readFileSync(join(place.directory, 'zoo.cfg'), 'utf8');
+function zooCfg({ configPath }: ServerProcess): string {
+  return readFileSync(configPath, 'utf8');
 }
 
 function textOf(data: Uint8Array | null): string {
   return Buffer.from(data ?? []).toString();
 }
 
-function peersOf(...kinds: readonly MemberKind[]): readonly PeerName[] {
+function peersOf(...kinds: readonly Target[]): readonly PeerName[] {
   return kinds.includes('java') ? ['java', 'zookeeper.jar'] : [];
 }

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { connect } from '@meerkat/client';
 import { Ensemble } from '../../harness/ensemble.ts';
-import type { EnsembleMember, MemberKind } from '../../harness/ensemble-member.ts';
 import { type PeerName, peerTest } from '../../harness/peers.ts';
+import type { ServerProcess, Target } from '../../harness/server-process.ts';
 import { assertSameTrees } from '../../support/trees.ts';
 
 /*
@@ -16,7 +16,7 @@ import { assertSameTrees } from '../../support/trees.ts';
  */
 const onlyJava = process.env.ENSEMBLE_KINDS === 'java';
 
-const pairs: readonly (readonly [learner: MemberKind, leader: MemberKind])[] = onlyJava
+const pairs: readonly (readonly [learner: Target, leader: Target])[] = onlyJava
   ? [['java', 'java']]
   : [
       ['java', 'meerkat'],
@@ -123,8 +123,8 @@ for (const [learner, leader] of pairs) {
  */
 async function giveUp(
   t: TestContext,
-  learner: MemberKind,
-  leader: MemberKind,
+  learner: Target,
+  leader: Target,
   sync: 'TRUNC' | 'SNAP',
 ): Promise<void> {
   const ensemble = await Ensemble.of(t, { voters: [leader, leader, learner] });
@@ -165,7 +165,7 @@ async function giveUp(
 }
 
 /** Flips one bit in the middle of the member's newest log. */
-function damageLog(member: EnsembleMember): void {
+function damageLog(member: ServerProcess): void {
   const name =
     member
       .dataFiles()

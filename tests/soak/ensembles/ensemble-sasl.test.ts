@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { Ensemble } from '../../harness/ensemble.ts';
-import type { EnsembleMember } from '../../harness/ensemble-member.ts';
 import { peerTest } from '../../harness/peers.ts';
+import type { ServerProcess } from '../../harness/server-process.ts';
 import { TestKdc } from '../../support/security/kdc.ts';
 import {
   configure,
@@ -16,7 +16,7 @@ import {
 const voters = ['meerkat', 'java', 'meerkat'] as const;
 
 /** Restarts a member, and waits until all running ones serve. */
-async function join(ensemble: Ensemble, member: EnsembleMember): Promise<void> {
+async function join(ensemble: Ensemble, member: ServerProcess): Promise<void> {
   await member.kill();
   member.start();
   await member.untilServing();

@@ -7,8 +7,8 @@ import {
   readAcl,
 } from '@meerkat/client';
 import { Ensemble } from '../../harness/ensemble.ts';
-import type { EnsembleMember } from '../../harness/ensemble-member.ts';
 import { peerTest } from '../../harness/peers.ts';
+import type { ServerProcess } from '../../harness/server-process.ts';
 import { assertSameTrees } from '../../support/trees.ts';
 
 /**
@@ -30,7 +30,7 @@ function creates(round: string, count: number, dataBytes = 0): MultiOperation[] 
 }
 
 /** Size of the newest proposal. */
-async function lastProposalBytes(leader: EnsembleMember): Promise<number> {
+async function lastProposalBytes(leader: ServerProcess): Promise<number> {
   return Number(/^zk_last_proposal_size\t(\d+)$/m.exec(await leader.word('mntr'))?.[1]);
 }
 
@@ -65,7 +65,7 @@ peerTest(
     ]);
     // Java's servers read the transaction from their own logs and from ours.
     await ensemble.kill();
-    for (const member of ensemble.members) member.kind = 'java';
+    for (const member of ensemble.members) member.target = 'java';
     await ensemble.start();
     const writer = await connect(ensemble.connectString);
     await writer.create('/after');

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { connect, type ZooKeeper } from '@meerkat/client';
 import { Ensemble } from '../../harness/ensemble.ts';
-import type { MemberKind } from '../../harness/ensemble-member.ts';
 import { peerTest } from '../../harness/peers.ts';
+import type { Target } from '../../harness/server-process.ts';
 
 /*
  * A Meerkat leader replies to sync after a quorum has replied to its PING, a Java leader
  * immediately. With both, reads after sync must be up to date. The last voter is the leader.
  */
-const mixes: readonly (readonly [MemberKind, MemberKind, MemberKind])[] = [
+const mixes: readonly (readonly [Target, Target, Target])[] = [
   ['java', 'java', 'meerkat'],
   ['meerkat', 'meerkat', 'java'],
 ];

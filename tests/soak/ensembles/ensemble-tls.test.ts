@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { connect } from '@meerkat/client';
 import { Ensemble } from '../../harness/ensemble.ts';
 import { peerTest } from '../../harness/peers.ts';
-import { quietPort } from '../../harness/ports.ts';
+import { freePort } from '../../harness/ports.ts';
 import { Load } from '../../support/load-client.ts';
 import {
   configure,
@@ -32,12 +32,7 @@ peerTest(
       { portUnification: false },
     ]) {
       for (const member of ensemble.members) {
-        // A Java 3.8.0 follower can drop unlogged proposals when its leader stops: see "A gap in
-        // the log of a Java follower" in docs/compatibility.md.
-        await Promise.all(load.clients.map((client) => client.pause()));
-        await ensemble.untilEqual();
         await member.stop();
-        load.run();
         configure(member, step);
         member.start();
         await ensemble.untilServing();
@@ -75,7 +70,7 @@ for (const [learner, leader] of [
       });
       issueCertificates(ensemble);
       const [follower, observer] = [ensemble.member(1), ensemble.member(4)];
-      const observerMasterPort = await quietPort();
+      const observerMasterPort = await freePort();
       for (const member of [follower, observer]) configure(member, { observerMasterPort });
       for (const id of [3, 2]) ensemble.member(id).start();
       await ensemble.member(3).untilMode('leader');
@@ -126,7 +121,7 @@ peerTest('over TLS, a leader is removed and joins again', ['openssl'], async (t)
   await zk.reconfig({ leaving: '3' }).catch(() => {});
   await removed.untilMode('follower');
   await ensemble.untilServing();
-  const joining = removed.place.lines.find((line) => line.startsWith('server.3=')) ?? '';
+  const joining = `server.3=${removed.memberAddress}`;
   assert.doesNotMatch(await first.word('conf'), /^server\.3=/m);
   await zk.reconfig({ joining: `${joining};${removed.connectString}` });
   assert.match(await first.word('conf'), /^server\.3=/m);

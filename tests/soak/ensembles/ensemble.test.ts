@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { connect } from '@meerkat/client';
 import { Ensemble } from '../../harness/ensemble.ts';
-import type { MemberKind } from '../../harness/ensemble-member.ts';
 import { type PeerName, peerTest } from '../../harness/peers.ts';
-import { quietPort } from '../../harness/ports.ts';
+import { freePort } from '../../harness/ports.ts';
+import type { Target } from '../../harness/server-process.ts';
+import { surviveFailover } from '../../support/failover.ts';
 import { Load } from '../../support/load-client.ts';
 import { assertSameTrees } from '../../support/trees.ts';
 
@@ -15,7 +16,7 @@ import { assertSameTrees } from '../../support/trees.ts';
 const onlyJava = process.env.ENSEMBLE_KINDS === 'java';
 
 /** The voters by id, and the observer. The last voter is the leader. */
-const mixes: readonly (readonly [MemberKind, MemberKind, MemberKind, MemberKind])[] = onlyJava
+const mixes: readonly (readonly [Target, Target, Target, Target])[] = onlyJava
   ? [['java', 'java', 'java', 'java']]
   : [
       ['meerkat', 'meerkat', 'meerkat', 'meerkat'],
@@ -37,20 +38,7 @@ for (const [one, two, three, observer] of mixes) {
       await ensemble.start(3);
       const modes = await Promise.all(ensemble.members.map((member) => member.mode()));
       assert.deepEqual(modes, ['follower', 'follower', 'leader', 'observer']);
-
-      const load = await Load.begin(ensemble.connectString, 4);
-      load.run();
-      await load.untilProgress();
-      await ensemble.leader().then((leader) => leader.kill());
-      await load.untilProgress();
-      await ensemble.untilServing();
-      ensemble.member(3).start();
-      await ensemble.member(3).untilMode('follower');
-      await load.untilProgress();
-      await load.pauseAndCheck(ensemble.connectString);
-      await load.close();
-      const tree = await assertSameTrees(ensemble);
-      t.diagnostic(`${load.acknowledged} writes acknowledged, ${tree.length} znodes`);
+      t.diagnostic(await surviveFailover(ensemble));
     },
   );
 }
@@ -95,7 +83,7 @@ for (const [voter, observer] of onlyJava
         voters: [voter, voter, voter],
         observers: [observer],
         hasOwnHosts: true,
-        config: { observerMasterPort: await quietPort() },
+        config: { observerMasterPort: await freePort() },
       });
       await ensemble.start(3);
       const load = await Load.begin(ensemble.connectString, 4);
@@ -119,6 +107,6 @@ for (const [voter, observer] of onlyJava
   );
 }
 
-function peersOf(kinds: readonly MemberKind[]): readonly PeerName[] {
+function peersOf(kinds: readonly Target[]): readonly PeerName[] {
   return kinds.includes('java') ? ['java', 'zookeeper.jar'] : [];
 }

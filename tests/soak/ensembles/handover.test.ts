@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { temporaryDirectory } from '../../harness/paths.ts';
 import { peerTest } from '../../harness/peers.ts';
-import { defaultTarget, ServerUnderTest, type Target } from '../../harness/server-under-test.ts';
+import { defaultTarget, ServerProcess, type Target } from '../../harness/server-process.ts';
 import { newestLog } from '../../support/log-files.ts';
 import { makeTreeAndKill } from '../../support/make-tree.ts';
 import { dumpTree } from '../../support/tree-dump.ts';
@@ -60,7 +60,7 @@ async function handOver(context: TestContext, handover: Handover): Promise<void>
   let nodeCount = 0;
   for (const [turn, target] of turns.entries()) {
     const before = turn === 0 ? undefined : await dumpFiles(directory, systemProperties);
-    const server = await ServerUnderTest.start({ target, directory, systemProperties });
+    const server = await ServerProcess.start({ target, directory, systemProperties });
     try {
       if (before !== undefined) {
         assertSameLines(
@@ -102,7 +102,7 @@ async function dumpFiles(
 }
 
 /** Truncates the last record, so that the last transaction is lost. */
-function tearNewestLog(server: ServerUnderTest, byteCount: number): void {
+function tearNewestLog(server: ServerProcess, byteCount: number): void {
   const path = newestLog(join(server.dataDirectory, 'version-2'));
   const bytes = readFileSync(path);
   let end = bytes.length;

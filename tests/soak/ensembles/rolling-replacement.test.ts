@@ -1,6 +1,6 @@
 import { Ensemble } from '../../harness/ensemble.ts';
-import type { EnsembleMember, MemberKind } from '../../harness/ensemble-member.ts';
 import { peerTest } from '../../harness/peers.ts';
+import type { ServerProcess, Target } from '../../harness/server-process.ts';
 import { Load } from '../../support/load-client.ts';
 import { assertSameTrees } from '../../support/trees.ts';
 
@@ -10,7 +10,7 @@ import { assertSameTrees } from '../../support/trees.ts';
  * leader is replaced last, as described in docs/running-an-ensemble.md. ENSEMBLE_KINDS=java
  * restarts Java members instead.
  */
-const replacement: MemberKind = process.env.ENSEMBLE_KINDS === 'java' ? 'java' : 'meerkat';
+const replacement: Target = process.env.ENSEMBLE_KINDS === 'java' ? 'java' : 'meerkat';
 
 peerTest(
   'three Java members are replaced by Meerkat and back under load',
@@ -43,7 +43,7 @@ peerTest(
  * Replaces the followers first, then the leader. Waits until the member serves and all clients have
  * written before the next one.
  */
-async function replaceAll(ensemble: Ensemble, load: Load, kind: MemberKind): Promise<void> {
+async function replaceAll(ensemble: Ensemble, load: Load, kind: Target): Promise<void> {
   const leader = await ensemble.leader();
   const followers = ensemble.members.filter((member) => member !== leader);
   for (const member of [...followers, leader]) {
@@ -53,9 +53,9 @@ async function replaceAll(ensemble: Ensemble, load: Load, kind: MemberKind): Pro
   }
 }
 
-async function replace(member: EnsembleMember, kind: MemberKind): Promise<void> {
+async function replace(member: ServerProcess, kind: Target): Promise<void> {
   await member.stop();
-  member.kind = kind;
+  member.target = kind;
   member.start();
   await member.untilServing();
 }

@@ -3,16 +3,16 @@ import { appendFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { Ensemble } from '../../harness/ensemble.ts';
-import type { MemberKind } from '../../harness/ensemble-member.ts';
 import { repositoryRoot } from '../../harness/paths.ts';
 import { peerTest } from '../../harness/peers.ts';
-import { quietPort } from '../../harness/ports.ts';
-import { withServer } from '../../harness/server-under-test.ts';
+import { freePort } from '../../harness/ports.ts';
+import type { Target } from '../../harness/server-process.ts';
+import { withServer } from '../../harness/server-process.ts';
 import { allAcls, writeAcls } from './access/acl-cases.ts';
 import { type AclTable, recordAclTable } from './access/acl-table.ts';
 import { Identities } from './access/identities.ts';
 
-const peers = ['java', 'zookeeper.jar', 'netty-codec.jar', 'openssl'] as const;
+const peers = ['java', 'zookeeper.jar', 'openssl'] as const;
 
 /** Meerkat's answers to a client without READ, each with its case in docs/divergence.md. */
 const divergences = {
@@ -53,8 +53,8 @@ function createIdentities(): Identities {
   return identities;
 }
 
-async function alone(identities: Identities, target: MemberKind): Promise<AclTable> {
-  const secureClientPort = await quietPort();
+async function alone(identities: Identities, target: Target): Promise<AclTable> {
+  const secureClientPort = await freePort();
   const config = { ...identities.config, secureClientPort, forceSync: 'no' };
   return withServer({ target, config }, async (server) => {
     const { port } = server;
@@ -72,21 +72,21 @@ async function alone(identities: Identities, target: MemberKind): Promise<AclTab
 async function throughFollower(
   t: TestContext,
   identities: Identities,
-  kinds: { follower: MemberKind; leader: MemberKind },
+  kinds: { follower: Target; leader: Target },
 ): Promise<AclTable> {
   const ensemble = await Ensemble.of(t, {
     voters: [kinds.follower, kinds.leader],
     config: { ...identities.config, reconfigEnabled: 'true', forceSync: 'no', syncLimit: 60 },
   });
-  const securePorts = [await quietPort(), await quietPort()] as const;
-  for (const [i, { place }] of ensemble.members.entries()) {
-    appendFileSync(join(place.directory, 'zoo.cfg'), `secureClientPort=${securePorts[i]}\n`);
+  const securePorts = [await freePort(), await freePort()] as const;
+  for (const [i, { configPath }] of ensemble.members.entries()) {
+    appendFileSync(configPath, `secureClientPort=${securePorts[i]}\n`);
   }
   await ensemble.start(2);
-  const port = ensemble.member(1).place.clientPort;
+  const port = ensemble.member(1).port;
   const acls = kinds.follower === kinds.leader ? allAcls : writeAcls;
   const clients = await identities.connect(port, securePorts[0]);
-  const table = await recordAclTable(port, clients, acls, ensemble.member(2).place.clientPort);
+  const table = await recordAclTable(port, clients, acls, ensemble.member(2).port);
   assert.doesNotMatch(ensemble.member(2).log, /authentication schemes/);
   await ensemble.kill();
   return table;
@@ -106,7 +106,7 @@ peerTest(
   peers,
   async (t) => {
     const identities = createIdentities();
-    const record = (follower: MemberKind, leader: MemberKind) =>
+    const record = (follower: Target, leader: Target) =>
       throughFollower(t, identities, { follower, leader });
     const java = await record('java', 'java');
     assert.equal(java.get('sasl:bob:w for sasl bob')?.reconfig, 'OK');

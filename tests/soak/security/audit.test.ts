@@ -10,8 +10,8 @@ import { Ensemble } from '../../harness/ensemble.ts';
 import { fourLetterWord, pollTimeoutMs } from '../../harness/four-letter-words.ts';
 import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
 import { peerTest } from '../../harness/peers.ts';
-import { quietPort } from '../../harness/ports.ts';
-import { ServerUnderTest, withServer } from '../../harness/server-under-test.ts';
+import { freePort } from '../../harness/ports.ts';
+import { ServerProcess, withServer } from '../../harness/server-process.ts';
 import { until } from '../../harness/until.ts';
 import { expired, TestAuthority } from '../../support/security/pki.ts';
 import { RawConnection } from '../../support/wire.ts';
@@ -27,7 +27,7 @@ function auditText({ dataDirectory }: { dataDirectory: string }): string {
 /** Runs a Meerkat server from start to stop, and returns its audit log. */
 function audited(
   config: Record<string, string | number>,
-  use: (server: ServerUnderTest) => Promise<unknown>,
+  use: (server: ServerProcess) => Promise<unknown>,
 ): Promise<string> {
   return withServer({ target: 'meerkat', config }, async (server) => {
     await use(server);
@@ -88,7 +88,7 @@ peerTest(
   ['java', 'zookeeper.jar'],
   async () => {
     const config = { ...enabled, 'DigestAuthenticationProvider.superDigest': digestOf('super:s') };
-    async function run({ port }: ServerUnderTest): Promise<void> {
+    async function run({ port }: ServerProcess): Promise<void> {
       const client = await WireClient.open(port);
       await client.pipeline([
         op.create('/c', { type: OpCode.createContainer, flags: CreateFlag.container }),
@@ -119,7 +119,7 @@ peerTest(
 test('the member that serves the client records its writes', async (t) => {
   const ensemble = await Ensemble.of(t, { voters: ['meerkat', 'meerkat'], config: enabled });
   await ensemble.start(2);
-  await recordedRequests(ensemble.member(1).place.clientPort);
+  await recordedRequests(ensemble.member(1).port);
   for (const member of ensemble.members) await member.stop();
   assert.deepEqual(comparable(auditText(ensemble.member(1))), recordedEvents());
   const ofServers = recordedEvents().filter((line) => line.includes('user=U'));
@@ -128,7 +128,7 @@ test('the member that serves the client records its writes', async (t) => {
 
 test('a name or path with line ends, tabs and commas gives one line', async () => {
   const name = 'eve\n\tresult=success,"root"\\\u2028\u001b';
-  const run = async ({ port }: ServerUnderTest) =>
+  const run = async ({ port }: ServerProcess) =>
     (await WireClient.open(port, [`${name}:x`])).call(op.remove('/a\r\nb'));
   const lines = (await audited(enabled, run)).trimEnd().split('\n');
   assert.equal(lines.length, 3);
@@ -182,7 +182,7 @@ test('JSON has zxids, versions, errors and the ACLs of creates, but no secrets',
 peerTest('JSON has sign-ins, refusals, admin actions and reloads', ['openssl'], async () => {
   const authority = new TestAuthority();
   const own = authority.issue('server');
-  const secureClientPort = await quietPort();
+  const secureClientPort = await freePort();
   const config = {
     ...json,
     ...own.settings('ssl.'),
@@ -226,7 +226,7 @@ peerTest(
     const member = (await Ensemble.of(t, { voters: ['meerkat', 'meerkat'], config })).member(1);
     member.start();
     await member.untilUp();
-    const port = Number(/server\.1=[^:]+:\d+:(\d+)/.exec(member.place.lines.join())?.[1]);
+    const port = Number(member.memberAddress.split(':')[2]);
     await member.until('records a plain connection', async () => {
       await fourLetterWord(port, 'ruok', pollTimeoutMs).catch(() => '');
       return /"connect","reason":".*to the election port/.test(auditText(member));
@@ -245,11 +245,11 @@ peerTest(
 
 test('a server whose audit log cannot be opened does not start', async () => {
   await assert.rejects(
-    ServerUnderTest.start({ target: 'meerkat', config: { ...enabled, 'audit.file': 'data' } }),
+    ServerProcess.start({ target: 'meerkat', config: { ...enabled, 'audit.file': 'data' } }),
     /Cannot open the audit log .*data: .*EISDIR.*set audit.file/,
   );
   await assert.rejects(
-    ServerUnderTest.start({ target: 'meerkat', config: { ...enabled, 'audit.impl.class': 'Own' } }),
+    ServerProcess.start({ target: 'meerkat', config: { ...enabled, 'audit.impl.class': 'Own' } }),
     /audit.impl.class is "Own", expected/,
   );
 });

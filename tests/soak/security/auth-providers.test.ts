@@ -7,7 +7,7 @@ import { ErrorCode } from '@meerkat/protocol';
 import { operations as op } from '@meerkat/simulator';
 import { Ensemble } from '../../harness/ensemble.ts';
 import { repositoryRoot } from '../../harness/paths.ts';
-import { withServer } from '../../harness/server-under-test.ts';
+import { withServer } from '../../harness/server-process.ts';
 import { digestOf, WireClient } from './access/wire-client.ts';
 
 /** Installs the provider of docs/access-control.md beside a member's zoo.cfg. */
@@ -26,13 +26,13 @@ test('the documented provider works through a follower once the leader has it to
   const ensemble = await Ensemble.of(t, { voters: ['meerkat', 'meerkat'] });
   const [follower, leader] = [ensemble.member(1), ensemble.member(2)];
   async function errorOf(token: string, request: op.Operation): Promise<number> {
-    const client = await WireClient.open(follower.place.clientPort);
+    const client = await WireClient.open(follower.port);
     const { err } = await client.call(op.auth('team', token));
     return err === ErrorCode.ok ? (await client.call(request)).err : err;
   }
   const create = op.create('/shop', { acl: op.acl('team', 'shop/*') });
 
-  installExample(follower.place.directory);
+  installExample(follower.directory);
   await ensemble.start(2);
   const warning =
     'follower 1 has the authentication schemes digest(SHA1),ip,team, but this server has digest(SHA1),ip,';
@@ -40,7 +40,7 @@ test('the documented provider works through a follower once the leader has it to
   assert.equal(await errorOf('token of shop/orders', create), ErrorCode.invalidAcl);
 
   for (const member of ensemble.members) await member.stop();
-  installExample(leader.place.directory);
+  installExample(leader.directory);
   await ensemble.start(2);
   assert.equal(await errorOf('token of shop/orders', create), ErrorCode.ok);
   for (const request of [op.getData('/shop'), op.setData('/shop', '')]) {

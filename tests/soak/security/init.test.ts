@@ -12,9 +12,9 @@ import {
 } from '@meerkat/client';
 import { asZxid, formatZxid } from '@meerkat/protocol';
 import { runProgram, runProgramOk } from '../../harness/child-processes.ts';
-import { MeerkatProcess } from '../../harness/meerkat-process.ts';
 import { meerkatPath } from '../../harness/paths.ts';
 import { peerTest, pythonPath, zooKeeperClassPath } from '../../harness/peers.ts';
+import { RunningProgram } from '../../harness/running-program.ts';
 import { until } from '../../harness/until.ts';
 import { untilLogged } from '../../support/archive/edited-tree.ts';
 import { InitEnsemble, memberIds } from '../../support/security/init-ensemble.ts';
@@ -115,15 +115,11 @@ test('undo works with the properties and the rights of a user', async () => {
   assert.equal((await zk.getData('/undone/a')).text, 'old');
 });
 
-peerTest(
-  'zkCli reads the PKCS#12 store',
-  ['java', 'zookeeper.jar', 'netty-codec.jar'],
-  async () => {
-    const main = ['-cp', zooKeeperClassPath, 'org.apache.zookeeper.ZooKeeperMain'];
-    const args = [...main, ...example('Java').split(' ').slice(1), 'whoami'];
-    assert.match((await runProgramOk('java', args, { cwd })).stdout, /x509: CN=orders/);
-  },
-);
+peerTest('zkCli reads the PKCS#12 store', ['java', 'zookeeper.jar'], async () => {
+  const main = ['-cp', zooKeeperClassPath, 'org.apache.zookeeper.ZooKeeperMain'];
+  const args = [...main, ...example('Java').split(' ').slice(1), 'whoami'];
+  assert.match((await runProgramOk('java', args, { cwd })).stdout, /x509: CN=orders/);
+});
 
 peerTest('kazoo reads the PEM files', ['kazoo'], async () => {
   const program = `${example('Python')}\nprint(zk.get_children('/'))`;
@@ -131,7 +127,7 @@ peerTest('kazoo reads the PEM files', ['kazoo'], async () => {
 });
 
 test('meerkat ensemble runs the folder without changing the data of its members', async (t) => {
-  const run = new MeerkatProcess(['ensemble', '--folder', '.', '--port', '0'], ensemble.folder);
+  const run = new RunningProgram(['ensemble', '--folder', '.', '--port', '0'], ensemble.folder);
   t.after(() => run.close());
   const [, servers = ''] = await run.printed(/shell -server (\S+) -client-configuration/);
   const zk = await connect(servers, { tls: ensemble.tlsOf('orders') });

@@ -10,21 +10,21 @@ import {
 } from '@meerkat/client';
 import { OpCode } from '@meerkat/protocol';
 import { Ensemble } from '../../harness/ensemble.ts';
-import type { EnsembleMember } from '../../harness/ensemble-member.ts';
 import { peerTest } from '../../harness/peers.ts';
-import { withServer } from '../../harness/server-under-test.ts';
+import type { ServerProcess } from '../../harness/server-process.ts';
+import { withServer } from '../../harness/server-process.ts';
 import { until } from '../../harness/until.ts';
 import { encodeRequest } from '../../support/requests.ts';
 import { ConnectionClosedError, RawConnection } from '../../support/wire.ts';
 
-async function open(t: TestContext, member: EnsembleMember): Promise<ZooKeeper> {
+async function open(t: TestContext, member: ServerProcess): Promise<ZooKeeper> {
   const zk = await connect(member.connectString);
   t.after(() => zk.close());
   return zk;
 }
 
 /** Returns the bytes that a process has read from sockets and files. */
-function bytesReadBy({ pid }: EnsembleMember): number {
+function bytesReadBy({ pid }: ServerProcess): number {
   return Number(/^rchar: (\d+)$/m.exec(readFileSync(`/proc/${pid}/io`, 'utf8'))?.[1]);
 }
 

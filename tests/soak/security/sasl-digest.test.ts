@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { AuthFailedError, connect, SessionClosedRequireSaslAuthError } from '@meerkat/client';
 import { peerTest } from '../../harness/peers.ts';
-import { type ServerOptions, withServer } from '../../harness/server-under-test.ts';
+import { type ServerOptions, withServer } from '../../harness/server-process.ts';
 import {
   jaasProperty,
   signInWithClient,

@@ -4,7 +4,7 @@ import { AuthFailedError, connect, type KerberosCredential } from '@meerkat/clie
 import { clientPortService, SaslError } from '@meerkat/protocol';
 import { createSaslServer, GssapiClient } from '@meerkat/sasl';
 import { hasPeer, type PeerName, peerTest } from '../../harness/peers.ts';
-import { type ServerOptions, withServer } from '../../harness/server-under-test.ts';
+import { type ServerOptions, withServer } from '../../harness/server-process.ts';
 import { realm, TestKdc } from '../../support/security/kdc.ts';
 import {
   jaasProperty,

@@ -6,10 +6,10 @@ import { type TestContext, test } from 'node:test';
 import { type ConnectOptions, connect, creatorAllAcl } from '@meerkat/client';
 import { readConfigurationFile } from '@meerkat/server';
 import { fourLetterWord } from '../../harness/four-letter-words.ts';
-import { MeerkatProcess } from '../../harness/meerkat-process.ts';
 import { temporaryDirectory } from '../../harness/paths.ts';
 import { peerTest } from '../../harness/peers.ts';
-import { quietPort } from '../../harness/ports.ts';
+import { freePort } from '../../harness/ports.ts';
+import { RunningProgram } from '../../harness/running-program.ts';
 import { request } from '../../support/admin/http.ts';
 import { TestAuthority } from '../../support/security/pki.ts';
 import { SecretLedger } from '../../support/security/secret-ledger.ts';
@@ -107,7 +107,7 @@ async function ensembleSettings(authority: TestAuthority): Promise<Settings> {
     'ssl.quorum.trustStore.password': `\n${secret('wrapped line')}`,
   };
   for (const id of [1, 2, 3]) {
-    settings[`server.${id}`] = `127.0.0.1:${await quietPort()}:${await quietPort()}`;
+    settings[`server.${id}`] = `127.0.0.1:${await freePort()}:${await freePort()}`;
   }
   return settings;
 }
@@ -116,15 +116,15 @@ async function startMember(t: TestContext, id: number, settings: Settings) {
   const dataDir = temporaryDirectory('secrets');
   const own = {
     dataDir,
-    'admin.serverPort': await quietPort(),
-    clientPort: await quietPort(),
-    secureClientPort: await quietPort(),
+    'admin.serverPort': await freePort(),
+    clientPort: await freePort(),
+    secureClientPort: await freePort(),
   };
   const hosts = { clientPortAddress: '127.0.0.1', secureClientPortAddress: '127.0.0.1' };
   const lines = Object.entries({ ...own, ...hosts, ...settings }).map((pair) => pair.join('='));
   writeFileSync(join(dataDir, 'zoo.cfg'), lines.join('\n'));
   writeFileSync(join(dataDir, 'myid'), String(id));
-  const run = new MeerkatProcess(['server', '--log-level', 'debug', 'zoo.cfg'], dataDir);
+  const run = new RunningProgram(['server', '--log-level', 'debug', 'zoo.cfg'], dataDir);
   t.after(() => run.close());
   return { ...own, run };
 }
@@ -195,7 +195,7 @@ async function failToStart(t: TestContext, settings: Settings): Promise<void> {
 async function useInit(): Promise<void> {
   const directory = temporaryDirectory('secrets');
   const read = (path: string): string => readFileSync(join(directory, 'cluster', path), 'utf8');
-  const run = new MeerkatProcess(['init'], directory);
+  const run = new RunningProgram(['init'], directory);
   assert.equal(await run.exitCode, 0, run.output);
   ledger.add('generated password', read('clients/admin/client.password'));
   ledger.addKey('authority key', read('authority/clients-ca.key'));

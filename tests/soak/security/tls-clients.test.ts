@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { runProgram, track } from '../../harness/child-processes.ts';
 import { temporaryDirectory } from '../../harness/paths.ts';
 import { peerTest, zooKeeperClassPath } from '../../harness/peers.ts';
-import { quietPort } from '../../harness/ports.ts';
-import { withServer } from '../../harness/server-under-test.ts';
+import { freePort } from '../../harness/ports.ts';
+import { withServer } from '../../harness/server-process.ts';
 import { until } from '../../harness/until.ts';
 import { expired, TestAuthority } from '../../support/security/pki.ts';
 import { ask, pki, putFile, TlsServer } from '../../support/security/tls-server.ts';
@@ -70,7 +70,7 @@ peerTest(
     const identityOn = async (target: 'java' | 'meerkat'): Promise<string> => {
       const config = {
         ...pki().server.settings('ssl.', 'PKCS12'),
-        secureClientPort: await quietPort(),
+        secureClientPort: await freePort(),
         secureClientPortAddress: '127.0.0.1',
         serverCnxnFactory: 'org.apache.zookeeper.server.NettyServerCnxnFactory',
         'ssl.handshakeDetectionTimeoutMillis': 60_000,

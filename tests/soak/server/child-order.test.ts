@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { ZooKeeper } from '@meerkat/client';
 import { peerTest } from '../../harness/peers.ts';
-import { defaultTarget, ServerUnderTest } from '../../harness/server-under-test.ts';
+import { defaultTarget, ServerProcess } from '../../harness/server-process.ts';
 import { withClients } from '../../support/clients.ts';
 
 /** Names to create, in this order; `-name` deletes one. */
@@ -33,8 +33,8 @@ peerTest(
   'short lists of children have the order of a Java server, also after a restart',
   ['java', 'zookeeper.jar'],
   async (t) => {
-    const start = async (target: 'java' | 'meerkat'): Promise<ServerUnderTest> => {
-      const server = await ServerUnderTest.start({ target });
+    const start = async (target: 'java' | 'meerkat'): Promise<ServerProcess> => {
+      const server = await ServerProcess.start({ target });
       t.after(() => server.kill());
       return server;
     };
@@ -58,7 +58,7 @@ peerTest(
     const ordersOf = async (
       target: 'java' | 'meerkat',
     ): Promise<readonly (readonly string[])[]> => {
-      const server = await ServerUnderTest.start({ target });
+      const server = await ServerProcess.start({ target });
       t.after(() => server.kill());
       return withClients(server, 1, async (zk) => {
         const found: (readonly string[])[] = [];

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { CreateFlag, type JuteWriter, OpCode, writeAcl } from '@meerkat/protocol';
 import { type PeerName, peerTest } from '../../harness/peers.ts';
-import { defaultTarget, withServer } from '../../harness/server-under-test.ts';
+import { defaultTarget, withServer } from '../../harness/server-process.ts';
 import { encodeRequest, openAcl, pingRequest } from '../../support/requests.ts';
 import { RawConnection } from '../../support/wire.ts';
 

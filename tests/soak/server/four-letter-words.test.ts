@@ -4,11 +4,7 @@ import { AddWatchMode, CreateFlag, type JuteWriter, OpCode, writeAcl } from '@me
 import { fourLetterWord } from '../../harness/four-letter-words.ts';
 import { temporaryDirectory } from '../../harness/paths.ts';
 import { peerTest } from '../../harness/peers.ts';
-import {
-  defaultTarget,
-  type ServerUnderTest,
-  withServer,
-} from '../../harness/server-under-test.ts';
+import { defaultTarget, type ServerProcess, withServer } from '../../harness/server-process.ts';
 import { encodeRequest, openAcl } from '../../support/requests.ts';
 import { RawConnection } from '../../support/wire.ts';
 
@@ -139,7 +135,7 @@ peerTest('only srvr is enabled without a whitelist', peers, () =>
 /** Starts a Java server and the server under test with the same session, nodes and watches. */
 function withTwoServers(
   config: Readonly<Record<string, string>>,
-  use: (java: ServerUnderTest, subject: ServerUnderTest) => Promise<void>,
+  use: (java: ServerProcess, subject: ServerProcess) => Promise<void>,
 ): Promise<void> {
   return withServer({ target: 'java', config }, (java) =>
     withServer({ target: defaultTarget, config }, async (subject) => {
@@ -150,7 +146,7 @@ function withTwoServers(
   );
 }
 
-async function prepare(server: ServerUnderTest): Promise<RawConnection> {
+async function prepare(server: ServerProcess): Promise<RawConnection> {
   const connection = await RawConnection.connect(server.port, { timeoutMs: 30_000 });
   let xid = 0;
   const call = async (type: number, write: (writer: JuteWriter) => void): Promise<void> => {
@@ -193,7 +189,7 @@ function read(path: string): (writer: JuteWriter) => void {
   };
 }
 
-function say(server: ServerUnderTest, word: string): Promise<string> {
+function say(server: ServerProcess, word: string): Promise<string> {
   return fourLetterWord(server.port, word);
 }
 

@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { Ensemble } from '../../harness/ensemble.ts';
-import type { MemberKind } from '../../harness/ensemble-member.ts';
 import { peerTest } from '../../harness/peers.ts';
-import { defaultTarget, ServerUnderTest, type Target } from '../../harness/server-under-test.ts';
+import { defaultTarget, ServerProcess, type Target } from '../../harness/server-process.ts';
 import { inTime } from '../../harness/until.ts';
 import { oddDifferences } from '../../support/differential/odd-differences.ts';
 import { type HandshakeOutcome, oddHandshakes } from '../../support/differential/odd-handshakes.ts';
@@ -29,7 +28,7 @@ peerTest(
   async (t) => {
     const systemProperties = { 'zookeeper.forceSync': 'no' };
     const start = async (target: Target): Promise<number> => {
-      const server = await ServerUnderTest.start({ target, systemProperties, config });
+      const server = await ServerProcess.start({ target, systemProperties, config });
       t.after(() => server.kill());
       return server.port;
     };
@@ -42,10 +41,10 @@ peerTest(
   'malformed values sent to a follower have the same result as in Java',
   ['java', 'zookeeper.jar'],
   async (t) => {
-    const start = async (kind: MemberKind): Promise<number> => {
+    const start = async (kind: Target): Promise<number> => {
       const ensemble = await Ensemble.of(t, { voters: [kind, kind], config });
       await ensemble.start(2);
-      return ensemble.member(1).place.clientPort;
+      return ensemble.member(1).port;
     };
     // Without truncated records, which test nothing new here, since each request takes a round trip
     // between members.
@@ -62,7 +61,7 @@ peerTest(
   ['java', 'zookeeper.jar'],
   async (t) => {
     const outcomesOf = async (target: Target): Promise<readonly HandshakeOutcome[]> => {
-      const server = await ServerUnderTest.start({ target });
+      const server = await ServerProcess.start({ target });
       t.after(() => server.kill());
       return oddHandshakes(server.port);
     };

@@ -1,7 +1,7 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fourLetterWord, isServing } from '../../harness/four-letter-words.ts';
-import { quietPort } from '../../harness/ports.ts';
+import { freePort } from '../../harness/ports.ts';
 import { until } from '../../harness/until.ts';
 import { netty, propertiesOf, readSettings, type Settings, SuiteServers } from './suite-servers.ts';
 
@@ -65,7 +65,7 @@ export class CServers extends SuiteServers {
       properties['readonlymode.enabled'] = 'true';
       writeFileSync(join(dataDir, 'myid'), '1');
       for (const id of [1, 2, 3]) {
-        settings[`server.${id}`] = `127.0.0.1:${await quietPort()}:${await quietPort()}`;
+        settings[`server.${id}`] = `127.0.0.1:${await freePort()}:${await freePort()}`;
       }
     }
     await this.start(file, { ...settings, dataDir, maxClientCnxns }, properties);

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { runProgram, runProgramOk } from '../../harness/child-processes.ts';
 import { repositoryRoot, temporaryDirectory, zooKeeperSourcePath } from '../../harness/paths.ts';
 import { zooKeeperClassPath } from '../../harness/peers.ts';
-import { quietPort } from '../../harness/ports.ts';
+import { freePort } from '../../harness/ports.ts';
 import { TestAuthority } from '../../support/security/pki.ts';
 import { CServers } from './c-servers.ts';
 import type { SuiteRun } from './suite-results.ts';
@@ -141,7 +141,7 @@ function testsIn(source: string): string[] {
 async function portVariables(): Promise<Record<string, string>> {
   const variables: Record<string, string> = {};
   for (const fixed of [22181, 22182, 22281, 2000, 2001, 2002, 3000, 3001, 3002, 4000, 4001, 4002]) {
-    variables[`TO_${fixed}`] = String(await quietPort());
+    variables[`TO_${fixed}`] = String(await freePort());
   }
   return { ...variables, [`FROM_${variables.TO_22181}`]: '22181' };
 }

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { runProgram } from '../../harness/child-processes.ts';
 import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
 import { pythonPath } from '../../harness/peers.ts';
-import { quietPort } from '../../harness/ports.ts';
+import { freePort } from '../../harness/ports.ts';
 import { TestKdc } from '../../support/security/kdc.ts';
 import { TestAuthority } from '../../support/security/pki.ts';
 import type { SuiteRun } from './suite-results.ts';
@@ -65,7 +65,7 @@ export async function runKazooSuite(
 ): Promise<SuiteRun> {
   const servers = new SuiteServers();
   const orderPort = await servers.listen(async ([order, file = '', ...args]) => {
-    if (order === 'port') return String(await quietPort());
+    if (order === 'port') return String(await freePort());
     if (order === 'stop') return servers.kill(file);
     const properties = propertiesOf(args);
     const jaasFile = String(properties['java.security.auth.login.config']);

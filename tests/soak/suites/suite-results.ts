@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { repositoryRoot } from '../../harness/paths.ts';
-import { defaultTarget } from '../../harness/server-under-test.ts';
+import { defaultTarget } from '../../harness/server-process.ts';
 
 /** The result of one run of a foreign test suite. */
 export interface SuiteRun {

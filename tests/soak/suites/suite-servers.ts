@@ -1,12 +1,10 @@
-import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { createInterface } from 'node:readline';
-import { track } from '../../harness/child-processes.ts';
-import { javaServerArguments } from '../../harness/java-server.ts';
-import { meerkatPath } from '../../harness/paths.ts';
-import { defaultTarget } from '../../harness/server-under-test.ts';
+import { javaServerArguments } from '../../harness/peers.ts';
+import { RunningProgram } from '../../harness/running-program.ts';
+import { defaultTarget } from '../../harness/server-process.ts';
 import { until } from '../../harness/until.ts';
 
 /** Keys of zoo.cfg, or properties of the JVM. */
@@ -18,10 +16,14 @@ export type Settings = Readonly<Record<string, string | number>>;
  */
 export class SuiteServers {
   /** By the path of their zoo.cfg. */
-  readonly #running = new Map<string, ChildProcess>();
+  readonly #running = new Map<string, RunningProgram>();
   readonly #listener = createServer();
-  /** The end of the output of all servers. */
-  log = '';
+  #last: RunningProgram | undefined;
+
+  /** The end of the output of the server that was started last. */
+  get log(): string {
+    return this.#last?.output.slice(-8000) ?? '';
+  }
 
   /** Returns the port for orders. The answer to an order that throws begins with `Error`. */
   async listen(onOrder: (words: string[]) => Promise<string | undefined>): Promise<number> {
@@ -47,26 +49,22 @@ export class SuiteServers {
     const all = { ...settings, 'admin.enableServer': 'false', preAllocSize: 256 };
     writeFileSync(file, `${linesOf({ ...all, ...(isJava ? {} : properties) }).join('\n')}\n`);
     const flags = linesOf(properties).map((line) => `-D${line}`);
-    const child = isJava
-      ? spawn('java', [...flags, ...javaServerArguments(), file])
-      : spawn(process.execPath, [meerkatPath, 'server', file]);
-    for (const output of [child.stdout, child.stderr]) {
-      output.on('data', (chunk: Buffer) => {
-        this.log = (this.log + chunk.toString()).slice(-8000);
-      });
-    }
-    this.#running.set(file, track(child));
+    const program = isJava
+      ? new RunningProgram([...flags, ...javaServerArguments(), file], process.cwd(), ['java'])
+      : new RunningProgram(['server', file], process.cwd());
+    this.#running.set(file, program);
+    this.#last = program;
     await until('the server listens', () => {
-      if (child.exitCode !== null) throw new Error(`The server has ended\n${this.log.slice(-500)}`);
+      if (program.ending !== null) throw new Error(`The server has ended\n${this.log.slice(-500)}`);
       return isListening(Number(settings.clientPort ?? settings.secureClientPort));
     });
   }
 
   /** Kills the server of `file`, if it runs. */
   async kill(file: string): Promise<undefined> {
-    const child = this.#running.get(file);
+    const program = this.#running.get(file);
     this.#running.delete(file);
-    if (child?.kill('SIGKILL') === true) await once(child, 'exit');
+    await program?.close('SIGKILL');
   }
 
   async close(): Promise<void> {

@@ -1,13 +1,11 @@
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { Ensemble, type EnsembleOptions } from '../../harness/ensemble.ts';
-import { quietPort } from '../../harness/ports.ts';
-import { type ServerOptions, ServerUnderTest } from '../../harness/server-under-test.ts';
+import { freePort } from '../../harness/ports.ts';
+import { type ServerOptions, ServerProcess } from '../../harness/server-process.ts';
 
 /** A standalone server with an admin port. */
 export interface AdminServer {
-  readonly server: ServerUnderTest;
+  readonly server: ServerProcess;
   /** `http://127.0.0.1:port`. */
   readonly url: string;
 }
@@ -21,8 +19,8 @@ export interface AdminEnsemble {
 
 /** Starts a server and waits until it serves. The caller stops it. */
 export async function startAdminServer(config: ServerOptions['config'] = {}): Promise<AdminServer> {
-  const port = await quietPort();
-  const server = await ServerUnderTest.start({
+  const port = await freePort();
+  const server = await ServerProcess.start({
     target: 'meerkat',
     config: { ...adminKeys(port), ...config },
   });
@@ -37,20 +35,19 @@ export async function startAdminEnsemble(
   t: TestContext,
   options: Partial<EnsembleOptions> = {},
 ): Promise<AdminEnsemble> {
-  const ensemble = await Ensemble.of(t, { voters: ['meerkat', 'meerkat', 'meerkat'], ...options });
-  const ports = new Map<number, number>();
-  for (const { id, kind, place } of ensemble.members) {
-    const port = await quietPort();
-    ports.set(id, port);
-    const file = join(place.directory, 'zoo.cfg');
-    const keys = Object.entries(adminKeys(port)).map((entry) => entry.join('='));
-    const text = readFileSync(file, 'utf8')
-      .replace(/^server\.(\d+)=.*/gm, (line, n) => `${line};${ensemble.member(+n).connectString}`)
-      .replace('admin.enableServer=false', (line) => (kind === 'java' ? line : keys.join('\n')));
-    writeFileSync(file, text);
-  }
+  const { voters = ['meerkat', 'meerkat', 'meerkat'], observers = [] } = options;
+  const targets = [...voters, ...observers];
+  const ports = await Promise.all(targets.map(() => freePort()));
+  const ensemble = await Ensemble.of(t, {
+    ...options,
+    voters,
+    hasClientAddresses: true,
+    memberOptions: (id) => ({
+      config: targets[id - 1] === 'java' ? {} : adminKeys(ports[id - 1] ?? 0),
+    }),
+  });
   await ensemble.start();
-  return { ensemble, urlOf: (id) => `http://127.0.0.1:${ports.get(id)}` };
+  return { ensemble, urlOf: (id) => `http://127.0.0.1:${ports[id - 1]}` };
 }
 
 /** The keys of zoo.cfg for an admin server on a port of the loopback interface. */

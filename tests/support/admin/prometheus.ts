@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { track } from '../../harness/child-processes.ts';
 import { temporaryDirectory } from '../../harness/paths.ts';
-import { quietPort } from '../../harness/ports.ts';
+import { freePort } from '../../harness/ports.ts';
 import { until } from '../../harness/until.ts';
 import { request } from './http.ts';
 
@@ -16,7 +16,7 @@ export type UntilData = (queries: readonly string[]) => Promise<void>;
 /** Starts a Prometheus that scrapes admin servers as the job `meerkat`, until the test ends. */
 export async function startPrometheus(t: TestContext, urls: readonly string[]): Promise<UntilData> {
   const cwd = temporaryDirectory('prometheus');
-  const address = `127.0.0.1:${await quietPort()}`;
+  const address = `127.0.0.1:${await freePort()}`;
   const targets = urls.map((url) => new URL(url).host);
   const job = { job_name: 'meerkat', scrape_interval: '1s', static_configs: [{ targets }] };
   writeFileSync(join(cwd, 'config.yml'), JSON.stringify({ scrape_configs: [job] }));

@@ -1,12 +1,11 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { TestContext } from 'node:test';
 import type { ArchiverStatus } from '@meerkat/archive';
 import { runProgram, runProgramOk, track } from '../../harness/child-processes.ts';
-import type { EnsembleMember } from '../../harness/ensemble-member.ts';
 import { meerkatPath } from '../../harness/paths.ts';
+import type { ServerProcess } from '../../harness/server-process.ts';
 import { until } from '../../harness/until.ts';
 
 type Environment = Readonly<Record<string, string>>;
@@ -27,8 +26,8 @@ export async function refusedBackup(
 }
 
 /** Returns the path of a member's zoo.cfg. */
-export function configurationOf(member: EnsembleMember): string {
-  return join(member.place.directory, 'zoo.cfg');
+export function configurationOf(member: ServerProcess): string {
+  return member.configPath;
 }
 
 /** A line of `backup run --json`. */

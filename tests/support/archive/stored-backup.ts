@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { connect, type ZooKeeper } from '@meerkat/client';
 import { temporaryDirectory } from '../../harness/paths.ts';
-import { type ServerOptions, ServerUnderTest } from '../../harness/server-under-test.ts';
+import { type ServerOptions, ServerProcess } from '../../harness/server-process.ts';
 import { backup } from './backup-commands.ts';
 
 /** The part of `backup list --json` that tests look at. */
@@ -23,7 +23,7 @@ export async function listedLines(
 
 /** A standalone server with a client. */
 export interface ConnectedServer {
-  readonly server: ServerUnderTest;
+  readonly server: ServerProcess;
   readonly configuration: string;
   readonly zk: ZooKeeper;
 }
@@ -36,7 +36,7 @@ export async function connectedServer(
   // A copy of the data has this session without its client. An expiry would add a transaction.
   const sessionTimeoutMs = 600_000;
   const config = { maxSessionTimeout: sessionTimeoutMs, ...options.config };
-  const server = await ServerUnderTest.start({ ...options, config });
+  const server = await ServerProcess.start({ ...options, config });
   const zk = await connect(server.connectString, { sessionTimeoutMs });
   t.after(async () => {
     await zk.close();
@@ -45,7 +45,7 @@ export async function connectedServer(
   return { server, configuration: join(server.directory, 'zoo.cfg'), zk };
 }
 
-/** Runs `backup get`, and returns a directory for a `ServerUnderTest`. */
+/** Runs `backup get`, and returns a directory for a `ServerProcess`. */
 export async function fetchedDirectory(
   args: readonly string[],
   env: Record<string, string> = {},

@@ -1,8 +1,4 @@
-import {
-  type ServerOptions,
-  ServerUnderTest,
-  type Target,
-} from '../../harness/server-under-test.ts';
+import { type ServerOptions, ServerProcess, type Target } from '../../harness/server-process.ts';
 import { firstSteps, type GeneratorOptions, StepGenerator } from './generator.ts';
 import { type KnownDifference, sameFrame } from './known-differences.ts';
 import { LockstepClient, type StepOutcome } from './lockstep-client.ts';
@@ -82,10 +78,10 @@ export async function runSteps(
 
 async function startBoth(
   options: Pick<ComparisonOptions, 'subject' | 'server'>,
-): Promise<[reference: ServerUnderTest, subject: ServerUnderTest]> {
+): Promise<[reference: ServerProcess, subject: ServerProcess]> {
   const [reference, subject] = await Promise.allSettled([
-    ServerUnderTest.start({ target: 'java', ...options.server }),
-    ServerUnderTest.start({ target: options.subject, ...options.server }),
+    ServerProcess.start({ target: 'java', ...options.server }),
+    ServerProcess.start({ target: options.subject, ...options.server }),
   ]);
   if (reference.status === 'fulfilled' && subject.status === 'fulfilled') {
     return [reference.value, subject.value];

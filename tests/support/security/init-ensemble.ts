@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect, type ZooKeeper } from '@meerkat/client';
-import { MeerkatProcess } from '../../harness/meerkat-process.ts';
 import { temporaryDirectory } from '../../harness/paths.ts';
-import { quietPort } from '../../harness/ports.ts';
+import { freePort } from '../../harness/ports.ts';
+import { RunningProgram } from '../../harness/running-program.ts';
 import { patienceMs } from '../../harness/until.ts';
 
 /** The ids of the members. */
@@ -20,12 +20,12 @@ export class InitEnsemble {
   readonly folder = join(this.#root, 'cluster');
   /** The client port, quorum port and election port of each member. */
   readonly ports: number[][] = [];
-  readonly members = new Map<number, MeerkatProcess>();
+  readonly members = new Map<number, RunningProgram>();
 
   /** Creates the files and starts the members. @param settings additional lines of zoo.cfg */
   async start(settings = ''): Promise<void> {
     while (this.ports.length < memberIds.length) {
-      this.ports.push([await quietPort(), await quietPort(), await quietPort()]);
+      this.ports.push([await freePort(), await freePort(), await freePort()]);
     }
     const members = this.ports.map((ports) => ['127.0.0.1', ...ports].join(':'));
     await this.init('--members', members.join(), '--user', 'orders');
@@ -39,8 +39,8 @@ export class InitEnsemble {
   }
 
   /** Starts `meerkat init` for the folder. */
-  beginInit(...args: string[]): MeerkatProcess {
-    return new MeerkatProcess(['init', ...args, 'cluster'], this.#root);
+  beginInit(...args: string[]): RunningProgram {
+    return new RunningProgram(['init', ...args, 'cluster'], this.#root);
   }
 
   /** Runs `meerkat init`, which must succeed, and returns its output. */
@@ -53,7 +53,7 @@ export class InitEnsemble {
   /** Stops a member if it runs, starts it, and waits until it serves clients. */
   async restart(id: number): Promise<void> {
     await this.members.get(id)?.close();
-    const member = new MeerkatProcess(['server', 'zoo.cfg'], this.machine(id));
+    const member = new RunningProgram(['server', 'zoo.cfg'], this.machine(id));
     this.members.set(id, member);
     await member.printed(/serves clients/);
   }

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runProgramOk, track } from '../../harness/child-processes.ts';
 import { temporaryDirectory } from '../../harness/paths.ts';
-import { quietPort } from '../../harness/ports.ts';
+import { freePort } from '../../harness/ports.ts';
 import { until } from '../../harness/until.ts';
 
 /** The default realm of `TestKdc`. */
@@ -28,7 +28,7 @@ export class TestKdc {
   /** Creates the realm with a keytab for each principal, which is given without the realm. */
   static async start(principals: readonly string[], realmName = realm): Promise<TestKdc> {
     const kdc = new TestKdc(realmName);
-    kdc.#configure(await quietPort());
+    kdc.#configure(await freePort());
     await runProgramOk('/usr/sbin/kdb5_util', [
       'create',
       '-s',

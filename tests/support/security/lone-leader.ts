@@ -9,7 +9,7 @@ import { encodeInitialMessage } from '@meerkat/engine';
 import { createLog, readConfigurationFile, startServer } from '@meerkat/server';
 import { fourLetterWord } from '../../harness/four-letter-words.ts';
 import { temporaryDirectory } from '../../harness/paths.ts';
-import { quietPort } from '../../harness/ports.ts';
+import { freePort } from '../../harness/ports.ts';
 import { until } from '../../harness/until.ts';
 
 /** Keys of zoo.cfg. */
@@ -33,7 +33,7 @@ export class LoneLeader {
   static async start(t: TestContext, settings: Settings): Promise<LoneLeader> {
     const leader = new LoneLeader(t);
     const ports = leader.#ports;
-    for (const name of ['quorum', 'election', 'server1'] as const) ports[name] = await quietPort();
+    for (const name of ['quorum', 'election', 'server1'] as const) ports[name] = await freePort();
     const dataDir = temporaryDirectory('leader');
     const file = join(dataDir, 'zoo.cfg');
     writeFileSync(join(dataDir, 'myid'), '2');

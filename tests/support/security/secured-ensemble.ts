@@ -1,7 +1,7 @@
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Ensemble } from '../../harness/ensemble.ts';
-import type { EnsembleMember } from '../../harness/ensemble-member.ts';
+import type { ServerProcess } from '../../harness/server-process.ts';
 import { linesOf, type Settings } from './lone-leader.ts';
 import { TestAuthority } from './pki.ts';
 
@@ -16,8 +16,8 @@ export const saslSteps: readonly [Settings, Settings, Settings] = [
 export const requiredSasl: Settings = { ...saslSteps[0], ...saslSteps[1], ...saslSteps[2] };
 
 /** Overrides keys from the next start on. */
-export function configure(member: EnsembleMember, settings: Settings): void {
-  appendFileSync(join(member.place.directory, 'zoo.cfg'), linesOf(settings));
+export function configure(member: ServerProcess, settings: Settings): void {
+  appendFileSync(member.configPath, linesOf(settings));
 }
 
 /** Gives each member a certificate with its host, and with the address from which it dials. */
@@ -41,14 +41,14 @@ QuorumLearner { ${module} username="member" password="${password}"; };
  * Writes the JAAS file of a member. Java reads the path only from a system property, so from now on
  * all Java members of this process need such a file.
  */
-export function writeJaas(member: EnsembleMember, text: string): void {
-  writeFileSync(join(member.place.directory, 'jaas.conf'), text, { mode: 0o600 });
+export function writeJaas(member: ServerProcess, text: string): void {
+  writeFileSync(join(member.directory, 'jaas.conf'), text, { mode: 0o600 });
   configure(member, { 'java.security.auth.login.config': 'jaas.conf' });
   const { KRB5_CONFIG = '/dev/null' } = process.env;
   process.env.JAVA_TOOL_OPTIONS = `-Djava.security.auth.login.config=jaas.conf -Djava.security.krb5.conf=${KRB5_CONFIG}`;
 }
 
 /** Waits for a line in the log of a member. */
-export async function untilLogged(member: EnsembleMember, pattern: RegExp): Promise<void> {
+export async function untilLogged(member: ServerProcess, pattern: RegExp): Promise<void> {
   await member.until(`logs ${pattern}`, () => Promise.resolve(pattern.test(member.log)));
 }

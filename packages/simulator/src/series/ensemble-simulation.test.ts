@@ -5,7 +5,7 @@ import { runSeries, type SeedOutcome } from '../ensemble/seed-series.ts';
 import { summarize } from '../ensemble/series-summary.ts';
 
 /** `ENSEMBLE_SEEDS=first..last` runs others: `ENSEMBLE_SEEDS=17..17` one that failed. */
-const range = (process.env.ENSEMBLE_SEEDS ?? '1..30').split('..').map(Number);
+const range = (process.env.ENSEMBLE_SEEDS ?? '1..100').split('..').map(Number);
 const [first = 1, last = first] = range;
 
 test(`ensembles keep every guarantee under faults, and serve after them: seeds ${first} to ${last}`, async (t) => {

@@ -6,7 +6,7 @@ import { runMutants } from '../mutants/mutant-series.ts';
 import { mutants } from '../mutants/mutants.ts';
 import { MutationRun } from '../mutants/mutation-run.ts';
 
-/** Caught by one of their first seeds; `MUTANTS=all` tries all of them, as `.ci/run` does. */
+/** Caught by one of their first seeds; `MUTANTS=all` tries all of them, as the soak does. */
 const quick = [
   'fsync-left-out',
   'commit-on-minority',

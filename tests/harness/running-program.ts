@@ -1,29 +1,49 @@
 import { type ChildProcessWithoutNullStreams, spawn, spawnSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { appendFileSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { track } from './child-processes.ts';
-import { meerkatPath } from './paths.ts';
+import { meerkatPath, outputFile } from './paths.ts';
 import { patienceMs, until } from './until.ts';
 
-/** The command `meerkat` in a child process, with all of its output. */
-export class MeerkatProcess {
+/** A program and its first arguments. */
+export type Command = readonly [string, ...string[]];
+
+/** The command `meerkat` of this clone. */
+export const meerkatCommand: Command = [process.execPath, meerkatPath];
+
+/** A child process that runs until it is stopped, with all of its output. */
+export class RunningProgram {
   readonly #child: ChildProcessWithoutNullStreams;
   /** Standard output and standard error. */
   output = '';
+  /** Resolves when the process has exited and its output has been read. */
   readonly exitCode: Promise<number | null>;
 
-  /** @param command the program and its first arguments; by default those of this clone */
+  /** @param environment additional variables */
   constructor(
     args: readonly string[],
     cwd: string,
-    command: readonly [string, ...string[]] = [process.execPath, meerkatPath],
+    [program, ...firstArgs]: Command = meerkatCommand,
+    environment: Readonly<Record<string, string>> = {},
   ) {
-    this.#child = track(spawn(command[0], [...command.slice(1), ...args], { cwd }));
+    const env = { ...process.env, ...environment };
+    this.#child = track(spawn(program, [...firstArgs, ...args], { cwd, env }));
+    const copy = outputFile(`${[program, ...firstArgs, ...args].join(' ')}\n`);
     for (const stream of [this.#child.stdout, this.#child.stderr]) {
       stream.setEncoding('utf8').on('data', (text: string) => {
         this.output += text;
+        if (copy !== undefined) appendFileSync(copy, text);
       });
     }
     this.exitCode = new Promise((resolve) => this.#child.once('close', resolve));
+  }
+
+  get pid(): number | undefined {
+    return this.#child.pid;
+  }
+
+  /** The exit code or the signal that ended the process; null while it runs. */
+  get ending(): number | NodeJS.Signals | null {
+    return this.#child.exitCode ?? this.#child.signalCode;
   }
 
   /** Waits until the output matches. Rejects if the output ends before. */
@@ -40,7 +60,7 @@ export class MeerkatProcess {
 
   /** The TCP ports on which the process listens. Only on Linux. */
   listeningPorts(): number[] {
-    const directory = `/proc/${this.#child.pid}`;
+    const directory = `/proc/${this.pid}`;
     const descriptors = spawnSync('ls', ['-l', `${directory}/fd`], { encoding: 'utf8' }).stdout;
     const tables = [`${directory}/net/tcp`, `${directory}/net/tcp6`].filter(existsSync);
     const rows = tables.flatMap((table) => readFileSync(table, 'utf8').split('\n'));
@@ -51,9 +71,22 @@ export class MeerkatProcess {
     });
   }
 
-  /** Stops the process with SIGTERM. */
-  async close(): Promise<void> {
-    this.#child.kill();
+  /** Whether all threads are stopped by a signal. Without /proc, they are assumed to be. */
+  isPaused(): boolean {
+    const tasks = `/proc/${this.pid}/task`;
+    if (!existsSync(tasks)) return true;
+    return readdirSync(tasks).every((task) =>
+      /\) [Tt] /.test(readFileSync(`${tasks}/${task}/stat`, 'latin1')),
+    );
+  }
+
+  signal(signal: NodeJS.Signals): void {
+    this.#child.kill(signal);
+  }
+
+  /** Sends a signal and waits until the process has exited. */
+  async close(signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
+    this.signal(signal);
     await this.exitCode;
   }
 }

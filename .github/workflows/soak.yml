@@ -1,0 +1,33 @@
+# The long tests, with new seeds: tests/README.md.
+name: Soak
+
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+  workflow_call:
+
+permissions:
+  contents: read
+
+defaults:
+  run:
+    shell: bash
+
+jobs:
+  soak:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 150
+    # The tests use Debian's packages, and create namespaces and mounts.
+    container:
+      image: node:20-bookworm
+      options: --privileged --init --tmpfs /tmp:exec
+    steps:
+      # The upgrade test builds the previous release from the history.
+      - uses: actions/checkout@9c091bb21b7c1c1d1991bb908d89e4e9dddfe3e0 # v7.0.0
+        with: { fetch-depth: 0, persist-credentials: false }
+      - run: git config --global --add safe.directory "$PWD"
+      - run: npm run soak
+      - if: failure() || cancelled()
+        uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
+        with: { name: soak, path: .build/soak, include-hidden-files: true }

@@ -1,0 +1,76 @@
+// The areas of `npm run soak`.
+import { join } from 'node:path';
+import { root } from './set-up.mjs';
+import { processFolders } from './test-phases.mjs';
+
+/**
+ * @typedef {object} Area
+ * @property {string[]} [parts] runs the test files whose path has one of these parts
+ * @property {number} [concurrency] of these files. Default: 1
+ * @property {string[]} [program] runs this script with its arguments instead
+ * @property {Record<string, string>} [environment] additional variables
+ * @property {{ project: string, name: string }} [node] another Node.js: an npm project, and its
+ * package
+ */
+
+const downloads = join(root, 'tools', 'release', 'downloads');
+
+/**
+ * @param {number} seed the first seed of everything that takes one
+ * @returns {Record<string, Area>} by name, in the order of a run
+ */
+export function soakAreas(seed) {
+  /** @param {number} count */
+  const seeds = (count) => `${seed}..${seed + count - 1}`;
+  /** @type {(name: string, concurrency?: number) => Area} */
+  const folder = (name, concurrency = 1) => ({ parts: [`tests/soak/${name}/`], concurrency });
+  const processes = { parts: processFolders, concurrency: 2 };
+  return {
+    ensembles: folder('ensembles'),
+    'zookeeper-3.8': { ...folder('ensembles'), environment: { ZOOKEEPER: '3.8' } },
+    upgrade: folder('upgrade'),
+    server: folder('server', 2),
+    security: folder('security', 2),
+    admin: folder('admin', 2),
+    archive: folder('archive', 2),
+    clients: folder('clients', 2),
+    suites: folder('suites'),
+    browsers: folder('browsers'),
+    'oldest-node': {
+      ...processes,
+      node: { project: join(downloads, 'consumers'), name: `node-20-${process.arch}` },
+    },
+    'shipped-node': {
+      ...processes,
+      node: { project: join(downloads, 'runtimes'), name: `node-linux-${process.arch}` },
+      environment: {
+        DIFFERENTIAL_SEED: `${seed}`,
+        DIFFERENTIAL_REQUESTS: '100000',
+        KILL_9_SEED: `${seed}`,
+        KILL_9_COUNT: '50',
+      },
+    },
+    seeds: {
+      parts: [
+        '-simulation.test',
+        'storage-crash',
+        'order-property',
+        'model/model.',
+        'hostile/fuzz',
+      ],
+      environment: {
+        ENSEMBLE_SEEDS: seeds(1000),
+        RECIPE_SIMULATION_SEEDS: seeds(500),
+        BACKUP_SEEDS: seeds(60),
+        ELECTION_SEEDS: seeds(500),
+        STORAGE_SEEDS: seeds(100),
+        ORDER_SEEDS: seeds(150),
+        MODEL_SEEDS: seeds(25),
+        FUZZ_SEED: `${seed}`,
+      },
+    },
+    mutants: { parts: ['series/mutants.'], environment: { MUTANTS: 'all' } },
+    fuzz: { ...folder('fuzz'), environment: { FUZZ_SEED: `${seed}` } },
+    chaos: { program: ['tests/dist/chaos/chaos.js', '--minutes', '3', '--seed', `${seed}`] },
+  };
+}
