@@ -16,7 +16,6 @@ import {
   configurationOf,
   refusedBackup,
 } from '../../support/archive/backup-commands.ts';
-import { bundledArchiver } from '../../support/archive/bundled-archiver.ts';
 import {
   connectedServer,
   createZnodes,
@@ -73,11 +72,10 @@ test('three archivers make one chain, although they are killed 50 times and memb
   // A member that has joined late lacks the start of the log, and would begin a second range.
   await backup(['now', configurationOf(ensemble.member(3))]);
 
-  const program = await bundledArchiver();
   let killsLeft = 50;
   async function killRepeatedly(file: string): Promise<void> {
     while (killsLeft-- > 0) {
-      const archiver = new ArchiverProcess(t, [file, '--interval', '10ms'], {}, program);
+      const archiver = new ArchiverProcess(t, [file, '--interval', '10ms']);
       await archiver.until('runs', () => true);
       for (let i = 0; i < 2 + (killsLeft % 4); i++) await createZnodes(zk, 10);
       await archiver.kill();
@@ -86,8 +84,7 @@ test('three archivers make one chain, although they are killed 50 times and memb
   await Promise.all(files.map(killRepeatedly));
 
   // The leader archives alone, then the others stand by, then its server dies.
-  const start = (id: number) =>
-    new ArchiverProcess(t, [configurationOf(ensemble.member(id))], {}, program);
+  const start = (id: number) => new ArchiverProcess(t, [configurationOf(ensemble.member(id))]);
   const first = start(3);
   await first.untilStored(await createZnodes(zk, 10));
   const [second] = [start(2), start(1)];

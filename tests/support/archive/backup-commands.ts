@@ -41,13 +41,8 @@ export class ArchiverProcess {
   #hasEnded = false;
 
   /** @param args the zoo.cfg, and further options */
-  constructor(
-    t: TestContext,
-    args: readonly string[],
-    env: Environment = {},
-    program: string = meerkatPath,
-  ) {
-    const command = [program, 'backup', 'run', '--json', '--interval', '100ms', ...args];
+  constructor(t: TestContext, args: readonly string[], env: Environment = {}) {
+    const command = [meerkatPath, 'backup', 'run', '--json', '--interval', '100ms', ...args];
     const child = track(spawn(process.execPath, command, { env: { ...process.env, ...env } }));
     createInterface(child.stdout).on('line', (line) => this.rounds.push(JSON.parse(line) as Round));
     child.stderr.on('data', (chunk) => (this.#errors += String(chunk)));
