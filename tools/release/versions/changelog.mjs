@@ -56,7 +56,7 @@ export function allowedVersions(previous, notes) {
   const adds = /^### (Added|Changed|Deprecated)/m.test(notes);
   return [
     ...(breaks || adds ? [] : [`${major}.${minor}.${patch + 1}`]),
-    ...(breaks && major > 0 ? [] : [`${major}.${minor + 1}.0`]),
+    ...(breaks ? [] : [`${major}.${minor + 1}.0`]),
     `${major + 1}.0.0`,
   ];
 }
