@@ -46,12 +46,20 @@ export const runWithSession: typeof client.runWithSession = (_servers, work, opt
 };
 `;
 
-/** Compiles each example as a module, in a folder of the build. */
-export function compileExamples(folderName: string, blocks: readonly ExampleBlock[]): Compilation {
+/**
+ * Compiles each example as a module, in a folder of the build.
+ *
+ * @param surroundings declares the names that the examples use
+ */
+export function compileExamples(
+  folderName: string,
+  blocks: readonly ExampleBlock[],
+  surroundings = surroundingsDeclarations,
+): Compilation {
   const folder = join(repositoryRoot, 'tests/dist', folderName);
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
-  writeFileSync(join(folder, 'surroundings.ts'), surroundingsDeclarations);
+  writeFileSync(join(folder, 'surroundings.ts'), surroundings);
   writeFileSync(join(folder, 'client-of-examples.ts'), clientOfExamples);
   for (const [index, { code }] of blocks.entries()) {
     writeFileSync(join(folder, `example-${index}.ts`), moduleOf(code));

@@ -1,0 +1,147 @@
+import assert from 'node:assert/strict';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { chdir } from 'node:process';
+import { type TestContext, test } from 'node:test';
+import { TestEnsemble } from '@meerkat/testing';
+import { compileExamples } from '../../examples/compile-examples.ts';
+import { blocksOfDocument, blocksOfTables } from '../../examples/example-blocks.ts';
+import { runExample } from '../../examples/run-example.ts';
+import { runProgramOk } from '../../harness/child-processes.ts';
+import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
+
+/*
+ * Compiles and runs the examples and the programs in the pages of each release, unchanged, with the
+ * present packages. They come from the history of the repository.
+ */
+
+const releases = ['ab41ec9', '61038951'];
+
+/** They check their own results. `config-center` needs MariaDB and is only compiled. */
+const examples = [
+  'distributed-lock',
+  'leader-election',
+  'service-discovery',
+  'two-phase-transfer',
+  'work-queue',
+];
+
+const pages = [
+  'docs/guide.md',
+  'docs/testing.md',
+  'docs/coming-from.md',
+  'packages/client/README.md',
+];
+
+/** Pages with fragments that only compile, and the tests that declare the names they use. */
+const fragments = {
+  'docs/client.md': 'tests/client-document.test.ts',
+  'docs/recipes.md': 'tests/recipes-document.test.ts',
+};
+
+// Some programs write files.
+chdir(temporaryDirectory('old-programs'));
+
+for (const release of releases) {
+  const isKnown =
+    spawnSync('git', ['cat-file', '-e', release], { cwd: repositoryRoot }).status === 0;
+  const skip = !isKnown && `this copy of the repository lacks the commit ${release}`;
+  // Below the repository, so that the programs find the present packages.
+  const name = `programs-of-${release}`;
+  const folder = `tests/dist/${name}`;
+  if (isKnown) extract(release, folder);
+
+  test(`the examples of ${release} compile and run`, { skip, concurrency: true }, (t) =>
+    checkExamples(t, join(repositoryRoot, folder)),
+  );
+
+  test(`the programs in the pages of ${release} compile and print their output`, {
+    skip,
+  }, async (t) => {
+    const blocks = [
+      ...pages.flatMap((page) => blocksOfDocument(`${folder}/${page}`)),
+      ...blocksOfTables(`${folder}/docs/coming-from.md`),
+    ];
+    const { examples: programs, problems } = compileExamples(`${name}/pages`, blocks);
+    assert.equal(problems, '');
+    const runnable = programs.filter(({ isRun }) => isRun);
+    assert.ok(runnable.length > 10);
+    for (const program of runnable) {
+      await t.test(`the program at ${program.where} runs`, async () => {
+        const { end, error, output } = await runExample(program, []);
+        assert.ifError(error);
+        assert.equal(end, 'ended');
+        if (program.output !== null) assert.equal(output, program.output);
+      });
+    }
+  });
+
+  test(`the fragments in the pages of ${release} compile`, { skip }, () => {
+    for (const [page, testFile] of Object.entries(fragments)) {
+      const source = readFileSync(join(repositoryRoot, folder, testFile), 'utf8');
+      const own = /^const surroundings = `([^`]*)`/m.exec(source)?.[1] ?? '';
+      const surroundings = `${own}\ndeclare global { const ensemble: import('@meerkat/testing').TestEnsemble }`;
+      // OpenTelemetry is not installed in this repository.
+      const blocks = blocksOfDocument(`${folder}/${page}`).filter(
+        ({ code }) => !code.includes('@opentelemetry/api'),
+      );
+      assert.ok(blocks.length > 5);
+      assert.equal(compileExamples(`${name}/fragments`, blocks, surroundings).problems, '');
+    }
+  });
+
+  test(`the programs in the README of ${release} run`, { skip }, () =>
+    checkReadme(join(repositoryRoot, folder)),
+  );
+}
+
+function extract(release: string, folder: string): void {
+  const git = (...args: string[]): string =>
+    execFileSync('git', args, { cwd: repositoryRoot, encoding: 'utf8' });
+  const paths = [
+    'examples',
+    'README.md',
+    'tsconfig.base.json',
+    ...pages,
+    ...Object.entries(fragments).flat(),
+  ];
+  rmSync(join(repositoryRoot, folder), { recursive: true, force: true });
+  for (const file of git('ls-tree', '-r', '--name-only', release, ...paths).match(/.+/g) ?? []) {
+    const path = join(repositoryRoot, folder, file);
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, git('show', `${release}:${file}`));
+  }
+}
+
+async function checkExamples(t: TestContext, folder: string): Promise<void> {
+  // The references to the sources of the packages are not inherited.
+  const project = join(folder, 'examples/tsconfig.present.json');
+  writeFileSync(project, JSON.stringify({ extends: './tsconfig.json' }));
+  await runProgramOk(join(repositoryRoot, 'node_modules/.bin/tsc'), ['-p', project]);
+  const runs = examples.map((example) =>
+    t.test(`the example ${example} succeeds`, async () => {
+      const main = join(folder, 'examples/dist', example, 'main.js');
+      // Without a connect string, an example starts its own server.
+      await runProgramOk(process.execPath, [main], { env: { ZK_CONNECT: '' } });
+    }),
+  );
+  await Promise.all(runs);
+}
+
+async function checkReadme(folder: string): Promise<void> {
+  const text = readFileSync(join(folder, 'README.md'), 'utf8');
+  const programs = [...text.matchAll(/^```js\n([\s\S]*?)^```$/gm)].map(([, code = '']) => code);
+  assert.equal(programs.length, 2);
+  const ensemble = await TestEnsemble.start();
+  try {
+    for (const [index, code] of programs.entries()) {
+      const path = join(folder, `readme-${index}.mjs`);
+      writeFileSync(path, code.replaceAll('127.0.0.1:2181', ensemble.connectString));
+      await runProgramOk(process.execPath, [path]);
+    }
+    assert.equal((await (await ensemble.client()).getData('/counter')).text, '1');
+  } finally {
+    await ensemble.close();
+  }
+}
