@@ -1,8 +1,9 @@
 import { type ServerOptions, ServerProcess, type Target } from '../../harness/server-process.ts';
+import type { CanonicalFrame } from './canonical-reply.ts';
 import { firstSteps, type GeneratorOptions, StepGenerator } from './generator.ts';
-import { type KnownDifference, sameFrame } from './known-differences.ts';
+import type { KnownDifference } from './known-differences.ts';
 import { LockstepClient, type StepOutcome } from './lockstep-client.ts';
-import { describeStep, type Step } from './step.ts';
+import { type DifferentialRequest, describeStep, type Step } from './step.ts';
 
 /** The parameters of a comparison. */
 export interface ComparisonOptions extends GeneratorOptions {
@@ -179,16 +180,16 @@ class Comparison {
     const expected = sorted ? sortFrames(reference.frames) : reference.frames;
     const actual = sorted ? sortFrames(subject.frames) : subject.frames;
     let next = 0;
-    for (let i = 0; i < Math.max(expected.length, actual.length); i++) {
-      const one = expected[i];
+    let extras = 0;
+    for (let i = 0; i < Math.max(expected.length + extras, actual.length); i++) {
+      const one = expected[i - extras];
       const other = actual[i];
       const request = requests[next];
-      if (one !== undefined && 'xid' in one) next++;
-      if (
-        one === undefined ||
-        other === undefined ||
-        !sameFrame(one, other, request, this.#options.differences)
-      ) {
+      if (JSON.stringify(one) === JSON.stringify(other)) {
+        if (one !== undefined && 'xid' in one) next++;
+      } else if (other !== undefined && request !== undefined && this.#isExtra(other, request)) {
+        extras++;
+      } else {
         return `frame ${i}${request === undefined ? '' : ` (${request.text})`}
   reference: ${JSON.stringify(one)}
   subject:   ${JSON.stringify(other)}`;
@@ -199,6 +200,10 @@ class Comparison {
       JSON.stringify(reference.handshakes),
     ];
     return ours === theirs ? undefined : `handshakes\n  reference: ${theirs}\n  subject:   ${ours}`;
+  }
+
+  #isExtra(frame: CanonicalFrame, request: DifferentialRequest): boolean {
+    return this.#options.differences.some(({ allowsExtra }) => allowsExtra?.(frame, request));
   }
 
   #count(step: Step, outcome: StepOutcome): void {

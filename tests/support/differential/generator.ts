@@ -138,7 +138,7 @@ export class StepGenerator {
   #closingStep(session: number): Step {
     const random = this.#random;
     if (random.oneIn(3)) {
-      const type = random.pick([OpCode.notification, 77, 99, -5, 10]);
+      const type = random.pick([OpCode.notification, OpCode.check, 77, 99, -5, 10]);
       const unknown: Operation = { type, paths: [], text: `opcode ${type}`, write: () => {} };
       return {
         kind: 'requests',

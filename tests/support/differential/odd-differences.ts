@@ -2,7 +2,7 @@ import { ErrorCode, OpCode } from '@meerkat/protocol';
 import type { OddOutcome } from './odd-probe.ts';
 import type { OddRequest } from './odd-requests.ts';
 
-/** A malformed request with different results in Java 3.8.0 and Meerkat, and the reason. */
+/** A malformed request with different results in Java 3.9.6 and Meerkat, and the reason. */
 export interface OddDifference {
   readonly name: string;
   readonly reason: string;
@@ -11,34 +11,14 @@ export interface OddDifference {
 
 export const oddDifferences: readonly OddDifference[] = [
   {
-    name: 'a single write that does not decode',
-    reason: 'both answer MARSHALLINGERROR; 3.8 gives the failure a zxid, trunk and we do not',
+    name: 'a null ACL in a multi',
+    reason:
+      'Java fails to decode the multi and logs the error with a used zxid; we fail that operation, as both do outside a multi',
     applies: ({ type }, java, ours) =>
-      type !== OpCode.multi &&
+      type === OpCode.multi &&
       errorOf(java) === ErrorCode.marshallingError &&
-      errorOf(ours) === ErrorCode.marshallingError &&
-      java.zxids === 1 &&
-      ours.zxids === 0,
-  },
-  {
-    name: 'create flags in a multi that fit no kind of node',
-    reason:
-      'since ZOOKEEPER-4026 (3.9.0) such a multi does not decode; before, that operation failed',
-    applies: ({ type }, java, ours) =>
-      type === OpCode.multi &&
-      resultsOf(java).some(({ err }) => err === ErrorCode.badArguments) &&
-      errorOf(ours) === ErrorCode.marshallingError,
-  },
-  {
-    name: 'create2 in a multi',
-    reason:
-      'ZOOKEEPER-4026 (3.9.0) answers with path and Stat; before, create2 became a plain create',
-    applies: ({ type }, java, ours) =>
-      type === OpCode.multi &&
-      resultsOf(ours).some(({ type: kind }) => kind === OpCode.create2) &&
-      JSON.stringify(resultsOf(ours).map(({ err }) => err)) ===
-        JSON.stringify(resultsOf(java).map(({ err }) => err)) &&
-      JSON.stringify(ours.effects) === JSON.stringify(java.effects),
+      java.zxids === 0 &&
+      resultsOf(ours).some(({ err }) => err === ErrorCode.invalidAcl),
   },
   {
     name: 'a null path in a multi',
@@ -62,7 +42,6 @@ export const oddDifferences: readonly OddDifference[] = [
 ];
 
 interface Result {
-  readonly type: number;
   readonly err: number;
 }
 

@@ -174,9 +174,8 @@ const patienceMs = 30_000;
 /** The xid of the request sent after each malformed one. */
 const markerXid = 2 ** 30;
 
-/** Events of Java 3.8 have no zxid, and clients ignore the data after an error code. */
+/** Clients ignore the data after an error code. */
 function withoutNoise(frame: CanonicalFrame): CanonicalFrame {
-  if ('event' in frame) return { ...frame, zxid: 0 };
   return frame.err === 0 ? frame : { ...frame, body: null };
 }
 

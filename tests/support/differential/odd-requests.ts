@@ -138,8 +138,7 @@ const reconfiguration = {
 export function* oddRequests(): Generator<OddRequest> {
   for (const { name, type, record, value, within } of samples()) {
     for (const { text, bytes } of oddRecords(record, value)) {
-      // Java 3.8 logs a check outside of a multi and cannot restart afterwards.
-      if (type !== OpCode.check) yield { type, text: `${name}: ${text}`, body: bytes };
+      yield { type, text: `${name}: ${text}`, body: bytes };
       if (within === 'multi') {
         const body = inMulti(type, bytes, creation(`${folder}/a`), creation(`${folder}/z`));
         yield { type: OpCode.multi, text: `${name} in a multi: ${text}`, body };

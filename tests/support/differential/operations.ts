@@ -11,7 +11,7 @@ import {
 import { encodeRequest, openAcl } from '../requests.ts';
 import type { SeededRandom } from '../seeded-random.ts';
 import type { DifferentialRequest } from './step.ts';
-import { isAclPath, type TreeModel, watchKind } from './tree-model.ts';
+import { isAclPath, type TreeModel } from './tree-model.ts';
 
 /** The sources of random operations. */
 export interface OperationSource {
@@ -99,19 +99,24 @@ export function create(source: OperationSource): Operation {
   return createOf(source, type, createFlags(random, type));
 }
 
-/** A create with valid flags, because Java 3.8 accepts invalid ones in a multi. */
+/** A create whose ACL is not null, which in a multi is a known difference. */
 function createInMulti(source: OperationSource): Operation {
   const { random } = source;
   const type = createType(random);
-  return createOf(source, type, fittingFlags(random, type));
+  return createOf(source, type, createFlags(random, type), []);
 }
 
 /** A create with the given opcode and flags. */
-function createOf({ random, model }: OperationSource, type: number, flags: number): Operation {
+function createOf(
+  { random, model }: OperationSource,
+  type: number,
+  flags: number,
+  missingAcl: readonly Acl[] | null = null,
+): Operation {
   const sequential = sequentialFlags.includes(flags);
   const path = sequential && random.oneIn(3) ? `${model.newPath()}/` : model.newPath();
   const data = someData(random);
-  const acl = someAcl(random, path);
+  const acl = someAcl(random, path) ?? missingAcl;
   const ttl = random.oneIn(8)
     ? random.pick([0, -1, -1000, 2 ** 40, 2 ** 45])
     : 1_000 + random.below(10 ** 9);
@@ -169,10 +174,7 @@ export function setAcl({ random, model }: OperationSource): Operation {
   };
 }
 
-/**
- * exists, getData, getChildren or getChildren2, half of them with a watch if the events can be
- * compared.
- */
+/** exists, getData, getChildren or getChildren2, half of them with a watch. */
 export function read({ random, model }: OperationSource): Operation {
   const type = random.pick([
     OpCode.exists,
@@ -181,10 +183,7 @@ export function read({ random, model }: OperationSource): Operation {
     OpCode.getChildren2,
   ]);
   const path = random.oneIn(100) ? '' : model.path();
-  // Trunk rejects exists without READ permission, so the watch would exist in 3.8 only.
-  const watchable =
-    watchKind(path) === 'standard' && path !== '' && !(type === OpCode.exists && isAclPath(path));
-  const watch = watchable && random.oneIn(2);
+  const watch = random.oneIn(2);
   if (watch) model.noteWatch(path);
   return {
     type,
@@ -222,24 +221,17 @@ export function whoAmI(): Operation {
 }
 
 export function addWatch({ random, model }: OperationSource): Operation {
-  const path = model.pathOfKind('persistent', 'recursive');
-  const kind = watchKind(path);
+  const path = random.oneIn(3) ? model.watchedPath() : model.path();
   model.noteWatch(path);
-  if (kind === 'standard' || random.oneIn(50)) return pathAndInt(OpCode.addWatch, path, 7, 'mode');
-  const mode = kind === 'persistent' ? AddWatchMode.persistent : AddWatchMode.persistentRecursive;
+  const mode = random.oneIn(50) ? 7 : random.pick(Object.values(AddWatchMode));
   return pathAndInt(OpCode.addWatch, path, mode, 'mode');
 }
 
 export function removeOrCheckWatches({ random, model }: OperationSource): Operation {
   const type = random.pick([OpCode.checkWatches, OpCode.removeWatches]);
   const path = model.watchedPath();
-  // When removing data or child watches, Java 3.8 also removes persistent watches partially, trunk
-  // does not.
-  const kinds =
-    watchKind(path) === 'standard'
-      ? [WatcherType.children, WatcherType.data, WatcherType.any]
-      : [WatcherType.any];
-  return pathAndInt(type, path, random.oneIn(60) ? 9 : random.pick(kinds), 'kind');
+  const kind = random.oneIn(60) ? 9 : random.pick(Object.values(WatcherType));
+  return pathAndInt(type, path, kind, 'kind');
 }
 
 export function setWatches({ random, model, zxid }: OperationSource): Operation {
@@ -252,11 +244,12 @@ export function setWatches({ random, model, zxid }: OperationSource): Operation 
   ).map((kind) => {
     const paths: string[] = [];
     for (let i = random.below(4); i > 0; i--) {
-      const path = model.pathOfKind(kind);
-      // For Meerkat, a znode without READ has always changed; for Java only since zxid 0.
+      const path = model.path();
+      // For Meerkat, a znode without READ has always changed; Java keeps the watch
+      // of an unchanged one.
       // Sequential creates of /acl give its ACLs to siblings as well.
       const mayDiffer = kind === 'standard' && path.startsWith('/acl') && relativeZxid > 0;
-      if (watchKind(path) === kind && !mayDiffer) paths.push(path);
+      if (!mayDiffer) paths.push(path);
     }
     return paths;
   });
@@ -348,12 +341,13 @@ export function reconfig({ random }: OperationSource): Operation {
   };
 }
 
-/**
- * A truncated operation, to which all servers reply MARSHALLINGERROR. Single writes are not
- * truncated, because they use a zxid in 3.8 but not in trunk.
- */
+/** A truncated operation, to which all servers reply MARSHALLINGERROR. */
 export function truncated(source: OperationSource): Operation {
   const whole = source.random.pick([
+    create,
+    deleteNode,
+    setData,
+    setAcl,
     read,
     pathOnly,
     addWatch,

@@ -44,12 +44,6 @@ const systemPaths = [
 ] as const;
 
 /**
- * The kind of watches on a path. Each path has one kind, because Java 3.8 keeps one mode per
- * connection and path.
- */
-export type WatchKind = 'standard' | 'persistent' | 'recursive';
-
-/**
  * An approximate model of the tree, updated from the replies of the reference server, so that
  * requests use existing and missing nodes about equally often.
  */
@@ -82,13 +76,6 @@ export class TreeModel {
     if (random.oneIn(25)) return random.pick(roots);
     if (random.oneIn(15)) return this.#below(this.#below(random.pick(this.#known)));
     return this.#below(random.pick(this.#known));
-  }
-
-  /** A path with the given kind of watches. */
-  pathOfKind(...kinds: readonly WatchKind[]): string {
-    let path = this.path();
-    for (let tries = 0; tries < 20 && !kinds.includes(watchKind(path)); tries++) path = this.path();
-    return path;
   }
 
   /** Records a watched path. */
@@ -161,14 +148,6 @@ export class TreeModel {
     const base = depth > 5 ? this.#random.pick(roots) : parent;
     return `${base}/${this.#random.pick(names)}`;
   }
-}
-
-/** The kind of watches on `path` in this run. */
-export function watchKind(path: string): WatchKind {
-  let hash = 7;
-  for (let i = 0; i < path.length; i++) hash = (Math.imul(hash, 31) + path.charCodeAt(i)) >>> 0;
-  const kind = hash % 5;
-  return kind === 3 ? 'persistent' : kind === 4 ? 'recursive' : 'standard';
 }
 
 /** Nodes with random ACLs are only created here. */
