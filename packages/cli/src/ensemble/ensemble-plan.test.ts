@@ -44,6 +44,7 @@ test('a folder can only be used with its number of members', (t) => {
 test('free ports are distinct, and ports in use are reported', async () => {
   const found = await findPorts(0, 9);
   assert.equal(new Set(found).size, 9);
+  assert.ok(Math.max(...found) < 32_768, 'below the ephemeral ports');
   await assert.rejects(findPorts(65_530, 9), {
     message: /the highest port is 65535. Use a lower --port/,
   });

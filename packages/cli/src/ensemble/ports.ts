@@ -1,4 +1,12 @@
+import { randomInt } from 'node:crypto';
 import { createServer } from 'node:net';
+
+/**
+ * The range in which the search for any ports begins. It is below the ephemeral ports, which the
+ * system could give to another program before the members listen.
+ */
+const anyPortsFrom = 30_000;
+const anyPortsTo = 32_500;
 
 /** A port of this machine is in use, or does not exist. */
 export class PortInUseError extends Error {
@@ -11,13 +19,13 @@ export class PortInUseError extends Error {
  * @throws PortInUseError when one of them is in use or above 65535
  */
 export async function findPorts(first: number, count: number): Promise<readonly number[]> {
+  if (first === 0) return nextFreePorts(randomInt(anyPortsFrom, anyPortsTo), count, []);
   if (first + count > 65_536) {
     throw new PortInUseError(
       `Cannot use ports ${first} to ${first + count - 1}: the highest port is 65535. Use a lower --port`,
     );
   }
-  const wanted = Array.from({ length: count }, (_, index) => (first === 0 ? 0 : first + index));
-  // All are open at the same time, so that the system does not choose one twice.
+  const wanted = Array.from({ length: count }, (_, index) => first + index);
   const results = await Promise.allSettled(wanted.map((port) => reservePort(port)));
   const taken = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
   await Promise.all(taken.map((one) => one.release()));
@@ -27,7 +35,7 @@ export async function findPorts(first: number, count: number): Promise<readonly 
       `Cannot use port ${wanted[failed]}: it is in use, perhaps by an ensemble that is still running. Stop that program or use another --port (the ensemble needs ${count} ports from there)`,
     );
   }
-  return taken.map(({ port }) => port);
+  return wanted;
 }
 
 /** Finds the first `count` free ports from `first` on that are not among `taken`. */
@@ -46,7 +54,6 @@ export async function nextFreePorts(
 }
 
 interface ReservedPort {
-  readonly port: number;
   release(): Promise<void>;
 }
 
@@ -55,11 +62,7 @@ function reservePort(port: number): Promise<ReservedPort> {
     const server = createServer();
     server.once('error', reject);
     server.listen(port, '127.0.0.1', () => {
-      const address = server.address();
-      resolve({
-        port: typeof address === 'object' && address !== null ? address.port : port,
-        release: () => new Promise((done) => server.close(() => done())),
-      });
+      resolve({ release: () => new Promise((done) => server.close(() => done())) });
     });
   });
 }
