@@ -118,7 +118,7 @@ function compiledTests(source, output) {
     if (!entry.isFile() || compiled === null) continue;
     // Bundles have no source files of their own. Other packages may have sources in these folders.
     const folder = relative(output, entry.parentPath);
-    const isBundle = ['bundle', 'static', 'playground'].includes(folder);
+    const isBundle = ['static', 'playground'].includes(folder);
     if (isBundle && !existsSync(join(source, folder))) continue;
     const path = join(entry.parentPath, entry.name);
     const inSource = join(source, folder, `${compiled[1]}.ts`);
