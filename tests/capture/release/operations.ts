@@ -1,0 +1,186 @@
+/** Writes the files of backups, history, exports, plans and restores. */
+
+import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
+import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { createConnection, createServer } from 'node:net';
+import { join } from 'node:path';
+import { pipeline } from 'node:stream';
+import { freePort } from '../../harness/ports.ts';
+import { RunningProgram } from '../../harness/running-program.ts';
+import { until } from '../../harness/until.ts';
+import {
+  type Expected,
+  filesIn,
+  outputOf,
+  readTree,
+  runIn,
+  superuser,
+  workFolder,
+} from '../../support/stored-data.ts';
+import { keepOnly, type Release, writeAllKinds, writeChanges } from './release.ts';
+
+/**
+ * A store with a full backup and segments, and the archiver's files of a member. The last
+ * transactions are only in its spool.
+ */
+export async function backup(
+  release: Release,
+  folder: string,
+  isEncrypted: boolean,
+): Promise<Expected> {
+  if (isEncrypted) {
+    writeFileSync(join(folder, 'backup.key'), randomBytes(32).toString('hex'), { mode: 0o600 });
+  }
+  const server = await release.start(folder);
+  const first = await release.connect(server);
+  await writeAllKinds(first, '/snapshot');
+  await first.close({ keepSession: true });
+  await server.stop();
+  await server.restart();
+  await runIn(folder, release.command, 'backup init zoo.cfg --store store');
+  const run = 'backup run zoo.cfg --json --interval 100ms'.split(' ');
+  const archiver = new RunningProgram(run, folder, release.command);
+  const zk = await release.connect(server);
+  for (const root of ['/first', '/second']) {
+    await writeChanges(zk, root);
+    const zxid = (await server.zxid()).toString(16);
+    await archiver.printed(new RegExp(`"storedZxid":"0x${zxid}"`));
+  }
+  renameSync(join(folder, 'store'), join(folder, 'down'));
+  await archiver.printed(/"spooling"/);
+  await zk.create('/spooled', 'while the store was down');
+  await archiver.printed(/"spoolBytes":[1-9]/);
+  await archiver.close('SIGKILL');
+  renameSync(join(folder, 'down'), join(folder, 'store'));
+  const [tree, zxid] = [await readTree(zk), await server.zxid()];
+  await zk.close({ keepSession: true });
+  await server.kill();
+  keepOnly(server.dataDirectory, 'backup.id', 'backup.status', 'backup-spool');
+  const outputs = await outputsOf(release, folder, [
+    'backup list --store store',
+    'history -r /second --source store',
+    'show /snapshot/ttl --at latest --source store',
+  ]);
+  return { tree, zxid, outputs };
+}
+
+/** A data directory with authors, the index of a closed log, and `sessions.log`. */
+export async function history(release: Release, folder: string): Promise<Expected> {
+  const port = await freePort();
+  const server = await release.start(folder, {
+    'admin.enableServer': 'true',
+    'admin.serverAddress': '127.0.0.1',
+    'admin.serverPort': port,
+  });
+  for (const root of ['/indexed', '/newest']) {
+    const zk = await release.connect(server);
+    await writeChanges(zk, root);
+    await zk.close();
+    await server.stop();
+    if (root === '/indexed') await server.restart();
+  }
+  const outputs = await outputsOf(release, folder, [
+    'history -r / --source data',
+    'blame /indexed --source data',
+  ]);
+  // Without the authors, the server takes the addresses from sessions.log.
+  const [authors, aside] = [join(folder, 'data/history'), join(folder, 'history')];
+  renameSync(authors, aside);
+  await server.restart();
+  const response = await fetch(`http://127.0.0.1:${port}/api/v1/changes?path=/newest`);
+  const { changes } = (await response.json()) as { changes: unknown };
+  assert.match(JSON.stringify(changes), /"address":"127.0.0.1"/);
+  await server.stop();
+  keepOnly(server.dataDirectory, 'version-2', 'sessions.log');
+  renameSync(aside, authors);
+  keepOnly(folder, 'data');
+  return { outputs, facts: changes };
+}
+
+async function outputsOf(
+  { command }: Release,
+  folder: string,
+  lines: readonly string[],
+): Promise<Record<string, unknown[]>> {
+  const outputs: Record<string, unknown[]> = {};
+  for (const line of lines) outputs[line] = await outputOf(folder, command, line);
+  return outputs;
+}
+
+/** An export of the shell. */
+export async function exportFile(release: Release, folder: string): Promise<Expected> {
+  const server = await release.start(workFolder());
+  const zk = await release.connect(server);
+  await writeChanges(zk, '/app');
+  const line = `shell -server ${server.connectString} export /app app.jsonl`;
+  await runIn(folder, release.command, line);
+  const tree = await readTree(zk, '/app');
+  await zk.close();
+  await server.stop();
+  return { tree };
+}
+
+/**
+ * A data directory with the shown plan of an `undo` in `shown`, and the journal of an interrupted
+ * `restore --path` in `interrupted`. The expected tree is the one before both mishaps.
+ */
+export async function plans(release: Release, folder: string): Promise<Expected> {
+  const server = await release.start(folder);
+  const zk = await release.connect(server);
+  await writeChanges(zk, '/app');
+  await zk.create('/parts');
+  for (let i = 0; i < 6; i++) await zk.create(`/parts/${i}`, `${i}`.repeat(300));
+  const [tree, before] = [await readTree(zk), await server.zxid()];
+  await zk.setData('/app', 'wrong');
+  const zxid = await server.zxid();
+  const undo = `undo 0x${zxid.toString(16)} --source data --journal shown`;
+  await runIn(folder, release.command, `${undo} --server ${server.connectString}`);
+
+  await zk.deleteTree('/parts');
+  let parts = 0;
+  const proxy = createServer((socket) => {
+    pipeline(socket, createConnection(server.port, server.host), socket, () => {});
+    socket.on('data', () => {
+      const hasJournal = filesIn(folder).some((file) => file.endsWith('progress'));
+      if (hasJournal && ++parts === 2) restore.signal('SIGKILL');
+    });
+  });
+  const port = await freePort();
+  proxy.listen(port, server.host);
+  const line = `restore --path /parts --at 0x${before.toString(16)} --source data --journal interrupted --server ${server.host}:${port} --max-buffer 1024 --apply`;
+  const restore = new RunningProgram(line.split(' '), folder, release.command, {
+    MEERKAT_AUTH: `digest ${superuser}`,
+  });
+  await until('the restore ends', () => restore.ending !== null);
+  assert.equal(restore.ending, 'SIGKILL', restore.output);
+  proxy.close();
+  assert.ok((await zk.getChildren('/parts')).length < 6);
+  await zk.close();
+  await server.stop();
+  keepOnly(folder, 'data', 'shown', 'interrupted');
+  keepOnly(server.dataDirectory, 'version-2');
+  const [journal = ''] = filesIn(join(folder, 'interrupted')).map((file) => file.split('/')[0]);
+  keepOnly(join(folder, 'interrupted', journal), 'plan', 'progress');
+  return {
+    tree,
+    zxid,
+    facts: { shown: server.connectString, interrupted: `${server.host}:${port}` },
+  };
+}
+
+/** The result of `restore --clone`, with the files `cloned` and `restored`. */
+export async function clone(release: Release, folder: string): Promise<Expected> {
+  const source = await release.start(workFolder());
+  const writer = await release.connect(source);
+  await writeChanges(writer, '/app');
+  const tree = await readTree(writer, '/app');
+  await writer.close();
+  await source.stop();
+  writeFileSync(join(folder, 'zoo.cfg'), `dataDir=data\nclientPort=${await freePort()}\n`);
+  const line = `restore zoo.cfg --source ${source.dataDirectory} --at latest --clone --apply`;
+  await runIn(folder, release.command, line);
+  keepOnly(folder, 'data');
+  keepOnly(join(folder, 'data'), 'version-2', 'cloned');
+  return { tree, facts: Number(readFileSync(join(folder, 'data/version-2/restored'), 'utf8')) };
+}

@@ -1,0 +1,302 @@
+import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { connect, fileStore, open, QuotaExceededError, type ZooKeeper } from '@meerkat/client';
+import { ConfigCenter } from '@meerkat/client/recipes';
+import { isRestoredEpoch } from '@meerkat/engine';
+import { NodeDisk } from '@meerkat/server';
+import { readStatus } from '#packages/cli/dist/operations/backup/member-files.js';
+import { ForeignVoters } from '#packages/engine/dist/replication/state/foreign-voters.js';
+import { freePort } from '../../harness/ports.ts';
+import { meerkatCommand, RunningProgram } from '../../harness/running-program.ts';
+import { type Config, ServerProcess } from '../../harness/server-process.ts';
+import { patienceMs, until } from '../../harness/until.ts';
+import { ArchiverProcess } from '../../support/archive/backup-commands.ts';
+import { releases, storedDataPath } from '../../support/releases.ts';
+import {
+  clientOptions,
+  configKeys,
+  type Expected,
+  openFiles,
+  outputOf,
+  readTree,
+  runIn,
+  serverConfig,
+  type Znode,
+} from '../../support/stored-data.ts';
+
+/*
+ * The files of each release open whole in the present code. tests/capture/capture-release.ts has
+ * written each folder of testdata with the programs of its release, and `expected.json` from their
+ * reports. Never capture a release again to make a test pass.
+ */
+
+type Check = (t: TestContext, folder: string, expected: Expected) => Promise<void> | void;
+
+const checks: Readonly<Record<string, Check>> = {
+  'data-plain': dataDirectory,
+  'data-gzip': dataDirectory,
+  'data-snappy': dataDirectory,
+  member,
+  'config-fallback': configFallback,
+  'foreign-voters': foreignVoters,
+  init,
+  'backup-plain': backup,
+  'backup-encrypted': backup,
+  history,
+  export: exportFile,
+  plans,
+  clone,
+};
+
+const formatsOf = (release: string): string[] => readdirSync(join(storedDataPath, release));
+
+test('each format has an example, and each example a check', () => {
+  assert.deepEqual(new Set(releases.flatMap(formatsOf)), new Set(Object.keys(checks)));
+});
+
+for (const release of releases) {
+  for (const format of formatsOf(release)) {
+    test(`the folder ${format} of ${release} opens whole`, async (t) => {
+      const folder = await openFiles(join(storedDataPath, release, format));
+      const check = checks[format];
+      assert.ok(check);
+      await check(t, folder, readJson(folder, 'expected.json') as Expected);
+    });
+  }
+}
+
+async function dataDirectory(t: TestContext, folder: string, expected: Expected): Promise<void> {
+  const { server, zk } = await serve(t, folder);
+  await assertWhole(server.connectString, zk, expected);
+}
+
+async function member(t: TestContext, folder: string, expected: Expected): Promise<void> {
+  const dynamicFile = /^dynamicConfigFile=(.*)$/m.exec(readText(folder, 'zoo.cfg'))?.[1] ?? '';
+  const address = /;(.*)/.exec(readFileSync(dynamicFile, 'utf8'))?.[1] ?? '';
+  await startIn(t, folder);
+  const zk = await connect(address, clientOptions);
+  await closing(zk, async () => {
+    await assertWhole(address, zk, expected);
+    const { mzxid } = await zk.setData('/', '');
+    assert.equal(mzxid >> 32n, (BigInt(expected.zxid ?? 0) >> 32n) + 1n, 'the next epoch');
+  });
+}
+
+/** Compares the tree, and then uses what no Stat shows: quotas, kinds of znodes and sessions. */
+async function assertWhole(address: string, zk: ZooKeeper, expected: Expected): Promise<void> {
+  assert.deepEqual(await readTree(zk), expected.tree);
+  for (const [index, root] of ['/snapshot', '/log'].entries()) {
+    await assert.rejects(zk.create(`${root}/tenth`), QuotaExceededError);
+    for (const path of [`${root}/ttl`, `${root}/container`]) {
+      // The TTL counts from now, also if the clock is behind that of the capture.
+      await zk.setData(path, '');
+      await zk.delete(`${path}/child`);
+      await until(`the server deletes ${path}`, async () => (await zk.exists(path)) === null);
+    }
+    const { id = '', password = '' } = expected.sessions?.[index] ?? {};
+    const session = { id: BigInt(id), password: Buffer.from(password, 'hex') };
+    const owner = await connect(address, { ...clientOptions, session });
+    await closing(owner, async () => {
+      assert.deepEqual(await owner.getEphemerals(), [`${root}/ephemeral`]);
+    });
+    assert.equal(await zk.exists(`${root}/ephemeral`), null);
+  }
+}
+
+async function configFallback(_: TestContext, folder: string, { facts }: Expected): Promise<void> {
+  const zk = open(`127.0.0.1:${await freePort()}`);
+  await closing(zk, async () => {
+    const fallback = fileStore(join(folder, 'config.json'));
+    const options = { keys: configKeys, fallback, fallbackAfterMs: 1, timeoutMs: patienceMs };
+    const center = await ConfigCenter.start(zk, '/config', options);
+    const { values, versions } = center.current;
+    await center.close();
+    assert.deepEqual({ values, versions }, facts);
+  });
+}
+
+function foreignVoters(_: TestContext, folder: string, { facts }: Expected): void {
+  const voters = new ForeignVoters(new NodeDisk(), () => {});
+  voters.load(folder);
+  assert.ok(voters.isForeign(facts as Parameters<ForeignVoters['isForeign']>[0]));
+}
+
+async function init(t: TestContext, folder: string, { tree }: Expected): Promise<void> {
+  const cluster = join(folder, 'cluster');
+  const addresses = await Promise.all(
+    ['zk1', 'zk2', 'zk3'].map(async (name) => {
+      const config = readText(cluster, name, 'zoo.cfg');
+      writeFileSync(join(cluster, name, 'zoo.cfg'), config.replace(/(?<=serverPort=)\d+/, '0'));
+      await startIn(t, join(cluster, name));
+      return `127.0.0.1:${/^secureClientPort=(\d+)/m.exec(config)?.[1]}`;
+    }),
+  );
+  const as = async (user: string, at: number, use: (zk: ZooKeeper) => Promise<unknown>) => {
+    const own = readText(cluster, 'clients', user, 'client.pem');
+    const tls = { ca: readText(cluster, 'clients', user, 'ca.pem'), cert: own, key: own };
+    const zk = await connect(addresses[at] ?? '', { tls, connectTimeoutMs: patienceMs });
+    await closing(zk, () => use(zk));
+  };
+  for (const at of addresses.keys()) {
+    await as('admin', at, async (zk) => assert.deepEqual(await readTree(zk), tree));
+  }
+  // The shell reads the user's other files.
+  const shell = `shell -server ${addresses[0]} -client-configuration client.properties whoami`;
+  assert.match(await runIn(join(cluster, 'clients/orders'), meerkatCommand, shell), /CN=orders/);
+  // This needs ensemble.json and the authorities.
+  await runIn(folder, meerkatCommand, 'init --add-user billing cluster');
+  for (const user of ['orders', 'billing']) await as(user, 0, (zk) => zk.create(`/${user}`));
+}
+
+async function backup(t: TestContext, folder: string, expected: Expected): Promise<void> {
+  const data = join(folder, 'data');
+  assertHas(readStatus(data), readJson(data, 'backup.status'));
+  await assertOutputs(folder, expected);
+  await runIn(folder, meerkatCommand, 'drill --source store --no-save');
+
+  // The member is down and has no logs, so the archiver has only backup.id and the spool.
+  mkdirSync(join(data, 'version-2'));
+  const archiver = new ArchiverProcess(t, [join(folder, 'zoo.cfg')]);
+  await archiver.untilStored(expected.zxid ?? Number.NaN);
+  await archiver.kill();
+  await runIn(folder, meerkatCommand, 'backup get restored/data --store store --at latest');
+  const { zk } = await serve(t, join(folder, 'restored'));
+  assert.deepEqual(await readTree(zk), expected.tree);
+}
+
+async function history(t: TestContext, folder: string, expected: Expected): Promise<void> {
+  const index = join(folder, 'data/history/index.1');
+  const { ino } = statSync(index);
+  await assertOutputs(folder, expected);
+  assert.equal(statSync(index).ino, ino, 'the index was replaced');
+  // The same queries do replace an index that they cannot use.
+  writeFileSync(index, '');
+  await assertOutputs(folder, expected);
+  assert.ok(statSync(index).size > 0);
+
+  // Without the authors, only sessions.log has the addresses.
+  rmSync(join(folder, 'data/history'), { recursive: true });
+  const port = await freePort();
+  await serve(t, folder, {
+    'admin.enableServer': 'true',
+    'admin.serverAddress': '127.0.0.1',
+    'admin.serverPort': port,
+  });
+  const response = await fetch(`http://127.0.0.1:${port}/api/v1/changes?path=/newest`);
+  assertHas(await response.json(), { changes: expected.facts });
+}
+
+async function exportFile(t: TestContext, folder: string, { tree }: Expected): Promise<void> {
+  const { server, zk } = await serve(t, folder);
+  const line = `shell -server ${server.connectString} import /app app.jsonl`;
+  await runIn(folder, meerkatCommand, line);
+  assert.deepEqual(contentOf(await readTree(zk, '/app')), contentOf(tree));
+}
+
+async function plans(t: TestContext, folder: string, expected: Expected): Promise<void> {
+  const { server, zk } = await serve(t, folder);
+  const zxid = `0x${expected.zxid?.toString(16)}`;
+  const runs = [
+    ['shown', zxid, `undo ${zxid} --source data`],
+    ['interrupted', '/parts', 'restore --path /parts --resume'],
+  ] as const;
+  for (const [journal, subject, line] of runs) {
+    // The name of a plan depends on the address of its server.
+    const pathFor = (address: string | undefined): string => {
+      const hash = createHash('sha256').update(`${address} ${subject}`).digest('hex');
+      return join(folder, journal, `plan-${hash.slice(0, 16)}`);
+    };
+    const path = pathFor(server.connectString);
+    renameSync(pathFor((expected.facts as Record<string, string>)[journal]), path);
+    const options = `--journal ${journal} --server ${server.connectString} --apply`;
+    await runIn(folder, meerkatCommand, `${line} ${options}`);
+    assert.ok(!existsSync(path), `the plan in ${journal} was not used`);
+  }
+  assert.deepEqual(contentOf(await readTree(zk)), contentOf(expected.tree));
+}
+
+async function clone(t: TestContext, folder: string, { tree, facts }: Expected): Promise<void> {
+  assert.ok(isRestoredEpoch(new NodeDisk(), join(folder, 'data/version-2'), facts as number));
+  const { server, zk } = await serve(t, folder);
+  assert.deepEqual(await readTree(zk, '/app'), tree);
+  await runIn(folder, meerkatCommand, 'backup now zoo.cfg --store store');
+  await zk.close();
+  await server.stop();
+  await assert.rejects(
+    runIn(folder, meerkatCommand, 'restore zoo.cfg --source store --at latest'),
+    /this member is a clone/,
+  );
+}
+
+/** Starts a standalone server on the folder `data`, and connects as the superuser. */
+async function serve(
+  t: TestContext,
+  directory: string,
+  config: Config = {},
+): Promise<{ server: ServerProcess; zk: ZooKeeper }> {
+  const options = { directory, config: { ...serverConfig, ...config } };
+  const server = await ServerProcess.start({ ...options, target: 'meerkat' });
+  const zk = open(server.connectString, clientOptions);
+  t.after(() => zk.close());
+  t.after(() => server.kill());
+  return { server, zk };
+}
+
+/** Starts a member with the stored zoo.cfg of its folder. */
+async function startIn(t: TestContext, folder: string): Promise<void> {
+  const program = new RunningProgram(['server', 'zoo.cfg'], folder);
+  t.after(() => program.close('SIGKILL'));
+  await program.printed(/serves clients/);
+}
+
+async function closing(zk: ZooKeeper, use: () => Promise<unknown>): Promise<void> {
+  try {
+    await use();
+  } finally {
+    await zk.close();
+  }
+}
+
+async function assertOutputs(folder: string, { outputs }: Expected): Promise<void> {
+  assert.ok(outputs);
+  for (const [line, expected] of Object.entries(outputs)) {
+    assertHas(await outputOf(folder, meerkatCommand, line), expected);
+  }
+}
+
+/** Like `deepEqual`, but objects may have gained fields. */
+function assertHas(actual: unknown, expected: unknown): void {
+  const known = (value: unknown, model: unknown): unknown => {
+    if (typeof value !== 'object' || typeof model !== 'object' || !value || !model) return value;
+    const at = (key: string | number): unknown =>
+      known(Reflect.get(value, key), Reflect.get(model, key));
+    if (Array.isArray(value)) return value.map((_, index) => at(index));
+    return Object.fromEntries(Object.keys(model).map((key) => [key, at(key)]));
+  };
+  assert.deepEqual(known(actual, expected), expected);
+}
+
+/** Leaves out the Stat, for znodes that were written again. */
+function contentOf(tree: readonly Znode[] = []): unknown[] {
+  return tree.map(({ path, data, acl }) => ({ path, data, acl }));
+}
+
+function readText(...path: readonly string[]): string {
+  return readFileSync(join(...path), 'utf8');
+}
+
+function readJson(...path: readonly string[]): unknown {
+  return JSON.parse(readText(...path));
+}
