@@ -1,7 +1,8 @@
 import { Ensemble } from '../../harness/ensemble.ts';
 import { peerTest } from '../../harness/peers.ts';
-import type { ServerProcess, Target } from '../../harness/server-process.ts';
+import type { Target } from '../../harness/server-process.ts';
 import { Load } from '../../support/load-client.ts';
+import { replaceAll } from '../../support/replace-all.ts';
 import { assertSameTrees } from '../../support/trees.ts';
 
 /*
@@ -22,7 +23,9 @@ peerTest(
     load.run();
     await load.untilProgress();
     for (const kind of [replacement, 'java'] as const) {
-      await replaceAll(ensemble, load, kind);
+      await replaceAll(ensemble, load, (member) => {
+        member.target = kind;
+      });
       await load.pauseAndCheck(ensemble.connectString);
       await assertSameTrees(ensemble);
       t.diagnostic(
@@ -38,24 +41,3 @@ peerTest(
   },
   { timeoutMs: 300_000 },
 );
-
-/**
- * Replaces the followers first, then the leader. Waits until the member serves and all clients have
- * written before the next one.
- */
-async function replaceAll(ensemble: Ensemble, load: Load, kind: Target): Promise<void> {
-  const leader = await ensemble.leader();
-  const followers = ensemble.members.filter((member) => member !== leader);
-  for (const member of [...followers, leader]) {
-    await replace(member, kind);
-    await ensemble.untilServing();
-    await load.untilProgress();
-  }
-}
-
-async function replace(member: ServerProcess, kind: Target): Promise<void> {
-  await member.stop();
-  member.target = kind;
-  member.start();
-  await member.untilServing();
-}

@@ -1,0 +1,98 @@
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { runProgramOk } from '../../harness/child-processes.ts';
+import { Ensemble } from '../../harness/ensemble.ts';
+import { repositoryRoot } from '../../harness/paths.ts';
+import { type Command, meerkatCommand } from '../../harness/running-program.ts';
+import type { ServerProcess } from '../../harness/server-process.ts';
+import { Load } from '../../support/load-client.ts';
+import { releases } from '../../support/releases.ts';
+import { replaceAll } from '../../support/replace-all.ts';
+import { assertSameTrees } from '../../support/trees.ts';
+
+/*
+ * Replaces three members of each release by the present code one by one, and back, while clients
+ * write. No acknowledged write, session, ephemeral node or watch may be lost. The leader is
+ * replaced last, so the release leads the mixed ensemble on the way up, and the present code on the
+ * way back.
+ */
+for (const release of releases) {
+  const isKnown =
+    spawnSync('git', ['cat-file', '-e', `${release}^{commit}`], { cwd: repositoryRoot }).status ===
+    0;
+  const missing = `the history of this clone lacks ${release}: run git fetch --unshallow --tags`;
+  const skip = !isKnown && process.env.PEERS !== 'required' && missing;
+  test(`three members of ${release} are upgraded and go back under load`, { skip }, async (t) => {
+    assert.ok(isKnown, missing);
+    await rollUpAndBack(t, await build(release));
+  });
+}
+
+async function rollUpAndBack(t: TestContext, old: Command): Promise<void> {
+  const ensemble = await Ensemble.of(t, {
+    voters: ['meerkat', 'meerkat', 'meerkat'],
+    memberOptions: () => ({ command: old }),
+  });
+  await ensemble.start();
+  const load = await Load.begin(ensemble.connectString, 6);
+  t.after(() => load.close());
+  const mixedLeaders = new Set<string | undefined>();
+  const inspect = async (): Promise<void> => {
+    const scripts = ensemble.members.map(scriptOf);
+    assert.deepEqual(
+      scripts,
+      ensemble.members.map(({ command }) => command[1]),
+    );
+    if (new Set(scripts).size > 1) mixedLeaders.add(scriptOf(await ensemble.leader()));
+  };
+  await inspect();
+  for (const command of [meerkatCommand, old]) {
+    load.run();
+    await load.untilProgress();
+    const change = (member: ServerProcess): void => {
+      member.command = command;
+    };
+    await replaceAll(ensemble, load, change, inspect);
+    await load.pauseAndCheck(ensemble.connectString);
+    await assertSameTrees(ensemble);
+  }
+  assert.deepEqual(mixedLeaders, new Set([old[1], meerkatCommand[1]]));
+  t.diagnostic(`${load.acknowledged} writes acknowledged, ${load.losses} answers lost`);
+
+  // Both have written to these files, and both read them.
+  await load.close();
+  const tree = await assertSameTrees(ensemble);
+  for (const command of [old, meerkatCommand]) {
+    await ensemble.stop();
+    for (const member of ensemble.members) member.command = command;
+    await ensemble.start();
+    assert.deepEqual(await assertSameTrees(ensemble), tree);
+  }
+}
+
+/** Asks Linux for the script that a member runs, since releases can have the same version. */
+function scriptOf({ pid }: ServerProcess): string | undefined {
+  return readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0')[1];
+}
+
+/** Builds a release from the history, unless an earlier run has, and returns its command. */
+async function build(release: string): Promise<Command> {
+  const folder = join(repositoryRoot, '.build/releases', release);
+  const marker = join(folder, '.built');
+  if (!existsSync(marker)) {
+    rmSync(folder, { recursive: true, force: true });
+    mkdirSync(folder, { recursive: true });
+    const archive = ['archive', '--output', join(folder, 'source.tar'), release];
+    await runProgramOk('git', archive, { cwd: repositoryRoot });
+    const options = { cwd: folder, timeoutMs: 600_000 };
+    await runProgramOk('tar', ['-xf', 'source.tar'], options);
+    await runProgramOk('npm', ['ci', '--include=dev', '--no-audit', '--no-fund'], options);
+    await runProgramOk('npm', ['run', 'build'], options);
+    rmSync(join(folder, 'source.tar'));
+    writeFileSync(marker, '');
+  }
+  return [process.execPath, join(folder, 'packages/cli/bin/meerkat.js')];
+}
