@@ -23,7 +23,7 @@ jobs:
       image: node:20-bookworm
       options: --privileged --init --tmpfs /tmp:exec
     steps:
-      # The upgrade test builds the previous release from the history.
+      # The upgrade test builds earlier releases from the history.
       - uses: actions/checkout@9c091bb21b7c1c1d1991bb908d89e4e9dddfe3e0 # v7.0.0
         with: { fetch-depth: 0, persist-credentials: false }
       - run: git config --global --add safe.directory "$PWD"

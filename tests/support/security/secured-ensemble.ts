@@ -45,7 +45,12 @@ export function writeJaas(member: ServerProcess, text: string): void {
   writeFileSync(join(member.directory, 'jaas.conf'), text, { mode: 0o600 });
   configure(member, { 'java.security.auth.login.config': 'jaas.conf' });
   const { KRB5_CONFIG = '/dev/null' } = process.env;
-  process.env.JAVA_TOOL_OPTIONS = `-Djava.security.auth.login.config=jaas.conf -Djava.security.krb5.conf=${KRB5_CONFIG}`;
+  process.env.JAVA_TOOL_OPTIONS = [
+    '-Djava.security.auth.login.config=jaas.conf',
+    `-Djava.security.krb5.conf=${KRB5_CONFIG}`,
+    // ZooKeeper 3.9.6 has this mode on by default, and refuses DIGEST-MD5 in it.
+    '-Dzookeeper.fips-mode=false',
+  ].join(' ');
 }
 
 /** Waits for a line in the log of a member. */
