@@ -10,13 +10,12 @@ import { blocksOfDocument, blocksOfTables } from '../../examples/example-blocks.
 import { runExample } from '../../examples/run-example.ts';
 import { runProgramOk } from '../../harness/child-processes.ts';
 import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
+import { releases } from '../../support/releases.ts';
 
 /*
  * Compiles and runs the examples and the programs in the pages of each release, unchanged, with the
  * present packages. They come from the history of the repository.
  */
-
-const releases = ['ab41ec9', '61038951'];
 
 /** They check their own results. `config-center` needs MariaDB and is only compiled. */
 const examples = [

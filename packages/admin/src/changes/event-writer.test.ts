@@ -23,7 +23,7 @@ test('hello keeps the id of a resuming reader, and comments advance it', async (
   await writer.write([], 9);
   t.mock.timers.tick(15_000);
   assert.equal(
-    String(output.read()),
+    String(output.read(output.readableLength)),
     'retry: 2000\nid: 0x5\nevent: hello\ndata: {"zxid":"0x9"}\n\n: alive\nid: 0x9\n\n',
   );
 });
