@@ -55,14 +55,17 @@ interface ServerSettings extends Partial<Omit<ServerConfig, 'listener' | 'replic
   readonly replica: ReplicaSettings;
 }
 
+/** Goes through `this`, so that a copy of a log may replace either method. */
+function remark(this: ServerLog, ...warning: Parameters<ServerLog['warnRateLimited']>): void {
+  this.warnRateLimited(...warning);
+}
+
 /** A log that discards all lines. */
-export const silentLog: CompleteLog = { ...discardingLog, remark: () => {} };
+export const silentLog: CompleteLog = { ...discardingLog, remark };
 
 /** Creates a log. */
 export function createLog(options: logs.LogOptions): CompleteLog {
-  const log = logs.createLog(options);
-  const remark: CompleteLog['remark'] = (...warning) => log.warnRateLimited(...warning);
-  return Object.assign(log, { remark });
+  return Object.assign(logs.createLog(options), { remark });
 }
 
 /**
@@ -139,8 +142,7 @@ function serverLogOf(log: Log): ServerLog {
     error: (...line) => log.error(...line),
     fatal: (...line) => log.fatal(...line),
     warnRateLimited(kind, ...line) {
-      // A copy of `silentLog` has both methods, of which the program has replaced one.
-      if (log.remark !== undefined && log.remark !== silentLog.remark) log.remark(kind, ...line);
+      if (log.remark !== undefined) log.remark(kind, ...line);
       else if (log.warnRateLimited !== undefined) log.warnRateLimited(kind, ...line);
       else log.warn(...line);
     },

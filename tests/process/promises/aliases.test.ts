@@ -131,6 +131,15 @@ test('a loaded configuration has the old names, which do not hide changes of a c
 
 for (const [kind, logWith] of Object.entries<(remark: () => void) => server.Log>({
   'a copy of silentLog': (remark) => ({ ...server.silentLog, remark }),
+  'a derived log that replaces warnRateLimited': (warnRateLimited) => {
+    const log = server.createLog({
+      format: 'json',
+      level: 'warn',
+      write: () => {},
+      monotonicMs: () => 0,
+    });
+    return { ...server.silentLog, remark: log.remark, warnRateLimited };
+  },
   'a log without warnRateLimited': (remark) => {
     const none = (): void => {};
     return { debug: none, info: none, warn: none, error: none, fatal: none, flush: none, remark };
