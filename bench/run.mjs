@@ -1,5 +1,6 @@
 // `npm run bench`: runs the benchmarks of this project. For options: `npm run bench -- --help`.
 import { tmpdir } from 'node:os';
+import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { buildAll, installWhenNeeded } from '../tools/set-up.mjs';
 
@@ -192,7 +193,7 @@ function readSettings() {
     throw new Error(`Cannot run the benchmarks: --only is ${only}, expected java or meerkat`);
   }
   return {
-    data: values.data,
+    data: resolve(values.data),
     reportParts: values['report-parts']?.split(','),
     rounds: Number(values.rounds),
     seconds: Number(values.seconds),

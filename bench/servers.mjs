@@ -54,7 +54,8 @@ export async function startEnsemble(target, directory, configOf = () => ({}), he
   const limits = { initLimit: 10, syncLimit: 5, maxSessionTimeout: undefined };
   const ensemble = await Ensemble.create({
     voters: [target, target, target],
-    hasClientAddresses: true,
+    // An admin server asks the other members at these.
+    hasClientAddresses: configOf(1)['admin.enableServer'] === 'true',
     memberOptions: (id) => {
       const config = { ...limits, ...configOf(id) };
       return asInProduction({ target, dataDirectory: join(directory, `${id}`), config, heap });
@@ -75,6 +76,7 @@ function asInProduction({ config, nodeArguments = [], executable, heap = '1g', .
     ...others,
     config: { tickTime: 2000, preAllocSize: undefined, forceSync: 'yes', ...config },
     command: executable ? [executable] : [process.execPath, ...nodeArguments, meerkatPath],
+    meerkatOptions: [],
     javaOptions: [`-Xmx${heap}`, '-Dorg.slf4j.simpleLogger.defaultLogLevel=error'],
   };
 }

@@ -39,6 +39,8 @@ export interface ServerOptions {
   readonly host?: string;
   /** The command `meerkat`. Default: that of this clone. */
   readonly command?: Command;
+  /** Options of `meerkat server`. Default: for a member, those for a log that is easy to search. */
+  readonly meerkatOptions?: readonly string[];
   /** Options of the JVM. Default: those for a quick start. */
   readonly javaOptions?: readonly string[];
   /** A command that executes the server's command, for instance in a network namespace. */
@@ -94,7 +96,7 @@ export class ServerProcess {
     this.command = options.command ?? meerkatCommand;
     this.directory = options.directory ?? temporaryDirectory(this.target);
     this.dataDirectory = options.dataDirectory ?? join(this.directory, 'data');
-    mkdirSync(this.dataDirectory, { recursive: true });
+    for (const path of [this.directory, this.dataDirectory]) mkdirSync(path, { recursive: true });
     if (this.id !== 0) writeFileSync(join(this.dataDirectory, 'myid'), `${this.id}\n`);
     this.#writeConfig();
   }
@@ -302,8 +304,8 @@ export class ServerProcess {
       const properties = Object.entries(systemProperties).map(([key, v]) => `-D${key}=${v}`);
       return ['java', ...properties, ...javaServerArguments(javaOptions)];
     }
-    const options = this.id === 0 ? [] : ['--log-format', 'pretty', '--log-level', 'info'];
-    return [...this.command, 'server', ...options];
+    const usual = this.id === 0 ? [] : ['--log-format', 'pretty', '--log-level', 'info'];
+    return [...this.command, 'server', ...(this.#options.meerkatOptions ?? usual)];
   }
 }
 
