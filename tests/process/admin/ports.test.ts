@@ -1,16 +1,11 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { readFileSync, writeFileSync } from 'node:fs';
-import { type AddressInfo, createServer } from 'node:net';
-import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
+import { test } from 'node:test';
 import type { Worker } from 'node:worker_threads';
 import { connect } from '@meerkat/client';
 import { readConfigurationFile, silentLog, startServer } from '@meerkat/server';
-import { isServing } from '../../harness/four-letter-words.ts';
-import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
-import { RunningProgram } from '../../harness/running-program.ts';
 import { until } from '../../harness/until.ts';
+import { configure, occupy, run } from '../../support/admin/default-server.ts';
 import { request } from '../../support/admin/http.ts';
 
 const prometheus = [
@@ -18,30 +13,6 @@ const prometheus = [
   'metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider',
   'metricsProvider.httpHost=127.0.0.1',
 ];
-
-/** Writes the configuration of `npm start` with a free client port and further lines. */
-function configure(lines: readonly string[]): string {
-  const directory = temporaryDirectory('admin');
-  const text = readFileSync(join(repositoryRoot, 'conf/standalone.cfg'), 'utf8')
-    .replace('clientPort=2181', 'clientPort=0')
-    .replace('./data', directory);
-  writeFileSync(join(directory, 'zoo.cfg'), text + lines.join('\n'));
-  return join(directory, 'zoo.cfg');
-}
-
-function run(t: TestContext, lines: readonly string[], options: string[] = []): RunningProgram {
-  const server = new RunningProgram(['server', ...options, configure(lines)], repositoryRoot);
-  t.after(() => server.close());
-  return server;
-}
-
-/** Takes a port, unless another program has it. */
-async function occupy(t: TestContext, port: number): Promise<number> {
-  const other = createServer().listen(port, '127.0.0.1');
-  t.after(() => other.close());
-  await once(other, 'listening').catch(() => {});
-  return (other.address() as AddressInfo | null)?.port ?? port;
-}
 
 test('the output names the URL of the console, which browsers can cache', async (t) => {
   const server = run(t, ['admin.serverPort=0'], ['--log-format', 'pretty']);
@@ -52,16 +23,6 @@ test('the output names the URL of the console, which browsers can cache', async 
   assert.match(await page.text(), /<script/);
   const headers = { 'if-none-match': page.headers.get('etag') ?? '' };
   assert.equal((await request(page.url, { headers })).status, 304);
-});
-
-test('a server serves although port 8080 is in use, and says so in one line', async (t) => {
-  await occupy(t, 8080);
-  const server = run(t, [], ['--log-format', 'pretty']);
-  await server.printed(/127\.0\.0\.1:8080: another process uses the port.*runs without it/);
-  const [, port] = await server.printed(/listens on 127\.0\.0\.1:(\d+),/);
-  assert.ok(await isServing(Number(port)));
-  await server.close();
-  assert.equal(server.output.match(/.*admin server.*/g)?.length, 1);
 });
 
 test("a configured port that is in use ends the start with Java's exit code", async (t) => {

@@ -158,6 +158,8 @@ const defaults: Settings = {
   clientPortAddress: '127.0.0.1',
   secureClientPort: 0,
   secureClientPortAddress: '127.0.0.1',
+  'admin.serverAddress': '127.0.0.1',
+  'admin.serverPort': 0,
   maxClientCnxns: 0,
   // Each thread has its own penalties and downloads, so all machines use the same number.
   ioThreads: 1,
