@@ -57,6 +57,7 @@ export function soakAreas(seed) {
         'order-property',
         'model/model.',
         'hostile/fuzz',
+        'client/src/recipes/faults.',
       ],
       environment: {
         ENSEMBLE_SEEDS: seeds(1000),
@@ -66,6 +67,7 @@ export function soakAreas(seed) {
         STORAGE_SEEDS: seeds(100),
         ORDER_SEEDS: seeds(150),
         MODEL_SEEDS: seeds(25),
+        RECIPE_FIRST_SEED: `${seed}`,
         FUZZ_SEED: `${seed}`,
       },
     },

@@ -24,6 +24,7 @@ const seedMax = 1_000_000_000;
 const usage = `Usage: npm run soak -- [options] [area ...]
 
   --seed <n>    the first seed, from 1 to ${seedMax}; default: a new one
+  --except <a>  leaves out an area
   --no-install  installs no peers, and skips the tests whose peers are missing
 
 Areas (default: all): ${Object.keys(soakAreas(1)).join(', ')}`;
@@ -42,6 +43,7 @@ function main() {
     options: {
       // Above the seeds of the gate and of the deliberate faults.
       seed: { type: 'string', default: `${randomInt(1_000_000, seedMax)}` },
+      except: { type: 'string', multiple: true, default: [] },
       'no-install': { type: 'boolean', default: false },
       help: { type: 'boolean', default: false },
     },
@@ -55,13 +57,15 @@ function main() {
     throw new Error(`Cannot run the soak: --seed is ${values.seed}\n\n${usage}`);
   }
   const all = soakAreas(seed);
-  const unknown = positionals.find((name) => !Object.hasOwn(all, name));
+  const unknown = [...positionals, ...values.except].find((name) => !Object.hasOwn(all, name));
   if (unknown !== undefined) {
     throw new Error(`Cannot run the soak: there is no area ${unknown}\n\n${usage}`);
   }
   const areas = Object.entries(all).filter(
-    ([name]) => positionals.length === 0 || positionals.includes(name),
+    ([name]) =>
+      (positionals.length === 0 || positionals.includes(name)) && !values.except.includes(name),
   );
+  if (areas.length === 0) throw new Error('Cannot run the soak: --except leaves no area');
   if (!values['no-install']) installPeers();
   installWhenNeeded();
   for (const [, { node }] of areas) if (node !== undefined) installWhenNeeded(node.project);

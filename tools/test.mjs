@@ -21,7 +21,8 @@ try {
     isGate ? tests.filter(({ source }) => levelOf(source) === 'gate') : tests,
   );
   if (isGate) {
-    const install = skipped.length > 0 ? ' .ci/run installs the peers of skipped tests.' : '';
+    const lacksPeers = skipped.some((test) => test.includes('peer not installed'));
+    const install = lacksPeers ? ' .ci/run installs the peers of skipped tests.' : '';
     console.log(`This was the gate. npm run soak runs the long tests.${install}`);
   }
   process.exitCode = failed.length === 0 ? 0 : 1;

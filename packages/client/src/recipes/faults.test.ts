@@ -12,11 +12,12 @@ import { TransactionParticipant } from './transactions/transaction-participant.t
 
 /*
  * Recipes of several processes under lost connections, lost answers and ended sessions, by seed.
- * `RECIPE_SEEDS` sets the number of seeds (15).
+ * `RECIPE_SEEDS` sets the number of seeds (15), and `RECIPE_FIRST_SEED` the first (1).
  */
 
 const count = Number(process.env.RECIPE_SEEDS ?? 15);
-const seeds = Array.from({ length: count }, (_, index) => index + 1);
+const first = Number(process.env.RECIPE_FIRST_SEED ?? 1);
+const seeds = Array.from({ length: count }, (_, index) => first + index);
 
 /** Small integers, the same for the same seed. */
 function drawsOf(seed: number): (bound: number) => number {
