@@ -54,6 +54,8 @@ zookeeper.clientCnxnSocket=org.apache.zookeeper.ClientCnxnSocketNetty
 zookeeper.ssl.keyStore.location=client.p12
 zookeeper.ssl.keyStore.passwordPath=client.password
 zookeeper.ssl.trustStore.location=ca.pem
+# Otherwise Java 3.9 expects the name from reverse DNS in the certificate of a server's IP address.
+zookeeper.fips-mode=false
 `;
 
 function instructions(name: string, connectString: string): string {
