@@ -48,9 +48,6 @@ export type PeerName =
 
 const javaLibraries = '/usr/share/java';
 
-/** Debian's script for zkCli. */
-export const zkCliPath = '/usr/share/zookeeper/bin/zkCli.sh';
-
 /** Debian's Chromium, unless the variable `CHROMIUM` names another one. */
 export const chromiumPath: string = process.env.CHROMIUM ?? '/usr/bin/chromium';
 
@@ -90,7 +87,7 @@ const detectors: Record<PeerName, () => boolean> = {
   javac: () => runs('javac', ['-version']),
   'zookeeper.jar': () =>
     zooKeeperClassPath.split(':').every((path) => existsSync(path.replace(/\*$/, ''))),
-  'zkCli.sh': () => existsSync(zkCliPath),
+  'zkCli.sh': () => existsSync('/usr/share/zookeeper/bin/zkCli.sh'),
   curator: () => existsSync(`${javaLibraries}/curator-recipes.jar`),
   'curator-x-discovery': () => existsSync(`${javaLibraries}/curator-x-discovery.jar`),
   mariadb: () => existsSync('/usr/sbin/mariadbd'),
@@ -220,4 +217,10 @@ const quickStart = ['-Xmx512m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'];
 export function javaServerArguments(options: readonly string[] = quickStart): string[] {
   const main = 'org.apache.zookeeper.server.quorum.QuorumPeerMain';
   return [...options, '-cp', zooKeeperClassPath, main];
+}
+
+/** The arguments of `java` that start zkCli as its script does, but without a log. */
+export function zkCliArguments(args: readonly string[]): string[] {
+  const options = [...quickStart, '-Dorg.slf4j.simpleLogger.defaultLogLevel=off'];
+  return [...options, '-cp', zooKeeperClassPath, 'org.apache.zookeeper.ZooKeeperMain', ...args];
 }

@@ -10,9 +10,6 @@ import { startAdminEnsemble, startAdminServer } from '../../support/admin/admin-
 import { safeToStop, untilCluster, untilStopAnswer } from '../../support/admin/cluster-answers.ts';
 import { request } from '../../support/admin/http.ts';
 
-// Java's admin server needs this library, which the manifest of Debian's zookeeper.jar lacks.
-process.env.JAVA_TOOL_OPTIONS = '-Xbootclasspath/a:/usr/share/java/servlet-api.jar';
-
 peerTest('the cluster is described while its members stop one by one', [], async (t) => {
   const { ensemble, urlOf } = await startAdminEnsemble(t, { config: { syncLimit: 600 } });
   const leader = await ensemble.leader();

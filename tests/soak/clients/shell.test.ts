@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type ProgramResult, runProgram } from '../../harness/child-processes.ts';
 import { meerkatPath } from '../../harness/paths.ts';
-import { peerTest, zkCliPath } from '../../harness/peers.ts';
+import { peerTest, zkCliArguments } from '../../harness/peers.ts';
 import { type ServerProcess, withServer } from '../../harness/server-process.ts';
 
 /*
@@ -9,7 +9,7 @@ import { type ServerProcess, withServer } from '../../harness/server-process.ts'
  * same status. Each has its own new server, so that the zxids are also equal.
  */
 
-const peers = ['java', 'zookeeper.jar', 'zkCli.sh'] as const;
+const peers = ['java', 'zookeeper.jar'] as const;
 const systemProperties = {
   'zookeeper.extendedTypesEnabled': 'true',
   'zookeeper.enforceQuota': 'true',
@@ -205,10 +205,10 @@ function zkCli(
   command: readonly string[],
   input?: string,
 ): Promise<ProgramResult> {
-  const args = ['-server', server.connectString, ...command];
+  const args = zkCliArguments(['-server', server.connectString, ...command]);
   // Java decodes non-ASCII text with the encoding of the locale.
   const env = { LC_ALL: 'C.UTF-8' };
-  return runProgram(zkCliPath, args, input === undefined ? { env } : { env, input });
+  return runProgram('java', args, input === undefined ? { env } : { env, input });
 }
 
 function shell(
@@ -239,19 +239,15 @@ function masked(output: string): { text: readonly string[]; events: readonly str
   const isEvent = (line: string): boolean => line.startsWith('WatchedEvent ');
   return {
     text: lines.filter((line) => !isEvent(line)),
-    // Since 3.9, events have a zxid.
-    events: lines.filter(isEvent).map((line) => line.replace(/ zxid: -?\d+$/, '')),
+    events: lines.filter(isEvent),
   };
 }
 
 /** Lines that only one shell prints. */
 const tolerated = [
   // Output of the Java program, not of the command.
-  /^SLF4J: /,
   /^JLine support is /,
-  // The usage texts of get and set and the command exit differ between 3.8 and 3.9.
-  /^\t?(get|set) .*\[-s\]/,
-  /^ -[bswvx] /,
+  // The command exit is newer than 3.9.6 (ZOOKEEPER-5022).
   /^\texit$/,
   // Java may exit before it prints this.
   /^WatchedEvent state:Closed /,

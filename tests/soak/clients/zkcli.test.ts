@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { type ProgramResult, runProgram, track } from '../../harness/child-processes.ts';
-import { peerTest, zkCliPath } from '../../harness/peers.ts';
+import { peerTest, zkCliArguments } from '../../harness/peers.ts';
 import { type ServerProcess, withServer } from '../../harness/server-process.ts';
 
-/* Tests zkCli.sh of Debian with the server under test. */
+/* Tests ZooKeeper's zkCli with the server under test. */
 
-const peers = ['java', 'zookeeper.jar', 'zkCli.sh'] as const;
+const peers = ['java', 'zookeeper.jar'] as const;
 const extended = { systemProperties: { 'zookeeper.extendedTypesEnabled': 'true' } };
 
 peerTest('zkCli.sh runs one command and exits with its status', peers, () =>
@@ -132,20 +132,20 @@ peerTest('zkCli.sh sets, lists and removes quotas', peers, () =>
   }),
 );
 
-peerTest('zkCli.sh prints watch events when they occur', peers, () =>
+peerTest('zkCli.sh prints watch events when they occur', peers, (t) =>
   withServer({}, async (server) => {
-    const cli = new Interactive(server);
+    const cli = new Interactive(server, t.signal);
     await cli.do('create /w 1', /Created \/w\n/);
     await cli.do('get -w /w', /^1$/m);
-    await cli.do('set /w 2', /type:NodeDataChanged path:\/w\n/);
+    await cli.do('set /w 2', /type:NodeDataChanged path:\/w zxid: \d+\n/);
     await cli.do('ls -w /w', /^\[\]$/m);
-    await cli.do('create /w/a', /type:NodeChildrenChanged path:\/w\n/);
+    await cli.do('create /w/a', /type:NodeChildrenChanged path:\/w zxid: \d+\n/);
     await cli.do('stat -w /none', /Node does not exist: \/none/);
-    await cli.do('create /none', /type:NodeCreated path:\/none\n/);
+    await cli.do('create /none', /type:NodeCreated path:\/none zxid: \d+\n/);
     await cli.do('addWatch /w', /^$/);
-    await cli.do('create /w/a/b', /type:NodeCreated path:\/w\/a\/b\n/);
-    await cli.do('delete /w/a/b', /type:NodeDeleted path:\/w\/a\/b\n/);
-    await cli.do('removewatches /w', /type:PersistentWatchRemoved path:\/w\n/);
+    await cli.do('create /w/a/b', /type:NodeCreated path:\/w\/a\/b zxid: \d+\n/);
+    await cli.do('delete /w/a/b', /type:NodeDeleted path:\/w\/a\/b zxid: \d+\n/);
+    await cli.do('removewatches /w', /type:PersistentWatchRemoved path:\/w zxid: -1\n/);
     await cli.do('sync /w', /Sync is OK/);
     await cli.do('config', /^$/m);
     assert.equal(await cli.quit(), 0);
@@ -153,13 +153,14 @@ peerTest('zkCli.sh prints watch events when they occur', peers, () =>
 );
 
 function once(server: ServerProcess, ...command: readonly string[]): Promise<ProgramResult> {
-  return runProgram(zkCliPath, ['-server', server.connectString, ...command]);
+  return runProgram('java', zkCliArguments(['-server', server.connectString, ...command]));
 }
 
 /** Executes commands in one session. */
 async function script(server: ServerProcess, commands: readonly string[]): Promise<ProgramResult> {
   const input = `${commands.join('\n')}\nquit\n`;
-  const result = await runProgram(zkCliPath, ['-server', server.connectString], { input });
+  const args = zkCliArguments(['-server', server.connectString]);
+  const result = await runProgram('java', args, { input });
   assert.equal(result.code, 0, result.stderr);
   return result;
 }
@@ -171,8 +172,11 @@ class Interactive {
   #child;
   #ended: Promise<number | null>;
 
-  constructor(server: ServerProcess) {
-    this.#child = track(spawn(zkCliPath, ['-server', server.connectString], { stdio: 'pipe' }));
+  /** `signal` ends the program, so that a test that has timed out does not keep waiting. */
+  constructor(server: ServerProcess, signal: AbortSignal) {
+    const args = zkCliArguments(['-server', server.connectString]);
+    this.#child = track(spawn('java', args, { stdio: 'pipe' }));
+    signal.addEventListener('abort', () => this.#child.kill());
     const append = (chunk: Buffer): void => {
       this.#text += chunk.toString('utf8');
       this.#wake?.();
@@ -188,7 +192,8 @@ class Interactive {
     this.#text = '';
     this.#child.stdin.write(`${command}\n`);
     while (!expected.test(this.#text)) {
-      if (this.#child.exitCode !== null) throw new Error(`zkCli.sh ended: ${this.#text}`);
+      if (this.#child.exitCode !== null || this.#child.killed)
+        throw new Error(`zkCli.sh ended: ${this.#text}`);
       await new Promise<void>((resolve) => {
         this.#wake = resolve;
       });

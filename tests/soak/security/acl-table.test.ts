@@ -16,7 +16,10 @@ const peers = ['java', 'zookeeper.jar', 'openssl'] as const;
 
 /** Meerkat's answers to a client without READ, each with its case in docs/divergence.md. */
 const divergences = {
-  exists: { answer: 'NOAUTH', listedAs: '`exists` without READ' },
+  setWatches: {
+    answer: 'nodeDataChanged .,nodeChildrenChanged .',
+    listedAs: '`setWatches` without READ',
+  },
   'setWatches without changes': {
     answer: 'nodeDataChanged .,nodeChildrenChanged .',
     listedAs: '`setWatches` without READ',

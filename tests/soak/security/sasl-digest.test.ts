@@ -44,7 +44,8 @@ peerTest(
   ['java', 'zookeeper.jar', 'kazoo', 'pure-sasl'],
   () =>
     withServer(options(required), async ({ connectString }) => {
-      assert.equal(await signInWithJava(connectString, jaas), 'bob');
+      const withoutFips = { ...jaas, 'zookeeper.fips-mode': 'false' };
+      assert.equal(await signInWithJava(connectString, withoutFips), 'bob');
       assert.equal(
         await signInWithKazoo(connectString, { mechanism: 'DIGEST-MD5', ...bob }),
         'bob',

@@ -1,10 +1,15 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
+import { OpCode } from '@meerkat/protocol';
 import { Ensemble } from '../../harness/ensemble.ts';
 import { peerTest } from '../../harness/peers.ts';
 import { defaultTarget, ServerProcess, type Target } from '../../harness/server-process.ts';
 import { inTime } from '../../harness/until.ts';
-import { oddDifferences } from '../../support/differential/odd-differences.ts';
+import {
+  followerDifferences,
+  type OddDifference,
+  oddDifferences,
+} from '../../support/differential/odd-differences.ts';
 import { type HandshakeOutcome, oddHandshakes } from '../../support/differential/odd-handshakes.ts';
 import { type OddOutcome, OddProbe } from '../../support/differential/odd-probe.ts';
 import { type OddRequest, oddRequests } from '../../support/differential/odd-requests.ts';
@@ -21,6 +26,17 @@ const config = {
   watchReplay: 'off',
   'DigestAuthenticationProvider.superDigest': 'super:D/InIHSb7yEEbrWz8b9l71RjZJU=',
 };
+
+const singleWrites: readonly number[] = [
+  OpCode.create,
+  OpCode.create2,
+  OpCode.createContainer,
+  OpCode.createTTL,
+  OpCode.delete,
+  OpCode.setData,
+  OpCode.setACL,
+  OpCode.reconfig,
+];
 
 peerTest(
   'malformed values in every request have the same result as in Java',
@@ -48,10 +64,22 @@ peerTest(
     };
     // Without truncated records, which test nothing new here, since each request takes a round trip
     // between members.
-    const requests = [...oddRequests()].filter(
-      ({ text }) => / (null|empty|of length -2|2)$/.test(text) && !stopsJavaEnsemble(text),
+    const requests = [...oddRequests()].filter(({ text }) =>
+      / (null|empty|of length -2|2)$/.test(text),
     );
-    await compare(t, await start('java'), await start(defaultTarget), requests);
+    const port = await start(defaultTarget);
+    const harmless = requests.filter((request) => !hangsInJavaEnsemble(request));
+    await compare(t, await start('java'), port, harmless);
+    if (defaultTarget === 'java') return;
+    const standalone = await ServerProcess.start({ target: 'java', config });
+    t.after(() => standalone.kill());
+    await compare(
+      t,
+      standalone.port,
+      port,
+      requests.filter(hangsInJavaEnsemble),
+      followerDifferences,
+    );
   },
   { timeoutMs: 600_000 },
 );
@@ -71,11 +99,12 @@ peerTest(
 );
 
 /**
- * After these requests, a Java leader has a zxid that it never proposes, and cannot commit any
- * further write.
+ * Writes that may not decode. A Java leader proposes their error with a zxid that it has already
+ * committed, and never answers. A standalone Java server is the reference for them.
  */
-function stopsJavaEnsemble(text: string): boolean {
-  return text.endsWith('in a multi: path null') || /^reconfig: .* of length/.test(text);
+function hangsInJavaEnsemble({ type, text }: OddRequest): boolean {
+  if (type === OpCode.multi) return text.endsWith('acl null');
+  return singleWrites.includes(type) && text.endsWith('of length -2');
 }
 
 async function compare(
@@ -83,6 +112,7 @@ async function compare(
   javaPort: number,
   port: number,
   requests: readonly OddRequest[],
+  differences: readonly OddDifference[] = oddDifferences,
 ): Promise<void> {
   const [java, subject] = [new OddProbe(javaPort), new OddProbe(port)];
   const disagreements: string[] = [];
@@ -94,7 +124,7 @@ async function compare(
         inTime(`${defaultTarget} answers ${request.text}`, subject.run(request)),
       ]);
       if (JSON.stringify(expected) === JSON.stringify(found)) continue;
-      const known = oddDifferences.find(({ applies }) => applies(request, expected, found));
+      const known = differences.find(({ applies }) => applies(request, expected, found));
       if (known === undefined) disagreements.push(describe(request, expected, found));
       else tolerated.set(known.name, (tolerated.get(known.name) ?? 0) + 1);
     }

@@ -28,7 +28,9 @@ export async function assertSameAsJava(
     const words = `${command} ${args}`.split(' ');
     const options = { cwd: folder, env, ...(input !== undefined && { input }) };
     const { stdout } = await runProgramOk(process.execPath, [meerkatPath, ...words], options);
-    const expected = readFileSync(join(copy, `output.${i}`), 'utf8');
+    const printed = readFileSync(join(copy, `output.${i}`), 'utf8');
+    // Meerkat keeps the spelling of ZooKeeper 3.8, which scripts may search for.
+    const expected = printed.replaceAll('createTTL', 'createTtl');
     assert.deepEqual([words, comparable(stdout)], [words, comparable(expected)]);
   }
   return copy;

@@ -21,15 +21,24 @@ export const oddDifferences: readonly OddDifference[] = [
       resultsOf(ours).some(({ err }) => err === ErrorCode.invalidAcl),
   },
   {
-    name: 'a null path in a multi',
+    name: 'a create in a multi that ends after its path',
     reason:
-      'both answer MARSHALLINGERROR and use up a zxid; Java proposes nothing with it, and in an ensemble no write is committed after that',
-    applies: ({ type, text }, java, ours) =>
-      type === OpCode.multi &&
-      text.endsWith('path null') &&
+      'the next header reads as a null ACL; both answer MARSHALLINGERROR, but Java gives the failure no new zxid',
+    applies: ({ text }, java, ours) =>
+      /^create.* in a multi: cut after 12 bytes$/.test(text) &&
       errorOf(java) === ErrorCode.marshallingError &&
       errorOf(ours) === ErrorCode.marshallingError &&
-      java.zxids === ours.zxids,
+      java.zxids === 0 &&
+      ours.zxids === 1,
+  },
+  {
+    name: 'a null path in checkWatches',
+    reason: 'Java finds no watch on null; we answer MARSHALLINGERROR, as to addWatch',
+    applies: ({ type, text }, java, ours) =>
+      type === OpCode.checkWatches &&
+      text.endsWith('path null') &&
+      errorOf(java) === ErrorCode.noWatcher &&
+      errorOf(ours) === ErrorCode.marshallingError,
   },
   {
     name: 'a null path in addWatch and removeWatches',
@@ -38,6 +47,20 @@ export const oddDifferences: readonly OddDifference[] = [
       (type === OpCode.addWatch || type === OpCode.removeWatches) &&
       text.endsWith('path null') &&
       errorOf(ours) === ErrorCode.marshallingError,
+  },
+];
+
+/** The differences between a follower of Meerkat and a standalone Java server. */
+export const followerDifferences: readonly OddDifference[] = [
+  ...oddDifferences,
+  {
+    name: 'a forwarded write that does not decode',
+    reason: 'both answer MARSHALLINGERROR; a leader can tell a follower only with a transaction',
+    applies: (_request, java, ours) =>
+      errorOf(java) === ErrorCode.marshallingError &&
+      errorOf(ours) === ErrorCode.marshallingError &&
+      java.zxids === 0 &&
+      ours.zxids === 1,
   },
 ];
 

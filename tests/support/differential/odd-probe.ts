@@ -66,15 +66,12 @@ export class OddProbe {
       await this.#ask(control, OpCode.exists, 'ExistsRequest', { path: '/', watch: false })
     ).zxid;
     const answers: unknown[] = [];
-    subject.send(
-      encodeRequest(this.#xid++, request.type, (writer) =>
-        writer.writeBytes(request.body, 0, request.body.length),
-      ),
-      encodeRequest(markerXid, OpCode.exists, (writer) => {
-        writer.writeString('/');
-        writer.writeBoolean(false);
-      }),
+    const payload = encodeRequest(this.#xid++, request.type, (writer) =>
+      writer.writeBytes(request.body, 0, request.body.length),
     );
+    // A check closes the connection, but Java sometimes answers the next request before that.
+    if (request.type === OpCode.check) subject.send(payload);
+    else subject.send(payload, marker);
     const ending = await this.#collect(subject, request.type, base, answers);
     const effects: unknown[] = [];
     for (const [type, record] of [
@@ -106,10 +103,6 @@ export class OddProbe {
         data: '',
         acl,
         flags: 0,
-      });
-      const marker = encodeRequest(markerXid, OpCode.exists, (writer) => {
-        writer.writeString('/');
-        writer.writeBoolean(false);
       });
       subject.send(marker);
       await this.#collect(subject, request.type, base, effects);
@@ -173,6 +166,10 @@ export class OddProbe {
 const patienceMs = 30_000;
 /** The xid of the request sent after each malformed one. */
 const markerXid = 2 ** 30;
+const marker = encodeRequest(markerXid, OpCode.exists, (writer) => {
+  writer.writeString('/');
+  writer.writeBoolean(false);
+});
 
 /** Clients ignore the data after an error code. */
 function withoutNoise(frame: CanonicalFrame): CanonicalFrame {

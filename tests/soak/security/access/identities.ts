@@ -15,6 +15,8 @@ export class Identities {
     serverCnxnFactory: 'org.apache.zookeeper.server.NettyServerCnxnFactory',
     secureClientPortAddress: '127.0.0.1',
     'java.security.auth.login.config': this.jaasFile,
+    // Otherwise Java refuses DIGEST-MD5.
+    'fips-mode': 'false',
     'authProvider.1': 'org.apache.zookeeper.server.auth.SASLAuthenticationProvider',
     'authProvider.2': 'org.apache.zookeeper.server.auth.EnsembleAuthenticationProvider',
     'DigestAuthenticationProvider.superDigest': digestOf('super:secret'),

@@ -15,7 +15,7 @@ export interface KnownSetting {
   readonly min?: number;
   /** Maximum value, with the same treatment of higher ones. */
   readonly max?: number;
-  /** Values that Java 3.8 rejects and later versions accept. */
+  /** Values that Java 3.9.6 rejects and trunk accepts. */
   readonly newer?: readonly string[];
 }
 
