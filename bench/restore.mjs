@@ -17,9 +17,9 @@ const targetSeconds = 30;
 export function restore({ data, znodes }) {
   return withDirectory(data, async (directory) => {
     const [dataDirectory, store] = [join(directory, 'data'), join(directory, 'store')];
-    const file = join(dataDirectory, 'meerkat.cfg');
     const config = { snapCount: 1e9 };
     const server = await startServer({ target: 'meerkat', dataDirectory, config });
+    const file = server.configPath;
     try {
       await createZnodes(server, znodes);
       await run('backup', 'now', file, '--store', store);
