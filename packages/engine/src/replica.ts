@@ -204,13 +204,18 @@ export class Replica implements TimerListener {
     return this.#storage.beginSnapshot();
   }
 
-  /** Stops serving, and calls `done` when the log is durable. May be called again. */
+  /**
+   * Stops serving, and calls `done` when the log is durable. A leader first lets its followers
+   * finish, so the server has to pass on the events of other members until then. May be called
+   * again.
+   */
   close(done: () => void): void {
     if (this.#isClosed) return done();
     this.#isClosed = true;
     this.intake.sasl.close();
-    this.member?.close();
-    this.#storage.close(() => done());
+    const closeStorage = (): void => this.#storage.close(() => done());
+    if (this.member === null) closeStorage();
+    else this.member.stop(closeStorage);
   }
 
   #countRecovery({ replay }: RecoveryReport, startMs: number, endMs: number): void {

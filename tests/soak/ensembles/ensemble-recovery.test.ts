@@ -16,6 +16,9 @@ import { assertSameTrees } from '../../support/trees.ts';
  */
 const onlyJava = process.env.ENSEMBLE_KINDS === 'java';
 
+/** Otherwise a Java member gets a snapshot in place of DIFF and TRUNC. */
+const withoutRepair = { repairJavaFollowers: 'false' };
+
 const pairs: readonly (readonly [learner: Target, leader: Target])[] = onlyJava
   ? [['java', 'java']]
   : [
@@ -33,7 +36,8 @@ for (const [learner, leader] of pairs) {
     `a ${learner} member that was stopped is synchronized by a ${leader} leader`,
     peers,
     async (t) => {
-      const ensemble = await Ensemble.of(t, { voters: [learner, leader, leader] });
+      const voters = [learner, leader, leader];
+      const ensemble = await Ensemble.of(t, { voters, config: withoutRepair });
       await ensemble.start(3);
       await write(ensemble, '/before', 30);
       await ensemble.member(1).kill();
@@ -54,7 +58,7 @@ for (const [learner, leader] of pairs) {
       const ensemble = await Ensemble.of(t, {
         voters: [learner, leader, leader],
         // Neither the logs on disk nor the recent transactions in memory are enough for a DIFF.
-        config: { snapCount: 100, snapshotSizeFactor: -1 },
+        config: { ...withoutRepair, snapCount: 100, snapshotSizeFactor: -1 },
       });
       await ensemble.start(3);
       await write(ensemble, '/before', 700);
@@ -127,7 +131,8 @@ async function giveUp(
   leader: Target,
   sync: 'TRUNC' | 'SNAP',
 ): Promise<void> {
-  const ensemble = await Ensemble.of(t, { voters: [leader, leader, learner] });
+  const voters = [leader, leader, learner];
+  const ensemble = await Ensemble.of(t, { voters, config: withoutRepair });
   await ensemble.start(3);
   await write(ensemble, '/before', 10);
   const [one, two, three] = [ensemble.member(1), ensemble.member(2), ensemble.member(3)];

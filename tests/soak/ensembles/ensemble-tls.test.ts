@@ -66,7 +66,7 @@ for (const [learner, leader] of [
         voters: [learner, 'meerkat', leader],
         observers: [leader],
         hasOwnHosts: true,
-        config: { sslQuorum: 'true', snapshotSizeFactor: -1 },
+        config: { sslQuorum: 'true', snapshotSizeFactor: -1, repairJavaFollowers: 'false' },
       });
       issueCertificates(ensemble);
       const [follower, observer] = [ensemble.member(1), ensemble.member(4)];

@@ -80,6 +80,11 @@ export interface EnsembleConfig {
   /** Whether the leader serves clients. `leaderServes`. */
   readonly leaderServes: boolean;
   /**
+   * Whether a leader sends a snapshot to a Java follower whose log may have a gap.
+   * `repairJavaFollowers`. Default: true.
+   */
+  readonly repairJavaFollowers?: boolean;
+  /**
    * Number of committed transactions that are kept in memory for learners that reconnect.
    * `commitLogCount`.
    */
@@ -148,6 +153,7 @@ export const defaultEnsembleConfig: Omit<EnsembleConfig, 'myId' | 'members'> = {
   standaloneEnabled: true,
   eagerAclCheck: false,
   leaderServes: true,
+  repairJavaFollowers: true,
   commitLogCount: 500,
   snapshotSizeFactor: 0.33,
   epochTransactionsMax: 0xffff0000,

@@ -323,10 +323,12 @@ export interface EnsembleLimits {
   readonly epochsAheadMax: number;
   /** The last epoch: zxids are exact up to 2^53. ZooKeeper counts up to 2^31. */
   readonly epochMax: number;
+  /** Time that a leader waits for the logs of Java followers before it ends their links, ms. */
+  readonly followerWaitMsMax?: number;
 }
 
 /** The defaults. */
-export const defaultEnsembleLimits: EnsembleLimits = {
+export const defaultEnsembleLimits: Required<EnsembleLimits> = {
   learnersMax: 1000,
   namelessLearnersMax: 100,
   helloBytesMax: 4096,
@@ -349,4 +351,5 @@ export const defaultEnsembleLimits: EnsembleLimits = {
   forwardedIdBytesMax: 1024 * 1024,
   epochsAheadMax: 1000,
   epochMax: 2 ** 21 - 2,
+  followerWaitMsMax: 2000,
 };

@@ -53,6 +53,8 @@ export class Member implements RoleEvents, TimerListener {
   #electionMs = 0;
   #syncMs = 0;
   #isClosed = false;
+  /** The callback of `stop`, until the member has left. */
+  #onStopped: (() => void) | null = null;
 
   constructor(parts: MemberParts) {
     this.context = new MemberContext(parts, this);
@@ -172,13 +174,23 @@ export class Member implements RoleEvents, TimerListener {
     this.#lookForLeader(null);
   }
 
-  /** Leaves the ensemble. */
+  /** Leaves the ensemble, then calls `done`. A leader first lets its followers finish. */
+  stop(done: () => void): void {
+    this.#onStopped = done;
+    if (this.#leader === null) this.close();
+    else this.#leader.finish(() => this.close());
+  }
+
+  /** Leaves the ensemble at once. */
   close(): void {
     this.#isClosed = true;
     this.#readOnlyMode.stop();
     this.#elector.close();
     this.#leader?.close();
     this.#learner?.close();
+    const done = this.#onStopped;
+    this.#onStopped = null;
+    done?.();
   }
 
   /** Sends packets to other members at the end of a turn. */
@@ -221,6 +233,7 @@ export class Member implements RoleEvents, TimerListener {
   /** See `RoleEvents`: settles the history, then looks for a leader. */
   onRoleEnded(reason: RoleEndReason, nextLeader: number | null): void {
     if (this.#isClosed) return;
+    if (this.#onStopped !== null) return this.close();
     const mustReload =
       this.context.storage.areFilesBehind || (this.#learner?.isMemoryStale ?? false);
     this.#failures++;

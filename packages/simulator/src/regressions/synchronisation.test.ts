@@ -355,5 +355,7 @@ function slowSearch(config: ReplicaConfig): ReplicaConfig {
   const { ensemble } = config;
   if (ensemble === null) return config;
   const limits = { ...ensemble.limits, searchSliceBytes: 1 };
-  return { ...config, ensemble: { ...ensemble, initLimitTicks: 4, limits } };
+  // The scripted learner looks like Java.
+  const repairJavaFollowers = false;
+  return { ...config, ensemble: { ...ensemble, initLimitTicks: 4, repairJavaFollowers, limits } };
 }

@@ -23,6 +23,7 @@ import type { LearnerHandlers } from '../learner-master/learner-handlers.ts';
 import type { MemberContext, RoleEvents } from '../state/member-context.ts';
 import { beginPacket, endPacket, PacketType, writeBarePacket } from '../wire/quorum-packet.ts';
 import { agreedZxid } from './commit-rule.ts';
+import type { FollowerWait } from './follower-wait.ts';
 import { LeaderMembership } from './leader-membership.ts';
 import { LearnerRequests } from './learner-requests.ts';
 import { QuorumRounds } from './quorum-rounds.ts';
@@ -33,6 +34,7 @@ export class LeaderBroadcast implements ProposalListener {
   readonly #toFollowers: JuteWriter;
   readonly #toObservers: JuteWriter;
   readonly #membership: LeaderMembership;
+  readonly #followers: FollowerWait;
   readonly #rounds = new QuorumRounds();
   #pipeline: WritePipeline | null = null;
   /** Requests of the learners' clients; null until the leader serves. */
@@ -49,7 +51,13 @@ export class LeaderBroadcast implements ProposalListener {
     max: -1,
   };
 
-  constructor(context: MemberContext, links: LearnerHandlers, events: RoleEvents) {
+  constructor(
+    context: MemberContext,
+    links: LearnerHandlers,
+    followers: FollowerWait,
+    events: RoleEvents,
+  ) {
+    this.#followers = followers;
     this.#context = context;
     this.#links = links;
     this.#toFollowers = links.toFollowers;
@@ -167,6 +175,8 @@ export class LeaderBroadcast implements ProposalListener {
       const number = recent.committedEnd;
       const zxid = recent.zxidOf(number);
       if (zxid > agreed) break;
+      // A follower ends its link at this commit if the leader or its own role changes.
+      if (zxid === this.#membership.zxid && this.#followers.mustWait(zxid)) break;
       const start = recent.bodyStart(number);
       const end = recent.bodyEnd(number);
       this.#commit(recent.blockOf(number), start, end, zxid);

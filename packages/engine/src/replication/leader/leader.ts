@@ -21,6 +21,7 @@ import type { MemberContext, RoleEvents } from '../state/member-context.ts';
 import type { ReceivedPacket } from '../wire/quorum-packet.ts';
 import { AcknowledgementTimes } from './acknowledgement-times.ts';
 import { EpochAgreement } from './epoch-agreement.ts';
+import { FollowerWait } from './follower-wait.ts';
 import { LaterEpochClaims } from './later-epoch-claims.ts';
 import { LeaderBroadcast } from './leader-broadcast.ts';
 
@@ -38,7 +39,10 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
   readonly #deadlines: LearnerDeadlines;
   readonly #broadcast: LeaderBroadcast;
   readonly #laterEpochs: LaterEpochClaims;
+  readonly #followers: FollowerWait;
   #phase: Phase = 'epoch';
+  /** Called when the followers have finished; null while the leader proposes and commits. */
+  #onFinished: (() => void) | null = null;
   #timer = 0;
   /** The zxid that this member stood for election with. */
   readonly #ownZxid: Zxid;
@@ -66,7 +70,8 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     });
     this.#learners = this.#master.learners;
     this.#deadlines = this.#master.deadlines;
-    this.#broadcast = new LeaderBroadcast(context, this.#learners, events);
+    this.#followers = new FollowerWait(context, this.#master);
+    this.#broadcast = new LeaderBroadcast(context, this.#learners, this.#followers, events);
     this.#laterEpochs = new LaterEpochClaims(ensemble.initLimitTicks * context.config.tickTimeMs);
   }
 
@@ -109,6 +114,21 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     this.#proposeEpochWhenAgreed();
   }
 
+  /**
+   * Stops proposing and committing, and calls `onFinished` when the followers have logged all
+   * proposals (`FollowerWait`), possibly at once. Replaces the callback of an earlier call. It is
+   * not called after `close`.
+   */
+  finish(onFinished: () => void): void {
+    const { recent, duties, intake } = this.#context;
+    if (this.#phase !== 'broadcast' || !this.#followers.mustWait(recent.newestZxid)) {
+      return onFinished();
+    }
+    this.#onFinished = onFinished;
+    duties.stop();
+    intake.stopServing();
+  }
+
   /** Disconnects all learners. */
   close(): void {
     if (this.#phase === 'ended') return;
@@ -116,20 +136,34 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     const { clock, duties } = this.#context;
     clock.cancelTimer(this.#timer);
     duties.stop();
+    this.#followers.close();
     this.#master.close();
   }
 
   /** Sends the packets written in this turn. */
   flush(): void {
     if (this.#phase === 'ended') return;
+    if (this.#onFinished !== null) return this.#flushWhileFinishing(this.#onFinished);
     if (this.#broadcast.isExhausted) {
-      return this.#end({ code: 'zxidsExhausted' });
+      this.#stepDown({ code: 'zxidsExhausted' });
+      return this.flush();
     }
+    if (this.#followers.isRunning) this.#broadcast.commitAgreed();
     this.#broadcast.flush();
     if (this.#phase === 'broadcast')
       this.ackTimes.update(this.#context, this.learners, this.epochZxid);
     this.#master.flush();
     if (this.#broadcast.hasResigned && !this.#isResigning) this.#resignSoon();
+  }
+
+  #flushWhileFinishing(onFinished: () => void): void {
+    if (this.#followers.mustWait(this.#context.recent.newestZxid)) this.#master.flush();
+    else onFinished();
+  }
+
+  /** Whether this leader proposes and commits. */
+  get #isActive(): boolean {
+    return this.#phase === 'broadcast' && this.#onFinished === null;
   }
 
   /**
@@ -145,7 +179,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
 
   /** Counts this member's own acknowledgement: its log is durable. */
   onDurable(): void {
-    if (this.#phase === 'broadcast') this.#broadcast.commitAgreed();
+    if (this.#isActive) this.#broadcast.commitAgreed();
   }
 
   /** See `RunningEpoch`. */
@@ -179,7 +213,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
 
   /** See `LearnerMasterRole`: counts all acknowledgements that arrived together. */
   onPacketsHandled(): void {
-    if (this.#phase !== 'broadcast') return;
+    if (!this.#isActive) return;
     this.#broadcast.commitAgreed();
     this.#broadcast.onRoundAnswered();
   }
@@ -246,6 +280,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     sessionLo: number,
     timeoutMs: number,
   ): void {
+    if (this.#onFinished !== null) return;
     this.#context.counters.revalidations++;
     const { requests } = this.#broadcast;
     const refusal = requests?.revalidate(link, sessionHi, sessionLo, timeoutMs) ?? null;
@@ -253,6 +288,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
   }
 
   onRequest(link: LearnerHandler, packet: ReceivedPacket): void {
+    if (this.#onFinished !== null) return;
     const refusal = this.#broadcast.requests?.handleRequest(link, packet) ?? null;
     if (refusal !== null) this.#master.disconnect(link, refusal);
   }
@@ -311,7 +347,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
       return `it claims to have accepted epoch ${acceptedEpoch}, later than ${this.epoch}. It can join once that is confirmed`;
     }
     if (acceptedEpoch > epochs.acceptedEpoch) epochs.accept(acceptedEpoch);
-    this.#end({ code: 'laterEpoch', voter: sid, epoch: acceptedEpoch });
+    this.#stepDown({ code: 'laterEpoch', voter: sid, epoch: acceptedEpoch });
     return null;
   }
 
@@ -418,6 +454,9 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
   }
 
   #startServing(link: LearnerHandler): void {
+    if (link.mayHaveGap) {
+      return this.onBroken(link, 'it has cut its log, and gets a snapshot when it connects again');
+    }
     this.#broadcast.startServing(link);
     this.#deadlines.beginPace(link);
   }
@@ -437,6 +476,11 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
       if (stage >= LearnerStage.synced) synced.add(sid);
     }
     return synced;
+  }
+
+  /** Ends the role although a quorum follows. */
+  #stepDown(reason: LeaderEndReason): void {
+    if (this.#onFinished === null) this.finish(() => this.#end(reason));
   }
 
   #end(reason: LeaderEndReason): void {

@@ -121,6 +121,12 @@ export class LearnerHandler implements PacketReceiver {
   peerLastZxid: Zxid = 0 as Zxid;
   /** The digest of its tree at that zxid; null when it sends none, like ZooKeeper's learners. */
   peerDigest: TreeDigest | null = null;
+  /** The last committed zxid when it was sent the history. */
+  syncedZxid: Zxid = 0 as Zxid;
+  /** The zxid that is certainly on its disk once it has acknowledged NEWLEADER. */
+  durableZxid: Zxid = 0 as Zxid;
+  /** Whether its log may have a gap that this synchronisation does not close (`java-logs.ts`). */
+  mayHaveGap = false;
   /** The last zxid that it has acknowledged. */
   ackedZxid: Zxid = 0 as Zxid;
   /** The tick by which it has to send something. */
@@ -189,6 +195,11 @@ export class LearnerHandler implements PacketReceiver {
   /** See `PacketReceiver`: holds packets back while the learner is closed or paused. */
   get isHeld(): boolean {
     return this.stage === LearnerStage.closed || this.isPaused;
+  }
+
+  /** Whether it may run ZooKeeper: it has sent none of Meerkat's additions to the handshake. */
+  get isJava(): boolean {
+    return this.schemes === null && this.peerDigest === null;
   }
 
   /** Stops reading until `resume`. */

@@ -196,6 +196,7 @@ export class LearnerMaster implements PeerStreamEvents {
     if (learner.stage === LearnerStage.closed) return;
     this.learners.remove(learner);
     this.#sync.ended(learner);
+    this.#sync.javaLogs.onDisconnected(learner);
     this.#role.onDisconnected(learner);
     const text = `${nameOf(learner)} is disconnected: ${reason}`;
     this.#context.notice('learner lost', learner.sid, text);

@@ -9,6 +9,7 @@ import { transactionBytesMax } from '../../transactions/transaction-size.ts';
 import type { MemberContext } from '../state/member-context.ts';
 import { beginPacket, endPacket, PacketType } from '../wire/quorum-packet.ts';
 import { areDifferent, type RecordedDigest, writeDigest } from '../wire/tree-digest.ts';
+import { JavaLogs } from './java-logs.ts';
 import type { LearnerHandler, SyncStream } from './learner-handler.ts';
 import { isUnreadableLog, LogRange } from './log-range.ts';
 import { LogSearch } from './log-search.ts';
@@ -16,6 +17,7 @@ import { planSync, type SyncPlan, wholeState } from './sync-plan.ts';
 import { LogStream, RecentStream, SnapshotStream, StreamSequence } from './sync-streams.ts';
 
 export class LearnerSync {
+  readonly javaLogs: JavaLogs;
   readonly #context: MemberContext;
   readonly #observers = new Map<LearnerHandler, SyncPlan['kind']>();
   /** Servers that could not be synchronised from the logs on disk and need a snapshot. */
@@ -26,6 +28,7 @@ export class LearnerSync {
 
   constructor(context: MemberContext) {
     this.#context = context;
+    this.javaLogs = new JavaLogs(context);
   }
 
   /**
@@ -94,6 +97,7 @@ export class LearnerSync {
     const isAllowed = this.#isAllowed(link, plan.kind);
     if (!isAllowed || plan.kind === 'SNAP') (range as LogRange | null)?.close();
     if (!isAllowed) return null;
+    this.javaLogs.onSynchronising(link, plan.kind === 'SNAP');
     const { counters } = this.#context;
     if (plan.kind === 'SNAP') counters.snapshotsSent++;
     else counters.differencesSent++;
@@ -127,7 +131,9 @@ export class LearnerSync {
   }
 
   /** The transaction from which the learner's history is continued; -1 for a snapshot. */
-  #startOf({ type, sid, peerLastZxid }: LearnerHandler): Zxid {
+  #startOf(link: LearnerHandler): Zxid {
+    if (this.javaLogs.needsSnapshot(link)) return asZxid(-1);
+    const { type, sid, peerLastZxid } = link;
     const { state, view } = this.#context;
     // A Java observer acknowledges a DIFF before it is on disk. Where its acknowledgement counts,
     // it gets a snapshot.

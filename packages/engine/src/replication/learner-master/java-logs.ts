@@ -1,0 +1,54 @@
+/**
+ * Knows how far the logs of Java followers have no gap.
+ *
+ * A Java follower applies commits without waiting for its log. Before 3.9.3, it drops the proposals
+ * that still wait for the disk when its link ends, and then reports the zxid of its tree
+ * [ZOOKEEPER-4409, 4712]. A DIFF would leave that gap for its next start. A snapshot closes it:
+ * Java syncs it to disk before it acknowledges NEWLEADER.
+ */
+import { asZxid, counterOf, type Zxid } from '@meerkat/protocol';
+import type { MemberContext } from '../state/member-context.ts';
+import { type LearnerHandler, LearnerStage } from './learner-handler.ts';
+
+export class JavaLogs {
+  readonly #context: MemberContext;
+  /** By voter: the end of its log, as it has acknowledged it to this leader. */
+  readonly #ends = new Map<number, Zxid>();
+
+  constructor(context: MemberContext) {
+    this.#context = context;
+  }
+
+  /**
+   * Whether a learner needs a snapshot, and can take it now. Java keeps its log beside a snapshot,
+   * so it would replay the proposals that it has beyond the snapshot's zxid. Such a learner has to
+   * cut them first.
+   */
+  needsSnapshot(link: LearnerHandler): boolean {
+    return this.#mayHaveGap(link) && link.peerLastZxid <= this.#context.state.lastProcessedZxid;
+  }
+
+  /** Records that a learner is sent this member's history, as a snapshot or not. */
+  onSynchronising(link: LearnerHandler, isSnapshot: boolean): void {
+    link.syncedZxid = asZxid(this.#context.state.lastProcessedZxid);
+    link.mayHaveGap = !isSnapshot && this.#mayHaveGap(link);
+    link.durableZxid = isSnapshot ? link.syncedZxid : link.peerLastZxid;
+  }
+
+  /** Keeps what a learner has acknowledged, for its next connection. */
+  onDisconnected(link: LearnerHandler): void {
+    const { sid, stage, ackedZxid, durableZxid } = link;
+    if (stage < LearnerStage.synced || link.mayHaveGap || !this.#context.view.isVoter(sid)) return;
+    // Java 3.8 acknowledges NEWLEADER before a DIFF is on disk, so only later ACKs count.
+    const loggedZxid = counterOf(ackedZxid) === 0 ? 0 : ackedZxid;
+    this.#ends.set(sid, asZxid(Math.max(durableZxid, loggedZxid)));
+  }
+
+  #mayHaveGap({ isJava, type, sid, peerLastZxid }: LearnerHandler): boolean {
+    const { ensemble, view } = this.#context;
+    if (ensemble.repairJavaFollowers === false || !isJava || peerLastZxid <= 0) return false;
+    // The log of an observer sends no ACKs, so the end of a link does not stop it.
+    if (type === 'observer' && !view.isVoter(sid)) return false;
+    return this.#ends.get(sid) !== peerLastZxid;
+  }
+}
