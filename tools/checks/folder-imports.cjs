@@ -25,7 +25,7 @@ const folders = {
     'tree/memory': [],
     'tree/znodes': ['base', 'tree/memory'],
     'tree/quotas': ['tree/memory', 'tree/znodes'],
-    'tree/walks': ['tree/memory', 'tree/znodes'],
+    'tree/walks': ['base', 'tree/memory', 'tree/znodes'],
     tree: ['base', 'tree/memory', 'tree/quotas', 'tree/walks', 'tree/znodes'],
     watches: ['base', 'tree/znodes'],
     sessions: ['base'],

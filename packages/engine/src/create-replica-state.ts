@@ -42,7 +42,7 @@ export function createReplicaState(
     recentChanges: new RecentChanges(tree.acls, changesBytesMax),
     sessions: new SessionTable(config.tickTimeMs),
     outstanding: new OutstandingChanges(tree, config.digestEnabled),
-    longLists: new LongLists(tree.znodes, tree.walks),
+    longLists: new LongLists(tree.znodes, tree.walks, config.limits),
     onSoftQuotaExceeded: (path) => events.onSoftQuotaExceeded(path),
     onWriteRefused: (reason) => events.onWriteRefused(reason),
     lastProcessedZxid: 0,

@@ -21,6 +21,7 @@ export { applyReplicaSettings, type ReplicaSettings } from './base/replica-setti
 export type * from './base/role-end-reason.ts';
 export { ServerCounters } from './base/server-counters.ts';
 export { LatencySummary, Summary, stepStartMs } from './base/summary.ts';
+export * from './base/thresholds.ts';
 export type { WaitingTime } from './base/waiting-time.ts';
 export {
   type ClientConnection,

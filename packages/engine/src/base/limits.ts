@@ -1,8 +1,10 @@
+import { defaultThresholds, type Thresholds } from './thresholds.ts';
+
 /**
  * The limits of a replica, with their units, defaults and configuration keys. A limit without a key
  * does not exist in ZooKeeper.
  */
-export interface Limits {
+export interface Limits extends Thresholds {
   /**
    * Size of a client's frame, bytes. `jute.maxbuffer`. A longer one closes the connection
    * (`NIOServerCnxn.readLength`).
@@ -140,6 +142,7 @@ export interface Limits {
 
 /** The defaults. `packages/server` replaces them with values from zoo.cfg. */
 export const defaultLimits: Limits = {
+  ...defaultThresholds,
   frameBytesMax: 0xfffff,
   extraBytesMax: 0xfffff,
   outstandingRequestsMax: 1000,

@@ -194,7 +194,9 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
     if (this.#state.identityConnections.excess.size > 0) this.#closeExcess();
     this.#state.audit?.flush();
     this.#flow.endTurn();
-    if (this.#state.longLists.size > 0) this.#state.longLists.prune(this.clock.nowMs);
+    const { longLists } = this.#state;
+    if (longLists.size > 0)
+      longLists.prune(this.clock.nowMs, this.#dispatcher.waiting.stalled.size > 0);
     if (this.connections.hasWatchesOfClosed) this.connections.removeWatchesOfClosed();
   }
 

@@ -167,16 +167,61 @@ test('a snapshot taken during changes and a replay of them give the tree (ZB 7.5
       other.close();
       const replayed = new Tree(defaultOptions);
       loadSnapshot(replayed, acls.toBytes(), nodes.toBytes());
-      let replayZxid = startZxid;
-      for (const txn of history.slice(start)) applyTo(replayed, txn, ++replayZxid, replayZxid);
+      // A learner can write a snapshot of its own while its tree is ahead of its log.
+      const [secondAcls, secondNodes] = [new JuteWriter(), new JuteWriter()];
+      replayed.acls.serialize(secondAcls);
+      const second = replayed.walks.openCursor();
+      const replay = (target: Tree, beforeEach: (i: number) => void): void => {
+        for (const [i, txn] of history.slice(start).entries()) {
+          beforeEach(i);
+          applyTo(target, txn, startZxid + i + 1, startZxid + i + 1);
+        }
+      };
+      replay(replayed, (i) => {
+        for (let n = steps.at(-1 - (i % steps.length)) ?? 0; n > 0; n--)
+          second.writeNext(secondNodes);
+      });
+      while (second.writeNext(secondNodes));
+      const again = new Tree(defaultOptions);
+      loadSnapshot(again, secondAcls.toBytes(), secondNodes.toBytes());
+      replay(again, () => {});
+      assert.deepEqual([...contentOf(again)], [...contentOf(tree)]);
       assert.deepEqual(sorted(contentOf(replayed)), sorted(contentOf(tree)));
       assert.equal(digestOf(replayed), digestOf(tree));
       assert.equal(replayed.ephemerals.count, tree.ephemerals.count);
+      assert.deepEqual(ordersOf(replayed), ordersOf(tree));
     }),
     { numRuns: 300 },
   );
 });
 
+test('a replay keeps the order of children and of ephemeral znodes that the snapshot has already', () => {
+  const owner = { ownerHi: 1, ownerLo: 2 };
+  const create = (path: string, parentCVersion: number): Change => {
+    return { type: 'create', path, data: null, acl: worldAcl, ...owner, parentCVersion };
+  };
+  const log: Change[] = [{ type: 'delete', path: '/x' }, create('/x', 2), create('/y', 3)];
+  const tree = new Tree(defaultOptions);
+  applyTo(tree, create('/x', 1), 1, 1);
+  for (const [i, txn] of log.entries()) applyTo(tree, txn, 2 + i, 2 + i);
+  const expected = ordersOf(tree);
+  for (const [i, txn] of log.entries()) applyTo(tree, txn, 2 + i, 2 + i);
+  assert.deepEqual(ordersOf(tree), expected);
+});
+
 function sorted<T>(content: Map<string, T>): [string, T][] {
   return [...content].sort(([a], [b]) => (a < b ? -1 : 1));
+}
+
+/** Returns the paths in the order of the lists of children, and in that of each session's list. */
+function ordersOf(tree: Tree): unknown {
+  const owned = [...tree.ephemerals.sessions()]
+    .filter(({ nodes }) => nodes.count > 0)
+    .map(({ nodes }) =>
+      nodes
+        .toArray()
+        .map((node) => tree.znodes.pathOf(node))
+        .join(),
+    );
+  return { paths: [...contentOf(tree).keys()], owned: owned.sort() };
 }

@@ -100,7 +100,7 @@ export class Tree {
    * `AclTable`.
    *
    * @returns noNode when the parent is missing; nodeExists when a replay finds the znode: its ACL
-   *   and its parent's counters are then updated to this transaction
+   *   and place among its siblings, and its parent's counters, are then updated to this transaction
    * @throws EphemeralOwnerError when the owner has an unknown extended type
    */
   createNode(change: ZnodeChange): ErrorCode {
@@ -120,6 +120,7 @@ export class Tree {
     if (existing !== noNode) {
       this.acls.removeUsage(this.znodes.aclId(existing));
       nodes.setAclId(existing, aclId);
+      if (this.znodes.czxid(existing) >= change.zxid) this.#makeNewest(existing);
       return ErrorCode.nodeExists;
     }
     const node = this.#store.insert(parent, change, slashAt + 1, hash);
@@ -293,6 +294,15 @@ export class Tree {
   #setChildStat(node: NodeId, pzxid: number, createCounter: number, knownDigest?: number): void {
     this.digest.beforeChildStat(node, pzxid, createCounter, knownDigest);
     this.#store.nodes.setChildStat(node, highHalf(pzxid), pzxid | 0, createCounter);
+  }
+
+  /**
+   * A replay deletes some znodes of a fuzzy snapshot and creates them again. Those that it finds
+   * have to move as well, or they would seem older than these.
+   */
+  #makeNewest(node: NodeId): void {
+    this.walks.move(node);
+    this.#store.makeNewest(node);
   }
 
   #refuse(aclId: number, error: ErrorCode): ErrorCode {

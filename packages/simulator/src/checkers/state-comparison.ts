@@ -9,6 +9,7 @@ import { configPath } from '../model/model-reconfig.ts';
 import { type ModelTree, statOf } from '../model/model-tree.ts';
 import { demand } from '../world/violation.ts';
 import type { ModelHistory, ModelVersion } from './model-history.ts';
+import { checkOrders } from './tree-orders.ts';
 
 /**
  * Compares a member's state with the model at the same zxid: each znode's data, Stat and
@@ -42,6 +43,7 @@ export function compareReplica(
     return `${at}: ${mismatches} transactions have a digest mismatch`;
   });
   compareTrees(at, state.tree, version.tree);
+  checkOrders(at, state.tree);
   const global = [...state.sessions.all()].filter(({ isLocal }) => !isLocal);
   const alive = new Set(global.map(({ idHi, idLo }) => sessionName(idHi, idLo)));
   demand(isDeepEqual(alive, version.sessions), 'sessions agree', () => {

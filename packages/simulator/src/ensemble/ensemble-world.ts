@@ -2,6 +2,7 @@
  * The members and clients of an ensemble, their network and their clock, with all checkers. A
  * subclass controls the faults, at random or from a script.
  */
+
 import type { HostPort } from '@meerkat/client/browser';
 import { type RoleDetail, zxidIn } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
@@ -18,6 +19,7 @@ import { ServiceChecker } from '../checkers/service-checker.ts';
 import { SessionChecker } from '../checkers/session-checker.ts';
 import { compareState } from '../checkers/state-comparison.ts';
 import { TouchedSessions } from '../checkers/touched-sessions.ts';
+import { checkOrdersOf } from '../checkers/tree-orders.ts';
 import { SimulatedClient } from '../clients/simulated-client.ts';
 import { Deadlines } from '../deadlines/deadlines.ts';
 import { checkLinkLoss } from '../deadlines/link-losses.ts';
@@ -143,6 +145,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
       for (const { zxid, bytes, before } of isTrusted ? this.#shown : [])
         this.#saw(member, zxid, bytes, before);
       this.leadership.onRecovered(member);
+      if (member.isServing) checkOrdersOf(member);
       // A standalone server serves the recovered state, which is durable only now.
       if (member.isServing) this.#serves(member, member.lastProcessedZxid);
     });
@@ -370,6 +373,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
       const wasVoter = this.configurations.isVoter(member.id);
       const last = this.leadership.lastBefore(member.historyZxid);
       if (last !== -1) this.agreed.served(`member ${member.id}`, last);
+      checkOrdersOf(member);
       this.#membership.onServing(member, role === 'leading' ? detail.epoch : 0);
       if (role === 'leading') this.leadership.checkVote(member, wasVoter);
       member.isDamaged = false;

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { Limits } from '@meerkat/engine';
 import { ErrorCode, EventType } from '@meerkat/protocol';
+import { checkOrders } from '../checkers/tree-orders.ts';
 import {
   create,
   exists,
@@ -22,8 +24,11 @@ import { ScriptedClient } from '../standalone/scripted-client.ts';
 const childCount = 30_000;
 
 /** A server with a folder of so many children, and no quotas for its clients. */
-function serverWithFolder(): { server: InProcessServer; client: ScriptedClient } {
-  const server = new InProcessServer({ limits: { quotaUnits: 0 } }).start();
+function serverWithFolder(limits: Partial<Limits> = {}): {
+  server: InProcessServer;
+  client: ScriptedClient;
+} {
+  const server = new InProcessServer({ limits: { quotaUnits: 0, ...limits } }).start();
   const client = ScriptedClient.open(server, { timeOut: 60_000 });
   client.call(...create('/queue'));
   for (let first = 0; first < childCount; first += 5000) {
@@ -97,3 +102,51 @@ test('many clients that ask for one long list share it, and it is forgotten afte
   server.advance(5000);
   assert.equal(server.replica.state.longLists.size, 0);
 });
+
+test('clients that list twelve long lists at the same time are all answered', () => {
+  const server = new InProcessServer({
+    limits: { quotaUnits: 0, longListChildrenMin: 2000 },
+  }).start();
+  const clients = Array.from({ length: 12 }, (_, i) => {
+    const client = ScriptedClient.open(server, { timeOut: 60_000 });
+    const children = Array.from({ length: 2000 }, (_, n) => create(`/p${i}/n${n}`));
+    assert.equal(client.call(...multi([create(`/p${i}`), ...children])).err, ErrorCode.ok);
+    client.take();
+    return client;
+  });
+  for (const [i, client] of clients.entries()) client.send(...getChildren(`/p${i}`));
+  for (let steps = 0; steps < 1000; steps++) server.clock.step();
+  for (const client of clients) assert.equal(namesIn(client.take()[0]).length, 2000);
+});
+
+test('a long list is right after a replay that has deleted and created a znode of the snapshot', () => {
+  const { server, client } = serverWithFolder({ snapshotSliceBytes: 1000 });
+  // The walk visits the newest znodes first, so these keep it away from the queue.
+  const others = Array.from({ length: 2000 }, (_, i) => create(`/others/n${i}`));
+  client.call(...multi([create('/queue/x'), create('/others'), ...others]));
+  assert.equal(server.replica.beginSnapshot(), true);
+  for (const write of [remove('/queue/x'), create('/queue/x'), create('/queue/y')]) {
+    assert.equal(client.call(...write).err, ErrorCode.ok);
+  }
+  server.advance(5000);
+  server.kill();
+  server.start();
+  assert.equal(server.lastRecovery?.snapshot?.nodeCount, childCount + 2008, 'it has x and y');
+  checkOrders('the server', server.replica.state.tree);
+  const reader = ScriptedClient.open(server, { timeOut: 60_000 });
+  const list = (): string[] => {
+    reader.take();
+    reader.send(...getChildren('/queue'));
+    server.advance(200);
+    return namesIn(reader.take()[0]);
+  };
+  assert.deepEqual(list().slice(-2), ['x', 'y']);
+  assert.equal(reader.call(...remove('/queue/y')).err, ErrorCode.ok);
+  assert.deepEqual(list().slice(childCount), ['x']);
+});
+
+/** Returns the sorted names in the answer to a getChildren. */
+function namesIn(answer: ReturnType<ScriptedClient['take']>[number] | undefined): string[] {
+  assert.ok(answer?.kind === 'reply' && answer.reply.err === ErrorCode.ok, 'the list has arrived');
+  return readStrings(answer.reply.body);
+}

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ErrorCode, JuteWriter, utf8 } from '@meerkat/protocol';
+import { defaultThresholds } from '../../base/thresholds.ts';
 import { defaultOptions } from '../testing/tree-testing.ts';
 import { Tree, ZnodeChange } from '../tree.ts';
 import { LongLists } from './long-lists.ts';
@@ -34,6 +35,12 @@ class Folder {
     const [name = ''] = this.names.splice(index, 1);
     const path = utf8(`/a/${name}`);
     assert.equal(this.tree.deleteNode(path, 0, path.length, ++this.#zxid), ErrorCode.ok);
+  }
+
+  /** Creates a name out of the order of zxids, as in a tree that is ahead of its log. */
+  createAt(name: string, zxid: number): void {
+    this.#create(`/a/${name}`, zxid);
+    this.names.push(name);
   }
 
   #create(path: string, zxid: number): void {
@@ -107,9 +114,57 @@ test('a list is completed although its parent gains more than a part in each tur
     folder.create(...Array.from({ length: count }, (_, i) => `n${folder.names.length + i}`));
   create(8192);
   const { znodes, walks } = folder.tree;
-  const lists = new LongLists(znodes, walks);
+  const lists = new LongLists(znodes, walks, defaultThresholds);
   for (let turn = 1; !lists.prepare(znodes.findString('/a'), turn, Infinity); turn++) {
     assert.ok(turn < 20, 'the list is complete after as many turns as without new children');
     create(3000);
   }
+});
+
+test('a list does not depend on the order of its czxids', () => {
+  const below = numbersFrom(1);
+  const folder = new Folder();
+  for (let i = 0; i < 300; i++) folder.createAt(`n${i}`, 2 + below(1000));
+  const { znodes, walks, encoder } = folder.tree;
+  const list = walks.openLongList(znodes.findString('/a'), 7);
+  while (!list.collect(5)) folder.remove(below(folder.names.length));
+  for (let i = 0; i < 100; i++) folder.remove(below(folder.names.length));
+  const [expected, found] = [new JuteWriter(), new JuteWriter()];
+  encoder.writeChildNames(expected, list.parent);
+  list.write(found);
+  assert.deepEqual(found.toBytes(), expected.toBytes());
+});
+
+test('a list is completed although most of each part is deleted before the next one', () => {
+  const folder = new Folder();
+  let next = 0;
+  const create = (count: number): void =>
+    folder.create(...Array.from({ length: count }, () => `n${next++}`));
+  create(8192);
+  const { znodes, walks } = folder.tree;
+  const lists = new LongLists(znodes, walks, defaultThresholds);
+  for (let turn = 1; !lists.prepare(znodes.findString('/a'), turn, Infinity); turn++) {
+    assert.ok(turn < 20, 'the list is complete after as many turns as in a quiet queue');
+    for (let i = 0; i < 400; i++) folder.remove(0);
+    create(400);
+  }
+});
+
+test('an incomplete list is kept while clients wait, however rare their turns are', () => {
+  const folder = new Folder();
+  folder.create(...Array.from({ length: 8192 }, (_, i) => `n${i}`));
+  const { znodes, walks } = folder.tree;
+  const lists = new LongLists(znodes, walks, defaultThresholds);
+  const parent = znodes.findString('/a');
+  let nowMs = 0;
+  while (!lists.prepare(parent, nowMs, Infinity)) {
+    nowMs += 5000;
+    assert.ok(nowMs < 20 * 5000, 'the list is complete after as many turns as without pauses');
+    lists.prune(nowMs, true);
+  }
+  lists.prune(nowMs + 5000, true);
+  assert.equal(lists.size, 0, 'a complete list is removed');
+  assert.equal(lists.prepare(parent, nowMs, Infinity), false);
+  lists.prune(nowMs + 5000, false);
+  assert.equal(lists.size, 0, 'so is one whose client has left');
 });

@@ -8,7 +8,8 @@ import type { ZnodeReader } from '../znodes/znode-reader.ts';
  * of a hundred thousand names takes longer than a turn may last.
  *
  * Children that are created meanwhile are the youngest, so they are collected last. The names of
- * deleted children are left out.
+ * deleted children are left out. The list is correct in any order of the children's czxids: a tree
+ * can be ahead of its log.
  */
 export class LongList {
   readonly parent: NodeId;
@@ -27,17 +28,18 @@ export class LongList {
    */
   readonly #deletedOffsets: number[] = [];
   #deletedBytes = 0;
-  /** Offset and creation zxid of every `markSpacing`th name. */
-  readonly #marks: { readonly offset: number; readonly czxid: number }[] = [];
-  #untilMark = 0;
+  readonly #blocks: NameBlock[] = [];
+  readonly #blockNames: number;
   /** Number of children that the last part has left. */
   #leftCount = 0;
   readonly #name = new JuteWriter(256);
 
-  constructor(znodes: ZnodeReader, encoder: ZnodeEncoder, parent: NodeId) {
+  /** @param blockNames see `Thresholds.longListBlockNames` */
+  constructor(znodes: ZnodeReader, encoder: ZnodeEncoder, parent: NodeId, blockNames: number) {
     this.#znodes = znodes;
     this.#encoder = encoder;
     this.parent = parent;
+    this.#blockNames = blockNames;
   }
 
   /** Size of all names, including those of deleted children, bytes. */
@@ -77,13 +79,11 @@ export class LongList {
     return isComplete;
   }
 
-  /** Removes a child that is about to be deleted. It can belong to another znode. */
+  /** Removes a child that is about to leave its place. It can belong to another znode. */
   remove(child: NodeId): void {
     const znodes = this.#znodes;
     if (znodes.parentOf(child) !== this.parent || this.#last === noNode) return;
-    if (znodes.czxid(child) > znodes.czxid(this.#last)) return;
     const offset = this.#find(child);
-    // Not collected yet: the same multi has created it and the last one.
     if (offset === -1) return;
     const { view } = this.#names;
     const length = view.getInt32(offset);
@@ -117,46 +117,38 @@ export class LongList {
   }
 
   #collect(child: NodeId): void {
-    if (this.#untilMark === 0) {
-      this.#marks.push({ offset: this.#names.length, czxid: this.#znodes.czxid(child) });
-      this.#untilMark = markSpacing;
+    const czxid = this.#znodes.czxid(child);
+    let block = this.#blocks.at(-1);
+    if (block === undefined || block.count === this.#blockNames) {
+      block = { offset: this.#names.length, count: 0, czxidMin: czxid, czxidMax: czxid };
+      this.#blocks.push(block);
     }
-    this.#untilMark--;
+    block.count++;
+    if (czxid < block.czxidMin) block.czxidMin = czxid;
+    if (czxid > block.czxidMax) block.czxidMax = czxid;
     this.#encoder.writeName(this.#names, child);
     this.#last = child;
     this.#count++;
   }
 
   /**
-   * Returns the offset of a child's name; -1 when it is not in the list. Searches only the names of
-   * children created around the same time.
+   * Returns the offset of a child's name; -1 when it is not collected yet. Searches only the blocks
+   * with children created around the same time.
    */
   #find(child: NodeId): number {
     const czxid = this.#znodes.czxid(child);
-    const first = this.#marksBelow(czxid);
-    let offset = first === 0 ? 0 : (this.#marks[first - 1]?.offset ?? 0);
-    const end = this.#marks[this.#marksBelow(czxid + 1)]?.offset ?? this.#names.length;
     this.#name.clear();
     this.#encoder.writeName(this.#name, child);
     const { view } = this.#names;
-    while (offset < end) {
-      if (this.#isNameAt(offset)) return offset;
-      const length = view.getInt32(offset);
-      offset += 4 + (length < 0 ? ~length : length);
+    for (const block of this.#blocks) {
+      if (czxid < block.czxidMin || czxid > block.czxidMax) continue;
+      for (let i = 0, { offset } = block; i < block.count; i++) {
+        if (this.#isNameAt(offset)) return offset;
+        const length = view.getInt32(offset);
+        offset += 4 + (length < 0 ? ~length : length);
+      }
     }
     return -1;
-  }
-
-  /** Returns the number of marks for children created before `czxid`. */
-  #marksBelow(czxid: number): number {
-    let low = 0;
-    let high = this.#marks.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.#marks[middle]?.czxid ?? 0) < czxid) low = middle + 1;
-      else high = middle;
-    }
-    return low;
   }
 
   #isNameAt(offset: number): boolean {
@@ -167,4 +159,10 @@ export class LongList {
   }
 }
 
-const markSpacing = 1024;
+/** Consecutive names, with the range of their czxids. */
+interface NameBlock {
+  readonly offset: number;
+  count: number;
+  czxidMin: number;
+  czxidMax: number;
+}

@@ -1,3 +1,4 @@
+import type { Thresholds } from '../../base/thresholds.ts';
 import type { NodeId } from '../memory/node-table.ts';
 import type { ZnodeReader } from '../znodes/znode-reader.ts';
 import type { LongList } from './long-list.ts';
@@ -6,16 +7,21 @@ import type { TreeWalks } from './tree-walks.ts';
 /**
  * Lists of children that are too long to be written in one turn. Clients that ask for one wait
  * until it is collected. Lists are shared and kept for a short time.
+ *
+ * An incomplete list is never removed while a client may wait for it, or that client might start
+ * again forever. The tree limits their memory, since a parent has one list.
  */
 export class LongLists {
   readonly #znodes: ZnodeReader;
   readonly #walks: TreeWalks;
-  /** Lists by parent; the last used one comes last. */
-  readonly #lists = new Map<NodeId, { readonly list: LongList; usedMs: number }>();
+  readonly #limits: Thresholds;
+  /** By parent; the last used one comes last. */
+  readonly #lists = new Map<NodeId, KeptList>();
 
-  constructor(znodes: ZnodeReader, walks: TreeWalks) {
+  constructor(znodes: ZnodeReader, walks: TreeWalks, limits: Thresholds) {
     this.#znodes = znodes;
     this.#walks = walks;
+    this.#limits = limits;
   }
 
   /** Number of lists. */
@@ -30,52 +36,70 @@ export class LongLists {
    * @returns whether the list can be written now
    */
   prepare(node: NodeId, nowMs: number, bytesMax: number): boolean {
-    if (this.#znodes.childCount(node) < longListMin) return true;
-    const list = this.#open(node, nowMs);
-    return list.length > bytesMax || list.collectPart(childrenPerPart);
+    if (!this.#isLong(node)) return true;
+    const kept = this.#open(node);
+    const { list } = kept;
+    kept.usedMs = nowMs;
+    kept.isAwaited = list.length <= bytesMax && !list.collectPart(this.#limits.longListPartNames);
+    return !kept.isAwaited;
   }
 
   /** Returns a list that is complete. */
   find(node: NodeId): LongList | undefined {
     const list = this.#lists.get(node)?.list;
-    return list !== undefined && !list.isClosed && list.collect(0) ? list : undefined;
+    if (list === undefined || list.isClosed || !this.#isLong(node)) return undefined;
+    return list.collect(0) ? list : undefined;
   }
 
-  /** Removes lists that were not used lately. */
-  prune(nowMs: number): void {
-    for (const [node, { list, usedMs }] of this.#lists) {
-      if (list.isClosed || nowMs - usedMs > keptMs) this.#close(node, list);
+  /**
+   * Removes lists that were not used lately.
+   * @param areClientsWaiting under load, their turns can be further apart than lists are kept
+   */
+  prune(nowMs: number, areClientsWaiting: boolean): void {
+    for (const [node, { list, usedMs, isAwaited }] of this.#lists) {
+      if (!list.isClosed) {
+        if (nowMs - usedMs <= this.#limits.longListKeptMs) continue;
+        if (isAwaited && areClientsWaiting && this.#isLong(node)) continue;
+      }
+      this.#close(list);
     }
   }
 
-  #open(node: NodeId, nowMs: number): LongList {
+  #isLong(node: NodeId): boolean {
+    const znodes = this.#znodes;
+    return znodes.isLive(node) && znodes.childCount(node) >= this.#limits.longListChildrenMin;
+  }
+
+  #open(node: NodeId): KeptList {
     const known = this.#lists.get(node);
-    if (known !== undefined && !known.list.isClosed && !known.list.isMostlyDeleted) {
-      known.usedMs = nowMs;
-      return known.list;
+    if (known !== undefined) {
+      const { list, isAwaited } = known;
+      if (!list.isClosed && (isAwaited || !list.isMostlyDeleted)) {
+        this.#lists.delete(node);
+        this.#lists.set(node, known);
+        return known;
+      }
+      this.#close(list);
     }
-    if (known !== undefined) this.#close(node, known.list);
-    const [oldest] = this.#lists;
-    if (oldest !== undefined && this.#lists.size >= listsMax)
-      this.#close(oldest[0], oldest[1].list);
-    const list = this.#walks.openLongList(node);
-    this.#lists.set(node, { list, usedMs: nowMs });
-    return list;
+    for (const { list, isAwaited } of this.#lists.values()) {
+      if (this.#lists.size < this.#limits.longListsMax) break;
+      if (!isAwaited) this.#close(list);
+    }
+    const list = this.#walks.openLongList(node, this.#limits.longListBlockNames);
+    const kept = { list, usedMs: 0, isAwaited: false };
+    this.#lists.set(node, kept);
+    return kept;
   }
 
-  #close(node: NodeId, list: LongList): void {
+  #close(list: LongList): void {
     this.#walks.closeLongList(list);
-    this.#lists.delete(node);
+    this.#lists.delete(list.parent);
   }
 }
 
-/** Number of children from which on a list is collected in parts: about half a millisecond. */
-const longListMin = 8192;
-/**
- * Number of names per part. It is small, because the first parts run before V8 has compiled them.
- */
-const childrenPerPart = 512;
-/** Number of lists that are kept. */
-const listsMax = 8;
-/** Time until an unused list is removed, ms. */
-const keptMs = 1000;
+interface KeptList {
+  readonly list: LongList;
+  usedMs: number;
+  /** Whether the last client that asked for it was left waiting. */
+  isAwaited: boolean;
+}

@@ -37,10 +37,24 @@ export class TreeCursor {
     if (node === this.#next) this.#next = this.#walk.after(node);
   }
 
+  /**
+   * Moves on from a znode and its descendants, which are about to move to where the walk has been.
+   * Called by the tree for a creation after the start of the walk, so a replay adds them.
+   */
+  skipSubtree(top: NodeId): void {
+    while (this.#isWithin(top)) this.#next = this.#walk.after(this.#next);
+  }
+
   /** Ends the walk, so that the tree no longer updates it. */
   close(): void {
     this.#next = noNode;
     this.#walk.closed(this);
+  }
+
+  #isWithin(top: NodeId): boolean {
+    let node = this.#next;
+    while (node !== noNode && node !== top) node = this.#walk.parentOf(node);
+    return node === top;
   }
 }
 
@@ -49,5 +63,6 @@ export interface WalkedTree {
   writeRecord(writer: JuteWriter, node: NodeId): void;
   /** Returns the next znode in pre-order; `noNode` at the end. */
   after(node: NodeId): NodeId;
+  parentOf(node: NodeId): NodeId;
   closed(cursor: TreeCursor): void;
 }

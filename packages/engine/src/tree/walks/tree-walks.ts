@@ -1,4 +1,5 @@
 import { assert } from '@meerkat/protocol';
+import { defaultThresholds } from '../../base/thresholds.ts';
 import { type NodeId, rootNode } from '../memory/node-table.ts';
 import type { ZnodeEncoder } from '../znodes/znode-encoder.ts';
 import type { ZnodeReader } from '../znodes/znode-reader.ts';
@@ -25,6 +26,7 @@ export class TreeWalks {
     const cursor: TreeCursor = new TreeCursor({
       writeRecord: (writer, node) => this.#encoder.writeRecord(writer, node),
       after: (node) => this.#znodes.nextInSubtree(node, rootNode),
+      parentOf: (node) => this.#znodes.parentOf(node),
       closed: (closed) => {
         const index = this.#cursors.indexOf(closed);
         if (index !== -1) this.#cursors.splice(index, 1);
@@ -35,8 +37,11 @@ export class TreeWalks {
   }
 
   /** Starts a list of children that is collected in parts. Close it at the end. */
-  openLongList(parent: NodeId): LongList {
-    const list = new LongList(this.#znodes, this.#encoder, parent);
+  openLongList(
+    parent: NodeId,
+    blockNames: number = defaultThresholds.longListBlockNames,
+  ): LongList {
+    const list = new LongList(this.#znodes, this.#encoder, parent, blockNames);
     this.#longLists.add(list);
     return list;
   }
@@ -50,6 +55,12 @@ export class TreeWalks {
   /** Moves all walks past a znode that is about to be removed. */
   remove(node: NodeId): void {
     for (const cursor of this.#cursors) cursor.skip(node);
+    for (const list of this.#longLists) list.remove(node);
+  }
+
+  /** Moves all walks past a znode that is about to become the newest of its siblings. */
+  move(node: NodeId): void {
+    for (const cursor of this.#cursors) cursor.skipSubtree(node);
     for (const list of this.#longLists) list.remove(node);
   }
 

@@ -114,6 +114,20 @@ export class ZnodeStore {
     return node;
   }
 
+  /** Makes a znode the newest of its siblings, and of its session's ephemeral znodes. */
+  makeNewest(node: NodeId): void {
+    const { nodes } = this;
+    const parent = nodes.get(node, Column.parent);
+    removeChild(nodes, node);
+    addNewest(nodes, parent, node);
+    this.childOrder.changed(parent);
+    if (this.kind(node) !== NodeKind.ephemeral) return;
+    const ownerHi = nodes.owners.get(node, OwnerColumn.hi);
+    const ownerLo = nodes.owners.get(node, OwnerColumn.lo);
+    this.ephemerals.remove(node, ownerHi, ownerLo);
+    this.ephemerals.add(node, ownerHi, ownerLo);
+  }
+
   /** Removes a znode without children. */
   remove(node: NodeId, path: Uint8Array, start: number, end: number): void {
     const { nodes } = this;

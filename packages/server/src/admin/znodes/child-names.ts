@@ -22,9 +22,10 @@ export function* childNames(
   };
   if (answerWith(null).tag === knownTag) return answerWith(null);
   if (znodes.childCount(node) > adminLimits.childrenMax) throw tooManyChildren(path);
+  const { longListPartNames } = context.replica.state.limits;
   const list = walks.openLongList(node);
   try {
-    while (!list.collect(namesPerStep) && list.length <= adminLimits.childrenBytesMax) {
+    while (!list.collectPart(longListPartNames) && list.length <= adminLimits.childrenBytesMax) {
       yield;
       const current = findReadable(context, visitor, path);
       if (current !== node || list.isClosed) return yield* childNames(context, visitor, path, null);
@@ -37,8 +38,6 @@ export function* childNames(
     walks.closeLongList(list);
   }
 }
-
-const namesPerStep = 512;
 
 function tooManyChildren(path: string): ApiError {
   const { childrenMax, childrenBytesMax } = adminLimits;
