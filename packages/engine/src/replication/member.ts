@@ -381,7 +381,7 @@ export class Member implements RoleEvents, TimerListener {
   /** The follower to observe through; null for the leader. */
   #nextObserverMaster(leader: number): number | null {
     if (this.context.ensemble.observerMasterPort === 0) return null;
-    return this.#observerMasters.next(votersOf(this.view.current.config), leader);
+    return this.#observerMasters.next(votersOf(this.view.current.config), leader, this.#failures);
   }
 
   #reportRole(sync: RoleDetail['sync']): void {

@@ -81,6 +81,22 @@ test('an observer that becomes a voter votes for the leader that can commit the 
   ensemble.finish();
 });
 
+test('an observer that finds no follower connects to the leader, which needs it as a voter', () => {
+  const ensemble = new ScriptedMembership({ observers: 1, observerMasters: true }).begin();
+  const leader = ensemble.theLeader();
+  const followers = ensemble.theFollowers();
+  const observer = ensemble.members.find(({ role }) => role === 'observing') as EnsembleMember;
+  const admin = ensemble.adminAt(leader);
+  for (const { host } of followers) ensemble.fabric.setBlocked(host, leader.host, true);
+  ensemble.propose(admin, joining(observer, 'participant'));
+  ensemble.runFor(100);
+  ensemble.crashAll(ensemble.members);
+  ensemble.fabric.heal();
+  ensemble.begin([...followers, observer]);
+  assert.ok(ensemble.configurations.isVoter(observer.id));
+  ensemble.finish();
+});
+
 test('a leader commits its own removal, and another member takes over', () => {
   const ensemble = new ScriptedMembership({ voters: 5 }).begin();
   for (let i = 0; i < 2; i++) {

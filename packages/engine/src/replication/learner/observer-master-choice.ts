@@ -21,10 +21,15 @@ export class ObserverMasterChoice {
   }
 
   /**
-   * Returns the next follower; null when only the leader is left, which serves observers on its
-   * quorum port.
+   * Returns the next follower, or null for the leader, which serves observers on its quorum port:
+   * when there is no follower, and at every second attempt once many have failed. Followers accept
+   * observers only while they serve, and the leader may need this observer before that, as a voter
+   * of a proposed configuration.
+   *
+   * @param failures the number of failed attempts since this observer has served
    */
-  next(voters: readonly number[], leader: number): number | null {
+  next(voters: readonly number[], leader: number, failures = 0): number | null {
+    if (failures >= failuresBeforeLeader && failures % 2 === 0) return null;
     const ids = [...voters].sort((a, b) => a - b);
     if (ids.join() !== this.#voters) {
       this.#voters = ids.join();
@@ -46,3 +51,6 @@ export class ObserverMasterChoice {
     return order;
   }
 }
+
+/** Their pauses add up to several seconds, in which the followers of a new leader start. */
+const failuresBeforeLeader = 8;
