@@ -201,6 +201,8 @@ export const fairServiceLimits = {
   pingSearchesPerTimeout: 16,
   /** Size of a backlog from which no more is read to find a ping, bytes. */
   backlogBytesMax: 131_072,
+  /** Number of waiting reads of a connection that its waiting writes pass at a time. */
+  passedReadsMax: 8,
 } as const;
 
 /** The limits of the election port, `ElectionConfig.limits`. They have no configuration keys. */

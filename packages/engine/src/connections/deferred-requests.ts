@@ -10,8 +10,6 @@ export class DeferredRequests {
   #view: DataView = new DataView(this.#bytes.buffer);
   #head = 0;
   #tail = 0;
-  /** Sequence number of a transaction that all current requests wait for. */
-  #postponedUntil = 0;
 
   /** Size of the stored requests, bytes. */
   get size(): number {
@@ -34,14 +32,14 @@ export class DeferredRequests {
     this.#view.setFloat64(this.#tail + 8, receivedMs);
     this.#view.setInt32(this.#tail + 16, length);
     this.#view.setInt32(this.#tail + 20, error);
-    this.#view.setInt32(this.#tail + 24, mayBeWrite ? 1 : 0);
+    this.#view.setInt32(this.#tail + 24, mayBeWrite ? Kind.mayBeWrite : Kind.read);
     this.#bytes.set(bytes.subarray(start, end), this.#tail + headerBytes);
     this.#tail += headerBytes + length;
   }
 
   /** Whether the first request may run after transaction `sequence`. */
   isReady(sequence: number): boolean {
-    if (this.#head === this.#tail || this.#postponedUntil > sequence) return false;
+    if (this.#head === this.#tail) return false;
     return this.#view.getFloat64(this.#head) <= sequence;
   }
 
@@ -57,7 +55,7 @@ export class DeferredRequests {
 
   /** The `mayBeWrite` of the first request. */
   get firstMayBeWrite(): boolean {
-    return this.#head < this.#tail && this.#view.getInt32(this.#head + 24) === 1;
+    return this.#head < this.#tail && this.#view.getInt32(this.#head + 24) === Kind.mayBeWrite;
   }
 
   /**
@@ -67,23 +65,60 @@ export class DeferredRequests {
    */
   shift(request: ClientRequest, run: (request: ClientRequest, error: ErrorCode) => void): void {
     assert(this.#head < this.#tail, 'a request waits', this.#head, this.#tail);
-    const receivedMs = this.#view.getFloat64(this.#head + 8);
-    const start = this.#head + headerBytes;
-    const end = start + this.#view.getInt32(this.#head + 16);
     const error = this.#view.getInt32(this.#head + 20) as ErrorCode;
-    request.reset(this.#bytes, start, end, receivedMs);
-    request.wasDeferred = true;
-    this.#head = end;
+    this.#fill(request, this.#head);
+    this.#head = this.#behind(this.#head);
+    this.#dropSubmitted();
     run(request, error);
     if (this.#head === this.#tail) this.#reset();
   }
 
   /**
-   * Lets all current requests wait for transaction `sequence`, which a request of this connection
-   * has just added. Later requests wait for it anyway.
+   * Submits the writes behind a write that has just left the queue, as if they had never waited.
+   * Otherwise a client that keeps sending would get one write per commit, and never catch up. Each
+   * remaining request waits for the last write before it.
+   *
+   * @param sequence the sequence number of the write that has left
+   * @param readsMax how many reads may be passed: they are answered even if the client is slow
+   * @param submit returns the sequence number of the write, or null if it has to stay
    */
-  postponeUntil(sequence: number): void {
-    this.#postponedUntil = sequence;
+  submitWrites(
+    request: ClientRequest,
+    sequence: number,
+    readsMax: number,
+    submit: (request: ClientRequest) => number | null,
+  ): void {
+    let newest = sequence;
+    let reads = 0;
+    for (let at = this.#head; at < this.#tail; at = this.#behind(at)) {
+      this.#view.setFloat64(at, newest);
+      if (this.#view.getInt32(at + 24) === Kind.read) {
+        if (++reads > readsMax) break;
+        continue;
+      }
+      const submitted = submit(this.#fill(request, at));
+      if (submitted === null) break;
+      newest = submitted;
+      this.#view.setInt32(at + 24, Kind.submitted);
+    }
+    this.#dropSubmitted();
+    if (this.#head === this.#tail) this.#reset();
+  }
+
+  #fill(request: ClientRequest, at: number): ClientRequest {
+    request.reset(this.#bytes, at + headerBytes, this.#behind(at), this.#view.getFloat64(at + 8));
+    request.wasDeferred = true;
+    return request;
+  }
+
+  #behind(at: number): number {
+    return at + headerBytes + this.#view.getInt32(at + 16);
+  }
+
+  #dropSubmitted(): void {
+    while (this.#head < this.#tail && this.#view.getInt32(this.#head + 24) === Kind.submitted) {
+      this.#head = this.#behind(this.#head);
+    }
   }
 
   #makeRoom(count: number): void {
@@ -108,10 +143,9 @@ export class DeferredRequests {
   }
 }
 
-/**
- * In front of each request: sequence (8), arrival time (8), length (4), error (4), may be a write
- * (4).
- */
+/** A write that was submitted keeps its place until the reads before it have left. */
+const Kind = { read: 0, mayBeWrite: 1, submitted: 2 } as const;
+/** In front of each request: sequence (8), arrival time (8), length (4), error (4), kind (4). */
 const headerBytes = 28;
 const initialBytes = 1024;
 const keptBytesMax = 64 * 1024;

@@ -64,6 +64,18 @@ export class RequestDispatcher implements WaitingHost, RequestOrder {
   }
 
   /** See `WaitingHost`. */
+  submitEarly(connection: ClientConnection, request: ClientRequest): boolean {
+    const { session, mustSignIn, awaitsSasl, isHeld } = connection;
+    if (session === null || session.closing || mustSignIn || awaitsSasl || isHeld) return false;
+    if (!request.hasHeader || this.pendingBytes > this.#state.limits.pendingBytesMax) return false;
+    return this.#isForPipeline(request) && this.writes.submitEarly(connection, session, request);
+  }
+
+  #isForPipeline({ type }: ClientRequest): boolean {
+    return isWrite(type) || (type === OpCode.sync && this.pipeline.preparesSyncs);
+  }
+
+  /** See `WaitingHost`. */
   isAnswerReady(
     connection: ClientConnection,
     bytes: Uint8Array,
@@ -127,7 +139,7 @@ export class RequestDispatcher implements WaitingHost, RequestOrder {
       this.#host.replies.answered(connection, request);
     } else if (type === OpCode.auth) {
       this.#authenticate(connection, request);
-    } else if (isWrite(type) || (type === OpCode.sync && this.pipeline.preparesSyncs)) {
+    } else if (this.#isForPipeline(request)) {
       this.writes.dispatch(connection, session, request);
     } else {
       this.reads.dispatch(connection, request);

@@ -7,6 +7,7 @@
  * Decides when they continue. `deferred-requests.ts` stores those of one connection.
  */
 import { assert, ErrorCode } from '@meerkat/protocol';
+import { fairServiceLimits } from '../base/limits.ts';
 import { type ClientConnection, ConnectionPhase } from '../connections/client-connection.ts';
 import { ClientRequest } from '../connections/client-request.ts';
 import type { ReplyWriter } from './reply-writer.ts';
@@ -26,6 +27,8 @@ export interface WaitingHost {
   readonly pending: PendingTransactions;
   /** Runs a request that has waited, or answers it with `error`. */
   resumeRequest(connection: ClientConnection, request: ClientRequest, error: ErrorCode): void;
+  /** Submits a write behind pending ones. Returns false, without effect, if it needs its turn. */
+  submitEarly(connection: ClientConnection, request: ClientRequest): boolean;
 }
 
 export class WaitingRequests {
@@ -52,6 +55,15 @@ export class WaitingRequests {
     const connection = this.#draining;
     assert(connection !== null, 'a connection is being drained');
     this.#host.resumeRequest(connection, request, error);
+  };
+  readonly #submitEarly = (request: ClientRequest): number | null => {
+    const connection = this.#draining;
+    assert(connection !== null, 'a connection is being drained');
+    if (!this.#host.submitEarly(connection, request)) return null;
+    connection.deferredCount--;
+    connection.deferredWrites--;
+    this.count--;
+    return connection.newestPendingSequence;
   };
 
   /** @param unreadBytesMax answers in one turn after which a client has to read first, bytes */
@@ -198,9 +210,10 @@ export class WaitingRequests {
       if (deferred.firstMayBeWrite) connection.deferredWrites--;
       deferred.shift(this.#request, this.#resumeFirst);
       if (connection.phase === ConnectionPhase.closed) break;
-      // The request was a write: those behind it wait for its transaction.
-      if (connection.newestPendingSequence !== newest)
-        deferred.postponeUntil(connection.newestPendingSequence);
+      const sequence = connection.newestPendingSequence;
+      if (sequence === newest) continue;
+      const readsMax = connection.deferredWrites > 0 ? fairServiceLimits.passedReadsMax : 0;
+      deferred.submitWrites(this.#request, sequence, readsMax, this.#submitEarly);
     }
     this.#draining = null;
   }

@@ -30,7 +30,22 @@ export class WriteDispatcher {
     }
     if (this.#refusesEagerly(connection, request)) return;
     if (session.isLocal && this.#handleLocalSession(connection, session, request)) return;
-    this.#submitRequest(connection, session, request);
+    const error = this.#submitRequest(connection, session, request);
+    if (error === null) return;
+    this.#host.counters.malformed++;
+    this.#host.notice('malformed', connection, error.message);
+    this.#fail(connection, request, ErrorCode.marshallingError);
+  }
+
+  /**
+   * Submits a waiting write while earlier requests are unanswered. Returns false for one that may
+   * be answered without a transaction, or that ends the session.
+   */
+  submitEarly(connection: ClientConnection, session: Session, request: ClientRequest): boolean {
+    const { type, reader } = request;
+    if (type === OpCode.closeSession || this.#order.pipeline.isReadOnly) return false;
+    if (session.isLocal && createsEphemeral(type, reader)) return false;
+    return this.#submitRequest(connection, session, request) === null;
   }
 
   /**
@@ -108,7 +123,12 @@ export class WriteDispatcher {
     else this.#order.waiting.answerErrorInOrder(connection, request, error);
   }
 
-  #submitRequest(connection: ClientConnection, session: Session, request: ClientRequest): void {
+  /** Returns the error of a malformed request, which was not submitted. */
+  #submitRequest(
+    connection: ClientConnection,
+    session: Session,
+    request: ClientRequest,
+  ): JuteError | null {
     const { xid, type, reader, receivedMs } = request;
     const { pipeline } = this.#order;
     const expectedBytes = pipeline.pendingBytes + reader.remaining;
@@ -118,11 +138,10 @@ export class WriteDispatcher {
       // Identities are added to a forwarded request, and to an ACL with the scheme `auth`.
       const addedBytes = pipeline.pendingBytes - expectedBytes;
       if (addedBytes > 0) this.#host.fairService.charge(connection, writtenCost(addedBytes));
+      return null;
     } catch (error) {
       if (!(error instanceof JuteError)) throw error;
-      this.#host.counters.malformed++;
-      this.#host.notice('malformed', connection, error.message);
-      this.#fail(connection, request, ErrorCode.marshallingError);
+      return error;
     }
   }
 

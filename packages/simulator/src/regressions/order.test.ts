@@ -39,6 +39,23 @@ test('a read behind a sync and a write waits for both, wherever its client is', 
   ensemble.finish();
 });
 
+test('writes that have waited for a slow client are pipelined again, also between reads', () => {
+  const latencyMs = 50;
+  const limits = { unreadBytesMax: 100 };
+  const ensemble = new ScriptedEnsemble({ latencyMs: [latencyMs, latencyMs], limits }).begin();
+  for (const [i, member] of ensemble.members.entries()) {
+    const client = ensemble.client(i + 1, member);
+    const path = `/p${i}`;
+    ensemble.ask(client, create(path, 'long'.repeat(100)));
+    const pairs = Array.from({ length: 40 }, (_, n) => [setData(path, `${n}`), getData(path)]);
+    // The first answer stalls the connection, so all writes wait.
+    const tookMs = ensemble.ask(client, getData(path), getData(path), ...pairs.flat());
+    // One after the other, the writes take 80 latencies on a leader, and 160 on a follower.
+    assert.ok(tookMs < 50 * latencyMs, `${member.role}: ${tookMs} ms`);
+  }
+  ensemble.finish();
+});
+
 test('ZOOKEEPER-2623, 3472: a check is ordered with the writes', () => {
   const ensemble = new ScriptedEnsemble().begin();
   const client = ensemble.client(1, ensemble.theFollowers()[0]);
