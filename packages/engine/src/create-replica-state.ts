@@ -41,7 +41,7 @@ export function createReplicaState(
     watches: new WatchTable(config.limits, tree.hashSeed),
     recentChanges: new RecentChanges(tree.acls, changesBytesMax),
     sessions: new SessionTable(config.tickTimeMs),
-    outstanding: new OutstandingChanges(tree, config.digestEnabled),
+    outstanding: new OutstandingChanges(tree, config.digestEnabled, config.limits),
     longLists: new LongLists(tree.znodes, tree.walks, config.limits),
     onSoftQuotaExceeded: (path) => events.onSoftQuotaExceeded(path),
     onWriteRefused: (reason) => events.onWriteRefused(reason),

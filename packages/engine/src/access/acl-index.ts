@@ -12,8 +12,10 @@ export class AclIndex {
    * there are `matchedIdsMax` of them.
    */
   readonly #matched = new Map<string, number>();
+  readonly #matchedIdsMax: number;
 
-  constructor(acl: readonly Acl[], schemes: Schemes) {
+  constructor(acl: readonly Acl[], schemes: Schemes, matchedIdsMax: number) {
+    this.#matchedIdsMax = matchedIdsMax;
     this.#schemes = schemes;
     for (const { perms, id } of acl) {
       if (isAnyone(id)) this.#ofAnyone |= perms;
@@ -43,7 +45,7 @@ export class AclIndex {
     if (known !== undefined) return known;
     let perms = 0;
     for (const [aclId, granted] of entries) if (matches(id, aclId)) perms |= granted;
-    if (this.#matched.size >= matchedIdsMax) this.#matched.clear();
+    if (this.#matched.size >= this.#matchedIdsMax) this.#matched.clear();
     this.#matched.set(key, perms);
     return perms;
   }
@@ -53,5 +55,3 @@ export class AclIndex {
 export function isAnyone({ scheme, id }: Id): boolean {
   return scheme === 'world' && id === 'anyone';
 }
-
-const matchedIdsMax = 1000;

@@ -1,4 +1,5 @@
 import { type Acl, type Id, Perms } from '@meerkat/protocol';
+import { defaultThresholds, type Thresholds } from '../base/thresholds.ts';
 import { openAcl } from '../tree/znodes/acl-table.ts';
 import { AclIndex, isAnyone } from './acl-index.ts';
 import type { Schemes } from './scheme.ts';
@@ -15,10 +16,18 @@ import type { Schemes } from './scheme.ts';
 export class Permissions {
   readonly #schemes: Schemes;
   readonly #skipsAcls: boolean;
+  readonly #limits: Thresholds;
   readonly #clients = new WeakMap<readonly Id[], KnownClient>();
   readonly #indexes = new WeakMap<readonly Acl[], AclIndex>();
 
-  constructor(schemes: Schemes, { skipAcl }: { readonly skipAcl: boolean }) {
+  constructor(
+    schemes: Schemes,
+    {
+      skipAcl,
+      limits = defaultThresholds,
+    }: { readonly skipAcl: boolean; readonly limits?: Thresholds },
+  ) {
+    this.#limits = limits;
     this.#schemes = schemes;
     this.#skipsAcls = skipAcl;
   }
@@ -29,7 +38,7 @@ export class Permissions {
    */
   isPermitted(acl: readonly Acl[], perms: number, ids: readonly Id[]): boolean {
     if (acl === openAcl || acl.length === 0 || this.#skipsAcls) return true;
-    if (acl.length * ids.length <= comparisonsMax) {
+    if (acl.length * ids.length <= this.#limits.aclComparisonsMax) {
       const result = this.#compareAll(acl, perms, ids);
       if (result !== undefined) return result;
     }
@@ -64,9 +73,9 @@ export class Permissions {
     if (client.idsByScheme.has('super')) return Perms.all;
     const known = client.results.get(acl);
     if (known !== undefined) return known;
-    const isLong = acl.length > Math.max(ids.length, shortAclEntries);
+    const isLong = acl.length > Math.max(ids.length, this.#limits.aclSearchedEntriesMax);
     const perms = isLong ? this.#indexOf(acl).permissionsOf(ids) : this.#search(acl, client);
-    if (++client.resultCount > knownAclsMax) {
+    if (++client.resultCount > this.#limits.aclResultsMax) {
       client.results = new WeakMap();
       client.resultCount = 1;
     }
@@ -105,7 +114,7 @@ export class Permissions {
   #indexOf(acl: readonly Acl[]): AclIndex {
     const known = this.#indexes.get(acl);
     if (known !== undefined) return known;
-    const index = new AclIndex(acl, this.#schemes);
+    const index = new AclIndex(acl, this.#schemes, this.#limits.aclMatchedIdsMax);
     this.#indexes.set(acl, index);
     return index;
   }
@@ -114,13 +123,7 @@ export class Permissions {
 /** The identities of a connection, and the permissions that were computed for them. */
 interface KnownClient {
   readonly idsByScheme: ReadonlyMap<string, ReadonlySet<string>>;
-  /** Cleared when there are `knownAclsMax` of them. */
+  /** Cleared when there are `aclResultsMax` of them. */
   results: WeakMap<readonly Acl[], number>;
   resultCount: number;
 }
-
-/** Number of comparisons that are cheaper than an index. */
-const comparisonsMax = 16;
-/** Length up to which an ACL is searched instead of indexed. */
-const shortAclEntries = 16;
-const knownAclsMax = 10_000;

@@ -199,7 +199,7 @@ export const fairServiceLimits = {
   debtMsMax: 30_000,
   /** Number of searches for a ping of a held connection, per session timeout. */
   pingSearchesPerTimeout: 16,
-  /** Size of a backlog from which no more is read to find a ping, bytes. */
+  /** @deprecated The default of `Limits.backlogBytesMax`. */
   backlogBytesMax: 131_072,
   /** Number of waiting reads of a connection that its waiting writes pass at a time. */
   passedReadsMax: 8,

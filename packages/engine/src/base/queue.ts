@@ -36,5 +36,5 @@ export class Queue<Item> {
   }
 }
 
-/** Number of removed items that are kept before the array is copied. */
-const keptMax = 256;
+/** Number of removed items that are kept before a copy. Small, so that every burst causes one. */
+const keptMax = 8;

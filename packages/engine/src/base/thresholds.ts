@@ -14,6 +14,75 @@ export interface Thresholds {
   readonly longListsMax: number;
   /** Time until an unused list is removed, ms. */
   readonly longListKeptMs: number;
+  /** Size of the long requests of a turn, bytes. */
+  readonly longRequestTurnBytes: number;
+  /** Cost of their answers. */
+  readonly longAnswerTurnUnits: number;
+  /**
+   * Cost of the replays of watches during one pass over the sockets. A limit per turn would let a
+   * request wait for the replays of all connections that are read before its own.
+   */
+  readonly replayPassUnits: number;
+  /** Duration of these replays, ms. */
+  readonly replayPassMs: number;
+  /** Number of waiting requests of a connection from which a long read holds back later writes. */
+  readonly longReadDeferredMax: number;
+  /** Size of the lists in a part of a long setWatches, bytes. */
+  readonly watchPartBytes: number;
+  /** Size of the answers to one connection in a turn, as a multiple of `unreadBytesMax`. */
+  readonly answerRoundsMax: number;
+  /** Size of the backlog of a held connection from which no more is read to find a ping, bytes. */
+  readonly backlogBytesMax: number;
+  /** Size of the buffer that a connection keeps when none of its requests waits, bytes. */
+  readonly deferredKeptBytesMax: number;
+  /** Number of reply buffers that are kept for reuse. */
+  readonly spareOutboxesMax: number;
+  /** Size of such a buffer, bytes. */
+  readonly spareOutboxBytesMax: number;
+  /** Number of records of pending changes that are kept for reuse. */
+  readonly spareChangeRecordsMax: number;
+  /** Number of closed connections whose watches are removed in a turn. */
+  readonly closedConnectionsPerTurn: number;
+  /** Number of watches that are removed for each of them. */
+  readonly closedWatchesPerTurn: number;
+  /** Number of watches, and of watched paths, for which an empty table keeps its memory. */
+  readonly watchesKeptMax: number;
+  /** Memory for the texts of paths that it keeps, bytes. */
+  readonly watchPathsKeptBytesMax: number;
+  /** Number of expired sessions that are closed at a time. */
+  readonly expiriesPerBeatMin: number;
+  /** The same for a beat that is late. */
+  readonly expiriesPerBeatMax: number;
+  /** Number of containers and TTL znodes that are checked at a time. */
+  readonly containersSeenPerBeat: number;
+  /** Number of those that are deleted at a time. */
+  readonly containersDeletedPerBeat: number;
+  /** Number of comparisons of identities with entries of an ACL that are made without a cache. */
+  readonly aclComparisonsMax: number;
+  /** Length up to which an ACL is searched instead of indexed. */
+  readonly aclSearchedEntriesMax: number;
+  /** Number of ACLs whose permissions are cached for a client. */
+  readonly aclResultsMax: number;
+  /** Number of identities whose permissions are cached for an indexed ACL. */
+  readonly aclMatchedIdsMax: number;
+  /** Number of znodes of a snapshot that are added to the index together. */
+  readonly loadBatchZnodes: number;
+  /** Number of children from which on a znode is a candidate for the longest list. */
+  readonly largeParentChildrenMin: number;
+  /**
+   * Size from which a log group is written before the end of the turn if the disk is idle, bytes.
+   */
+  readonly logEarlyGroupBytes: number;
+  /** Size above which a group needs no allocated blocks, bytes. */
+  readonly logLongGroupBytes: number;
+  /** Size of the zeros that are written ahead of the records at a time, bytes. */
+  readonly logZerosBytes: number;
+  /** Size of the window through which logs and snapshots are read, bytes. */
+  readonly readWindowBytes: number;
+  /** Number of records of a log that are verified one by one, before the others in runs. */
+  readonly logScalarRecords: number;
+  /** Number of written bytes after which a snapshot is synced. */
+  readonly snapshotUnsyncedBytesMax: number;
 }
 
 /** The defaults. */
@@ -25,4 +94,46 @@ export const defaultThresholds: Thresholds = {
   longListBlockNames: 1024,
   longListsMax: 8,
   longListKeptMs: 1000,
+  // About a thousand watches, one or two milliseconds.
+  longRequestTurnBytes: 32 * 1024,
+  // Up to five milliseconds.
+  longAnswerTurnUnits: 10_000,
+  // About a millisecond.
+  replayPassUnits: 4000,
+  replayPassMs: 3,
+  longReadDeferredMax: 64,
+  // About a thousand watches, less than a millisecond.
+  watchPartBytes: 24 * 1024,
+  answerRoundsMax: 16,
+  backlogBytesMax: 131_072,
+  deferredKeptBytesMax: 64 * 1024,
+  spareOutboxesMax: 256,
+  spareOutboxBytesMax: 256 * 1024,
+  spareChangeRecordsMax: 4096,
+  closedConnectionsPerTurn: 16,
+  closedWatchesPerTurn: 2000,
+  watchesKeptMax: 16_384,
+  watchPathsKeptBytesMax: 4 * 1024 * 1024,
+  // Each is a transaction and a closed connection, together about 0.1 ms, and other clients often
+  // wait for two beats.
+  expiriesPerBeatMin: 8,
+  expiriesPerBeatMax: 25,
+  containersSeenPerBeat: 10_000,
+  containersDeletedPerBeat: 100,
+  aclComparisonsMax: 16,
+  aclSearchedEntriesMax: 16,
+  aclResultsMax: 10_000,
+  aclMatchedIdsMax: 1000,
+  // Their buckets fit into the processor's first cache.
+  loadBatchZnodes: 128,
+  largeParentChildrenMin: 1000,
+  // One durable write has room for it.
+  logEarlyGroupBytes: 48 * 1024,
+  logLongGroupBytes: 32 * 1024,
+  // Few enough that no group waits long.
+  logZerosBytes: 256 * 1024,
+  readWindowBytes: 1024 * 1024,
+  // Short logs do not pay for compiling WebAssembly.
+  logScalarRecords: 1000,
+  snapshotUnsyncedBytesMax: 8 * 1024 * 1024,
 };

@@ -1,5 +1,6 @@
 import { JuteReader, OpCode } from '@meerkat/protocol';
 import { fairServiceLimits } from '../base/limits.ts';
+import { defaultThresholds, type Thresholds } from '../base/thresholds.ts';
 import { frameLengthBytes, requestHeaderBytes } from './client-request.ts';
 
 /**
@@ -15,9 +16,11 @@ export class Backlog {
   mayGrow = false;
   readonly #intervalMs: number;
   readonly #owner: BacklogOwner;
+  readonly #bytesMax: number;
 
-  constructor(owner: BacklogOwner, nowMs: number) {
+  constructor(owner: BacklogOwner, nowMs: number, limits: Thresholds = defaultThresholds) {
     this.#owner = owner;
+    this.#bytesMax = limits.backlogBytesMax;
     this.#intervalMs = owner.sessionTimeoutMs / fairServiceLimits.pingSearchesPerTimeout;
     // Short reads, such as TLS records, make a series of backlogs. They share one schedule.
     if (nowMs > owner.pingSearchMs + this.#intervalMs)
@@ -36,7 +39,7 @@ export class Backlog {
       this.bytes.set(kept);
     }
     this.bytes.set(added, kept.length);
-    if (length >= fairServiceLimits.backlogBytesMax) this.mayGrow = false;
+    if (length >= this.#bytesMax) this.mayGrow = false;
   }
 
   /**
@@ -48,7 +51,7 @@ export class Backlog {
     if (nowMs < this.#owner.pingSearchMs) return null;
     this.#owner.pingSearchMs = nowMs + this.#intervalMs;
     const { bytes } = this;
-    this.mayGrow = bytes.length < fairServiceLimits.backlogBytesMax;
+    this.mayGrow = bytes.length < this.#bytesMax;
     const at = findPing(bytes);
     if (at === -1) return null;
     const ping = bytes.slice(at + frameLengthBytes, at + pingBytes);

@@ -1,5 +1,6 @@
 import { FrameDecoder, type Id, type JuteWriter } from '@meerkat/protocol';
 import type { ConnectionId } from '../base/ports.ts';
+import { defaultThresholds } from '../base/thresholds.ts';
 import type { Session } from '../sessions/session.ts';
 import type { Backlog } from './backlog.ts';
 import { DeferredRequests } from './deferred-requests.ts';
@@ -121,8 +122,10 @@ export class ClientConnection {
   }
 
   /** Returns the queue of waiting requests, and creates it on the first call. */
-  deferredRequests(): DeferredRequests {
-    this.deferred ??= new DeferredRequests();
+  deferredRequests(
+    keptBytesMax: number = defaultThresholds.deferredKeptBytesMax,
+  ): DeferredRequests {
+    this.deferred ??= new DeferredRequests(keptBytesMax);
     return this.deferred;
   }
 }

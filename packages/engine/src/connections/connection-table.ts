@@ -1,3 +1,4 @@
+import type { Limits } from '../base/limits.ts';
 import type { ConnectionId } from '../base/ports.ts';
 import type { Session } from '../sessions/session.ts';
 import type { WatchTable } from '../watches/watch-table.ts';
@@ -15,11 +16,11 @@ export class ConnectionTable {
   /** Slots of closed connections that still have watches. */
   readonly #closedSlots: number[] = [];
   readonly #watches: WatchTable;
-  readonly #frameBytesMax: number;
+  readonly #limits: Limits;
 
-  constructor(watches: WatchTable, frameBytesMax: number) {
+  constructor(watches: WatchTable, limits: Limits) {
     this.#watches = watches;
-    this.#frameBytesMax = frameBytesMax;
+    this.#limits = limits;
   }
 
   get count(): number {
@@ -60,7 +61,7 @@ export class ConnectionTable {
     const connection = new ClientConnection({
       ...options,
       slot,
-      frameBytesMax: this.#frameBytesMax,
+      frameBytesMax: this.#limits.frameBytesMax,
     });
     this.#bySlot[slot] = connection;
     this.#byId.set(connection.id, connection);
@@ -87,16 +88,12 @@ export class ConnectionTable {
 
   /** Removes watches of closed connections, for about a millisecond. Call it once per turn. */
   removeWatchesOfClosed(): void {
-    for (let i = 0; i < slotsPerTurn; i++) {
+    const { closedConnectionsPerTurn, closedWatchesPerTurn } = this.#limits;
+    for (let i = 0; i < closedConnectionsPerTurn; i++) {
       const slot = this.#closedSlots.at(-1);
-      if (slot === undefined || !this.#watches.removeWatcher(slot, watchesPerSlot)) return;
+      if (slot === undefined || !this.#watches.removeWatcher(slot, closedWatchesPerTurn)) return;
       this.#closedSlots.pop();
       this.#freeSlots.push(slot);
     }
   }
 }
-
-/** Number of watches removed per connection and turn. */
-const watchesPerSlot = 2000;
-/** Number of closed connections handled per turn. */
-const slotsPerTurn = 16;

@@ -10,6 +10,12 @@ export class DeferredRequests {
   #view: DataView = new DataView(this.#bytes.buffer);
   #head = 0;
   #tail = 0;
+  readonly #keptBytesMax: number;
+
+  /** @param keptBytesMax see `Thresholds.deferredKeptBytesMax` */
+  constructor(keptBytesMax: number) {
+    this.#keptBytesMax = keptBytesMax;
+  }
 
   /** Size of the stored requests, bytes. */
   get size(): number {
@@ -137,7 +143,7 @@ export class DeferredRequests {
   #reset(): void {
     this.#head = 0;
     this.#tail = 0;
-    if (this.#bytes.length <= keptBytesMax) return;
+    if (this.#bytes.length <= this.#keptBytesMax) return;
     this.#bytes = new Uint8Array(initialBytes);
     this.#view = new DataView(this.#bytes.buffer);
   }
@@ -148,4 +154,3 @@ const Kind = { read: 0, mayBeWrite: 1, submitted: 2 } as const;
 /** In front of each request: sequence (8), arrival time (8), length (4), error (4), kind (4). */
 const headerBytes = 28;
 const initialBytes = 1024;
-const keptBytesMax = 64 * 1024;

@@ -1,4 +1,5 @@
 import { JuteWriter } from '@meerkat/protocol';
+import type { Thresholds } from '../base/thresholds.ts';
 
 /**
  * Reuses reply buffers. Limits the number and size of spare ones, so that a burst does not keep its
@@ -6,6 +7,11 @@ import { JuteWriter } from '@meerkat/protocol';
  */
 export class OutboxPool {
   readonly #spare: JuteWriter[] = [];
+  readonly #limits: Thresholds;
+
+  constructor(limits: Thresholds) {
+    this.#limits = limits;
+  }
 
   /** Returns an empty buffer. */
   take(): JuteWriter {
@@ -14,14 +20,11 @@ export class OutboxPool {
 
   /** Returns a buffer to the pool. Drops it when it has grown too large, or the pool is full. */
   release(writer: JuteWriter): void {
-    if (this.#spare.length < spareMax && writer.bytes.length <= keptBytesMax)
+    const { spareOutboxesMax, spareOutboxBytesMax } = this.#limits;
+    if (this.#spare.length < spareOutboxesMax && writer.bytes.length <= spareOutboxBytesMax)
       this.#spare.push(writer);
   }
 }
 
 /** Initial size of a buffer. One event may need ten thousand of them at once. */
 const outboxBytes = 512;
-/** Largest buffer that the pool keeps. */
-const keptBytesMax = 256 * 1024;
-/** Number of spare buffers. */
-const spareMax = 256;

@@ -180,6 +180,7 @@ export class ReplicaStorage {
         sizeLimitBytes: txnLog.txnLogSizeLimitKb * 1024,
         groupBytesMax: limits.logGroupBytesMax,
         fsyncWarningMs: txnLog.fsyncWarningThresholdMs,
+        limits,
       },
       this.#listener,
       this.#ports.clock,

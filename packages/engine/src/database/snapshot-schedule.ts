@@ -49,6 +49,7 @@ export class SnapshotSchedule {
         withLastZxid: config.snapshot.serializeLastProcessedZxid,
         sliceMs: config.limits.sliceMs,
         sliceBytes: config.limits.snapshotSliceBytes,
+        unsyncedBytesMax: config.limits.snapshotUnsyncedBytesMax,
         beforeNaming: (done: DiskDone) => options.log.barrier(done),
       },
       {

@@ -71,7 +71,7 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
   constructor(state: ReplicaState, host: IntakeHost) {
     this.#state = state;
     this.#host = host;
-    this.connections = new ConnectionTable(state.watches, state.limits.frameBytesMax);
+    this.connections = new ConnectionTable(state.watches, state.limits);
     this.sasl = new SaslRequests(state, this, host.authenticator);
     this.requiredIdentity = new RequiredIdentity(state, this);
     this.touchedSessions = new TouchedSessions(state.sessions);

@@ -1,6 +1,7 @@
 import type { Clock } from '../base/ports.ts';
 import type { ReplicaConfig } from '../base/replica-config.ts';
 import type { ReplicaEvents } from '../database/replica-events.ts';
+import type { Session } from '../sessions/session.ts';
 import { SessionExpirer } from '../sessions/session-expirer.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
 import type { ClientIntake } from './client-intake.ts';
@@ -37,13 +38,14 @@ export class LeaderDuties {
     this.#intake = intake;
     this.#clock = clock;
     this.#config = state.config;
-    this.#expirer = new SessionExpirer(state.sessions, beatMs, (session) => {
+    const expire = (session: Session): void => {
       if (this.#isForLocalSessions && !session.isLocal) return;
       intake.counters.sessionsExpired++;
       events.onSessionExpired(session.idHi, session.idLo, session.timeoutMs);
       state.sessions.observer?.onExpired(session);
       intake.closeSession(session);
-    });
+    };
+    this.#expirer = new SessionExpirer(state.sessions, beatMs, expire, state.limits);
   }
 
   /** Takes over all tasks. Every session gets its full timeout again. */
@@ -85,13 +87,13 @@ export class LeaderDuties {
    * @returns whether more are left
    */
   #deleteContainers(nowMs: number): boolean {
-    const { container } = this.#config;
+    const { container, limits } = this.#config;
     if (this.#uselessContainers.length === 0 && nowMs >= this.#nextContainerCheckMs) {
       this.#nextContainerCheckMs = nowMs + container.checkIntervalMs;
       this.#leftOfCheck = Math.ceil((container.maxPerMinute * container.checkIntervalMs) / 60_000);
     }
     if (this.#leftOfCheck > 0) this.#findContainers();
-    for (const path of this.#uselessContainers.splice(0, containersPerBeat))
+    for (const path of this.#uselessContainers.splice(0, limits.containersDeletedPerBeat))
       this.#intake.deleteContainer(path);
     return this.#uselessContainers.length > 0 || this.#leftOfCheck > 0;
   }
@@ -102,14 +104,9 @@ export class LeaderDuties {
       this.#clock.wallMs(),
       maxNeverUsedIntervalMs,
       this.#leftOfCheck,
-      containersSeenPerBeat,
+      this.#config.limits.containersSeenPerBeat,
     );
     this.#uselessContainers.push(...paths);
     this.#leftOfCheck = isOver ? 0 : this.#leftOfCheck - paths.length;
   }
 }
-
-/** Number of containers checked per call. */
-const containersSeenPerBeat = 10_000;
-/** Number of containers deleted per call. */
-const containersPerBeat = 100;

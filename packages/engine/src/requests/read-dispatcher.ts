@@ -65,7 +65,8 @@ export class ReadDispatcher {
     const isLongRead = isLong(request.type);
     if (connection.pendingWrites > 0 || connection.deferredCount > 0) {
       // The answers to writes cannot wait for many long reads, so the writes wait instead.
-      const holdsWrites = isLongRead && connection.deferredCount >= longDeferredMax;
+      const holdsWrites =
+        isLongRead && connection.deferredCount >= this.#state.limits.longReadDeferredMax;
       waiting.defer(connection, request, holdsWrites);
       return true;
     }
@@ -203,6 +204,3 @@ export class ReadDispatcher {
     this.#host.close(connection);
   }
 }
-
-/** Number of waiting requests of a connection above which a long read holds back later writes. */
-const longDeferredMax = 64;

@@ -31,7 +31,7 @@ export class ReplyWriter {
   oversizedAnswers = 0;
   readonly #state: ReplicaState;
   readonly #network: Network;
-  readonly #pool = new OutboxPool();
+  readonly #pool: OutboxPool;
   /** Bytes of events and of answers to writes since the last flush. */
   #collectedBytes = 0;
   #speaking: ClientConnection[] = [];
@@ -41,6 +41,7 @@ export class ReplyWriter {
   constructor(state: ReplicaState, network: Network, host: ReplyHost) {
     this.#state = state;
     this.#network = network;
+    this.#pool = new OutboxPool(state.limits);
     this.#host = host;
   }
 

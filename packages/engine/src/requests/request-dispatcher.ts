@@ -36,7 +36,7 @@ export class RequestDispatcher implements WaitingHost, RequestOrder {
   constructor(state: ReplicaState, host: DispatchHost) {
     this.#state = state;
     this.#host = host;
-    this.waiting = new WaitingRequests(this, state.limits.unreadBytesMax);
+    this.waiting = new WaitingRequests(this, state.limits);
     this.reads = new ReadDispatcher(state, host, this);
     this.writes = new WriteDispatcher(state, host, this);
   }

@@ -78,7 +78,7 @@ export class RequestFlow implements FrameReceiver {
     const at =
       backlog !== null || connection.isHeld ? start : this.#decode(connection, bytes, start, end);
     if (at === end) return;
-    connection.backlog ??= new Backlog(connection, this.#host.clock.nowMs);
+    connection.backlog ??= new Backlog(connection, this.#host.clock.nowMs, this.#state.limits);
     connection.backlog.append(bytes.subarray(at, end));
     this.#backlogged.add(connection);
     if (!connection.backlog.mayGrow) this.#backpressure.pause(connection);
@@ -249,7 +249,7 @@ export class RequestFlow implements FrameReceiver {
     let left = stalled.size;
     for (const connection of stalled) {
       if (left-- === 0 || this.#dispatcher.waiting.isTurnSpent) return;
-      for (let rounds = 0; rounds < roundsPerTurn; rounds++) {
+      for (let rounds = 0; rounds < this.#state.limits.answerRoundsMax; rounds++) {
         if (!connection.isStalled || connection.isHeld || this.#backpressure.isSlow(connection))
           break;
         if (this.#dispatcher.waiting.isTurnSpent) return;
@@ -280,6 +280,3 @@ export class RequestFlow implements FrameReceiver {
     return this.#current;
   }
 }
-
-/** Limit for the answers to one connection in a turn, as a multiple of `unreadBytesMax`. */
-const roundsPerTurn = 16;

@@ -6,8 +6,9 @@
  *
  * Decides when they continue. `deferred-requests.ts` stores those of one connection.
  */
+
 import { assert, ErrorCode } from '@meerkat/protocol';
-import { fairServiceLimits } from '../base/limits.ts';
+import { fairServiceLimits, type Limits } from '../base/limits.ts';
 import { type ClientConnection, ConnectionPhase } from '../connections/client-connection.ts';
 import { ClientRequest } from '../connections/client-request.ts';
 import type { ReplyWriter } from './reply-writer.ts';
@@ -39,7 +40,7 @@ export class WaitingRequests {
   /** Cost of the replays of watches since all sockets were last read. */
   replayUnits = 0;
   readonly #host: WaitingHost;
-  readonly #unreadBytesMax: number;
+  readonly #limits: Limits;
   #draining: ClientConnection | null = null;
   readonly #request = new ClientRequest();
   /** Bytes of long requests in this turn. */
@@ -66,10 +67,9 @@ export class WaitingRequests {
     return connection.newestPendingSequence;
   };
 
-  /** @param unreadBytesMax answers in one turn after which a client has to read first, bytes */
-  constructor(host: WaitingHost, unreadBytesMax: number) {
+  constructor(host: WaitingHost, limits: Limits) {
     this.#host = host;
-    this.#unreadBytesMax = unreadBytesMax;
+    this.#limits = limits;
   }
 
   /**
@@ -79,9 +79,9 @@ export class WaitingRequests {
    */
   get isTurnSpent(): boolean {
     return (
-      this.#longBytes >= longBytesPerTurn ||
-      this.#longUnits >= longUnitsPerTurn ||
-      this.replayUnits >= replayUnitsPerPass
+      this.#longBytes >= this.#limits.longRequestTurnBytes ||
+      this.#longUnits >= this.#limits.longAnswerTurnUnits ||
+      this.replayUnits >= this.#limits.replayPassUnits
     );
   }
 
@@ -102,7 +102,8 @@ export class WaitingRequests {
    * first ones run before V8 has compiled their code, and take ten times as long.
    */
   spendOnReplay(units: number, elapsedMs: number): void {
-    const timeUnits = Math.floor((elapsedMs / replayMsPerPass) * replayUnitsPerPass);
+    const { replayPassMs, replayPassUnits } = this.#limits;
+    const timeUnits = Math.floor((elapsedMs / replayPassMs) * replayPassUnits);
     this.replayUnits += Math.max(units, timeUnits);
   }
 
@@ -118,7 +119,9 @@ export class WaitingRequests {
     error: ErrorCode = ErrorCode.ok,
   ): void {
     const after = connection.newestPendingSequence;
-    connection.deferredRequests().push(request, after, mayBeWrite, error);
+    connection
+      .deferredRequests(this.#limits.deferredKeptBytesMax)
+      .push(request, after, mayBeWrite, error);
     connection.deferredCount++;
     if (!connection.awaitsSasl) this.count++;
     if (mayBeWrite) connection.deferredWrites++;
@@ -177,7 +180,7 @@ export class WaitingRequests {
 
   /** Whether a client has to read its answers before it gets more in this turn. */
   mustReadFirst({ outbox }: ClientConnection): boolean {
-    return outbox !== null && outbox.length > this.#unreadBytesMax;
+    return outbox !== null && outbox.length > this.#limits.unreadBytesMax;
   }
 
   /** Stops answering a connection until its next turn. */
@@ -218,15 +221,3 @@ export class WaitingRequests {
     this.#draining = null;
   }
 }
-
-/** Bytes of long requests per turn: about a thousand watches, one or two milliseconds. */
-const longBytesPerTurn = 32 * 1024;
-/** Cost of the answers to long requests per turn: up to five milliseconds. */
-const longUnitsPerTurn = 10_000;
-/**
- * Cost of the replays during one pass over the sockets, about a millisecond. A limit per turn would
- * let a request wait for the replays of all connections that are read before its own.
- */
-const replayUnitsPerPass = 4000;
-/** Duration of the replays during one pass, after which the others wait. */
-const replayMsPerPass = 3;

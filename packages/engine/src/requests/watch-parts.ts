@@ -25,13 +25,14 @@ export function deferInParts(
   { watchReplay, limits }: ReplicaConfig,
 ): boolean {
   const { reader, xid, type, receivedMs } = request;
-  if (reader.remaining <= partBytes) return false;
+  if (reader.remaining <= limits.watchPartBytes) return false;
   if (type !== OpCode.setWatches && type !== OpCode.setWatches2) return false;
   const start = reader.position;
   try {
     // Later writes wait too: their answers must not overtake the answer of the setWatches.
     const holdsWrites = true;
-    for (const part of partsOf(xid, type, reader, watchReplay ? limits.replayListBytesMax : 0)) {
+    const replayBytesMax = watchReplay ? limits.replayListBytesMax : 0;
+    for (const part of partsOf(xid, type, reader, limits.watchPartBytes, replayBytesMax)) {
       const stored = new ClientRequest().reset(part, 0, part.length, receivedMs);
       waiting.defer(connection, stored, holdsWrites);
     }
@@ -45,15 +46,13 @@ export function deferInParts(
   return true;
 }
 
-/** Size of the lists in a part, bytes: about a thousand watches, less than a millisecond. */
-const partBytes = 24 * 1024;
-
 /**
  * Returns the parts of a request, as frames without lengths.
  *
  * @param xid xid of the request
  * @param type `setWatches` or `setWatches2`
  * @param reader positioned at the record
+ * @param partBytes size of the lists in a part
  * @param replayBytesMax size up to which the persistent lists stay together
  * @throws JuteError when the record does not decode
  */
@@ -61,6 +60,7 @@ function partsOf(
   xid: number,
   type: OpCode,
   reader: JuteReader,
+  partBytes: number,
   replayBytesMax: number,
 ): Uint8Array[] {
   const parts: Uint8Array[] = [];

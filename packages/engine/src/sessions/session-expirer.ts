@@ -1,3 +1,4 @@
+import { defaultThresholds, type Thresholds } from '../base/thresholds.ts';
 import type { Session } from './session.ts';
 import type { SessionTable } from './session-table.ts';
 
@@ -9,6 +10,7 @@ export class SessionExpirer {
   readonly #sessions: SessionTable;
   readonly #expire: (session: Session) => void;
   readonly #beatMs: number;
+  readonly #limits: Thresholds;
   /** The time of the previous beat if it has left sessions behind, otherwise null. */
   #unfinishedMs: number | null = null;
 
@@ -16,7 +18,13 @@ export class SessionExpirer {
    * @param beatMs interval of `beat`, ms
    * @param expire closes one session
    */
-  constructor(sessions: SessionTable, beatMs: number, expire: (session: Session) => void) {
+  constructor(
+    sessions: SessionTable,
+    beatMs: number,
+    expire: (session: Session) => void,
+    limits: Thresholds = defaultThresholds,
+  ) {
+    this.#limits = limits;
     this.#sessions = sessions;
     this.#beatMs = beatMs;
     this.#expire = expire;
@@ -43,7 +51,8 @@ export class SessionExpirer {
    */
   beat(nowMs: number): boolean {
     const dueCount = Math.floor((nowMs - (this.#unfinishedMs ?? nowMs)) * expiriesPerMs);
-    const count = Math.min(Math.max(dueCount, expiriesPerBeat.min), expiriesPerBeat.max);
+    const { expiriesPerBeatMin, expiriesPerBeatMax } = this.#limits;
+    const count = Math.min(Math.max(dueCount, expiriesPerBeatMin), expiriesPerBeatMax);
     this.#unfinishedMs = null;
     for (let i = 0; i < count; i++) {
       const session = this.#sessions.expiry.takeExpired(nowMs);
@@ -55,10 +64,5 @@ export class SessionExpirer {
   }
 }
 
-/**
- * Number of sessions closed per call. Each is a transaction and a closed connection, together about
- * 0.1 ms, and other clients often wait for two calls.
- */
-const expiriesPerBeat = { min: 8, max: 25 };
 /** The rate that late calls try to keep. It takes less than half of the thread's time. */
 const expiriesPerMs = 4;

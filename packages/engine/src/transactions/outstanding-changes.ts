@@ -1,4 +1,5 @@
 import { assert } from '@meerkat/protocol';
+import { defaultThresholds, type Thresholds } from '../base/thresholds.ts';
 import { continueHash } from '../tree/memory/path-index.ts';
 import { type NodeId, noNode, type Tree } from '../tree/tree.ts';
 import { DigestSum } from '../tree/znodes/digest.ts';
@@ -21,14 +22,16 @@ export class OutstandingChanges {
   readonly #byPath = new PathRecords();
   readonly #history = new ChangeHistory();
   readonly #spare: ChangeRecord[] = [];
+  readonly #spareMax: number;
   /** Records of existing znodes that the current operation has read and not changed. */
   readonly #unchanged: ChangeRecord[] = [];
   readonly #digest = new DigestSum();
   #undo: UndoLog | null = null;
   #path: Uint8Array = new Uint8Array(256);
 
-  constructor(tree: Tree, digestEnabled: boolean) {
+  constructor(tree: Tree, digestEnabled: boolean, limits: Thresholds = defaultThresholds) {
     this.#tree = tree;
+    this.#spareMax = limits.spareChangeRecordsMax;
     this.digestEnabled = digestEnabled;
     this.#takeTreeDigest();
   }
@@ -224,7 +227,7 @@ export class OutstandingChanges {
   }
 
   #recycle(record: ChangeRecord): void {
-    if (this.#spare.length < spareMax) this.#spare.push(record);
+    if (this.#spare.length < this.#spareMax) this.#spare.push(record);
   }
 
   #discard(record: ChangeRecord): void {
@@ -316,6 +319,3 @@ class UndoLog {
     this.entries.push({ record, before: null, replaced });
   }
 }
-
-/** Number of spare records. */
-const spareMax = 4096;

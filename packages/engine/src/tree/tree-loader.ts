@@ -30,11 +30,12 @@ export class TreeLoader {
   readonly #children: LoadedChildren;
   readonly #ancestors: Ancestors;
   /** The hashes of the last znodes, which are not in the index yet. */
-  readonly #batch = new Int32Array(batchZnodes);
+  readonly #batch: Int32Array;
   #batchCount = 0;
   #isFinished = false;
 
-  constructor(store: ZnodeStore, tree: LoadedParts) {
+  constructor(store: ZnodeStore, tree: LoadedParts, batchZnodes: number) {
+    this.#batch = new Int32Array(batchZnodes);
     this.#store = store;
     this.#tree = tree;
     this.#children = new LoadedChildren(store.nodes);
@@ -74,7 +75,7 @@ export class TreeLoader {
     if (parent === noNode) return;
     store.largeParents.changed(parent, this.#children.add(parent, node, change.dataBytes));
     this.#batch[this.#batchCount++] = path.hash;
-    if (this.#batchCount === batchZnodes) this.#indexBatch();
+    if (this.#batchCount === this.#batch.length) this.#indexBatch();
   }
 
   /**
@@ -191,6 +192,3 @@ interface LoadedParts {
   readonly digest: DigestTracker;
   readonly quotas: Quotas;
 }
-
-/** The buckets of a batch fit into the processor's first cache. */
-const batchZnodes = 128;

@@ -1,4 +1,5 @@
 import { type Acl, assert, ErrorCode, utf8 } from '@meerkat/protocol';
+import { defaultThresholds, type Thresholds } from '../base/thresholds.ts';
 import { DigestTracker } from './digest-tracker.ts';
 import { ExpiringZnodes } from './expiring-znodes.ts';
 import { Column, Extra, Stamp } from './memory/node-layout.ts';
@@ -46,11 +47,13 @@ export class Tree {
   changedNode: NodeId = noNode;
   observer: TreeObserver | null = null;
   readonly #store: ZnodeStore;
+  readonly #limits: Thresholds;
 
   /** Creates the tree of a new server: the root, /zookeeper, and its quota and config. */
   constructor(options: TreeOptions) {
     this.hashSeed = (options.hashSeed ?? 0) | 0;
-    const store = new ZnodeStore(this.hashSeed, options);
+    this.#limits = { ...defaultThresholds, ...options.limits };
+    const store = new ZnodeStore(this.hashSeed, options, this.#limits.largeParentChildrenMin);
     this.#store = store;
     this.znodes = new ZnodeReader(store);
     this.encoder = new ZnodeEncoder(store, this.znodes);
@@ -92,7 +95,7 @@ export class Tree {
   /** Empties the tree for a snapshot. Load its ACLs into `acls`, then its znodes. */
   beginLoad(): TreeLoader {
     this.#clear();
-    return new TreeLoader(this.#store, this);
+    return new TreeLoader(this.#store, this, this.#limits.loadBatchZnodes);
   }
 
   /**
@@ -338,6 +341,8 @@ export interface TreeOptions extends EphemeralTypeOptions {
   readonly digestEnabled: boolean;
   /** Seed for the hashes of paths, unknown to clients. Default: 0. */
   readonly hashSeed?: number;
+  /** Default: `defaultThresholds`. */
+  readonly limits?: Partial<Thresholds>;
 }
 
 /** ZooKeeper's `READ_ACL_UNSAFE`: `world:anyone` may read. */

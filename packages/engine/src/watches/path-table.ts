@@ -3,7 +3,9 @@
  * finds it. `first` has a value per path for the owner of the table, which stores its list of
  * watches there.
  */
+
 import { assert, decodeUtf8 } from '@meerkat/protocol';
+import type { Thresholds } from '../base/thresholds.ts';
 import { NumberHash } from './number-hash.ts';
 import { offsetOf, PathSlab } from './path-slab.ts';
 
@@ -20,6 +22,11 @@ export class PathTable {
   #used = 1;
   #free = 0;
   #count = 0;
+  readonly #limits: Thresholds;
+
+  constructor(limits: Thresholds) {
+    this.#limits = limits;
+  }
 
   /** Number of paths. */
   get count(): number {
@@ -87,8 +94,11 @@ export class PathTable {
     this.#length[path] = freeLength;
     this.#free = path;
     this.#count--;
-    const isLarge = this.#length.length > keptCapacityMax || this.allocatedBytes > keptBytesMax;
-    if (this.#count === 0 && isLarge) this.#startAgain();
+    if (this.#count > 0) return;
+    const { watchesKeptMax, watchPathsKeptBytesMax } = this.#limits;
+    if (this.#length.length > watchesKeptMax || this.allocatedBytes > watchPathsKeptBytesMax) {
+      this.#startAgain();
+    }
   }
 
   /** Whether a number below `numberEnd` is in use. */
@@ -150,7 +160,4 @@ export function grownInt32(from: Int32Array, capacity: number): Int32Array<Array
 }
 
 const capacityAtFirst = 64;
-/** Larger arrays are released when they become empty. */
-const keptCapacityMax = 16_384;
-const keptBytesMax = 4 * 1024 * 1024;
 const freeLength = -1;

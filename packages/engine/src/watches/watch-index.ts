@@ -8,7 +8,9 @@
  * The ring of a path starts with the recursive watches, newest first, followed by the others in the
  * order in which they were set. So an ancestor with many ordinary watches costs nothing.
  */
+
 import { assert } from '@meerkat/protocol';
+import type { Thresholds } from '../base/thresholds.ts';
 import { AncestorHashes, type PathHash } from './path-hash.ts';
 import { PathTable } from './path-table.ts';
 import { WatchMode, WatchPool } from './watch-pool.ts';
@@ -23,8 +25,8 @@ export interface WatchedPath {
 
 /** The watches of one table. Paths are UTF-8 in `bytes[start, end)`. */
 export class WatchIndex {
-  readonly #paths: PathTable = new PathTable();
-  readonly #pool: WatchPool = new WatchPool();
+  readonly #paths: PathTable;
+  readonly #pool: WatchPool;
   readonly #pathHash: PathHash;
   readonly #ancestors: AncestorHashes;
   /** The number of watches per watcher. */
@@ -35,7 +37,9 @@ export class WatchIndex {
   #watcherFlags = new Uint8Array(64);
   #watcherCount = 0;
 
-  constructor(pathHash: PathHash) {
+  constructor(pathHash: PathHash, limits: Thresholds) {
+    this.#paths = new PathTable(limits);
+    this.#pool = new WatchPool(limits.watchesKeptMax);
     this.#pathHash = pathHash;
     this.#ancestors = new AncestorHashes(pathHash);
   }

@@ -31,6 +31,12 @@ export class WatchPool {
   #used = 1;
   #free = 0;
   #count = 0;
+  readonly #keptMax: number;
+
+  /** @param keptMax larger arrays are released when they become empty */
+  constructor(keptMax: number) {
+    this.#keptMax = keptMax;
+  }
 
   /** Number of entries. */
   get count(): number {
@@ -107,7 +113,7 @@ export class WatchPool {
     this.#next[entry] = this.#free;
     this.#free = entry;
     this.#count--;
-    if (this.#count === 0 && this.#modes.length > keptCapacityMax) this.#startAgain();
+    if (this.#count === 0 && this.#modes.length > this.#keptMax) this.#startAgain();
   }
 
   /**
@@ -209,8 +215,6 @@ export class WatchPool {
 }
 
 const capacityAtFirst = 64;
-/** Larger arrays are released when they become empty. */
-const keptCapacityMax = 16_384;
 
 /** Returns the hash of a watcher and a path, with all bits mixed. */
 function hashPair(watcher: number, path: number): number {

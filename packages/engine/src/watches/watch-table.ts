@@ -79,10 +79,11 @@ export class WatchTable {
 
   /** @param hashSeed 32 random bits, so that clients cannot choose colliding paths */
   constructor(bounds: WatchBounds = defaultLimits, hashSeed = 0) {
+    const limits = { ...defaultLimits, ...bounds };
     this.#bounds = bounds;
     this.#pathHash = new PathHash(hashSeed);
-    this.#data = new WatchIndex(this.#pathHash);
-    this.#children = new WatchIndex(this.#pathHash);
+    this.#data = new WatchIndex(this.#pathHash, limits);
+    this.#children = new WatchIndex(this.#pathHash, limits);
   }
 
   /**

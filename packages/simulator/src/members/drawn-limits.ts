@@ -5,6 +5,7 @@ import {
   type Limits,
 } from '@meerkat/engine';
 import { SeededRandom } from '../world/seeded-random.ts';
+import { drawThresholds } from './drawn-thresholds.ts';
 
 /** The limits of all members, drawn from a seed. */
 export interface DrawnLimits {
@@ -32,7 +33,12 @@ export const plainLimits: DrawnLimits = {
 /** Draws the limits. A quarter of the ensembles throttle requests. */
 export function drawLimits(random: SeededRandom): DrawnLimits {
   const bounds = random.percent(50) ? plainLimits : drawBounds(random);
-  return { ...bounds, requestsInProcessMax: random.percent(25) ? 8 + random.below(25) : 0 };
+  const requestsInProcessMax = random.percent(25) ? 8 + random.below(25) : 0;
+  return {
+    ...bounds,
+    requestsInProcessMax,
+    limits: { ...bounds.limits, ...drawThresholds(random) },
+  };
 }
 
 /** Each limit is either the default or small, so that windows, rings and queues overflow. */

@@ -35,8 +35,8 @@ export const endlessMutants: readonly Mutant[] = [
     fault: 'each check skips the first unused znode',
     package: 'engine',
     file: 'requests/leader-duties.js',
-    find: 'this.#uselessContainers.splice(0, containersPerBeat)',
-    replace: 'this.#uselessContainers.splice(0, containersPerBeat).slice(1)',
+    find: 'this.#uselessContainers.splice(0, limits.containersDeletedPerBeat)',
+    replace: 'this.#uselessContainers.splice(0, limits.containersDeletedPerBeat).slice(1)',
   },
   {
     name: 'ttl-never-over',

@@ -1,6 +1,7 @@
 import { assert, asZxid, type Zxid } from '@meerkat/protocol';
 import { adler32 } from '../../base/checksums.ts';
 import type { Disk, ReadableFile } from '../../base/ports.ts';
+import { defaultThresholds, type Thresholds } from '../../base/thresholds.ts';
 import { simdFor } from '../../simd/simd-adler32.ts';
 import {
   bodyBytesMin,
@@ -28,8 +29,6 @@ export type LogFileEnd = 'empty' | 'clean' | 'partial' | 'mismatch' | 'foreign';
 export type LogSource = Pick<Disk, 'sizeBytes' | 'openForReading' | 'readRange'>;
 
 const two32 = 4294967296;
-const scalarRecords = 1000;
-const windowBytes = 1024 * 1024;
 
 /**
  * Reads the records of a log file in order. The body of the current record is `bytes[start, end)`.
@@ -53,6 +52,7 @@ export class LogFileReader {
 
   readonly #file: ReadableFile;
   readonly #fileBytes: number;
+  readonly #scalarRecords: number;
   #view: DataView;
   /** File offset of `bytes[0]`. */
   #base = 0;
@@ -70,9 +70,13 @@ export class LogFileReader {
     disk: LogSource,
     path: string,
     from: { offset: number; record: number } | null = null,
+    limits: Thresholds = defaultThresholds,
   ) {
+    this.#scalarRecords = limits.logScalarRecords;
     this.#fileBytes = disk.sizeBytes(path);
-    this.bytes = new Uint8Array(Math.min(windowBytes, Math.max(fileHeaderBytes, this.#fileBytes)));
+    this.bytes = new Uint8Array(
+      Math.max(fileHeaderBytes, Math.min(limits.readWindowBytes, this.#fileBytes)),
+    );
     this.#view = new DataView(this.bytes.buffer);
     if (from === null || from.record <= 0) {
       this.#file = disk.openForReading(path, 'none');
@@ -136,8 +140,7 @@ export class LogFileReader {
   /** Verifies the checksum of the current record, and if that is cheap, those of the next ones. */
   #verify(): boolean {
     const at = this.start - recordHeadBytes;
-    // Short logs do not pay for compiling the module.
-    const simd = this.record < scalarRecords ? null : simdFor(this.#filled - at);
+    const simd = this.record < this.#scalarRecords ? null : simdFor(this.#filled - at);
     const end = simd?.verifyRecords(this.bytes, at, this.#filled) ?? at;
     this.#verifiedTo = this.#base + end;
     return end > at || this.isSound;

@@ -3,8 +3,10 @@
  * classifies a damaged end of the newest file. Java continues silently when a file ends early, even
  * in the middle of the history; this code refuses to.
  */
+
 import { asZxid, formatZxid, JuteError, type Zxid } from '@meerkat/protocol';
 import type { Disk } from '../../base/ports.ts';
+import type { Thresholds } from '../../base/thresholds.ts';
 import { type DataFile, listLogs } from '../files/file-names.ts';
 import { StorageError } from '../files/storage-error.ts';
 import { LogFileReader } from './log-file-reader.ts';
@@ -56,6 +58,8 @@ export interface ReplayOptions {
   readonly anchored: boolean;
   /** How far unsynced writes can reach at the end of the newest file, bytes. */
   readonly tearBytesMax: number;
+  /** Default: `defaultThresholds`. */
+  readonly limits?: Thresholds | undefined;
 }
 
 /** Carries out the repairs that `replayLogs` has returned. */
@@ -86,7 +90,7 @@ export function replayLogs(disk: Disk, options: ReplayOptions, sink: RecordSink)
   const files = logsFrom(logs, options.fromZxid);
   const replay = new Replay(options, sink);
   for (const [i, file] of files.entries()) {
-    const reader = new LogFileReader(disk, file.path);
+    const reader = new LogFileReader(disk, file.path, null, options.limits);
     try {
       replay.readFile(file, reader);
     } finally {

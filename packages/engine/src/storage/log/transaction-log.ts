@@ -2,6 +2,7 @@ import { assert, type JuteWriter, type Zxid } from '@meerkat/protocol';
 import type { Clock, Disk, DiskDone, WritableFile } from '../../base/ports.ts';
 import { DiskError } from '../../base/ports.ts';
 import { LatencySummary, Summary } from '../../base/summary.ts';
+import { defaultThresholds, type Thresholds } from '../../base/thresholds.ts';
 import { logFileName } from '../files/file-names.ts';
 import { fileHeaderBytes, paddingRoomBytes, recordEnd, recordHeadBytes } from './log-format.ts';
 import { LogGroup } from './log-group.ts';
@@ -24,6 +25,7 @@ import { writeRecordChecksums } from './record-checksums.ts';
 export class TransactionLog {
   readonly #disk: Disk;
   readonly #options: TransactionLogOptions;
+  readonly #limits: Thresholds;
   readonly #listener: TransactionLogListener;
   readonly #clock: Clock;
 
@@ -72,6 +74,7 @@ export class TransactionLog {
     assert(options.groupBytesMax > 0, 'groupBytesMax is positive', options.groupBytesMax);
     this.#disk = disk;
     this.#options = options;
+    this.#limits = options.limits ?? defaultThresholds;
     this.#listener = listener;
     this.#clock = clock;
     this.#lastZxid = options.lastZxid;
@@ -139,7 +142,8 @@ export class TransactionLog {
     this.#lastZxid = zxid;
     group.add(zxid, this.#options.groupBytesMax);
     const { openBytes } = group;
-    if (this.#step === 'idle' && (openBytes === 0 || openBytes >= earlyGroupBytes)) this.flush();
+    if (this.#step === 'idle' && (openBytes === 0 || openBytes >= this.#limits.logEarlyGroupBytes))
+      this.flush();
   }
 
   /** Removes everything written since `beginRecord`. */
@@ -355,10 +359,11 @@ export class TransactionLog {
     }
     const ahead = this.#filledBytes - position;
     // A large group hardly benefits from allocated blocks, and zeros would double the written data.
-    if (this.#lastGroupBytes > longGroupBytes) return false;
-    if (ahead >= zeros.length / 2 || this.#filledBytes >= this.#paddedBytes) return false;
+    if (this.#lastGroupBytes > this.#limits.logLongGroupBytes) return false;
+    const zerosBytes = Math.min(this.#limits.logZerosBytes, zeros.length);
+    if (ahead >= zerosBytes / 2 || this.#filledBytes >= this.#paddedBytes) return false;
     const start = this.#filledBytes;
-    const end = Math.min(start + zeros.length, this.#paddedBytes);
+    const end = Math.min(start + zerosBytes, this.#paddedBytes);
     this.#filledBytes = end;
     this.#begin('fill');
     file.write(zeros, 0, end - start, start, false, this.#onStepDone);
@@ -433,6 +438,8 @@ export interface TransactionLogOptions {
   readonly groupBytesMax: number;
   /** Duration of a group that is reported as slow, ms. `fsync.warningthresholdms`. */
   readonly fsyncWarningMs: number;
+  /** Default: `defaultThresholds`. */
+  readonly limits?: Thresholds;
 }
 
 /** Receives the events of the log. */
@@ -457,14 +464,4 @@ export interface TransactionLogListener {
 /** The current disk operation of the log. */
 type Step = 'idle' | 'group' | 'extend' | 'fill' | 'retire' | 'barrier' | 'close';
 
-/**
- * Size from which a group is written before the end of the turn when the disk is idle. One durable
- * write has room for it.
- */
-const earlyGroupBytes = 48 * 1024;
-
-/** Size from which a group needs no allocated blocks. */
-const longGroupBytes = 32 * 1024;
-
-/** Written ahead of the records in pieces of at most this size, so that no group waits long. */
-const zeros = new Uint8Array(256 * 1024);
+const zeros = new Uint8Array(defaultThresholds.logZerosBytes);

@@ -2,7 +2,6 @@ import { JuteError } from '@meerkat/protocol';
 import { adler32, adler32Seed } from '../../base/checksums.ts';
 import type { ReadableFile } from '../../base/ports.ts';
 
-const windowBytes = 1024 * 1024;
 /** Size for a small snapshot. A larger one gets the whole window with its second read. */
 const firstWindowBytes = 32 * 1024;
 const two32 = 4294967296;
@@ -13,13 +12,14 @@ const two32 = 4294967296;
  * ends early, or claims lengths above `itemBytesMax`.
  */
 export class SnapshotInput {
-  bytes: Uint8Array = new Uint8Array(firstWindowBytes);
-  view: DataView = new DataView(this.bytes.buffer);
+  bytes: Uint8Array;
+  view: DataView;
   position = 0;
   /** Limit for a string or buffer, bytes. */
   readonly itemBytesMax: number;
 
   readonly #file: ReadableFile;
+  readonly #windowBytes: number;
   #filled = 0;
   /** File offset of `bytes[0]`. */
   #base = 0;
@@ -27,7 +27,10 @@ export class SnapshotInput {
   #summed = 0;
   #checksum: number = adler32Seed;
 
-  constructor(file: ReadableFile, itemBytesMax: number) {
+  constructor(file: ReadableFile, itemBytesMax: number, windowBytes: number) {
+    this.bytes = new Uint8Array(Math.min(firstWindowBytes, Math.ceil(windowBytes / 2)));
+    this.view = new DataView(this.bytes.buffer);
+    this.#windowBytes = windowBytes;
     this.#file = file;
     this.itemBytesMax = itemBytesMax;
   }
@@ -61,14 +64,14 @@ export class SnapshotInput {
    */
   has(count: number): boolean {
     if (this.position + count <= this.#filled) return true;
-    const isSmall = this.#filled === this.bytes.length && this.#filled < windowBytes;
+    const isSmall = this.#filled === this.bytes.length && this.#filled < this.#windowBytes;
     this.#sumUpTo(this.position);
     this.bytes.copyWithin(0, this.position, this.#filled);
     this.#filled -= this.position;
     this.#base += this.position;
     this.position = 0;
     this.#summed = 0;
-    if (isSmall || count > this.bytes.length) this.#grow(Math.max(count, windowBytes));
+    if (isSmall || count > this.bytes.length) this.#grow(Math.max(count, this.#windowBytes));
     while (this.#filled < count) {
       const read = this.#file.read(this.bytes, this.#filled, this.bytes.length - this.#filled);
       if (read === 0) return false;

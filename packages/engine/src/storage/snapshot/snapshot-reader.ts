@@ -1,6 +1,7 @@
 import { asZxid, JuteError, type Zxid } from '@meerkat/protocol';
 import type { Disk } from '../../base/ports.ts';
 import { DiskError } from '../../base/ports.ts';
+import { defaultThresholds, type Thresholds } from '../../base/thresholds.ts';
 import { compressionOf, type DataFile } from '../files/file-names.ts';
 import { fileVersion } from '../log/log-format.ts';
 import { SnapshotBody } from './snapshot-body.ts';
@@ -49,12 +50,13 @@ export function readSnapshot(
   file: DataFile,
   target: SnapshotTarget,
   itemBytesMax: number,
+  limits: Thresholds = defaultThresholds,
 ): LoadedSnapshot | SnapshotDamage {
   let input: SnapshotInput | null = null;
   try {
     const readable = disk.openForReading(file.path, compressionOf(file.name));
     try {
-      input = new SnapshotInput(readable, itemBytesMax);
+      input = new SnapshotInput(readable, itemBytesMax, limits.readWindowBytes);
       return new SnapshotReader(input, target).read(file.zxid);
     } finally {
       readable.close();

@@ -9,6 +9,7 @@ import type {
   WritableFile,
 } from '../../base/ports.ts';
 import { DiskError } from '../../base/ports.ts';
+import { defaultThresholds } from '../../base/thresholds.ts';
 import { snapshotFileName, unfinishedSnapshotFileName } from '../files/file-names.ts';
 import {
   type SnapshotCursor,
@@ -115,6 +116,7 @@ export class SnapshotWriter implements TimerListener {
     const start = run.position;
     run.position += length;
     run.unsyncedBytes += length;
+    const { unsyncedBytesMax = defaultThresholds.snapshotUnsyncedBytesMax } = this.#options;
     // Data that accumulates in the system's cache delays the next sync of the log.
     const sync = run.unsyncedBytes >= unsyncedBytesMax;
     if (sync) run.unsyncedBytes = 0;
@@ -235,6 +237,8 @@ export interface SnapshotWriterOptions {
   readonly sliceMs: number;
   /** Size of a slice, bytes. */
   readonly sliceBytes: number;
+  /** See `Thresholds.snapshotUnsyncedBytesMax`, which is the default. */
+  readonly unsyncedBytesMax?: number;
   /**
    * Called when everything is written, before the snapshot gets its name. Calls `done` when every
    * transaction that may be in the snapshot is in a durable log (`TransactionLog.barrier`).
@@ -265,9 +269,6 @@ const pauseFactor = 3;
 
 /** Initial buffer size for a slice. */
 const firstSliceBytes = 16 * 1024;
-
-/** Number of written bytes after which a snapshot is synced. */
-const unsyncedBytesMax = 8 * 1024 * 1024;
 
 /** Number of znodes between two readings of the clock. */
 const nodesPerClockCheck = 32;

@@ -50,7 +50,7 @@ test('existing znodes are found while the table grows, and deleted ones are not'
 });
 
 test('znodes with equal hashes are told apart through splits and removals', () => {
-  const store = new ZnodeStore(0, defaultOptions);
+  const store = new ZnodeStore(0, defaultOptions, 1000);
   const root = store.insert(noNode, ZnodeChange.of('', null), 0, 0);
   const entries = Array.from({ length: 600 }, (_, number) => {
     const change = ZnodeChange.of(`/n${number}`, null);

@@ -11,23 +11,25 @@ export interface ChildList {
 
 /** Tracks the znodes with many children, so that the longest list is found without a walk. */
 export class LargeParents {
+  readonly childrenMin: number;
   readonly #nodes: NodeTable;
   /** At most one for each `childrenMin` znodes. */
   readonly #parents = new Set<NodeId>();
 
-  constructor(nodes: NodeTable) {
+  constructor(nodes: NodeTable, childrenMin: number) {
+    this.childrenMin = childrenMin;
     this.#nodes = nodes;
   }
 
   /** Reports the number of children after one was added or removed. */
   changed(parent: NodeId, children: number): void {
-    if (children === childrenMin) this.#parents.add(parent);
-    else if (children === childrenMin - 1) this.#parents.delete(parent);
+    if (children === this.childrenMin) this.#parents.add(parent);
+    else if (children === this.childrenMin - 1) this.#parents.delete(parent);
   }
 
-  /** Returns the list with the most bytes; null if no znode has 1,000 children. */
+  /** Returns the list with the most bytes; null if no znode has `childrenMin` children. */
   largest(): ChildList | null {
-    const names = Math.ceil(sampledNames / this.#parents.size);
+    const names = Math.min(this.childrenMin, Math.ceil(sampledNames / this.#parents.size));
     let largest: ChildList | null = null;
     for (const node of this.#parents) {
       const children = this.#nodes.extra(node, Extra.childCount);
@@ -48,8 +50,7 @@ export class LargeParents {
   }
 }
 
-const childrenMin = 1000;
-/** Names that are read for all lists together. Less than `childrenMin`. */
+/** Names that are read for all lists together. */
 const sampledNames = 256;
 /** The length before each name. */
 const lengthBytes = 4;

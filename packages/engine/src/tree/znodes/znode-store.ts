@@ -24,7 +24,7 @@ export class ZnodeStore {
   nodes: NodeTable = new NodeTable();
   slab: Slab = new Slab();
   index: PathIndex = new PathIndex(this.nodes, this.slab);
-  largeParents: LargeParents = new LargeParents(this.nodes);
+  largeParents: LargeParents;
   childOrder: ChildOrder = this.#newChildOrder();
   ephemerals: Ephemerals = new Ephemerals(this.nodes);
   containers: OwnedNodes = new OwnedNodes(this.nodes);
@@ -35,7 +35,9 @@ export class ZnodeStore {
   readonly #hashSeed: number;
   readonly #ephemeralTypes: EphemeralTypeOptions;
 
-  constructor(hashSeed: number, ephemeralTypes: EphemeralTypeOptions) {
+  /** @param largeChildrenMin see `Thresholds.largeParentChildrenMin` */
+  constructor(hashSeed: number, ephemeralTypes: EphemeralTypeOptions, largeChildrenMin: number) {
+    this.largeParents = new LargeParents(this.nodes, largeChildrenMin);
     this.#hashSeed = hashSeed;
     this.#ephemeralTypes = ephemeralTypes;
   }
@@ -190,7 +192,7 @@ export class ZnodeStore {
     this.slab = new Slab();
     this.index = new PathIndex(this.nodes, this.slab);
     this.childOrder = this.#newChildOrder();
-    this.largeParents = new LargeParents(this.nodes);
+    this.largeParents = new LargeParents(this.nodes, this.largeParents.childrenMin);
     this.ephemerals = new Ephemerals(this.nodes);
     this.containers = new OwnedNodes(this.nodes);
     this.ttls = new OwnedNodes(this.nodes);

@@ -1,0 +1,59 @@
+import { defaultThresholds, type Thresholds } from '@meerkat/engine';
+import type { SeededRandom } from '../world/seeded-random.ts';
+
+/**
+ * Draws the sizes of the engine's windows, parts, slices, queues and caches. Clients must not
+ * notice them, so no checker knows them.
+ */
+export function drawThresholds(random: SeededRandom): Thresholds {
+  const drawn = { ...defaultThresholds };
+  if (random.percent(25)) return drawn;
+  for (const name of Object.keys(ranges) as (keyof Thresholds)[]) {
+    const [least, most] = ranges[name];
+    // Values near the least one are the most frequent.
+    const value = least + random.below(1 + random.below(most - least + 1));
+    if (random.percent(70)) drawn[name] = value;
+  }
+  return drawn;
+}
+
+/** Values that ordinary runs exceed. The type demands a range for each new threshold. */
+const ranges: Record<keyof Thresholds, readonly [least: number, most: number]> = {
+  longListChildrenMin: [1, 8],
+  longListPartNames: [1, 6],
+  longListBlockNames: [1, 6],
+  longListsMax: [1, 3],
+  longListKeptMs: [0, 20_000],
+  longRequestTurnBytes: [1, 200],
+  longAnswerTurnUnits: [1, 50],
+  replayPassUnits: [1, 20],
+  replayPassMs: [1, 3],
+  longReadDeferredMax: [0, 8],
+  watchPartBytes: [1, 100],
+  answerRoundsMax: [1, 3],
+  backlogBytesMax: [100, 5000],
+  deferredKeptBytesMax: [0, 4096],
+  spareOutboxesMax: [0, 3],
+  spareOutboxBytesMax: [512, 4096],
+  spareChangeRecordsMax: [0, 8],
+  closedConnectionsPerTurn: [1, 3],
+  closedWatchesPerTurn: [1, 10],
+  watchesKeptMax: [0, 128],
+  watchPathsKeptBytesMax: [0, 200_000],
+  expiriesPerBeatMin: [1, 2],
+  expiriesPerBeatMax: [1, 4],
+  containersSeenPerBeat: [1, 4],
+  containersDeletedPerBeat: [1, 2],
+  aclComparisonsMax: [0, 4],
+  aclSearchedEntriesMax: [0, 2],
+  aclResultsMax: [1, 4],
+  aclMatchedIdsMax: [1, 2],
+  loadBatchZnodes: [1, 16],
+  largeParentChildrenMin: [1, 8],
+  logEarlyGroupBytes: [1, 2000],
+  logLongGroupBytes: [0, 1000],
+  logZerosBytes: [256, 4096],
+  readWindowBytes: [16, 4000],
+  logScalarRecords: [0, 20],
+  snapshotUnsyncedBytesMax: [1, 4000],
+};
