@@ -455,7 +455,10 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
 
   #startServing(link: LearnerHandler): void {
     if (link.mayHaveGap) {
-      return this.onBroken(link, 'it has cut its log, and gets a snapshot when it connects again');
+      return this.onBroken(
+        link,
+        'its log was ahead of the leader, and it gets a snapshot next time',
+      );
     }
     this.#broadcast.startServing(link);
     this.#deadlines.beginPace(link);

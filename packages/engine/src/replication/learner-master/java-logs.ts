@@ -6,7 +6,7 @@
  * [ZOOKEEPER-4409, 4712]. A DIFF would leave that gap for its next start. A snapshot closes it:
  * Java syncs it to disk before it acknowledges NEWLEADER.
  */
-import { asZxid, counterOf, type Zxid } from '@meerkat/protocol';
+import { asZxid, counterOf, epochOf, type Zxid } from '@meerkat/protocol';
 import type { MemberContext } from '../state/member-context.ts';
 import { type LearnerHandler, LearnerStage } from './learner-handler.ts';
 
@@ -31,8 +31,9 @@ export class JavaLogs {
   /** Records that a learner is sent this member's history, as a snapshot or not. */
   onSynchronising(link: LearnerHandler, isSnapshot: boolean): void {
     link.syncedZxid = asZxid(this.#context.state.lastProcessedZxid);
-    link.mayHaveGap = !isSnapshot && this.#mayHaveGap(link);
-    link.durableZxid = isSnapshot ? link.syncedZxid : link.peerLastZxid;
+    const isAhead = link.peerLastZxid > link.syncedZxid;
+    link.mayHaveGap = (isAhead || !isSnapshot) && this.#mayHaveGap(link);
+    link.durableZxid = isAhead || isSnapshot ? link.syncedZxid : link.peerLastZxid;
   }
 
   /** Keeps what a learner has acknowledged, for its next connection. */
@@ -45,10 +46,16 @@ export class JavaLogs {
   }
 
   #mayHaveGap({ isJava, type, sid, peerLastZxid }: LearnerHandler): boolean {
-    const { ensemble, view } = this.#context;
+    const { ensemble, view, epochs, state } = this.#context;
     if (ensemble.repairJavaFollowers === false || !isJava || peerLastZxid <= 0) return false;
-    // The log of an observer sends no ACKs, so the end of a link does not stop it.
-    if (type === 'observer' && !view.isVoter(sid)) return false;
-    return this.#ends.get(sid) !== peerLastZxid;
+    // An uncommitted proposal of this leader reaches the tree only from the log, behind all others.
+    const isOfEpoch =
+      epochOf(peerLastZxid) === epochs.currentEpoch && counterOf(peerLastZxid) !== 0;
+    if (isOfEpoch && peerLastZxid > state.lastProcessedZxid) return false;
+    if (type === 'participant' || view.isVoter(sid)) return this.#ends.get(sid) !== peerLastZxid;
+    // The log of an observer sends no ACKs, so the end of a link does not stop it. But until the
+    // last reconfiguration, it may have been a follower.
+    const { version } = view.current.config;
+    return counterOf(asZxid(version)) !== 0 && peerLastZxid <= version;
   }
 }
