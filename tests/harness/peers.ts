@@ -22,6 +22,7 @@ export type PeerName =
   | 'krb5kdc'
   | 'kazoo-suite'
   | 'c-suite'
+  | 'gcc'
   | 'libzookeeper_mt'
   | 'keytool'
   | 'chromium'
@@ -104,6 +105,7 @@ const detectors: Record<PeerName, () => boolean> = {
     existsSync(zooKeeperSourcePath) &&
     ['cppunit', 'openssl', 'sasl'].every((name) => existsSync(`/usr/include/${name}`)) &&
     ['make', 'g++'].every((program) => runs(program, ['--version'])),
+  gcc: () => process.platform === 'linux' && runs('gcc', ['--version']),
   libzookeeper_mt: () =>
     existsSync('/usr/include/zookeeper/zookeeper.h') && runs('gcc', ['--version']),
   chromium: () => existsSync(chromiumPath),
