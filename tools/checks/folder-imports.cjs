@@ -134,7 +134,7 @@ const folders = {
     history: ['base', 'source', 'values', 'history/index'],
     store: ['base', 'source', 'authors'],
     restore: ['base', 'source', 'store'],
-    archiver: ['base', 'store'],
+    archiver: ['base', 'authors', 'source', 'store'],
   },
   tls: { base: [], x509: [], stores: ['base'], revocation: ['base', 'stores', 'x509'] },
   client: {

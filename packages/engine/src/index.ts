@@ -11,7 +11,7 @@ export { type AuthorSink, AuthorTracker, type SessionAuthor } from './audit/auth
 export type * from './authentication/authenticator.ts';
 export { identify } from './authentication/identify.ts';
 export * from './base/access-config.ts';
-export { adler32 } from './base/checksums.ts';
+export { adler32, crc32 } from './base/checksums.ts';
 export * from './base/ensemble-config.ts';
 export { LateTimer } from './base/late-timer.ts';
 export * from './base/limits.ts';
@@ -60,5 +60,6 @@ export type { SessionEphemerals } from './tree/memory/owned-nodes.ts';
 export { StatsTrack } from './tree/quotas/stats-track.ts';
 export { type NodeId, noNode, rootNode, Tree, ZnodeChange } from './tree/tree.ts';
 export type { TreeObserver } from './tree/tree-observer.ts';
+export { digestVersion } from './tree/znodes/digest.ts';
 export { NodeKind, nodeKindNames, nodeKindOf, ttlMsOf } from './tree/znodes/ephemeral-type.ts';
 export { type WatcherId, WatchTable } from './watches/watch-table.ts';

@@ -1,7 +1,7 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { follows, listLogs, listSnapshots, versionDirectory } from '@meerkat/engine';
-import { asZxid } from '@meerkat/protocol';
+import { linkBetween } from '@meerkat/archive';
+import { listLogs, listSnapshots, versionDirectory } from '@meerkat/engine';
 import type { AdminSettings } from '../base/admin-settings.ts';
 import { adminLimits } from '../base/limits.ts';
 import { type Block, LogFileIndex } from './log-file-index.ts';
@@ -25,21 +25,22 @@ export class LogChain {
   async *backwards(afterZxid: number, headZxid: number): AsyncGenerator<Link> {
     if (afterZxid >= headZxid) return;
     const directory = join(this.#settings.dataDir, versionDirectory);
-    const snapshots = listSnapshots(await listing(directory), directory).map(({ zxid }) => zxid);
+    const snapshots = listSnapshots(await listing(directory), directory);
     let nextZxid = headZxid + 1;
     let count = 0;
     for await (const block of this.#allBackwards(headZxid)) {
       // Servers sometimes log a transaction twice.
       if (block.firstZxid >= nextZxid) continue;
       const lastZxid = Math.min(block.lastZxid, nextZxid - 1);
-      if (!leadsTo(lastZxid, nextZxid, snapshots)) break;
+      if (linkBetween(lastZxid, nextZxid, { snapshots }) === 'gap') break;
       if (++count > adminLimits.logBlocksMax) return;
       nextZxid = block.firstZxid;
       yield { block: { ...block, lastZxid }, baseZxid: nextZxid - 1 };
       if (nextZxid - 1 <= afterZxid) return;
     }
-    const baseZxid = snapshots.findLast((zxid) => zxid < nextZxid);
-    if (baseZxid !== undefined && leadsTo(baseZxid, nextZxid, [])) yield { block: null, baseZxid };
+    const baseZxid = snapshots.findLast(({ zxid }) => zxid < nextZxid)?.zxid;
+    if (baseZxid === undefined || linkBetween(baseZxid, nextZxid, { snapshots }) === 'gap') return;
+    yield { block: null, baseZxid };
   }
 
   async *#allBackwards(headZxid: number): AsyncGenerator<Block> {
@@ -69,13 +70,6 @@ export interface Link {
   readonly block: Block | null;
   /** The links so far have every transaction after this zxid. */
   readonly baseZxid: number;
-}
-
-/** Zxids do not show a gap before a new epoch, but the snapshot that has bridged it does. */
-function leadsTo(zxid: number, nextZxid: number, snapshots: readonly number[]): boolean {
-  if (zxid + 1 === nextZxid) return true;
-  const isBridged = snapshots.some((snapshot) => snapshot > zxid && snapshot < nextZxid);
-  return follows(asZxid(zxid), asZxid(nextZxid)) && !isBridged;
 }
 
 async function listing(directory: string): Promise<{ list(): string[] }> {

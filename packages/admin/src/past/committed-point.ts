@@ -4,6 +4,7 @@ import { ApiError } from '../base/api-error.ts';
 import type { MainThread } from '../channel/main-thread.ts';
 import type { CommittedLog } from '../log/committed-log.ts';
 import type { LogHead } from '../queries/change-queries.ts';
+import type { Verification } from '../queries/past-queries.ts';
 
 /**
  * Finds the state at a zxid or time. Only an unbroken log from there up to the head proves that the
@@ -17,7 +18,8 @@ export async function committedPoint(
   point: Point,
 ): Promise<CommittedPoint> {
   const head = await log.settledHead();
-  const wanted = point.kind === 'zxid' ? point : await main.ask('pastPoint', point);
+  const wanted =
+    point.kind === 'zxid' ? { ...point, unverifiedZxid: null } : await main.ask('pastPoint', point);
   if (point.kind === 'zxid' && point.zxid > head.zxid) {
     const message = `The committed transactions of this member end at ${formatZxid(head.zxid)}.`;
     throw new ApiError('NOTFOUND', message, 'Choose an earlier zxid.');
@@ -25,7 +27,7 @@ export async function committedPoint(
   const zxid = Math.min(wanted.zxid, head.zxid);
   let oldestZxid = head.zxid;
   for await (const { baseZxid } of log.backwards(head, zxid)) oldestZxid = baseZxid;
-  if (oldestZxid <= zxid) return { head, zxid };
+  if (oldestZxid <= zxid) return { head, zxid, unverifiedZxid: wanted.unverifiedZxid };
   const oldest = formatZxid(oldestZxid);
   throw new ApiError(
     'TOOOLD',
@@ -36,7 +38,13 @@ export async function committedPoint(
 }
 
 /** A committed state, and the end of the log at the time of the request. */
-export interface CommittedPoint {
+export interface CommittedPoint extends Verification {
   readonly head: LogHead;
   readonly zxid: number;
+}
+
+/** Returns the field of an answer that depends on an unverified election, or no field. */
+export function unverifiedField(...parts: Verification[]): { unverifiedElection?: string } {
+  const zxid = Math.max(...parts.map(({ unverifiedZxid }) => unverifiedZxid ?? 0));
+  return zxid === 0 ? {} : { unverifiedElection: formatZxid(zxid) };
 }

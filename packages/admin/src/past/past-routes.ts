@@ -23,7 +23,7 @@ import type { Admin } from '../channel/admin.ts';
 import type { Api } from '../http/api.ts';
 import type { CommittedLog } from '../log/committed-log.ts';
 import { validPath } from '../znodes/znode-errors.ts';
-import { committedPoint } from './committed-point.ts';
+import { committedPoint, unverifiedField } from './committed-point.ts';
 import { PastTree } from './past-tree.ts';
 
 /** Adds `/past`, `/past/point` and `/past/znodes/{path}`. */
@@ -40,8 +40,9 @@ export function pastRoutes(api: Api, { main, settings }: Admin, log: CommittedLo
   );
   api.get('/past/point', { schema: schemas.point }, ({ visitor, query }) =>
     admitted(visitor, async () => {
-      const { head, zxid } = await committedPoint(main, log, pointOf(query.at));
-      return { zxid: formatZxid(zxid), time: (await log.find(head, zxid))?.timeMs ?? null };
+      const point = await committedPoint(main, log, pointOf(query.at));
+      const time = (await log.find(point.head, point.zxid))?.timeMs ?? null;
+      return { zxid: formatZxid(point.zxid), time, ...unverifiedField(point) };
     }),
   );
   api.get('/past/znodes/*', { schema: schemas.znode }, ({ visitor, query, params }) =>

@@ -11,7 +11,7 @@ import type { MainThread } from '../channel/main-thread.ts';
 import type { PastLevel } from '../queries/past-queries.ts';
 import { pageOf } from '../znodes/children-page.ts';
 import { found, unreadable } from '../znodes/znode-errors.ts';
-import type { CommittedPoint } from './committed-point.ts';
+import { type CommittedPoint, unverifiedField } from './committed-point.ts';
 
 /** Reads znodes as they were. An admitted visitor needs the same rights as for their changes. */
 export class PastTree {
@@ -41,6 +41,7 @@ export class PastTree {
         .map(maskedEntry)
         .map(({ id, perms }) => ({ ...id, permissions: formatPerms(perms) })),
       zxid: formatZxid(point.zxid),
+      ...unverifiedField(point, level),
     };
   }
 
@@ -55,7 +56,7 @@ export class PastTree {
     const level = await this.#readable(visitor, path, point);
     const names = level.names.split('/').slice(0, -1);
     const zxids = { pzxid: formatZxid(level.znode.pzxid), zxid: formatZxid(zxid) };
-    const page = { ...pageOf(path, names, query), ...zxids };
+    const page = { ...pageOf(path, names, query), ...zxids, ...unverifiedField(point, level) };
     if (!isSet(query.stat)) return page;
     const first = names.indexOf(page.children[0] ?? '');
     const znodes = page.children.map((name) => [joinPaths(path, `/${name}`), zxid] as const);

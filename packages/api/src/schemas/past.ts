@@ -3,6 +3,13 @@ import { Bound } from './changes.ts';
 import { HexId, nullable, Path, TimeMs } from './common.ts';
 import { AclEntry, ChildrenPage, Znode, ZnodeData, ZnodeQuery, ZnodeStat } from './znodes.ts';
 
+const unverifiedElection = Type.Optional(
+  Type.String({
+    description:
+      'The first zxid after an election that the answer crosses, if no digest shows that the log is complete before it',
+  }),
+);
+
 /** The answer to `GET /past`. */
 export const PastRange = Type.Object({
   since: nullable(TimeMs, 'The time of the oldest snapshot; null if there is none'),
@@ -16,6 +23,7 @@ export const PastPointQuery = Type.Object({ at: Bound });
 export const PastPoint = Type.Object({
   zxid: HexId,
   time: nullable(TimeMs, 'null if the log does not have this transaction'),
+  unverifiedElection,
 });
 export type PastPoint = Static<typeof PastPoint>;
 
@@ -34,6 +42,7 @@ export const FormerZnode = Type.Object({
   kind: Znode.properties.kind,
   acl: Type.Array(AclEntry),
   zxid: HexId,
+  unverifiedElection,
 });
 export type FormerZnode = Static<typeof FormerZnode>;
 
@@ -48,5 +57,6 @@ export type FormerChild = Static<typeof FormerChild>;
 export const FormerChildrenPage = Type.Object({
   ...ChildrenPage.properties,
   stats: Type.Optional(Type.Array(nullable(FormerChild, 'null if the child is unreadable'))),
+  unverifiedElection,
 });
 export type FormerChildrenPage = Static<typeof FormerChildrenPage>;

@@ -16,6 +16,8 @@ export interface ArchiverStatus {
   readonly updatedMs: number;
   /** The end of the backup; null while it is unknown. */
   readonly storedZxid: number | null;
+  /** The number of the line that has `storedZxid`. Earlier releases do not write it. */
+  readonly storedLine?: number | null;
   /**
    * The backup has reached the zxid that the member had at this time. Its age is counted from here,
    * so it does not grow while there are no writes. Null until that is known.
@@ -32,6 +34,7 @@ export const archiverStatusShape: Shape<ArchiverStatus> = {
   problem: field.orNull(field.text),
   updatedMs: field.natural,
   storedZxid: field.orNull(field.natural),
+  storedLine: field.optional(field.orNull(field.natural)),
   completeMs: field.orNull(field.natural),
   spoolBytes: field.natural,
   isSpoolFull: field.flag,

@@ -3,12 +3,13 @@ import { formatZxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import type { Chain } from '../store/chain.ts';
 import type { Line } from '../store/line.ts';
+import type { Stage } from '../store/line-source.ts';
 import type { Repository } from '../store/repository.ts';
 import type { LogPosition } from '../store/segment.ts';
 import { StoreError } from '../store/store-errors.ts';
 import type { ArchiverStatus } from './archiver-status.ts';
 import { AuthorCollector } from './author-collector.ts';
-import { hasStartedEmpty } from './empty-start.ts';
+import { HistoryGuard } from './history-guard.ts';
 import { type ArchivedMember, ForkError, type MemberProgress, shortLogsError } from './member.ts';
 import { type LogEnd, MemberLog } from './member-log.ts';
 import { storeSnapshot } from './member-snapshot.ts';
@@ -35,6 +36,8 @@ export class Archiver {
   #completeMs: number | null = null;
   /** The zxid at which the member's logs have last ended before its state. */
   #unwrittenAfter: number | null = null;
+  /** The last `MemberLog.unverifiedZxid` that a full backup follows. */
+  #coveredZxid = 0;
   #mayAppend = true;
 
   constructor(ports: ArchiverPorts) {
@@ -50,7 +53,7 @@ export class Archiver {
   async runRound(): Promise<ArchiverStatus> {
     try {
       const state = await this.#archive();
-      if (this.#target?.chain) await this.#target.authors.collect();
+      if (this.#stored !== null) await this.#target?.authors.collect(this.#stored.zxid);
       return this.#status(state, null);
     } catch (error) {
       const problem = problemOf(error);
@@ -76,18 +79,18 @@ export class Archiver {
     const newestZxid = (await target.line.fullBackups()).at(-1)?.zxid ?? -1;
     await storeSnapshot(member, target.line, newestZxid + 1, clock.wallMs());
     if ((await this.#catchUp(target)) === 'gap') throw this.#gapError();
-    await target.authors.collect();
+    await target.authors.collect(this.#stored?.zxid ?? 0);
     return target.line;
   }
 
   async #archive(): Promise<'archiving' | 'standby'> {
     const target = await this.#refresh();
-    const { line, chain } = target;
-    if (chain !== null) {
-      if (this.#mayAppend) await this.#drainSpool(line, chain);
-      await this.#findEnd(line, chain);
-    }
-    const { isLeader } = await this.#ask();
+    const { line, chain, guard } = target;
+    if (chain !== null && this.#mayAppend) await this.#drainSpool(target, chain);
+    const position = chain && (await this.#findEnd(line, chain));
+    const progress = await this.#ask(target);
+    if (chain && position) await guard.requireSameElections(chain, position.zxid, progress);
+    const { isLeader } = progress;
     const quietRoundsMin = isLeader ? patienceRounds.leader : patienceRounds.learner;
     if (!this.#mayAppend || this.#quietRounds < quietRoundsMin) return 'standby';
     const end = await this.#catchUp(target);
@@ -98,7 +101,18 @@ export class Archiver {
     }
     this.#gapRounds = 0;
     if (end === 'unwritten') this.#requireGrowingLogs();
+    await this.#coverElection(line);
     return 'archiving';
+  }
+
+  /** Stores the first snapshot after an unverified election, so that restores need not cross it. */
+  async #coverElection(line: Line): Promise<void> {
+    const { member, clock } = this.#ports;
+    const zxid = this.#log.unverifiedZxid;
+    if (zxid <= this.#coveredZxid) return;
+    const newest = (await line.fullBackups()).findLast((backup) => backup.zxid >= zxid);
+    if (newest ?? (await storeSnapshot(member, line, zxid, clock.wallMs())))
+      this.#coveredZxid = zxid;
   }
 
   /** A member may apply a transaction before it has logged it, but not for a whole interval. */
@@ -110,11 +124,12 @@ export class Archiver {
 
   /** Moves to the newest line and range. */
   async #refresh(): Promise<Target> {
-    const { member } = this.#ports;
+    const { member, stage } = this.#ports;
     const repository = await this.#ports.openRepository();
     const line = await repository.currentLine(this.#target?.line.number);
     if (line !== null) {
-      this.#target = { line, chain: null, authors: new AuthorCollector(member, line) };
+      const guard = new HistoryGuard(member, this.#log, { repository, line, stage });
+      this.#target = { line, chain: null, guard, authors: new AuthorCollector(member, line) };
       this.#stored = null;
       this.#awaited = null;
     }
@@ -131,19 +146,21 @@ export class Archiver {
   }
 
   /** Extends the chain until it has the zxid that the member has now. */
-  async #catchUp({ line, chain }: Target): Promise<LogEnd> {
+  async #catchUp(target: Target): Promise<LogEnd> {
+    const { line, chain, guard } = target;
     if (chain === null) return 'gap';
     let position = await this.#findEnd(line, chain);
     const timeMs = this.#ports.clock.wallMs();
-    const progress = await this.#ask();
+    const progress = await this.#ask(target);
     let segments = this.#log.segments(position, progress);
-    let next = segments.next();
+    let next = await segments.next();
     if (next.value === 'behind') throw behindError(position, progress);
     // A chain that has only its full backup has no last record to compare with the member's.
     if (!next.done && position.record === null) {
-      await this.#refuseEmptyStart(line, chain, position);
+      await guard.requireSameTree(chain, position.zxid, progress);
     }
-    for (; !next.done; next = segments.next()) {
+    if (this.#log.hasConfirmed(position)) await guard.recordId(progress);
+    for (; !next.done; next = await segments.next()) {
       if (await chain.append(next.value)) {
         this.#stored = { ...next.value.end, lineNumber: line.number };
       } else {
@@ -165,6 +182,14 @@ export class Archiver {
       this.#gapRounds = 0;
     }
     this.#stored = { ...end, lineNumber: line.number };
+    if (chain.hasShrunk) {
+      // The store may also have lost the start of the range, or notes about authors.
+      this.#target = null;
+      throw new ArchiveError(
+        `The store has lost its last segment, and now ends at ${formatZxid(end.zxid)}. The archiver ` +
+          'continues from there. Find out what removes objects from the store.',
+      );
+    }
     if (this.#awaited !== null && end.zxid >= this.#awaited.zxid) {
       this.#completeMs = this.#awaited.timeMs;
       this.#awaited = null;
@@ -172,9 +197,13 @@ export class Archiver {
     return end;
   }
 
-  async #ask(): Promise<MemberProgress> {
+  /**
+   * The files of a member that does not serve may be about to be replaced, so it is asked first.
+   */
+  async #ask({ guard }: Target): Promise<MemberProgress> {
     const timeMs = this.#ports.clock.wallMs();
     const progress = await this.#ports.member.ask();
+    await guard.requireSameId(progress);
     // A member behind the backup may have another history, of which nothing is stored.
     if (progress.zxid >= (this.#stored?.zxid ?? 0))
       this.#awaited ??= { zxid: progress.zxid, timeMs };
@@ -183,8 +212,10 @@ export class Archiver {
 
   async #beginRange(target: Target): Promise<void> {
     const { member, clock } = this.#ports;
-    const { line, chain } = target;
-    if (chain !== null) await this.#refuseEmptyStart(line, chain, await chain.end());
+    const { line, chain, guard } = target;
+    const progress = await this.#ask(target);
+    if (chain === null) await guard.recordId(progress);
+    else await guard.requireSameTree(chain, (await chain.end()).zxid, progress);
     const zxidMin = chain === null ? 0 : Math.max(chain.baseZxid + 1, (await chain.end()).zxid);
     const backup = await storeSnapshot(member, line, zxidMin, clock.wallMs());
     if (backup === null) {
@@ -193,21 +224,20 @@ export class Archiver {
           `${formatZxid(zxidMin)} on. Check the files with \`meerkat doctor\`.`,
       );
     }
-    if (await line.beginRange((chain?.number ?? 0) + 1, backup)) this.#stored = null;
+    const number = (chain?.number ?? 0) + 1;
+    if (await line.beginRange(number, backup)) {
+      this.#stored = null;
+      guard.onOwnRange(number, backup.zxid);
+    }
     await moveToNewestChain(target);
   }
 
-  async #refuseEmptyStart(line: Line, chain: Chain, end: LogPosition): Promise<void> {
-    if (await hasStartedEmpty(this.#ports.member, line, chain, end.zxid)) {
-      throw new ForkError(end.zxid, true);
-    }
-  }
-
-  /** The spool was filled without the store, so it has not been checked for an empty start. */
-  async #drainSpool(line: Line, chain: Chain): Promise<void> {
+  /** The spool was filled without the store, so it has not been compared with the full backup. */
+  async #drainSpool(target: Target, chain: Chain): Promise<void> {
+    const { line, guard } = target;
     const { spool } = this.#ports;
     const end = (spool?.sizeBytes ?? 0) > 0 ? await chain.end() : null;
-    if (end?.record === null) await this.#refuseEmptyStart(line, chain, end);
+    if (end?.record === null) await guard.requireSameTree(chain, end.zxid, await this.#ask(target));
     await spool?.drain(line.number, chain);
   }
 
@@ -215,7 +245,9 @@ export class Archiver {
     const { spool, member } = this.#ports;
     const position = (await spool?.end()) ?? this.#stored;
     if (position === null || !this.#mayAppend) return;
-    await spool?.fill(position.lineNumber, this.#log.segments(position, await member.ask()));
+    const progress = await member.ask();
+    this.#target?.guard.requireKnownId(progress);
+    await spool?.fill(position.lineNumber, this.#log.segments(position, progress));
   }
 
   #gapError(): ArchiveError {
@@ -232,6 +264,7 @@ export class Archiver {
       problem,
       updatedMs: clock.wallMs(),
       storedZxid: this.#stored?.zxid ?? null,
+      storedLine: this.#stored?.lineNumber ?? null,
       completeMs: this.#completeMs,
       spoolBytes: spool?.sizeBytes ?? 0,
       isSpoolFull: state === 'spooling' && (spool?.isFull ?? true),
@@ -246,11 +279,14 @@ export interface ArchiverPorts {
   /** Called in each round, so that a store that was unmounted or replaced gets no objects. */
   openRepository(): Promise<Repository>;
   readonly spool?: Spool;
+  /** Keeps a full backup while it is compared with the member. Default: in memory. */
+  readonly stage?: Stage;
 }
 
 interface Target {
   readonly line: Line;
   readonly authors: AuthorCollector;
+  readonly guard: HistoryGuard;
   chain: Chain | null;
 }
 

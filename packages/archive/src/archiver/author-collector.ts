@@ -1,7 +1,9 @@
 import { authorSpanOf } from '@meerkat/engine';
+import { parseAuthorNotes } from '../authors/author-notes.ts';
 import { backupLimits } from '../base/limits.ts';
+import { concatenate } from '../store/chunks.ts';
 import type { Line } from '../store/line.ts';
-import { authorPieceKey, listAuthorPieces } from '../store/stored-authors.ts';
+import { authorPieceKey, listAuthorPieces, storedMark } from '../store/stored-authors.ts';
 import type { ArchivedMember } from './member.ts';
 
 /** Copies the notes that a member has made as a leader into a line. */
@@ -16,8 +18,8 @@ export class AuthorCollector {
     this.#line = line;
   }
 
-  /** Stores the complete lines that are new. */
-  async collect(): Promise<void> {
+  /** Stores the complete lines that are new, up to the last stored transaction. */
+  async collect(storedZxid: number): Promise<void> {
     const { disk, folders, id } = this.#member;
     const storedBytes = new Map<string, number>();
     let firstZxid: number | undefined;
@@ -34,24 +36,43 @@ export class AuthorCollector {
           offset = Math.max(offset, endOffset);
         }
       }
-      storedBytes.set(name, await this.#copy(`${folders.history}/${name}`, spanZxid, offset));
+      const path = `${folders.history}/${name}`;
+      storedBytes.set(name, await this.#copy(path, spanZxid, offset, storedZxid));
     }
     this.#storedBytes = storedBytes;
   }
 
-  async #copy(path: string, spanZxid: number, fromOffset: number): Promise<number> {
+  async #copy(
+    path: string,
+    spanZxid: number,
+    fromOffset: number,
+    storedZxid: number,
+  ): Promise<number> {
     const { disk, id } = this.#member;
     let offset = fromOffset;
     for (const sizeBytes = disk.sizeBytes(path); offset < sizeBytes; ) {
       const length = Math.min(sizeBytes - offset, backupLimits.segmentBytesMax);
       const bytes = disk.readRange(path, offset, length);
-      const lines = bytes.subarray(0, bytes.lastIndexOf(newline) + 1);
+      const lines = linesThrough(bytes, storedZxid);
       if (lines.length === 0) break;
       offset += lines.length;
-      await this.#line.objects.put(authorPieceKey(this.#line, { id, spanZxid }, offset), lines);
+      const key = authorPieceKey(this.#line, { id, spanZxid }, offset);
+      await this.#line.objects.put(key, concatenate([lines, storedMark(storedZxid)]));
     }
     return offset;
   }
 }
 
 const newline = 0x0a;
+
+/** Leaves out an incomplete line, and the notes about later transactions at the end. */
+function linesThrough(bytes: Uint8Array, throughZxid: number): Uint8Array {
+  let end = bytes.lastIndexOf(newline) + 1;
+  while (end > 0) {
+    const start = bytes.subarray(0, end - 1).lastIndexOf(newline) + 1;
+    const [note] = parseAuthorNotes(bytes.subarray(start, end));
+    if (note === undefined || note.zxid <= throughZxid) break;
+    end = start;
+  }
+  return bytes.subarray(0, end);
+}

@@ -1,5 +1,6 @@
 /**
- * Recognizes an ensemble that has started with an empty tree and has passed the zxid of its backup.
+ * Recognizes an ensemble that has started with an empty tree and has passed the zxid of its backup,
+ * if the member or the line has no history id.
  *
  * The names of its files prove nothing: a wiped member of a healthy ensemble also has `snapshot.0`,
  * a later snapshot, and no old log. The create counter of the root does. If the member's counter
@@ -17,23 +18,23 @@ import type { FullBackup } from '../store/documents.ts';
 import type { Line } from '../store/line.ts';
 import { segmentReader } from '../store/segment.ts';
 import type { ArchivedMember } from './member.ts';
-import { MemberLog } from './member-log.ts';
 
-/** Whether the member's history had no znode at the end of a chain, although the chain has one. */
+/**
+ * Whether the member's history had no znode at the end of a chain, although the chain has one.
+ *
+ * @param isCurrent whether the member's files at a zxid are not from a replaced history
+ */
 export async function hasStartedEmpty(
   member: ArchivedMember,
   line: Line,
   chain: Chain,
   endZxid: Zxid,
+  isCurrent: (zxid: Zxid) => boolean,
 ): Promise<boolean> {
-  const progress = await member.ask();
-  // A member keeps the files of a history that a snapshot from its leader has replaced.
-  const isCurrent = (zxid: Zxid | null) =>
-    zxid !== null &&
-    zxid <= progress.zxid &&
-    new MemberLog(member).walk({ zxid, record: null }, progress, () => true) !== 'gap';
-  const wasEmpty =
-    isCurrent(proofInSnapshot(member, endZxid)) || isCurrent(proofInLog(member, endZxid));
+  const wasEmpty = [proofInSnapshot, proofInLog].some((find) => {
+    const zxid = find(member, endZxid);
+    return zxid !== null && isCurrent(zxid);
+  });
   return wasEmpty && (await hasStoredZnode(line, chain, endZxid));
 }
 

@@ -1,12 +1,16 @@
-import { follows, LogFileReader, type LogSource, listLogs, listSnapshots } from '@meerkat/engine';
-import { counterOf, epochOf, JuteWriter, type Zxid } from '@meerkat/protocol';
+import { LogFileReader, type LogSource, listLogs, listSnapshots } from '@meerkat/engine';
+import { counterOf, epochOf, JuteWriter, makeZxid, type Zxid } from '@meerkat/protocol';
+import { type Election, type LinkEvidence, linkBetween } from '../base/gaps.ts';
 import { backupLimits } from '../base/limits.ts';
 import { hidesRecords } from '../base/log-end.ts';
+import { checkElection } from '../source/elections.ts';
+import type { Source } from '../source/source.ts';
 import { type LogPosition, type Segment, SegmentBuilder } from '../store/segment.ts';
 import {
   type ArchivedMember,
-  ForkError,
+  forkAt,
   type MemberProgress,
+  memberSource,
   requireSameRecord,
 } from './member.ts';
 
@@ -22,6 +26,9 @@ import {
 export class MemberLog {
   readonly #member: ArchivedMember;
   readonly #files: LogSource;
+  readonly #source: Source;
+  #unverifiedZxid = 0;
+  #compared: LogPosition['record'] = null;
   #writer: JuteWriter | undefined;
   /** A record that was read before, to spare a search from the start of its file. */
   #bookmark: Bookmark | null = null;
@@ -29,17 +36,35 @@ export class MemberLog {
   constructor(member: ArchivedMember) {
     this.#member = member;
     this.#files = withSmallReads(member.disk);
+    this.#source = memberSource(member);
+  }
+
+  /** The first zxid after the last election that neither digests nor the member have confirmed. */
+  get unverifiedZxid(): number {
+    return this.#unverifiedZxid;
+  }
+
+  /** Whether the last comparison has found the transaction of this position in the logs. */
+  hasConfirmed({ record }: LogPosition): boolean {
+    return record !== null && record === this.#compared;
+  }
+
+  /** Whether the logs lead from a zxid to the member's, so that its files are not outdated. */
+  isCurrent(zxid: Zxid, progress: MemberProgress): boolean {
+    return (
+      zxid <= progress.zxid && this.walk({ zxid, record: null }, progress, () => true) !== 'gap'
+    );
   }
 
   /**
    * Yields the committed transactions after a position, and returns why there are no more. The
    * `bytes` of a segment are valid until the next one is read.
    */
-  *segments(after: LogPosition, progress: MemberProgress): Generator<Segment, LogEnd> {
+  async *segments(after: LogPosition, progress: MemberProgress): AsyncGenerator<Segment, LogEnd> {
     if (progress.zxid < after.zxid) return 'behind';
-    const epoch = epochOf(progress.zxid);
-    const isEarlier = ({ zxid }: { zxid: Zxid }) => epochOf(zxid) < epoch;
-    if (isEarlier(after) && this.walk(after, progress, isEarlier) === 'gap') return 'gap';
+    if (epochOf(after.zxid) < epochOf(progress.zxid) && (await this.#hasGap(after, progress))) {
+      return 'gap';
+    }
     this.#writer ??= new JuteWriter(backupLimits.segmentBytesMax + backupLimits.chunkBytes);
     for (let position = after; ; ) {
       const builder = new SegmentBuilder(position.zxid, this.#writer);
@@ -74,11 +99,12 @@ export class MemberLog {
         if (last !== null && zxid <= last) continue;
         if (zxid === after.zxid) {
           requireSameRecord(after, reader.bytes.subarray(reader.start, reader.end));
+          this.#compared = after.record;
           this.#mark(path, reader);
         } else if (zxid > after.zxid) {
           if (last === progress.zxid) return 'complete';
           if (last === null || !this.#isNext(last, zxid, progress, ended)) return 'gap';
-          if (last < after.zxid) throw new ForkError(after.zxid);
+          if (last < after.zxid) throw forkAt(after.zxid);
           if (zxid > progress.zxid) return 'complete';
           const isStopped = !visit(reader);
           if (isStopped || zxid === progress.zxid) this.#mark(path, reader);
@@ -90,9 +116,35 @@ export class MemberLog {
       ended.push({ path, reader });
     }
     if (last === progress.zxid || after.zxid === progress.zxid) return 'complete';
-    if (last === null || !this.#isUnbroken(last, progress.zxid + 1, progress)) return 'gap';
+    if (last === null) return 'gap';
+    // The transactions that are not logged yet begin with this one, or with the one after `last`.
+    const firstZxid = makeZxid(epochOf(progress.zxid), 1);
+    const evidence = this.#evidence(progress);
+    const isBridged = evidence.snapshots.some(
+      ({ zxid }) => zxid > Math.max(last, firstZxid - 1) && zxid <= progress.zxid,
+    );
+    if (isBridged || linkBetween(last, firstZxid, evidence) === 'gap') return 'gap';
     if (counterOf(progress.zxid) !== 0 || last < after.zxid) return 'unwritten';
     return ended.some((log) => this.#hidesRecords(log)) ? 'gap' : 'complete';
+  }
+
+  /** Looks for a gap on the way to the member's epoch, also for one that an election hides. */
+  async #hasGap(after: LogPosition, progress: MemberProgress): Promise<boolean> {
+    const elections: Election[] = [];
+    let lastZxid = after.zxid;
+    const end = this.walk(after, progress, ({ zxid }) => {
+      if (zxid !== lastZxid + 1) elections.push({ lastZxid, firstZxid: zxid });
+      lastZxid = zxid;
+      return epochOf(zxid) < epochOf(progress.zxid);
+    });
+    if (end === 'gap') return true;
+    for (const election of elections) {
+      const result = await checkElection(this.#source, election);
+      if (result === 'gap') return true;
+      if (result === 'proved' || (progress.unbrokenFrom ?? Infinity) <= election.lastZxid) continue;
+      this.#unverifiedZxid = Math.max(this.#unverifiedZxid, election.firstZxid);
+    }
+    return false;
   }
 
   /** @param ended the logs that have ended since `last` */
@@ -100,24 +152,16 @@ export class MemberLog {
     if (next === last + 1) return true;
     const isDamaged = (log: OpenLog) =>
       (log.reader.ending !== 'clean' && log.reader.ending !== 'empty') || this.#hidesRecords(log);
-    return follows(last, next) && !ended.some(isDamaged) && this.#isUnbroken(last, next, progress);
+    return linkBetween(last, next, this.#evidence(progress)) !== 'gap' && !ended.some(isDamaged);
   }
 
   #hidesRecords({ path, reader }: OpenLog): boolean {
     return hidesRecords(this.#member.disk, path, reader);
   }
 
-  /**
-   * Zxids do not show a gap before a new epoch, but the snapshot that has bridged it does. A purge
-   * removes the oldest snapshots first, so it has not removed that one while an older one exists.
-   */
-  #isUnbroken(last: Zxid, next: number, { unbrokenFrom }: MemberProgress): boolean {
+  #evidence({ unbrokenFrom }: MemberProgress): LinkEvidence {
     const { disk, folders } = this.#member;
-    const newest = listSnapshots(disk, folders.snapshots).findLast(({ zxid }) => zxid < next);
-    if (newest !== undefined && newest.zxid <= last) return true;
-    // A snapshot at the start of an epoch may be the member's own.
-    const provesGap = newest !== undefined && counterOf(newest.zxid) !== 0;
-    return !provesGap && unbrokenFrom !== null && unbrokenFrom <= last;
+    return { snapshots: listSnapshots(disk, folders.snapshots), unbrokenFrom };
   }
 
   *#readers(fromZxid: Zxid): Generator<OpenLog> {

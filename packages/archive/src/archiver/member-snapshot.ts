@@ -10,13 +10,15 @@ import { counterOf, formatLong, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import { archiveLimits, backupLimits } from '../base/limits.ts';
 import { readAclList } from '../base/transaction.ts';
+import { contradictsLog } from '../source/digests.ts';
 import type { FullBackup } from '../store/documents.ts';
 import type { Line } from '../store/line.ts';
-import type { ArchivedMember, MemberProgress } from './member.ts';
+import { type ArchivedMember, type MemberProgress, memberSource } from './member.ts';
 import { MemberLog } from './member-log.ts';
 
 /**
- * Stores the member's newest snapshot that is valid and has only committed transactions.
+ * Stores the member's newest snapshot that is valid, agrees with the digest in its log, and has
+ * only committed transactions.
  *
  * @returns null if there is none from `zxidMin` on
  */
@@ -32,7 +34,7 @@ export async function storeSnapshot(
     const loaded = readSnapshot(member.disk, file, discardingTarget, archiveLimits.itemBytesMax);
     if ('reason' in loaded) continue;
     const coveredZxid = committedEnd(member, loaded, await member.ask());
-    if (coveredZxid === null) continue;
+    if (coveredZxid === null || (await contradictsLog(memberSource(member), loaded))) continue;
     const { zxid, digest: own } = loaded;
     const digest = own?.zxid === coveredZxid ? formatLong(own.digestHi, own.digestLo) : null;
     const facts = { zxid, coveredZxid, digest, drilled: false, createdMs };

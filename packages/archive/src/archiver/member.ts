@@ -1,6 +1,8 @@
 import type { Disk, LogSource } from '@meerkat/engine';
 import { formatZxid, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
+import { folderSource, type SourceDisk } from '../source/folder-source.ts';
+import type { Source } from '../source/source.ts';
 import { startsWith } from '../store/chunks.ts';
 import type { LogPosition } from '../store/segment.ts';
 
@@ -8,7 +10,7 @@ import type { LogPosition } from '../store/segment.ts';
 export interface ArchivedMember {
   /** Its `myid`; 0 for a standalone server. */
   readonly id: string;
-  readonly disk: LogSource & Pick<Disk, 'list'>;
+  readonly disk: LogSource & Pick<Disk, 'list'> & Partial<Pick<Disk, 'modifiedMs'>>;
   readonly folders: { readonly snapshots: string; readonly logs: string; readonly history: string };
   /** @throws ArchiveError unless the server is standalone or has a leader */
   ask(): Promise<MemberProgress>;
@@ -21,21 +23,48 @@ export interface MemberProgress {
   readonly zxid: Zxid;
   /** Its logs have no gap after this zxid; null if it does not say. */
   readonly unbrokenFrom: number | null;
+  /** Absent for a Java server. */
+  readonly history?: MemberHistory;
+}
+
+/** The history id in the files of a member, and the one that it had before a restore. */
+export interface MemberHistory {
+  readonly id: string | null;
+  readonly formerId: string | null;
 }
 
 /** The history of a member contradicts the stored one. */
 export class ForkError extends ArchiveError {
-  /** @param hasStartedEmpty whether the member's history is known to begin after `zxid` */
-  constructor(zxid: Zxid, hasStartedEmpty = false) {
-    const cause = hasStartedEmpty
-      ? 'The ensemble has started with an empty tree. To get the old one back, see docs/worst-night.md.'
-      : 'The member has lost writes (forceSync=no), or has other files.';
+  /** @param finding whole sentences, which the remedy follows */
+  constructor(finding: string) {
     super(
-      `The history has forked: the backup ends with a transaction ${formatZxid(zxid)} that is not ` +
-        `in this member's history. ${cause} ` +
-        'If its state is the right one, continue with `meerkat backup init --new-line`.',
+      `${finding} If the member's state is the right one for this store, continue with ` +
+        '`meerkat backup init --new-line`.',
     );
   }
+}
+
+/** @param hasStartedEmpty whether the member's history is known to begin after `zxid` */
+export function forkAt(zxid: Zxid, hasStartedEmpty = false): ForkError {
+  const cause = hasStartedEmpty
+    ? 'The ensemble has started with an empty tree. To get the old one back, see docs/worst-night.md.'
+    : 'The member has lost writes (forceSync=no), or has other files.';
+  return new ForkError(
+    `The history has forked: the backup has a transaction ${formatZxid(zxid)} that is not in ` +
+      `this member's history. ${cause}`,
+  );
+}
+
+/** Returns the files of a member. Without their times, a snapshot may be of any age. */
+export function memberSource({ disk, folders }: ArchivedMember): Source {
+  const files: SourceDisk = {
+    list: (folder) => disk.list(folder),
+    sizeBytes: (path) => disk.sizeBytes(path),
+    readRange: (path, position, length) => disk.readRange(path, position, length),
+    openForReading: (path, compression) => disk.openForReading(path, compression),
+    modifiedMs: (path) => disk.modifiedMs?.(path) ?? Infinity,
+  };
+  return folderSource(files, folders);
 }
 
 /**
@@ -45,7 +74,7 @@ export class ForkError extends ArchiveError {
  */
 export function requireSameRecord({ zxid, record }: LogPosition, own: Uint8Array): void {
   if (record === null || startsWith(own, record) || startsWith(record, own)) return;
-  throw new ForkError(zxid);
+  throw forkAt(zxid);
 }
 
 /** Returns the error for logs that do not reach the last transaction of their member. */

@@ -41,9 +41,9 @@ export class Spool {
   }
 
   /** Adds segments until the spool is full. */
-  async fill(lineNumber: number, segments: Iterable<Segment>): Promise<void> {
+  async fill(lineNumber: number, segments: AsyncIterable<Segment>): Promise<void> {
     if (this.isFull) return;
-    for (const { firstZxid, bytes } of segments) {
+    for await (const { firstZxid, bytes } of segments) {
       await this.#objects.put(`${numberName(lineNumber)}.${zxidName(firstZxid)}.gz`, bytes);
       if (this.isFull) return;
     }

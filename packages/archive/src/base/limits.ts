@@ -54,6 +54,8 @@ export const backupLimits = {
   fetchesMax: 20,
   /** Size of the parts in which a member's files are read. */
   chunkBytes: 65_536,
+  /** Number of znodes whose creation is compared with the store, for a member without an id. */
+  comparedZnodesMax: 1000,
   /** The spool does not grow while its disk has less free space. */
   spoolDiskFreeBytesMin: 1_000_000_000,
 } as const;

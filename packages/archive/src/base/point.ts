@@ -12,3 +12,9 @@ export interface Stamp {
   /** Time on the leader, ms since 1970. */
   readonly timeMs: number;
 }
+
+/** Whether a transaction is at or before a point. */
+export function includes(point: Point, { zxid, timeMs }: Stamp): boolean {
+  if (point.kind === 'latest') return true;
+  return point.kind === 'zxid' ? zxid <= point.zxid : timeMs <= point.timeMs;
+}

@@ -1,4 +1,11 @@
-import { hasPathList, type TransactionCode, unknownTransaction } from '@meerkat/engine';
+import {
+  digestVersion,
+  hasPathList,
+  type TransactionCode,
+  transactionBytesMin,
+  typeIn,
+  unknownTransaction,
+} from '@meerkat/engine';
 import {
   type Acl,
   asZxid,
@@ -10,6 +17,7 @@ import {
 } from '@meerkat/protocol';
 import type { Stamp } from './point.ts';
 import type { Lifetime } from './znode.ts';
+import { joinDigest } from './znode-digest.ts';
 
 /** A transaction of the log. */
 export interface Transaction extends Stamp {
@@ -71,6 +79,30 @@ export function decodeTransaction(bytes: Uint8Array, start: number, end: number)
   const timeMs = reader.readSafeLong();
   const type = reader.readInt() as TransactionCode;
   return { zxid, timeMs, session, cxid, type, changes: readChanges(type, reader, session) };
+}
+
+/** Returns the digest of the leader's tree after a transaction; null if the record has none. */
+export function decodeDigest(record: Uint8Array): bigint | null {
+  const reader = new JuteReader(record, transactionBytesMin, record.length);
+  const type = typeIn(record, 0) as TransactionCode;
+  if (type === OpCode.multi) {
+    for (let left = reader.readVectorCount(8); left > 0; left--) {
+      reader.readInt();
+      reader.skipBuffer();
+    }
+  } else readChanges(type, reader, '');
+  if (type === OpCode.check) reader.skipBuffer();
+  if (type === OpCode.check || type === OpCode.createSession || type === OpCode.error) {
+    reader.readInt();
+  }
+  const hasDigest = reader.remaining >= 12 && reader.readInt() === digestVersion;
+  return hasDigest ? joinDigest(reader.readInt(), reader.readInt()) : null;
+}
+
+/** Whether a record is a closeSession that does not list the ephemerals that it deletes. */
+export function hasUnlistedChanges(record: Uint8Array): boolean {
+  const reader = new JuteReader(record, transactionBytesMin, record.length);
+  return typeIn(record, 0) === OpCode.closeSession && !hasPathList(reader);
 }
 
 /** Reads a vector of ACL entries. */

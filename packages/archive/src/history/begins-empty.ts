@@ -1,5 +1,5 @@
-import { follows } from '@meerkat/engine';
-import { asZxid, counterOf } from '@meerkat/protocol';
+import { counterOf } from '@meerkat/protocol';
+import { linkBetween } from '../base/gaps.ts';
 import { archiveLimits } from '../base/limits.ts';
 import { readRootCreations } from '../base/root-creations.ts';
 import type { Source } from '../source/source.ts';
@@ -11,7 +11,7 @@ import type { Source } from '../source/source.ts';
 export async function beginsEmpty(source: Source, firstZxid: number): Promise<boolean> {
   const snapshot = (await source.snapshots()).findLast(({ zxid }) => zxid < firstZxid);
   if (snapshot === undefined || counterOf(snapshot.zxid) !== 0) return false;
-  if (!follows(snapshot.zxid, asZxid(firstZxid))) return false;
+  if (linkBetween(snapshot.zxid, firstZxid, { snapshots: [snapshot] }) === 'gap') return false;
   const file = await snapshot.open();
   if (file.sizeBytes(snapshot.path) > archiveLimits.emptySnapshotBytesMax) return false;
   return readRootCreations(file, snapshot)?.count === 0;

@@ -24,9 +24,11 @@ export async function dataBefore(
   const query = { paths: selectPaths(missing), afterZxid, throughZxid: zxid, newestFirst: true };
   for await (const result of search.find(query)) {
     if (isGap(result)) {
-      snapshots = snapshots.filter(
-        (file) => file.zxid > result.afterZxid && search.isUnbroken(file.zxid, result.beforeZxid),
-      );
+      const kept = [];
+      for (const file of snapshots.filter((each) => each.zxid > result.afterZxid)) {
+        if (await search.leadsTo(file.zxid, result.beforeZxid)) kept.push(file);
+      }
+      snapshots = kept;
       break;
     }
     for (const change of result.zxid < zxid ? result.changes.toReversed() : []) {

@@ -1,6 +1,5 @@
-import type { Zxid } from '@meerkat/protocol';
-import { openLogs } from '../source/read-records.ts';
-import type { Source, SourceLog } from '../source/source.ts';
+import { recordAt } from '../source/read-records.ts';
+import type { Source } from '../source/source.ts';
 import { firstDifference } from '../values/value-text.ts';
 
 /**
@@ -26,13 +25,4 @@ export async function extendSource(local: Source, store: Source): Promise<Source
     logs: async () => [...olderLogs, ...localLogs],
     snapshots: async () => [...olderSnapshots, ...snapshots],
   };
-}
-
-async function recordAt(logs: readonly SourceLog[], zxid: Zxid): Promise<Uint8Array | null> {
-  for await (const { reader } of openLogs(logs.filter((log) => log.zxid <= zxid).slice(-1))) {
-    while (reader.next()) {
-      if (reader.zxid === zxid) return reader.bytes.slice(reader.start, reader.end);
-    }
-  }
-  return null;
 }

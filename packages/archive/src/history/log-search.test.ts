@@ -77,6 +77,9 @@ test('the index of a log that was continued, truncated or replaced is not used',
 test('missing transactions are reported as gaps, and repeated ones appear once', async () => {
   const disk = directoryOf([3, 4, 4, 7, 8], [8, epoch + 1], [2 * epoch + 1]);
   disk.files.set('data/version-2/snapshot.200000000', new Uint8Array());
+  // The snapshot that stands for the end of the first epoch may have been purged.
+  assert.deepEqual(await find(disk, { afterZxid: 8, throughZxid: epoch }), [[8, epoch + 1]]);
+  disk.files.set('data/version-2/snapshot.2', new Uint8Array());
   const all = [[0, 3], 3, 4, [4, 7], 7, 8, epoch + 1, [epoch + 1, 2 * epoch + 1], 2 * epoch + 1];
   assert.deepEqual(await find(disk), all);
   assert.deepEqual(await find(disk, { newestFirst: true }), all.toReversed());

@@ -1,7 +1,9 @@
-import { follows, type LogSource, logsFrom } from '@meerkat/engine';
+import { type LogSource, logsFrom } from '@meerkat/engine';
 import { asZxid } from '@meerkat/protocol';
+import { type Election, type LogLink, linkBetween } from '../base/gaps.ts';
 import { archiveLimits } from '../base/limits.ts';
 import type { Transaction } from '../base/transaction.ts';
+import { checkElection } from '../source/elections.ts';
 import { openAhead } from '../source/read-records.ts';
 import type { Source, SourceLog, SourceSnapshot } from '../source/source.ts';
 import type { IndexFolder } from './index/index-folder.ts';
@@ -13,7 +15,7 @@ export class LogSearch {
   readonly snapshots: readonly SourceSnapshot[];
   readonly #logs: readonly SourceLog[];
   readonly #successors: ReadonlyMap<SourceLog, SourceLog | undefined>;
-  readonly #readAhead: number | undefined;
+  readonly #source: Source;
   readonly #indexes: IndexFolder | undefined;
   /** In the order of their last use. */
   readonly #recent = new Map<SourceLog, IndexedLog>();
@@ -22,19 +24,24 @@ export class LogSearch {
   static async open(source: Source, indexes?: IndexFolder): Promise<LogSearch> {
     const [snapshots, logs] = [await source.snapshots(), await source.logs()];
     indexes?.keepOnly(logs);
-    return new LogSearch(snapshots, logs, source.readAhead, indexes);
+    return new LogSearch(
+      { ...source, snapshots: async () => snapshots, logs: async () => logs },
+      snapshots,
+      logs,
+      indexes,
+    );
   }
 
   private constructor(
+    source: Source,
     snapshots: readonly SourceSnapshot[],
     logs: readonly SourceLog[],
-    readAhead: number | undefined,
     indexes: IndexFolder | undefined,
   ) {
     this.snapshots = snapshots;
     this.#logs = logs;
     this.#successors = new Map(logs.map((log, at) => [log, logs[at + 1]]));
-    this.#readAhead = readAhead;
+    this.#source = source;
     this.#indexes = indexes;
   }
 
@@ -51,7 +58,7 @@ export class LogSearch {
     const logs = logsFrom(this.#logs, asZxid(afterZxid)).filter(
       (log) => log.zxid <= throughZxid || log === this.#logs[0],
     );
-    for await (const { log, file } of openAhead(ordered(logs), this.#readAhead)) {
+    for await (const { log, file } of openAhead(ordered(logs), this.#source.readAhead)) {
       const indexed = this.#indexed(log, file);
       for (const place of ordered([...this.#places(log, indexed, paths)])) {
         if ('record' in place) {
@@ -59,8 +66,10 @@ export class LogSearch {
           const whole = indexed.read(place.record, place.zxid);
           yield { ...whole, changes: whole.changes.filter(({ path }) => paths.has(path)) };
         } else if (place.afterZxid < throughZxid && place.beforeZxid > afterZxid + 1) {
-          if (place.damage) throw place.damage;
-          yield place;
+          const { damage, isElection, ...gap } = place;
+          if (damage) throw damage;
+          const election = { lastZxid: gap.afterZxid, firstZxid: gap.beforeZxid };
+          if (!isElection || (await this.#hidesGap(election))) yield gap;
         }
       }
     }
@@ -83,16 +92,22 @@ export class LogSearch {
     return oldest === undefined ? zxid : oldest.zxid - 1;
   }
 
-  /**
-   * Whether no transaction can be missing between two zxids. The start of an epoch fits every
-   * earlier zxid, but a snapshot between the two may have come from a leader in place of a log.
-   */
-  isUnbroken(afterZxid: number, beforeZxid: number): boolean {
-    if (beforeZxid <= afterZxid + 1) return true;
-    return (
-      follows(asZxid(afterZxid), asZxid(beforeZxid)) &&
-      !this.snapshots.some(({ zxid }) => zxid > afterZxid && zxid < beforeZxid)
-    );
+  /** Whether no transaction is missing between a snapshot and a transaction. */
+  async leadsTo(lastZxid: number, firstZxid: number): Promise<boolean> {
+    const link = this.#link(lastZxid, firstZxid);
+    if (link !== 'election') return link === 'consecutive';
+    return !(await this.#hidesGap({ lastZxid, firstZxid }));
+  }
+
+  #link(afterZxid: number, beforeZxid: number): LogLink {
+    const previousZxid = this.#logs.findLast(({ zxid }) => zxid <= beforeZxid)?.previousZxid;
+    return linkBetween(afterZxid, beforeZxid, { snapshots: this.snapshots, previousZxid });
+  }
+
+  async #hidesGap(election: Election): Promise<boolean> {
+    const result = await checkElection(this.#source, election);
+    if (result === 'unverified') this.#source.onUnverified?.(election);
+    return result === 'gap';
   }
 
   /** Yields the selected records of a log, and the gaps up to the next log, oldest first. */
@@ -104,7 +119,7 @@ export class LogSearch {
     let afterZxid = log === this.#logs[0] ? 0 : log.zxid - 1;
     for (const { firstRecord, firstZxid, lastZxid } of runs) {
       if (firstZxid >= endZxid) break;
-      if (!this.isUnbroken(afterZxid, firstZxid)) yield { afterZxid, beforeZxid: firstZxid };
+      if (firstZxid > afterZxid + 1) yield this.#step(afterZxid, firstZxid);
       afterZxid = Math.min(lastZxid, endZxid - 1);
       for (const record of records) {
         const zxid = firstZxid + record - firstRecord;
@@ -112,13 +127,12 @@ export class LogSearch {
       }
     }
     if (afterZxid + 1 >= endZxid) return;
-    const gap = { afterZxid, beforeZxid: endZxid };
-    if (indexed.damage !== null) yield { ...gap, damage: indexed.damage };
-    else if (next && !this.#continues(next, afterZxid)) yield gap;
+    if (indexed.damage !== null) yield { afterZxid, beforeZxid: endZxid, damage: indexed.damage };
+    else if (next) yield this.#step(afterZxid, endZxid);
   }
 
-  #continues({ zxid, previousZxid }: SourceLog, lastZxid: number): boolean {
-    return previousZxid === undefined ? this.isUnbroken(lastZxid, zxid) : previousZxid === lastZxid;
+  #step(afterZxid: number, beforeZxid: number): Place {
+    return { afterZxid, beforeZxid, isElection: this.#link(afterZxid, beforeZxid) === 'election' };
   }
 
   #indexed(log: SourceLog, file: LogSource): IndexedLog {
@@ -152,4 +166,4 @@ export function isGap(result: object): result is Gap {
   return 'beforeZxid' in result;
 }
 
-type Place = { record: number; zxid: number } | (Gap & { damage?: Error });
+type Place = { record: number; zxid: number } | (Gap & { damage?: Error; isElection?: boolean });

@@ -1,8 +1,10 @@
 import type { OfflineDatabase, Tree } from '@meerkat/engine';
 import { formatLong, formatZxid, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
+import { requireSoundSnapshot } from '../source/digests.ts';
+import { checkElection, requireElections } from '../source/elections.ts';
 import { loadSnapshotFor } from '../source/load-snapshot.ts';
-import { readRecords } from '../source/read-records.ts';
+import { replayRecords } from '../source/read-records.ts';
 import type { Source } from '../source/source.ts';
 
 /**
@@ -26,13 +28,30 @@ export async function rebuildTree(
     );
   }
   let transactionCount = 0;
-  await readRecords(source, { afterZxid: base.zxid, throughZxid: zxid }, (record) => {
+  let provedZxid = 0;
+  const range = { afterZxid: base.zxid, throughZxid: zxid };
+  const { elections } = await replayRecords(source, range, (record) => {
     const isEqual = database.apply(record.bytes, record.start, record.end);
     if (isEqual !== null && record.zxid >= base.coveredZxid) check.record(record.zxid, isEqual);
+    if (isEqual) provedZxid = record.zxid;
     transactionCount++;
   });
   database.settleAt(zxid);
-  return { snapshotZxid: base.zxid, transactionCount, isVerified: check.finish() || zxid === 0 };
+  const isVerified = check.finish() || zxid === 0;
+  if (hasDigests) {
+    // A transaction with an equal digest has proved all before it.
+    if (provedZxid === 0) await requireSoundSnapshot(source, base);
+    await requireElections(
+      source,
+      elections.filter(({ firstZxid }) => firstZxid > provedZxid),
+    );
+  } else {
+    // An operator who distrusts the digests can turn them off.
+    for (const each of elections) {
+      if ((await checkElection(source, each)) !== 'proved') source.onUnverified?.(each);
+    }
+  }
+  return { snapshotZxid: base.zxid, transactionCount, isVerified };
 }
 
 /** The origin of a rebuilt tree. */

@@ -1,9 +1,13 @@
 import { type LoadedSnapshot, readSnapshot, type SnapshotTarget } from '@meerkat/engine';
 import { counterOf, formatZxid, type Zxid } from '@meerkat/protocol';
-import { ArchiveError } from '../base/archive-error.ts';
 import { archiveLimits } from '../base/limits.ts';
-import { findBoundary } from './resolve-point.ts';
-import type { Source, SourceFile, SourceSnapshot } from './source.ts';
+import { findBoundary } from './find-boundary.ts';
+import {
+  IncompleteSourceError,
+  type Source,
+  type SourceFile,
+  type SourceSnapshot,
+} from './source.ts';
 
 /** A snapshot that was loaded, and its file. */
 export interface BaseSnapshot extends LoadedSnapshot {
@@ -44,7 +48,7 @@ export async function loadSnapshotFor(
     }
     reasons.push(`${file.name} may contain later changes`);
   }
-  throw new ArchiveError(
+  throw new IncompleteSourceError(
     `Cannot rebuild the state at ${formatZxid(zxid)} from ${source.name}: ` +
       `${reasons.join('; ') || 'no snapshot is that old'}. ` +
       'Choose a later zxid or time, or another source.',
@@ -62,7 +66,7 @@ export async function loadSnapshot(
 ): Promise<LoadedSnapshot> {
   const loaded = readSnapshot(await file.open(), file, target, archiveLimits.itemBytesMax);
   if (!('reason' in loaded)) return loaded;
-  throw new ArchiveError(
+  throw new IncompleteSourceError(
     `Cannot read ${file.path} at offset ${loaded.offset}: ${loaded.reason}. Use another snapshot.`,
   );
 }

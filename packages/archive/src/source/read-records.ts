@@ -1,8 +1,9 @@
-import { follows, LogFileReader, type LogSource, logsFrom } from '@meerkat/engine';
+import { LogFileReader, type LogSource, logsFrom } from '@meerkat/engine';
 import { counterOf, formatZxid, JuteError, type Zxid } from '@meerkat/protocol';
-import { ArchiveError } from '../base/archive-error.ts';
+import type { ArchiveError } from '../base/archive-error.ts';
+import { type Election, linkBetween } from '../base/gaps.ts';
 import { endingNow, hidesRecords, isTornRecord } from '../base/log-end.ts';
-import type { Source, SourceLog, SourceSnapshot } from './source.ts';
+import { IncompleteSourceError, type Source, type SourceLog } from './source.ts';
 
 /** A record of a log. Its body is `bytes[start, end)`, valid until the next record is read. */
 export type LogRecord = Readonly<Pick<LogFileReader, 'bytes' | 'start' | 'end' | 'zxid'>>;
@@ -25,38 +26,93 @@ export async function readRecords(
   range: ZxidRange,
   visit: (record: LogRecord, log: SourceLog) => void,
 ): Promise<Zxid> {
+  return (await replayRecords(source, range, visit)).lastZxid;
+}
+
+/** Like `readRecords`, and also returns the elections in the range, for `requireElections`. */
+export async function replayRecords(
+  source: Source,
+  range: ZxidRange,
+  visit: (record: LogRecord, log: SourceLog) => void,
+): Promise<{ lastZxid: Zxid; elections: Election[] }> {
   const { afterZxid, throughZxid = Number.POSITIVE_INFINITY } = range;
-  if (afterZxid >= throughZxid) return afterZxid;
+  const elections: Election[] = [];
+  if (afterZxid >= throughZxid) return { lastZxid: afterZxid, elections };
   const snapshots = await source.snapshots();
-  const logs = logsFrom(await source.logs(), afterZxid).filter(({ zxid }) => zxid <= throughZxid);
+  const later = logsFrom(await source.logs(), afterZxid);
+  // The start of an epoch is no transaction. The next one shows whether the logs lead up to it.
+  const isEpochStart = range.throughZxid !== undefined && counterOf(range.throughZxid) === 0;
+  const count = later.filter(({ zxid }) => zxid <= throughZxid).length + (isEpochStart ? 1 : 0);
   let last = afterZxid;
   // The logs that have ended since `last`. Examining an end takes a buffer of 8 MB, and is not
   // necessary if another log has the very next transaction.
   const ended: OpenLog[] = [];
-  for await (const { log, file, reader } of openLogs(logs, source.readAhead)) {
+  for await (const { log, file, reader } of openLogs(later.slice(0, count), source.readAhead)) {
     while (reader.next()) {
       const { zxid } = reader;
       if (zxid <= last) continue;
       if (zxid !== last + 1) {
         requireSoundEnds(ended);
-        if (!isNext(last, zxid, log, snapshots)) throw gapAfter(last, source);
+        const link = linkBetween(last, zxid, { snapshots, previousZxid: log.previousZxid });
+        if (link === 'gap') throw gapAfter(last, source);
+        elections.push({ lastZxid: last, firstZxid: zxid });
       }
-      if (zxid > throughZxid) return last;
+      if (zxid > throughZxid) return { lastZxid: last, elections };
       try {
         visit(reader, log);
       } catch (error) {
         throw error instanceof JuteError ? damagedLog(log, reader, error.message) : error;
       }
-      if (zxid === throughZxid) return zxid;
+      if (zxid === throughZxid) return { lastZxid: zxid, elections };
       last = zxid;
       if (ended.length > 0) ended.length = 0;
     }
     ended.unshift({ log, file, reader });
   }
   requireSoundEnds(ended);
-  // A zxid with the counter 0 is the start of an epoch, not a transaction.
-  if (range.throughZxid === undefined || counterOf(range.throughZxid) === 0) return last;
+  const isComplete =
+    range.throughZxid === undefined ||
+    (isEpochStart && linkBetween(last, throughZxid + 1, { snapshots }) !== 'gap');
+  if (isComplete) return { lastZxid: last, elections };
   throw gapAfter(last, source);
+}
+
+/** Returns the body of a transaction; null if the logs do not have it. */
+export async function recordAt(
+  logs: readonly SourceLog[],
+  zxid: number,
+): Promise<Uint8Array | null> {
+  const record = await lastRecordThrough(logs, zxid);
+  return record?.zxid === zxid ? record.bytes : null;
+}
+
+/** Returns the newest readable transaction up to a zxid that is wanted; null if there is none. */
+export async function lastRecordThrough(
+  logs: readonly SourceLog[],
+  throughZxid: number,
+  isWanted: (record: LogRecord) => boolean = () => true,
+): Promise<{ zxid: Zxid; bytes: Uint8Array } | null> {
+  const older = logs.filter(({ zxid }) => zxid <= throughZxid).reverse();
+  for await (const { log, file, reader } of openLogs(older)) {
+    let offset = -1;
+    while (reader.next() && reader.zxid <= throughZxid) {
+      if (!isWanted(reader)) continue;
+      offset = reader.offset;
+      if (reader.zxid === throughZxid) return copyOf(reader);
+    }
+    if (offset < 0) continue;
+    const again = new LogFileReader(file, log.path, { offset, record: 1 });
+    try {
+      if (again.next()) return copyOf(again);
+    } finally {
+      again.close();
+    }
+  }
+  return null;
+}
+
+function copyOf({ zxid, bytes, start, end }: LogRecord): { zxid: Zxid; bytes: Uint8Array } {
+  return { zxid, bytes: new Uint8Array(bytes.subarray(start, end)) };
 }
 
 /** A log and its reader. */
@@ -100,21 +156,6 @@ export async function* openAhead(
 }
 
 /**
- * Whether `next`, a transaction in `log`, directly follows `last`. The start of an epoch fits every
- * earlier zxid, but a snapshot between the two may have replaced transactions.
- */
-export function isNext(
-  last: Zxid,
-  next: Zxid,
-  log: SourceLog,
-  snapshots: readonly SourceSnapshot[],
-): boolean {
-  if (next === last + 1) return true;
-  if (!follows(last, next) || last < (log.previousZxid ?? 0)) return false;
-  return !snapshots.some(({ zxid }) => zxid > last && zxid < next);
-}
-
-/**
  * Returns the error for a log that cannot be read to its end. A last record that is torn, or that a
  * server is writing, is no error.
  */
@@ -136,7 +177,7 @@ export function damageAtEnd(
 
 /** Returns the error for the current record of a reader. */
 export function damagedLog(log: SourceLog, reader: LogFileReader, reason: string): ArchiveError {
-  return new ArchiveError(
+  return new IncompleteSourceError(
     `Cannot read ${log.path} at offset ${reader.offset}: ${reason}. ` +
       'Use a backup or the files of another member.',
   );
@@ -150,7 +191,7 @@ function requireSoundEnds(logs: readonly OpenLog[]): void {
 }
 
 function gapAfter(zxid: Zxid, source: Source): ArchiveError {
-  return new ArchiveError(
+  return new IncompleteSourceError(
     `${source.name} lacks the transactions after ${formatZxid(zxid)}. ` +
       'Choose another zxid or time, or another source.',
   );

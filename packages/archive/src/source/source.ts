@@ -1,5 +1,7 @@
 import type { DataFile, LogSource } from '@meerkat/engine';
 import type { Zxid } from '@meerkat/protocol';
+import { ArchiveError } from '../base/archive-error.ts';
+import type { Election } from '../base/gaps.ts';
 
 /** The snapshots and logs of one history: a data directory, or a line of a backup store. */
 export interface Source {
@@ -11,6 +13,8 @@ export interface Source {
   readonly earlierName?: string;
   /** Number of logs that are opened ahead of the one that is read. Default: 0. */
   readonly readAhead?: number;
+  /** Is told, and may throw, when a result depends on an election that nothing can verify. */
+  readonly onUnverified?: (election: Election) => void;
   /** Lists the snapshots, oldest first. */
   snapshots(): Promise<readonly SourceSnapshot[]>;
   /** Lists the logs, oldest first. They may overlap. */
@@ -28,7 +32,7 @@ export interface SourceFile extends DataFile {
 
 /** A log, named after its first transaction. */
 export interface SourceLog extends SourceFile {
-  /** The zxid that this log continues, if transactions up to it may be missing in earlier logs. */
+  /** Only in a store: its chain leads from this zxid through this log. */
   readonly previousZxid?: Zxid;
   /** Whether it is the newest log of a server: the only one that a crash can leave torn. */
   readonly isNewest?: boolean;
@@ -40,6 +44,17 @@ export interface SourceSnapshot extends SourceFile {
   readonly coveredZxid?: Zxid;
   /** It contains no change from after this time, ms since 1970. */
   readonly timeMs: number;
+}
+
+/** The files of a source do not have a state, or are damaged. */
+export class IncompleteSourceError extends ArchiveError {}
+
+/**
+ * A handler for `catch` that returns null for an `IncompleteSourceError`, and throws all others.
+ */
+export function nullIfIncomplete(error: unknown): null {
+  if (error instanceof IncompleteSourceError) return null;
+  throw error;
 }
 
 /** Returns a sentence about the line before a source, after a space; empty if there is none. */

@@ -2,6 +2,7 @@ import { assert, formatZxid, type Zxid } from '@meerkat/protocol';
 import type { CheckedStore } from './checked-store.ts';
 import { dayName, zxidName, zxidOfKey } from './layout.ts';
 import { type LogPosition, parseSegment, type Segment } from './segment.ts';
+import { returnDamage } from './store-errors.ts';
 
 /**
  * The segments of one range, each of which continues the one before it. The key of a segment
@@ -16,6 +17,9 @@ export class Chain {
   readonly #place: ChainPlace;
   #end: LogPosition;
   #lastKey = '';
+  /** Whether the last segment was read or written since the last listing. */
+  #isEndFresh = false;
+  #hasShrunk = false;
 
   constructor(objects: CheckedStore, place: ChainPlace) {
     this.number = place.number;
@@ -25,20 +29,26 @@ export class Chain {
     this.#end = { zxid: place.baseZxid, record: null };
   }
 
-  /** Returns the last stored transaction. Lists only the segments that are new to this object. */
+  /** Whether the store has lost a segment that this object knew as the last one. */
+  get hasShrunk(): boolean {
+    return this.#hasShrunk;
+  }
+
+  /** Returns the last stored transaction. Lists only the last known segment and those after it. */
   async end(): Promise<LogPosition> {
-    let last: ListedSegment | undefined;
-    for await (const listed of this.list(this.#lastKey)) last = listed;
-    if (last !== undefined) {
-      this.#end = (await this.read(last.key)).end;
-      this.#lastKey = last.key;
-    }
+    let lastKey = '';
+    for await (const { key } of this.list(this.#lastKey.slice(0, -1))) lastKey = key;
+    this.#isEndFresh = false;
+    if (lastKey > this.#lastKey) this.#moveTo(lastKey, await this.read(lastKey));
+    // The listing of a store may lag.
+    else if (lastKey < this.#lastKey && !(await this.#confirmEnd())) return this.end();
     return this.#end;
   }
 
-  /** Stores the segment after `end`. Returns false if the chain has grown meanwhile. */
+  /** Stores the segment after `end`. Returns false if the chain has another end by now. */
   async append(segment: Segment): Promise<boolean> {
     assert(segment.previousZxid === this.#end.zxid, 'a segment continues its chain');
+    if (!this.#isEndFresh && this.#lastKey !== '' && !(await this.#confirmEnd())) return false;
     const { prefix, suffix } = this.#place;
     // Times can go back, but keys have to sort by zxid.
     const [lastDay = ''] = this.#lastKey.slice(prefix.length).split('/');
@@ -46,8 +56,7 @@ export class Chain {
     const key = `${prefix}${day}/log.${zxidName(segment.firstZxid)}${suffix}`;
     const isStored = await this.#objects.put(key, segment.bytes);
     // The listing of a store may lag, but the key is known to exist.
-    this.#end = (isStored ? segment : await this.read(key)).end;
-    this.#lastKey = key;
+    this.#moveTo(key, isStored ? segment : await this.read(key));
     return isStored;
   }
 
@@ -97,6 +106,25 @@ export class Chain {
     const [expected, found] = [previousZxid, endZxid].map(formatZxid);
     const reason = `it continues ${expected}, but the objects before it end at ${found}`;
     return this.#objects.damage(key, reason);
+  }
+
+  #moveTo(key: string, { end }: Segment): void {
+    this.#end = end;
+    this.#lastKey = key;
+    this.#isEndFresh = true;
+  }
+
+  /**
+   * Forgets an end that is lost. Another archiver may have stored a longer segment in its place.
+   */
+  async #confirmEnd(): Promise<boolean> {
+    const segment = await this.read(this.#lastKey).catch(returnDamage);
+    this.#isEndFresh = !(segment instanceof Error) && segment.end.zxid === this.#end.zxid;
+    if (this.#isEndFresh) return true;
+    this.#end = { zxid: this.baseZxid, record: null };
+    this.#lastKey = '';
+    this.#hasShrunk = true;
+    return false;
   }
 
   #parse(key: string, bytes: Uint8Array): Segment {

@@ -24,6 +24,12 @@ export interface LineOrigin {
   readonly createdMs: number;
 }
 
+/** The content of `history.json`. */
+export interface LineHistory {
+  /** The history id of the members whose transactions the line has. */
+  readonly historyId: string;
+}
+
 /** The start of a range. */
 export interface RangeStart {
   /** The zxid of its first full backup. */
@@ -69,6 +75,9 @@ export const field = {
   oneOf(...choices: readonly unknown[]): FieldTest {
     return (value) => choices.includes(value);
   },
+  optional(test: FieldTest): FieldTest {
+    return (value) => value === undefined || test(value);
+  },
   orNull(test: FieldTest): FieldTest {
     return (value) => value === null || test(value);
   },
@@ -98,6 +107,9 @@ export const originShape: Shape<LineOrigin> = {
   members: field.texts,
   createdMs: natural,
 };
+
+/** The fields of `LineHistory`. */
+export const historyShape: Shape<LineHistory> = { historyId: text };
 
 /** The fields of `RangeStart`. */
 export const rangeShape: Shape<RangeStart> = { baseZxid: natural };

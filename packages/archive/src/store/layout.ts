@@ -4,6 +4,7 @@
  * ```
  * repository.json
  * <line>/backup.json
+ * <line>/history.json
  * <line>/ranges/<range>.json
  * <line>/snapshots/snapshot.<zxid>.<tag>.gz, and .json
  * <line>/logs/<range>/<day>/log.<zxid>.gz

@@ -1,5 +1,5 @@
 import type { LogSource } from '@meerkat/engine';
-import { counterOf } from '@meerkat/protocol';
+import { asZxid, counterOf } from '@meerkat/protocol';
 import { backupLimits } from '../base/limits.ts';
 import { memoryFile } from '../base/memory-file.ts';
 import type { Source, SourceLog, SourceSnapshot } from '../source/source.ts';
@@ -7,7 +7,12 @@ import type { Line, Range } from './line.ts';
 import type { Chunks } from './ports.ts';
 
 /** Keeps an uncompressed snapshot where it can be read synchronously, as in a temporary file. */
-export type Stage = (snapshot: Chunks) => Promise<LogSource>;
+export type Stage = (snapshot: Chunks) => Promise<StagedFile>;
+
+/** A long-running process closes the file when it has read it. */
+export interface StagedFile extends LogSource {
+  close?(): void;
+}
 
 /** Returns the restorable ranges of a line as a source. It does not see later additions. */
 export async function lineSource(line: Line, stage: Stage): Promise<Source> {
@@ -37,7 +42,10 @@ async function* logsOf(address: string, range: Range): AsyncGenerator<SourceLog>
     if (zxid > range.throughZxid) return;
     const previousKey = lastKey;
     const open = () => openSegment(range, key, previousKey);
-    yield { ...fileOf(address, key), zxid, previousZxid: range.chain.baseZxid, open };
+    // A prune may have removed the segments before the first one.
+    const oldestZxid = asZxid(Math.min(range.fullBackups[0]?.zxid ?? 0, zxid - 1));
+    const previousZxid = previousKey === null ? oldestZxid : range.chain.baseZxid;
+    yield { ...fileOf(address, key), zxid, previousZxid, open };
     lastKey = key;
   }
 }
@@ -50,9 +58,9 @@ async function openSegment(
 ): Promise<LogSource> {
   const { chain, fullBackups } = range;
   const segment = await chain.read(key);
-  if (counterOf(segment.firstZxid) === 1) {
-    const before = previousKey === null ? fullBackups[0] : (await chain.read(previousKey)).end;
-    const zxid = before?.zxid ?? chain.baseZxid;
+  const oldestZxid = fullBackups[0]?.zxid ?? chain.baseZxid;
+  if (counterOf(segment.firstZxid) === 1 && segment.previousZxid > oldestZxid) {
+    const zxid = previousKey === null ? oldestZxid : (await chain.read(previousKey)).end.zxid;
     if (zxid < segment.previousZxid) throw chain.brokenLink(key, segment, zxid);
   }
   return memoryFile(segment.bytes);

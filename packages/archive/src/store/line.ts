@@ -5,6 +5,7 @@ import type { CheckedStore } from './checked-store.ts';
 import {
   type FullBackup,
   fullBackupShape,
+  historyShape,
   type LineOrigin,
   rangeShape,
   type SnapshotFacts,
@@ -23,6 +24,7 @@ export class Line {
   readonly prefix: string;
   readonly objects: CheckedStore;
   readonly #suffix: string;
+  #historyId: string | null = null;
 
   /** @param suffix the end of the keys of snapshots and segments */
   constructor(objects: CheckedStore, suffix: string, number: number, origin: LineOrigin) {
@@ -36,6 +38,21 @@ export class Line {
   /** The value of `--source` that names this line. */
   get address(): string {
     return `${this.objects.store.address}/${numberName(this.number)}`;
+  }
+
+  /** Returns the id of the line's history; null until a member with an id has continued it. */
+  async historyId(): Promise<string | null> {
+    if (this.#historyId !== null) return this.#historyId;
+    for await (const key of this.objects.store.list(`${this.prefix}history.json`)) {
+      this.#historyId = (await this.objects.document(key, historyShape)).historyId;
+    }
+    return this.#historyId;
+  }
+
+  /** Gives the line an id, unless it has one. */
+  async recordHistoryId(historyId: string): Promise<void> {
+    const key = `${this.prefix}history.json`;
+    if (await this.objects.putDocument(key, { historyId })) this.#historyId = historyId;
   }
 
   /** Whether a range has begun. Logs and restored members show that even if its start is lost. */

@@ -1,8 +1,9 @@
 /** Finds the history that a store still shows after it has lost the objects to restore it. */
-import { epochOf } from '@meerkat/protocol';
+import { epochOf, formatZxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import { leadingNumber, numberName, zxidOfKey } from './layout.ts';
 import type { Line } from './line.ts';
+import { markedZxid } from './stored-authors.ts';
 
 /**
  * Returns the reason why the newest range of a line cannot be restored. An earlier range or line
@@ -14,7 +15,7 @@ export async function lostEndOf(line: Line): Promise<string | null> {
   const hasBegun = await line.hasBegun();
   const chains = await line.chains();
   const number = Math.max(loggedNumber, chains.at(-1)?.number ?? 0, hasBegun ? 1 : 0);
-  if (number <= ((await line.ranges()).at(-1)?.chain.number ?? 0)) return null;
+  if (number <= ((await line.ranges()).at(-1)?.chain.number ?? 0)) return lostSegments(line);
   const chain = chains.find((each) => each.number === number);
   if (chain === undefined) return `${line.rangeKey(number)} is missing`;
   if (!(await line.fullBackups()).some(({ zxid }) => zxid >= chain.baseZxid)) {
@@ -46,6 +47,19 @@ export async function shownEpoch(line: Line): Promise<number> {
     if (zxid !== null) epoch = Math.max(epoch, epochOf(zxid));
   }
   return epoch;
+}
+
+/** Notes about authors and the results of drills show how far the logs of a line once went. */
+async function lostSegments(line: Line): Promise<string | null> {
+  const drilled = (await line.fullBackups()).findLast((backup) => backup.drilled);
+  const shownZxid = Math.max(await markedZxid(line), drilled?.zxid ?? 0);
+  let endZxid = 0;
+  for (const chain of (await line.chains()).reverse()) {
+    endZxid = Math.max(endZxid, (await chain.end()).zxid);
+    if (endZxid >= shownZxid) return null;
+  }
+  if (endZxid >= shownZxid) return null;
+  return `its logs end at ${formatZxid(endZxid)}, but once went on to ${formatZxid(shownZxid)}`;
 }
 
 /** Looks at one key of each range, and skips the others. */

@@ -1,6 +1,8 @@
+import { decodeUtf8, formatZxid, utf8 } from '@meerkat/protocol';
 import type { AuthorFiles } from '../authors/authors.ts';
 import { zxidName, zxidOfKey } from './layout.ts';
 import type { Line } from './line.ts';
+import { returnDamage } from './store-errors.ts';
 
 /** Returns the notes that the archivers of all members have collected. Lists them only once. */
 export function storedAuthors(line: Line): AuthorFiles {
@@ -17,7 +19,8 @@ export function storedAuthors(line: Line): AuthorFiles {
         .filter((piece) => piece.spanZxid === spanZxid)
         .map(({ key }) => key);
       const contents: Uint8Array[] = [];
-      for await (const [, bytes] of line.objects.getAll(keys)) contents.push(bytes);
+      for await (const [, bytes] of line.objects.getAll(keys))
+        contents.push(splitMark(bytes).notes);
       return contents;
     },
   };
@@ -53,6 +56,33 @@ export async function* listAuthorPieces(
 /** Returns the key of a piece. Pieces are always packed, since lines have no checksums. */
 export function authorPieceKey(line: Line, file: AuthorFile, endOffset: number): string {
   return `${prefixOf(line, file)}${String(endOffset).padStart(10, '0')}.gz`;
+}
+
+/** Returns the last line of a piece, which states how far the line's logs went at the time. */
+export function storedMark(storedZxid: number): Uint8Array {
+  return utf8(`{"stored":"${formatZxid(storedZxid)}"}\n`);
+}
+
+/**
+ * Returns the highest `storedMark`; 0 without one. The notes themselves prove nothing: earlier
+ * releases store them before their transactions are committed.
+ */
+export async function markedZxid(line: Line): Promise<number> {
+  const lastKeys = new Map<string, string>();
+  for await (const { key } of listAuthorPieces(line)) lastKeys.set(key.replace(/[^/]*$/, ''), key);
+  let zxid = 0;
+  for (const key of lastKeys.values()) {
+    const bytes = await line.objects.get(key).catch(returnDamage);
+    if (bytes instanceof Error) continue;
+    zxid = Math.max(zxid, splitMark(bytes).zxid);
+  }
+  return zxid;
+}
+
+function splitMark(piece: Uint8Array): { notes: Uint8Array; zxid: number } {
+  const start = piece.subarray(0, -1).lastIndexOf(0x0a) + 1;
+  const mark = /^\{"stored":"(0x[0-9a-f]+)"\}\n$/.exec(decodeUtf8(piece, start, piece.length));
+  return { notes: mark === null ? piece : piece.subarray(0, start), zxid: Number(mark?.[1] ?? 0) };
 }
 
 function prefixOf(line: Line, file?: AuthorFile): string {

@@ -4,7 +4,8 @@ import { archiveLimits } from '../base/limits.ts';
 import { isInSubtree } from '../base/paths.ts';
 import { decodeTransaction, type Transaction } from '../base/transaction.ts';
 import type { PastZnode } from '../base/znode.ts';
-import { readRecords, type ZxidRange } from '../source/read-records.ts';
+import { requireElections } from '../source/elections.ts';
+import { readRecords, replayRecords, type ZxidRange } from '../source/read-records.ts';
 import { resolvePoint } from '../source/resolve-point.ts';
 import type { Source } from '../source/source.ts';
 import { subtreeAt } from '../source/subtree.ts';
@@ -77,7 +78,7 @@ async function readSpans(
   const paths = await changedPaths(source, range, request);
   const state = await subtreeAt(source, request.path ?? '/', range.afterZxid, { paths });
   const spans = new Map<string, Span>();
-  await readRecords(source, range, ({ bytes, start, end }) => {
+  const { elections } = await replayRecords(source, range, ({ bytes, start, end }) => {
     const transaction = decodeTransaction(bytes, start, end);
     const selected = selectedPaths(transaction, request).map(
       (path) => [path, state.get(path)] as const,
@@ -94,6 +95,7 @@ async function readSpans(
       spans.set(path, { before: span.before, after: state.get(path) });
     }
   });
+  await requireElections(source, elections);
   return spans;
 }
 

@@ -7,9 +7,14 @@ import type { EnsembleMember } from '../members/ensemble-member.ts';
  * disk operations, at which faults are injected.
  *
  * @param hasMntr whether it reports `unbrokenFrom`, which Java does not
+ * @param files replaces the content of its files
  */
-export function archivedMember(member: EnsembleMember, hasMntr: boolean): ArchivedMember {
-  const file = (path: string) => memoryFile(member.disk.contentOf(path));
+export function archivedMember(
+  member: EnsembleMember,
+  hasMntr: boolean,
+  files?: { contentOf(path: string): Uint8Array },
+): ArchivedMember {
+  const file = (path: string) => memoryFile((files ?? member.disk).contentOf(path));
   return {
     id: String(member.id),
     folders: { snapshots: member.snapshotDirectory, logs: member.logDirectory, history: 'history' },

@@ -6,12 +6,14 @@ import {
   Repository,
   Spool,
 } from '@meerkat/archive';
-import { formatZxid } from '@meerkat/protocol';
+import { asZxid, epochOf, formatZxid } from '@meerkat/protocol';
+import type { EnsembleWorld } from '../ensemble/ensemble-world.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import type { ManualClock } from '../world/manual-clock.ts';
 import type { SeededRandom } from '../world/seeded-random.ts';
 import { demand } from '../world/violation.ts';
 import { archivedMember } from './archived-member.ts';
+import { DamagedLogs } from './damaged-logs.ts';
 import { MemoryStore } from './memory-store.ts';
 import { RemoteStore, type StoreLink } from './remote-store.ts';
 
@@ -22,11 +24,15 @@ export class ArchiverProcess {
   /** Survives a crash. */
   readonly #spool = new MemoryStore();
   readonly #spoolBytesMax: number;
+  readonly #logs: DamagedLogs;
+  readonly #damagePercent: number;
 
   constructor(member: EnsembleMember, host: ArchiverHost) {
     this.#member = member;
     this.#host = host;
     this.#spoolBytesMax = 10 ** (2 + host.archiveRandom.below(6));
+    this.#logs = new DamagedLogs(member, host.agreed);
+    this.#damagePercent = [0, 20, 80][host.archiveRandom.below(3)] as number;
     this.#spool.onStored = (_key, { length }) => {
       const usedBytes = this.#spool.sizeBytes - length;
       demand(usedBytes < this.#spoolBytesMax, 'a full spool takes no more disk space', () => {
@@ -45,6 +51,7 @@ export class ArchiverProcess {
     await host.sleep(host.archiveRandom.below(3 * host.intervalMs));
     const archiver = this.#newArchiver();
     for (let noted = ''; ; ) {
+      this.#damage();
       const text = describe(await archiver.runRound());
       if (text !== noted) this.#note(text);
       noted = text;
@@ -73,7 +80,7 @@ export class ArchiverProcess {
       usedBytes: () => this.#spool.sizeBytes,
       freeBytes: () => Infinity,
     });
-    const member = archivedMember(this.#member, random.percent(50));
+    const member = archivedMember(this.#member, random.percent(50), this.#logs);
     // The member's files may have changed by the time that its answer arrives.
     const ask = async () => {
       try {
@@ -84,6 +91,25 @@ export class ArchiverProcess {
     };
     const openRepository = () => Repository.open(store, codec);
     return new Archiver({ member: { ...member, ask }, clock, spool, openRepository });
+  }
+
+  /** Aims at the transactions that are not stored yet, mostly after an election. */
+  #damage(): void {
+    const { archiveRandom: random, hasArchiveFaults, storedZxid } = this.#host;
+    if (!hasArchiveFaults) return this.#logs.repair();
+    if (!random.percent(this.#damagePercent) || !this.#member.isServing) return;
+    const isAfterElection =
+      epochOf(asZxid(this.#member.lastProcessedZxid)) > epochOf(asZxid(storedZxid));
+    const found =
+      isAfterElection || random.percent(5) ? this.#logs.damage(storedZxid, random) : null;
+    if (found !== null) this.#note(found);
+    const { objects } = this.#spool;
+    const [key, bytes] = [...objects][random.below(10 * objects.size + 1)] ?? [];
+    if (key === undefined || bytes === undefined) return;
+    const at = random.below(bytes.length);
+    if (random.percent(50)) objects.set(key, bytes.with(at, (bytes[at] as number) ^ 1));
+    else objects.delete(key);
+    this.#note(`${key} in its spool is damaged or lost`);
   }
 
   #wait(): Promise<void> {
@@ -110,6 +136,9 @@ export interface ArchiverHost {
   readonly store: MemoryStore;
   readonly codec: Codec;
   readonly intervalMs: number;
+  readonly agreed: EnsembleWorld['agreed'];
+  /** The last transaction in the store. */
+  readonly storedZxid: number;
   readonly isStoreDown: boolean;
   readonly hasArchiveFaults: boolean;
   sleep(ms: number): Promise<void>;

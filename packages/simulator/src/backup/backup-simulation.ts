@@ -10,10 +10,12 @@ import { type ArchiverHost, ArchiverProcess } from './archiver-process.ts';
 import { forkedMember } from './forked-member.ts';
 import { beginFirstLine, MemoryStore, simulatedCodec } from './memory-store.ts';
 import { StoreChecker } from './store-checker.ts';
+import { StoreKeeper } from './store-keeper.ts';
 
 /**
  * The ensemble of a seed, with its faults, and with an archiver beside each member. Archivers crash
- * and pause, and their store fails. After the faults, the backup has to catch up.
+ * and pause, their logs and spools are damaged, and their store fails, is drilled and pruned. After
+ * the faults, the backup has to catch up.
  */
 export class BackupSimulation extends EnsembleSimulation implements ArchiverHost {
   readonly store: MemoryStore = new MemoryStore();
@@ -51,6 +53,8 @@ export class BackupSimulation extends EnsembleSimulation implements ArchiverHost
     // With a single archiver, a gap in the logs of its member becomes a gap in the backup.
     const count = this.archiveRandom.percent(40) ? 1 : archivers.length;
     for (const archiver of archivers.slice(0, count)) archiver.start();
+    const keeper = new StoreKeeper(this);
+    if (this.archiveRandom.percent(60)) keeper.start();
     this.#scheduleOutage();
     for (const ms of this.storm()) await this.#runWithPromises(ms);
     await this.#checker.checkRanges(line);
@@ -63,7 +67,16 @@ export class BackupSimulation extends EnsembleSimulation implements ArchiverHost
     this.#isArchiving = false;
     await this.#checkForkIsRefused(repository, line);
     await this.#checker.checkRanges(line);
+    if (this.archiveRandom.percent(30)) {
+      await keeper.drillAndPrune(this.store, this.clock.wallMs());
+      await this.#checker.checkRanges(line);
+    }
     return { repository, line };
+  }
+
+  /** See `ArchiverHost`. */
+  get storedZxid(): number {
+    return this.#checker.storedZxid;
   }
 
   /** See `ArchiverHost`. */

@@ -1,7 +1,14 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { gunzipSync } from 'node:zlib';
-import { type Line, lineSource, planPrune, readRecords, verifyLine } from '@meerkat/archive';
+import {
+  type Line,
+  lineSource,
+  planPrune,
+  readRecords,
+  resolvePoint,
+  verifyLine,
+} from '@meerkat/archive';
 import { asZxid, makeZxid, utf8 } from '@meerkat/protocol';
 import { boundsOf, ScriptedMember, scriptedBackup } from '../testing/scripted-backup.ts';
 
@@ -78,6 +85,15 @@ test('a source does not read across a gap that ends with a new epoch', async () 
   await archiverOf(member.snapshot(epoch).log(epoch + 1)).archiveNow();
   await assert.rejects(zxidsAfter(line, 0), /lacks the transactions after 0x1/);
   assert.deepEqual(await zxidsAfter(line, epoch), [epoch + 1]);
+});
+
+test('a full backup at the start of an epoch is no gap in an unbroken chain', async () => {
+  const { line } = await backupOf([1, epoch + 1, epoch + 2]);
+  const facts = { zxid: epoch, coveredZxid: asZxid(epoch + 2), digest: null, drilled: false };
+  await line.addFullBackup({ ...facts, createdMs: 0 }, []);
+  assert.deepEqual(await zxidsAfter(line, 0), [1, epoch + 1, epoch + 2]);
+  const source = await lineSource(line, () => assert.fail());
+  assert.equal((await resolvePoint(source, { kind: 'zxid', zxid: epoch })).zxid, 1);
 });
 
 test('a prune keeps two drilled full backups, and the last one before the period', async () => {

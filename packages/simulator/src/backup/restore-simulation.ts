@@ -8,6 +8,8 @@ import {
   type Repository,
   RestoredLine,
   type RestorePlan,
+  replayRecords,
+  requireElections,
 } from '@meerkat/archive';
 import { lastLoggedZxid, passwordBytes, writeSessionPassword } from '@meerkat/engine';
 import { assert, asZxid, formatZxid } from '@meerkat/protocol';
@@ -51,6 +53,7 @@ export class RestoreSimulation {
     world.runFor(random.below(4 * world.tickTimeMs));
     world.store.onStored = () => {};
     this.#cluster.advance(world.nowMs());
+    await this.#checkElections();
     const targets = await this.#drawTargets();
     for (const zxid of targets) {
       const plan = await this.#plan(zxid, true);
@@ -72,6 +75,15 @@ export class RestoreSimulation {
       await new Archiver(ports).archiveNow().catch((error: unknown) => {
         if (!(error instanceof ArchiveError)) throw error;
       });
+    }
+  }
+
+  /** The chains are complete, so the digests must not show a gap at any of their elections. */
+  async #checkElections(): Promise<void> {
+    const source = await lineSource(this.#line, stageInMemory);
+    for (const { fullBackups, fromZxid, throughZxid } of await this.#line.ranges()) {
+      const range = { afterZxid: fullBackups[0]?.zxid ?? fromZxid, throughZxid };
+      await requireElections(source, (await replayRecords(source, range, () => {})).elections);
     }
   }
 

@@ -14,6 +14,11 @@ export class StoreChecker {
     this.#world = world;
   }
 
+  /** The last transaction that was stored. */
+  get storedZxid(): number {
+    return Math.max(0, ...this.#ends.values());
+  }
+
   /** Checks an object at the moment at which it appears. */
   onStored(key: string, bytes: Uint8Array): void {
     const folder = /^\d+\/logs\/\d+/.exec(key)?.[0];
@@ -45,11 +50,15 @@ export class StoreChecker {
         );
         demand(isCommitted, 'a backup has only committed transactions', () => key);
       }
-      let lastZxid = leadership.lastBefore(chain.baseZxid);
+      // A prune removes the segments before the oldest full backup.
+      const startZxid = fullBackups[0]?.zxid ?? chain.baseZxid;
+      let lastZxid = leadership.lastBefore(startZxid);
       const detail = () => `range ${chain.number} lacks the one after ${formatZxid(lastZxid)}`;
-      for await (const { bytes } of chain.segments(chain.baseZxid)) {
-        for (const reader = segmentReader(bytes); reader.next(false); lastZxid = reader.zxid) {
+      for await (const { bytes } of chain.segments(startZxid)) {
+        for (const reader = segmentReader(bytes); reader.next(false); ) {
+          if (reader.zxid <= startZxid) continue;
           demand(agreed.committed(reader.zxid)?.before === lastZxid, rule, detail);
+          lastZxid = reader.zxid;
         }
       }
       const neededZxid = Math.max(

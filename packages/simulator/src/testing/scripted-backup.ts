@@ -3,6 +3,7 @@ import {
   Archiver,
   CheckedStore,
   type Line,
+  type MemberHistory,
   memoryFile,
   Repository,
   type RepositorySettings,
@@ -55,6 +56,7 @@ export class ScriptedMember implements ArchivedMember {
   zxid = 0;
   isLeader = false;
   unbrokenFrom: number | null = null;
+  history: MemberHistory = { id: null, formerId: null };
   freeBytes = Infinity;
   /** The time of the transactions that are logged next. */
   timeMs = 0;
@@ -73,7 +75,8 @@ export class ScriptedMember implements ArchivedMember {
   }
 
   async ask() {
-    return { isLeader: this.isLeader, zxid: asZxid(this.zxid), unbrokenFrom: this.unbrokenFrom };
+    const { isLeader, unbrokenFrom, history } = this;
+    return { isLeader, zxid: asZxid(this.zxid), unbrokenFrom, history };
   }
 
   /** Writes or replaces a log, and commits its transactions. */

@@ -1,7 +1,7 @@
 import { Command, Option } from 'commander';
 import { wholeNumber } from '../../base/argument-parsers.ts';
 import { storeLimits } from '../../base/limits.ts';
-import { durationArgument, pointArgument, pointHelp } from '../base/arguments.ts';
+import { durationArgument, pointArgument, pointHelp, unverifiedOption } from '../base/arguments.ts';
 import { runOperation } from '../base/run-operation.ts';
 import type { GetOptions } from './get-backup.ts';
 import type { InitOptions, JoinOptions, NowOptions } from './init-backup.ts';
@@ -114,6 +114,7 @@ function get(): Command {
     .description('Write a plain data directory, which Meerkat and ZooKeeper can read')
     .argument('<folder>', 'the new data directory')
     .option('--at <point>', 'the last transaction; default: latest', pointArgument)
+    .addOption(unverifiedOption())
     .addHelpText('after', `\n${pointHelp}\n`)
     .action((folder: string, options: GetOptions) =>
       runOperation(options, async () =>

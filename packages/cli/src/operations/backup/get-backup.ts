@@ -1,27 +1,42 @@
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ArchiveError, type Line, type Point, resolvePoint, sliceSegment } from '@meerkat/archive';
 import {
+  ArchiveError,
+  folderSource,
+  type Line,
+  type Point,
+  rebuildTree,
+  resolvePoint,
+  type Source,
+  sliceSegment,
+} from '@meerkat/archive';
+import {
+  defaultReplicaConfig,
   fileHeaderBytes,
   logFileName,
+  OfflineDatabase,
   snapshotFileName,
   versionDirectory,
   writeLogHeader,
 } from '@meerkat/engine';
 import { formatZxid, JuteWriter, type Zxid } from '@meerkat/protocol';
+import { NodeClock, NodeDisk, NodeRandom } from '@meerkat/server';
 import { commandName } from '../../base/invocation.ts';
 import { printJson, printLine } from '../base/run-operation.ts';
 import { stampJson, stampText } from '../base/time-text.ts';
+import { refusingUnverified, type UnverifiedOptions } from '../source/unverified.ts';
 import { openLine, storeSource } from '../stores/open-repository.ts';
 import type { ListOptions } from './list-backups.ts';
 
 /** The options of `backup get`. */
-export interface GetOptions extends ListOptions {
+export interface GetOptions extends ListOptions, UnverifiedOptions {
   readonly at?: Point;
 }
 
-/** Writes one snapshot and one log. The folder `version-2` appears only when both are checked. */
+/**
+ * Writes one snapshot and one log. The folder `version-2` appears only when their tree is checked.
+ */
 export async function getBackup(folder: string, options: GetOptions): Promise<void> {
   const target = join(folder, versionDirectory);
   if (existsSync(target)) {
@@ -30,11 +45,9 @@ export async function getBackup(folder: string, options: GetOptions): Promise<vo
     );
   }
   const { line } = await openLine(options.store, options.keyFile);
-  const { zxid, lastIn } = await resolvePoint(
-    await storeSource(line),
-    options.at ?? { kind: 'latest' },
-  );
-  await writeFolder(line, zxid, folder).catch((error: unknown) => {
+  const source = refusingUnverified(await storeSource(line), options);
+  const { zxid, lastIn } = await resolvePoint(source, options.at ?? { kind: 'latest' });
+  await writeFolder(line, source, zxid, folder).catch((error: unknown) => {
     if (!(error instanceof Error && 'syscall' in error)) throw error;
     throw new ArchiveError(
       `Cannot write to ${folder}: ${error.message}. Free some space, or name another folder.`,
@@ -48,15 +61,24 @@ export async function getBackup(folder: string, options: GetOptions): Promise<vo
   );
 }
 
-async function writeFolder(line: Line, zxid: Zxid, folder: string): Promise<void> {
+async function writeFolder(line: Line, source: Source, zxid: Zxid, folder: string): Promise<void> {
   await mkdir(folder, { recursive: true });
   const unfinished = await mkdtemp(join(folder, 'unfinished-'));
   try {
     await writeFiles(line, zxid, unfinished);
+    await checkFiles(source, zxid, unfinished);
     await rename(unfinished, join(folder, versionDirectory));
   } finally {
     await rm(unfinished, { recursive: true, force: true });
   }
+}
+
+/** Rebuilds the tree from the written files, and compares its digests. */
+async function checkFiles(stored: Source, zxid: Zxid, folder: string): Promise<void> {
+  const ports = { disk: new NodeDisk(), clock: new NodeClock(), random: new NodeRandom() };
+  const files = folderSource(ports.disk, { snapshots: folder, logs: folder });
+  const database = new OfflineDatabase(ports, defaultReplicaConfig);
+  await rebuildTree({ ...stored, ...files, name: stored.name }, zxid, database);
 }
 
 async function writeFiles(line: Line, zxid: Zxid, folder: string): Promise<void> {

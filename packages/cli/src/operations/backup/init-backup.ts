@@ -3,12 +3,20 @@
 import { mkdirSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { ArchiveError, Archiver, Repository, shortLogsError } from '@meerkat/archive';
+import {
+  ArchiveError,
+  Archiver,
+  type Line,
+  Repository,
+  requireJoinable,
+  shortLogsError,
+} from '@meerkat/archive';
 import { counterOf } from '@meerkat/protocol';
 import { commandName } from '../../base/invocation.ts';
 import { storeLimits } from '../../base/limits.ts';
 import { printJson, printLine } from '../base/run-operation.ts';
 import { isBucket, openCodec, openRepository, openStore } from '../stores/open-repository.ts';
+import { temporaryFile } from '../stores/temporary-file.ts';
 import { type ListOptions, printLines } from './list-backups.ts';
 import { LocalMember, lowerPriority } from './local-member.ts';
 import {
@@ -43,7 +51,7 @@ export async function initBackup(place: string, options: InitOptions): Promise<v
   const settings = settingsOf(member, options);
   const { store } = settings;
   if (options.newLine) {
-    const { number } = await (await openJoined(member, settings)).beginLine(member.origin('fork'));
+    const { number } = await beginLine(await openJoined(member, settings), member, 'fork');
     if (options.json) return printJson({ store, line: number });
     return printLine(`began line ${number} of ${store}. Next: ${commandName} backup run ${place}`);
   }
@@ -61,12 +69,18 @@ export async function initBackup(place: string, options: InitOptions): Promise<v
   }
 }
 
-/** Writes `backup.id` for an existing repository. */
+/** Writes `backup.id` for an existing repository, unless that has another history. */
 export async function joinBackup(place: string, options: JoinOptions): Promise<void> {
   const member = new LocalMember(place);
   const settings = settingsOf(member, options);
   const { store, keyFile } = settings;
-  const { id } = (await openRepository(store, keyFile)).settings;
+  const repository = await openRepository(store, keyFile);
+  const { id } = repository.settings;
+  const line = await repository.currentLine();
+  if (line !== null) {
+    const stored = { repository, line, stage: temporaryFile };
+    await requireJoinable(member.archived(settings), member.history(), stored);
+  }
   writeIdentity(member.dataDir, { ...settings, storeId: id });
   if (options.json) printJson({ store, id });
   else printLine(`joined ${store}. Next: ${commandName} backup run ${place}`);
@@ -86,7 +100,12 @@ export async function backUpNow(argument: string | undefined, options: NowOption
     ? createRepository(local, settings)
     : openJoined(local, settings));
   const clock = { wallMs: Date.now };
-  const archiver = new Archiver({ member, clock, openRepository: async () => repository });
+  const archiver = new Archiver({
+    member,
+    clock,
+    openRepository: async () => repository,
+    stage: temporaryFile,
+  });
   for (let pauseMs = 100; ; pauseMs *= 2) {
     const line = await archiver.archiveNow();
     const endZxid = (await line.ranges()).at(-1)?.throughZxid;
@@ -133,9 +152,20 @@ async function createRepository(
     packing,
     onlyFrom: onlyFrom?.toString() ?? null,
   });
-  await repository.beginLine(member.origin('init'));
+  await beginLine(repository, member, 'init');
   writeIdentity(member.dataDir, { ...settings, storeId: repository.settings.id });
   return repository;
+}
+
+async function beginLine(
+  repository: Repository,
+  member: LocalMember,
+  reason: 'init' | 'fork',
+): Promise<Line> {
+  const line = await repository.beginLine(member.origin(reason));
+  const { id } = member.history();
+  if (id !== null) await line.recordHistoryId(id);
+  return line;
 }
 
 async function openJoined(member: LocalMember, { store, keyFile }: Settings): Promise<Repository> {

@@ -6,6 +6,7 @@ import {
   type ArchivedMember,
   ArchiveError,
   type LineOrigin,
+  type MemberHistory,
   type MemberProgress,
 } from '@meerkat/archive';
 import { formatMember, historyDirectory, isWildcardHost, versionDirectory } from '@meerkat/engine';
@@ -51,6 +52,11 @@ export class LocalMember {
     };
   }
 
+  /** Reads the history id in its files. */
+  history(): MemberHistory {
+    return { id: null, formerId: null };
+  }
+
   /** Returns the member for an archiver. */
   archived({ server, clientConfiguration }: Connection): ArchivedMember {
     const addresses =
@@ -64,7 +70,7 @@ export class LocalMember {
       id: /\d+/.exec(existsSync(myid) ? readFileSync(myid, 'latin1') : '')?.[0] ?? '0',
       disk: new NodeDisk(),
       folders: this.#folders,
-      ask: () => askProgress(address, clientConfiguration),
+      ask: () => askProgress(address, clientConfiguration, () => this.history()),
     };
   }
 
@@ -103,6 +109,7 @@ type Connection = Pick<BackupIdentity, 'server' | 'clientConfiguration'>;
 async function askProgress(
   address: HostAndPort,
   clientConfiguration: string | null,
+  readHistory: () => MemberHistory,
 ): Promise<MemberProgress> {
   try {
     // The certificates are read each time, since they may have been renewed.
@@ -110,11 +117,14 @@ async function askProgress(
     const { state, zxid, version } = parseSrvr(await askWord(dial, address, 'srvr'));
     if (state === 'looking' || state === 'read-only') throw new Error('it has no leader');
     if (zxid === null) throw new Error('it does not answer srvr');
+    const isMeerkat = /meerkat/i.test(version ?? '');
     // Only Meerkat has this figure, and only if its whitelist has mntr.
-    const hasFigure = state !== 'standalone' && /meerkat/i.test(version ?? '');
+    const hasFigure = state !== 'standalone' && isMeerkat;
     const figures = parseMntr(hasFigure ? await askWord(dial, address, 'mntr') : '');
     const unbrokenFrom = figures.get('log_unbroken_from') ?? null;
-    return { isLeader: state === 'leader', zxid: asZxid(zxid), unbrokenFrom };
+    const progress = { isLeader: state === 'leader', zxid: asZxid(zxid), unbrokenFrom };
+    // Java does not maintain an id that is left in its files.
+    return isMeerkat ? { ...progress, history: readHistory() } : progress;
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     throw new ArchiveError(

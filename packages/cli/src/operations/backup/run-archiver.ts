@@ -7,6 +7,7 @@ import { printJson, printLine } from '../base/run-operation.ts';
 import { utcText } from '../base/time-text.ts';
 import { openIndexer } from '../source/open-indexes.ts';
 import { openCodec, openStore } from '../stores/open-repository.ts';
+import { temporaryFile } from '../stores/temporary-file.ts';
 import { freeBuffers } from './free-buffers.ts';
 import { LocalMember, lowerPriority } from './local-member.ts';
 import { readStatus, requireIdentity, requireJoined, writeStatus } from './member-files.ts';
@@ -70,7 +71,13 @@ async function createArchiver(local: LocalMember, options: RunOptions): Promise<
   const folder = resolve(options.spool ?? join(local.dataDir, 'backup-spool'), identity.storeId);
   const spool = openSpool(folder, codec, options.spoolMb * 1e6);
   const member = local.archived(identity);
-  return new Archiver({ member, clock: { wallMs: Date.now }, openRepository, spool });
+  return new Archiver({
+    member,
+    clock: { wallMs: Date.now },
+    openRepository,
+    spool,
+    stage: temporaryFile,
+  });
 }
 
 /** A full disk is no reason to stop the backup. */

@@ -61,3 +61,8 @@ export function durationArgument(text: string): number {
 
 const unitsMs = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 const isoTime = /^(\d{4}-\d\d-\d\d)T\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:?\d\d)$/;
+
+/** Returns `--unverified-is-fine`, for the commands that write a past state. */
+export function unverifiedOption(): Option {
+  return new Option('--unverified-is-fine', 'accept an election that no digest can verify');
+}

@@ -8,6 +8,7 @@ import {
 import { inBucketOrder } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
 import { openSource } from '../source/open-source.ts';
+import { notingUnverified } from '../source/unverified.ts';
 import { znodeJson } from './file-json.ts';
 import { snapshotDate } from './java-dates.ts';
 import { singleFile } from './single-file.ts';
@@ -47,7 +48,7 @@ async function load(
   if (singleFile(place) !== null) {
     throw new ArchiveError('--at needs logs. Pass a data directory, a zoo.cfg or a backup store.');
   }
-  const source = await openSource(place);
+  const source = notingUnverified(await openSource(place));
   const { zxid } = await resolvePoint(source, at);
   for (const znode of (await subtreeAt(source, path, zxid)).list()) tree.onZnode(znode);
   return zxid;

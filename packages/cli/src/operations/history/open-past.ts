@@ -14,6 +14,7 @@ import { NodeDisk } from '@meerkat/server/offline';
 import { printNote } from '../base/run-operation.ts';
 import { openIndexes } from '../source/open-indexes.ts';
 import { openSource } from '../source/open-source.ts';
+import { notingUnverified } from '../source/unverified.ts';
 import { isStore, namedSource, openLine } from '../stores/open-repository.ts';
 
 /**
@@ -23,10 +24,11 @@ import { isStore, namedSource, openLine } from '../stores/open-repository.ts';
  */
 export async function openPast(options: PastOptions): Promise<Past> {
   const place = options.source ?? options.store;
-  const { source, notes } =
+  const { source: files, notes } =
     place && isStore(place)
       ? await storeFiles(place)
       : await withStore(await memberFiles(place), options.store);
+  const source = notingUnverified(files);
   const indexes = source.dataLogDir === undefined ? undefined : openIndexes(source.dataLogDir);
   return { source, search: await LogSearch.open(source, indexes), authors: new Authors(notes) };
 }

@@ -1,6 +1,6 @@
 import { Command, Option } from 'commander';
 import { wholeNumber, znodePath } from '../../base/argument-parsers.ts';
-import { pointArgument, pointHelp, sourceOption } from '../base/arguments.ts';
+import { pointArgument, pointHelp, sourceOption, unverifiedOption } from '../base/arguments.ts';
 import { runOperation } from '../base/run-operation.ts';
 import { signInHelp } from '../connection/connection-options.ts';
 import { subtreeOptions } from '../subtree/subtree-commands.ts';
@@ -20,6 +20,7 @@ export function restoreCommand(): Command {
         .conflicts('at'),
     )
     .option('--path <path>', 'only this subtree', znodePath)
+    .addOption(unverifiedOption())
     .option('--apply', 'write; without it, only the plan is shown')
     .option('--json', 'print the plan and the result as JSON')
     .addHelpText('after', `\n${pointHelp}\n${signInHelp}`)
@@ -45,6 +46,7 @@ export function drillCommand(): Command {
     .description('Restore the newest backup in memory, verify it, and store it as a full backup')
     .addOption(new Option('--source <store>', 'the backup store').env('MEERKAT_STORE'))
     .option('--member <zoo.cfg>', "compare with this member's files if the log has no digests")
+    .addOption(unverifiedOption())
     .option('--no-save', 'write nothing to the store')
     .option('--json', 'print the result as JSON')
     .action((options: DrillCommandOptions) =>

@@ -1,8 +1,10 @@
 import type { Point, RestoreRequest } from '@meerkat/archive';
+import type { UnverifiedOptions } from '../source/unverified.ts';
 
 /** The options of `meerkat restore <zoo.cfg>`. */
 export interface RestoreOptions
-  extends Omit<RestoreRequest, 'source' | 'point' | 'otherSources' | 'recordedMembers'> {
+  extends Omit<RestoreRequest, 'source' | 'point' | 'otherSources' | 'recordedMembers'>,
+    UnverifiedOptions {
   readonly source?: string;
   readonly at?: Point;
   readonly before?: Point;
@@ -15,7 +17,7 @@ export interface RestoreOptions
 }
 
 /** The options of `meerkat drill`. */
-export interface DrillCommandOptions {
+export interface DrillCommandOptions extends UnverifiedOptions {
   readonly source?: string;
   readonly member?: string;
   readonly save: boolean;

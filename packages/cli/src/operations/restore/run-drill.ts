@@ -4,6 +4,7 @@ import { formatZxid } from '@meerkat/protocol';
 import { printJson, printLine } from '../base/run-operation.ts';
 import { stampText, timeText } from '../base/time-text.ts';
 import { openSource } from '../source/open-source.ts';
+import { refusingUnverified } from '../source/unverified.ts';
 import { openRepository } from '../stores/open-repository.ts';
 import { temporaryFile } from '../stores/temporary-file.ts';
 import { localPorts } from './local-member.ts';
@@ -16,7 +17,10 @@ export async function runDrill(options: DrillCommandOptions): Promise<number> {
   const report = await drill(await openRepository(options.source), {
     ports: localPorts(),
     stage: temporaryFile,
-    member: options.member === undefined ? null : await openSource(options.member),
+    member:
+      options.member === undefined
+        ? null
+        : refusingUnverified(await openSource(options.member), options),
     save: options.save,
   });
   if (options.json) printJson(reportJson(report));

@@ -8,6 +8,7 @@ import {
   type StoppedMember,
 } from '@meerkat/archive';
 import { readConfigurationFile } from '@meerkat/server';
+import { refusingUnverified } from '../source/unverified.ts';
 import { temporaryFile } from '../stores/temporary-file.ts';
 import { markClone, refuseClone } from './clone-marker.ts';
 import { localMember, withLock } from './local-member.ts';
@@ -32,10 +33,20 @@ export async function runRestore(file: string | undefined, options: RestoreOptio
     printRestore({ ...(await restore.run()), file, member, options, running });
   };
   if (!options.apply) return run();
-  if (running === null) return withLock(member, run);
+  if (running === null) return withLock(member, run).catch(explainFullDisk);
   throw new ArchiveError(
     `Cannot restore: ${running}. Stop all members first. A member that has missed a restore needs ` +
       'none: start it, and it copies the tree from the leader.',
+  );
+}
+
+/** Every step can be repeated, also after the restored snapshot has taken effect. */
+function explainFullDisk(error: unknown): never {
+  const { code, message } = error as NodeJS.ErrnoException;
+  if (code !== 'ENOSPC' && code !== 'EDQUOT') throw error;
+  throw new ArchiveError(
+    `The restore is not finished, because the disk is full (${message}). The member may already ` +
+      'have the restored tree, so do not start it. Free some space, and run the same command again.',
   );
 }
 
@@ -74,9 +85,11 @@ class MemberRestore {
 
   async #begin(): Promise<Outcome> {
     const { clone, exact, back, newMembers, apply } = this.#options;
+    const histories = await openHistories(this.#member, this.#repository, this.#options);
     const plan = await planRestore(this.#member, {
       ...this.#options,
-      ...(await openHistories(this.#member, this.#repository, this.#options)),
+      ...histories,
+      source: refusingUnverified(histories.source, this.#options),
       exact: exact || clone,
       newMembers: newMembers || clone || back,
     });

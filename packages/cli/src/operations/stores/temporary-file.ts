@@ -2,14 +2,13 @@ import { randomUUID } from 'node:crypto';
 import { closeSync, fstatSync, openSync, readSync, unlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ArchiveError, type Chunks } from '@meerkat/archive';
-import type { LogSource } from '@meerkat/engine';
+import { ArchiveError, type Chunks, type StagedFile } from '@meerkat/archive';
 
 /**
  * Writes content to a file in `TMPDIR` and makes it readable. The file has no name, so it
  * disappears with the process, even after a crash.
  */
-export async function temporaryFile(content: Chunks): Promise<LogSource> {
+export async function temporaryFile(content: Chunks): Promise<StagedFile> {
   const path = join(tmpdir(), `meerkat-${randomUUID()}`);
   const file = inTemporaryFolder(() => openSync(path, 'wx+', 0o600));
   try {
@@ -20,6 +19,7 @@ export async function temporaryFile(content: Chunks): Promise<LogSource> {
     throw error;
   }
   return {
+    close: () => closeSync(file),
     sizeBytes: () => fstatSync(file).size,
     readRange(_path, position, length) {
       const bytes = new Uint8Array(length);

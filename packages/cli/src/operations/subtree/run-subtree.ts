@@ -2,6 +2,7 @@ import { ArchiveError, planSubtree, planUndo, resolvePoint, zxidRangeText } from
 import type { Zxid } from '@meerkat/protocol';
 import { pointBefore } from '../base/arguments.ts';
 import { openSource } from '../source/open-source.ts';
+import { refusingUnverified } from '../source/unverified.ts';
 import { runPlan } from './run-plan.ts';
 import type { RestoreSubtreeOptions, UndoOptions } from './subtree-options.ts';
 
@@ -14,7 +15,7 @@ export function restoreSubtree(options: RestoreSubtreeOptions): Promise<number> 
     const point = before === undefined ? at : pointBefore(before);
     if (point === undefined || before?.kind === 'latest')
       throw new ArchiveError('No target is given. Pass --at or --before with a zxid or time.');
-    const source = await openSource(options.source);
+    const source = refusingUnverified(await openSource(options.source), options);
     const target = await resolvePoint(
       source,
       shownZxid === undefined ? point : { kind: 'zxid', zxid: shownZxid },
@@ -29,7 +30,7 @@ export function restoreSubtree(options: RestoreSubtreeOptions): Promise<number> 
 /** `meerkat undo`: returns the exit status. */
 export function undo([firstZxid, lastZxid]: [Zxid, Zxid], options: UndoOptions): Promise<number> {
   return runPlan(options, zxidRangeText(firstZxid, lastZxid), async (tree) => {
-    const source = await openSource(options.source);
+    const source = refusingUnverified(await openSource(options.source), options);
     return { plan: await planUndo(source, tree, { ...options, firstZxid, lastZxid }) };
   });
 }

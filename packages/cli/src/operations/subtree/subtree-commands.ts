@@ -1,7 +1,7 @@
 import type { Zxid } from '@meerkat/protocol';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { sessionId, wholeNumber, znodePath } from '../../base/argument-parsers.ts';
-import { sourceOption, zxidArgument } from '../base/arguments.ts';
+import { sourceOption, unverifiedOption, zxidArgument } from '../base/arguments.ts';
 import { runOperation } from '../base/run-operation.ts';
 import { clientConfigurationOption, signInHelp } from '../connection/connection-options.ts';
 import type { UndoOptions } from './subtree-options.ts';
@@ -15,6 +15,7 @@ export function undoCommand(): Command {
     .option('--server <host:port,...>', 'the ensemble to write to', 'localhost:2181')
     .option('--path <path>', 'only the changes in this subtree', znodePath)
     .option('--session <id>', 'only the transactions of this session', sessionId)
+    .addOption(unverifiedOption())
     .option('--apply', 'write; without it, only the plan is shown')
     .option('--json', 'print the plan and the result as JSON')
     .addHelpText('after', `\n${signInHelp}`)

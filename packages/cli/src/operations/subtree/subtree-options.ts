@@ -1,8 +1,9 @@
 import type { Point, SubtreeRequest, UndoRequest } from '@meerkat/archive';
 import type { ConnectionOptions } from '../connection/connection-options.ts';
+import type { UnverifiedOptions } from '../source/unverified.ts';
 
 /** The options of the commands that write the past into a running ensemble. */
-export interface WritingOptions extends ConnectionOptions {
+export interface WritingOptions extends ConnectionOptions, UnverifiedOptions {
   readonly server: string;
   readonly source?: string;
   readonly apply?: boolean;

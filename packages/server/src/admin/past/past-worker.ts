@@ -9,6 +9,7 @@ import {
   IndexFolder,
   LogSearch,
   resolvePoint,
+  type Source,
   SubtreeTooLargeError,
   subtreeAt,
 } from '@meerkat/archive';
@@ -32,17 +33,27 @@ export type PastReply =
 
 const { dataDir, dataLogDir } = workerData as PastFolders;
 const disk = new NodeDisk();
-const source = folderSource(disk, {
+const files = folderSource(disk, {
   snapshots: resolve(dataDir, versionDirectory),
   logs: resolve(dataLogDir, versionDirectory),
 });
+/** The first zxid after the last unverified election that the current request has crossed. */
+let unverifiedZxid: number | null = null;
+const source: Source = {
+  ...files,
+  onUnverified({ firstZxid }) {
+    unverifiedZxid = firstZxid;
+  },
+};
 const indexes = new IndexFolder(disk, resolve(dataLogDir), 'read');
 
 const answers: Answers<PastQueries> = {
-  pastPoint: (point) => resolvePoint(source, point),
+  pastPoint: async (point) => ({ ...(await resolvePoint(source, point)), unverifiedZxid }),
   pastLevel,
-  pastData: async (path, zxid) =>
-    (await dataBefore(await LogSearch.open(source, indexes), [path], zxid)).get(path),
+  async pastData(path, zxid) {
+    const found = await dataBefore(await LogSearch.open(source, indexes), [path], zxid);
+    return unverifiedZxid === null ? found.get(path) : undefined;
+  },
 };
 
 parentPort?.on('message', (request: PastRequest) => {
@@ -50,6 +61,7 @@ parentPort?.on('message', (request: PastRequest) => {
 });
 
 async function answer({ name, args }: PastRequest): Promise<PastReply> {
+  unverifiedZxid = null;
   try {
     return { value: await (answers[name] as (...args: unknown[]) => unknown)(...args) };
   } catch (error) {
@@ -67,6 +79,7 @@ async function pastLevel(path: string, zxid: number): Promise<PastLevel | null> 
   const nameStart = path === '/' ? 1 : path.length + 1;
   return {
     znode,
+    unverifiedZxid,
     names: children.map((child) => `${child.path.slice(nameStart)}/`).join(''),
     ephemerals: Uint8Array.from(children, ({ kind }) => Number(kind === 'ephemeral')),
     // The server makes the children of /zookeeper without counting them.

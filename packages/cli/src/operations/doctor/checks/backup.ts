@@ -31,7 +31,7 @@ export function checkBackup(backup: BackupState | null, nowMs: number): Finding[
   const writable = status?.state === 'spooling' ? '' : 'is writable and ';
   return [
     archiver,
-    ...orOk(gapsOf(ranges), `the store ${writable}has no gap`),
+    ...orOk([...gapsOf(ranges), ...lostEnd(backup)], `the store ${writable}has no gap`),
     lastDrill(ranges, nowMs),
   ];
 }
@@ -68,6 +68,14 @@ function* gapsOf(ranges: readonly StoredRange[]): Generator<Finding> {
       'Keep an archiver running beside every member.',
     );
   }
+}
+
+function* lostEnd({ status, lostAfterZxid }: BackupState): Generator<Finding> {
+  if (lostAfterZxid === undefined) return;
+  yield critical(
+    `the store ends at ${formatZxid(lostAfterZxid)}, but the archiver has stored through ${formatZxid(status?.storedZxid ?? 0)}`,
+    `Run \`${commandName} backup now\` while the member has the logs, and find out what removes objects.`,
+  );
 }
 
 function lastDrill(ranges: readonly StoredRange[], nowMs: number): Finding {

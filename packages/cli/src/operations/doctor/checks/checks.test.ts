@@ -182,6 +182,10 @@ test('a backup is reported for its age, spool, gaps, store and last drill', () =
   expect(check({ state: 'spooling', isSpoolFull: true }), /^critical.*full spool/);
   assert.ok(!JSON.stringify(check({ state: 'spooling' })).includes('writable'));
   expect(check({}, [range(1, 2), range(5, 6)]), /gap between 0x2 and 0x5/, /last drilled/);
+  expect(
+    checkBackup({ status, ranges: [range(1, 1)], lostAfterZxid: 1 }, nowMs),
+    /^critical the store ends at 0x1/,
+  );
   expect(checkBackup({ status, ranges: new Error('Denied.') }, nowMs), /^critical Denied$/);
 });
 

@@ -1,0 +1,136 @@
+/** Proves that no change of the tree is missing at the end of an epoch. */
+import { logsFrom, typeIn } from '@meerkat/engine';
+import { asZxid, formatZxid, OpCode, type Zxid } from '@meerkat/protocol';
+import { ArchiveError } from '../base/archive-error.ts';
+import { type Election, linkBetween } from '../base/gaps.ts';
+import { parentOf } from '../base/paths.ts';
+import {
+  type Change,
+  decodeDigest,
+  decodeTransaction,
+  hasUnlistedChanges,
+} from '../base/transaction.ts';
+import { isDigested, znodeDigest } from '../base/znode-digest.ts';
+import { snapshotDigest } from './digests.ts';
+import { type LogRecord, lastRecordThrough, openLogs } from './read-records.ts';
+import { replaySubtree, type Subtree } from './replay-subtree.ts';
+import { nullIfIncomplete, type Source } from './source.ts';
+
+/** `unverified`: the source lacks the digests, or the files from before the election. */
+export type ElectionResult = 'proved' | 'gap' | 'unverified';
+
+/**
+ * The digest of a tree is a sum over its znodes, and each transaction has the leader's sum. So the
+ * digest before an election, and the few znodes that the first transaction after it changes, must
+ * give the digest of that transaction. The rest of the tree is never in memory.
+ */
+export async function checkElection(source: Source, election: Election): Promise<ElectionResult> {
+  const known = results.get(source) ?? new Map<string, ElectionResult>();
+  results.set(source, known);
+  const key = `${election.lastZxid} ${election.firstZxid}`;
+  const result = known.get(key) ?? (await compareDigests(source, election).catch(nullIfIncomplete));
+  // A log that grows may decide an unverified election later.
+  if (result !== null && result !== 'unverified') known.set(key, result);
+  return result ?? 'unverified';
+}
+
+/**
+ * Checks elections, and passes the unverified ones to `Source.onUnverified`.
+ *
+ * @throws ArchiveError when transactions are missing before one
+ */
+export async function requireElections(
+  source: Source,
+  elections: readonly Election[],
+): Promise<void> {
+  for (const election of elections) {
+    const result = await checkElection(source, election);
+    if (result === 'unverified') source.onUnverified?.(election);
+    if (result !== 'gap') continue;
+    const [last, first] = [election.lastZxid, election.firstZxid].map(formatZxid);
+    throw new ArchiveError(
+      `${source.name} lacks transactions between ${last} and ${first}: the second does not ` +
+        `continue the tree of the first. Choose a zxid up to ${last}, a state after a later ` +
+        'snapshot, or another source.',
+    );
+  }
+}
+
+const results = new WeakMap<Source, Map<string, ElectionResult>>();
+
+async function compareDigests(source: Source, election: Election): Promise<ElectionResult> {
+  const record = await firstSuccess(source, election.firstZxid);
+  const after = record && decodeDigest(record);
+  if (record === null || after === null) return 'unverified';
+  const before = await digestThrough(source, election.lastZxid);
+  if (before === null) return 'unverified';
+  const transaction = decodeTransaction(record, 0, record.length);
+  const { changes, type } = transaction;
+  if (changes.length === 0) {
+    if (before.digest === after) return 'proved';
+    return hasUnlistedChanges(record) ? 'unverified' : 'gap';
+  }
+  const paths = new Set(changes.flatMap(({ path }) => [path, parentOf(path)]));
+  const { subtree } = await replaySubtree(source, '/', before.zxid, { paths });
+  const rest = before.digest - sumOf(subtree);
+  let hasJump = false;
+  for (const change of changes) {
+    hasJump ||= skipsNumber(subtree, change);
+    subtree.applyChange(change, transaction);
+  }
+  if (BigInt.asUintN(64, rest + sumOf(subtree)) !== after) return 'gap';
+  if (!hasJump) return 'proved';
+  // Only a multi can raise a number.
+  return type === OpCode.multi ? 'unverified' : 'gap';
+}
+
+/** A failed request changes nothing, and its transaction has no digest. */
+function isSuccess({ bytes, start }: LogRecord): boolean {
+  return typeIn(bytes, start) !== OpCode.error;
+}
+
+/**
+ * Returns the first successful transaction from a zxid on; null if a gap or the end comes first.
+ */
+async function firstSuccess(source: Source, firstZxid: number): Promise<Uint8Array | null> {
+  const snapshots = await source.snapshots();
+  let last = firstZxid - 1;
+  for await (const { log, reader } of openLogs(logsFrom(await source.logs(), asZxid(last)))) {
+    const evidence = { snapshots, previousZxid: log.previousZxid };
+    while (reader.next()) {
+      if (reader.zxid <= last) continue;
+      if (linkBetween(last, reader.zxid, evidence) === 'gap') return null;
+      if (isSuccess(reader)) return new Uint8Array(reader.bytes.subarray(reader.start, reader.end));
+      last = reader.zxid;
+    }
+  }
+  return null;
+}
+
+/** Returns the digest of the newest record or snapshot up to a zxid; null if that has none. */
+async function digestThrough(
+  source: Source,
+  throughZxid: number,
+): Promise<{ zxid: Zxid; digest: bigint } | null> {
+  const record = await lastRecordThrough(await source.logs(), throughZxid, isSuccess);
+  const snapshot = (await source.snapshots()).findLast(({ zxid }) => zxid <= throughZxid);
+  const zxid = asZxid(Math.max(record?.zxid ?? 0, snapshot?.zxid ?? 0));
+  const logged = record?.zxid === zxid ? decodeDigest(record.bytes) : null;
+  const digest = logged ?? (snapshot?.zxid === zxid ? await snapshotDigest(snapshot) : null);
+  return digest === null ? null : { zxid, digest };
+}
+
+/** A change that overwrites the missing ones leads to the right digest, but not by one step. */
+function skipsNumber(before: Subtree, change: Change): boolean {
+  if (change.type === 'delete' || !isDigested(change.path)) return false;
+  const znode = before.get(change.type === 'create' ? parentOf(change.path) : change.path);
+  const [from = 0, to] =
+    change.type === 'create'
+      ? [znode?.createCounter, change.parentCreateCounter]
+      : [change.type === 'set' ? znode?.version : znode?.aversion, change.version];
+  return to !== ((from + 1) | 0);
+}
+
+function sumOf(subtree: Subtree): bigint {
+  return subtree.list().reduce((sum, znode) => sum + znodeDigest(znode), 0n);
+}

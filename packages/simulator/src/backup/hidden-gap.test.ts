@@ -1,0 +1,245 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import {
+  Archiver,
+  checkElection,
+  type Election,
+  ForkError,
+  gapsBetween,
+  isGap,
+  LogSearch,
+  lineSource,
+  memberSource,
+  rebuildTree,
+  resolvePoint,
+  segmentReader,
+  selectSubtree,
+  subtreeAt,
+} from '@meerkat/archive';
+import type { ReplicaConfig } from '@meerkat/engine';
+import { asZxid, CreateFlag, makeZxid, OpCode, openAclUnsafe } from '@meerkat/protocol';
+import { ScriptedCluster } from '../cluster/scripted-cluster.ts';
+import {
+  create,
+  ephemeral,
+  multi,
+  type Operation,
+  remove,
+  setAcl,
+  setData,
+} from '../model/operations.ts';
+import { ScriptedClient } from '../standalone/scripted-client.ts';
+import { scriptedBackup } from '../testing/scripted-backup.ts';
+import { archivedMember } from './archived-member.ts';
+import { stageInMemory, stoppedMember } from './restore-operator.ts';
+
+const firstZxid = makeZxid(2, 1);
+
+/**
+ * A backup of epoch 1 up to `lastZxid`. Then `lost` is written, and `first` in epoch 2. The log of
+ * `sick` lacks `lost` without a trace; `sound` is the same member with its whole log.
+ */
+async function setUp(lost: Operation, first: Operation, config: Partial<ReplicaConfig> = {}) {
+  const cluster = new ScriptedCluster({ config }).start();
+  const backup = await scriptedBackup();
+  let client = ScriptedClient.open(cluster.server(cluster.leader));
+  const write = (...writes: Operation[]) => {
+    for (const each of writes) client.call(...each);
+    cluster.advance(20);
+    return asZxid(cluster.leader.lastProcessedZxid);
+  };
+  const archiverOf = (member: ReturnType<typeof archivedMember>) =>
+    new Archiver({ member, clock: cluster.clock, openRepository: backup.openRepository });
+  const box = create('/box', { type: OpCode.createContainer, flags: CreateFlag.container });
+  const lastZxid = write(create('/a'), create('/b'), ephemeral('/e'), box);
+  await archiverOf(archivedMember(cluster.leader, true)).archiveNow();
+  write(lost);
+  for (const member of cluster.members) member.crash('kill');
+  const { leader } = cluster.start();
+  client = ScriptedClient.open(cluster.server(leader), { session: client.session ?? null });
+  assert.equal(write(first), firstZxid);
+  const withoutEndAfter = (zxid: number) =>
+    archivedMember(leader, false, {
+      contentOf: (path) => without(leader.disk.contentOf(path), zxid),
+    });
+  const takeSnapshot = () => {
+    leader.replica?.member?.context.storage.beginSnapshot();
+    cluster.advance(100);
+  };
+  const sick = withoutEndAfter(lastZxid);
+  const sound = archivedMember(leader, false);
+  return {
+    ...backup,
+    cluster,
+    lastZxid,
+    sick,
+    sound,
+    withoutEndAfter,
+    archiverOf,
+    write,
+    takeSnapshot,
+  };
+}
+
+/** Removes the records of epoch 1 after a zxid, if the file is a log. */
+function without(file: Uint8Array, afterZxid: number): Uint8Array {
+  const reader = segmentReader(file);
+  while (reader.next() && reader.zxid <= afterZxid);
+  const start = reader.offset;
+  if (reader.zxid <= afterZxid || reader.zxid >= firstZxid) return file;
+  while (reader.next() && reader.zxid < firstZxid);
+  const { offset: end } = reader;
+  return file
+    .slice()
+    .copyWithin(start, end)
+    .fill(0, file.length - (end - start));
+}
+
+for (const [kind, first] of [
+  ['a create', create('/c')],
+  ['an ephemeral', ephemeral('/c')],
+  ['a child of a container', create('/box/c')],
+  ['a setData', setData('/b', null)],
+  ['a setACL', setAcl('/e', openAclUnsafe)],
+  ['a delete', remove('/b')],
+  ['a multi', multi([create('/b/c'), setData('/b/c', 'y'), remove('/e')])],
+  ['a failed multi', multi([create('/c'), remove('/none'), create('/d')])],
+  ['the end of a session', [OpCode.closeSession, () => {}]],
+  ['a setData that overwrites the lost one', setData('/a', 'newer')],
+] satisfies [string, Operation][]) {
+  test(`digests tell whether an epoch is complete if the next one begins with ${kind}`, async () => {
+    const { sick, sound, lastZxid } = await setUp(setData('/a', 'new'), first);
+    assert.equal(await checkElection(memberSource(sick), { lastZxid, firstZxid }), 'gap');
+    const whole = { lastZxid: lastZxid + 1, firstZxid };
+    assert.equal(await checkElection(memberSource(sound), whole), 'proved');
+  });
+}
+
+test('failed requests have no digest, so the transactions around them decide', async () => {
+  const { sick, sound, withoutEndAfter, lastZxid, write } = await setUp(
+    remove('/none'),
+    remove('/none'),
+  );
+  const whole = { lastZxid: lastZxid + 1, firstZxid };
+  assert.equal(await checkElection(memberSource(sound), whole), 'unverified');
+  write(create('/c'));
+  assert.equal(await checkElection(memberSource(sound), whole), 'proved');
+  assert.equal(await checkElection(memberSource(sick), { lastZxid, firstZxid }), 'proved');
+  const earlier = memberSource(withoutEndAfter(lastZxid - 1));
+  assert.equal(await checkElection(earlier, { lastZxid: lastZxid - 1, firstZxid }), 'gap');
+});
+
+test('an archiver does not cross a hidden gap, and begins a range at the next snapshot', async () => {
+  const { sick, line, lastZxid, archiverOf, write, takeSnapshot } = await setUp(
+    create('/lost'),
+    create('/c'),
+  );
+  const archiver = archiverOf(sick);
+  for (let round = 0; round < 6; round++) {
+    const { state, storedZxid } = await archiver.runRound();
+    assert.deepEqual([state === 'archiving', storedZxid], [false, lastZxid]);
+  }
+  takeSnapshot();
+  const endZxid = write(create('/d'));
+  await archiver.runRound();
+  assert.deepEqual(gapsBetween(await line.ranges()), [
+    { afterZxid: lastZxid, beforeZxid: firstZxid },
+  ]);
+  const tree = await subtreeAt(await lineSource(line, stageInMemory), '/lost', endZxid);
+  assert.equal(tree.size, 1);
+});
+
+test('the archiver of another member stores the transactions that one log lacks', async () => {
+  const { sick, sound, line, archiverOf } = await setUp(create('/lost'), create('/c'));
+  await archiverOf(sick).runRound();
+  await archiverOf(sound).archiveNow();
+  assert.equal((await line.chains()).length, 1);
+  const tree = await subtreeAt(await lineSource(line, stageInMemory), '/lost', firstZxid);
+  assert.equal(tree.size, 1);
+});
+
+test('readers refuse the states in and after a hidden gap, and give those before it', async () => {
+  const { sick, cluster, lastZxid } = await setUp(setData('/a', 'new'), create('/c'));
+  const source = memberSource(sick);
+  const lacking = /lacks transactions between 0x100000005 and 0x200000001/;
+  await assert.rejects(subtreeAt(source, '/a', firstZxid), lacking);
+  await assert.rejects(subtreeAt(source, '/a', makeZxid(2, 0)), lacking);
+  await assert.rejects(resolvePoint(source, { kind: 'zxid', zxid: makeZxid(2, 0) }), lacking);
+  const database = stoppedMember(cluster, 1).newDatabase();
+  await assert.rejects(rebuildTree(source, makeZxid(2, 0), database), lacking);
+  assert.equal((await subtreeAt(source, '/a', lastZxid)).get('/a')?.version, 0);
+});
+
+test('the history has a gap at an election only if transactions are missing', async () => {
+  const { sick, sound, line, lastZxid, archiverOf } = await setUp(create('/lost'), create('/c'));
+  await archiverOf(sound).archiveNow();
+  for (const [source, expected] of [
+    [memberSource(sick), [{ afterZxid: lastZxid, beforeZxid: firstZxid }]],
+    [memberSource(sound), []],
+    [await lineSource(line, stageInMemory), []],
+  ] as const) {
+    const gaps = [];
+    const search = await LogSearch.open({ ...source, onUnverified: () => assert.fail() });
+    for await (const result of search.find({
+      paths: selectSubtree('/'),
+      afterZxid: lastZxid - 1,
+    })) {
+      if (isGap(result)) gaps.push(result);
+    }
+    assert.deepEqual(gaps, expected);
+  }
+});
+
+test('a lost first log is noticed by the tree of a snapshot without a digest', async () => {
+  const { withoutEndAfter } = await setUp(create('/lost'), create('/c'));
+  const source = memberSource(withoutEndAfter(0));
+  await assert.rejects(subtreeAt(source, '/c', firstZxid), /lacks transactions between 0x\w*0 and/);
+});
+
+test('the snapshot of a server that has started from a log with a gap is not used', async (t) => {
+  const { sound, line, archiverOf, cluster, write, takeSnapshot } = await setUp(
+    create('/lost'),
+    create('/c'),
+  );
+  const digest = cluster.leader.replica?.state.tree.digest ?? assert.fail();
+  const { lo } = digest;
+  const { mock } = t.mock.getter(digest, 'lo', () => lo ^ 1);
+  takeSnapshot();
+  mock.restore();
+  const zxid = write(create('/d'));
+  await assert.rejects(subtreeAt(memberSource(sound), '/a', zxid), /not the tree of the ensemble/);
+  await archiverOf(sound).archiveNow();
+  assert.ok((await line.fullBackups()).every((backup) => backup.zxid < firstZxid));
+});
+
+test('without digests, an election is unverified, and a full backup follows it', async () => {
+  const { sick, line, lastZxid, archiverOf, takeSnapshot } = await setUp(
+    create('/lost'),
+    create('/c'),
+    { digestEnabled: false },
+  );
+  async function read(): Promise<[number, Election | undefined]> {
+    const elections: Election[] = [];
+    const onUnverified = (election: Election) => elections.push(election);
+    const source = { ...(await lineSource(line, stageInMemory)), onUnverified };
+    return [(await subtreeAt(source, '/lost', firstZxid)).size, elections.at(-1)];
+  }
+  const archiver = archiverOf(sick);
+  for (const _ of [1, 2]) await archiver.runRound();
+  assert.deepEqual(await read(), [0, { lastZxid, firstZxid }]);
+  takeSnapshot();
+  await archiver.runRound();
+  assert.deepEqual(await read(), [1, undefined]);
+});
+
+test('an archiver reports an election at which the store lacks its transactions', async () => {
+  const { sick, sound, archiverOf } = await setUp(create('/lost'), create('/c'), {
+    digestEnabled: false,
+  });
+  await archiverOf(sick).archiveNow();
+  await assert.rejects(archiverOf(sound).runRound(), (error) => {
+    assert.ok(error instanceof ForkError);
+    assert.match(error.message, /from 0x100000005 to 0x200000001, but this member has 0x100000006/);
+    return true;
+  });
+});
