@@ -46,6 +46,8 @@ export interface CheckerHost {
   isBehindFollower(host: string): boolean;
   /** Undefined when the member does not serve, or is unknown. */
   replayReach?(host: string): ReplayReach | undefined;
+  /** A `sync` that was sent at `sentMs` has succeeded. */
+  onSynced?(connection: string, sentMs: number): void;
   nowMs(): number;
   /** Counts the checked replies and events. */
   readonly counts: { replies: number; writes: number; events: number; readOnlyReplies: number };
@@ -341,7 +343,7 @@ export class ConnectionChecker implements ConnectionTap {
     session.seenZxid = zxid;
   }
 
-  #checkRead({ xid, acknowledgedZxid }: Expected, read: ModelRead, reply: Reply): void {
+  #checkRead({ xid, sentMs, acknowledgedZxid }: Expected, read: ModelRead, reply: Reply): void {
     const { history } = this.#host;
     const { zxid, err } = reply;
     const what = (): string =>
@@ -357,6 +359,7 @@ export class ConnectionChecker implements ConnectionTap {
     demand(lives, 'a session that has ended is not served', what);
     if (read.kind === 'sync' && err === 0) {
       this.#syncedZxid = Math.max(this.#syncedZxid, acknowledgedZxid);
+      this.#host.onSynced?.(this.name, sentMs);
     }
     if (this.session.isGreedy && boundErrors.has(err)) return;
     const { caller } = this.session;

@@ -20,6 +20,7 @@ import { SessionChecker } from '../checkers/session-checker.ts';
 import { compareState } from '../checkers/state-comparison.ts';
 import { TouchedSessions } from '../checkers/touched-sessions.ts';
 import { checkOrdersOf } from '../checkers/tree-orders.ts';
+import { type Pledge, WireRules } from '../checkers/wire-rules.ts';
 import { SimulatedClient } from '../clients/simulated-client.ts';
 import { Deadlines } from '../deadlines/deadlines.ts';
 import { checkLinkLoss } from '../deadlines/link-losses.ts';
@@ -33,6 +34,9 @@ import { SeededRandom } from '../world/seeded-random.ts';
 import { demand } from '../world/violation.ts';
 import { RecoveryChecker } from './recovery-checker.ts';
 
+/** An event of a member that faults can be aimed at. */
+export type Moment = Pledge | 'role begun' | 'role ended' | 'adopted snapshot' | 'small file';
+
 export class EnsembleWorld extends MemberWorld implements CheckerHost {
   readonly members: readonly EnsembleMember[];
   readonly clients: readonly SimulatedClient[];
@@ -45,6 +49,9 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
   readonly sessions: SessionChecker;
   readonly deadlines: Deadlines;
   readonly steadiness: SteadinessChecker;
+  /** Called in the middle of the member's work, so it must not end the member itself. */
+  onMoment: (member: EnsembleMember, moment: Moment) => void = () => {};
+  readonly #wire: WireRules;
   readonly #heard: TouchedSessions;
   readonly #random: SeededRandom;
   /**
@@ -90,6 +97,9 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     this.#recovery = new RecoveryChecker(this.history);
     this.#durability = new DurabilityChecker(this.members, this.configurations);
     this.#heard = new TouchedSessions(this.members, tickTimeMs);
+    this.#wire = new WireRules(this.members, configurations, this.fabric, (member, pledge) => {
+      this.onMoment(member, pledge);
+    });
     this.fabric.onArrived = (arrival) => this.#arrived(arrival);
     this.sessions = new SessionChecker(this.history, this.clock, this.#heard, tickTimeMs);
     this.clients = Array.from({ length: settings.clients }, (_, i) => this.#newClient(i + 1));
@@ -133,6 +143,10 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     if (member?.isServing !== true || member.role === 'looking') return undefined;
     const fromZxid = this.settings.areTight ? undefined : this.#roleZxids.get(member);
     return { appliedZxid: member.lastProcessedZxid, fromZxid: fromZxid ?? Infinity };
+  }
+
+  onSynced(connection: string, sentMs: number): void {
+    this.#wire.syncs.onAnswered(connection, sentMs);
   }
 
   /** Starts a member that is down. */
@@ -278,10 +292,16 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
         },
         onSnapshotWritten: (member, elapsedMs) => {
           this.#recovery.onSnapshotWritten(member, this.nowMs() - elapsedMs);
+          if (!member.isServing) this.onMoment(member, 'adopted snapshot');
         },
-        onDistrusted: (member, why) => checkDistrust(member, why),
+        onSmallFile: (member) => this.onMoment(member, 'small file'),
+        onDistrusted: (member, why) => {
+          checkDistrust(member, why);
+          this.#wire.files.onDistrusted(member);
+        },
         onMembersChanged: (member, text) => {
           this.#membership.onTold(member, text);
+          this.#wire.syncs.onMembersChanged(this.nowMs());
         },
         onLinkLost: ({ id }, why) => {
           checkLinkLoss(`${id}: ${why}`);
@@ -381,6 +401,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
       member.isGivenMembers = false;
     }
     this.leadership.onRole(member, member.role, detail);
+    this.onMoment(member, role === 'looking' ? 'role ended' : 'role begun');
   }
 
   #endedItself(member: EnsembleMember, why: string, isDataLost: boolean): void {

@@ -65,6 +65,8 @@ export interface EnsembleMemberEvents {
   onSessionExpired(member: EnsembleMember, session: string): void;
   /** A snapshot is durable and has its final name. */
   onSnapshotWritten?(member: EnsembleMember, elapsedMs: number): void;
+  /** It is replacing a small file, such as an epoch. */
+  onSmallFile?(member: EnsembleMember): void;
   /** It does not trust its disk, or cannot cut its log, and asks its leader foreverything. */
   onDistrusted?(member: EnsembleMember, why: string): void;
   /** The member reports a new active configuration. */
@@ -444,6 +446,7 @@ export class EnsembleMember {
     this.disk.onWait = (ms) => this.pause(ms);
     this.disk.fault = (operation) => {
       this.#countDownToCrash();
+      if (operation.kind === 'replace') this.#events.onSmallFile?.(this);
       return this.diskFault(operation);
     };
   }

@@ -8,20 +8,30 @@ export class Pipe {
   readonly #from: PipeEnd;
   readonly #to: PipeEnd;
   readonly #port: number;
+  readonly #isFromDialler: boolean;
   #items: (Uint8Array | 'end')[] = [];
   /** For each item, the message that it completes; null for the first part of a message. */
   #arrivals: (Arrival | null)[] = [];
+  /** For each item, when it was sent. */
+  readonly #sentMs: number[] = [];
   /** How many of the items have arrived and wait only to be taken. */
   #arrived = 0;
   #lastArrivalMs = 0;
   #bytes = 0;
   #isCut = false;
 
-  constructor(fabric: PipeFabric, from: PipeEnd, to: PipeEnd, port: number) {
+  constructor(
+    fabric: PipeFabric,
+    from: PipeEnd,
+    to: PipeEnd,
+    port: number,
+    isFromDialler: boolean,
+  ) {
     this.#fabric = fabric;
     this.#from = from;
     this.#to = to;
     this.#port = port;
+    this.#isFromDialler = isFromDialler;
   }
 
   /** Bytes in flight. */
@@ -32,7 +42,13 @@ export class Pipe {
   /** Its hosts and port, and when the latest bytes arrive unless it is blocked. */
   get route(): Route {
     const [from, to] = [this.#from.network.host, this.#to.network.host];
-    return { from, to, port: this.#port, arrivesMs: this.#lastArrivalMs };
+    return {
+      from,
+      to,
+      port: this.#port,
+      isFromDialler: this.#isFromDialler,
+      arrivesMs: this.#lastArrivalMs,
+    };
   }
 
   push(item: Uint8Array | 'end'): void {
@@ -53,8 +69,12 @@ export class Pipe {
       this.#arrived -= 1;
       const item = this.#items.shift();
       const arrival = this.#arrivals.shift() ?? null;
+      const sentMs = this.#sentMs.shift() ?? 0;
       if (item === undefined) return;
-      if (item !== 'end') this.#bytes -= item.length;
+      if (item !== 'end') {
+        this.#bytes -= item.length;
+        this.#fabric.onDelivered?.(this.route, sentMs);
+      }
       if (item === 'end') this.#to.ended('closed by the peer');
       else this.#to.received(item, arrival);
       this.#from.drained();
@@ -95,6 +115,7 @@ export class Pipe {
     const latencyMs = this.#fabric.drawLatencyMs(from, this.#to.network.host);
     this.#lastArrivalMs = Math.max(this.#lastArrivalMs, nowMs + latencyMs);
     this.#items.push(item);
+    this.#sentMs.push(nowMs);
     const to = this.#to.network.host;
     const stream = this.#from.id;
     this.#arrivals.push(isWhole ? { stream, from, to, port: this.#port, sentMs: nowMs } : null);
@@ -125,6 +146,7 @@ export interface Arrival {
 
 /** The way of bytes in flight. */
 export interface Route extends Pick<Arrival, 'from' | 'to' | 'port'> {
+  readonly isFromDialler: boolean;
   readonly arrivesMs: number;
 }
 
@@ -133,6 +155,7 @@ export interface PipeFabric {
   readonly clock: ManualClock;
   readonly random: Random;
   readonly options: PeerFabricOptions;
+  readonly onDelivered: ((route: Route, sentMs: number) => void) | null;
   drawLatencyMs(sender: string, receiver: string): number;
   reaches(from: string, to: string): boolean;
 }

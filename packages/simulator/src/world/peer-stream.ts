@@ -13,8 +13,8 @@ export class Stream {
     this.#fabric = fabric;
     this.#ends = [dialler, acceptor];
     this.#pipes = [
-      new Pipe(fabric, dialler, acceptor, port),
-      new Pipe(fabric, acceptor, dialler, port),
+      new Pipe(fabric, dialler, acceptor, port, true),
+      new Pipe(fabric, acceptor, dialler, port, false),
     ];
   }
 
@@ -34,8 +34,10 @@ export class Stream {
     if (this.isCut) return;
     const pipe = this.#pipeFrom(from);
     pipe.push(bytes);
-    const isFromDialler = from === this.#ends[0];
-    this.#fabric.onSent?.({ stream: this, isFromDialler, ...pipe.route }, bytes);
+    const { from: sender, to, port, isFromDialler, arrivesMs } = pipe.route;
+    const departure = { stream: this, isFromDialler, from: sender, to, port, arrivesMs };
+    this.#fabric.onSent?.(departure, bytes);
+    this.#fabric.onWritten?.(departure, bytes);
   }
 
   /** Closes one end. The other end notices after the bytes already sent. */
@@ -164,12 +166,12 @@ export class StreamEnd {
 export interface Departure extends Route {
   /** The same object for both directions of a stream. */
   readonly stream: object;
-  readonly isFromDialler: boolean;
 }
 
 /** The part of `PeerFabric` that a stream uses. */
 interface StreamFabric extends PipeFabric {
   readonly onSent: ((departure: Departure, bytes: Uint8Array) => void) | null;
+  readonly onWritten: StreamFabric['onSent'];
   forget(stream: Stream): void;
 }
 

@@ -165,6 +165,11 @@ export class SimulatedDisk implements Disk {
     return this.#durableNames.get(path)?.durableContent();
   }
 
+  /** Returns an object that stands for a file, whatever its name and content become. */
+  identityOf(path: string): object | undefined {
+    return this.#names.get(path);
+  }
+
   list(directory: string): readonly string[] {
     const names: string[] = [];
     const prefix = `${directory}/`;

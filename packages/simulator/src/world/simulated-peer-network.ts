@@ -13,7 +13,7 @@ import { assert } from '@meerkat/protocol';
 import { ByteArena } from './byte-arena.ts';
 import type { PeerFabricOptions } from './fabric-options.ts';
 import type { ManualClock } from './manual-clock.ts';
-import type { Arrival } from './peer-pipe.ts';
+import type { Arrival, Route } from './peer-pipe.ts';
 import { type Departure, Stream, StreamEnd } from './peer-stream.ts';
 import type { ProcessClock } from './process-clock.ts';
 
@@ -27,6 +27,10 @@ export class PeerFabric {
   onArrived: ((arrival: Arrival) => void) | null = null;
   /** Called for each write to a stream that is not broken. Must not change the bytes. */
   onSent: ((departure: Departure, bytes: Uint8Array) => void) | null = null;
+  /** Like `onSent`, for the checkers. */
+  onWritten: ((departure: Departure, bytes: Uint8Array) => void) | null = null;
+  /** Called for any bytes that reach a host, also for a part of a message. */
+  onDelivered: ((route: Route, sentMs: number) => void) | null = null;
   readonly clock: ManualClock;
   readonly random: Random;
   readonly options: PeerFabricOptions;

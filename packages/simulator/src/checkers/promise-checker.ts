@@ -1,0 +1,131 @@
+import {
+  dataReader,
+  type Notification,
+  PacketType,
+  PeerState,
+  type ReceivedPacket,
+} from '@meerkat/engine';
+import { formatZxid, JuteReader } from '@meerkat/protocol';
+import { textOf } from '../base/bytes.ts';
+import type { EnsembleMember } from '../members/ensemble-member.ts';
+import { demand } from '../world/violation.ts';
+import { type DurableEnd, durableEnd, readOn } from './durable-end.ts';
+import type { LinkListener } from './member-wire.ts';
+
+/**
+ * Checks that a vote promises nothing that a power failure would take back. A broken promise loses
+ * data only after further faults at the right moments, so it is checked when it is made.
+ *
+ * @throws Violation
+ */
+export function checkVote(member: EnsembleMember, vote: Notification): void {
+  checkRemembered(member);
+  // Other votes repeat what their candidate has said.
+  if (vote.state !== PeerState.looking || vote.leader !== member.id || vote.zxid < 0) return;
+  checkEpoch(member, 'currentEpoch', vote.peerEpoch, 'votes for itself');
+  if (vote.zxid === vote.peerEpoch * zxidsOfEpoch) return;
+  checkHistory(member, vote.zxid, 'a vote names a durable history');
+}
+
+/** Checks the same for the packets between a learner and its leader. */
+export class LinkPromises implements LinkListener {
+  readonly #learner: EnsembleMember;
+  readonly #leader: EnsembleMember;
+  #epoch = 0;
+  #isSynced = false;
+  #end: DurableEnd | undefined;
+  /** The version of the learner's newest configuration when its files were last read. */
+  #version = -1;
+
+  constructor(learner: EnsembleMember, leader: EnsembleMember) {
+    this.#learner = learner;
+    this.#leader = leader;
+  }
+
+  fromLeader({ type, zxid }: ReceivedPacket): void {
+    if (type !== PacketType.leaderInfo) return;
+    this.#epoch = zxid / zxidsOfEpoch;
+    checkEpoch(this.#leader, 'acceptedEpoch', this.#epoch, 'proposes it');
+  }
+
+  fromLearner(packet: ReceivedPacket): void {
+    if (packet.type === PacketType.ackEpoch) this.#checkAcceptance(packet);
+    if (packet.type !== PacketType.ack) return;
+    if (packet.zxid % zxidsOfEpoch !== 0) this.#checkAcknowledged(packet.zxid);
+    else if (!this.#isSynced) this.#checkSynced();
+    const version = this.#learner.replica?.member?.context.membership.lastSeen.version ?? -1;
+    if (version !== this.#version) checkRemembered(this.#learner);
+    this.#version = version;
+  }
+
+  #checkAcceptance(packet: ReceivedPacket): void {
+    const currentEpoch = dataReader(packet, new JuteReader()).readInt();
+    checkEpoch(this.#learner, 'acceptedEpoch', this.#epoch, 'accepts it');
+    checkEpoch(this.#learner, 'currentEpoch', currentEpoch, 'reports it');
+    if (packet.zxid % zxidsOfEpoch === 0) return;
+    checkHistory(this.#learner, packet.zxid, 'a learner reports a durable history');
+  }
+
+  /** The ACK of NEWLEADER promises the epoch, and the history with which it begins. */
+  #checkSynced(): void {
+    this.#isSynced = true;
+    checkEpoch(this.#learner, 'currentEpoch', this.#epoch, 'acknowledges it');
+    const { replica, isServing, lastProcessedZxid } = this.#leader;
+    const isWaiting = !isServing && replica?.member?.leaderId === this.#leader.id;
+    if (!isWaiting || replica.member?.epoch !== this.#epoch) return;
+    if (lastProcessedZxid % zxidsOfEpoch === 0) return;
+    checkHistory(this.#learner, lastProcessedZxid, ackRule);
+  }
+
+  #checkAcknowledged(zxid: number): void {
+    const { disk, logDirectory } = this.#learner;
+    if (this.#end !== undefined && this.#end.zxid < zxid) {
+      const log = disk.durableContent(`${logDirectory}/${this.#end.log}`);
+      if (log !== undefined) this.#end = readOn(this.#end, log);
+    }
+    if ((this.#end?.zxid ?? 0) < zxid) this.#end = checkHistory(this.#learner, zxid, ackRule);
+  }
+}
+
+function checkHistory(member: EnsembleMember, zxid: number, rule: string): DurableEnd {
+  const end = durableEnd(member, undefined);
+  // A record that was damaged later hides those behind it from this reader.
+  demand(end.zxid >= zxid || member.hasDamagedFiles, rule, () => {
+    return `${member.id} names ${formatZxid(zxid)}, and has ${formatZxid(end.zxid)} on its disk`;
+  });
+  return end;
+}
+
+function checkEpoch(member: EnsembleMember, file: string, epoch: number, deed: string): void {
+  const stored = Number(durableText(member, file));
+  demand(stored >= epoch, 'an epoch is durable before it is promised', () => {
+    return `${member.id} has ${file} ${stored} on its disk, not ${epoch}, and ${deed}`;
+  });
+}
+
+/** Checks that the configurations and foreign voters that a member acts on are in its files. */
+function checkRemembered(member: EnsembleMember): void {
+  const context = member.replica?.member?.context;
+  if (context === undefined) return;
+  const { membership, foreignVoters } = context;
+  const rule = 'what a member has to remember is durable';
+  for (const id of membership.lastSeen.members.keys()) {
+    if (!foreignVoters.isForeignLearner(id, Number.POSITIVE_INFINITY)) continue;
+    const isListed = durableText(member, 'foreignVoters').includes(`server ${id} `);
+    demand(isListed, rule, () => `${member.id} has not stored that ${id} is foreign`);
+  }
+  const stored = member.files.read(member.disk);
+  if (stored === null) return;
+  const version = Math.max(stored.members.version, stored.proposed?.version ?? 0);
+  demand(version >= membership.lastSeen.version, rule, () => {
+    return `${member.id} has stored configuration ${formatZxid(version)}, not ${formatZxid(membership.lastSeen.version)}`;
+  });
+}
+
+function durableText({ disk, snapshotDirectory }: EnsembleMember, name: string): string {
+  const content = disk.durableContent(`${snapshotDirectory}/${name}`);
+  return content === undefined ? '' : textOf(content);
+}
+
+const ackRule = 'an acknowledged transaction is durable';
+const zxidsOfEpoch = 2 ** 32;

@@ -1,0 +1,78 @@
+import { PacketType, type ReceivedPacket } from '@meerkat/engine';
+import { formatZxid } from '@meerkat/protocol';
+import type { EnsembleMember } from '../members/ensemble-member.ts';
+import { demand } from '../world/violation.ts';
+import { lastZxidIn } from './durable-end.ts';
+import type { LinkListener } from './member-wire.ts';
+
+/**
+ * Checks that nothing of a replaced history is left in either `version-2` when a learner
+ * acknowledges its leader's: no file that it has distrusted, and no file with anything beyond the
+ * zxid of TRUNC or SNAP. A later recovery would mix the two histories.
+ */
+export class ReplacedFiles {
+  readonly #distrusted = new Map<EnsembleMember, readonly HistoryFile[]>();
+
+  /** Records that a member does not trust its present files. */
+  onDistrusted(member: EnsembleMember): void {
+    this.#distrusted.set(member, historyFiles(member));
+  }
+
+  /** Returns the checker for one stream of a learner. */
+  onLink(learner: EnsembleMember): LinkListener {
+    let before: readonly HistoryFile[] | null = null;
+    let cutZxid = Number.POSITIVE_INFINITY;
+    return {
+      fromLeader: ({ type, zxid }: ReceivedPacket) => {
+        if (type === PacketType.trunc || type === PacketType.snap) cutZxid = zxid;
+      },
+      fromLearner: ({ type }: ReceivedPacket) => {
+        if (type === PacketType.ackEpoch) before = historyFiles(learner);
+        if (type !== PacketType.ack || before === null) return;
+        this.#check(learner, before, cutZxid);
+        before = null;
+      },
+    };
+  }
+
+  #check(member: EnsembleMember, before: readonly HistoryFile[], cutZxid: number): void {
+    const isLeft = ({ path, identity }: HistoryFile): boolean =>
+      member.disk.identityOf(path) === identity;
+    const distrusted = this.#distrusted.get(member)?.find(isLeft);
+    this.#distrusted.delete(member);
+    demand(distrusted === undefined, rule, () => {
+      return `${member.id} still has ${distrusted?.path}, which it did not trust`;
+    });
+    if (cutZxid === Number.POSITIVE_INFINITY) return;
+    for (const { path } of before.filter(isLeft)) {
+      demand(lastZxidOf(member, path) <= cutZxid, rule, () => {
+        return `${member.id} still has ${path}, which goes beyond ${formatZxid(cutZxid)}`;
+      });
+    }
+  }
+}
+
+interface HistoryFile {
+  readonly path: string;
+  /** A new file may get the same name. */
+  readonly identity: object | undefined;
+}
+
+function historyFiles({ disk, snapshotDirectory, logDirectory }: EnsembleMember): HistoryFile[] {
+  return [...new Set([snapshotDirectory, logDirectory])].flatMap((directory) =>
+    disk
+      .list(directory)
+      .filter((name) => /^(log|snapshot)\.[0-9a-f]+$/.test(name))
+      .map((name) => `${directory}/${name}`)
+      .map((path) => ({ path, identity: disk.identityOf(path) })),
+  );
+}
+
+function lastZxidOf({ disk, hasDamagedFiles }: EnsembleMember, path: string): number {
+  const named = Number.parseInt(path.slice(path.lastIndexOf('.') + 1), 16);
+  if (path.includes('/snapshot.')) return named;
+  // A damaged record may have any zxid.
+  return hasDamagedFiles ? 0 : lastZxidIn(disk, disk.durableContent(path) ?? new Uint8Array(0));
+}
+
+const rule = 'no file of a replaced history is left';
