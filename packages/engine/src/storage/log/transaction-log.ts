@@ -290,12 +290,27 @@ export class TransactionLog {
     const harmless = (step === 'extend' || step === 'fill') && error?.code === 'ENOSPC';
     if (error !== null && !harmless) {
       this.#step = 'idle';
+      if (step === 'group') this.#cutFailedGroup();
       return this.#fail(error);
     }
     if (step === 'group') return this.#endGroup();
     if (step === 'barrier') this.#releaseBarriers(null);
     if (harmless) this.#filledBytes = Number.POSITIVE_INFINITY;
     this.#resume();
+  }
+
+  /**
+   * Removes a group that did not reach the disk. After a failed fsync, Linux keeps its bytes in the
+   * cache and calls them clean: the next process would recover and acknowledge them, and a power
+   * failure would leave a hole.
+   */
+  #cutFailedGroup(): void {
+    try {
+      this.#disk.truncate(this.#path, this.#position);
+    } catch (error) {
+      // The first failure is the one that is reported.
+      if (!(error instanceof DiskError)) throw error;
+    }
   }
 
   /** No operation is running: starts the next one. */

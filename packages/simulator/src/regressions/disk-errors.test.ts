@@ -1,0 +1,23 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { create, getData, ScriptedEnsemble } from './scripted-ensemble.ts';
+
+test('a member that restarts after a failed sync does not count on what that sync has lost', () => {
+  for (const preAllocSizeKb of [0, 4]) {
+    const ensemble = new ScriptedEnsemble({ preAllocSizeKb }).begin();
+    const [member] = ensemble.theFollowers();
+    const client = ensemble.client(1, ensemble.theLeader());
+    member.diskFault = ({ kind }) => (kind === 'sync' ? 'EIO' : null);
+    ensemble.ask(client, create('/lost-in-the-cache'));
+    ensemble.runFor(100);
+    assert.equal(member.isUp, false);
+    member.diskFault = () => null;
+    // The machine keeps running, so the next process can still read the bytes.
+    ensemble.begin([member]);
+    ensemble.write(client, 'later', 3);
+    ensemble.crash(member, 'power');
+    ensemble.begin([member]);
+    ensemble.ask(ensemble.client(2, member), getData('/lost-in-the-cache'));
+    ensemble.finish();
+  }
+});
