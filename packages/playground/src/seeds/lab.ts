@@ -32,8 +32,8 @@ export const experiments: readonly Experiment[] = [
       zh: '提案还在写盘，Follower 就先确认。这样能省下几毫秒。',
     },
     promise: {
-      en: 'committed transactions are durable on a quorum',
-      zh: '已提交的事务已在过半成员上落盘',
+      en: 'an acknowledged transaction is durable',
+      zh: '已确认的事务已经落盘',
     },
     harm: {
       en: 'The ACK is a lie: the change is not in the log of its sender yet. A power cut now can erase a committed write.',

@@ -43,7 +43,7 @@ export class ServiceChecker {
   /** @throws Violation when a member that could serve has not begun to */
   check(nowMs: number): void {
     const state = this.#members.map((member) => this.#stateOf(member)).join();
-    if (state !== this.#state) {
+    if (state !== this.#state || this.#isReconfiguring()) {
       this.#state = state;
       this.begin(nowMs);
     }
@@ -54,6 +54,7 @@ export class ServiceChecker {
       if (nowMs - (this.#servedMs.get(member) ?? 0) <= this.#patienceMs) continue;
       // A member with a wrong disk may have to wait for an empty one.
       if (!member.isUp || member.isServing || member.isDamaged) continue;
+      if (!this.#configurations.has(member.id)) continue;
       // A member cannot take a snapshot from its leader while its disk is full.
       if (member.diskFault === fullDisk) continue;
       const group = this.#groupOf(member);
@@ -66,6 +67,20 @@ export class ServiceChecker {
         },
       );
     }
+  }
+
+  /**
+   * Whether a running member has another configuration than the committed one. A proposed one needs
+   * a second quorum, and with an old one a member may know no address that is still in use.
+   */
+  #isReconfiguring(): boolean {
+    const { version } = this.#configurations.inForce;
+    return this.#members.some(({ id, replica }) => {
+      const membership = replica?.member?.context.membership;
+      if (membership === undefined) return false;
+      if (membership.lastSeen.version > version) return true;
+      return this.#configurations.has(id) && membership.current.version !== version;
+    });
   }
 
   /** Describes everything that can prevent a member from serving. */

@@ -49,6 +49,12 @@ export function compareReplica(
   demand(isDeepEqual(alive, version.sessions), 'sessions agree', () => {
     return `${at}: ${[...alive].join()}, the model says ${[...version.sessions].join()}`;
   });
+  for (const { idHi, idLo, timeoutMs } of global) {
+    const session = sessionName(idHi, idLo);
+    demand(timeoutMs === history.timeoutOf(session), 'sessions agree', () => {
+      return `${at}: ${session} has a timeout of ${timeoutMs} ms, not ${history.timeoutOf(session)}`;
+    });
+  }
 }
 
 type EngineTree = Replica['state']['tree'];

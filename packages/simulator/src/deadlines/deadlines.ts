@@ -35,14 +35,14 @@ export class Deadlines {
 
   constructor(host: DeadlinesHost) {
     const { settings, members, clients, history } = host;
-    const { tickTimeMs, containerCheckMs, maxNeverUsedMs, snapCount } = settings;
+    const { tickTimeMs, containerCheckMs, maxNeverUsedMs } = settings;
     this.#host = host;
     this.#sessions = new OverdueSessions(history, tickTimeMs);
     // A deletion may be refused as well when writes are.
     const extraMs = tickTimeMs + (settings.areTight ? containerCheckMs : 0);
     this.#znodes = new OverdueZnodes(history, extraMs, containerCheckMs, maxNeverUsedMs);
     this.#answers = new AnswerDeadlines(members, clients, tickTimeMs);
-    this.#snapshots = new SnapshotDeadlines(members, history, snapCount, tickTimeMs);
+    this.#snapshots = new SnapshotDeadlines(members, history, settings);
   }
 
   /** A packet that a client has sent on the connection of this session has arrived at a member. */

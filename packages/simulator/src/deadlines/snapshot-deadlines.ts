@@ -1,5 +1,6 @@
 import type { ModelHistory } from '../checkers/model-history.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
+import type { EnsembleSettings } from '../members/ensemble-settings.ts';
 import { demand } from '../world/violation.ts';
 
 /**
@@ -10,23 +11,20 @@ import { demand } from '../world/violation.ts';
 export class SnapshotDeadlines {
   readonly #members: readonly EnsembleMember[];
   readonly #history: ModelHistory;
-  readonly #snapCount: number;
-  readonly #patienceMs: number;
+  readonly #settings: EnsembleSettings;
   /** By member: the unfinished or overdue snapshot, and since when. */
   readonly #since = new Map<EnsembleMember, { readonly what: string; readonly ms: number }>();
-  /** By member: its zxid when its newest snapshot was first seen, since its last start. */
+  /** By member: its zxid when its newest snapshot was first seen, in its present role. */
   readonly #seenAt = new Map<EnsembleMember, SeenSnapshot>();
 
   constructor(
     members: readonly EnsembleMember[],
     history: ModelHistory,
-    snapCount: number,
-    tickTimeMs: number,
+    settings: EnsembleSettings,
   ) {
     this.#members = members;
     this.#history = history;
-    this.#snapCount = snapCount;
-    this.#patienceMs = 5 * tickTimeMs;
+    this.#settings = settings;
   }
 
   /** @throws Violation when a snapshot does not end, or is not begun */
@@ -41,10 +39,22 @@ export class SnapshotDeadlines {
       const before = this.#since.get(member);
       const since = before?.what === what ? before : { what, ms: nowMs };
       this.#since.set(member, since);
-      demand(nowMs - since.ms <= this.#patienceMs, 'a snapshot that is due ends', () => {
-        return `${member.id} has ${what} since ${nowMs - since.ms} ms`;
-      });
+      demand(
+        nowMs - since.ms <= this.#patienceMs(member, what),
+        'a snapshot that is due ends',
+        () => {
+          return `${member.id} has ${what} since ${nowMs - since.ms} ms`;
+        },
+      );
     }
+  }
+
+  /** Five ticks, and the time that the disk has needed for the slices so far. */
+  #patienceMs({ disk, snapshotDirectory }: EnsembleMember, name: string): number {
+    const { tickTimeMs, snapshotSliceBytes, snapshotDelayMs, diskLatencyMs } = this.#settings;
+    const bytes = Math.max(0, disk.sizeBytes(`${snapshotDirectory}/${name}`));
+    const slices = Math.min(bytes / snapshotSliceBytes, this.#history.last.tree.size);
+    return 5 * tickTimeMs + slices * (snapshotDelayMs + diskLatencyMs + 1);
   }
 
   /** The snapshot that a member has begun or has to begin; null when there is none. */
@@ -58,17 +68,19 @@ export class SnapshotDeadlines {
     }
     const newest = Math.max(0, ...names.map(zxidOfSnapshot));
     const at = member.lastProcessedZxid;
-    const { lives } = member;
+    // The transactions that a member applies between two roles do not count for its schedule.
+    const { roleSinceMs } = member;
     let seen = this.#seenAt.get(member);
-    if (seen?.life !== lives || seen.newest !== newest) seen = { life: lives, newest, at };
+    if (seen?.roleSinceMs !== roleSinceMs || seen.newest !== newest)
+      seen = { roleSinceMs, newest, at };
     this.#seenAt.set(member, seen);
     const count = this.#history.indexAt(at) - this.#history.indexAt(seen.at);
-    return count > this.#snapCount ? `no snapshot after ${newest.toString(16)}` : null;
+    return count > this.#settings.snapCount ? `no snapshot after ${newest.toString(16)}` : null;
   }
 }
 
 interface SeenSnapshot {
-  readonly life: number;
+  readonly roleSinceMs: number;
   /** The zxid that the snapshot is named after, 0 for none. */
   readonly newest: number;
   /** The last transaction that the member had applied. */

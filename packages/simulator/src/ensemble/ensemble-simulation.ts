@@ -10,6 +10,7 @@ import { Workload } from '../clients/workload.ts';
 import { checkNothingLeft } from '../deadlines/leftovers.ts';
 import type { FaultHost } from '../faults/fault.ts';
 import { FaultSchedule } from '../faults/fault-schedule.ts';
+import { drawHours } from '../faults/process-faults.ts';
 import { purgeFiles } from '../faults/purge.ts';
 import { drawLimits } from '../members/drawn-limits.ts';
 import { drawStorage, plainStorage } from '../members/drawn-storage.ts';
@@ -17,7 +18,9 @@ import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { drawSettings, drawSpares, type EnsembleSettings } from '../members/ensemble-settings.ts';
 import { credentials, digestId } from '../model/random-requests.ts';
 import { SeededRandom } from '../world/seeded-random.ts';
+import { AimedFaults, type AimedHost } from './aimed-faults.ts';
 import { EnsembleWorld } from './ensemble-world.ts';
+import { checkFlood } from './flood.ts';
 import { checkPasswords } from './intruders.ts';
 import { MembershipChanges } from './membership-changes.ts';
 import { ReplacedDisks } from './replaced-disks.ts';
@@ -41,7 +44,7 @@ export interface EnsembleReport {
 }
 
 /** Runs one simulation of an ensemble. */
-export class EnsembleSimulation extends EnsembleWorld implements FaultHost {
+export class EnsembleSimulation extends EnsembleWorld implements FaultHost, AimedHost {
   protected override onDown = (member: EnsembleMember): void => {
     if (!this.#changes.wants(member)) return;
     // Most members restart by themselves. The others restart after the faults, or never.
@@ -55,6 +58,7 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost {
   readonly #variety: SeededRandom;
   readonly #changes: MembershipChanges;
   readonly #replacedDisks: ReplacedDisks;
+  readonly #aimed: AimedFaults;
   /** The client that requests reconfigurations; null in ensembles with fixed members. */
   readonly #admin: SimulatedClient | null = null;
   /** The client that pushes every limit. */
@@ -80,6 +84,8 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost {
       this.#startLater(member, 4 * this.tickTimeMs);
     });
     this.#replacedDisks = new ReplacedDisks(new SeededRandom(seed + disksSeed), this);
+    this.#aimed = new AimedFaults(new SeededRandom(seed + aimedSeed), this);
+    for (const member of this.members) member.unitMs = unitMs;
     const [greedy, admin] = this.clients.slice(this.settings.spares > 0 ? -2 : -1);
     this.#greedy = greedy as SimulatedClient;
     this.#greedy.isGreedy = true;
@@ -114,6 +120,7 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost {
         ...this.#faults.counts,
         ...this.#changes.counts,
         ...this.#replacedDisks.counts,
+        ...this.#aimed.counts,
       ]),
       hash: this.trace.hash,
     };
@@ -129,10 +136,17 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost {
     yield 5 * this.tickTimeMs;
     const untilMs = this.nowMs() + this.settings.stormMs;
     while (this.nowMs() < untilMs) {
+      this.inject(() => this.#aimed.aim());
       yield 1 + this.#actionRandom.below(this.settings.faultGapMs);
+      this.#aimed.cancel();
       this.inject(() => this.#faults.injectFault());
       this.inject(() => this.#replacedDisks.act());
     }
+  }
+
+  /** See `AimedHost`. */
+  restart(member: EnsembleMember): void {
+    if (this.#changes.wants(member)) this.#startLater(member, 300);
   }
 
   #startLater(member: EnsembleMember, withinMs: number): void {
@@ -216,6 +230,13 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost {
       if (this.#changes.wants(member)) this.#startLater(member, 1000);
     }
     this.logEvent('the faults end');
+    const afterMs = this.#untilAllAreServed();
+    if (this.#variety.percent(40)) for (const member of this.members) this.#pauseNowAndThen(member);
+    return afterMs;
+  }
+
+  /** Returns the time that it has taken, ms. Nothing may fail from then on. */
+  #untilAllAreServed(): number {
     this.sessions.calmSinceMs = this.nowMs();
     for (const client of this.clients) client.successes = 0;
     const isHealed = (): boolean =>
@@ -228,8 +249,31 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost {
     });
     this.deadlines.servedSinceMs = this.nowMs();
     this.steadiness.begin(this.nowMs());
-    if (this.#variety.percent(40)) for (const member of this.members) this.#pauseNowAndThen(member);
     return afterMs;
+  }
+
+  /** Ends the leader, so that the last checks see one that has been a follower. */
+  #moveLeadership(): void {
+    const { leader } = this;
+    if (leader === undefined) return;
+    this.steadiness.stop();
+    this.deadlines.servedSinceMs = Number.POSITIVE_INFINITY;
+    this.sessions.calmSinceMs = Number.POSITIVE_INFINITY;
+    this.inject(() => this.crash(leader, this.#variety.percent(50) ? 'power' : 'kill'));
+    // By then the others have noticed, and clients that were answered before have their replies.
+    this.runFor(noticeMs);
+    this.#untilAllAreServed();
+  }
+
+  /** Lets the leader's wall clock jump by hours, while the deadlines are tight. */
+  #jumpLater(): void {
+    this.after(this.#variety.below(25 * this.tickTimeMs), () => {
+      const member = this.leader ?? this.members[0];
+      if (member === undefined) return;
+      const ms = drawHours(this.#variety);
+      this.logEvent(`the wall clock of ${member.id} jumps by ${ms} ms`);
+      member.jumpWallClock(ms);
+    });
   }
 
   /**
@@ -258,6 +302,8 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost {
   /** Stops new requests and drains the network. All members must then have the same state. */
   #settle(): void {
     this.runFor(10 * this.tickTimeMs);
+    if (this.#variety.percent(60)) this.#moveLeadership();
+    if (this.#variety.percent(60)) this.#jumpLater();
     this.#isQuiet = true;
     this.logEvent('the clients stop sending requests');
     // A purge must work with all files that the faults have left.
@@ -269,6 +315,9 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost {
     }
     this.checkEnd();
     checkPasswords(this, this.#variety);
+    const serving = this.members.filter(({ id }) => this.configurations.has(id));
+    const flooded = serving[this.#variety.below(serving.length)] as EnsembleMember;
+    checkFlood(this, flooded, { heavy: this.#greedy, light: this.clients[0] as SimulatedClient });
     this.#runWithoutClients();
   }
 
@@ -342,6 +391,12 @@ const disksSeed = 13_000_003;
 /** So do the storage settings. */
 const storageSeed = 11_000_003;
 const limitsSeed = 17_000_003;
+const aimedSeed = 23_000_003;
+
+/** The default quota of 256 units takes about a millisecond. */
+const unitMs = 0.004;
+/** The longest time until a broken stream is noticed. */
+const noticeMs = 1000;
 
 /** Maximum pending requests of one client during a rush. */
 const rushingMax = 6;

@@ -345,9 +345,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     this.#isolation.check(this.nowMs());
     this.deadlines.check(this.nowMs());
     this.#recovery.check();
-    // After reconfigurations, a member can have lost all addresses, and needs new configuration
-    // files.
-    if (this.settings.spares === 0) this.#service.check(this.nowMs());
+    this.#service.check(this.nowMs());
     this.clock.after(this.tickTimeMs / 2, () => this.#observe());
   }
 
@@ -407,7 +405,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
   #endedItself(member: EnsembleMember, why: string, isDataLost: boolean): void {
     this.logEvent(`${member.id} stops itself: ${why}`);
     if (!isDataLost) {
-      this.crash(member, 'power');
+      this.crash(member, 'kill');
       return;
     }
     checkDistrust(member, why);

@@ -1,3 +1,4 @@
+import type { SeededRandom } from '../world/seeded-random.ts';
 import { anyUp, type Fault } from './fault.ts';
 import { purgeFiles } from './purge.ts';
 
@@ -85,7 +86,7 @@ export const processFaults: Readonly<Record<string, Fault>> = {
   'wall clock jump': (host, random) => {
     const member = anyUp(host, random);
     if (member === undefined) return false;
-    const ms = random.below(200_000) - 100_000;
+    const ms = random.percent(70) ? random.below(200_000) - 100_000 : drawHours(random);
     host.logEvent(`the wall clock of ${member.id} jumps by ${ms} ms`);
     member.jumpWallClock(ms);
     return true;
@@ -107,6 +108,13 @@ export const processFaults: Readonly<Record<string, Fault>> = {
   },
   snapshot: (host, random) => {
     const member = anyUp(host, random);
-    return member?.isServing === true && (member.replica?.beginSnapshot() ?? false);
+    return member?.replica?.beginSnapshot() ?? false;
   },
 };
+
+/** Draws a jump of a wall clock by one to fifty hours, in either direction, ms. */
+export function drawHours(random: SeededRandom): number {
+  return (random.percent(50) ? 1 : -1) * (hourMs + random.below(49 * hourMs));
+}
+
+const hourMs = 3_600_000;

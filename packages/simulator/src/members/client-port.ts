@@ -24,6 +24,8 @@ export interface ClientPortEvents {
  * hosts, so that its faults affect clients too. Connection ids are stream ids.
  */
 export class ClientPort implements Network, PeerListenerEvents, PeerStreamEvents {
+  /** Called with the work behind sent frames: a unit for each, and one per 256 bytes. */
+  onWork: (units: number) => void = () => {};
   readonly #peers: SimulatedPeerNetwork;
   #events: ClientPortEvents | null = null;
   #listener: PeerListenerId = 0;
@@ -53,6 +55,7 @@ export class ClientPort implements Network, PeerListenerEvents, PeerStreamEvents
   }
 
   send(connection: ConnectionId, bytes: Uint8Array, start: number, end: number): boolean {
+    this.onWork(framesIn(bytes, start, end) + (end - start) / 256);
     return this.#peers.send(connection, bytes, start, end);
   }
 
@@ -112,6 +115,13 @@ export class ClientPort implements Network, PeerListenerEvents, PeerStreamEvents
     this.#words.delete(stream);
     this.#events?.onClientClosed(stream);
   }
+}
+
+function framesIn(bytes: Uint8Array, start: number, end: number): number {
+  const view = new DataView(bytes.buffer, bytes.byteOffset);
+  let count = 0;
+  for (let at = start; at + 4 <= end; at += 4 + view.getUint32(at)) count++;
+  return count;
 }
 
 /** Read as a length, this word exceeds any valid frame. */

@@ -138,6 +138,8 @@ export class EnsembleMember {
    */
   diskDelayMs = 0;
   clockOptions: ProcessClockOptions = {};
+  /** The time that a unit of work for clients takes, ms. */
+  unitMs = 0;
   /** Old files are being removed. */
   isPurging = false;
   /** How often its wall clock has jumped. */
@@ -157,6 +159,8 @@ export class EnsembleMember {
   /** Disk or network operations until it crashes; 0 for never. */
   #operationsUntilCrash = 0;
   #crashKind: EndOfLife = 'power';
+  /** Whether this life has ended itself. */
+  #hasExited = false;
 
   constructor(
     id: number,
@@ -240,6 +244,13 @@ export class EnsembleMember {
     const process = new ProcessClock(this.#shared, this.clockOptions);
     const peers = this.#fabric.networkOf(this.host, process);
     const network = new ClientPort(peers);
+    let owedMs = 0;
+    network.onWork = (units) => {
+      // Whole milliseconds need fewer events.
+      owedMs += units * this.unitMs;
+      if (owedMs >= 1) process.work(Math.floor(owedMs));
+      owedMs %= 1;
+    };
     this.#clients = network;
     this.#process = process;
     this.#peers = peers;
@@ -282,8 +293,13 @@ export class EnsembleMember {
     this.#replica = null;
     this.role = 'looking';
     this.#operationsUntilCrash = 0;
-    this.disk =
-      how === 'power' ? this.disk.crash(this.#random) : this.disk.endProcess(this.#diskOptions);
+    // A process that is killed before it has handled a failed sync leaves bytes in the cache that
+    // no program can tell from durable ones. Only a restart of the machine removes them.
+    const isCacheLost = how === 'power' || (this.disk.hasLostWrites && !this.#hasExited);
+    this.#hasExited = false;
+    this.disk = isCacheLost
+      ? this.disk.crash(this.#random)
+      : this.disk.endProcess(this.#diskOptions);
   }
 
   /** Schedules a crash at the given number of disk or network operations from now. */
@@ -317,8 +333,10 @@ export class EnsembleMember {
     return this.#pausedUntilMs >= ms;
   }
 
-  /** Its wall clock jumps. */
+  /** Its wall clock jumps, also for its later lives. */
   jumpWallClock(ms: number): void {
+    const { wallOffsetMs = 0 } = this.clockOptions;
+    this.clockOptions = { ...this.clockOptions, wallOffsetMs: wallOffsetMs + ms };
     if (this.#process !== null) this.#process.wallOffsetMs += ms;
     this.wallJumps += 1;
   }
@@ -475,6 +493,7 @@ export class EnsembleMember {
     const replica = this.#replica;
     this.#shared.after(0, () => {
       if (this.#replica !== replica || replica === null) return;
+      this.#hasExited = true;
       this.#events.onEnded(this, why, isDataLost);
     });
   }

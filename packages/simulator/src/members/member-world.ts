@@ -90,7 +90,7 @@ export abstract class MemberWorld {
       const owner = this.members.find(({ id }) => path.startsWith(`${dataDirOf(id)}/`));
       if (owner === undefined) throw error;
       this.logEvent(`${owner.id} ends with ${String(error)}`);
-      this.crash(owner, 'power');
+      this.crash(owner, 'kill');
     }
   }
 }

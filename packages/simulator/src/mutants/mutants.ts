@@ -5,6 +5,7 @@ import { endlessMutants } from './endless-mutants.ts';
 import { historyMutants } from './history-mutants.ts';
 import { membershipMutants } from './membership-mutants.ts';
 import type { Mutant } from './mutant.ts';
+import { promiseMutants } from './promise-mutants.ts';
 import { rareStateMutants } from './rare-state-mutants.ts';
 import { recipeMutants } from './recipe-mutants.ts';
 import { replayMutants } from './replay-mutants.ts';
@@ -298,6 +299,7 @@ export const mutants: readonly Mutant[] = [
   ...sessionMutants,
   ...replayMutants,
   ...storageMutants,
+  ...promiseMutants,
   ...recipeMutants,
   ...backupMutants,
   ...restoreMutants,

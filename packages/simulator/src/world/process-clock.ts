@@ -76,6 +76,11 @@ export class ProcessClock implements Clock {
     this.#pausedUntilMs = Math.max(this.#pausedUntilMs, this.#clock.monotonicMs() + ms);
   }
 
+  /** Keeps the process busy for `ms`, after any work or pause that it is in. */
+  work(ms: number): void {
+    this.pause(this.#pausedMs + ms);
+  }
+
   /** Ends a pause early, like SIGCONT. */
   resume(): void {
     if (this.#pausedMs === 0) return;

@@ -79,6 +79,11 @@ export class SimulatedDisk implements Disk {
     return this.#operationCount;
   }
 
+  /** See `SimulatedFile`. */
+  get hasLostWrites(): boolean {
+    return [...this.#names.values()].some((file) => file.hasLostWrites);
+  }
+
   /** Cuts the power: pending operations never complete. Returns the disk as it is afterwards. */
   crash(random: Random, options: SimulatedDiskOptions = this.#options): SimulatedDisk {
     this.#dead = true;

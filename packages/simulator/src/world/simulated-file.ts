@@ -16,6 +16,8 @@ const arena = new ByteArena();
 export class SimulatedFile {
   /** When it was changed last, virtual wall ms. */
   modifiedMs = 0;
+  /** Whether a failed sync has left bytes that can be read, but never become durable. */
+  hasLostWrites = false;
 
   #seen: Uint8Array = new Uint8Array(0);
   #seenBytes = 0;
@@ -81,11 +83,13 @@ export class SimulatedFile {
    * succeeds, but the bytes never reach the disk.
    */
   forgetUnsynced(): void {
+    this.hasLostWrites ||= this.#unsynced.length > 0;
     this.#unsynced = [];
   }
 
   /** Truncates the file, durably. */
   truncate(sizeBytes: number): void {
+    if (sizeBytes <= this.#durableBytes) this.hasLostWrites = false;
     this.sync();
     this.#seen = this.#seen.slice(0, sizeBytes);
     this.#durable = this.#durable.slice(0, sizeBytes);

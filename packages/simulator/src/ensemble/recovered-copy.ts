@@ -1,0 +1,111 @@
+import { defaultLimits, type Random, Replica } from '@meerkat/engine';
+import { sha1 } from '../base/sha1.ts';
+import type { EnsembleMember } from '../members/ensemble-member.ts';
+import type { ScriptedServer } from '../standalone/scripted-client.ts';
+import { ManualClock } from '../world/manual-clock.ts';
+import { ProcessClock } from '../world/process-clock.ts';
+import { SimulatedDisk } from '../world/simulated-disk.ts';
+import { type SimulatedConnection, SimulatedNetwork } from '../world/simulated-network.ts';
+import { Violation } from '../world/violation.ts';
+
+/** A standalone server on a copy of a member's durable files, with a clock of its own. */
+export class RecoveredCopy implements ScriptedServer<SimulatedConnection> {
+  readonly name: string;
+  readonly replica: Replica;
+  readonly clock: ManualClock;
+  /** The zxid at which the walk of its snapshot began. */
+  readonly snapshotZxid: number;
+  readonly #network: SimulatedNetwork;
+
+  /** @throws Violation when it cannot be recovered */
+  constructor(member: EnsembleMember) {
+    const { config } = member;
+    this.name = `a copy of the disk of ${member.id}`;
+    this.clock = new ManualClock(member.wallMs);
+    this.#network = new SimulatedNetwork(new ProcessClock(this.clock), {
+      onClientOpened: (id, info) => this.replica.onClientOpened(id, info),
+      onClientBytes: (id, bytes, start, end) => this.replica.onClientBytes(id, bytes, start, end),
+      onClientClosed: (id) => this.replica.onClientClosed(id),
+      onTurnEnd: () => this.replica.onTurnEnd(),
+    });
+    const disk = copyOfNewest(member, this.clock);
+    this.replica = new Replica(
+      { clock: this.clock, network: this.#network, disk, random: noRandom },
+      // With small limits, it could refuse every question.
+      {
+        ...config,
+        ensemble: null,
+        txnLog: { ...config.txnLog, preAllocSizeKb: 0 },
+        limits: defaultLimits,
+      },
+      {
+        onRecovered: () => {},
+        onLogFailed: () => {},
+        onSlowSync: () => {},
+        onSnapshotWritten: () => {},
+        onSnapshotFailed: () => {},
+        onClientRefused: () => {},
+        onSessionExpired: () => {},
+        onSoftQuotaExceeded: () => {},
+        onWriteRefused: () => {},
+      },
+      { digestHash: sha1, admitSession: () => true },
+    );
+    try {
+      this.snapshotZxid = this.replica.start().snapshot?.zxid ?? 0;
+    } catch (error) {
+      const detail = `${member.id}: ${String(error)}`;
+      throw new Violation('a disk that lost nothing can be recovered', detail);
+    }
+  }
+
+  connect(address?: string): SimulatedConnection {
+    return this.#network.connect(address);
+  }
+
+  settle(): void {
+    this.clock.advance(0);
+  }
+
+  advance(ms: number): void {
+    this.clock.advance(ms);
+  }
+}
+
+/**
+ * A disk with the input of recovery: the durable parts of the newest snapshot and the logs after
+ * it.
+ */
+function copyOfNewest(
+  { disk, snapshotDirectory, logDirectory }: EnsembleMember,
+  clock: ManualClock,
+): SimulatedDisk {
+  const copy = new SimulatedDisk(clock);
+  const snapshots = durableFiles(disk, snapshotDirectory, 'snapshot.');
+  const newest = snapshots.at(-1);
+  if (newest === undefined) return copy;
+  copy.place(newest.path, newest.bytes);
+  const logs = durableFiles(disk, logDirectory, 'log.');
+  const first = logs.findLastIndex(({ zxid }) => zxid <= newest.zxid);
+  for (const { path, bytes } of logs.slice(Math.max(0, first))) copy.place(path, bytes);
+  return copy;
+}
+
+/** The durable files of a kind, by zxid. */
+function durableFiles(disk: SimulatedDisk, directory: string, kind: string): DurableFile[] {
+  const files: DurableFile[] = [];
+  for (const [name, bytes] of disk.durableFiles(directory)) {
+    const zxid = Number.parseInt(name.slice(kind.length), 16);
+    if (name.startsWith(kind)) files.push({ path: `${directory}/${name}`, zxid, bytes });
+  }
+  return files.sort((a, b) => a.zxid - b.zxid);
+}
+
+interface DurableFile {
+  readonly path: string;
+  readonly zxid: number;
+  readonly bytes: Uint8Array;
+}
+
+/** Leaves the simulation's own random numbers as they are. */
+const noRandom: Random = { below: () => 0 };

@@ -1,0 +1,73 @@
+/** Checks the state that a recovery rebuilds beside the tree, by the behaviour of the server. */
+import { noNode } from '@meerkat/engine';
+import { formatZxid, replayedWatchesZxid } from '@meerkat/protocol';
+import type { ModelHistory, ModelVersion } from '../checkers/model-history.ts';
+import { deleteUnused } from '../model/model-tree.ts';
+import { ModelWatches } from '../model/model-watches.ts';
+import { setWatches } from '../model/operations.ts';
+import { ScriptedClient } from '../standalone/scripted-client.ts';
+import { demand } from '../world/violation.ts';
+import type { RecoveredCopy } from './recovered-copy.ts';
+
+/**
+ * Returns to the copy as a client with a recursive watch, from every zxid since before the walk of
+ * its snapshot. The copy may say that it cannot tell the missed events. If it tells them, they must
+ * be complete.
+ *
+ * @param lastZxid the last transaction that the copy has recovered
+ * @throws Violation
+ */
+export function checkMissedEvents(
+  copy: RecoveredCopy,
+  history: ModelHistory,
+  lastZxid: number,
+): void {
+  const client = ScriptedClient.open(copy);
+  const first = Math.max(0, history.indexAt(copy.snapshotZxid) - 1);
+  let missed: string[] = [];
+  for (let index = history.indexAt(lastZxid); index >= first; index--) {
+    const version = history.at(index);
+    const { zxid } = client.call(...setWatches(version.zxid, { recursive: ['/'] }));
+    // The copy goes on to make transactions of its own.
+    const events = client.takeEvents().filter((event) => event.zxid <= lastZxid);
+    const told = events.map((event) => `${event.type} ${event.path} ${formatZxid(event.zxid)}`);
+    const due = zxid === replayedWatchesZxid ? missed : [];
+    // The order within a transaction is checked on the members.
+    const isRight = told.toSorted().join() === due.toSorted().join();
+    demand(isRight, 'a recovered server replays all missed events, or none', () => {
+      return `${copy.name} tells [${told.join()}] after ${formatZxid(version.zxid)}, not [${due.join()}]`;
+    });
+    missed = [...eventsOf(version), ...missed];
+  }
+  client.disconnect();
+}
+
+function eventsOf({ changes, zxid }: ModelVersion): string[] {
+  const watches = new ModelWatches();
+  watches.add('recursive', '/');
+  const events = changes.flatMap((change) => watches.fire(change, { session: '', digestId: '' }));
+  return events.map((event) => `${event} ${formatZxid(zxid)}`);
+}
+
+/**
+ * Leaves the copy without clients. It must find all ephemeral and unused znodes.
+ *
+ * @throws Violation when one of them stays
+ */
+export function checkCleanup(copy: RecoveredCopy, history: ModelHistory, lastZxid: number): void {
+  const { tree } = history.at(history.indexAt(lastZxid));
+  const { config, state } = copy.replica;
+  const { checkIntervalMs, maxNeverUsedIntervalMs } = config.container;
+  const wallMs = copy.clock.wallMs();
+  const waitMs = config.maxSessionTimeoutMs + 2 * config.tickTimeMs;
+  copy.advance(waitMs);
+  for (const [path, { owner, isContainer, ttlMs }] of tree) {
+    const mayBeUnused = (isContainer || ttlMs > 0) && 2 * checkIntervalMs < waitMs;
+    const isUnused =
+      mayBeUnused && deleteUnused(tree, path, lastZxid, wallMs, maxNeverUsedIntervalMs) !== null;
+    if (owner === '' && !isUnused) continue;
+    demand(state.tree.znodes.findString(path) === noNode, 'a recovered server cleans up', () => {
+      return `${copy.name} still has ${path} after ${waitMs} ms without clients`;
+    });
+  }
+}

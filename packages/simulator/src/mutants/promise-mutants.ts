@@ -1,0 +1,61 @@
+import type { Mutant } from './mutant.ts';
+
+/** Deliberate faults that lose data only after further faults, or that only delay a client. */
+export const promiseMutants: readonly Mutant[] = [
+  {
+    name: 'vote-before-fsync',
+    fault: 'a member stands for election before its log is durable',
+    package: 'engine',
+    file: 'replication/settle-history.js',
+    find: 'storage.barrier((error) => (error === null ? onDurable() : undefined));',
+    replace: 'onDurable();',
+  },
+  {
+    name: 'foreign-voter-not-stored',
+    fault: 'a foreign voter is remembered only until the next restart',
+    package: 'engine',
+    file: 'replication/state/foreign-voters.js',
+    find: 'this.#voters.set(voter.leader, voter);\n        this.#save();',
+    replace: 'this.#voters.set(voter.leader, voter);',
+  },
+  {
+    name: 'replaced-logs-stay',
+    fault: 'the logs of a replaced history are looked for in the snapshot directory',
+    package: 'engine',
+    file: 'storage/adopt-snapshot.js',
+    find: 'for (const log of listLogs(disk, logs).reverse())',
+    replace: 'for (const log of listLogs(disk, snapshots).reverse())',
+  },
+  {
+    name: 'replay-from-inside-the-walk',
+    fault: 'a recovered server replays events of transactions that its snapshot had in part',
+    package: 'engine',
+    file: 'transactions/transaction-applier.js',
+    find: 'Math.max(fuzzyUpToZxid, this.#state.lastProcessedZxid)',
+    replace: 'this.#state.lastProcessedZxid',
+  },
+  {
+    name: 'container-check-by-wall-clock',
+    fault: 'a leader stops looking for unused znodes when its wall clock goes back by hours',
+    package: 'engine',
+    file: 'requests/leader-duties.js',
+    find: 'this.#deleteContainers(nowMs));',
+    replace: 'this.#deleteContainers(this.#clock.wallMs()));',
+  },
+  {
+    name: 'flood-not-held',
+    fault: 'a heavy client is never held',
+    package: 'engine',
+    file: 'connections/fair-service.js',
+    find: 'this.#hold(account, waitMs);',
+    replace: '',
+  },
+  {
+    name: 'quota-too-large',
+    fault: 'a heavy client gets twice its quota',
+    package: 'engine',
+    file: 'connections/fair-service.js',
+    find: 'this.#quota = limits.quotaUnits;',
+    replace: 'this.#quota = 2 * limits.quotaUnits;',
+  },
+];
