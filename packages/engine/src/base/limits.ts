@@ -201,8 +201,6 @@ export const fairServiceLimits = {
   pingSearchesPerTimeout: 16,
   /** @deprecated The default of `Limits.backlogBytesMax`. */
   backlogBytesMax: 131_072,
-  /** Number of waiting reads of a connection that its waiting writes pass at a time. */
-  passedReadsMax: 8,
 } as const;
 
 /** The limits of the election port, `ElectionConfig.limits`. They have no configuration keys. */

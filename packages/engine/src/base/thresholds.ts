@@ -27,6 +27,8 @@ export interface Thresholds {
   readonly replayPassMs: number;
   /** Number of waiting requests of a connection from which a long read holds back later writes. */
   readonly longReadDeferredMax: number;
+  /** Number of waiting reads of a connection that its waiting writes pass at a time. */
+  readonly passedReadsMax: number;
   /** Size of the lists in a part of a long setWatches, bytes. */
   readonly watchPartBytes: number;
   /** Size of the answers to one connection in a turn, as a multiple of `unreadBytesMax`. */
@@ -102,6 +104,7 @@ export const defaultThresholds: Thresholds = {
   replayPassUnits: 4000,
   replayPassMs: 3,
   longReadDeferredMax: 64,
+  passedReadsMax: 8,
   // About a thousand watches, less than a millisecond.
   watchPartBytes: 24 * 1024,
   answerRoundsMax: 16,

@@ -8,7 +8,7 @@
  */
 
 import { assert, ErrorCode } from '@meerkat/protocol';
-import { fairServiceLimits, type Limits } from '../base/limits.ts';
+import type { Limits } from '../base/limits.ts';
 import { type ClientConnection, ConnectionPhase } from '../connections/client-connection.ts';
 import { ClientRequest } from '../connections/client-request.ts';
 import type { ReplyWriter } from './reply-writer.ts';
@@ -215,7 +215,7 @@ export class WaitingRequests {
       if (connection.phase === ConnectionPhase.closed) break;
       const sequence = connection.newestPendingSequence;
       if (sequence === newest) continue;
-      const readsMax = connection.deferredWrites > 0 ? fairServiceLimits.passedReadsMax : 0;
+      const readsMax = connection.deferredWrites > 0 ? this.#limits.passedReadsMax : 0;
       deferred.submitWrites(this.#request, sequence, readsMax, this.#submitEarly);
     }
     this.#draining = null;

@@ -246,8 +246,8 @@ export class OutstandingChanges {
 class ChangeHistory {
   tail = 0;
   #head = 0;
-  #records: (ChangeRecord | null)[] = new Array<ChangeRecord | null>(256).fill(null);
-  #zxids: Float64Array = new Float64Array(256);
+  #records: (ChangeRecord | null)[] = new Array<ChangeRecord | null>(16).fill(null);
+  #zxids: Float64Array = new Float64Array(16);
 
   get isEmpty(): boolean {
     return this.#head === this.tail;

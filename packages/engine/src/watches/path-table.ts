@@ -159,5 +159,6 @@ export function grownInt32(from: Int32Array, capacity: number): Int32Array<Array
   return grown;
 }
 
-const capacityAtFirst = 64;
+/** Small, so that every test with some watches makes it grow. */
+const capacityAtFirst = 4;
 const freeLength = -1;

@@ -34,7 +34,7 @@ export class WatchIndex {
   /** Number of recursive watches. Without any, ancestors are skipped. */
   #recursiveCount = 0;
   /** Marks watchers that count in `watcherCount`. */
-  #watcherFlags = new Uint8Array(64);
+  #watcherFlags = new Uint8Array(2);
   #watcherCount = 0;
 
   constructor(pathHash: PathHash, limits: Thresholds) {

@@ -214,7 +214,8 @@ export class WatchPool {
   }
 }
 
-const capacityAtFirst = 64;
+/** Small, so that every test with some watches makes it grow. */
+const capacityAtFirst = 4;
 
 /** Returns the hash of a watcher and a path, with all bits mixed. */
 function hashPair(watcher: number, path: number): number {

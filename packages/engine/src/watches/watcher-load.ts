@@ -2,8 +2,8 @@ import { grownInt32 } from './path-table.ts';
 
 /** The number of watches of each watcher in one table, and the total length of their paths. */
 export class WatcherLoad {
-  #counts = new Int32Array(64);
-  #pathBytes = new Float64Array(64);
+  #counts = new Int32Array(2);
+  #pathBytes = new Float64Array(2);
 
   countOf(watcher: number): number {
     return this.#counts[watcher] ?? 0;

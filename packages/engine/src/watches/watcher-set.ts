@@ -3,10 +3,10 @@
 /** A set of watchers that keeps their order. */
 export class WatcherSet {
   /** The first `count` elements are the set. */
-  watchers: Int32Array = new Int32Array(64);
+  watchers: Int32Array = new Int32Array(2);
   count = 0;
   /** For each watcher, the event for which it was added last. */
-  #event = new Uint32Array(64);
+  #event = new Uint32Array(2);
   #currentEvent = 0;
 
   /** Starts a new event with an empty set. */

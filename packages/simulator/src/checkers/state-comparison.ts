@@ -8,6 +8,7 @@ import { isSameMembersText } from '../model/model-members.ts';
 import { configPath } from '../model/model-reconfig.ts';
 import { type ModelTree, statOf } from '../model/model-tree.ts';
 import { demand } from '../world/violation.ts';
+import { checkFigures } from './kept-figures.ts';
 import type { ModelHistory, ModelVersion } from './model-history.ts';
 import { checkOrders } from './tree-orders.ts';
 
@@ -44,6 +45,7 @@ export function compareReplica(
   });
   compareTrees(at, state.tree, version.tree);
   checkOrders(at, state.tree);
+  checkFigures(at, state);
   const global = [...state.sessions.all()].filter(({ isLocal }) => !isLocal);
   const alive = new Set(global.map(({ idHi, idLo }) => sessionName(idHi, idLo)));
   demand(isDeepEqual(alive, version.sessions), 'sessions agree', () => {

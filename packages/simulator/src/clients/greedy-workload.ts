@@ -4,6 +4,7 @@ import type { ModelRead } from '../model/model-reads.ts';
 import type { ModelWrite } from '../model/model-tree.ts';
 import * as operations from '../model/operations.ts';
 import type { SeededRandom } from '../world/seeded-random.ts';
+import { drawChurn, drawWideValue } from './edge-requests.ts';
 import type { OpenOptions } from './simulated-client.ts';
 
 /**
@@ -16,8 +17,13 @@ export class GreedyWorkload {
   readonly #dataBytesMax: number;
   readonly #partsMax: number;
   readonly #idsMax: number;
+  readonly #edgeHabits: (() => readonly (ModelRead | ModelWrite)[])[] = [];
 
-  constructor(random: SeededRandom, { areTight, limits }: DrawnLimits, hasEphemerals: boolean) {
+  constructor(
+    random: SeededRandom,
+    { areTight, limits, reachesEdges }: DrawnLimits,
+    hasEphemerals: boolean,
+  ) {
     this.#random = random;
     this.#hasEphemerals = hasEphemerals;
     const all = { ...defaultLimits, ...limits };
@@ -25,6 +31,10 @@ export class GreedyWorkload {
     this.#dataBytesMax = areTight ? Math.min(all.frameBytesMax, 60_000) - requestBytes : 20_000;
     this.#partsMax = Math.min(all.multiOperationsMax, manyMax);
     this.#idsMax = Math.min(all.authIdsMax, 30);
+    if (!reachesEdges) return;
+    this.#edgeHabits.push(() => drawChurn(random, folder, hasEphemerals));
+    // The events of long paths would exceed the small limits of other clients.
+    if (!areTight) this.#edgeHabits.push(() => drawWideValue(random, folder));
   }
 
   /** Draws session options, sometimes with the maximum number of identities. */
@@ -51,6 +61,8 @@ export class GreedyWorkload {
       () => this.#manyRequests(),
       () => this.#manySyncs(),
       () => [this.#tidying()],
+      ...this.#edgeHabits,
+      ...this.#edgeHabits,
     ];
     return habits[this.#random.below(habits.length)]?.() ?? [];
   }

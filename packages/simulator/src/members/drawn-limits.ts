@@ -20,6 +20,8 @@ export interface DrawnLimits {
    * no limit.
    */
   readonly requestsInProcessMax: number;
+  /** Whether the greedy client also sends the requests of `edge-requests.ts`. */
+  readonly reachesEdges: boolean;
 }
 
 /** The defaults, which no request reaches. */
@@ -28,21 +30,21 @@ export const plainLimits: DrawnLimits = {
   limits: {},
   ensembleLimits: {},
   requestsInProcessMax: 0,
+  reachesEdges: false,
 };
 
 /** Draws the limits. A quarter of the ensembles throttle requests. */
 export function drawLimits(random: SeededRandom): DrawnLimits {
   const bounds = random.percent(50) ? plainLimits : drawBounds(random);
   const requestsInProcessMax = random.percent(25) ? 8 + random.below(25) : 0;
-  return {
-    ...bounds,
-    requestsInProcessMax,
-    limits: { ...bounds.limits, ...drawThresholds(random) },
-  };
+  const limits = { ...bounds.limits, ...drawThresholds(random) };
+  return { ...bounds, requestsInProcessMax, limits, reachesEdges: random.percent(60) };
 }
 
 /** Each limit is either the default or small, so that windows, rings and queues overflow. */
-function drawBounds(random: SeededRandom): Omit<DrawnLimits, 'requestsInProcessMax'> {
+function drawBounds(
+  random: SeededRandom,
+): Omit<DrawnLimits, 'requestsInProcessMax' | 'reachesEdges'> {
   const small = <Bounds extends object>(least: Partial<Bounds>, all: Bounds): Partial<Bounds> => {
     const drawn: Partial<Bounds> = {};
     for (const name of Object.keys(least) as (keyof Bounds)[]) {

@@ -13,6 +13,8 @@ export interface DrawnStorage {
   readonly logFileKb: number;
   /** The epoch in which all members start: zxids grow with it, up to 2^53. */
   readonly firstEpoch: number;
+  /** The wall time at the start, ms since 1970. */
+  readonly firstWallMs: number;
   /**
    * How much longer each disk operation for a snapshot takes than one for a log, ms: the tree
    * changes while the disk works.
@@ -30,6 +32,7 @@ export const plainStorage: DrawnStorage = {
   snapshotSliceBytes: 256 * 1024,
   logFileKb: -1,
   firstEpoch: 0,
+  firstWallMs: 1_600_000_000_000,
   snapshotDelayMs: 0,
   onlyLogsGetSlow: false,
   digests: true,
@@ -52,6 +55,9 @@ export function drawStorage(random: SeededRandom): DrawnStorage {
     snapshotDelayMs: random.percent(60) ? Math.min(100, drawn.snapshotSliceBytes / 8) : 0,
     onlyLogsGetSlow: random.percent(50),
     digests: random.percent(80),
+    firstWallMs: random.percent(30)
+      ? (wallEdgesMs[random.below(wallEdgesMs.length)] ?? 0) - random.below(60_000)
+      : plainStorage.firstWallMs,
   };
 }
 
@@ -60,3 +66,6 @@ export function drawStorage(random: SeededRandom): DrawnStorage {
  * run.
  */
 const firstEpochs: readonly number[] = [120, 250, 32_760, 65_530, 2 ** 20 - 5, 2 ** 21 - 1000];
+
+/** Where the low half of a time changes its sign or wraps, and the 43 bits in a znode's row end. */
+const wallEdgesMs: readonly number[] = [400.5 * 2 ** 32, 400 * 2 ** 32, 2 ** 43, 2 ** 43];

@@ -12,8 +12,8 @@ import { dataDirOf, type EnsembleSettings } from './ensemble-settings.ts';
  * clients and checkers.
  */
 export abstract class MemberWorld {
-  readonly clock: ManualClock = new ManualClock();
-  readonly trace: Trace = new Trace(this.clock);
+  readonly clock: ManualClock;
+  readonly trace: Trace;
   readonly settings: EnsembleSettings;
   readonly fabric: PeerFabric;
   abstract readonly members: readonly EnsembleMember[];
@@ -30,6 +30,8 @@ export abstract class MemberWorld {
     options: Partial<PeerFabricOptions> = {},
   ) {
     this.settings = settings;
+    this.clock = new ManualClock(settings.firstWallMs);
+    this.trace = new Trace(this.clock);
     const { latencyMs, systemBytesMax } = settings;
     const network = new SeededRandom(random.below(2 ** 32));
     this.fabric = new PeerFabric(this.clock, network, { latencyMs, systemBytesMax, ...options });

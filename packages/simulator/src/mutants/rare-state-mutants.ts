@@ -6,6 +6,22 @@ import type { Mutant } from './mutant.ts';
  */
 export const rareStateMutants: readonly Mutant[] = [
   {
+    name: 'replay-keeps-place',
+    fault: 'a replayed creation leaves a znode of the snapshot in its place among its siblings',
+    package: 'engine',
+    file: 'tree/tree.js',
+    find: 'this.#makeNewest(existing);',
+    replace: ';',
+  },
+  {
+    name: 'listed-name-stays',
+    fault: 'a long list misses the deletion of the first child of a block',
+    package: 'engine',
+    file: 'tree/walks/long-list.js',
+    find: 'czxid < block.czxidMin || czxid',
+    replace: 'czxid <= block.czxidMin || czxid',
+  },
+  {
     name: 'window-drops-proposals',
     fault:
       'the window of recent transactions counts proposals too, and evicts committed ones early',
