@@ -72,6 +72,7 @@ export function soakAreas(seed) {
       },
     },
     mutants: { parts: ['series/mutants.'], environment: { MUTANTS: 'all' } },
+    branches: { program: ['packages/simulator/dist/branches/simulate-branches.js'] },
     fuzz: { ...folder('fuzz'), environment: { FUZZ_SEED: `${seed}` } },
     chaos: { program: ['tests/dist/chaos/chaos.js', '--minutes', '3', '--seed', `${seed}`] },
   };

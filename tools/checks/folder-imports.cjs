@@ -459,6 +459,7 @@ const folders = {
       'standalone',
       'world',
     ],
+    branches: ['ensemble'],
     recorded: ['base', 'checkers', 'model', 'world'],
     regressions: ['clients', 'ensemble', 'members', 'model', 'world'],
     'recipes/world': ['base', 'ensemble', 'faults', 'members', 'world'],

@@ -1,0 +1,81 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { parseArgs } from 'node:util';
+import { type BranchRecord, linesMaxOf, sumByFolder } from './branch-record.ts';
+import { findUnexecuted } from './engine-coverage.ts';
+
+// `npm run simulate:branches` lists the engine's code that no seed executes.
+const recordedSeeds = 100;
+const recordUrl = new URL('../../src/branches/unexecuted.json', import.meta.url);
+const usage = `npm run simulate:branches [part of a path ...]  lists the engine's code that no seed executes
+  --seeds N   seeds 1 to N; with the default of ${recordedSeeds}, fails if a folder has more than its record
+  --record    writes the numbers to packages/simulator/src/branches/unexecuted.json`;
+
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: {
+    seeds: { type: 'string', default: `${recordedSeeds}` },
+    record: { type: 'boolean', default: false },
+    help: { type: 'boolean', default: false },
+  },
+});
+const seeds = Number(values.seeds);
+
+if (values.help) console.log(usage);
+else if (!Number.isInteger(seeds) || seeds < 1) {
+  fail(`Cannot simulate: --seeds is ${values.seeds}, expected a positive integer`);
+} else if (values.record && seeds !== recordedSeeds) {
+  fail(`Cannot record: --seeds is ${seeds}, expected ${recordedSeeds}`);
+} else await report();
+
+async function report(): Promise<void> {
+  const files = await findUnexecuted(runSeeds);
+  for (const [file, places] of files) {
+    if (positionals.length > 0 && !positionals.some((part) => file.includes(part))) continue;
+    for (const { firstLine, lastLine, code } of places) {
+      const lines = firstLine === lastLine ? firstLine : `${firstLine}-${lastLine}`;
+      console.log(`packages/engine/src/${file}:${lines}  ${code}`);
+    }
+  }
+  const record = JSON.parse(readFileSync(recordUrl, 'utf8')) as BranchRecord;
+  const sums = [...sumByFolder(files)];
+  console.log(`\nNot executed by seeds 1 to ${seeds}:`);
+  for (const [folder, { places, lines }] of sums) {
+    console.log(`${folder}: ${places} places in ${lines} lines. ${record[folder]?.reason ?? ''}`);
+  }
+  if (values.record) {
+    const rows = sums.map(([folder, { lines }]) => [
+      folder,
+      { reason: '', ...record[folder], lines },
+    ]);
+    return writeFileSync(recordUrl, `${JSON.stringify(Object.fromEntries(rows), null, 2)}\n`);
+  }
+  for (const [folder, { lines }] of seeds === recordedSeeds ? sums : []) {
+    const linesMax = linesMaxOf(record, folder);
+    if (lines <= linesMax) continue;
+    fail(
+      `No seed executes ${lines} lines in ${folder}, expected at most ${linesMax}. Extend the ` +
+        'simulation, or run this with --record and give the reason in unexecuted.json.',
+    );
+  }
+}
+
+/** Runs the ensembles and standalone servers of `ensemble-simulation.test.ts`. */
+async function runSeeds(): Promise<void> {
+  const { EnsembleSimulation } = await import('../ensemble/ensemble-simulation.ts');
+  for (let seed = 1; seed <= seeds; seed++) {
+    for (const voters of seed <= Math.ceil(seeds / 10) ? [undefined, 1] : [undefined]) {
+      try {
+        new EnsembleSimulation(seed, voters === undefined ? {} : { voters, observers: 0 }).run();
+      } catch (error) {
+        fail(
+          `seed ${seed}${voters === undefined ? '' : ' with --voters 1'} fails: ${String(error)}`,
+        );
+      }
+    }
+  }
+}
+
+function fail(message: string): void {
+  console.error(message);
+  process.exitCode = 1;
+}
