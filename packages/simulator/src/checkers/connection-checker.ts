@@ -26,6 +26,7 @@ import type { Reply } from '../standalone/scripted-client.ts';
 import { demand, Violation } from '../world/violation.ts';
 import type { ModelHistory, ModelVersion } from './model-history.ts';
 import { ReplayChecker, type ReplayReach } from './replay-checker.ts';
+import { RestoredWatches } from './restored-watches.ts';
 import type { SessionRecord } from './session-record.ts';
 
 /** A request as its client meant it. */
@@ -61,6 +62,8 @@ interface Expected {
   readonly sentMs: number;
   /** Writes that were acknowledged to any client before it was sent. */
   readonly acknowledgedZxid: number;
+  /** For a setWatches to a known member. */
+  restored?: RestoredWatches;
 }
 
 /**
@@ -212,7 +215,8 @@ export class ConnectionChecker implements ConnectionTap {
       throw new Error(`${this.name} sent #${xid}, which no client has requested`);
     const { acknowledgedZxid } = this.#host;
     this.#host.logEvent(`${this.name} > #${xid} ${describeRequest(request)}`);
-    this.#expected.push({ xid, request, sentMs: nowMs, acknowledgedZxid });
+    const expected: Expected = { xid, request, sentMs: nowMs, acknowledgedZxid };
+    this.#expected.push(expected);
     if ('write' in request) {
       const { write } = request;
       const { caller, name } = this.session;
@@ -223,9 +227,15 @@ export class ConnectionChecker implements ConnectionTap {
       this.#host.history.noteSent(name, xid, sent);
     } else if ('end' in request) {
       this.session.isClosing = true;
-    } else if (type === OpCode.setWatches2 && request.read.kind === 'setWatches') {
+    } else if (request.read.kind === 'setWatches') {
       const reach = this.#isReadOnly ? undefined : this.#host.replayReach?.(this.serverHost);
-      this.#replay = new ReplayChecker(request.read, this.#handshakeZxid, reach);
+      if (type === OpCode.setWatches2) {
+        this.#replay = new ReplayChecker(request.read, this.#handshakeZxid, reach);
+      } else if (reach !== undefined) {
+        const { history } = this.#host;
+        const { caller } = this.session;
+        expected.restored = new RestoredWatches(request.read, history, caller, reach.appliedZxid);
+      }
     }
   }
 
@@ -302,13 +312,12 @@ export class ConnectionChecker implements ConnectionTap {
     this.#fireUpTo(zxid);
     const due = this.#due;
     const index = due.isUnordered ? due.events.indexOf(event) : 0;
-    demand(
-      due.zxid === zxid && due.events[index] === event,
-      'each watch fires once, in order',
-      () => {
-        return `${this.name} got ${event} of ${formatZxid(zxid)}, due were [${due.events.join()}] of ${formatZxid(due.zxid)}`;
-      },
-    );
+    const isDue = due.zxid === zxid && due.events[index] === event;
+    const isRestored = this.#expected[0]?.restored?.onEvent(event, zxid) === true;
+    if (isRestored && !isDue && (due.events.length === 0 || due.zxid === zxid)) return;
+    demand(isDue, 'each watch fires once, in order', () => {
+      return `${this.name} got ${event} of ${formatZxid(zxid)}, due were [${due.events.join()}] of ${formatZxid(due.zxid)}`;
+    });
     due.events.splice(index, 1);
   }
 
@@ -338,7 +347,9 @@ export class ConnectionChecker implements ConnectionTap {
     demand(zxid >= session.seenZxid, 'a session never sees the past', () => {
       return `${this.name} got #${xid} at ${formatZxid(zxid)}, after ${formatZxid(session.seenZxid)}`;
     });
-    if ('read' in expected.request) this.#checkRead(expected, expected.request.read, reply);
+    const remainder = expected.restored?.remainder(zxid, this.#caughtUp, this.watches);
+    if ('read' in expected.request)
+      this.#checkRead(expected, remainder ?? expected.request.read, reply);
     else this.#checkWrite(expected, reply);
     session.seenZxid = zxid;
   }

@@ -140,7 +140,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
 
   replayReach(host: string): ReplayReach | undefined {
     const member = this.members.find((each) => each.host === host);
-    if (member?.isServing !== true || member.role === 'looking') return undefined;
+    if (member?.isServing !== true) return undefined;
     const fromZxid = this.settings.areTight ? undefined : this.#roleZxids.get(member);
     return { appliedZxid: member.lastProcessedZxid, fromZxid: fromZxid ?? Infinity };
   }
