@@ -8,6 +8,7 @@ import {
   type Progress,
   planResume,
   planRollBack,
+  rollBackJournal,
   writeParts,
 } from '@meerkat/archive';
 import { creatorAllAcl, NoAuthError } from '@meerkat/client';
@@ -86,10 +87,12 @@ for (const [name, damage] of Object.entries(damages)) {
         assert.ok(steps >= 10);
         const journal = journalOf(plan);
         await interrupt(plan, step, journal);
+        const rest = await planRest(tree, journal);
+        journal.save(rest.progress);
         await interrupt(
-          await checkPlan(tree, await planRest(tree, journal)),
+          await checkPlan(tree, rest),
           1,
-          resumes ? journal : null,
+          resumes ? journal : rollBackJournal(journal),
         );
         await ann.apply(await checkPlan(tree, await planRest(tree, journal)));
         assert.deepEqual(await ann.dump(parent), resumes ? good : bad, `step ${step}`);

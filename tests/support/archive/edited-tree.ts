@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import {
   type CheckedPlan,
   checkPlan,
+  clientLiveTree,
   type LiveTree,
   planSubtree,
   planUndo,
@@ -13,7 +14,6 @@ import {
 import { connect, type ZooKeeper } from '@meerkat/client';
 import { asZxid, type Zxid } from '@meerkat/protocol';
 import { openSource } from '#packages/cli/dist/operations/source/open-source.js';
-import { clientLiveTree } from '#packages/cli/dist/operations/subtree/client-live-tree.js';
 import { until } from '../../harness/until.ts';
 
 /** A server, or a member of an ensemble. */

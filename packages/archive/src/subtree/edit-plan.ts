@@ -14,6 +14,8 @@ export interface EditPlan {
   readonly present: ReadonlyMap<string, LiveZnode>;
   /** The numbers that znodes must reach. */
   readonly minimums: ReadonlyMap<string, Numbers>;
+  /** The edits of interrupted runs. The ACL versions of their creates may still be too low. */
+  readonly earlierEdits?: readonly Edit[];
   readonly curtain: Curtain | null;
   readonly notes: readonly PlanNote[];
 }
@@ -35,7 +37,7 @@ export type PlanNote = { readonly path: string } & (
 export async function fitEdits(
   wanted: readonly Edit[],
   present: Present,
-): Promise<Pick<EditPlan, 'edits' | 'conflicts' | 'present'>> {
+): Promise<Pick<EditPlan, 'edits' | 'conflicts' | 'present'> & { reasons: Map<Edit, string> }> {
   await present.read(
     wanted.flatMap((edit) => ('content' in edit ? [edit.path, parentOf(edit.path)] : [edit.path])),
   );
@@ -44,15 +46,16 @@ export async function fitEdits(
   for (const [path, znode] of znodes)
     if (!znode.isEphemeral) childCounts.set(path, znode.childCount);
   const edits: Edit[] = [];
-  const conflicts: EditConflict[] = [];
+  const reasons = new Map<Edit, string>();
   for (const edit of wanted.toSorted(compareEdits)) {
     const znode = znodes.get(edit.path);
     if (isDone(edit, znode)) continue;
     const reason = stateConflict(edit, znode) ?? updateChildCounts(edit, childCounts);
     if (reason === null) edits.push(edit);
-    else conflicts.push({ path: edit.path, reason });
+    else reasons.set(edit, reason);
   }
-  return { edits, conflicts, present: znodes };
+  const conflicts = [...reasons].map(([{ path }, reason]) => ({ path, reason }));
+  return { edits, conflicts, reasons, present: znodes };
 }
 
 function isDone(edit: Edit, znode: LiveZnode | undefined): boolean {

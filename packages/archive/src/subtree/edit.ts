@@ -47,6 +47,7 @@ export function invertEdit(edit: Edit): Edit {
  */
 export function compareEdits(a: Edit, b: Edit): number {
   if (a.type !== b.type) return order.indexOf(a.type) - order.indexOf(b.type);
+  if (a.path === b.path) return 0;
   const byPath = a.path < b.path ? -1 : 1;
   return a.type === 'delete' ? -byPath : byPath;
 }

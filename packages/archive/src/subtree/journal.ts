@@ -1,8 +1,7 @@
-import { ArchiveError } from '../base/archive-error.ts';
-import { type Curtain, closedAcl } from './curtain.ts';
-import { type Edit, invertEdit, isSameAcl, type Numbers } from './edit.ts';
-import { type EditPlan, fitEdits } from './edit-plan.ts';
-import { type LiveTree, Present } from './live-tree.ts';
+import { compareEdits, invertEdit, type Numbers } from './edit.ts';
+import type { EditPlan } from './edit-plan.ts';
+import type { Mark } from './marks.ts';
+import type { SessionTicket } from './tree-client.ts';
 
 /** The durable record of a plan with several parts. */
 export interface Journal {
@@ -12,76 +11,58 @@ export interface Journal {
   save(progress: Progress): void;
 }
 
-/** Positions in the edits of a journal. */
+/** Positions in the edits of a journal. Journals of earlier releases lack the optional fields. */
 export interface Progress {
-  /** Number of edits that were acknowledged. */
+  /** Number of edits that are never sent again. */
   readonly written: number;
   /** Number of edits that may have been written. */
   readonly sent: number;
   readonly isRollingBack: boolean;
+  /** The session of the last run. */
+  readonly session?: SessionTicket | undefined;
+  /** The znodes before the part from `written` to `sent`. */
+  readonly marks?: ReadonlyMap<string, Mark> | undefined;
+  /** The edits that no run has written, because other clients have done or prevented them. */
+  readonly unwritten?: ReadonlySet<number>;
+  /** The reasons why edits were skipped. */
+  readonly skipped?: ReadonlyMap<number, string>;
+  /** The progress of `rollBackJournal`. */
+  readonly back?: Progress;
 }
 
-/**
- * Plans the rest of an interrupted run. Acknowledged edits are not repeated: a restored item of a
- * queue may have been consumed since.
- *
- * @throws ArchiveError after a roll-back has begun
- */
-export async function planResume(tree: LiveTree, { plan, progress }: Journal): Promise<EditPlan> {
-  if (progress.isRollingBack)
-    throw new ArchiveError('Cannot resume: a roll-back has begun. Finish it with --roll-back.');
-  const { present, curtain } = await readBehindCurtain(tree, plan);
-  const { minimums } = plan;
-  await present.read(
-    [...minimums].filter(([, { createCounter }]) => createCounter > 0).map(([path]) => path),
+/** Returns the content of a new journal. Only its edits have data. */
+export function startOfJournal(plan: EditPlan): Pick<Journal, 'plan' | 'progress'> {
+  const { edits, minimums, curtain } = plan;
+  const present = new Map(
+    [...plan.present].map(([path, znode]) => [path, { ...znode, data: undefined }]),
   );
-  const fitted = await fitEdits(plan.edits.slice(progress.written), present);
-  const hasRoot =
-    curtain !== null &&
-    (present.znodes.has(curtain.path) || fitted.edits.some(({ path }) => path === curtain.path));
-  return { ...fitted, minimums, curtain: hasRoot ? curtain : null, notes: [] };
+  return { plan: { edits, present, minimums, curtain, conflicts: [], notes: [] }, progress: start };
 }
 
-/** Plans the return to the state before an interrupted run. Raised numbers stay. */
-export async function planRollBack(tree: LiveTree, { plan, progress }: Journal): Promise<EditPlan> {
-  const { present, curtain } = await readBehindCurtain(tree, plan);
-  const inverses = plan.edits.slice(0, progress.sent).map(invertEdit);
+/** Returns the inverses of the edits that may have been written, as a journal within the other. */
+export function rollBackJournal(journal: Journal): Journal {
+  const { plan, progress } = journal;
+  const edits = plan.edits
+    .filter((_, position) => mayBeWritten(progress, position))
+    .map(invertEdit)
+    .sort(compareEdits);
   const minimums = new Map<string, Numbers>();
-  for (const { type, path } of inverses) {
+  for (const { type, path } of edits) {
     const znode = plan.present.get(path);
     if (type === 'create' && znode !== undefined) minimums.set(path, { ...znode, aversion: 0 });
   }
   return {
-    ...(await fitEdits(inverses, present)),
-    minimums,
-    curtain: curtain?.isClosed ? curtain : null,
-    notes: [],
+    plan: { ...plan, edits, minimums },
+    get progress() {
+      return journal.progress.back ?? start;
+    },
+    save: (back) => journal.save({ ...journal.progress, back }),
   };
 }
 
-/** A closed curtain hides the root's data from this session too. Its version tells which it has. */
-async function readBehindCurtain(
-  tree: LiveTree,
-  plan: EditPlan,
-): Promise<{ present: Present; curtain: Curtain | null }> {
-  const present = await Present.synced(tree);
-  if (plan.curtain === null) return { present, curtain: null };
-  const { path, acl } = plan.curtain;
-  await present.read([path]);
-  const root = present.znodes.get(path);
-  if (root === undefined || isSameAcl(root.acl, acl)) return { present, curtain: plan.curtain };
-  // An administrator has set another ACL, which stays.
-  if (!isSameAcl(root.acl, closedAcl(plan.curtain))) return { present, curtain: null };
-  const edit = plan.edits.find((each) => each.path === path);
-  const data =
-    root.data === undefined && edit !== undefined ? dataAt(root.version, edit, plan) : root.data;
-  present.znodes.set(path, { ...root, acl, data });
-  return { present, curtain: { path, acl, isClosed: true } };
+/** Whether a run may have written the edit at a position. */
+export function mayBeWritten({ sent, unwritten }: Progress, position: number): boolean {
+  return position >= 0 && position < sent && !unwritten?.has(position);
 }
 
-/** Returns the data before an edit, after it, or after its roll-back; else undefined. */
-function dataAt(version: number, edit: Edit, plan: EditPlan): Uint8Array | null | undefined {
-  const writes = version - (plan.present.get(edit.path)?.version ?? 0);
-  if (edit.type === 'set') return [edit.from, edit.to, edit.from][writes];
-  return edit.type === 'create' && writes === 0 ? edit.content.data : undefined;
-}
+const start: Progress = { written: 0, sent: 0, isRollingBack: false };

@@ -26,6 +26,7 @@ export interface LiveZnode extends Numbers {
   readonly acl: readonly Acl[];
   readonly isEphemeral: boolean;
   readonly childCount: number;
+  readonly czxid: Zxid;
   readonly mzxid: Zxid;
 }
 

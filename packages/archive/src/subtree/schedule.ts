@@ -2,7 +2,7 @@ import type { Acl } from '@meerkat/protocol';
 import { archiveLimits } from '../base/limits.ts';
 import { planCounters } from './counters.ts';
 import { closedAcl } from './curtain.ts';
-import type { Edit } from './edit.ts';
+import { type Edit, isSameAcl } from './edit.ts';
 import type { EditPlan } from './edit-plan.ts';
 import type { Write } from './live-tree.ts';
 import { joinParts, type Part } from './parts.ts';
@@ -36,7 +36,10 @@ export class Schedule {
     );
     this.parts = [
       ...this.#behindCurtain(multis),
-      ...plan.edits.flatMap((edit) =>
+      ...[
+        ...(plan.earlierEdits ?? []).filter((edit) => this.#keepsAcl(edit)),
+        ...plan.edits,
+      ].flatMap((edit) =>
         edit.type === 'create' ? this.#raiseAversion(edit.path, edit.content.acl) : [],
       ),
       ...plan.edits.flatMap((edit) =>
@@ -75,6 +78,13 @@ export class Schedule {
     if (this.#canRaise) return { raiseTo };
     this.lowVersions.push(path);
     return null;
+  }
+
+  /** Whether the znode of a create exists with the ACL that it was given. */
+  #keepsAcl(edit: Edit): boolean {
+    const znode = this.#plan.present.get(edit.path);
+    if (edit.type !== 'create' || znode === undefined || znode.isEphemeral) return false;
+    return isSameAcl(znode.acl, edit.content.acl);
   }
 
   /** Sets the ACL of a created znode repeatedly: a `raise` cannot have a setACL. */

@@ -1,27 +1,43 @@
 import { ErrorCode, errorName, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
+import { compareEdits, type Edit } from './edit.ts';
 import type { Journal } from './journal.ts';
-import type { LiveTree, Refusal } from './live-tree.ts';
+import type { LiveTree, LiveZnode, Refusal } from './live-tree.ts';
+import { type Mark, readMarks } from './marks.ts';
 import type { Part } from './parts.ts';
 
 /**
  * Writes parts one after the other, and returns their zxids.
  *
  * @param journal records each part before it is sent, and after it is answered
+ * @param planned the znodes of the plan. One that was deleted and created again may have the
+ * version that a write expects, so each part is compared with them right before it is sent
  * @throws RefusedPartError; after any other error, the last part may have been written
  */
 export async function writeParts(
   tree: LiveTree,
   parts: readonly Part[],
   journal: Journal | null,
+  planned: ReadonlyMap<string, LiveZnode> = new Map(),
 ): Promise<Zxid[]> {
   const zxids: Zxid[] = [];
+  const created = new Map<string, Zxid>();
   for (const part of parts) {
-    const outcome = await (journal === null
-      ? tree.write(part.writes)
-      : writeRecorded(tree, part, journal));
+    const { writes, lastEdit } = part;
+    const isRecorded = journal !== null && lastEdit !== undefined;
+    const marks = await readMarks(tree, writes, isRecorded);
+    const replaced = writes.find(({ op, path }) => {
+      const [czxid, mark] = [created.get(path) ?? planned.get(path)?.czxid, marks.get(path)];
+      return op !== 'create' && czxid !== undefined && mark !== undefined && mark.czxid !== czxid;
+    });
+    if (replaced !== undefined)
+      throw new RefusedPartError({ code: ErrorCode.badVersion, write: replaced }, zxids.length);
+    const outcome = await (isRecorded
+      ? writeRecorded(tree, { writes, lastEdit, marks }, journal)
+      : tree.write(writes));
     if ('code' in outcome) throw new RefusedPartError(outcome, zxids.length);
     zxids.push(outcome.zxid);
+    for (const { op, path } of writes) if (op === 'create') created.set(path, outcome.zxid);
   }
   return zxids;
 }
@@ -41,13 +57,19 @@ export class RefusedPartError extends ArchiveError {
   }
 }
 
-async function writeRecorded(tree: LiveTree, { writes, lastEdit }: Part, journal: Journal) {
-  if (lastEdit === undefined) return tree.write(writes);
+async function writeRecorded(
+  tree: LiveTree,
+  { writes, lastEdit, marks }: Part & { lastEdit: Edit; marks: ReadonlyMap<string, Mark> },
+  journal: Journal,
+) {
   const before = journal.progress;
-  const end = journal.plan.edits.indexOf(lastEdit, before.written) + 1;
-  journal.save({ ...before, sent: Math.max(before.sent, end) });
+  const { edits } = journal.plan;
+  let end = before.written;
+  while (end < edits.length && compareEdits(edits[end] as Edit, lastEdit) <= 0) end++;
+  const sent = Math.max(before.sent, end);
+  journal.save({ ...before, sent, marks });
   const outcome = await tree.write(writes);
-  journal.save('code' in outcome ? before : { ...journal.progress, written: end });
+  journal.save('code' in outcome ? before : { ...before, written: end, sent, marks: undefined });
   return outcome;
 }
 

@@ -2,7 +2,14 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
-import { ArchiveError, type EditPlan, type Journal, type Progress } from '@meerkat/archive';
+import {
+  ArchiveError,
+  type EditPlan,
+  type Journal,
+  type JournalFolder,
+  type Progress,
+  startOfJournal,
+} from '@meerkat/archive';
 import { DataDirectoryLock, DirectoryLockedError, NodeDisk } from '@meerkat/server/offline';
 import type { ShownPlan } from './shown-plan.ts';
 import { stateFolder } from './state-folder.ts';
@@ -17,9 +24,10 @@ interface Files {
 
 /**
  * The files that connect the runs of a command for one ensemble and subject: the plan that was
- * shown, and the journal. A journal has data and ACLs, so only its owner can enter the folder.
+ * shown, and the journal. A journal has data, ACLs and the password of a session, so only its owner
+ * can enter the folder.
  */
-export class PlanFolder {
+export class PlanFolder implements JournalFolder {
   readonly path: string;
 
   /** @param subject a path, or a range of zxids */
@@ -66,12 +74,8 @@ export class PlanFolder {
   }
 
   /** Writes the journal of a new run. */
-  beginJournal({ edits, present, minimums, curtain }: EditPlan): Journal {
-    const stats = new Map(
-      [...present].map(([path, znode]) => [path, { ...znode, data: undefined }]),
-    );
-    const plan = { edits, present: stats, minimums, curtain, conflicts: [], notes: [] };
-    const progress = { written: 0, sent: 0, isRollingBack: false };
+  beginJournal(whole: EditPlan): Journal {
+    const { plan, progress } = startOfJournal(whole);
     this.#write('plan', plan);
     this.#write('progress', progress);
     return this.#journal(plan, progress);
@@ -142,6 +146,6 @@ function checksum(...parts: (string | Uint8Array)[]): Buffer {
   return parts.reduce((hash, part) => hash.update(part), createHash('sha256')).digest();
 }
 
-/** Part of each checksum. Change it together with the types in `Files`. */
+/** Part of each checksum. Change it with the types in `Files`, except for new optional fields. */
 const format = 'meerkat plan 1';
 const checksumBytes = 32;

@@ -1,16 +1,9 @@
-import { type LiveTree, type LiveZnode, unreadable, type Write } from '@meerkat/archive';
-import {
-  type Acl as ClientAcl,
-  type MultiOperation,
-  NoAuthError,
-  NoNodeError,
-  type ZooKeeper,
-  ZooKeeperError,
-} from '@meerkat/client';
 import { type Acl, asZxid, ErrorCode } from '@meerkat/protocol';
+import { type LiveTree, type LiveZnode, unreadable, type Write } from './live-tree.ts';
+import { type ClientAcl, type ClientWrite, failureOf, type TreeClient } from './tree-client.ts';
 
 /** Returns the tree behind a client. */
-export function clientLiveTree(client: ZooKeeper, requestBytesMax: number): LiveTree {
+export function clientLiveTree(client: TreeClient, requestBytesMax: number): LiveTree {
   return {
     requestBytesMax,
     sync: () => client.sync(),
@@ -21,19 +14,22 @@ export function clientLiveTree(client: ZooKeeper, requestBytesMax: number): Live
         await send(client, writes);
         return { zxid: asZxid(Number(client.lastZxid)) };
       } catch (error) {
-        if (!isRefusal(error)) throw error;
-        return { code: error.code as ErrorCode, write: writes[error.multi?.index ?? 0] as Write };
+        const failure = failureOf(error);
+        // All other errors are failures of the session, not the leader's answer.
+        if (failure === null || (failure.multi === null && !refusalCodes.has(failure.code)))
+          throw error;
+        return { code: failure.code, write: writes[failure.multi?.index ?? 0] as Write };
       }
     },
   };
 }
 
 /** Each version comes from the reply with its content, so a change in between fails the write. */
-async function read(client: ZooKeeper, path: string): Promise<LiveZnode> {
+async function read(client: TreeClient, path: string): Promise<LiveZnode> {
   const [access, value] = await Promise.all([
     client.getAcl(path),
     client.getData(path).catch((error: unknown) => {
-      if (!(error instanceof NoAuthError)) throw error;
+      if (failureOf(error)?.code !== ErrorCode.noAuth) throw error;
       return undefined;
     }),
   ]);
@@ -47,17 +43,19 @@ async function read(client: ZooKeeper, path: string): Promise<LiveZnode> {
     createCounter: (stat.cversion + stat.numChildren) >>> 1,
     childCount: stat.numChildren,
     isEphemeral: stat.ephemeralOwner !== 0n,
+    czxid: asZxid(Number(stat.czxid)),
     mzxid: asZxid(Number(stat.mzxid)),
   };
 }
 
 function ifMissing<T>(error: unknown, path: string, result: T): T {
-  if (error instanceof NoNodeError) return result;
-  throw error instanceof NoAuthError ? unreadable(path) : error;
+  const code = failureOf(error)?.code;
+  if (code === ErrorCode.noNode) return result;
+  throw code === ErrorCode.noAuth ? unreadable(path) : error;
 }
 
-function send(client: ZooKeeper, writes: readonly Write[]): Promise<unknown> {
-  const operations: MultiOperation[] = [];
+function send(client: TreeClient, writes: readonly Write[]): Promise<unknown> {
+  const operations: ClientWrite[] = [];
   for (const write of writes) {
     if (write.op === 'setAcl')
       return client.setAcl(write.path, clientAcl(write.acl), { version: write.version });
@@ -66,18 +64,13 @@ function send(client: ZooKeeper, writes: readonly Write[]): Promise<unknown> {
   return client.multi(operations);
 }
 
-function createOf({ kind, ttlMs, acl, ...rest }: Extract<Write, { op: 'create' }>): MultiOperation {
+function createOf({ kind, ttlMs, acl, ...rest }: Extract<Write, { op: 'create' }>): ClientWrite {
   const mode = kind === 'ttl' ? 'persistentWithTtl' : kind;
   return { ...rest, mode, acl: clientAcl(acl), ...(ttlMs === null ? {} : { ttlMs }) };
 }
 
 function clientAcl(acl: readonly Acl[]): ClientAcl {
   return acl.map(({ perms, id }) => ({ perms, ...id }));
-}
-
-/** Whether an error is the leader's answer, in contrast to a failure of the session. */
-function isRefusal(error: unknown): error is ZooKeeperError {
-  return error instanceof ZooKeeperError && (error.multi !== null || refusalCodes.has(error.code));
 }
 
 /** The errors of a setACL, and Java's answer to a multi with a `raise`. */
