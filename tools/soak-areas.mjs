@@ -63,6 +63,7 @@ export function soakAreas(seed) {
         ENSEMBLE_SEEDS: seeds(1000),
         RECIPE_SIMULATION_SEEDS: seeds(500),
         BACKUP_SEEDS: seeds(60),
+        SUBTREE_SEEDS: seeds(300),
         ELECTION_SEEDS: seeds(500),
         STORAGE_SEEDS: seeds(100),
         ORDER_SEEDS: seeds(150),

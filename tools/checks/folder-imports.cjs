@@ -465,6 +465,7 @@ const folders = {
     'recipes/world': ['base', 'ensemble', 'faults', 'members', 'world'],
     'recipes/scenarios': ['base', 'recipes/world'],
     recipes: ['base', 'faults', 'members', 'recipes/scenarios', 'recipes/world', 'world'],
+    subtree: ['base', 'faults', 'members', 'model', 'recipes', 'recipes/world', 'world'],
     mutants: [],
     backup: ['base', 'checkers', 'cluster', 'ensemble', 'members', 'model', 'standalone', 'world'],
   },

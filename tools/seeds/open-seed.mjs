@@ -23,8 +23,9 @@ process.exitCode = await openSeed(process.argv.slice(2).filter((arg) => arg !== 
 async function openSeed(args) {
   const { values } = parseArgs({ args, options: simulateOptions });
   const options = { ...values, seed: Number(values.seed) };
-  if (values.backup) {
-    console.error('The seed player does not show backups. Omit --open or --backup.');
+  if (values.backup || values.subtree) {
+    const [what, option] = values.backup ? ['backups', '--backup'] : ['subtrees', '--subtree'];
+    console.error(`The seed player does not show ${what}. Omit --open or ${option}.`);
     return 2;
   }
   if (!isSeedOptions(options)) {

@@ -5,10 +5,12 @@ import { chosenSettings } from './ensemble/chosen-settings.ts';
 import { EnsembleSimulation } from './ensemble/ensemble-simulation.ts';
 import { runSeries, type SeedOutcome } from './ensemble/seed-series.ts';
 import { summarize } from './ensemble/series-summary.ts';
+import { isOfSubtrees } from './mutants/mutant.ts';
 import { mutants } from './mutants/mutants.ts';
 import { MutationRun } from './mutants/mutation-run.ts';
 import { simulateRecipe, simulateRecipes } from './recipes/simulate-recipes.ts';
 import { simulateOptions } from './simulate-options.ts';
+import { simulateSubtrees } from './subtree/simulate-subtrees.ts';
 
 // `npm run simulate -- --seed N` runs one ensemble and prints its trace; `--seeds 1000 --from K`
 // runs many.
@@ -21,6 +23,7 @@ npm run simulate -- --seeds 1000 --from K  runs many, with a line for each that 
   --recipes                                processes that use recipes, each seed one of them
   --recipe NAME                            all seeds this one
   --backup                                 with archivers and their store
+  --subtree                                restore --path and undo, beside other clients
   --until-failure                          ends with the first that fails
   --voters N                               so many voting members; 1 is a server that is alone
   --spares N                               members that may be added; 0 where the members never change
@@ -31,6 +34,7 @@ const overrides = chosenSettings(values);
 
 if (values.help) console.log(usage);
 else if (values.fault !== undefined) process.exitCode = runWithFault(values.fault);
+else if (values.subtree) await runSubtrees();
 else if (values.backup) await runBackups();
 else if (values.recipes || values.recipe !== undefined) await runRecipes();
 else if (values.seed !== undefined) runOne(Number(values.seed));
@@ -42,8 +46,9 @@ function runWithFault(name: string): number {
     console.error(`Cannot simulate: --fault is ${name}, expected a name from docs/proof.md`);
     return 2;
   }
-  const backup = values.backup || mutant.package === 'archive';
-  const options = { recipe: mutant.recipe, ...values, backup, fault: undefined };
+  const subtree = values.subtree || isOfSubtrees(mutant);
+  const backup = values.backup || (mutant.package === 'archive' && !subtree);
+  const options = { recipe: mutant.recipe, ...values, backup, subtree, fault: undefined };
   const args = Object.entries(options).flatMap(([key, value]) => {
     if (typeof value === 'string') return `--${key}=${value}`;
     return value === true ? `--${key}` : [];
@@ -56,6 +61,13 @@ async function runBackups(): Promise<void> {
   const [from, count] = [Number(values.seed ?? values.from), isTraced ? 1 : Number(values.seeds)];
   const runs = { from, count, overrides, isTraced, untilFailure: values['until-failure'] };
   if ((await simulateBackups({ ...runs, print: console.log })) > 0) process.exitCode = 1;
+}
+
+async function runSubtrees(): Promise<void> {
+  const isTraced = values.seed !== undefined;
+  const [from, count] = [Number(values.seed ?? values.from), isTraced ? 1 : Number(values.seeds)];
+  const runs = { from, count, isTraced, untilFailure: values['until-failure'] };
+  if ((await simulateSubtrees({ ...runs, print: console.log })).failed > 0) process.exitCode = 1;
 }
 
 async function runRecipes(): Promise<void> {

@@ -3,7 +3,7 @@ export interface Mutant {
   readonly name: string;
   /** Which guarantee it breaks, and how. */
   readonly fault: string;
-  /** The simulation of backups must detect the faults of `archive`. */
+  /** The simulation of backups must detect the faults of `archive`; see `isOfSubtrees`. */
   readonly package: 'engine' | 'client' | 'archive';
   /** Relative to the package's `dist`. */
   readonly file: string;
@@ -12,6 +12,11 @@ export interface Mutant {
   readonly replace: string;
   /** The recipe whose simulation must detect it; default: the ensemble simulation. */
   readonly recipe?: string;
+}
+
+/** Whether the simulation of `restore --path` and `undo` must detect a mutant. */
+export function isOfSubtrees(mutant: Mutant): boolean {
+  return mutant.package === 'archive' && mutant.file.startsWith('subtree/');
 }
 
 /**

@@ -12,6 +12,7 @@ import { replayMutants } from './replay-mutants.ts';
 import { restoreMutants } from './restore-mutants.ts';
 import { sessionMutants } from './session-mutants.ts';
 import { storageMutants } from './storage-mutants.ts';
+import { subtreeMutants } from './subtree-mutants.ts';
 
 /**
  * Deliberate faults, each of which the simulation has to catch. They are applied to a copy of the
@@ -303,4 +304,5 @@ export const mutants: readonly Mutant[] = [
   ...recipeMutants,
   ...backupMutants,
   ...restoreMutants,
+  ...subtreeMutants,
 ];

@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { type Mutant, mutate } from './mutant.ts';
+import { isOfSubtrees, type Mutant, mutate } from './mutant.ts';
 
 /** The outcome of a mutant. */
 export interface MutantOutcome {
@@ -95,11 +95,8 @@ export class MutationRun {
     rmSync(this.#folder, { recursive: true, force: true });
   }
 
-  async #simulate(
-    { recipe, package: packageName }: Mutant,
-    seedsMax: number,
-    from: number,
-  ): Promise<MutantOutcome> {
+  async #simulate(mutant: Mutant, seedsMax: number, from: number): Promise<MutantOutcome> {
+    const { recipe, package: packageName } = mutant;
     const limits = [
       '--seeds',
       String(seedsMax),
@@ -110,7 +107,7 @@ export class MutationRun {
       '1',
     ];
     if (recipe !== undefined) limits.push('--recipe', recipe);
-    if (packageName === 'archive') limits.push('--backup');
+    if (packageName === 'archive') limits.push(isOfSubtrees(mutant) ? '--subtree' : '--backup');
     const { stdout, status } = await runNode([this.#main, ...limits]);
     const failure = /seed (\d+)(?: \(.*?\))? fails: (.*)/.exec(stdout);
     if (failure !== null) {

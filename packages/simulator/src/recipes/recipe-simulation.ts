@@ -51,7 +51,7 @@ export class RecipeSimulation extends RecipeWorld implements ScenarioHost {
     this.random = new SeededRandom(random.below(2 ** 32));
     this.#scenario = makeScenario(this);
     const schedule = new SeededRandom(random.below(2 ** 32));
-    this.#faults = new FaultSchedule(schedule, this, faults);
+    this.#faults = new FaultSchedule(schedule, this, faultsOfProcesses);
     this.logEvent(`seed ${seed}: ${JSON.stringify(this.settings)}`);
     this.logEvent(`faults: ${this.#faults.kinds.join(', ')}`);
   }
@@ -136,7 +136,8 @@ export class RecipeSimulation extends RecipeWorld implements ScenarioHost {
 /** The longest time until all processes are served, ticks. */
 const healingTicksMax = 100;
 
-const faults: Readonly<Record<string, Fault>> = {
+/** The faults of an ensemble whose clients are `RecipeProcess`es. Disks keep their data. */
+export const faultsOfProcesses: Readonly<Record<string, Fault>> = {
   ...networkFaults,
   crash: processFaults.crash as Fault,
   'crash in the middle': processFaults['crash in the middle'] as Fault,
@@ -155,7 +156,7 @@ const faults: Readonly<Record<string, Fault>> = {
 };
 
 /** Draws a small and fast ensemble, so that much happens in a short time. */
-function drawRecipeSettings(random: SeededRandom): EnsembleSettings {
+export function drawRecipeSettings(random: SeededRandom): EnsembleSettings {
   return {
     voters: 3,
     firstId: 1,

@@ -20,6 +20,8 @@ export class RecipeWorld extends MemberWorld implements FaultHost, RecipeProcess
   readonly truth: ServerTruth;
   /** True when no more faults are injected. Members that are down restart at once. */
   isCalm = false;
+  /** Receives each transaction that a member applies. The bytes are valid during the call. */
+  protected onApplied: ((bytes: Uint8Array) => void) | null = null;
   readonly #random: SeededRandom;
   #failure: { readonly error: unknown } | null = null;
   #isTouched = false;
@@ -122,7 +124,10 @@ export class RecipeWorld extends MemberWorld implements FaultHost, RecipeProcess
         disk: { latencyMs: this.settings.diskLatencyMs },
       },
       {
-        onApplied: (member) => this.truth.onApplied(member),
+        onApplied: (member, bytes, start, end) => {
+          this.onApplied?.(bytes.subarray(start, end));
+          this.truth.onApplied(member);
+        },
         onRole: (member, role, { epoch }) => {
           this.logEvent(`${member.id} is ${role} in epoch ${epoch}`);
           this.truth.onApplied(member);

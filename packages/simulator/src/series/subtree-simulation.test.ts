@@ -1,0 +1,25 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { simulateSubtrees } from '../subtree/simulate-subtrees.ts';
+import { SubtreeSimulation } from '../subtree/subtree-simulation.ts';
+
+const [from = 1, last = from] = (process.env.SUBTREE_SEEDS ?? '1..10').split('..').map(Number);
+
+test(`restore --path and undo keep their guarantees in seeds ${from} to ${last}`, async () => {
+  const lines: string[] = [];
+  const print = (line: string) => lines.push(line);
+  const count = last - from + 1;
+  const runs = { from, count, untilFailure: false, isTraced: false, print };
+  const { failed, endings } = await simulateSubtrees(runs);
+  assert.equal(failed, 0, lines.join('\n'));
+  if (count < 10) return;
+  for (const ending of ['written at once', 'written in parts', 'resumed', 'rolled back'])
+    assert.ok(endings.has(ending), `a plan is ${ending}`);
+});
+
+test('a seed runs the same commands each time', async () => {
+  const [one, other] = [new SubtreeSimulation(1), new SubtreeSimulation(1)];
+  await one.run();
+  await other.run();
+  assert.equal(one.world.trace.hash, other.world.trace.hash);
+});

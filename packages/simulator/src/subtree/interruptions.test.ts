@@ -1,0 +1,259 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import type { Journal } from '@meerkat/archive';
+import { ConnectionLossError, openAcl, type ZooKeeper } from '@meerkat/client/browser';
+import { asZxid } from '@meerkat/protocol';
+import { SeededRandom } from '../world/seeded-random.ts';
+import type { Attempt, Job, Run } from './job.ts';
+import { MemoryFolder } from './memory-folder.ts';
+import { type Step, SubtreeCommand } from './subtree-command.ts';
+import { SubtreeWorld } from './subtree-world.ts';
+
+/** A restore of `/app`, one run after the other. */
+class Script {
+  readonly folder = new MemoryFolder();
+  readonly world: SubtreeWorld;
+  #attempt: Attempt | undefined;
+
+  constructor(world: SubtreeWorld) {
+    this.world = world;
+  }
+
+  /** The client of an application. */
+  get zk(): ZooKeeper {
+    return this.world.operator.zk;
+  }
+
+  /** Creates znodes that take a part each. */
+  async create(...paths: string[]): Promise<void> {
+    for (const path of paths) await this.zk.create(path, large(path));
+  }
+
+  /** The restore returns to the state before `damage`. */
+  async accident(damage: () => Promise<unknown>, options: Partial<Job> = {}): Promise<void> {
+    const goodZxid = asZxid(Number(this.zk.lastZxid));
+    await damage();
+    this.#attempt = this.world.beginAttempt({
+      command: 'restore',
+      path: '/app',
+      goodZxid,
+      badZxid: asZxid(Number(this.zk.lastZxid)),
+      source: await this.world.leaderFiles(),
+      acl: false,
+      deleteExtra: true,
+      curtain: false,
+      raise: true,
+      isSuperuser: false,
+      maxBuffer: 1024,
+      ...options,
+    });
+  }
+
+  /** Runs the command, and calls `action` at a step of a part, which is counted from 1. */
+  async run(mode: Run['mode'], at?: readonly [Step, number], action = lose): Promise<Run> {
+    const command = new SubtreeCommand(this.world, this.#attempt as Attempt, this.folder, mode);
+    let count = 0;
+    await command.execute((step) => {
+      if (step === at?.[0] && ++count === at[1]) action();
+    });
+    if (at !== undefined) assert.ok(count >= at[1], `the command reaches ${at.join(' ')}`);
+    return command.run;
+  }
+
+  /** Runs the command to its end, and returns the znodes that it has skipped. */
+  async finish(mode: Run['mode']): Promise<readonly string[] | undefined> {
+    const { result, error } = await this.run(mode);
+    assert.equal(error, null);
+    return result?.skipped;
+  }
+
+  /** The children of `/app`. */
+  async names(): Promise<string[]> {
+    await this.zk.sync();
+    return (await this.zk.getChildren('/app')).sort();
+  }
+}
+
+/** Runs a script without other faults, and then all checkers. */
+function scripted(name: string, body: (script: Script) => Promise<void>): void {
+  test(name, async () => {
+    let isDone = false;
+    const world: SubtreeWorld = new SubtreeWorld(new SeededRandom(1), async (process) => {
+      if (process !== world.operator) return;
+      await process.zk.connected();
+      await body(new Script(world));
+      isDone = true;
+    });
+    await world.start();
+    await world.runUntil(
+      () => isDone,
+      60_000,
+      'a script ends',
+      () => name,
+    );
+    world.check();
+  });
+}
+
+function large(text: string): string {
+  return text.padEnd(600, '.');
+}
+
+function lose(): void {
+  throw new ConnectionLossError();
+}
+
+/** The plan has a part for each of the three items. */
+async function emptiedQueue(script: Script): Promise<void> {
+  const items = ['/app/a', '/app/b', '/app/c'];
+  await script.create('/app', ...items);
+  await script.accident(() => Promise.all(items.map((item) => script.zk.delete(item))));
+}
+
+/** The plan has three parts: one changes `a`, one `b`, and one `c` and deletes `x` and `y`. */
+async function wrongValues(script: Script, options: Partial<Job> = {}): Promise<void> {
+  await script.create('/app', '/app/a', '/app/b', '/app/c');
+  await script.accident(async () => {
+    for (const name of 'abc') await script.zk.setData(`/app/${name}`, `wrong ${name}`);
+    await script.create('/app/x', '/app/y');
+  }, options);
+}
+
+scripted('a resume does not create a consumed item again after a lost reply', async (script) => {
+  await emptiedQueue(script);
+  await script.run('begin', ['reply', 2]);
+  await script.zk.delete('/app/b');
+  assert.deepEqual(await script.finish('resume'), ['/app/b']);
+  assert.deepEqual(await script.names(), ['a', 'c']);
+});
+
+for (const [clients, work] of [
+  ['consumers', (script: Script) => script.zk.delete('/app/a')],
+  ['producers', (script: Script) => script.create('/app/new')],
+] as const) {
+  scripted(`a resume repeats a lost request although ${clients} use the parent`, async (script) => {
+    await emptiedQueue(script);
+    await script.run('begin', ['request', 2]);
+    await work(script);
+    assert.deepEqual(await script.finish('resume'), []);
+    assert.ok((await script.names()).includes('b'));
+  });
+}
+
+scripted('a resume reports the znodes that an interrupted resume has skipped', async (script) => {
+  await wrongValues(script);
+  await script.run('begin', ['request', 1]);
+  await script.zk.setData('/app/a', 'newer');
+  await script.run('resume', ['request', 2]);
+  assert.deepEqual(await script.finish('resume'), ['/app/a']);
+});
+
+scripted('a roll-back keeps a deletion that a lost request would have made too', async (script) => {
+  await wrongValues(script);
+  await script.run('begin', ['request', 3]);
+  await script.zk.delete('/app/x');
+  assert.deepEqual(await script.finish('rollBack'), []);
+  assert.deepEqual(await script.names(), ['a', 'b', 'c', 'y']);
+});
+
+scripted('a roll-back keeps a deletion that a resume has found done', async (script) => {
+  await wrongValues(script);
+  await script.run('begin', ['request', 2]);
+  await script.zk.delete('/app/y');
+  await script.run('resume', ['reply', 2]);
+  assert.deepEqual(await script.finish('rollBack'), []);
+  assert.deepEqual(await script.names(), ['a', 'b', 'c', 'x']);
+});
+
+scripted('an interrupted roll-back does not create a consumed item again', async (script) => {
+  await wrongValues(script);
+  await script.run('begin', ['reply', 3]);
+  await script.run('rollBack', ['request', 2]);
+  await script.zk.delete('/app/x');
+  assert.deepEqual(await script.finish('rollBack'), []);
+  assert.deepEqual(await script.names(), ['a', 'b', 'c', 'y']);
+});
+
+scripted('a part that a follower holds back is not written after the roll-back', async (script) => {
+  const { world } = script;
+  const { fabric, operator } = world;
+  const [leader, slow] = ['leading', 'following'].map((role) => {
+    return world.members.find((member) => member.role === role);
+  });
+  assert.ok(leader !== undefined && slow !== undefined);
+  await emptiedQueue(script);
+  world.servers = [slow];
+  const first = await script.run('begin', ['request', 1], () => {
+    fabric.setSlow(slow.host, leader.host, 1500);
+    world.after(50, () => fabric.cutAllOf(operator.host));
+  });
+  assert.match(first.error ?? '', /CONNECTIONLOSS/);
+  world.servers = [leader];
+  assert.deepEqual(await script.finish('rollBack'), []);
+  await operator.sleep(2500);
+  assert.deepEqual(world.truth.children('/app'), []);
+});
+
+scripted('a resume raises the ACL versions of the znodes of earlier runs', async (script) => {
+  const { zk } = script;
+  await script.create('/app', '/app/a');
+  for (let i = 0; i < 3; i++) await zk.setAcl('/app', openAcl);
+  await script.accident(() => zk.deleteTree('/app'), { acl: true });
+  await script.run('begin', ['request', 2]);
+  assert.deepEqual(await script.finish('resume'), []);
+  await zk.sync();
+  assert.equal((await zk.exists('/app'))?.aversion, 3);
+});
+
+scripted('a write behind the curtain is not taken for that of a lost request', async (script) => {
+  const { zk } = script;
+  await script.create('/app', '/app/a');
+  await script.accident(
+    async () => {
+      await zk.setData('/app', 'wrong');
+      await zk.delete('/app/a');
+      await script.create('/app/x');
+    },
+    { curtain: true },
+  );
+  // The curtain, the create of `a`, and then the root's data with the deletion of `x`.
+  await script.run('begin', ['request', 3]);
+  await zk.setData('/app', 'newer');
+  assert.deepEqual(await script.finish('rollBack'), []);
+  await zk.sync();
+  assert.equal((await zk.getData('/app')).text, 'newer');
+});
+
+scripted('a znode that is created again with the expected version stops a plan', async (script) => {
+  const { zk } = script;
+  await wrongValues(script);
+  const { error } = await script.run('begin', ['request', 1], () => {
+    void zk.multi([
+      { op: 'delete', path: '/app/x' },
+      { op: 'create', path: '/app/x', data: 'newer' },
+    ]);
+  });
+  assert.match(error ?? '', /Cannot write \/app\/x: it has changed since the plan/);
+  assert.deepEqual(await script.finish('resume'), ['/app/x']);
+  assert.deepEqual(await script.names(), ['a', 'b', 'c', 'x']);
+});
+
+for (const [mode, names] of [
+  ['resume', ['a', 'b', 'c']],
+  ['rollBack', []],
+] as const) {
+  for (const step of ['request', 'reply'] as const) {
+    scripted(
+      `the journal of an earlier release allows a ${mode} after a lost ${step}`,
+      async (script) => {
+        await emptiedQueue(script);
+        await script.run('begin', [step, 2]);
+        const journal = script.folder.readJournal() as Journal;
+        const { written, sent, isRollingBack } = journal.progress;
+        journal.save({ written, sent, isRollingBack });
+        assert.deepEqual(await script.finish(mode), []);
+        assert.deepEqual(await script.names(), names);
+      },
+    );
+  }
+}

@@ -1,0 +1,84 @@
+import { parentOf } from '@meerkat/archive';
+import { type Acl, openAcl, Perms, type ZooKeeper, ZooKeeperError } from '@meerkat/client/browser';
+import type { ServerTruth } from '../recipes/world/server-truth.ts';
+import type { SeededRandom } from '../world/seeded-random.ts';
+
+/**
+ * The writes of applications. They use few names, so they meet the writes of a plan. No data and no
+ * ACL but the open one is written twice, so each value has one author.
+ */
+export class RandomWrites {
+  readonly #random: SeededRandom;
+  readonly #truth: ServerTruth;
+  #count = 0;
+
+  constructor(random: SeededRandom, truth: ServerTruth) {
+    this.#random = random;
+    this.#truth = truth;
+  }
+
+  /**
+   * Sends one write to a subtree. It may be refused, or stay without an answer.
+   *
+   * @param createPercent the chance of a create
+   */
+  async send(zk: ZooKeeper, root: string, createPercent: number): Promise<void> {
+    try {
+      await this.#send(zk, root, createPercent);
+    } catch (error) {
+      if (!(error instanceof ZooKeeperError) || error.name === 'SessionExpiredError') throw error;
+    }
+  }
+
+  /** Returns new data. Some of it fills most of a small part. */
+  data(): string {
+    const length = this.#random.percent(40) ? this.#random.below(600) : 0;
+    return `v${++this.#count}`.padEnd(length, '.');
+  }
+
+  async #send(zk: ZooKeeper, root: string, createPercent: number): Promise<unknown> {
+    const random = this.#random;
+    const paths = [...this.#truth.below(root).keys()];
+    if (paths.length === 0) return zk.create(root, this.data());
+    const path = random.percent(15) ? root : (paths[random.below(paths.length)] as string);
+    if (random.percent(createPercent)) return this.#create(zk, path);
+    const choice = random.below(20);
+    if (choice < 7) return zk.setData(path, this.data());
+    if (choice < 10) return zk.setAcl(path, this.#acl());
+    if (choice < 15) return zk.delete(path);
+    if (choice < 19) return this.#replace(zk, paths);
+    // A consumer empties a queue.
+    const items = paths.filter((each) => parentOf(each) === path);
+    return Promise.all(items.map((item) => zk.delete(item)));
+  }
+
+  /** Deletes a leaf and creates it again, which keeps its version. */
+  #replace(zk: ZooKeeper, paths: readonly string[]): Promise<unknown> {
+    const parents = new Set(paths.map(parentOf));
+    const leaves = paths.filter((path) => !parents.has(path) && !this.#truth.get(path)?.version);
+    const path = leaves[this.#random.below(Math.max(1, leaves.length))];
+    if (path === undefined) return Promise.resolve();
+    return Promise.all([zk.delete(path), zk.create(path, this.data())]);
+  }
+
+  #create(zk: ZooKeeper, parent: string): Promise<string> {
+    const random = this.#random;
+    const mode = modes[random.below(modes.length)] ?? 'persistent';
+    const acl = random.percent(25) ? this.#acl() : openAcl;
+    return zk.create(`${parent}/${'abcd'[random.below(4)]}`, this.data(), { mode, acl });
+  }
+
+  /** Every client keeps all permissions. */
+  #acl(): Acl {
+    const count = ++this.#count;
+    const id = `10.1.${count >> 8}.${count & 255}`;
+    return [...openAcl, { perms: Perms.read | Perms.write, scheme: 'ip', id }];
+  }
+}
+
+const modes = [
+  ...Array.from({ length: 12 }, () => 'persistent' as const),
+  ...Array.from({ length: 6 }, () => 'persistentSequential' as const),
+  'container',
+  'ephemeral',
+] as const;

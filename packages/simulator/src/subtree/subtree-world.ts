@@ -1,0 +1,99 @@
+import type { Source } from '@meerkat/archive';
+import { formatZxid } from '@meerkat/protocol';
+import type { EnsembleMember } from '../members/ensemble-member.ts';
+import { drawRecipeSettings } from '../recipes/recipe-simulation.ts';
+import type { Life, RecipeProcess } from '../recipes/world/recipe-process.ts';
+import { RecipeWorld } from '../recipes/world/recipe-world.ts';
+import { subtreeOf } from '../recipes/world/true-znode.ts';
+import type { SeededRandom } from '../world/seeded-random.ts';
+import { demand } from '../world/violation.ts';
+import { AttemptTruth } from './attempt-truth.ts';
+import { CommittedHistory } from './committed-history.ts';
+import { copiedSource } from './copied-source.ts';
+import type { Attempt, Job } from './job.ts';
+import { checkOutcome } from './outcome-checker.ts';
+import { aclText, Timeline } from './timeline.ts';
+import { checkWrites } from './write-checker.ts';
+
+/** An ensemble, a process that runs commands, and two processes of applications. */
+export class SubtreeWorld extends RecipeWorld {
+  readonly history: CommittedHistory = new CommittedHistory();
+  readonly attempts: Attempt[] = [];
+  readonly operator: RecipeProcess = this.clients[0] as RecipeProcess;
+  /** The members in `--server` of the next command. */
+  servers: readonly EnsembleMember[] = this.members;
+
+  constructor(random: SeededRandom, life: Life) {
+    // The timeline learns of the deletion of ephemerals only from the list in a closeSession.
+    const settings = { ...drawRecipeSettings(random), clients: 3, closeSessionTxnEnabled: true };
+    super(settings, random, life);
+    this.onApplied = (bytes) => this.history.onApplied(bytes);
+    this.onStep = () => this.history.observe(this.members);
+  }
+
+  /** Starts all members and processes. */
+  async start(): Promise<void> {
+    for (const member of this.members) this.startLater(member, 300);
+    await this.untilAllServe();
+    for (const client of this.clients) this.after(0, () => client.start());
+  }
+
+  /** Advances the clock until all members serve. */
+  async untilAllServe(): Promise<void> {
+    const isSo = () => this.members.every(({ isServing }) => isServing);
+    await this.runUntil(isSo, 100 * this.tickTimeMs, 'all members serve', () => 'one does not');
+  }
+
+  /** Returns a copy of the leader's files, once its log has all committed transactions. */
+  async leaderFiles(): Promise<Source> {
+    await this.operator.sleep(50);
+    return copiedSource(this.members.find(({ role }) => role === 'leading') as EnsembleMember);
+  }
+
+  /** Records the start of a new plan. */
+  beginAttempt(job: Job): Attempt {
+    const attempt = { job, startZxid: this.history.lastZxid, runs: [] };
+    this.attempts.push(attempt);
+    return attempt;
+  }
+
+  /** Compares all attempts with the committed transactions. @throws Violation */
+  check(): void {
+    const timeline = new Timeline(this.history.transactions());
+    this.#checkTimeline(timeline);
+    for (const attempt of this.attempts) {
+      const truth = new AttemptTruth(attempt, timeline);
+      checkWrites(truth);
+      checkOutcome(truth);
+    }
+  }
+
+  /** The other checks are worthless unless the timeline ends in the trees of the members. */
+  #checkTimeline(timeline: Timeline): void {
+    for (const { id, replica, lastProcessedZxid: zxid } of this.members) {
+      if (replica === null) continue;
+      const { tree } = replica.state;
+      const znodes = subtreeOf(tree, '/');
+      for (const path of new Set([...znodes.keys(), ...timeline.paths])) {
+        if (path === '/' || path.startsWith('/zookeeper')) continue;
+        const [znode, state] = [znodes.get(path), timeline.at(path, zxid)];
+        const node = tree.znodes.findString(path);
+        const found = znode && [
+          znode.data,
+          aclText(tree.acls.get(tree.znodes.aclId(node)) ?? []),
+          znode.version,
+          tree.znodes.createCounter(node),
+        ];
+        const expected = state && [
+          state.data,
+          state.acl,
+          state.version,
+          timeline.counter(path, zxid),
+        ];
+        demand(found?.join() === expected?.join(), 'trees agree with the timeline', () => {
+          return `${id} at ${formatZxid(zxid)}: ${path} is ${found?.join()}, not ${expected?.join()}`;
+        });
+      }
+    }
+  }
+}

@@ -1,0 +1,104 @@
+import { isInSubtree } from '@meerkat/archive';
+import { type AttemptTruth, type Field, fields } from './attempt-truth.ts';
+import type { Revision } from './timeline.ts';
+
+/** Checks each change that an attempt has made, however it has ended. @throws Violation */
+export function checkWrites(truth: AttemptTruth): void {
+  const { job } = truth;
+  const steps = new Set<string>();
+  for (const revision of truth.own) {
+    const { path, type, before } = revision;
+    const isAncestor = isInSubtree(job.path, path) && (type === 'create' || type === 'delete');
+    const isInside = isInSubtree(path, job.path) || isAncestor;
+    truth.demand(isInside, 'nothing outside the subtree changes', path);
+    for (const field of fieldsOf[type]) checkOverwritten(truth, revision, field);
+    if (truth.isNeutral(revision)) continue;
+    const step = `${truth.isRollBack(revision)} ${type} ${path}`;
+    truth.demand(!steps.has(step), 'each step takes effect at most once', path);
+    steps.add(step);
+    if (isReplacedUnseen(truth, revision)) continue;
+    truth.demand(before?.kind !== 'ephemeral', 'ephemerals are left alone', path);
+    if (truth.isRollBack(revision)) checkInverse(truth, revision);
+    else checkWanted(truth, revision);
+  }
+  checkTransactions(truth);
+}
+
+/** The values that a change replaces. A deletion depends on the data alone. */
+const fieldsOf = { create: [], set: ['data'], delete: ['data'], setAcl: ['acl'] } as const;
+
+/** A restore replaces what its plan has shown. An undo replaces only what it takes back. */
+function checkOverwritten(truth: AttemptTruth, revision: Revision, field: Field): void {
+  const { job, timeline } = truth;
+  const { path, zxid, before } = revision;
+  const author = timeline
+    .revisions(path, 0, zxid - 1)
+    .findLast(({ type }) => type === 'create' || type === (field === 'data' ? 'set' : 'setAcl'));
+  if (author === undefined || truth.isOwn(author) || isReplacedUnseen(truth, revision)) return;
+  const expected = timeline.at(path, job.command === 'undo' ? job.badZxid : truth.plannedZxid);
+  // States are compared by content, and the open ACL has many authors.
+  const isKnown =
+    (job.command === 'restore' && author.zxid < truth.plannedZxid) ||
+    before?.[field] === expected?.[field] ||
+    (field === 'acl' && (truth.isNeutral(revision) || wasOwnAcl(truth, revision)));
+  const isExcused = truth.isRollBack(revision) && truth.isUndecidable(path);
+  truth.demand(isKnown || isExcused, 'no write of another client is overwritten', path);
+}
+
+function wasOwnAcl(truth: AttemptTruth, { path, zxid, before }: Revision): boolean {
+  return truth.own.some((own) => {
+    return own.path === path && own.zxid < zxid && own.after?.acl === before?.acl;
+  });
+}
+
+/**
+ * A write can expect a version, but not a particular znode. So it cannot notice that the znode was
+ * deleted and created again after the previous transaction of its session.
+ */
+function isReplacedUnseen({ timeline }: AttemptTruth, revision: Revision): boolean {
+  const previous = timeline.transactions.findLast(({ session, zxid }) => {
+    return session === revision.session && zxid < revision.zxid;
+  });
+  return revision.before !== null && revision.before.czxid > (previous?.zxid ?? Infinity);
+}
+
+function checkWanted(truth: AttemptTruth, { path, type, after }: Revision): void {
+  const good = truth.good(path);
+  const written = type === 'create' ? fields : fieldsOf[type];
+  const isAsked = type === 'create' || written.every((field) => truth.asksFor(path, field));
+  const isGood =
+    written.every((field) => truth.value(path, after, field) === good?.[field]) &&
+    (type !== 'create' || after?.kind === good?.kind);
+  truth.demand(isAsked && isGood, 'a command writes only the wanted state', path);
+}
+
+function checkInverse(truth: AttemptTruth, revision: Revision): void {
+  const { path, type, after } = revision;
+  const inverse = type === 'create' ? 'delete' : type === 'delete' ? 'create' : type;
+  const step = truth.own.find((own) => {
+    return own.path === path && own.type === inverse && !truth.isNeutral(own);
+  });
+  if (step === undefined || step === revision) {
+    truth.demand(truth.isUndecidable(path), 'a roll-back takes back only its own steps', path);
+  } else if (!isReplacedUnseen(truth, step)) {
+    const field = type === 'setAcl' ? 'acl' : 'data';
+    const isBefore = truth.value(path, after, field) === truth.value(path, step.before, field);
+    truth.demand(isBefore, 'a roll-back writes the state before', path);
+  }
+}
+
+/** Compares the transactions of each run with what it has told its operator. */
+function checkTransactions(truth: AttemptTruth): void {
+  const { runs, job } = truth.attempt;
+  for (const { session, parts, result, error } of runs) {
+    const zxids = truth.timeline.transactions
+      .filter((each) => each.session === session && each.changes.length > 0)
+      .map(({ zxid }) => zxid);
+    const partsMax = error?.includes('Nothing is written') ? 0 : (parts ?? 0);
+    truth.demand(zxids.length <= partsMax, 'a run writes only the parts that it names', job.path);
+    if (result === null) continue;
+    truth.demand(zxids.join() === result.zxids.join(), 'a run reports its zxids', job.path);
+    const late = truth.own.find(({ zxid }) => zxid > result.endZxid);
+    truth.demand(late === undefined, 'nothing is written after the end', late?.path ?? job.path);
+  }
+}
