@@ -178,7 +178,9 @@ export class FastLeaderElection implements TimerListener {
     if (isVoterLooking) this.#outputs.onVoterLooking(sid, notification);
     if (!this.#isLooking) {
       if (isVoterLooking) this.#answerVoter(sid);
-    } else if (this.#outputs.isForeign(notification)) this.#ignored.add(sid);
+    } else if (this.#hasCandidateLostData(sid, notification))
+      this.startLooking(this.#candidateState);
+    else if (this.#outputs.isForeign(notification)) this.#ignored.add(sid);
     else this.#takeVote(sid, notification);
   }
 
@@ -225,8 +227,22 @@ export class FastLeaderElection implements TimerListener {
     return this.#phase === 'waiting' || this.#phase === 'finalizing';
   }
 
+  /**
+   * Whether this member's candidate says that it has no database any more. Where other voters
+   * ignore the votes for it, it is never elected, and nothing else would end the round.
+   */
+  #hasCandidateLostData(sid: number, { state, leader, zxid }: Notification): boolean {
+    const isWithoutData = state === PeerState.looking && leader === sid && zxid === -1;
+    return isWithoutData && this.#proposal.leader === sid && this.#proposal.zxid !== -1;
+  }
+
   /** Sends the vote again after a time without messages, because any message may be lost. */
   #resendProposal(): void {
+    const isLate = this.#intervalMs >= lateIntervals * this.#timing.notificationIntervalMinMs;
+    // A candidate that is gone cannot withdraw. No voter proposes it in the next round.
+    if (isLate && this.#outputs.isUnreachable(this.#proposal.leader)) {
+      return this.startLooking(this.#candidateState);
+    }
     if (this.#outputs.hasEmptyQueue()) this.#sendProposal();
     else this.#outputs.connectAll();
     this.#intervalMs = Math.min(this.#intervalMs * 2, this.#timing.notificationIntervalMaxMs);
@@ -267,6 +283,7 @@ export class FastLeaderElection implements TimerListener {
 
   #takeLookingVote(sid: number, notification: Notification): void {
     const { electionEpoch, zxid } = notification;
+    if (this.#isForLostHistory(notification)) return this.#withdraw(sid, electionEpoch);
     if (
       votingZxid(this.#candidateState) === -1 ||
       zxid === -1 ||
@@ -294,6 +311,27 @@ export class FastLeaderElection implements TimerListener {
     }
     this.#votes.set(sid, voteOf({ ...notification, version: 0 }));
     this.#countVotes();
+  }
+
+  /** Whether a vote is for this member, with more history than it has now. */
+  #isForLostHistory(vote: Notification): boolean {
+    const { learnerType, lastZxid: zxid, currentEpoch: peerEpoch } = this.#candidateState;
+    if (vote.leader !== this.#myId || learnerType === 'observer') return false;
+    if (zxid === -1) return vote.zxid !== -1;
+    const own = { leader: this.#myId, zxid, peerEpoch };
+    return vote.electionEpoch >= this.#electionEpoch && isBetter(vote, own, 1);
+  }
+
+  /** Ends the round of such a vote. Without a database, only its sender can do that. */
+  #withdraw(sid: number, electionEpoch: number): void {
+    if (this.#candidateState.lastZxid === -1) {
+      return this.#outputs.send(
+        sid,
+        this.#encode(PeerState.looking, this.#proposal, electionEpoch),
+      );
+    }
+    this.#electionEpoch = electionEpoch;
+    this.startLooking(this.#candidateState);
   }
 
   /** Handles the vote of a member that follows or leads already. */
@@ -502,6 +540,9 @@ export class FastLeaderElection implements TimerListener {
     this.#timerToken += 1;
   }
 }
+
+/** An election is late when the interval between its messages has grown by this factor. */
+const lateIntervals = 8;
 
 function voteOf(notification: Notification): Vote {
   const { leader, zxid, peerEpoch, electionEpoch, state, version } = notification;
