@@ -23,7 +23,8 @@ export function checkVote(member: EnsembleMember, vote: Notification): void {
   // Other votes repeat what their candidate has said.
   if (vote.state !== PeerState.looking || vote.leader !== member.id || vote.zxid < 0) return;
   checkEpoch(member, 'currentEpoch', vote.peerEpoch, 'votes for itself');
-  if (vote.zxid === vote.peerEpoch * zxidsOfEpoch) return;
+  // The start of an epoch is promised by that file alone.
+  if (vote.zxid % zxidsOfEpoch === 0 && vote.zxid <= vote.peerEpoch * zxidsOfEpoch) return;
   checkHistory(member, vote.zxid, 'a vote names a durable history');
 }
 
@@ -116,7 +117,10 @@ function checkRemembered(member: EnsembleMember): void {
   }
   const stored = member.files.read(member.disk);
   if (stored === null) return;
-  const version = Math.max(stored.members.version, stored.proposed?.version ?? 0);
+  const version = Math.max(
+    stored.members.version,
+    member.files.readProposed(member.disk)?.version ?? 0,
+  );
   demand(version >= membership.lastSeen.version, rule, () => {
     return `${member.id} has stored configuration ${formatZxid(version)}, not ${formatZxid(membership.lastSeen.version)}`;
   });

@@ -43,8 +43,13 @@ export class ConfigurationFiles {
     const path = text.slice(pointer.length);
     const version = path.slice(path.lastIndexOf('.') + 1);
     const members = parseQuorumConfig(`${readText(disk, path)}\nversion=${version}`);
-    const proposed = readText(disk, `${this.dynamicFile}.next`);
-    return { members, proposed: proposed === null ? null : parseQuorumConfig(proposed) };
+    return { members, proposed: this.readProposed(disk) };
+  }
+
+  /** Returns the proposed configuration; null when there is none. */
+  readProposed(disk: SimulatedDisk): QuorumConfig | null {
+    const text = readText(disk, `${this.dynamicFile}.next`);
+    return text === null ? null : parseQuorumConfig(text);
   }
 
   /** The engine has written a configuration: the next start must find it. */
