@@ -56,6 +56,25 @@ test('writes that have waited for a slow client are pipelined again, also betwee
   ensemble.finish();
 });
 
+test('a follower that joins does not confirm a sync that was sent after its acknowledgement', () => {
+  const ensemble = new ScriptedEnsemble().begin();
+  const leader = ensemble.theLeader();
+  const [joining, other] = ensemble.theFollowers();
+  const client = ensemble.client(1, leader);
+  ensemble.crash(joining, 'kill');
+  ensemble.fabric.setSlow(joining.host, leader.host, 1000);
+  let hasAcknowledged = false;
+  ensemble.onMoment = (_member, moment) => {
+    hasAcknowledged ||= moment === 'acknowledged history';
+  };
+  ensemble.start(joining);
+  ensemble.runUntil(() => hasAcknowledged, 20_000, 'a member joins', String);
+  ensemble.runFor(100);
+  ensemble.fabric.setBlocked(other.host, leader.host, true);
+  assert.ok(ensemble.ask(client, sync()) > 1000);
+  ensemble.finish();
+});
+
 test('ZOOKEEPER-2623, 3472: a check is ordered with the writes', () => {
   const ensemble = new ScriptedEnsemble().begin();
   const client = ensemble.client(1, ensemble.theFollowers()[0]);

@@ -119,6 +119,7 @@ export class LeaderBroadcast implements ProposalListener {
     link.stage = LearnerStage.serving;
     link.askedRound = this.#rounds.sent;
     link.answeredRound = this.#rounds.sent;
+    link.joinedRound = this.#rounds.sent;
     if (recent.hasCommitted) link.ackFromZxid = recent.zxidOf(recent.committedEnd - 1);
     writeBarePacket(this.#links.outboxOf(link), PacketType.upToDate, -1);
   }

@@ -55,8 +55,10 @@ export class QuorumRounds {
    */
   countAnswers(myId: number, links: readonly LearnerHandler[], view: QuorumView): boolean {
     const answered = new Map<number, number>([[myId, this.#sent]]);
-    for (const { stage, type, sid, answeredRound } of links) {
+    for (const { stage, type, sid, answeredRound, joinedRound } of links) {
       if (stage !== LearnerStage.serving || type !== 'participant') continue;
+      // Its ACK of NEWLEADER may have left before an earlier round began.
+      if (answeredRound === joinedRound) continue;
       answered.set(sid, Math.min(answeredRound, this.#sent));
     }
     const round = agreedRound(answered, view);

@@ -136,6 +136,8 @@ export class LearnerHandler implements PacketReceiver {
    */
   askedRound = 0;
   answeredRound = 0;
+  /** The last round before it began to serve. It has not answered that one. */
+  joinedRound = 0;
   /** The times until it acknowledges proposals and answers PINGs, for monitoring. */
   readonly ackTime: WaitingTime = new WaitingTime();
   readonly pingTime: WaitingTime = new WaitingTime();
