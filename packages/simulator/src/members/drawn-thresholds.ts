@@ -29,7 +29,8 @@ const ranges: Record<keyof Thresholds, readonly [least: number, most: number]> =
   replayPassUnits: [1, 20],
   replayPassMs: [1, 3],
   longReadDeferredMax: [0, 8],
-  passedReadsMax: [0, 3],
+  // With fewer, thirty pending requests can need more round trips than their deadline allows.
+  passedReadsMax: [2, 5],
   watchPartBytes: [1, 100],
   answerRoundsMax: [1, 3],
   backlogBytesMax: [100, 5000],
