@@ -62,7 +62,14 @@ const folders = {
       'transactions',
       'watches',
     ],
-    'replication/wire': ['base', 'requests', 'storage/snapshot', 'transactions', ...tree],
+    'replication/wire': [
+      'base',
+      'requests',
+      'storage/files',
+      'storage/snapshot',
+      'transactions',
+      ...tree,
+    ],
     'replication/state': [
       'base',
       'database',
@@ -93,10 +100,12 @@ const folders = {
       'replication/wire',
       'requests/writes',
       'sessions',
+      'storage/files',
       'transactions',
     ],
     'replication/learner': [
       'base',
+      'storage/files',
       'storage/log',
       'connections',
       'quorum',
@@ -426,7 +435,14 @@ const folders = {
       'operations/source',
       'operations/stores',
     ],
+    'operations/accept-loss': [
+      'base',
+      'operations/base',
+      'operations/doctor/probes',
+      'operations/restore',
+    ],
     operations: [
+      'operations/accept-loss',
       'operations/doctor',
       'operations/files',
       'operations/history',

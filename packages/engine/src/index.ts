@@ -29,6 +29,7 @@ export {
   type ConnectionStats,
   type OpenedClient,
 } from './connections/client-connection.ts';
+export { isAcceptable } from './database/history-proof.ts';
 export * from './database/replica-events.ts';
 export * from './election/index.ts';
 export { OfflineDatabase } from './offline-database.ts';
@@ -38,6 +39,7 @@ export type { LearnerState } from './replication/learner-master/learner-state.ts
 export type { Member } from './replication/member.ts';
 export { MemberCounters } from './replication/state/member-counters.ts';
 export { Membership } from './replication/state/membership.ts';
+export { claimPacketType } from './replication/wire/history-claim.ts';
 export { PacketReader, type PacketReceiver } from './replication/wire/packet-reader.ts';
 export { dataReader, PacketType, type ReceivedPacket } from './replication/wire/quorum-packet.ts';
 export { ClientIntake } from './requests/client-intake.ts';

@@ -3,6 +3,7 @@ import type { Disk, Ports } from './base/ports.ts';
 import type { ReplicaConfig } from './base/replica-config.ts';
 import { createReplicaState } from './create-replica-state.ts';
 import { Database } from './database/database.ts';
+import { doubtOf } from './database/history-proof.ts';
 import {
   type DataFile,
   type LoadedSnapshot,
@@ -15,10 +16,11 @@ import {
   recoveryOptionsOf,
   type SnapshotSource,
   type SnapshotTarget,
+  type StorageError,
 } from './storage/index.ts';
 import type { ReplicaState } from './transactions/replica-state.ts';
 import { TransactionApplier } from './transactions/transaction-applier.ts';
-import { noNode, rootNode, type Tree } from './tree/tree.ts';
+import type { Tree } from './tree/tree.ts';
 
 /** A tree and its sessions outside of a replica, for backups. Only `recover` changes files. */
 export class OfflineDatabase {
@@ -82,13 +84,18 @@ export class OfflineDatabase {
   }
 
   /**
-   * Loads and repairs the data directories, like a replica at its start.
+   * Loads and repairs the data directories, like a replica at its start. `doubt` says why a replica
+   * would not trust the result.
    *
    * @throws StorageError, DiskError
    */
-  recover(): RecoveryReport & { readonly digestMismatches: number } {
+  recover(): RecoveryReport & {
+    readonly digestMismatches: number;
+    readonly doubt: StorageError | null;
+  } {
     const report = recover(this.#disk, recoveryOptionsOf(this.#state.config), this.#database);
-    return { ...report, digestMismatches: this.#applier.digestMismatches };
+    const doubt = doubtOf(this.#disk, this.#state.config, this.#database, report);
+    return { ...report, digestMismatches: this.#applier.digestMismatches, doubt };
   }
 
   /** @throws Error when the file is no valid snapshot */
@@ -135,12 +142,7 @@ export class OfflineDatabase {
 
   /** Returns the last transaction that has left a trace in the loaded snapshot. */
   highestZxid({ coveredZxid }: LoadedSnapshot): Zxid {
-    const { znodes } = this.#state.tree;
-    let zxid: number = coveredZxid;
-    for (let node = rootNode; node !== noNode; node = znodes.nextInSubtree(node, rootNode)) {
-      zxid = Math.max(zxid, znodes.mzxid(node), znodes.pzxid(node));
-    }
-    return asZxid(zxid);
+    return asZxid(Math.max(coveredZxid, this.#database.highestZxid()));
   }
 
   #gap(): Error {

@@ -213,7 +213,12 @@ export class Replica implements TimerListener {
     if (this.#isClosed) return done();
     this.#isClosed = true;
     this.intake.sasl.close();
-    const closeStorage = (): void => this.#storage.close(() => done());
+    const closeStorage = (): void => {
+      this.#storage.close((error) => {
+        if (error === null) this.member?.onLogClosed();
+        done();
+      });
+    };
     if (this.member === null) closeStorage();
     else this.member.stop(closeStorage);
   }
@@ -247,6 +252,10 @@ export class Replica implements TimerListener {
       onDistrusted: (error) => {
         const kind = 'history not trusted';
         this.#events.ensemble?.onEnsembleNotice(kind, null, error.message);
+      },
+      onNotice: (kind, text) => {
+        if (this.member === null) this.#events.onStorageNotice?.(text);
+        else this.#events.ensemble?.onEnsembleNotice(kind, null, text);
       },
       onSnapshotFailed: (error) => {
         counters.snapshotFailures++;

@@ -1,3 +1,4 @@
+import { resolve as resolvePath } from 'node:path';
 import { AuthorTracker, type DiskError, Replica, type ReplicaEvents } from '@meerkat/engine';
 import { AdminServer } from './admin/admin-server.ts';
 import { LastEvents } from './admin/sampling/last-events.ts';
@@ -222,7 +223,8 @@ export class Server implements RunningServer {
   }
 
   #createReplica(): Replica {
-    const { replica: config } = this.#config;
+    const { file, replica } = this.#config;
+    const config = { ...replica, configPath: resolvePath(file ?? replica.dataDir) };
     const newSessionKind = config.ensemble?.localSessionsEnabled === true ? 'local' : 'global';
     return new Replica(
       {

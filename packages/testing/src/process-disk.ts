@@ -86,6 +86,14 @@ export class ProcessDisk implements Disk {
     this.#disk.remove(path);
   }
 
+  removeDirectory(path: string): void {
+    this.#disk.removeDirectory(path);
+  }
+
+  rename(from: string, to: string): void {
+    this.#disk.rename(from, to);
+  }
+
   removeLater(path: string, done: DiskDone): void {
     this.#disk.removeLater(path, this.track(done));
   }

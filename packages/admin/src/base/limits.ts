@@ -46,6 +46,8 @@ export const adminLimits = {
   heartbeatMs: 200,
   /** Time without a heartbeat of the main thread after which it counts as stuck, ms. */
   stuckMs: 30_000,
+  /** Size of the text in which a probe says what an election waits for, bytes. */
+  waitTextBytesMax: 8192,
   /** Time between two samples of the main thread's numbers, ms. */
   sampleIntervalMs: 1000,
   /** Size of a sample. That of a leader with two followers has about 5 kB. */

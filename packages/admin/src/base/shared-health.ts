@@ -1,3 +1,5 @@
+import { adminLimits } from './limits.ts';
+
 /**
  * The state and the heartbeat of the main thread, in memory that both threads share. Probes are
  * answered from it, also while the main thread is busy.
@@ -5,11 +7,17 @@
 export class SharedHealth {
   readonly memory: SharedArrayBuffer;
   readonly #cells: BigInt64Array;
+  readonly #text: Buffer;
+  /** The text that this thread has written last. */
+  #written = '';
 
   /** @param memory that of the other thread. Default: new memory, in the state `recovering`. */
-  constructor(memory: SharedArrayBuffer = new SharedArrayBuffer(8 * Object.keys(Cell).length)) {
+  constructor(
+    memory: SharedArrayBuffer = new SharedArrayBuffer(cellBytes + adminLimits.waitTextBytesMax),
+  ) {
     this.memory = memory;
-    this.#cells = new BigInt64Array(memory);
+    this.#cells = new BigInt64Array(memory, 0, cellBytes / 8);
+    this.#text = Buffer.from(memory, cellBytes);
   }
 
   get state(): HealthState {
@@ -24,6 +32,22 @@ export class SharedHealth {
   /** Bytes of snapshots and logs that the server has read. */
   get readBytes(): number {
     return this.#read(Cell.readBytes);
+  }
+
+  /** Why the files of the voters keep the member from serving; empty when they do not. */
+  get waitText(): string {
+    const version = this.#read(Cell.textVersion);
+    const text = this.#text.toString('utf8', 0, this.#read(Cell.textBytes));
+    return version % 2 === 0 && version === this.#read(Cell.textVersion) ? text : '';
+  }
+
+  set waitText(text: string) {
+    if (text === this.#written) return;
+    this.#written = text;
+    // The version is odd while the text changes.
+    Atomics.add(this.#cells, Cell.textVersion, 1n);
+    Atomics.store(this.#cells, Cell.textBytes, BigInt(this.#text.write(text)));
+    Atomics.add(this.#cells, Cell.textVersion, 1n);
   }
 
   /** Records that the main thread runs, and its state. */
@@ -58,7 +82,8 @@ const healthStates = [
 /** The state of a server. It has the name of its role only while it serves clients. */
 export type HealthState = (typeof healthStates)[number];
 
-const Cell = { state: 0, beatMs: 1, readBytes: 2 } as const;
+const Cell = { state: 0, beatMs: 1, readBytes: 2, textVersion: 3, textBytes: 4 } as const;
+const cellBytes = 8 * Object.keys(Cell).length;
 
 /** A monotonic time that is the same in all threads. */
 function processTimeMs(): number {

@@ -25,11 +25,13 @@ export function probe({ method, url = '' }: RequestHead, health: Health): ProbeA
   }
   const { isReady, reason } = states[state];
   const isAccepted = state === 'read-only' && new URLSearchParams(query).get('accept') === state;
-  return answer(name !== 'ready' || isReady || isAccepted, reason);
+  const wait = isReady || !health.waitText ? '' : ` Waiting: ${health.waitText}.`;
+  return answer(name !== 'ready' || isReady || isAccepted, reason + wait);
 }
 
 /** The values that probes depend on. */
-export type Health = Pick<SharedHealth, 'state' | 'silenceMs' | 'readBytes'>;
+export type Health = Pick<SharedHealth, 'state' | 'silenceMs' | 'readBytes'> &
+  Partial<Pick<SharedHealth, 'waitText'>>;
 
 /** The response to a probe. */
 export interface ProbeAnswer {

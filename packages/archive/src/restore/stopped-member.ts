@@ -6,13 +6,16 @@ import {
   listLogs,
   listSnapshots,
   Membership,
+  noRecord,
   OfflineDatabase,
   type Ports,
   type ReplicaConfig,
+  readHistoryRecord,
   snapshotFileName,
   versionDirectory,
   writeAcceptedEpoch,
   writeCurrentEpoch,
+  writeHistoryRecord,
   writeRestoreMarker,
 } from '@meerkat/engine';
 import { epochOf, makeZxid } from '@meerkat/protocol';
@@ -99,8 +102,12 @@ export class StoppedMember {
     }
   }
 
-  /** Makes the staged snapshot the history of this member. */
-  async install(epoch: number): Promise<void> {
+  /**
+   * Makes the staged snapshot the history of this member.
+   *
+   * @param sourceId the id of the history that is replaced, for a member that has lost its own
+   */
+  async install(epoch: number, sourceId: string | null = null): Promise<void> {
     const disk = this.#disk;
     const { dataDir, dataLogDir } = this.config;
     for (const parent of [dataDir, dataLogDir]) disk.makeDirectory(`${parent}/${versionDirectory}`);
@@ -108,7 +115,7 @@ export class StoppedMember {
     finishAdoption(disk, dataDir, dataLogDir);
     writeRestoreMarker(disk, this.#directory, epoch);
     await completion((done) => disk.renameLater(this.#stagedPath, this.snapshotPath(epoch), done));
-    await this.finish(epoch);
+    await this.finish(epoch, sourceId);
   }
 
   /** Returns the epoch of an installation that has taken effect and is not finished; or null. */
@@ -121,11 +128,12 @@ export class StoppedMember {
   }
 
   /** Moves the old files aside and enters the epoch. It can be repeated. */
-  async finish(epoch: number): Promise<void> {
+  async finish(epoch: number, sourceId: string | null = null): Promise<void> {
     const disk = this.#disk;
     for (const parent of new Set([this.config.dataLogDir, this.config.dataDir])) {
       await this.#moveAside(parent, epoch);
     }
+    this.#beginHistory(epoch, sourceId);
     this.#writeMembers(makeZxid(epoch, 0));
     writeAcceptedEpoch(disk, this.#directory, epoch);
     writeCurrentEpoch(disk, this.#directory, epoch);
@@ -147,6 +155,15 @@ export class StoppedMember {
     for (const name of names) {
       await completion((done) => disk.renameLater(`${from}/${name}`, `${to}/${name}`, done));
     }
+  }
+
+  /** The restored members agree on a new id. Members with the old one then follow their quorum. */
+  #beginHistory(epoch: number, sourceId: string | null): void {
+    const snapshots = this.#directory;
+    const logs = `${this.config.dataLogDir}/${versionDirectory}`;
+    const old = readHistoryRecord(this.#disk, snapshots);
+    const formerId = old?.id ?? old?.formerId ?? sourceId;
+    writeHistoryRecord(this.#disk, { snapshots, logs }, { ...noRecord, formerId, epoch });
   }
 
   /** Members take the configuration with the highest version, also from a stale member. */

@@ -2,6 +2,8 @@
 export const cliLimits = {
   /** Time after which a restore takes a silent member for stopped. */
   runningMemberTimeoutMs: 3000,
+  /** Time for a running server to take the decision of `accept-loss`, ms. */
+  decisionTimeoutMs: 10_000,
   /** Length of an answer of the admin server. */
   adminAnswerBytesMax: 67_108_864,
   /** Time in which a restore or undo must reach a server. */

@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { acceptLossCommand } from './accept-loss/accept-loss-command.ts';
 import { backupCommand } from './backup/backup-command.ts';
 import { doctorCommand } from './doctor/doctor-command.ts';
 import { logCommand, snapshotCommand } from './files/file-commands.ts';
@@ -14,6 +15,7 @@ export function operationCommands(): Command[] {
     backupCommand(),
     restoreCommand(),
     undoCommand(),
+    acceptLossCommand(),
     drillCommand(),
     logCommand(),
     snapshotCommand(),

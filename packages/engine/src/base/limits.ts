@@ -136,12 +136,19 @@ export interface Limits extends Thresholds {
    * Duration of a slice of background work, ms: snapshots, purges, mass expiry. Not in ZooKeeper.
    */
   readonly sliceMs: number;
+  /**
+   * Size of the files that a leader's history has replaced and that are kept, bytes.
+   * `setAsideLimitInKb`. Not in ZooKeeper.
+   */
+  readonly setAsideBytesMax?: number;
+  /** Number of directories with such files. Not in ZooKeeper. */
+  readonly setAsideMax?: number;
   /** Size of a slice of a snapshot, bytes. Not in ZooKeeper. */
   readonly snapshotSliceBytes: number;
 }
 
 /** The defaults. `packages/server` replaces them with values from zoo.cfg. */
-export const defaultLimits: Limits = {
+export const defaultLimits: Limits & Required<Pick<Limits, 'setAsideBytesMax' | 'setAsideMax'>> = {
   ...defaultThresholds,
   frameBytesMax: 0xfffff,
   extraBytesMax: 0xfffff,
@@ -173,6 +180,8 @@ export const defaultLimits: Limits = {
   repeatedEventsMax: 10_000,
   transactionEventsMax: 1_000_000,
   recentChangesBytesMax: 8 * 1024 * 1024,
+  setAsideBytesMax: 4 * 1024 * 1024 * 1024,
+  setAsideMax: 32,
   replayEventsMax: 10_000,
   replayBytesMax: 4 * 1024 * 1024,
   replayListBytesMax: 256 * 1024,
@@ -264,6 +273,10 @@ export interface EnsembleLimits {
    * short packets only.
    */
   readonly helloBytesMax: number;
+  /** Interval in which a member without a leader logs why, and looks for a decision, ms. */
+  readonly waitCheckMs?: number;
+  /** Number of epochs for which a member records how far its logs reach. */
+  readonly recordedEpochsMax?: number;
   /**
    * Size of a leader's uncommitted proposals, bytes. Above it, writes fail with THROTTLEDOP. Less
    * than `learnerBytesMax`, so that writes of clients cannot disconnect a quorum.
@@ -335,6 +348,8 @@ export const defaultEnsembleLimits: Required<EnsembleLimits> = {
   learnersMax: 1000,
   namelessLearnersMax: 100,
   helloBytesMax: 4096,
+  waitCheckMs: 1000,
+  recordedEpochsMax: 64,
   outstandingBytesMax: 128 * 1024 * 1024,
   uncommittedBytesMax: 512 * 1024 * 1024,
   proposalBytesMax: 64 * 1024 * 1024,

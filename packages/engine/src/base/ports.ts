@@ -210,6 +210,10 @@ export interface Disk {
   replaceSmallFile(path: string, bytes: Uint8Array): void;
   /** Removes a file. */
   remove(path: string): void;
+  /** Removes a directory and the files in it. */
+  removeDirectory(path: string): void;
+  /** Renames a file, durably, and replaces an existing one. */
+  rename(from: string, to: string): void;
   /** Removes a file in the background, because it may be large. */
   removeLater(path: string, done: DiskDone): void;
   /** Cuts a file to `sizeBytes`, durably. */

@@ -149,6 +149,8 @@ export interface ReplicaConfig {
   readonly dataDir: string;
   /** The directory whose `version-2` contains the logs. Default: `dataDir`. `dataLogDir`. */
   readonly dataLogDir: string;
+  /** The zoo.cfg, or the data directory of a server without one, for commands in messages. */
+  readonly configPath?: string;
   /** The base unit of time, ms, and the width of an expiry bucket. `tickTime`. */
   readonly tickTimeMs: number;
   /** The shortest session timeout, ms. `minSessionTimeout`, else 2 ticks. */

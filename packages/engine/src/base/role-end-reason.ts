@@ -62,6 +62,10 @@ export type LeaderEndReason =
     }
   /** A voter has accepted a later epoch and can only join that one. */
   | { readonly code: 'laterEpoch'; readonly voter: number; readonly epoch: number }
+  /** A voter knows that this member has had more than its files contain. */
+  | { readonly code: 'historyLost' }
+  /** The tree has another digest than transaction `zxid` of this member's own log. */
+  | { readonly code: 'treeDifferent'; readonly zxid: number }
   /** A reconfiguration has designated another leader. */
   | { readonly code: 'resigned' }
   /** The epoch's 32-bit counter is used up: an election begins the next epoch. */

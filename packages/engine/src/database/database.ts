@@ -1,6 +1,16 @@
-import { assert, asZxid, JuteReader, type JuteWriter, type Zxid } from '@meerkat/protocol';
+import {
+  assert,
+  asZxid,
+  counterOf,
+  epochOf,
+  JuteReader,
+  type JuteWriter,
+  OpCode,
+  type Zxid,
+} from '@meerkat/protocol';
 import type { Clock } from '../base/ports.ts';
 import type {
+  LoadedSnapshot,
   RecoveryState,
   SnapshotCursor,
   SnapshotDigest,
@@ -8,6 +18,13 @@ import type {
 } from '../storage/index.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
 import type { TransactionApplier } from '../transactions/transaction-applier.ts';
+import {
+  digestBytes,
+  int32At,
+  transactionBytesMin,
+  typeIn,
+} from '../transactions/transaction-bytes.ts';
+import { noNode, rootNode } from '../tree/tree.ts';
 import type { TreeLoader } from '../tree/tree-loader.ts';
 import { digestVersion } from '../tree/znodes/digest.ts';
 
@@ -30,6 +47,11 @@ export class Database implements RecoveryState, SnapshotSource {
   readonly #reader = new JuteReader();
   /** Loads the current snapshot; null between snapshots. */
   #loader: TreeLoader | null = null;
+  #snapshotZxid = 0;
+  /** The last replayed transaction of each epoch but the last. */
+  #epochEnds: Zxid[] = [];
+  /** The last transaction in the log that the snapshot contains, and its digest if it is known. */
+  readonly #skipped = { zxid: -1, hasDigest: false, hi: 0, lo: 0 };
 
   constructor(state: ReplicaState, applier: TransactionApplier, clock: Clock) {
     this.#state = state;
@@ -41,11 +63,80 @@ export class Database implements RecoveryState, SnapshotSource {
   replayed: ReplayListener | null = null;
 
   readonly applyRecord = (bytes: Uint8Array, start: number, end: number, zxid: Zxid): void => {
+    if (counterOf(zxid) === 1) this.#epochEnds.push(this.lastZxid());
     this.#applier.apply(bytes, start, end, null);
     this.replayed?.onReplayed(bytes, start, end, zxid);
   };
 
+  readonly skipRecord = (bytes: Uint8Array, start: number, end: number, zxid: Zxid): void => {
+    const skipped = this.#skipped;
+    const at = end - digestBytes;
+    // A failed transaction has no digest, and leaves that of the one before.
+    if (typeIn(bytes, start) === OpCode.error) skipped.hasDigest &&= zxid === skipped.zxid + 1;
+    else {
+      skipped.hasDigest = at >= start + transactionBytesMin && int32At(bytes, at) === digestVersion;
+      skipped.hi = int32At(bytes, at + 4);
+      skipped.lo = int32At(bytes, at + 8);
+    }
+    skipped.zxid = zxid;
+  };
+
+  /** Whether the snapshot or the replay has covered a zxid. Valid right after a recovery. */
+  hasRecovered(zxid: number): boolean {
+    const reaches = (end: Zxid): boolean => end >= zxid && epochOf(end) === epochOf(asZxid(zxid));
+    return zxid <= this.#snapshotZxid || [...this.#epochEnds, this.lastZxid()].some(reaches);
+  }
+
+  /**
+   * Compares a recovered tree with the last digest in its log.
+   *
+   * @returns the first and last transaction whose digests it contradicts; null when there is none
+   */
+  findDifference(
+    snapshot: LoadedSnapshot | null,
+    isMember: boolean,
+  ): { readonly firstZxid: number; readonly lastZxid: number } | null {
+    const { differingZxid, differing } = this.#applier;
+    if (differingZxid === 0) {
+      const skipped = this.#skipped;
+      const { zxid } = skipped;
+      // A standalone server removes orphans without a transaction, and then writes a snapshot.
+      const isKnown = isMember && skipped.hasDigest && snapshot?.digest?.zxid === zxid;
+      const isDifferent = isKnown && zxid === this.lastZxid() && !this.#hasDigest(skipped);
+      return isDifferent ? { firstZxid: zxid, lastZxid: zxid } : null;
+    }
+    // The snapshot reaches beyond the log: a crash has interrupted a synchronisation.
+    if (this.highestZxid() > this.lastZxid()) return null;
+    // An earlier start has removed them as well, and the later digests are without them.
+    if (!isMember && this.removeOrphans() > 0 && this.#hasDigest(differing)) return null;
+    return { firstZxid: differingZxid, lastZxid: differing.zxid };
+  }
+
+  /** Declares that the tree is the truth: the log before its end does not lead to it. */
+  disownLog(): void {
+    this.#applier.differingZxid = 0;
+    this.replayed?.onHistoryCleared();
+  }
+
+  /** Returns the last transaction that has left a trace in the tree. */
+  highestZxid(): Zxid {
+    const { znodes } = this.#state.tree;
+    let zxid = 0;
+    for (let node = rootNode; node !== noNode; node = znodes.nextInSubtree(node, rootNode)) {
+      zxid = Math.max(zxid, znodes.mzxid(node), znodes.pzxid(node));
+    }
+    return asZxid(zxid);
+  }
+
+  #hasDigest({ hi, lo }: { readonly hi: number; readonly lo: number }): boolean {
+    const { tree, config } = this.#state;
+    return !config.digestEnabled || (hi === tree.digest.hi && lo === tree.digest.lo);
+  }
+
   reset(): void {
+    this.#skipped.hasDigest = false;
+    this.#snapshotZxid = 0;
+    this.#epochEnds = [];
     this.replayed?.onHistoryCleared();
     this.#state.tree.reset();
     this.#state.sessions.clear();
@@ -77,6 +168,7 @@ export class Database implements RecoveryState, SnapshotSource {
     this.#loader.finish();
     this.#loader = null;
     this.#state.lastProcessedZxid = zxid;
+    this.#snapshotZxid = zxid;
     // The walk over the tree ended after this transaction, and digests can be compared from then
     // on. Without a digest in the snapshot that transaction is unknown, unless the database is new.
     const unknownZxid = Number.POSITIVE_INFINITY;

@@ -27,6 +27,8 @@ export interface ReplicaEvents {
   onSoftQuotaExceeded(path: string): void;
   /** A write has failed for a reason that the client cannot know. */
   onWriteRefused(reason: string): void;
+  /** A standalone server has set files aside, or accepted them. A member reports to `ensemble`. */
+  onStorageNotice?(text: string): void;
   readonly signIns?: SignInEvents;
   /** Receives the events of an ensemble; not used by a standalone replica. */
   readonly ensemble?: EnsembleEvents;

@@ -3,12 +3,11 @@ import { type DiskDone, DiskError, type Ports } from '../base/ports.ts';
 import type { ReplicaConfig } from '../base/replica-config.ts';
 import {
   announceAdoption,
+  cutPoint,
   type DataDirectories,
   finishAdoption,
   openDataDirectories,
   type RecoveryReport,
-  recover,
-  recoveryOptionsOf,
   removeLeftovers,
   StorageError,
   snapshotBytes,
@@ -21,6 +20,7 @@ import {
 import type { ReplicaState } from '../transactions/replica-state.ts';
 import type { Database } from './database.ts';
 import { SnapshotSchedule } from './snapshot-schedule.ts';
+import { StoredHistory } from './stored-history.ts';
 
 /** Receives the events of a replica's disk. */
 export interface ReplicaStorageListener extends TransactionLogListener {
@@ -28,6 +28,8 @@ export interface ReplicaStorageListener extends TransactionLogListener {
   onSnapshotFailed(error: DiskError): void;
   /** A member does not trust its files. It has no history until its leader sends a snapshot. */
   onDistrusted(error: StorageError): void;
+  /** Files were set aside, removed or accepted. */
+  onNotice(kind: string, text: string): void;
 }
 
 /**
@@ -35,6 +37,7 @@ export interface ReplicaStorageListener extends TransactionLogListener {
  * history. The log is closed while the history is cut or replaced.
  */
 export class ReplicaStorage {
+  readonly history: StoredHistory;
   readonly #ports: Ports;
   readonly #config: ReplicaConfig;
   readonly #state: ReplicaState;
@@ -43,11 +46,12 @@ export class ReplicaStorage {
   #log: TransactionLog | null = null;
   #snapshots: SnapshotSchedule | null = null;
   #directories: DataDirectories | null = null;
-  #isDistrusted = false;
+  #doubt: StorageError | null = null;
   /** Callbacks that wait until log and snapshots are closed; null when they are not closing. */
   #closing: DiskDone[] | null = null;
   #adoption: DiskDone | null = null;
   #unbrokenFrom: Zxid = asZxid(0);
+  #openedZxid = 0;
   #areFilesBehind = false;
 
   constructor(
@@ -62,6 +66,7 @@ export class ReplicaStorage {
     this.#state = state;
     this.#database = database;
     this.#listener = listener;
+    this.history = new StoredHistory(ports, config, (kind, text) => listener.onNotice(kind, text));
   }
 
   /** The current log; null while it is closed. */
@@ -75,6 +80,11 @@ export class ReplicaStorage {
    */
   get unbrokenFrom(): Zxid {
     return this.#unbrokenFrom;
+  }
+
+  /** The zxid after which the current log began. */
+  get openedZxid(): number {
+    return this.#openedZxid;
   }
 
   /** Whether log and snapshots are closing. Nothing else can be waited for meanwhile. */
@@ -107,7 +117,12 @@ export class ReplicaStorage {
 
   /** Whether the files are not trusted, so that only a snapshot from a leader helps. */
   get isDistrusted(): boolean {
-    return this.#isDistrusted;
+    return this.#doubt !== null;
+  }
+
+  /** Why the files are not trusted; null when they are. */
+  get doubt(): StorageError | null {
+    return this.#doubt;
   }
 
   /**
@@ -118,8 +133,6 @@ export class ReplicaStorage {
    * @throws DiskError when it cannot be read
    */
   recover(): RecoveryReport {
-    // Also needed when the directory of a member is started as a standalone server.
-    finishAdoption(this.#ports.disk, this.#config.dataDir, this.#config.dataLogDir);
     if (this.#config.ensemble === null) return this.#recover();
     try {
       return this.#recover();
@@ -134,7 +147,7 @@ export class ReplicaStorage {
     const { disk } = this.#ports;
     const directories = openDataDirectories(disk, dataDir, dataLogDir, snapshot.datadirAutocreate);
     this.#directories = directories;
-    this.#isDistrusted = true;
+    this.#doubt = error;
     // Otherwise an incomplete snapshot would stay until the next start.
     removeLeftovers(disk, directories);
     this.#database.reset();
@@ -153,11 +166,14 @@ export class ReplicaStorage {
   }
 
   #recover(): RecoveryReport {
-    const { disk } = this.#ports;
-    const config = this.#config;
-    const report = recover(disk, recoveryOptionsOf(config), this.#database);
+    const report = this.history.recover(this.#database);
+    this.#doubt = null;
     this.#directories = report.directories;
-    this.#unbrokenFrom = asZxid(report.snapshot?.zxid ?? 0);
+    const snapshotZxid = report.snapshot?.zxid ?? 0;
+    const acceptedZxid = this.history.record?.acceptedZxid ?? -1;
+    // A learner that got these transactions would not get this tree.
+    if (acceptedZxid >= snapshotZxid) this.#database.disownLog();
+    this.#unbrokenFrom = asZxid(Math.max(snapshotZxid, acceptedZxid));
     this.#state.lastProcessedZxid = report.lastZxid;
     return report;
   }
@@ -170,6 +186,7 @@ export class ReplicaStorage {
     );
     const { txnLog, limits } = this.#config;
     this.#areFilesBehind = false;
+    this.#openedZxid = this.#state.lastProcessedZxid;
     this.#log = new TransactionLog(
       this.#ports.disk,
       {
@@ -272,9 +289,12 @@ export class ReplicaStorage {
    */
   truncate(zxid: Zxid): void {
     assert(this.#log === null, 'a log is closed before it is cut');
+    const { disk } = this.#ports;
     const { snapshots, logs } = this.#mustHaveDirectories();
     try {
-      truncateLog(this.#ports.disk, snapshots, logs, zxid);
+      const point = cutPoint(disk, snapshots, logs, zxid);
+      this.history.beforeCut(zxid);
+      this.history.settingAside(() => truncateLog(disk, snapshots, logs, point));
     } catch (error) {
       if (!(error instanceof StorageError)) throw error;
       // A stale history must not return to the ensemble [ZOOKEEPER-3701].
@@ -292,12 +312,14 @@ export class ReplicaStorage {
   }
 
   /**
-   * Replaces all files by the database in memory: writes a snapshot and removes newer files. The
+   * Replaces all files by the database in memory: writes a snapshot and sets newer files aside. The
    * log is closed before, and open afterwards.
    *
+   * @param sharedZxid the last transaction of the files that the new history has too: 0 if they are
+   *   another history; null if they are not known to differ
    * @throws StorageError, DiskError when it cannot start
    */
-  adopt(done: DiskDone): void {
+  adopt(sharedZxid: Zxid | null, done: DiskDone): void {
     assert(this.#log === null, 'a log is closed before it is replaced');
     const { disk } = this.#ports;
     const { dataDir, dataLogDir } = this.#config;
@@ -305,12 +327,14 @@ export class ReplicaStorage {
     const snapshots = this.#snapshots ?? this.#newSchedule(directories);
     this.#snapshots = snapshots;
     const zxid = asZxid(this.#state.lastProcessedZxid);
-    announceAdoption(disk, directories, zxid, this.#isDistrusted);
+    const isOther = this.isDistrusted || sharedZxid === 0;
+    if (!isOther) this.history.beforeCut(zxid);
+    this.history.settingAside(() => announceAdoption(disk, directories, zxid, isOther, sharedZxid));
     this.#adoption = (error) => {
       if (error !== null) return done(error);
       try {
-        finishAdoption(disk, dataDir, dataLogDir);
-        this.#isDistrusted = false;
+        this.history.settingAside(() => finishAdoption(disk, dataDir, dataLogDir));
+        this.#doubt = null;
       } catch (cause) {
         if (!(cause instanceof DiskError)) throw cause;
         return done(cause);
@@ -366,7 +390,7 @@ export class ReplicaStorage {
  * is configured wrongly.
  */
 function isDamage({ kind }: StorageError): boolean {
-  return kind !== 'directoryMissing' && kind !== 'misplacedFiles';
+  return kind !== 'directoryMissing' && kind !== 'misplacedFiles' && kind !== 'formatUnknown';
 }
 
 /** A standalone server cannot get its state from a leader. */

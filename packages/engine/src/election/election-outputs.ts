@@ -1,6 +1,7 @@
 import type { ElectionLimits } from '../base/limits.ts';
 import type { QuorumConfig } from '../quorum/quorum-config.ts';
 import type { ElectionNotice } from './election-notice.ts';
+import type { Notification } from './notification.ts';
 import type { Candidate, PeerState, Vote } from './vote.ts';
 
 /** Times and limits of an election. */
@@ -29,6 +30,16 @@ export interface Election {
   readonly supporters: ReadonlySet<number>;
 }
 
+/** Adds to each vote what a member says about its files, and decides which votes count. */
+export interface VoterClaims {
+  /** Returns the text for this member's votes. */
+  ownText(): string;
+  /** Takes the claim in a voter's message. It may start the election again. */
+  onMessage(sid: number, notification: Notification): void;
+  /** Returns whether a message has no effect on this member. */
+  isIgnored(sid: number, notification: Notification): boolean;
+}
+
 /** The outputs of an election. */
 export interface ElectionOutputs {
   /** Sends a frame to a server, replacing a waiting one. */
@@ -50,5 +61,7 @@ export interface ElectionOutputs {
   onVoterLooking(sid: number, candidate: Candidate): void;
   /** Returns whether a candidate has the history of another ensemble. Votes for it are ignored. */
   isForeign(candidate: Candidate): boolean;
+  /** Default: every voter counts. */
+  readonly claims?: VoterClaims | undefined;
   onNotice(notice: ElectionNotice): void;
 }

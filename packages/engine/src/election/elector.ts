@@ -6,7 +6,7 @@ import type { QuorumView } from '../quorum/quorum-view.ts';
 import type { CandidateState } from './candidacy.ts';
 import { type ElectionLinkOptions, ElectionLinks } from './election-links.ts';
 import type { ElectionNotice } from './election-notice.ts';
-import type { Election, ElectionTiming } from './election-outputs.ts';
+import type { Election, ElectionTiming, VoterClaims } from './election-outputs.ts';
 import { ElectionPort } from './election-port.ts';
 import { FastLeaderElection } from './fast-leader-election.ts';
 import type { Candidate, PeerState, Vote } from './vote.ts';
@@ -36,8 +36,8 @@ export const electorDefaults: Omit<ElectorOptions, 'myId' | 'listenAddresses'> =
 };
 
 /**
- * Receives the results of elections. No method but `onNewerConfig` may call the elector before it
- * returns.
+ * Receives the results of elections. Only `onNewerConfig` and `claims` may call the elector before
+ * they return.
  */
 export interface ElectorEvents {
   onElected(election: Election): void;
@@ -47,6 +47,8 @@ export interface ElectorEvents {
   onVoterLooking(sid: number, candidate: Candidate): void;
   /** Returns whether a candidate has the history of another ensemble. Votes for it are ignored. */
   isForeign(candidate: Candidate): boolean;
+  /** Default: every voter counts. */
+  readonly claims?: VoterClaims;
   /** This member cannot take part in elections. ZooKeeper exits with code 14. */
   onUnableToListen(failure: ListenFailure): void;
   /** One of the election addresses cannot be listened on. Further attempts follow. */
@@ -100,6 +102,7 @@ export class Elector {
       onNewerConfig: (config, from) => events.onNewerConfig(config, from),
       onVoterLooking: (sid, candidate) => events.onVoterLooking(sid, candidate),
       isForeign: (candidate) => events.isForeign(candidate),
+      claims: events.claims,
       onNotice: (notice) => events.onNotice(notice),
     });
   }
@@ -161,6 +164,17 @@ export class Elector {
   /** Sets the epoch of the elected leader, which answers to other members contain. */
   setPeerEpoch(peerEpoch: number): void {
     this.#election.setPeerEpoch(peerEpoch);
+  }
+
+  /** Sends the result again, because the claim of this member has changed. */
+  sendOutcome(): void {
+    this.#election.sendOutcome();
+  }
+
+  /** Leaves the running election, until the next `lookForLeader`. */
+  pause(): void {
+    this.#postponed = null;
+    this.#election.close();
   }
 
   /** Closes the election port and all links. */

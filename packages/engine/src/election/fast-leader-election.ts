@@ -5,7 +5,7 @@
  *
  * An event-driven state machine: `startLooking`, `onMessage`, `onPeer…` and `onTimer` are its
  * inputs, `ElectionOutputs` its outputs. The outputs must not call back before they return, except
- * for `onNewerConfig`.
+ * for `onNewerConfig` and `claims`.
  */
 import { LateTimer } from '../base/late-timer.ts';
 import type { Clock, TimerListener } from '../base/ports.ts';
@@ -142,7 +142,7 @@ export class FastLeaderElection implements TimerListener {
     this.#view = view;
     this.#announcedConfigs.setOwn(view.current.config);
     if (this.#isLooking) this.startLooking(standing);
-    else if (this.#state === PeerState.leading) this.#sendOutcome();
+    else if (this.#state === PeerState.leading) this.sendOutcome();
   }
 
   /** Takes over the result and round of this member's former, closed election. */
@@ -153,7 +153,7 @@ export class FastLeaderElection implements TimerListener {
     this.#state = former.#state;
     if (this.#state === PeerState.looking) return;
     this.#phase = 'elected';
-    if (this.#state === PeerState.leading) this.#sendOutcome();
+    if (this.#state === PeerState.leading) this.sendOutcome();
   }
 
   /** Sets the epoch of the elected leader (`QuorumPeer.updateElectionVote`). */
@@ -174,6 +174,7 @@ export class FastLeaderElection implements TimerListener {
     this.#announcedConfigs.take(sid, notification.configText, this.#isLooking);
     if (this.#isStopped) return;
     if (!this.#view.isVoter(sid)) return this.#answerNonVoter(sid, notification);
+    this.#outputs.claims?.onMessage(sid, notification);
     const isVoterLooking = notification.state === PeerState.looking;
     if (isVoterLooking) this.#outputs.onVoterLooking(sid, notification);
     if (!this.#isLooking) {
@@ -181,7 +182,14 @@ export class FastLeaderElection implements TimerListener {
     } else if (this.#hasCandidateLostData(sid, notification))
       this.startLooking(this.#candidateState);
     else if (this.#outputs.isForeign(notification)) this.#ignored.add(sid);
+    else if (this.#outputs.claims?.isIgnored(sid, notification) === true) this.#ignore(sid);
     else this.#takeVote(sid, notification);
+  }
+
+  /** Sends the result of the last election to the voters. */
+  sendOutcome(): void {
+    if (this.#phase === 'elected' && this.#currentVote !== null)
+      this.#sendToVoters(this.#currentVote);
   }
 
   /** Handles a new link. The other member may have missed the election result. */
@@ -250,6 +258,13 @@ export class FastLeaderElection implements TimerListener {
     const tracker = this.#trackerOfProposal();
     if (this.#hasOwnVote() && tracker.hasAllQuorums()) this.#elect(this.#proposal, tracker);
     else this.#waitForVotes();
+  }
+
+  /** Answers once in a round: this member's claim tells the voter why it is ignored. */
+  #ignore(sid: number): void {
+    if (this.#ignored.has(sid)) return;
+    this.#ignored.add(sid);
+    this.#outputs.send(sid, this.#encode(PeerState.looking, this.#proposal, this.#electionEpoch));
   }
 
   #takeVote(sid: number, notification: Notification): void {
@@ -452,11 +467,6 @@ export class FastLeaderElection implements TimerListener {
     }
   }
 
-  #sendOutcome(): void {
-    if (this.#phase === 'elected' && this.#currentVote !== null)
-      this.#sendToVoters(this.#currentVote);
-  }
-
   #sendProposal(): void {
     const frame = this.#encode(PeerState.looking, this.#proposal, this.#electionEpoch);
     for (const sid of this.#view.voters) if (sid !== this.#myId) this.#outputs.send(sid, frame);
@@ -491,6 +501,7 @@ export class FastLeaderElection implements TimerListener {
       peerEpoch,
       version: 2,
       configText,
+      claimText: this.#outputs.claims?.ownText(),
     });
   }
 

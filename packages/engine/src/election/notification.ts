@@ -1,4 +1,4 @@
-import { decodeUtf8, encodeUtf8, JuteWriter, utf8Bytes } from '@meerkat/protocol';
+import { decodeUtf8, JuteWriter } from '@meerkat/protocol';
 import { electionMessageLimits } from '../base/limits.ts';
 import { type Candidate, noCandidate, PeerState } from './vote.ts';
 
@@ -12,6 +12,8 @@ import { type Candidate, noCandidate, PeerState } from './vote.ts';
  *     long  peerEpoch        the message of 3.4.0 to 3.4.5 has 4 bytes of no meaning behind it: 40
  *     bytes int   version          2; 1 is without what follows int   length bytes configuration
  *     UTF-8
+ *
+ * Meerkat appends its claim (`history-claim.ts`) as a string. ZooKeeper does not read that far.
  */
 export interface Notification extends Candidate {
   readonly state: PeerState;
@@ -20,6 +22,8 @@ export interface Notification extends Candidate {
   readonly version: number;
   /** The sender's configuration; null when it did not send it. */
   readonly configText: string | null;
+  /** The sender's claim about its files; absent when it makes none. */
+  readonly claimText?: string | undefined;
 }
 
 /** Why bytes are no notification. */
@@ -29,21 +33,18 @@ export interface MalformedNotification {
 
 /** Encodes a notification as a frame with its length, in the format of Java 3.5 and later. */
 export function encodeNotification(notification: Notification): Uint8Array {
-  const text = notification.configText ?? '';
-  const textBytes = utf8Bytes(text);
-  const writer = new JuteWriter(4 + configAt + textBytes);
-  writer.writeInt(configAt + textBytes);
+  const writer = new JuteWriter(1024);
+  const lengthAt = writer.reserve(4);
   writer.writeInt(notification.state);
   writer.writeLongFromDouble(notification.leader);
   writer.writeLongFromDouble(notification.zxid);
   writer.writeLongFromDouble(notification.electionEpoch);
   writer.writeLongFromDouble(notification.peerEpoch);
   writer.writeInt(notificationVersion);
-  writer.writeInt(textBytes);
-  const bytes = new Uint8Array(4 + configAt + textBytes);
-  bytes.set(writer.written());
-  encodeUtf8(text, bytes, 4 + configAt);
-  return bytes;
+  writer.writeString(notification.configText ?? '');
+  if (notification.claimText !== undefined) writer.writeString(notification.claimText);
+  writer.view.setInt32(lengthAt, writer.length - 4);
+  return writer.toBytes();
 }
 
 /**
@@ -81,7 +82,12 @@ export function decodeNotification(
     return { malformed: `its configuration has ${textBytes} bytes` };
   }
   const textAt = start + configAt;
-  return { ...vote, version, configText: decodeUtf8(bytes, textAt, textAt + textBytes) };
+  const configText = decodeUtf8(bytes, textAt, textAt + textBytes);
+  const claimAt = configAt + textBytes + 4;
+  const claimBytes = claimAt > length ? 0 : view.getInt32(claimAt - 4);
+  if (claimBytes <= 0 || claimBytes > length - claimAt) return { ...vote, version, configText };
+  const claimText = decodeUtf8(bytes, start + claimAt, start + claimAt + claimBytes);
+  return { ...vote, version, configText, claimText };
 }
 
 const notificationVersion = 2;

@@ -1,6 +1,8 @@
+import { lossCommand } from '../storage/index.ts';
+
 /**
- * Detects that this member's own disk holds the history of another ensemble. `foreign-voters.ts` is
- * the other side.
+ * Detects that this member's own disk holds the history of another ensemble, if it has no id.
+ * `foreign-voters.ts` is the other side.
  *
  * A leader that runs an earlier epoch than this member's own either has lost its quorum, which it
  * notices within a time limit, or leads a quorum that never accepted this member's epoch. So if the
@@ -51,14 +53,14 @@ export function foreignDiskText(ownEpoch: number, epoch: number, isRestored: boo
     return (
       `this member was restored into epoch ${ownEpoch}, but other members run the earlier epoch ${epoch}. ` +
       'It does not vote, and serves no clients. To complete the restore, stop all members and run ' +
-      'meerkat restore --as on the others. To join them instead, stop it, move its directory ' +
-      'version-2 away, and start it again'
+      'meerkat restore --as on the others. To join them instead, run ' +
+      lossCommand('discard', null)
     );
   }
   return (
     `the disk of this member is in epoch ${ownEpoch}, but a quorum runs the earlier epoch ${epoch}. ` +
     'The disk contains the history of another ensemble, or most members have lost their disks. This ' +
-    'member keeps its files, does not vote, and serves no clients. To let it join, stop it, move its ' +
-    'directory version-2 away, and start it again'
+    'member keeps its files, does not vote, and serves no clients. To make it give up its data and ' +
+    `join, run ${lossCommand('discard', null)}`
   );
 }

@@ -3,8 +3,8 @@
  * or observes, one role after the other.
  * Between two roles it closes all client connections and settles its history.
  */
-import { asZxid, type Zxid } from '@meerkat/protocol';
-import type { Ports, TimerListener } from '../base/ports.ts';
+import type { Zxid } from '@meerkat/protocol';
+import { DiskError, type Ports, type TimerListener } from '../base/ports.ts';
 import type { MemberFailure, RoleEndReason } from '../base/role-end-reason.ts';
 import type { MemberRole, ReplicaEvents, RoleDetail } from '../database/replica-events.ts';
 import {
@@ -13,11 +13,13 @@ import {
   type Election,
   type ElectionNotice,
   Elector,
+  type Notification,
   PeerState,
 } from '../election/index.ts';
 import { formatQuorumConfig, votersOf } from '../quorum/quorum-config.ts';
 import type { QuorumView } from '../quorum/quorum-view.ts';
 import type { RecoveryReport } from '../storage/index.ts';
+import { ElectionWait } from './election-wait.ts';
 import { ForeignDisk, foreignDiskText } from './foreign-disk.ts';
 import { Leader } from './leader/leader.ts';
 import { Learner } from './learner/learner.ts';
@@ -37,6 +39,7 @@ export class Member implements RoleEvents, TimerListener {
   readonly #readOnlyMode: ReadOnlyMode;
   readonly #observerMasters: ObserverMasterChoice;
   readonly #foreignDisk: ForeignDisk;
+  readonly #wait: ElectionWait;
   #observerMasterId: number | null = null;
   #leader: Leader | null = null;
   #learner: Learner | null = null;
@@ -52,6 +55,8 @@ export class Member implements RoleEvents, TimerListener {
   #electedMs = 0;
   #electionMs = 0;
   #syncMs = 0;
+  /** Whether an election runs: no role does, and the history is settled. */
+  #isElecting = false;
   #isClosed = false;
   /** The callback of `stop`, until the member has left. */
   #onStopped: (() => void) | null = null;
@@ -64,6 +69,7 @@ export class Member implements RoleEvents, TimerListener {
     const limitTicks = Math.max(ensemble.initLimitTicks, ensemble.syncLimitTicks) + 1;
     this.#foreignDisk = new ForeignDisk(limitTicks * config.tickTimeMs);
     this.#readOnlyMode = new ReadOnlyMode(this.context);
+    this.#wait = new ElectionWait(this.context, () => this.#onLossDecided());
     this.#observerMasters = new ObserverMasterChoice(this.#random);
     this.#elector = this.#newElector();
   }
@@ -108,6 +114,17 @@ export class Member implements RoleEvents, TimerListener {
    */
   get learnerMasterId(): number | null {
     return this.#role === 'observing' ? (this.#observerMasterId ?? this.#leaderId) : null;
+  }
+
+  /** The final id of this member's history; null while it has none. */
+  get historyId(): string | null {
+    const { id, isFinal } = this.context.claims.own;
+    return isFinal ? id : null;
+  }
+
+  /** Why the files of this or other members keep it from serving; null when they do not. */
+  get waitText(): string | null {
+    return this.#role === 'looking' ? this.#wait.text : null;
   }
 
   /** The zxid after which the logs have no gap. */
@@ -166,7 +183,7 @@ export class Member implements RoleEvents, TimerListener {
 
   /** Looks for a leader, after the database was recovered. */
   start(report: RecoveryReport): void {
-    this.context.epochs.load(report.directories.snapshots, asZxid(Math.max(0, report.lastZxid)));
+    this.context.loadEpochs();
     this.context.foreignVoters.load(report.directories.snapshots);
     this.context.durableZxid = report.lastZxid;
     this.context.settleTree();
@@ -185,12 +202,25 @@ export class Member implements RoleEvents, TimerListener {
   close(): void {
     this.#isClosed = true;
     this.#readOnlyMode.stop();
+    this.#wait.stop();
     this.#elector.close();
     this.#leader?.close();
     this.#learner?.close();
     const done = this.#onStopped;
     this.#onStopped = null;
     done?.();
+  }
+
+  /** Records where the log ends after an orderly stop, so that a start notices a missing end. */
+  onLogClosed(): void {
+    if (this.#role === 'looking') return;
+    try {
+      this.#wait.forget();
+      this.context.recordFiles({});
+    } catch (error) {
+      // The record stays as it is after a crash.
+      if (!(error instanceof DiskError)) throw error;
+    }
   }
 
   /** Sends packets to other members at the end of a turn. */
@@ -214,6 +244,7 @@ export class Member implements RoleEvents, TimerListener {
     this.#role = this.#leader !== null ? 'leading' : this.#isObserver ? 'observing' : 'following';
     this.#elector.setPeerEpoch(detail.epoch);
     this.#foreignDisk.onJoined();
+    this.context.attempt(() => this.#onJoined());
     const running = this.#leader ?? this.#learner;
     if (running !== null) this.context.attempt(() => this.context.foreignVoters.onEpoch(running));
     const { localSessionsEnabled } = this.context.ensemble;
@@ -234,8 +265,11 @@ export class Member implements RoleEvents, TimerListener {
   onRoleEnded(reason: RoleEndReason, nextLeader: number | null): void {
     if (this.#isClosed) return;
     if (this.#onStopped !== null) return this.close();
-    const mustReload =
-      this.context.storage.areFilesBehind || (this.#learner?.isMemoryStale ?? false);
+    const { storage, applier } = this.context;
+    const isStale = storage.areFilesBehind || (this.#learner?.isMemoryStale ?? false);
+    // The recovery finds out whether the files are wrong as well.
+    const mustReload = isStale || applier.isContradicted;
+    if (this.#role !== 'looking') this.context.attempt(() => this.#wait.forget());
     this.#failures++;
     this.#leader = null;
     this.#learner = null;
@@ -298,6 +332,50 @@ export class Member implements RoleEvents, TimerListener {
     return this.context.membership.self?.type === 'observer' && !isToVote;
   }
 
+  /** Ends everything that was about the wait for a leader. */
+  #onJoined(): void {
+    const { storage } = this.context;
+    this.#wait.stop();
+    this.#wait.forget();
+    this.#elector.sendOutcome();
+    if (storage.history.record?.fuzzyZxid === -1) return;
+    const { log } = storage;
+    // The tree has no part of a transaction that is not in the log.
+    storage.barrier((error) => {
+      if (error !== null || storage.log !== log || storage.isClosing) return;
+      this.context.attempt(() => storage.history.update({ fuzzyZxid: -1 }));
+    });
+  }
+
+  /** Starts a running election again. Otherwise the next one takes the decision. */
+  #onLossDecided(): void {
+    if (this.#leader !== null || this.#learner !== null || !this.#isElecting) return;
+    this.#elector.pause();
+    this.#lookForLeader(this.#reason);
+  }
+
+  /** Loads the files again, as an operator has decided, then looks for a leader. */
+  #reloadThenLook(): void {
+    this.#isElecting = false;
+    this.#readOnlyMode.stop();
+    this.#foreignDisk.onJoined();
+    settleHistory(this.context, true, {
+      isClosed: () => this.#isClosed,
+      onSettled: () => this.#lookForLeader(this.#reason),
+    });
+  }
+
+  /** Takes the claim in a vote, and starts the election again if other votes count now. */
+  #onClaim(sid: number, notification: Notification): void {
+    const { claims } = this.context;
+    const before = claims.decisions;
+    claims.hearVote(sid, notification, this.#isElecting);
+    if (claims.decisions === before) return;
+    if (this.#role !== 'looking') return this.#wait.reportForeign(sid);
+    if (claims.isContested) this.#readOnlyMode.stop();
+    if (this.#isElecting && !this.#isClosed) this.#elector.lookForLeader(this.#candidateState());
+  }
+
   #pauseThenLook(): void {
     if (this.#nextLeader !== null) return this.#lookForLeader(this.#reason);
     const { observerReconnectDelayMs, observerElectionDelayMs } = this.context.ensemble;
@@ -320,6 +398,14 @@ export class Member implements RoleEvents, TimerListener {
   #lookForLeader(reason: RoleEndReason | null): void {
     this.#reason = reason;
     this.#lookingSinceMs = this.context.clock.monotonicMs();
+    this.#wait.start();
+    let mustReload = false;
+    this.context.attempt(() => {
+      mustReload = this.#wait.takeDecision();
+    });
+    if (this.#isClosed) return;
+    if (mustReload) return this.#reloadThenLook();
+    this.#isElecting = true;
     if (!this.#foreignDisk.isProved) this.#readOnlyMode.startWaiting();
     const standing = this.#candidateState();
     // A configuration may have been proposed since the elector was created.
@@ -327,23 +413,25 @@ export class Member implements RoleEvents, TimerListener {
     const nextLeader = this.#nextLeader;
     this.#nextLeader = null;
     const isVoter = nextLeader !== null && this.view.isVoter(nextLeader);
-    if (isVoter) this.#elector.acceptDesignated(nextLeader, standing);
+    if (isVoter && this.context.claims.mayLead)
+      this.#elector.acceptDesignated(nextLeader, standing);
     else this.#elector.lookForLeader(standing);
   }
 
   #candidateState(): CandidateState {
-    const { epochs, state } = this.context;
-    const mayVote = this.context.durableZxid !== -1 && !this.#foreignDisk.isProved;
-    return {
-      learnerType: this.#isObserver ? 'observer' : 'participant',
-      lastZxid: mayVote ? epochs.historyEnd(state.lastProcessedZxid) : -1,
-      currentEpoch: epochs.currentEpoch,
-    };
+    const { epochs, state, claims, ensemble } = this.context;
+    const { currentEpoch } = epochs;
+    const learnerType = this.#isObserver ? 'observer' : 'participant';
+    if (this.#foreignDisk.isProved || claims.isOutvoted || !claims.counts(ensemble.myId)) {
+      return { learnerType, lastZxid: -1, currentEpoch };
+    }
+    if (claims.isLost(ensemble.myId)) return { learnerType, lastZxid: 0, currentEpoch: 0 };
+    return { learnerType, lastZxid: epochs.historyEnd(state.lastProcessedZxid), currentEpoch };
   }
 
   #onVoterLooking(sid: number, candidate: Candidate): void {
     // Only a voter's vote for itself shows its history.
-    if (candidate.leader === sid) {
+    if (candidate.leader === sid && !this.context.claims.isForeign(sid)) {
       const leader = this.#role === 'leading' ? this.#leader : null;
       const running = this.#role === 'following' ? this.#learner : leader;
       this.context.attempt(() => this.context.foreignVoters.onCandidate(candidate, running));
@@ -353,6 +441,7 @@ export class Member implements RoleEvents, TimerListener {
 
   #onElected({ vote, state, supporters }: Election): void {
     if (this.#isClosed) return;
+    this.#isElecting = false;
     this.#readOnlyMode.stop();
     this.#electedMs = this.context.clock.monotonicMs();
     this.#electionMs = this.#electedMs - this.#lookingSinceMs;
@@ -416,6 +505,11 @@ export class Member implements RoleEvents, TimerListener {
         },
         onVoterLooking: (sid, candidate) => this.#onVoterLooking(sid, candidate),
         isForeign: (candidate) => this.context.foreignVoters.isForeign(candidate),
+        claims: {
+          ownText: () => JSON.stringify(this.context.claims.own),
+          onMessage: (sid, notification) => this.#onClaim(sid, notification),
+          isIgnored: (sid, notification) => this.context.claims.isIgnored(sid, notification),
+        },
         onListenFailed: (failure) => this.context.onListenFailed(failure),
         onUnableToListen: (failure) => this.onFatal(unableToBindExitCode, failure),
         onNotice: (notice: ElectionNotice) =>

@@ -19,7 +19,7 @@ export class ReadOnlyMode implements TimerListener {
 
   /** Starts the wait for a leader. Read-only mode begins when it takes too long. */
   startWaiting(): void {
-    if (!this.#context.config.readOnlyModeEnabled) return;
+    if (!this.#context.config.readOnlyModeEnabled || !this.#isTreeOwn) return;
     this.#context.clock.cancelTimer(this.#timer);
     this.#startTimer();
   }
@@ -50,6 +50,17 @@ export class ReadOnlyMode implements TimerListener {
       'no leader was found, so only read-only clients are served',
     );
     this.#context.endTurn();
+  }
+
+  /**
+   * Whether the tree is a state of this ensemble. A member that reaches no other one knows that
+   * only of files that it has served from, at the same address.
+   */
+  get #isTreeOwn(): boolean {
+    const { claims, storage, ownAddress } = this.#context;
+    if (storage.isDistrusted || claims.isContested) return false;
+    const { files } = claims.own;
+    return files === 'empty' || files === 'none' || storage.history.record?.address === ownAddress;
   }
 
   #startTimer(): void {

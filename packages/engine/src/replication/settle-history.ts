@@ -1,4 +1,3 @@
-import { assert, asZxid } from '@meerkat/protocol';
 import type { MemberContext } from './state/member-context.ts';
 
 /**
@@ -39,11 +38,9 @@ export interface SettleEvents {
 
 function reload(context: MemberContext): void {
   context.storage.reload();
-  const { directories } = context.storage;
-  assert(directories !== null, 'the directories are known after recovery');
   // A leader's snapshot can become durable after the role has ended. In the older epoch of a lost
   // disk, this member would rank below older histories and could help to elect one of them.
-  context.epochs.load(directories.snapshots, asZxid(Math.max(0, context.state.lastProcessedZxid)));
+  context.loadEpochs();
   context.onHistoryReplaced();
 }
 

@@ -1,7 +1,7 @@
 /**
  * Replaces the files on disk by a snapshot that a leader has sent. The marker file `adopting` says
  * that a replacement is in progress. Every start of Meerkat completes it first, so that no mixture
- * of two histories is ever recovered.
+ * of two histories is ever recovered. The old files are set aside.
  *
  * ZooKeeper does not know the marker. Everything that it would replay on top of the snapshot is
  * therefore cut before the snapshot gets its name, if the remaining files lose nothing before it.
@@ -9,22 +9,24 @@
 import { decodeUtf8, formatZxid, utf8, type Zxid } from '@meerkat/protocol';
 import type { Disk } from '../base/ports.ts';
 import type { DataDirectories } from './files/data-directories.ts';
-import { listLogs, listSnapshots, versionDirectory } from './files/file-names.ts';
+import { type DataFile, listLogs, listSnapshots, versionDirectory } from './files/file-names.ts';
 import { StorageError } from './files/storage-error.ts';
-import { LogFileReader } from './log/log-file-reader.ts';
-import { lastLoggedZxid } from './log/log-replay.ts';
-import { canCutAfter } from './log/truncate-log.ts';
+import { lastLoggedZxid, logsFrom } from './log/log-replay.ts';
+import { SetAside } from './set-aside.ts';
 import { looksWhole } from './snapshot/snapshot-reader.ts';
+import { canCutAfter } from './truncate-log.ts';
 
 /**
  * Announces that a snapshot of `zxid` will replace the files, before it gets its name. Without
- * that, a crash before the old logs are removed would replay them on top of it. Logs that end
- * before `zxid` stay: they lead up to it or to older snapshots.
+ * that, a crash before the old logs are moved would replay them on top of it. Logs of the same
+ * history that end before `zxid` stay: they lead up to it or to older snapshots.
  *
  * Transactions after `zxid` are cut from a trusted history now. The leader has everything that was
  * committed, so they are not needed for votes.
  *
- * @param isDistrusted whether nothing of the old history is trusted, so that all of it is removed
+ * @param isDistrusted whether nothing of the old history is trusted, so that all of it is replaced
+ * @param sharedZxid the last transaction that the leader has too, if it knows that later ones
+ * differ
  * @throws DiskError
  */
 export function announceAdoption(
@@ -32,45 +34,53 @@ export function announceAdoption(
   directories: DataDirectories,
   zxid: Zxid,
   isDistrusted: boolean,
+  sharedZxid: Zxid | null = null,
 ): void {
-  if (!isDistrusted && !isAhead(disk, directories, zxid)) return;
+  if (!isDistrusted && !isAhead(disk, directories, zxid)) {
+    if (sharedZxid !== null) copyBeyond(disk, directories, sharedZxid);
+    return;
+  }
+  // A snapshot of the same zxid would be overwritten, or be taken for the new one after a crash.
+  for (const file of listSnapshots(disk, directories.snapshots)) {
+    if (file.zxid !== zxid || isOutgoing(file)) continue;
+    const name = file.name.replace(/^snapshot\.[^.]+/, `$&${outgoing}`);
+    disk.rename(file.path, `${directories.snapshots}/${name}`);
+  }
   disk.replaceSmallFile(`${directories.snapshots}/${marker}`, utf8(formatZxid(zxid)));
   // After a cut, the rest of a damaged history could look complete, and would vote without the
   // transactions that it had acknowledged.
   if (!isDistrusted) cutBeyond(disk, directories, zxid);
 }
 
+/** The logs stay, but a purge will remove them. */
+function copyBeyond(disk: Disk, directories: DataDirectories, zxid: Zxid): void {
+  const aside = new SetAside(disk, 'cut', directories);
+  for (const { path } of logsFrom(listLogs(disk, directories.logs), zxid)) {
+    aside.copyAfter(path, zxid);
+  }
+}
+
 /**
  * Cuts a history after `zxid`, so that a crash at any time leaves a prefix of it. Does nothing if
  * that prefix would lack transactions up to `zxid`.
  */
-function cutBeyond(disk: Disk, { logs, snapshots }: DataDirectories, zxid: Zxid): void {
+function cutBeyond(disk: Disk, directories: DataDirectories, zxid: Zxid): void {
+  const { logs, snapshots } = directories;
   const files = listSnapshots(disk, snapshots);
   if (!files.some((file) => file.zxid <= zxid && looksWhole(disk, file))) return;
   const later = files.filter((file) => file.zxid > zxid);
   // A snapshot from an earlier leader has no logs before it, so it can be the only copy of
   // committed transactions, although its name is beyond `zxid`.
   if (later.length > 0 && !canCutAfter(disk, snapshots, logs, zxid)) return;
-  for (const file of later.reverse()) disk.remove(file.path);
-  for (const { path, zxid: firstZxid } of listLogs(disk, logs).reverse()) {
-    if (firstZxid > zxid) disk.remove(path);
-    else return cutLog(disk, path, zxid);
-  }
-}
-
-function cutLog(disk: Disk, path: string, zxid: Zxid): void {
-  const reader = new LogFileReader(disk, path);
-  try {
-    while (reader.next()) {
-      if (reader.zxid > zxid) return disk.truncate(path, reader.offset);
-    }
-  } finally {
-    reader.close();
-  }
+  const aside = new SetAside(disk, 'cut', directories);
+  for (const file of later.reverse()) aside.move(file.path);
+  aside.cutLogs(logs, zxid);
 }
 
 function isAhead(disk: Disk, { logs, snapshots }: DataDirectories, zxid: Zxid): boolean {
-  if (listSnapshots(disk, snapshots).some((snapshot) => snapshot.zxid > zxid)) return true;
+  const isLater = (file: DataFile): boolean =>
+    file.zxid > zxid || (file.zxid === zxid && isOutgoing(file));
+  if (listSnapshots(disk, snapshots).some(isLater)) return true;
   try {
     // A log that ends at `zxid` would not be replaced if it were the same history.
     return lastLoggedZxid(disk, logs) >= zxid;
@@ -81,8 +91,8 @@ function isAhead(disk: Disk, { logs, snapshots }: DataDirectories, zxid: Zxid): 
 }
 
 /**
- * Completes the replacement once the announced snapshot has its name: removes logs and snapshots
- * beyond it. Also called at the start, after a crash. Does nothing when none was announced.
+ * Completes the replacement once the announced snapshot has its name: sets all other logs and
+ * snapshots aside. Also called at the start, after a crash. Does nothing when none was announced.
  *
  * @throws DiskError
  */
@@ -92,18 +102,21 @@ export function finishAdoption(disk: Disk, dataDir: string, dataLogDir: string):
   if (bytes === null) return;
   const text = decodeUtf8(bytes, 0, bytes.length);
   const zxid = /^0x[0-9a-f]{1,14}$/.test(text) ? Number.parseInt(text, 16) : Number.NaN;
-  const isThere = listSnapshots(disk, snapshots).some((snapshot) => snapshot.zxid === zxid);
+  const files = listSnapshots(disk, snapshots);
+  const adopted = files.find((file) => file.zxid === zxid && !isOutgoing(file));
   // Without the snapshot nothing was replaced, and the old history stays.
-  if (isThere) removeOthers(disk, snapshots, `${dataLogDir}/${versionDirectory}`, zxid as Zxid);
-  else disk.remove(`${snapshots}/${marker}`);
-}
-
-function removeOthers(disk: Disk, snapshots: string, logs: string, zxid: Zxid): void {
-  for (const log of listLogs(disk, logs).reverse()) disk.remove(log.path);
-  for (const snapshot of listSnapshots(disk, snapshots).reverse()) {
-    if (snapshot.zxid !== zxid) disk.remove(snapshot.path);
+  if (adopted !== undefined) {
+    const aside = new SetAside(disk, 'replaced', { dataDir, dataLogDir });
+    const logs = listLogs(disk, `${dataLogDir}/${versionDirectory}`);
+    for (const file of [...files, ...logs].reverse()) if (file !== adopted) aside.move(file.path);
   }
   disk.remove(`${snapshots}/${marker}`);
 }
 
+function isOutgoing({ name }: DataFile): boolean {
+  return name.includes(outgoing);
+}
+
 const marker = 'adopting';
+/** Follows the zxid in the name of a snapshot. Meerkat and ZooKeeper still recover from it. */
+const outgoing = '.old';

@@ -11,6 +11,8 @@ export {
   versionDirectory,
 } from './files/file-names.ts';
 export * from './files/history-files.ts';
+export * from './files/history-id.ts';
+export * from './files/loss-markers.ts';
 export * from './files/restore-marker.ts';
 export * from './files/storage-error.ts';
 export * from './log/log-file-reader.ts';
@@ -18,9 +20,9 @@ export { fileHeaderBytes, follows, recordHeadBytes, writeLogHeader } from './log
 export * from './log/log-replay.ts';
 export { classifyTail, findRecord } from './log/log-tail.ts';
 export * from './log/transaction-log.ts';
-export * from './log/truncate-log.ts';
 export * from './purge.ts';
 export * from './recover.ts';
+export * from './set-aside.ts';
 export type {
   SnapshotCursor,
   SnapshotDigest,
@@ -29,3 +31,4 @@ export type {
 } from './snapshot/snapshot-format.ts';
 export * from './snapshot/snapshot-reader.ts';
 export * from './snapshot/snapshot-writer.ts';
+export * from './truncate-log.ts';

@@ -86,6 +86,8 @@ export function recoveryOptionsOf(config: ReplicaConfig): RecoveryOptions {
 export interface RecoveryState extends SnapshotTarget {
   /** Applies a transaction from the log. A fuzzy snapshot may contain a part of it. */
   readonly applyRecord: RecordSink;
+  /** Receives a transaction that the snapshot contains. */
+  readonly skipRecord?: RecordSink;
   /** The source of a new database's first snapshot. */
   readonly source: SnapshotSource;
 }
@@ -188,7 +190,7 @@ class Recovery {
     const { sync, groupBytesMax } = this.#options;
     const tearBytesMax = sync ? groupBytesMax : Number.POSITIVE_INFINITY;
     const directory = this.#directories.logs;
-    const { applyRecord } = this.#state;
+    const { applyRecord, skipRecord } = this.#state;
     this.#passed.clear();
     const waypoints = new Set(this.#skipped.map((skipped) => skipped.zxid));
     const apply: RecordSink = (bytes, start, end, zxid) => {
@@ -196,7 +198,8 @@ class Recovery {
       if (waypoints.has(zxid)) this.#passed.add(zxid);
     };
     const sink = waypoints.size === 0 ? applyRecord : apply;
-    return replayLogs(this.#disk, { directory, fromZxid, anchored, tearBytesMax }, sink);
+    const options = { directory, fromZxid, anchored, tearBytesMax, skipRecord };
+    return replayLogs(this.#disk, options, sink);
   }
 
   /**

@@ -11,6 +11,13 @@ import { digestBytes, hasPathList } from './transaction-bytes.ts';
 import { type TransactionCode, unknownTransaction } from './transaction-codes.ts';
 import { type EventSink, type PathSource, WatchTrigger } from './watch-trigger.ts';
 
+/** The digest of the tree after a transaction, as its record has it. */
+export interface LoggedDigest {
+  zxid: number;
+  hi: number;
+  lo: number;
+}
+
 /**
  * Applies transactions to the tree, directly from the bytes of the log (`DataTree.processTxn`).
  * Used for requests of clients, for replays, and for transactions of a leader.
@@ -25,6 +32,13 @@ export class TransactionApplier {
   digestComparisons = 0;
   /** Samples of the tree digest. */
   readonly digests: DigestHistory = new DigestHistory();
+  /**
+   * The first of the transactions whose digests have all differed from the tree's, up to the last
+   * one; 0 when that one was equal. It also counts those that a fuzzy tree may be ahead of.
+   */
+  differingZxid = 0;
+  /** The last digest that differed, and its transaction. */
+  readonly differing: LoggedDigest = { zxid: 0, hi: 0, lo: 0 };
   #compareFromZxid = 0;
   /**
    * The tree may contain changes of transactions up to this zxid, because its snapshot was fuzzy.
@@ -77,13 +91,7 @@ export class TransactionApplier {
     const state = this.#state;
     // Set last: a snapshot that starts meanwhile must not be named after an incomplete transaction.
     if (zxid > state.lastProcessedZxid) state.lastProcessedZxid = zxid;
-    if (
-      state.config.digestEnabled &&
-      zxid >= this.#compareFromZxid &&
-      reader.remaining >= digestBytes
-    ) {
-      this.#compareDigest();
-    }
+    if (state.config.digestEnabled && reader.remaining >= digestBytes) this.#compareDigest(zxid);
     if (isNotedInHistory(zxid) && zxid > this.#fuzzyUpToZxid) {
       this.digests.add(zxid, state.tree.digest.hi, state.tree.digest.lo);
     }
@@ -98,6 +106,7 @@ export class TransactionApplier {
    */
   startHistory(fuzzyUpToZxid: number): void {
     this.digests.clear();
+    this.differingZxid = 0;
     this.#fuzzyUpToZxid = fuzzyUpToZxid;
     // Transactions do not cause their original changes in a tree that is ahead of them.
     this.#state.recentChanges.startAfter(Math.max(fuzzyUpToZxid, this.#state.lastProcessedZxid));
@@ -119,6 +128,11 @@ export class TransactionApplier {
    */
   get isFuzzy(): boolean {
     return this.#compareFromZxid === Number.POSITIVE_INFINITY;
+  }
+
+  /** Whether the tree differs from the last digest in its log, and is not just ahead of it. */
+  get isContradicted(): boolean {
+    return this.differingZxid !== 0 && !this.isFuzzy;
   }
 
   #applyRecord(type: TransactionCode, reply: JuteWriter | null): ErrorCode {
@@ -330,16 +344,24 @@ export class TransactionApplier {
     reader.end = outerEnd;
   }
 
-  #compareDigest(): void {
+  #compareDigest(zxid: Zxid): void {
     const reader = this.#reader;
     const { tree } = this.#state;
     const version = reader.readInt();
     const hi = reader.readInt();
     const lo = reader.readInt();
-    if (version === digestVersion)
-      this.digestComparisons = (this.digestComparisons + 1) & 0x3fffffff;
-    if (version === digestVersion && (hi !== tree.digest.hi || lo !== tree.digest.lo))
-      this.digestMismatches++;
+    if (version !== digestVersion) return;
+    const isCounted = zxid >= this.#compareFromZxid;
+    if (isCounted) this.digestComparisons = (this.digestComparisons + 1) & 0x3fffffff;
+    if (hi === tree.digest.hi && lo === tree.digest.lo) {
+      this.differingZxid = 0;
+      return;
+    }
+    if (isCounted) this.digestMismatches++;
+    this.differingZxid ||= zxid;
+    this.differing.zxid = zxid;
+    this.differing.hi = hi;
+    this.differing.lo = lo;
   }
 }
 

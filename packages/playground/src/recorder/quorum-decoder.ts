@@ -1,4 +1,5 @@
 import {
+  claimPacketType,
   dataReader,
   PacketReader,
   type PacketReceiver,
@@ -62,7 +63,8 @@ class Direction implements PacketReceiver {
 
   onPacket(packet: ReceivedPacket): void {
     this.isRaw = packet.type === PacketType.snap;
-    this.#messages.push(this.#describe(packet));
+    // The lessons explain ZooKeeper's protocol, which has no history ids.
+    if (packet.type !== claimPacketType) this.#messages.push(this.#describe(packet));
   }
 
   onRaw(bytes: Uint8Array, start: number, end: number): number {

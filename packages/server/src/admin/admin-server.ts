@@ -110,6 +110,7 @@ export class AdminServer {
 
   #beat(): void {
     this.health.beat(this.#state());
+    this.health.waitText = this.#context.view.waitText ?? '';
   }
 
   #state(): HealthState {

@@ -44,6 +44,10 @@ export class ReplicaView implements ServerView {
     return this.isUp && this.#replica.isServing;
   }
 
+  get waitText(): string | null {
+    return this.isUp ? (this.#replica.member?.waitText ?? null) : null;
+  }
+
   get state(): ServerState {
     return this.member?.state ?? 'standalone';
   }

@@ -98,6 +98,8 @@ export interface ServerView {
   readonly state: ServerState;
   /** Null for a standalone server. */
   readonly member: EnsembleMemberView | null;
+  /** Why the files of the voters keep this member from serving; null when they do not. */
+  readonly waitText?: string | null;
   statistics(): ServerStatistics;
   /** For `srst`. */
   resetStatistics(): void;

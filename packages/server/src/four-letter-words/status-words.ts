@@ -3,10 +3,14 @@ import type { PortKind } from '../configuration/settings/server-config.ts';
 import type { ClientConnection } from '../listener/client-connection.ts';
 import type { ConnectionStatistics, SessionStatistics } from './server-view.ts';
 import { fullVersion } from './version.ts';
-import { type Word, type WordContext, whenServing } from './word-context.ts';
+import { notServing, type Word, type WordContext, whenServing } from './word-context.ts';
 
-/** `srvr`: a summary of the server. */
-export const srvr: Word = whenServing((context) => header(context) + statistics(context));
+/** `srvr`: a summary of the server. A member that waits because of lost data adds the reason. */
+export const srvr: Word = (context) => {
+  const { serving, waitText } = context.view;
+  const summary = serving ? header(context) + statistics(context) : `${notServing}\n`;
+  return waitText ? `${summary}Waiting: ${waitText}\n` : summary;
+};
 
 /** `stat`: the same with one line per connection. */
 export const stat: Word = whenServing(function* (context, port) {

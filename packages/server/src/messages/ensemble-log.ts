@@ -28,8 +28,7 @@ export function logEnsemble(log: Log, myId: number, listener: EnsembleListener):
     onEnsembleNotice(kind, peer, text) {
       const level = routineLevels.get(kind);
       if (level !== undefined) log[level](text);
-      // Reported once per disk, and an operator has to act on it.
-      else if (kind === 'foreign history') log.error(text, { kind, peer });
+      else if (singleLevels.has(kind)) log[singleLevels.get(kind) ?? 'warn'](text, { kind, peer });
       else log.warnRateLimited(keyOf(kind, peer), withAdvice(kind, text), { kind, peer });
     },
     onListenFailed(failure) {
@@ -61,6 +60,17 @@ const routineLevels: ReadonlyMap<string, 'info' | 'debug'> = new Map([
   ['synced', 'info'],
   ['new leader', 'debug'],
   ['stream ended', 'debug'],
+] as const);
+
+/** Levels of the notices that the engine gives once for each cause, so that none may be dropped. */
+const singleLevels: ReadonlyMap<string, 'warn' | 'error'> = new Map([
+  ['foreign history', 'error'],
+  ['different tree', 'error'],
+  ['waiting', 'error'],
+  ['loss accepted', 'warn'],
+  ['files cut', 'warn'],
+  ['files replaced', 'warn'],
+  ['files removed', 'warn'],
 ] as const);
 
 function logRole(log: Log, myId: number, role: MemberRole, detail: RoleDetail): void {

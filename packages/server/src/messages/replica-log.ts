@@ -28,6 +28,7 @@ export function logReplica(log: Log, listener: ReplicaListener): ReplicaEvents {
         orphans,
       });
     },
+    onStorageNotice: (text) => log.warn(text),
     onLogFailed: (error) => listener.onLogFailed(error),
     onSlowSync(elapsedMs) {
       log.warnRateLimited('slow-sync', 'syncing the transaction log to disk was slow', {

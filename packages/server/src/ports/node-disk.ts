@@ -89,6 +89,17 @@ export class NodeDisk implements Disk {
     });
   }
 
+  removeDirectory(path: string): void {
+    attempt(path, 'remove', () => fs.rmSync(path, { recursive: true, force: true }));
+  }
+
+  rename(from: string, to: string): void {
+    attempt(from, 'rename', () => {
+      fs.renameSync(from, to);
+      for (const directory of new Set([dirname(to), dirname(from)])) syncDirectory(directory);
+    });
+  }
+
   removeLater(path: string, done: DiskDone): void {
     fs.unlink(path, (error) => {
       done(error === null ? null : toDiskError(error, path, 'remove'));

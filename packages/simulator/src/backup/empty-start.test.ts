@@ -3,7 +3,7 @@ import test, { type TestContext } from 'node:test';
 import { Archiver, CheckedStore, ForkError, Line, Spool } from '@meerkat/archive';
 import { asZxid, epochOf } from '@meerkat/protocol';
 import { ScriptedCluster } from '../cluster/scripted-cluster.ts';
-import { filesOf } from '../ensemble/replaced-disks.ts';
+import { filesOf } from '../ensemble/data-files.ts';
 import { create, type Operation, remove } from '../model/operations.ts';
 import { ScriptedClient } from '../standalone/scripted-client.ts';
 import { scriptedBackup } from '../testing/scripted-backup.ts';

@@ -15,7 +15,7 @@ import {
 import { type ReplicaConfig, snapshotChunks } from '@meerkat/engine';
 import { asZxid, CreateFlag, OpCode, openAclUnsafe } from '@meerkat/protocol';
 import { ScriptedCluster } from '../cluster/scripted-cluster.ts';
-import { filesOf, replaceFiles } from '../ensemble/replaced-disks.ts';
+import { filesOf, replaceFiles } from '../ensemble/data-files.ts';
 import { statOf } from '../model/model-tree.ts';
 import { acl, create, type Operation, remove, setAcl, setData } from '../model/operations.ts';
 import { ScriptedClient } from '../standalone/scripted-client.ts';
@@ -185,7 +185,7 @@ test('a power failure at any step leaves the old history, the new one, or a memb
     if (stopped.interruptedEpoch() === 100) await withClock(cluster, stopped.finish(100));
     else if (outcome === oldZxid) await install(cluster, 1, restored);
     assert.equal(recoveredZxid(), 0x64_0000_0000);
-    assert.deepEqual(member.disk.list(member.logDirectory), []);
+    assert.deepEqual(member.disk.list(member.logDirectory), ['historyId']);
     const again = stoppedMember(cluster, 1);
     const back = { source: again.histories()[1] as Source, ignoreClock: true };
     assert.equal(

@@ -32,6 +32,7 @@ import { MemberWorld } from '../members/member-world.ts';
 import type { Arrival } from '../world/peer-pipe.ts';
 import { SeededRandom } from '../world/seeded-random.ts';
 import { demand } from '../world/violation.ts';
+import { isKnownToAll } from './data-files.ts';
 import { RecoveryChecker } from './recovery-checker.ts';
 
 /** An event of a member that faults can be aimed at. */
@@ -186,6 +187,8 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
    */
   mayLoseDisk(member: EnsembleMember): boolean {
     const { configurations } = this;
+    // For a voter that has not heard of this member, an empty disk is a member that is new.
+    if (this.settings.dbAutocreate && !isKnownToAll(member, this, 'joined')) return false;
     const damaged = this.members.filter((each) => {
       const isMissing = each.isDamaged || each.isEmpty || configurations.isObserver(each.id);
       return isMissing && each !== member;

@@ -1,20 +1,40 @@
 /**
- * Starts members with wrong disks: an older copy of their own, a copy of another member's, or a
- * restored backup with other epochs and zxids. These disks have forgotten promises or never made
- * them, so no protocol can tolerate every use of them. The rule is: an ensemble that is healthy
- * when the disk appears keeps everything, despite any later fault.
+ * Gives members wrong disks, at any moment and beside all other faults: the disk of another
+ * ensemble, a backup that a tool has restored, an older copy, or one that lacks logs.
  *
- * Records which members have a wrong disk, and replaces it by an empty one in the end.
+ * Some of these cannot be survived by any protocol, and are left out: a disk that no voter can tell
+ * from that of a new member, and one that has forgotten what some other voter does not have.
  */
-import { snapshotFileName } from '@meerkat/engine';
-import { asZxid, formatZxid, makeZxid, utf8 } from '@meerkat/protocol';
+import {
+  drawHistoryId,
+  isLossDecided,
+  listLogs,
+  lossMarkerPath,
+  noRecord,
+  snapshotFileName,
+  writeHistoryRecord,
+} from '@meerkat/engine';
+import { asZxid, makeZxid, utf8 } from '@meerkat/protocol';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import type { SeededRandom } from '../world/seeded-random.ts';
 import { demand } from '../world/violation.ts';
+import {
+  type DataFiles,
+  filesOf,
+  isKnownToAll,
+  otherVoters,
+  recordOf,
+  replaceFiles,
+} from './data-files.ts';
 import type { EnsembleWorld } from './ensemble-world.ts';
 
-/** The files of a member's data directories, by name. */
-export type DataFiles = ReadonlyMap<string, Uint8Array>;
+/** A change of the disk of a member that is down. */
+interface WrongDisk {
+  readonly kind: string;
+  /** Whether the member may be unable to join until an operator acts. */
+  readonly isForeign?: boolean;
+  install(): void;
+}
 
 export class ReplacedDisks {
   /** How often each kind happened. */
@@ -28,148 +48,125 @@ export class ReplacedDisks {
   constructor(random: SeededRandom, world: EnsembleWorld) {
     this.#random = random;
     this.#world = world;
-    const { voters, spares, digests } = world.settings;
-    // The other voters have to be a quorum, and to stay one. Only digests tell two histories with
-    // the same zxids apart.
-    this.#isOn = voters >= 3 && spares === 0 && random.percent(50) && digests;
+    this.#isOn = world.settings.voters >= 3 && random.percent(50);
   }
 
-  /** May replace a disk if the ensemble is healthy. */
+  /** May replace a disk. */
   act(): void {
-    const { members } = this.#world;
-    const member = members[this.#random.below(members.length)];
+    const world = this.#world;
+    const member = world.members[this.#random.below(world.members.length)];
     if (!this.#isOn || member === undefined) return;
-    const isWell = members.every(({ isServing }) => isServing);
-    if (!isWell || !this.#world.mayLoseDisk(member)) return;
     const copy = this.#copies.get(member);
-    if (copy === undefined) for (const each of members) this.#copies.set(each, filesOf(each));
-    else if (this.#random.percent(60)) this.#replace(member, copy);
-  }
-
-  /** Gives members with a foreign disk an empty one, as an operator does. */
-  stop(): void {
-    for (const member of this.#foreign) this.#wipe(member);
-  }
-
-  #replace(member: EnsembleMember, copy: DataFiles): void {
-    const world = this.#world;
-    const others = world.members.filter((each) => each !== member);
-    this.#calm();
-    member.crash('power');
-    world.logEvent(`${member.id} crashes and will restart on another disk`);
-    const isReady = (): boolean => {
-      const epoch = world.leader?.epoch;
-      return others.every((each) => {
-        return each.isServing && !each.isPaused && each.epoch === epoch;
-      });
-    };
-    // A member that lost its peer earlier may notice only now.
-    world.runFor(2 * world.tickTimeMs);
-    for (let ticks = 0; ticks < 30 && !isReady(); ticks++) world.runFor(world.tickTimeMs);
-    if (member.isUp) return;
-    if (!isReady() || !world.mayLoseDisk(member)) return world.start(member);
-    const [kind, files, isForeign] = this.#draw(others, copy);
-    world.loseDisk(member, () => replaceFiles(member, files));
-    world.logEvent(`${member.id} has ${kind}`);
-    this.counts.set(kind, (this.counts.get(kind) ?? 0) + 1);
-    this.#startOnDisk(member, isForeign);
-  }
-
-  /** The ensemble sees the disk without any other fault. */
-  #startOnDisk(member: EnsembleMember, isForeign: boolean): void {
-    const world = this.#world;
-    const { leader, exhaustedEpochs } = world;
-    world.start(member);
-    world.runFor(3 * world.tickTimeMs);
-    const isExpected = world.leader === leader || world.exhaustedEpochs > exhaustedEpochs;
-    demand(isExpected, 'a foreign disk does not depose the leader', () => world.describeMembers());
-    if (!isForeign) return;
-    this.#waitUntilMet(member);
+    if (copy === undefined || this.#random.percent(10)) {
+      for (const each of world.members) if (each.isServing) this.#copies.set(each, filesOf(each));
+      return;
+    }
+    const wrong = member.isDamaged ? null : this.#draw(member, copy);
+    if (wrong === null || !world.loseDisk(member, () => wrong.install())) return;
+    world.logEvent(`${member.id} has ${wrong.kind}`);
+    this.counts.set(wrong.kind, (this.counts.get(wrong.kind) ?? 0) + 1);
+    if (wrong.isForeign !== true) return;
     this.#foreign.add(member);
-    world.after(this.#random.below(60 * world.tickTimeMs), () => this.#wipe(member));
+    world.after(this.#random.below(60 * world.tickTimeMs), () => this.#remedy(member));
   }
 
-  /**
-   * A foreign disk can win the vote of a member that has never met it. A network that still flaps
-   * can delay the meeting by the timeout of a connection.
-   */
-  #waitUntilMet({ id }: EnsembleMember): void {
-    const world = this.#world;
-    const voters = world.members.filter((each) => each.isVoter && each.id !== id);
-    const hasMet = ({ replica }: EnsembleMember): boolean =>
-      replica?.member?.context.foreignVoters.isForeignLearner(id, Infinity) === true;
-    for (let ticks = 0; ticks < 60 && !voters.every(hasMet); ticks++)
-      world.runFor(world.tickTimeMs);
+  /** Lets all members with a foreign disk join. */
+  stop(): void {
+    for (const member of this.#foreign) this.#remedy(member);
   }
 
-  #wipe(member: EnsembleMember): void {
+  /** Does what the log of the member tells its operator. */
+  #remedy(member: EnsembleMember): void {
     // It may have joined since: the ensemble has reached its epoch.
-    if (!this.#foreign.delete(member) || member.isServing) return;
-    this.#world.loseDisk(member, () => member.wipe());
-  }
-
-  /** Ends all faults and prevents new ones. */
-  #calm(): void {
-    this.#world.fabric.heal();
-    for (const member of this.#world.members) {
-      member.crashAfter(0, 'kill');
-      member.diskFault = () => null;
-      member.diskDelayMs = 0;
-      // A paused leader is replaced regardless of the disk.
-      member.resume();
+    if (!this.#foreign.delete(member) || !member.isDamaged) return;
+    const { disk, config } = member;
+    this.#world.logEvent(`${member.id} is told to discard its data`);
+    if (!isLossDecided(disk, config.dataDir, 'discard')) {
+      disk.place(lossMarkerPath(config.dataDir, 'discard'), new Uint8Array(0));
     }
   }
 
-  #draw(
-    others: readonly EnsembleMember[],
-    copy: DataFiles,
-  ): readonly [kind: string, files: DataFiles, isForeign: boolean] {
+  /** Returns null when the drawn kind cannot be survived now. */
+  #draw(member: EnsembleMember, copy: DataFiles): WrongDisk | null {
+    const draw = this.#random.below(100);
+    if (draw < 45) return this.#foreignDisk(member, copy);
+    if (draw < 70) return this.#lostLog(member);
+    if (!this.#hasOnlyWhatAllHave(member)) return null;
+    const others = otherVoters(member, this.#world);
+    const other = others[this.#random.below(others.length)];
+    const isOwn = draw < 90 || other === undefined;
+    const files = isOwn ? copy : filesOf(other);
+    const kind = isOwn ? 'an older disk' : "another member's disk";
+    return { kind, install: () => replaceFiles(member, files) };
+  }
+
+  /** The oldest snapshot of a copy under another name, with or without a history id. */
+  #foreignDisk(member: EnsembleMember, copy: DataFiles): WrongDisk | null {
     const random = this.#random;
-    const other = others[random.below(others.length)] as EnsembleMember;
-    if (random.percent(20)) return ['an older disk', copy, false];
-    if (random.percent(25)) return ["another member's disk", filesOf(other), false];
-    const epoch = this.#world.leader?.epoch ?? 0;
-    if (random.percent(40)) {
-      // Epoch and zxid are ones that the ensemble has, or will have soon.
-      const counter = Math.max(0, (other.lastProcessedZxid % 2 ** 32) + random.below(5) - 2);
-      return ['a disk with its epoch', restored(copy, epoch, counter), false];
-    }
-    const later = epoch + 1 + random.below(random.percent(50) ? 3 : 100);
-    return ['a disk with a later epoch', restored(copy, later, random.below(3)), true];
+    const world = this.#world;
+    // Observers are not recorded, so only a digest or an id tells their disk from the right one.
+    const hasId = random.percent(50) || !world.configurations.isVoter(member.id);
+    if (!isKnownToAll(member, world, 'keepers')) return null;
+    const newest = Math.max(...world.members.map(({ epoch }) => epoch));
+    const epoch =
+      newest + (random.percent(40) ? 0 : 1 + random.below(random.percent(50) ? 3 : 100));
+    // In the same epoch, the zxid is one that the ensemble has, or will have soon.
+    const near = epoch === newest ? Math.max(0, (world.agreed.lastZxid % 2 ** 32) - 2) : 0;
+    const files = restored(copy, epoch, near + random.below(5));
+    const all = world.members.map(({ id }) => id);
+    const identity = { id: drawHistoryId(random), isFinal: true, joined: all, keepers: all };
+    const install = (): void => {
+      replaceFiles(member, files);
+      const directories = { snapshots: member.snapshotDirectory, logs: member.logDirectory };
+      member.disk.makeDirectory(directories.logs);
+      if (hasId) writeHistoryRecord(member.disk, directories, { ...noRecord, ...identity, epoch });
+    };
+    return { kind: hasId ? 'a foreign disk' : 'a disk without an id', isForeign: true, install };
   }
-}
 
-/** Returns the durable files in all directories of a member. */
-export function filesOf({ disk, config }: EnsembleMember): DataFiles {
-  const files = new Map<string, Uint8Array>();
-  for (const directory of new Set([config.dataDir, config.dataLogDir])) {
-    for (const [name, bytes] of disk.durableFiles(`${directory}/version-2`)) {
-      files.set(name, bytes.slice());
+  #lostLog(member: EnsembleMember): WrongDisk | null {
+    const { logDirectory, snapshotDirectory } = member;
+    if (recordOf(member) === null) return null;
+    if (logDirectory !== snapshotDirectory && this.#random.percent(30)) {
+      const install = (): void => member.disk.removeDirectory(logDirectory);
+      return { kind: 'an empty directory of logs', install };
     }
+    // Without its newest log, a disk is an older one. That log may be one without a record.
+    const spared = this.#hasOnlyWhatAllHave(member) ? 0 : 2;
+    if (listLogs(member.disk, logDirectory).length <= spared) return null;
+    const draw = this.#random.below(2 ** 16);
+    const install = (): void => {
+      const logs = listLogs(member.disk, logDirectory)
+        .reverse()
+        .slice(spared, spared + 3);
+      const log = logs[draw % logs.length];
+      if (log !== undefined) member.disk.remove(log.path);
+    };
+    return { kind: 'lost a log', install };
   }
-  return files;
-}
 
-/** Replaces all data files of a member that is down. */
-export function replaceFiles(member: EnsembleMember, files: DataFiles): void {
-  member.wipe();
-  const { dataDir, dataLogDir } = member.config;
-  for (const [name, bytes] of files) {
-    const directory = name.startsWith('log.') ? dataLogDir : dataDir;
-    member.disk.place(`${directory}/version-2/${name}`, bytes);
+  /** Whether every other voter has all that a member has promised and acknowledged. */
+  #hasOnlyWhatAllHave(member: EnsembleMember): boolean {
+    const own = member.replica?.member?.context;
+    if (own === undefined || !isKnownToAll(member, this.#world, 'keepers')) return false;
+    return otherVoters(member, this.#world).every(({ replica, isDamaged }) => {
+      const its = replica?.member?.context;
+      if (its === undefined || isDamaged || its.durableZxid < own.durableZxid) return false;
+      const { acceptedEpoch, currentEpoch } = its.epochs;
+      return acceptedEpoch >= own.epochs.acceptedEpoch && currentEpoch >= own.epochs.currentEpoch;
+    });
   }
 }
 
 /** The oldest snapshot of a backup under another name, as tools restore it. */
 function restored(backup: DataFiles, epoch: number, counter: number): DataFiles {
-  const zxid = asZxid(makeZxid(epoch, counter));
   const zxidOf = (name: string): number => Number.parseInt(name.slice(9), 16);
   const snapshots = [...backup.keys()].filter((name) => /^snapshot\.[0-9a-f]+$/.test(name));
   const [oldest] = snapshots.sort((a, b) => zxidOf(a) - zxidOf(b));
   const bytes = backup.get(oldest ?? '');
-  demand(bytes !== undefined, 'a member has a snapshot', () => formatZxid(zxid));
+  demand(bytes !== undefined, 'a member has a snapshot', () => [...backup.keys()].join());
   return new Map([
-    [snapshotFileName(zxid, 'none'), bytes],
+    [snapshotFileName(asZxid(makeZxid(epoch, counter)), 'none'), bytes],
     ['currentEpoch', utf8(String(epoch))],
     ['acceptedEpoch', utf8(String(epoch))],
   ]);

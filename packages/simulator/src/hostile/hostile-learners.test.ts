@@ -284,7 +284,7 @@ test('a packet other than the expected ACKEPOCH or ACK of NEWLEADER is refused',
     const ensemble = ensembleOf([2, 3]);
     const peer = ensemble.peer('host1');
     peer.dial('host3', hello(1), ...messages);
-    const lines = ensemble.takeLines().filter((line) => !line.includes('syncing'));
+    const lines = ensemble.takeLines().filter((line) => !/syncing|stream ended/.test(line));
     ensemble.lines.push(...lines);
     assertDisconnected(ensemble, peer, why);
   }

@@ -104,7 +104,8 @@ const leastLimits: Partial<Limits> = {
 
 const leastEnsembleLimits: Partial<EnsembleLimits> = {
   namelessLearnersMax: 10,
-  helloBytesMax: 100,
+  // A FOLLOWERINFO with the claim of a member that knows ten voters.
+  helloBytesMax: 400,
   endedSessionsMax: 1,
   outstandingBytesMax: 2000,
   recentBytesMax: 100,

@@ -24,6 +24,8 @@ export interface DrawnStorage {
   readonly onlyLogsGetSlow: boolean;
   /** Whether members compare digests of their trees, `digestEnabled`. */
   readonly digests: boolean;
+  /** Whether an empty disk is a new database that votes, `db.autocreate`. */
+  readonly dbAutocreate: boolean;
 }
 
 /** One directory, snapshots written in one turn, logs that end only with a snapshot. */
@@ -36,6 +38,7 @@ export const plainStorage: DrawnStorage = {
   snapshotDelayMs: 0,
   onlyLogsGetSlow: false,
   digests: true,
+  dbAutocreate: false,
 };
 
 /**
@@ -58,6 +61,7 @@ export function drawStorage(random: SeededRandom): DrawnStorage {
     firstWallMs: random.percent(30)
       ? (wallEdgesMs[random.below(wallEdgesMs.length)] ?? 0) - random.below(60_000)
       : plainStorage.firstWallMs,
+    dbAutocreate: random.percent(60),
   };
 }
 

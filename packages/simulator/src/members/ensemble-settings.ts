@@ -109,8 +109,7 @@ export function memberConfig(settings: EnsembleSettings, id: number): ReplicaCon
       preAllocSizeKb: settings.preAllocSizeKb,
       txnLogSizeLimitKb: settings.logFileKb,
     },
-    // A disk that was lost must not look like a new one.
-    snapshot: { ...base.snapshot, dbAutocreate: false },
+    snapshot: { ...base.snapshot, dbAutocreate: settings.dbAutocreate },
     closeSessionTxnEnabled: settings.closeSessionTxnEnabled,
     digestEnabled: settings.digests,
     extendedTypesEnabled: true,

@@ -3,6 +3,38 @@ import type { Mutant } from './mutant.ts';
 /** Deliberate faults in how an ensemble treats disks that hold another history. */
 export const historyMutants: readonly Mutant[] = [
   {
+    name: 'empty-voter-counts',
+    fault: 'a voter that has joined and comes back empty still votes',
+    package: 'engine',
+    file: 'replication/state/history-claims.js',
+    find: 'known[list].includes(sid)',
+    replace: "list === 'keepers' && known[list].includes(sid)",
+  },
+  {
+    name: 'history-ids-ignored',
+    fault: 'members with different history ids elect each other',
+    package: 'engine',
+    file: 'replication/wire/history-claim.js',
+    find: '(a.isFinal && b.isFinal) || ',
+    replace: '',
+  },
+  {
+    name: 'tree-not-proved',
+    fault: 'a recovered tree is not compared with the digests in its log',
+    package: 'engine',
+    file: 'database/history-proof.js',
+    find: 'difference === null || ',
+    replace: 'true || ',
+  },
+  {
+    name: 'replaced-files-deleted',
+    fault: 'files that a snapshot of the leader replaces are deleted',
+    package: 'engine',
+    file: 'storage/set-aside.js',
+    find: 'this.#disk.rename(path, this.#placeFor(path, name));',
+    replace: 'this.#disk.remove(path);',
+  },
+  {
     name: 'foreign-votes-count',
     fault: 'a vote for a history of another ensemble counts like any other',
     package: 'engine',

@@ -112,8 +112,8 @@ export const mutants: readonly Mutant[] = [
     fault: 'TRUNC reloads the database without truncating the log',
     package: 'engine',
     file: 'database/replica-storage.js',
-    find: 'truncateLog(this.#ports.disk, snapshots, logs, zxid);',
-    replace: '',
+    find: 'truncateLog(disk, snapshots, logs, point)',
+    replace: 'point',
   },
   {
     name: 'diff-one-short',

@@ -44,8 +44,8 @@ export const storageMutants: readonly Mutant[] = [
     fault: 'logs are truncated only in the snapshot directory',
     package: 'engine',
     file: 'database/replica-storage.js',
-    find: 'truncateLog(this.#ports.disk, snapshots, logs, zxid);',
-    replace: 'truncateLog(this.#ports.disk, snapshots, snapshots, zxid);',
+    find: 'truncateLog(disk, snapshots, logs, point)',
+    replace: 'truncateLog(disk, snapshots, snapshots, point)',
   },
   {
     name: 'hole-is-sent',

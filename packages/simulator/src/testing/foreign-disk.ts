@@ -1,13 +1,15 @@
 import { ScriptedCluster } from '../cluster/scripted-cluster.ts';
-import { type DataFiles, filesOf } from '../ensemble/replaced-disks.ts';
+import { type DataFiles, filesOf } from '../ensemble/data-files.ts';
 import { create } from '../model/operations.ts';
 import { ScriptedClient } from '../standalone/scripted-client.ts';
 
 /**
  * The data directory of a member of another ensemble, which has `/foreign` and is in a later epoch
  * than `afterEpoch`.
+ *
+ * @param hasId false for the files of ZooKeeper or an earlier release
  */
-export function foreignFiles(afterEpoch: number, writes = 1): DataFiles {
+export function foreignFiles(afterEpoch: number, writes = 1, hasId = false): DataFiles {
   const cluster = new ScriptedCluster({ seed: 99 });
   for (const { disk, config } of cluster.members) {
     disk.place(`${config.dataDir}/version-2/acceptedEpoch`, Buffer.from(String(afterEpoch)));
@@ -19,5 +21,5 @@ export function foreignFiles(afterEpoch: number, writes = 1): DataFiles {
   const [member] = cluster.members;
   if (member === undefined) throw new Error('a cluster without members');
   member.crash('kill');
-  return filesOf(member);
+  return new Map([...filesOf(member)].filter(([name]) => hasId || name !== 'historyId'));
 }

@@ -163,6 +163,12 @@ async function renames(subject: DiskUnderTest): Promise<void> {
   await ended(subject, (done) => disk.renameLater(`${directory}/new`, `${directory}/old`, done));
   assert.deepEqual(disk.list(directory), ['old']);
   assert.deepEqual(readAll(disk, `${directory}/old`, 'none'), pattern(20));
+  disk.makeDirectory(`${directory}/aside`);
+  disk.rename(`${directory}/old`, `${directory}/aside/old`);
+  assert.deepEqual(disk.list(directory), ['aside']);
+  assert.deepEqual(readAll(disk, `${directory}/aside/old`, 'none'), pattern(20));
+  disk.removeDirectory(`${directory}/aside`);
+  assert.deepEqual(disk.list(directory), []);
 }
 
 async function readsRanges(subject: DiskUnderTest): Promise<void> {

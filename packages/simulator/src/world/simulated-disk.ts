@@ -225,6 +225,20 @@ export class SimulatedDisk implements Disk {
     this.syncDirectory(directoryOf(path));
   }
 
+  removeDirectory(path: string): void {
+    for (const name of this.list(path)) this.remove(`${path}/${name}`);
+    this.#directories.delete(path);
+  }
+
+  rename(from: string, to: string): void {
+    this.#beginOperation('rename', from);
+    const file = this.#file(from, 'rename');
+    // Its earlier changes of the old name must not outlive the rename.
+    this.syncDirectory(directoryOf(from));
+    this.#change({ kind: 'rename', path: to, from, file });
+    this.syncDirectory(directoryOf(to));
+  }
+
   removeLater(path: string, done: DiskDone): void {
     this.#later(path, done, 1, () => {
       this.#beginOperation('remove', path);

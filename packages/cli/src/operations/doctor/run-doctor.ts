@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { type LoadedConfiguration, readConfigurationFile } from '@meerkat/server';
 import { type HostAndPort, parseHosts } from '../../bench/bench-options.ts';
 import { dialOf, dialPlain } from '../../bench/load-socket.ts';
@@ -68,7 +69,8 @@ function allChecks(local: LoadedConfiguration | null, survey: Survey): Record<st
   const { members, own } = survey;
   const config = local?.config ?? null;
   const replica = config?.replica;
-  const files = replica && probeDataFiles(replica, own.failure !== 'ECONNREFUSED');
+  const configPath = resolve(config?.file ?? '');
+  const files = replica && probeDataFiles({ ...replica, configPath }, own.failure !== 'ECONNREFUSED');
   const hasMembers = Boolean(replica?.ensemble);
   const tree = files?.tree ?? null;
   const remote = [skipped('needs the files of a member', 'Pass its zoo.cfg on its machine.')];

@@ -9,18 +9,26 @@ import { dialPort } from '../base/dial-port.ts';
  *
  * @returns a description of the first one that runs; null if there is none
  */
-export async function findRunningMember({
-  listener,
-  replica,
-}: ServerConfig): Promise<string | null> {
-  const own = [listener, listener.secure].flatMap((address) =>
-    address?.port ? [probe('this member is running', address.host, address.port)] : [],
-  );
+export async function findRunningMember(config: ServerConfig): Promise<string | null> {
+  const { replica } = config;
   const leaders = [...(replica.ensemble?.members.members.values() ?? [])].flatMap(
     ({ id, addresses }) =>
       addresses.map(({ host, quorumPort }) => probe(`server ${id} is leading`, host, quorumPort)),
   );
-  return (await Promise.all([...own, ...leaders])).find((found) => found !== null) ?? null;
+  return firstOf([findOwnServer(config), ...leaders]);
+}
+
+/** Looks for the server of this configuration. Returns null if it does not run. */
+export function findOwnServer({ listener }: ServerConfig): Promise<string | null> {
+  return firstOf(
+    [listener, listener.secure].flatMap((address) =>
+      address?.port ? [probe('this member is running', address.host, address.port)] : [],
+    ),
+  );
+}
+
+async function firstOf(probes: readonly Promise<string | null>[]): Promise<string | null> {
+  return (await Promise.all(probes)).find((found) => found !== null) ?? null;
 }
 
 async function probe(

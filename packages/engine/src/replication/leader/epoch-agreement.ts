@@ -8,12 +8,15 @@ import type { QuorumView } from '../../quorum/quorum-view.ts';
 export class EpochAgreement {
   readonly #view: QuorumView;
   readonly #myId: number;
+  readonly #counts: (sid: number) => boolean;
   readonly #connected = new Set<number>();
   readonly #accepted = new Set<number>();
   #epoch = 0;
   #isChosen = false;
 
-  constructor(view: QuorumView, myId: number) {
+  /** @param counts whether a voter still has what it has acknowledged, as far as is known by now */
+  constructor(view: QuorumView, myId: number, counts: (sid: number) => boolean = () => true) {
+    this.#counts = counts;
     this.#view = view;
     this.#myId = myId;
   }
@@ -57,7 +60,7 @@ export class EpochAgreement {
    */
   #isQuorum(sids: ReadonlySet<number>): boolean {
     const tracker = this.#view.newTracker();
-    for (const sid of sids) tracker.addAck(sid);
+    for (const sid of sids) if (this.#counts(sid)) tracker.addAck(sid);
     return tracker.hasAllQuorums();
   }
 }

@@ -15,8 +15,9 @@ import type { LearnerDeadlines } from '../learner-master/learner-deadlines.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
 import type { LearnerHandlers } from '../learner-master/learner-handlers.ts';
 import { LearnerMaster, type LearnerMasterRole } from '../learner-master/learner-master.ts';
-import { learnerRefusal } from '../learner-master/learner-refusal.ts';
+import { historyRefusal, learnerRefusal } from '../learner-master/learner-refusal.ts';
 import { isAhead, type RunningEpoch } from '../state/foreign-voters.ts';
+import { emptyClaim } from '../state/history-claims.ts';
 import type { MemberContext, RoleEvents } from '../state/member-context.ts';
 import type { ReceivedPacket } from '../wire/quorum-packet.ts';
 import { AcknowledgementTimes } from './acknowledgement-times.ts';
@@ -24,6 +25,7 @@ import { EpochAgreement } from './epoch-agreement.ts';
 import { FollowerWait } from './follower-wait.ts';
 import { LaterEpochClaims } from './later-epoch-claims.ts';
 import { LeaderBroadcast } from './leader-broadcast.ts';
+import { LeaderHistory } from './leader-history.ts';
 
 /** The phases of a leader, in order. `learner.ts` has those of the other side. */
 type Phase = 'epoch' | 'promise' | 'sync' | 'broadcast' | 'ended';
@@ -38,6 +40,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
   readonly #learners: LearnerHandlers;
   readonly #deadlines: LearnerDeadlines;
   readonly #broadcast: LeaderBroadcast;
+  readonly #history: LeaderHistory;
   readonly #laterEpochs: LaterEpochClaims;
   readonly #followers: FollowerWait;
   #phase: Phase = 'epoch';
@@ -60,8 +63,8 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     this.#isDesignated = isDesignated;
     this.#ownEpoch = context.epochs.currentEpoch;
     this.#ownZxid = context.epochs.historyEnd(context.state.lastProcessedZxid);
-    this.#agreement = new EpochAgreement(context.view, context.ensemble.myId);
-    const { ensemble } = context;
+    const { ensemble, view, claims } = context;
+    this.#agreement = new EpochAgreement(view, ensemble.myId, (sid) => claims.counts(sid));
     this.#master = new LearnerMaster(context, this, {
       toFollowers: new JuteWriter(64 * 1024),
       toObservers: new JuteWriter(1024),
@@ -72,6 +75,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     this.#deadlines = this.#master.deadlines;
     this.#followers = new FollowerWait(context, this.#master);
     this.#broadcast = new LeaderBroadcast(context, this.#learners, this.#followers, events);
+    this.#history = new LeaderHistory(context, this.#master);
     this.#laterEpochs = new LaterEpochClaims(ensemble.initLimitTicks * context.config.tickTimeMs);
   }
 
@@ -148,6 +152,11 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
       this.#stepDown({ code: 'zxidsExhausted' });
       return this.flush();
     }
+    const { applier } = this.#context;
+    if (this.#phase === 'broadcast' && applier.isContradicted) {
+      return this.#end({ code: 'treeDifferent', zxid: applier.differingZxid });
+    }
+    if (this.#phase === 'broadcast') this.#history.followView();
     if (this.#followers.isRunning) this.#broadcast.commitAgreed();
     this.#broadcast.flush();
     if (this.#phase === 'broadcast')
@@ -225,6 +234,9 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     const rival = this.#master.activeRivalOf(link);
     const refusal = learnerRefusal(this.#context, link, rival, this.#phase === 'epoch');
     if (refusal !== null) return refusal;
+    this.#context.claims.hear(link.sid, link.claim);
+    const foreign = historyRefusal(this.#context, link, !this.isDiscovering);
+    if (foreign !== null) return foreign;
     if (this.#context.foreignVoters.isForeignLearner(link.sid, link.acceptedEpoch)) {
       if (this.#phase !== 'broadcast') return 'its disk holds the history of another ensemble';
       // Like ZooKeeper's leader, sends the epoch: the voter learns that a quorum runs without it,
@@ -247,11 +259,16 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
       return this.onBroken(link, text);
     }
     if (this.#phase === 'promise' && this.#mayVote(link)) {
-      if (this.#isAhead(link, currentEpoch)) {
+      const { claims } = this.#context;
+      const isEmpty = link.peerLastZxid === 0 && currentEpoch === 0;
+      if (link.claim === null && isEmpty) claims.hear(link.sid, emptyClaim);
+      const isLost = claims.isLost(link.sid);
+      if (!isLost && this.#isAhead(link, currentEpoch)) {
         const { sid: voter, peerLastZxid: zxid } = link;
         return this.#end({ code: 'voterAhead', voter, epoch: currentEpoch, zxid });
       }
-      if (link.peerLastZxid !== -1 && this.#isFirstAcceptance(link, currentEpoch)) {
+      const hasDatabase = link.peerLastZxid !== -1 || link.claim !== null;
+      if (hasDatabase && this.#isFirstAcceptance(link, currentEpoch)) {
         this.#agreement.addAcceptance(link.sid);
       }
     }
@@ -263,6 +280,8 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     this.#master.endSynchronising(link);
     link.ackedZxid = makeZxid(this.epoch, 0);
     this.#laterEpochs.onJoined(link.sid);
+    this.#context.claims.hear(link.sid, null);
+    this.#history.recordJoined();
     if (this.#phase === 'broadcast') return this.#startServing(link);
     this.#serveWhenSynced();
   }
@@ -409,6 +428,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
 
   #synchroniseWhenAccepted(): void {
     if (this.#phase !== 'promise' || !this.#agreement.isAccepted) return;
+    if (!this.#context.claims.mayLead) return this.#end({ code: 'historyLost' });
     this.#phase = 'sync';
     const { membership } = this.#context;
     if (membership.current.version === 0 && !membership.isChanging) {
@@ -417,7 +437,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     }
     // This member's own history is durable: it was recovered from disk, or its log was flushed
     // before the election.
-    this.#context.epochs.enter(this.epoch);
+    this.#context.enterEpoch(this.epoch, this.#history.choose());
     this.#sendLeaderInfo();
     for (const link of this.#learners.all()) {
       if (link.stage === LearnerStage.promised) this.#synchronise(link);
@@ -426,6 +446,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
   }
 
   #synchronise(link: LearnerHandler): void {
+    this.#history.takeFinalId(link);
     // A proposed configuration comes with its proposal: it must not be in force anywhere before it
     // is committed.
     this.#master.synchronise(link, this.epochZxid, () => {
@@ -438,6 +459,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     if (this.#phase !== 'sync') return;
     if (!this.#hasQuorum()) return;
     this.#phase = 'broadcast';
+    this.#history.recordJoined();
     this.#serve();
     for (const link of this.#learners.all()) {
       if (link.stage === LearnerStage.synced) this.#startServing(link);
@@ -448,6 +470,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     const { applier, state } = this.#context;
     // A quorum has this history, so no committed transaction is missing in the tree.
     applier.compareDigestsFrom(state.lastProcessedZxid + 1);
+    applier.differingZxid = 0;
     this.#broadcast.begin(this.epoch, this.#syncedVoters());
     this.#startedMs = this.#context.clock.monotonicMs();
     this.#events.onServing({ epoch: this.epoch, sync: 'none' });

@@ -21,6 +21,7 @@ import {
 import { WaitingTime } from '../../base/waiting-time.ts';
 import type { LearnerType } from '../../quorum/member.ts';
 import { StorageError } from '../../storage/index.ts';
+import { type HistoryClaim, readClaim } from '../wire/history-claim.ts';
 import {
   type LearnerHandlerLimits,
   PacketReader,
@@ -117,6 +118,10 @@ export class LearnerHandler implements PacketReceiver {
   configVersion = 0;
   /** Its authentication schemes; null when it sends none, like ZooKeeper's learners. */
   schemes: string | null = null;
+  /** Its claim about its files; null when it makes none, like ZooKeeper's learners. */
+  claim: HistoryClaim | null = null;
+  /** Whether it has lost this history, so that nothing of its files is kept. */
+  isLost = false;
   /** The last zxid in its log. */
   peerLastZxid: Zxid = 0 as Zxid;
   /** The digest of its tree at that zxid; null when it sends none, like ZooKeeper's learners. */
@@ -381,6 +386,7 @@ export class LearnerHandler implements PacketReceiver {
     }
     this.configVersion = reader.remaining >= 8 ? reader.readLongAsDouble() : 0;
     this.schemes = readSchemeList(reader);
+    this.claim = readClaim(reader);
     this.type = type === PacketType.observerInfo ? 'observer' : 'participant';
     this.acceptedEpoch = Math.floor(packet.zxid / two32);
     this.stage = LearnerStage.epoch;

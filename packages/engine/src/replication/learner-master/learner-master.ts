@@ -9,12 +9,14 @@ import type { PeerStreamEvents, PeerStreamId } from '../../base/ports.ts';
 import type { ListenFailure } from '../../base/role-end-reason.ts';
 import { formatQuorumConfig, type QuorumConfig } from '../../quorum/quorum-config.ts';
 import type { MemberContext } from '../state/member-context.ts';
+import { areForeign, claimPacketType, writeClaim } from '../wire/history-claim.ts';
 import { beginPacket, endPacket, PacketType } from '../wire/quorum-packet.ts';
 import { schemeList } from '../wire/scheme-list.ts';
 import { LearnerAcceptor } from './learner-acceptor.ts';
 import { LearnerDeadlines } from './learner-deadlines.ts';
 import { type LearnerHandler, type LearnerHandlerEvents, LearnerStage } from './learner-handler.ts';
 import { LearnerHandlers } from './learner-handlers.ts';
+import { historyRefusal } from './learner-refusal.ts';
 import { LearnerSync } from './learner-sync.ts';
 
 /** The role that learners follow. */
@@ -139,7 +141,14 @@ export class LearnerMaster implements PeerStreamEvents {
       this.synchronise(learner, newLeaderZxid, config);
       this.#context.endTurn();
     };
+    // The id of this member's history may have changed since the learner has connected.
+    const refusal = historyRefusal(this.#context, learner, true);
+    if (refusal !== null) return this.disconnect(learner, refusal);
+    const { claims } = this.#context;
+    const { sid, claim } = learner;
+    learner.isLost = claim !== null && (claims.isLost(sid, claim) || areForeign(claims.own, claim));
     if (this.#sync.search(learner, resume)) return;
+    this.#sendHistory(learner);
     const kind = this.#sync.begin(learner);
     if (kind === null) {
       return this.disconnect(learner, 'too many observers are being synchronised');
@@ -153,6 +162,21 @@ export class LearnerMaster implements PeerStreamEvents {
     this.learners.beginForwarding(learner);
     const zxid = formatZxid(learner.peerLastZxid);
     this.#context.notice('syncing', learner.sid, `${nameOf(learner)} at ${zxid} gets a ${kind}`);
+  }
+
+  /** Tells the learners that the identity of the history has changed. */
+  announceHistory(): void {
+    for (const learner of this.learners.all()) {
+      if (learner.stage >= LearnerStage.syncing) this.#sendHistory(learner);
+    }
+  }
+
+  #sendHistory(learner: LearnerHandler): void {
+    if (learner.claim === null) return;
+    const outbox = this.learners.outboxOf(learner);
+    const packet = beginPacket(outbox, claimPacketType, 0);
+    writeClaim(outbox, this.#context.claims.own);
+    endPacket(outbox, packet, null);
   }
 
   /** A learner has acknowledged NEWLEADER. */

@@ -59,7 +59,7 @@ class Copier implements PacketReceiver {
       writeBarePacket(this.writer, type as PacketType, zxid);
     } else {
       assert.ok(dataStart >= 0);
-      const start = beginPacket(this.writer, type as PacketType, zxid);
+      const start = beginPacket(this.writer, type, zxid);
       this.writer.writeBytes(bytes, dataStart, dataEnd);
       endPacket(this.writer, start, idCount < 0 ? null : readPacketIds(packet));
     }

@@ -3,7 +3,7 @@
  * stream of missing data. Owns the searches in the logs on disk, and the number of observers that
  * are synchronised at a time (`LearnerSyncThrottler.java`).
  */
-import { asZxid, formatZxid, type Zxid } from '@meerkat/protocol';
+import { asZxid, counterOf, formatZxid, type Zxid } from '@meerkat/protocol';
 import { listSnapshots } from '../../storage/index.ts';
 import { transactionBytesMax } from '../../transactions/transaction-size.ts';
 import type { MemberContext } from '../state/member-context.ts';
@@ -104,6 +104,8 @@ export class LearnerSync {
     const opType = { DIFF: PacketType.diff, TRUNC: PacketType.trunc, SNAP: PacketType.snap };
     const first = beginPacket(link.outbox, opType[plan.kind], plan.zxid);
     if (plan.kind === 'TRUNC' && typeof digest === 'object') writeDigest(link.outbox, digest);
+    const sharedZxid = plan.kind === 'SNAP' ? this.#sharedZxid(link) : null;
+    if (sharedZxid !== null) link.outbox.writeLongFromDouble(sharedZxid);
     endPacket(link.outbox, first, null);
     const { streamPieceBytes } = ensemble.limits;
     const streams: SyncStream[] = [];
@@ -130,9 +132,23 @@ export class LearnerSync {
     return true;
   }
 
+  /**
+   * The last transaction that a learner has in common with this member, if it has others after it:
+   * 0 for another history; null when nothing is known to differ. The learner sets the rest aside.
+   */
+  #sharedZxid({ claim, isLost, peerLastZxid }: LearnerHandler): Zxid | null {
+    const { recent } = this.#context;
+    if (claim === null || peerLastZxid <= 0) return null;
+    if (isLost) return asZxid(0);
+    const next = recent.numberFrom(peerLastZxid);
+    const isShared = next < recent.end && recent.zxidOf(next) === peerLastZxid;
+    if (isShared || next === recent.first || counterOf(peerLastZxid) === 0) return null;
+    return recent.zxidOf(next - 1);
+  }
+
   /** The transaction from which the learner's history is continued; -1 for a snapshot. */
   #startOf(link: LearnerHandler): Zxid {
-    if (this.javaLogs.needsSnapshot(link)) return asZxid(-1);
+    if (link.isLost || this.javaLogs.needsSnapshot(link)) return asZxid(-1);
     const { type, sid, peerLastZxid } = link;
     const { state, view } = this.#context;
     // A Java observer acknowledges a DIFF before it is on disk. Where its acknowledgement counts,
@@ -147,11 +163,8 @@ export class LearnerSync {
    * @param digest the leader's tree at the end of the kept history. If it is unknown, only a
    *   snapshot is safe
    */
-  #mayKeepHistory(
-    { sid, peerLastZxid, peerDigest }: LearnerHandler,
-    kind: 'DIFF' | 'TRUNC',
-    digest: RecordedDigest,
-  ): boolean {
+  #mayKeepHistory(link: LearnerHandler, kind: 'DIFF' | 'TRUNC', digest: RecordedDigest): boolean {
+    const { sid, peerLastZxid, peerDigest } = link;
     if (peerDigest === null || digest === 'off' || !this.#context.config.digestEnabled) return true;
     if (digest === 'unknown') return false;
     // Only the learner can compare the trees at a cut: it is sent the digest.
@@ -160,6 +173,7 @@ export class LearnerSync {
       `the history of server ${sid} up to ${formatZxid(peerLastZxid)} differs from the leader's, so it gets a snapshot. Its ` +
       'disk may have been replaced or restored from a backup';
     this.#context.notice('different history', sid, text);
+    link.isLost = true;
     return false;
   }
 

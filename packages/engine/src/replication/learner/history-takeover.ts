@@ -7,8 +7,9 @@
  * the disk works. Memory may hold a mixture of both histories meanwhile. Refuses to add to a
  * history that is not trusted, and snapshots beyond a size or time limit.
  */
-import { assert, asZxid, JuteReader, type Zxid } from '@meerkat/protocol';
+import { assert, asZxid, counterOf, JuteReader, type Zxid } from '@meerkat/protocol';
 import type { RoleEndReason } from '../../base/role-end-reason.ts';
+import { type HistoryIdentity, identityOf, noIdentity } from '../../storage/files/history-id.ts';
 import type { MemberContext } from '../state/member-context.ts';
 import { dataReader, PacketType, type ReceivedPacket } from '../wire/quorum-packet.ts';
 import { SnapshotReceiver } from '../wire/snapshot-stream.ts';
@@ -36,6 +37,8 @@ type Stage =
   | 'over';
 
 export class HistoryTakeover {
+  /** The identity to store with the history: the leader's, or the own one if it sends none. */
+  identity: HistoryIdentity = noIdentity;
   readonly #context: MemberContext;
   readonly #events: TakeoverEvents;
   #stage: Stage = 'awaited';
@@ -44,6 +47,8 @@ export class HistoryTakeover {
   /** The zxid of the snapshot. */
   #snapshotZxid: Zxid = asZxid(0);
   #snapshotSinceMs = 0;
+  /** See `ReplicaStorage.adopt`. */
+  #sharedZxid: Zxid | null = null;
   /** The leader's epoch. */
   #epoch = 0;
   #isMemoryStale = false;
@@ -109,6 +114,8 @@ export class HistoryTakeover {
       if (zxid < 0) this.#fail({ code: 'syncInvalid', sync: 'SNAP', zxid });
       else {
         this.#kind = 'SNAP';
+        const data = dataReader(packet, new JuteReader());
+        if (data.remaining === 8) this.#sharedZxid = asZxid(Math.max(0, data.readSafeLong()));
         this.#closeLog(() => this.#receive(zxid));
       }
     } else return false;
@@ -160,7 +167,8 @@ export class HistoryTakeover {
     this.#context.truncate(zxid);
     this.#isMemoryStale = false;
     if (storage.isDistrusted) return this.#fail({ code: 'truncateFailed' });
-    assert(state.lastProcessedZxid <= zxid, 'a log that was cut ends there', zxid);
+    const end = state.lastProcessedZxid;
+    assert(end <= zxid || counterOf(asZxid(end)) === 0, 'a log that was cut ends there', zxid, end);
     const { hi, lo } = state.tree.digest;
     if (config.digestEnabled && areDifferent(digest, { hi, lo })) {
       // The leader compares digests as well, and will send a snapshot next time.
@@ -190,14 +198,19 @@ export class HistoryTakeover {
     this.#stage = 'adopting';
     recent.clear();
     assert(state.lastProcessedZxid === zxid, 'a snapshot ends at the zxid of SNAP');
-    storage.adopt((error) => {
+    // If the role ends while the snapshot gets its name, the member has the history, and counts.
+    if (this.#context.durableZxid <= 0 && !storage.isDistrusted) {
+      storage.history.update(identityOf(this.identity));
+    }
+    storage.adopt(this.#sharedZxid, (error) => {
       if (error === null) {
         this.#isMemoryStale = false;
         // The snapshot contains everything that the epoch began with. If this member stayed in an
         // older epoch after losing its disk, it would rank below an older history, and could help
         // to elect that one without the transactions that its lost disk had acknowledged.
-        this.#context.attempt(() => this.#context.epochs.enter(this.#epoch));
         this.#context.onHistoryReplaced();
+        const change = { durableZxids: [zxid], fuzzyZxid: zxid, acceptedZxid: -1 };
+        this.#context.attempt(() => this.#context.enterEpoch(this.#epoch, this.identity, change));
       }
       if (this.#stage !== 'adopting') return;
       if (error !== null) return this.#fail({ code: 'historyNotWritten', cause: error.message });

@@ -11,6 +11,7 @@ import {
   asZxid,
   counterOf,
   epochOf,
+  formatZxid,
   JuteError,
   JuteReader,
   JuteWriter,
@@ -20,9 +21,11 @@ import {
 import type { PeerStreamEvents, PeerStreamId, TimerListener } from '../../base/ports.ts';
 import type { RoleEndReason } from '../../base/role-end-reason.ts';
 import { isVoter as isVoterOf } from '../../quorum/quorum-config.ts';
+import { identityOf } from '../../storage/files/history-id.ts';
 import { zabVersion } from '../learner-master/learner-handler.ts';
 import type { RunningEpoch } from '../state/foreign-voters.ts';
 import type { MemberContext, RoleEvents } from '../state/member-context.ts';
+import { claimPacketType, readClaim, writeClaim } from '../wire/history-claim.ts';
 import { PacketReader, type PacketReceiver } from '../wire/packet-reader.ts';
 import {
   beginPacket,
@@ -87,6 +90,7 @@ export class Learner
    */
   #silentHalfTicks = 0;
   #epoch = 0;
+  #hasReportedDifference = false;
   /**
    * @param leader the id of the leader
    * @param master the id of the follower to observe through; null to connect to the leader
@@ -175,6 +179,7 @@ export class Learner
   /** Sends the packets written in this turn. */
   flush(): void {
     this.#broadcast.countCommitted();
+    if (this.#context.applier.isContradicted) this.#reportDifference();
     this.#broadcast.observerMaster?.flush();
     if (this.#outbox.length === 0 || this.#stream === 0 || this.#phase === 'ended') return;
     const { peers } = this.#context;
@@ -256,6 +261,7 @@ export class Learner
   }
 
   onPacket(packet: ReceivedPacket): void {
+    if (packet.type === claimPacketType && !this.isDiscovering) return this.#onHistory(packet);
     switch (this.#phase) {
       case 'registering':
         return this.#onLeaderInfo(packet);
@@ -311,7 +317,31 @@ export class Learner
     this.#outbox.writeInt(zabVersion);
     this.#outbox.writeLongFromDouble(view.current.config.version);
     writeSchemeList(this.#outbox, schemeList(this.#context.state));
+    const { own } = this.#context.claims;
+    this.#takeover.identity = own;
+    writeClaim(this.#outbox, own);
     endPacket(this.#outbox, packet, null);
+  }
+
+  /** Takes the identity of the leader's history. It is stored only beside that history. */
+  #onHistory(packet: ReceivedPacket): void {
+    const claim = readClaim(dataReader(packet, this.#data));
+    if (claim === null) return this.refuse(packet);
+    this.#takeover.identity = claim;
+    if (this.#phase !== 'synced' && this.#phase !== 'serving') return;
+    this.#context.storage.history.update(identityOf(claim));
+    this.observerMaster?.announceHistory();
+  }
+
+  /** Either tree can be the wrong one, so the member continues. It does not vote with its own. */
+  #reportDifference(): void {
+    if (this.#hasReportedDifference || this.#phase !== 'serving') return;
+    this.#hasReportedDifference = true;
+    const text =
+      `the tree of this member differs from that of leader ${this.#leader} since transaction ` +
+      `${formatZxid(this.#context.applier.differingZxid)}. Compare all members with meerkat doctor ` +
+      'before any of them is restarted';
+    this.#context.notice('different tree', this.#leader, text);
   }
 
   /**
@@ -406,7 +436,7 @@ export class Learner
       if (error !== null) {
         return this.disconnect({ code: 'historyNotWritten', cause: error.message });
       }
-      this.#context.attempt(() => this.#context.epochs.enter(this.#epoch));
+      this.#context.attempt(() => this.#context.enterEpoch(this.#epoch, this.#takeover.identity));
       if (this.isOver) return;
       writeBarePacket(this.#outbox, PacketType.ack, makeZxid(this.#epoch, 0));
       this.#phase = 'synced';

@@ -11,7 +11,7 @@ import type { LearnerDeadlines } from '../learner-master/learner-deadlines.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
 import type { LearnerHandlers } from '../learner-master/learner-handlers.ts';
 import { LearnerMaster, type LearnerMasterRole } from '../learner-master/learner-master.ts';
-import { learnerRefusal } from '../learner-master/learner-refusal.ts';
+import { historyRefusal, learnerRefusal } from '../learner-master/learner-refusal.ts';
 import type { MemberContext } from '../state/member-context.ts';
 import {
   beginPacket,
@@ -78,6 +78,11 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener, Observe
   /** Listens on the member's new addresses. A server that was removed has none. */
   onMembersChanged(): void {
     this.#master.listen(this.#context.ensemble.observerMasterPort);
+  }
+
+  /** See `LearnerMaster`. */
+  announceHistory(): void {
+    this.#master.announceHistory();
   }
 
   /** Disconnects all observers. */
@@ -172,7 +177,9 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener, Observe
 
   onHello(link: LearnerHandler): string | null {
     if (link.type !== 'observer') return 'it is no observer, and this server is not the leader';
-    const refusal = learnerRefusal(this.#context, link, this.#master.activeRivalOf(link), false);
+    const refusal =
+      learnerRefusal(this.#context, link, this.#master.activeRivalOf(link), false) ??
+      historyRefusal(this.#context, link, true);
     if (refusal !== null) return refusal;
     this.#master.replaceOlder(link);
     link.sendEpoch(this.#epoch);

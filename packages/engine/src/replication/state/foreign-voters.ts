@@ -1,7 +1,7 @@
 /**
- * Finds voters whose disk holds the history of another ensemble: a restored backup, or a disk of
- * another server. Such a disk can have a later epoch than this ensemble. It would win the next
- * election, and all acknowledged writes would be lost.
+ * Finds voters whose disk holds another history, where no history id shows it: a disk that
+ * ZooKeeper has written, or the voter runs ZooKeeper. Such a disk can have a later epoch than this
+ * ensemble. It would win the next election, and all acknowledged writes would be lost.
  *
  * The proof: a member enters an epoch only after a quorum has accepted it, and a member that has
  * accepted an epoch follows no leader of an earlier one. So if a quorum still follows the leader of
@@ -15,6 +15,7 @@
 import { decodeUtf8, formatZxid, utf8 } from '@meerkat/protocol';
 import type { Disk } from '../../base/ports.ts';
 import type { Candidate } from '../../election/index.ts';
+import { lossCommand } from '../../storage/index.ts';
 
 /** The epoch that this member takes part in, as leader or follower. */
 export interface RunningEpoch {
@@ -134,7 +135,7 @@ export function foreignVoterText({ leader, peerEpoch }: Candidate, epoch: number
   return (
     `the disk of server ${leader} contains the history of another ensemble: it is in epoch ` +
     `${peerEpoch}, but a quorum runs epoch ${epoch}. The disk may have been replaced or restored ` +
-    'from a backup. The server cannot join, and its vote does not count. To let it join, stop it, ' +
-    'move its directory version-2 away, and start it again'
+    'from a backup. The server cannot join, and its vote does not count. To make it give up its ' +
+    `data and join, run ${lossCommand('discard', null)} there`
   );
 }

@@ -1,11 +1,13 @@
-import { assert, asZxid, type Zxid } from '@meerkat/protocol';
+import { assert, asZxid, epochOf, type Zxid } from '@meerkat/protocol';
 import type { EnsembleConfig } from '../../base/ensemble-config.ts';
+import { defaultEnsembleLimits } from '../../base/limits.ts';
 import {
   type Clock,
   type Disk,
   DiskError,
   type PeerNetwork,
   type Ports,
+  type Random,
 } from '../../base/ports.ts';
 import type { ReplicaConfig } from '../../base/replica-config.ts';
 import type { ListenFailure, MemberFailure, RoleEndReason } from '../../base/role-end-reason.ts';
@@ -17,13 +19,20 @@ import { formatQuorumConfig } from '../../quorum/quorum-config.ts';
 import type { QuorumView } from '../../quorum/quorum-view.ts';
 import type { ClientIntake } from '../../requests/client-intake.ts';
 import type { LeaderDuties } from '../../requests/leader-duties.ts';
-import { StorageError } from '../../storage/index.ts';
+import {
+  type HistoryIdentity,
+  type HistoryRecord,
+  identityOf,
+  readCurrentEpoch,
+  StorageError,
+} from '../../storage/index.ts';
 import type { ReplicaState } from '../../transactions/replica-state.ts';
 import type { TransactionApplier } from '../../transactions/transaction-applier.ts';
 import { timeIn } from '../../transactions/transaction-bytes.ts';
 import type { LearnerHandlerLimits } from '../wire/packet-reader.ts';
 import { EpochStore } from './epoch-store.ts';
 import { ForeignVoters, foreignVoterText } from './foreign-voters.ts';
+import { HistoryClaims } from './history-claims.ts';
 import { MemberCounters } from './member-counters.ts';
 import { Membership, type MembershipChange } from './membership.ts';
 import { RecentTransactions } from './recent-transactions.ts';
@@ -41,7 +50,9 @@ export class MemberContext {
   readonly clock: Clock;
   readonly peers: PeerNetwork;
   readonly disk: Disk;
+  readonly random: Random;
   readonly epochs: EpochStore;
+  readonly claims: HistoryClaims = new HistoryClaims(this);
   readonly foreignVoters: ForeignVoters;
   readonly recent: RecentTransactions;
   readonly packetLimits: LearnerHandlerLimits;
@@ -63,6 +74,7 @@ export class MemberContext {
     this.clock = ports.clock;
     this.peers = ports.peers;
     this.disk = ports.disk;
+    this.random = ports.random;
     this.state = state;
     this.intake = parts.intake;
     this.applier = parts.applier;
@@ -99,6 +111,50 @@ export class MemberContext {
     this.durableZxid = asZxid(this.state.lastProcessedZxid);
     // A loaded tree has the configuration of its snapshot, not this member's (ZOOKEEPER-2819).
     this.writeConfigNode();
+  }
+
+  /** The quorum addresses of this member. */
+  get ownAddress(): string {
+    const addresses = this.view.member(this.ensemble.myId)?.addresses ?? [];
+    return addresses.map(({ host, quorumPort }) => `${host}:${quorumPort}`).join('|');
+  }
+
+  /**
+   * Reads the epochs after a recovery.
+   * @throws StorageError when they contradict the history
+   */
+  loadEpochs(): void {
+    const { directories, history } = this.storage;
+    assert(directories !== null, 'the directories are known after recovery');
+    const storedEpoch = readCurrentEpoch(this.disk, directories.snapshots);
+    this.epochs.load(directories.snapshots, asZxid(Math.max(0, this.state.lastProcessedZxid)));
+    const { currentEpoch: epoch } = this.epochs;
+    if (history.record === null || history.record.epoch >= epoch) return;
+    // Another program has run since. It may have cut these logs, and given new disks to the others.
+    const isOutdated = history.record.epoch < storedEpoch;
+    history.update(isOutdated ? { epoch, keepers: [], durableZxids: [] } : { epoch });
+  }
+
+  /**
+   * Enters an epoch whose whole history is durable. The record of the files comes first, so that an
+   * id is at least as safe as the epoch that has it.
+   */
+  enterEpoch(epoch: number, identity: HistoryIdentity, change: Partial<HistoryRecord> = {}): void {
+    this.recordFiles({ ...identityOf(identity), epoch, ...change });
+    this.epochs.enter(epoch);
+  }
+
+  /** Changes the record of the files, and notes how far they reach, so that a loss shows. */
+  recordFiles(change: Partial<HistoryRecord>): void {
+    const { history, openedZxid } = this.storage;
+    const all = [...(history.record?.durableZxids ?? []), openedZxid, this.durableZxid];
+    const sorted = all.filter((zxid) => zxid > 0).sort((a, b) => a - b);
+    const lastOfEpochs = [...new Map(sorted.map((zxid) => [epochOf(asZxid(zxid)), zxid])).values()];
+    // Without syncs, it is normal that a power failure takes the end of the log.
+    const { forceSync } = this.config.txnLog;
+    const { recordedEpochsMax = defaultEnsembleLimits.recordedEpochsMax } = this.ensemble.limits;
+    const durableZxids = forceSync ? lastOfEpochs.slice(-recordedEpochsMax) : [];
+    history.update({ address: this.ownAddress, durableZxids, ...change });
   }
 
   /**

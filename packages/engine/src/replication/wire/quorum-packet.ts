@@ -116,7 +116,7 @@ export function writeBarePacket(writer: JuteWriter, type: PacketType, zxid: numb
  * Starts a packet. The caller writes the data.
  * @returns the value for `endPacket`
  */
-export function beginPacket(writer: JuteWriter, type: PacketType, zxid: number): number {
+export function beginPacket(writer: JuteWriter, type: number, zxid: number): number {
   const at = writer.reserve(headBytes);
   const { view } = writer;
   view.setInt32(at, type);

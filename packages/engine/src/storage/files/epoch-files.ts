@@ -65,6 +65,14 @@ export function loadEpochs(disk: Disk, directory: string, lastZxid: Zxid): Epoch
   return { currentEpoch, acceptedEpoch };
 }
 
+/**
+ * Returns `currentEpoch` as it is on disk; 0 when there is none.
+ * @throws StorageError `epochsDisagree`
+ */
+export function readCurrentEpoch(disk: Disk, directory: string): number {
+  return readEpoch(disk, `${directory}/${currentEpochFile}`) ?? 0;
+}
+
 /** Replaces `currentEpoch`, durably. The complete history of the epoch must be durable before. */
 export function writeCurrentEpoch(disk: Disk, directory: string, epoch: number): void {
   disk.replaceSmallFile(`${directory}/${currentEpochFile}`, utf8(String(epoch)));

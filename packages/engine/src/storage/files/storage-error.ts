@@ -14,6 +14,10 @@
  * | `snapshotDamaged` | no snapshot can be used together with the logs |
  * | `epochsDisagree` | `currentEpoch`, `acceptedEpoch` and the last transaction contradict each
  * other |
+ * | `digestMismatch` | the recovered tree has another digest than its last transaction |
+ * | `logsMissing` | the directory of the logs is new, or the newest logs are gone |
+ * | `historiesMixed` | the two data directories have different history ids |
+ * | `formatUnknown` | a later release has written a file in a format of its own |
  * | `truncateImpossible` | the log cannot be cut after the requested transaction |
  */
 export type StorageErrorKind =
@@ -27,6 +31,10 @@ export type StorageErrorKind =
   | 'logWithoutSnapshot'
   | 'snapshotDamaged'
   | 'epochsDisagree'
+  | 'digestMismatch'
+  | 'logsMissing'
+  | 'historiesMixed'
+  | 'formatUnknown'
   | 'truncateImpossible';
 
 /** The place of a fault. Fields that do not apply are absent. */
@@ -49,13 +57,17 @@ export class StorageError extends Error {
   readonly file: string;
   readonly offset: number | null;
   readonly record: number | null;
+  /** The message without the remedy. */
+  readonly fault: string;
   /** The remedy for the operator, as a sentence. */
   readonly remedy: string;
 
   constructor(kind: StorageErrorKind, place: StorageErrorPlace, what: string, remedy: string) {
     const offset = place.offset === undefined ? '' : `, offset ${place.offset}`;
     const record = place.record === undefined ? '' : `, record ${place.record}`;
-    super(`${what} (${place.file}${offset}${record}). ${remedy}`);
+    const fault = `${what} (${place.file}${offset}${record})`;
+    super(`${fault}. ${remedy}`);
+    this.fault = fault;
     this.kind = kind;
     this.file = place.file;
     this.offset = place.offset ?? null;

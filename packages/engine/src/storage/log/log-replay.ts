@@ -60,6 +60,8 @@ export interface ReplayOptions {
   readonly tearBytesMax: number;
   /** Default: `defaultThresholds`. */
   readonly limits?: Thresholds | undefined;
+  /** Receives the transactions up to `fromZxid` that are read on the way. */
+  readonly skipRecord?: RecordSink | undefined;
 }
 
 /** Carries out the repairs that `replayLogs` has returned. */
@@ -197,7 +199,8 @@ class Replay {
   #takeRecord(file: DataFile, reader: LogFileReader): void {
     const { zxid } = reader;
     if (zxid <= this.lastZxid) {
-      if (zxid <= this.#options.fromZxid) return;
+      const { fromZxid, skipRecord } = this.#options;
+      if (zxid <= fromZxid) return skipRecord?.(reader.bytes, reader.start, reader.end, zxid);
       // After a damaged end, even a known record may be in the place of a missing one.
       if (this.#brokenEnd !== null || !this.#order.has(zxid)) throw this.#gap(file, reader);
       this.repeatedCount++;

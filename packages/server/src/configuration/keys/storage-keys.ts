@@ -57,6 +57,15 @@ export const storageKeys: readonly ConfigurationKey[] = [
     },
   ),
   supported(
+    'setAsideLimitInKb',
+    orDefault(decodedInteger({ ...long, min: 0, unit: 'KB' })),
+    '4194304',
+    "size of the files that are kept after a leader's history has replaced them; the newest always stay. Only in Meerkat",
+    (draft, value) => {
+      draft.server.replica.limits.setAsideBytesMax = value * 1024;
+    },
+  ),
+  supported(
     'forceSync',
     yesUnlessNo,
     'yes',

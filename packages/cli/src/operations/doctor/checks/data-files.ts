@@ -1,9 +1,14 @@
 import { basename } from 'node:path';
 import { counted } from '@meerkat/api/text';
-import { type RecoveryReport, StorageError } from '@meerkat/engine';
+import {
+  type RecoveryReport,
+  type SetAsideFiles,
+  StorageError,
+  setAsideText,
+} from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
 import type { DataFiles, FileEntry } from '../probes/data-files.ts';
-import { critical, type Finding, orOk, warning } from './finding.ts';
+import { critical, type Finding, ok, orOk, warning } from './finding.ts';
 
 /** Checks that the server could start from its files, and that no other user can change them. */
 export function checkDataFiles(files: DataFiles): Finding[] {
@@ -13,24 +18,36 @@ export function checkDataFiles(files: DataFiles): Finding[] {
     const more = others.length > 0 ? `, and ${others.length} more` : '';
     return first === undefined ? [] : warning(`${first.path} ${problem}${more}`, remedy);
   });
-  if (recovery instanceof Error) return [failedRecovery(recovery), ...ofEntries];
+  const setAside = setAsideFindings(files.setAside);
+  if (recovery instanceof Error) return [failedRecovery(recovery), ...ofEntries, ...setAside];
   const replayed = counted(recovery.replay?.recordCount ?? 0, 'transaction');
-  return orOk(
+  const findings = orOk(
     [...recoveryProblems(recovery, files), ...ofEntries],
     `${basename(recovery.files[0] ?? '')} and ${replayed} lead to ${formatZxid(recovery.lastZxid)}`,
   );
+  return [...findings, ...setAside];
+}
+
+/** Each failure of a leader can leave a cut, so only the last one is shown, and is no warning. */
+function setAsideFindings(all: readonly SetAsideFiles[]): Finding[] {
+  const cuts = all.filter(({ kind }) => kind === 'cut');
+  const earlier = cuts.length > 1 ? `. There are ${cuts.length - 1} earlier directories` : '';
+  return all.flatMap((files) => {
+    if (files.kind === 'cut') return files === cuts.at(-1) ? ok(setAsideText(files) + earlier) : [];
+    return warning(setAsideText(files), 'Remove them when you are sure that no write is missing.');
+  });
 }
 
 function failedRecovery(error: Error): Finding {
   if (error instanceof StorageError) {
-    return critical(error.message.replace(`. ${error.remedy}`, ''), error.remedy);
+    return critical(error.fault, error.remedy);
   }
   return warning(error.message, "Run the doctor as the server's user, and check the disk.");
 }
 
 function* recoveryProblems(
   recovery: RecoveryReport,
-  { entries, digestMismatches }: DataFiles,
+  { entries, digestMismatches, doubt }: DataFiles,
 ): Generator<Finding> {
   const isBusy = (file: string) => entries.some((entry) => entry.path === file && entry.isBusy);
   if (recovery.files.length === 0) {
@@ -53,10 +70,11 @@ function* recoveryProblems(
       'The next start removes it.',
     );
   }
-  if (digestMismatches > 0) {
-    yield critical(
-      `the tree differs from the digests of ${counted(digestMismatches, 'transaction')}`,
-      'Take the state from the leader or a backup: docs/doctor.md#a-member-has-another-tree.',
+  if (doubt !== null) yield critical(doubt.fault, doubt.remedy);
+  else if (digestMismatches > 0) {
+    yield warning(
+      `the tree differed from the digests of ${counted(digestMismatches, 'transaction')}, but a server would start with it`,
+      'Compare it with another member or a backup: docs/doctor.md#a-member-has-another-tree.',
     );
   }
 }

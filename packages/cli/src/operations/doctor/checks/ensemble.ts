@@ -60,6 +60,9 @@ function stateOf(member: SurveyedMember, leader: SurveyedMember | undefined): Fi
       'Start it, or open that port. TLS needs --client-configuration.',
     );
   }
+  if (member.waitText) {
+    return critical(`${name} has no leader: ${member.waitText}`, 'See docs/disks.md.');
+  }
   if (zxid === null || state === 'read-only') {
     return warning(`${name} has no leader`, 'Its log has the reason.');
   }

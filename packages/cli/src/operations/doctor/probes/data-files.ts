@@ -1,10 +1,13 @@
 import { statSync } from 'node:fs';
 import {
   listLogs,
+  listSetAside,
   loadEpochs,
   OfflineDatabase,
   type RecoveryReport,
   type ReplicaConfig,
+  type SetAsideFiles,
+  type StorageError,
   versionDirectory,
 } from '@meerkat/engine';
 import { NodeClock, NodeRandom } from '@meerkat/server';
@@ -17,6 +20,9 @@ export interface DataFiles {
   readonly recovery: RecoveryReport | Error;
   /** Replayed transactions whose digest is not that of the tree. */
   readonly digestMismatches: number;
+  /** Why a server would not trust the recovered state; null when it would. */
+  readonly doubt: StorageError | null;
+  readonly setAside: readonly SetAsideFiles[];
   /** Null when there is none to load. */
   readonly tree: TreeFigures | null;
   /** The `version-2` directories and their files. */
@@ -40,7 +46,9 @@ export function probeDataFiles(config: ReplicaConfig, mayRun: boolean): DataFile
   const snapshots = `${config.dataDir}/${versionDirectory}`;
   const logs = `${config.dataLogDir}/${versionDirectory}`;
   const entries: FileEntry[] = [];
+  let setAside: readonly SetAsideFiles[] = [];
   try {
+    setAside = listSetAside(disk, config);
     for (const folder of new Set([snapshots, logs])) {
       for (const entry of entriesOf(folder, disk.list(folder), mayRun)) entries.push(entry);
     }
@@ -48,12 +56,19 @@ export function probeDataFiles(config: ReplicaConfig, mayRun: boolean): DataFile
     if (mayRun && newest !== undefined) disk.freezeEnd(newest);
     const ports = { disk, clock: new NodeClock(), random: new NodeRandom() };
     const database = new OfflineDatabase(ports, config);
-    const { digestMismatches, ...recovery } = database.recover();
+    const { digestMismatches, doubt, ...recovery } = database.recover();
     if (config.ensemble !== null) loadEpochs(disk, snapshots, recovery.lastZxid);
     const tree = recovery.files.length > 0 ? measureTree(database.tree, recovery, disk) : null;
-    return { recovery, digestMismatches, tree, entries };
+    return { recovery, digestMismatches, doubt, setAside, tree, entries };
   } catch (error) {
-    return { recovery: error as Error, digestMismatches: 0, tree: null, entries };
+    return {
+      recovery: error as Error,
+      digestMismatches: 0,
+      doubt: null,
+      setAside,
+      tree: null,
+      entries,
+    };
   }
 }
 

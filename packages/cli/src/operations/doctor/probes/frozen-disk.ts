@@ -29,6 +29,8 @@ export class FrozenDisk extends NodeDisk {
   override makeDirectory(): void {}
   override replaceSmallFile(): void {}
   override remove(): void {}
+  override removeDirectory(): void {}
+  override rename(): void {}
   override truncate(): void {}
   override syncFile(): void {}
 }

@@ -20,6 +20,8 @@ export interface MemberAnswers {
   readonly state: MemberState;
   /** Why it is unreachable, as in `ECONNREFUSED`. */
   readonly failure: string | null;
+  /** Why the files of the voters keep it from serving, in its own words. */
+  readonly waitText: string | null;
   readonly version: string | null;
   readonly zxid: number | null;
   /** Its `myid`. */
@@ -45,6 +47,7 @@ export const notAsked: MemberAnswers = {
   address: null,
   state: 'unknown',
   failure: null,
+  waitText: null,
   version: null,
   zxid: null,
   claimedId: null,
@@ -72,7 +75,8 @@ export async function askMember(
       failure = error.code ?? error.message;
       return '';
     });
-  const { state, version, zxid } = parseSrvr(await ask('srvr'));
+  const summary = await ask('srvr');
+  const { state, version, zxid } = parseSrvr(summary);
   if (state === 'unreachable') return { ...notAsked, address, state, failure };
   const sentMs = Date.now();
   const figures = parseMntr(await ask('mntr'));
@@ -87,6 +91,7 @@ export async function askMember(
     address,
     state,
     failure: null,
+    waitText: /^Waiting: (.*)$/m.exec(summary)?.[1] ?? null,
     version,
     zxid,
     claimedId: id === undefined ? null : Number(id),

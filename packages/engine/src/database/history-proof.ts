@@ -1,0 +1,101 @@
+/**
+ * Finds what a recovery cannot: files that are each intact, but are not the history that the server
+ * has had. Zxids show neither a gap before a new epoch nor a missing end.
+ */
+import { formatZxid } from '@meerkat/protocol';
+import type { Disk } from '../base/ports.ts';
+import type { ReplicaConfig } from '../base/replica-config.ts';
+import {
+  type HistoryRecord,
+  historyIdFile,
+  listLogs,
+  lossCommand,
+  noRecord,
+  type RecoveryReport,
+  readCurrentEpoch,
+  readHistoryRecord,
+  StorageError,
+} from '../storage/index.ts';
+import type { Database } from './database.ts';
+
+/**
+ * Checks a recovered database against the digests in its log and against the files `historyId`.
+ *
+ * @returns why it cannot be trusted; null when it can
+ */
+export function doubtOf(
+  disk: Disk,
+  config: ReplicaConfig,
+  database: Database,
+  report: RecoveryReport,
+): StorageError | null {
+  if (report.files.length === 0) return null;
+  const { snapshots, logs } = report.directories;
+  const record = readHistoryRecord(disk, snapshots);
+  const ofLogs = logs === snapshots ? record : readHistoryRecord(disk, logs);
+  if (areMixed(record, ofLogs)) {
+    return new StorageError(
+      'historiesMixed',
+      { file: `${logs}/${historyIdFile}` },
+      `The logs belong to history ${ofLogs?.id}, but the snapshots to history ${record?.id}`,
+      'Check dataDir and dataLogDir, and which volumes are mounted there.',
+    );
+  }
+  const isMember = config.ensemble !== null;
+  if (record !== null && ofLogs === null && listLogs(disk, logs).length === 0) {
+    return logsMissing(
+      config,
+      logs,
+      'The directory of the logs is new, but that of the snapshots is not',
+    );
+  }
+  const known = record ?? ofLogs ?? noRecord;
+  const missing = known.durableZxids.find((zxid) => !database.hasRecovered(zxid));
+  // ZooKeeper and earlier releases cut logs without a change of the record.
+  if (isMember && missing !== undefined && known.epoch >= readCurrentEpoch(disk, snapshots)) {
+    return logsMissing(
+      config,
+      logs,
+      `The files have had transaction ${formatZxid(missing)}, but it is gone`,
+    );
+  }
+  if (report.snapshot?.zxid === known.fuzzyZxid) return null;
+  const difference = database.findDifference(report.snapshot, isMember);
+  if (difference === null || difference.lastZxid <= known.acceptedZxid) return null;
+  return new StorageError(
+    'digestMismatch',
+    { file: report.files.at(-1) ?? logs },
+    `The tree differs from the digests in the log since ${formatZxid(difference.firstZxid)}: ` +
+      'transactions before it are missing, or the snapshot is wrong',
+    isMember
+      ? 'Meerkat takes the data of its leader instead, if the other voters are a quorum; ZooKeeper ' +
+          'would serve this tree. If no member has a better one, run ' +
+          `${lossCommand('accept', config)}.`
+      : 'Put the missing log back, or restore a backup. To continue with this tree, run ' +
+          `${lossCommand('accept', config)}.`,
+  );
+}
+
+/** Whether an operator can accept a database in spite of this error. */
+export function isAcceptable({ kind }: StorageError): boolean {
+  return kind === 'digestMismatch' || kind === 'logsMissing';
+}
+
+/**
+ * Whether the two data directories belong to different histories. A provisional id may differ after
+ * a crash, and so may the one that a restore replaces.
+ */
+export function areMixed(ofSnapshots: HistoryRecord | null, ofLogs: HistoryRecord | null): boolean {
+  if (ofSnapshots === null || ofLogs === null || ofSnapshots.id === ofLogs.id) return false;
+  return ofSnapshots.isFinal && ofLogs.isFinal;
+}
+
+function logsMissing(config: ReplicaConfig, directory: string, what: string): StorageError {
+  return new StorageError(
+    'logsMissing',
+    { file: directory },
+    what,
+    'Check dataLogDir and its volume, or put the missing logs back. To continue without them, run ' +
+      `${lossCommand('accept', config)}.`,
+  );
+}

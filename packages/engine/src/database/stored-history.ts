@@ -1,0 +1,182 @@
+/**
+ * Decides which history a replica's files are: recovers and proves them, keeps their record
+ * (`historyId`), carries out an operator's decision, and reports the files that are set aside.
+ */
+import { formatZxid } from '@meerkat/protocol';
+import type { Disk, Ports } from '../base/ports.ts';
+import type { ReplicaConfig } from '../base/replica-config.ts';
+import {
+  type DataDirectories,
+  drawHistoryId,
+  findInitializeMarkers,
+  finishAdoption,
+  type HistoryRecord,
+  historyIdFile,
+  isLossDecided,
+  listLogs,
+  listSetAside,
+  listSnapshots,
+  lossMarkerPath,
+  noRecord,
+  type RecoveryReport,
+  readHistoryRecord,
+  recover,
+  recoveryOptionsOf,
+  removeLossMarkers,
+  SetAside,
+  StorageError,
+  setAsideText,
+  trimSetAside,
+  versionDirectory,
+  writeHistoryRecord,
+} from '../storage/index.ts';
+import type { Database } from './database.ts';
+import { areMixed, doubtOf, isAcceptable } from './history-proof.ts';
+
+export class StoredHistory {
+  readonly #disk: Disk;
+  readonly #ports: Ports;
+  readonly #config: ReplicaConfig;
+  readonly #directories: DataDirectories;
+  readonly #notice: (kind: string, text: string) => void;
+  #record: HistoryRecord | null = null;
+  /** Whether both directories have `#record`. */
+  #isWritten = false;
+
+  /** @param notice receives events that an operator has to know of */
+  constructor(ports: Ports, config: ReplicaConfig, notice: (kind: string, text: string) => void) {
+    const { dataDir, dataLogDir } = config;
+    const [snapshots, logs] = [
+      `${dataDir}/${versionDirectory}`,
+      `${dataLogDir}/${versionDirectory}`,
+    ];
+    this.#disk = ports.disk;
+    this.#ports = ports;
+    this.#config = config;
+    this.#directories = { dataDir, dataLogDir, snapshots, logs };
+    this.#notice = notice;
+  }
+
+  /** Null for files that this release has never served from. */
+  get record(): HistoryRecord | null {
+    return this.#record;
+  }
+
+  /** Changes the record, durably. Writes nothing when it stays the same. */
+  update(change: Partial<HistoryRecord>): void {
+    const record = { ...(this.#record ?? noRecord), ...change };
+    if (this.#isWritten && isSame(record, this.#record)) return;
+    writeHistoryRecord(this.#disk, this.#directories, record);
+    this.#record = record;
+    this.#isWritten = true;
+  }
+
+  /**
+   * Recovers a database, and proves it.
+   *
+   * @throws StorageError when it cannot be trusted
+   */
+  recover(database: Database): RecoveryReport {
+    const disk = this.#disk;
+    const config = this.#config;
+    const { dataDir, dataLogDir } = config;
+    const isMember = config.ensemble !== null;
+    // Also needed when the directory of a member is started as a standalone server.
+    this.settingAside(() => finishAdoption(disk, dataDir, dataLogDir));
+    if (isMember && isLossDecided(disk, dataDir, 'discard')) this.#discard();
+    this.#load();
+    const report = recover(disk, recoveryOptionsOf(config), database);
+    const doubt = doubtOf(disk, config, database, report);
+    if (doubt !== null) {
+      if (!isAcceptable(doubt) || !isLossDecided(disk, dataDir, 'accept')) throw doubt;
+      this.update({ acceptedZxid: report.lastZxid, durableZxids: [] });
+      const text = `the tree at ${formatZxid(report.lastZxid)} is accepted by an operator, in spite of this: ${doubt.fault}`;
+      this.#notice('loss accepted', text);
+    }
+    if (!isMember && report.lastZxid >= 0) this.#beginAlone();
+    return report;
+  }
+
+  /** Call it before the files are cut after `zxid`, so that a crash then looks like no loss. */
+  beforeCut(zxid: number): void {
+    if (this.#record === null) return;
+    const { durableZxids, acceptedZxid } = this.#record;
+    this.update({
+      durableZxids: durableZxids.filter((each) => each <= zxid),
+      acceptedZxid: acceptedZxid <= zxid ? acceptedZxid : -1,
+    });
+  }
+
+  /** Runs an action that may set files aside. Reports them, and keeps them within their limits. */
+  settingAside(action: () => void): void {
+    const list = (): ReturnType<typeof listSetAside> => listSetAside(this.#disk, this.#directories);
+    const lastNumber = list().at(-1)?.number ?? 0;
+    action();
+    const added = list().filter(({ number }) => number > lastNumber);
+    if (added.length === 0) return;
+    for (const files of added) this.#notice(`files ${files.kind}`, setAsideText(files));
+    for (const { directories } of trimSetAside(
+      this.#disk,
+      this.#directories,
+      this.#config.limits,
+    )) {
+      const text = `${directories.join(' and ')} is removed: the files that are set aside exceed their limit`;
+      this.#notice('files removed', text);
+    }
+  }
+
+  /** Reads the record. Without any data, only an operator may begin another history. */
+  #load(): void {
+    const disk = this.#disk;
+    const { snapshots, logs } = this.#directories;
+    const ofSnapshots = readHistoryRecord(disk, snapshots);
+    const ofLogs = readHistoryRecord(disk, logs);
+    this.#record = areMixed(ofSnapshots, ofLogs) ? null : (ofSnapshots ?? ofLogs);
+    this.#isWritten = isSame(ofSnapshots, ofLogs);
+    const hasData = listSnapshots(disk, snapshots).length + listLogs(disk, logs).length > 0;
+    const found = ofSnapshots ?? ofLogs;
+    if (hasData || found === null) return;
+    const isIntended = findInitializeMarkers(disk, this.#directories).length > 0;
+    if (this.#config.ensemble !== null && found.epoch > 0 && !isIntended) {
+      throw new StorageError(
+        'databaseMissing',
+        { file: snapshots },
+        'The snapshots and logs of this member are gone',
+        'Check dataDir and its volume.',
+      );
+    }
+    for (const path of this.#existing([historyIdFile])) disk.remove(path);
+    this.#record = null;
+  }
+
+  /** A standalone server is its own quorum. If it gets other members, they are new. */
+  #beginAlone(): void {
+    const id = this.#record?.id ?? drawHistoryId(this.#ports.random);
+    this.update({ id, isFinal: true, joined: [], keepers: [], durableZxids: [] });
+    removeLossMarkers(this.#disk, this.#config.dataDir);
+  }
+
+  /** Sets everything aside that makes this member part of a history. A crash repeats it. */
+  #discard(): void {
+    const disk = this.#disk;
+    const { snapshots, logs, dataDir } = this.#directories;
+    const data = [...listLogs(disk, logs), ...listSnapshots(disk, snapshots)];
+    const others = this.#existing([historyIdFile, 'currentEpoch', 'acceptedEpoch', 'restored']);
+    this.settingAside(() => {
+      const aside = new SetAside(disk, 'replaced', this.#directories);
+      for (const path of [...data.map((file) => file.path), ...others]) aside.move(path);
+    });
+    disk.remove(lossMarkerPath(dataDir, 'discard'));
+  }
+
+  #existing(names: readonly string[]): string[] {
+    const { snapshots, logs } = this.#directories;
+    return [...new Set([snapshots, logs])]
+      .flatMap((directory) => names.map((name) => `${directory}/${name}`))
+      .filter((path) => this.#disk.sizeBytes(path) >= 0);
+  }
+}
+
+function isSame(a: HistoryRecord | null, b: HistoryRecord | null): boolean {
+  return JSON.stringify(a) === JSON.stringify(b);
+}

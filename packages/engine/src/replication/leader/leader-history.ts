@@ -1,0 +1,103 @@
+/**
+ * The identity of a leader's history: chooses the id, records which voters have joined, and makes
+ * the id final when a quorum has stored it.
+ */
+import type { QuorumView } from '../../quorum/quorum-view.ts';
+import { drawHistoryId, type HistoryIdentity } from '../../storage/files/history-id.ts';
+import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
+import type { LearnerMaster } from '../learner-master/learner-master.ts';
+import { historyRefusal } from '../learner-master/learner-refusal.ts';
+import type { MemberContext } from '../state/member-context.ts';
+import { areForeign, type HistoryClaim } from '../wire/history-claim.ts';
+
+export class LeaderHistory {
+  readonly #context: MemberContext;
+  readonly #master: LearnerMaster;
+  /** The configurations by which the voters were last recorded. */
+  #view: QuorumView | null = null;
+
+  constructor(context: MemberContext, master: LearnerMaster) {
+    this.#context = context;
+    this.#master = master;
+  }
+
+  /**
+   * Chooses the identity for a new epoch. An id that a quorum has stored is known to a voter of
+   * every later quorum, so the newest one of them is kept.
+   */
+  choose(): HistoryIdentity {
+    const { claims, view, random } = this.#context;
+    const { own } = claims;
+    const all = [own, ...this.#claimsFrom(LearnerStage.promised)];
+    const withId = all.filter((claim) => claim.id !== null && !areForeign(own, claim));
+    const [best] = withId.sort(
+      (a, b) => Number(b.isFinal) - Number(a.isFinal) || b.epoch - a.epoch,
+    );
+    const voters = (list: 'joined' | 'keepers'): number[] =>
+      sorted(withId.flatMap((claim) => claim[list]).filter((sid) => view.isVoter(sid)));
+    return {
+      id: best?.id ?? drawHistoryId(random),
+      isFinal: best?.isFinal ?? false,
+      formerId: best?.formerId ?? own.formerId,
+      joined: voters('joined'),
+      keepers: voters('keepers'),
+    };
+  }
+
+  /**
+   * Replaces a provisional id by the final one of a learner. A leader lacks that one only if it has
+   * got its history from ZooKeeper.
+   */
+  takeFinalId(link: LearnerHandler): void {
+    const { claim } = link;
+    const { own } = this.#context.claims;
+    if (
+      own.isFinal ||
+      claim?.isFinal !== true ||
+      historyRefusal(this.#context, link, false) !== null
+    )
+      return;
+    this.#change({ id: claim.id, isFinal: true, formerId: claim.formerId });
+  }
+
+  /**
+   * Records the voters that are in sync, before their acknowledgements count. Followers store that
+   * before any later proposal.
+   */
+  recordJoined(): void {
+    const { claims, view, ensemble } = this.#context;
+    this.#view = view;
+    const { own } = claims;
+    const synced = this.#master.learners
+      .all()
+      .filter(({ stage, sid }) => stage >= LearnerStage.synced && view.isVoter(sid));
+    const keepers = [ensemble.myId, ...synced.flatMap(({ claim, sid }) => (claim ? sid : []))];
+    const tracker = view.newTracker();
+    for (const sid of keepers) tracker.addAck(sid);
+    this.#change({
+      isFinal: own.isFinal || tracker.hasAllQuorums(),
+      joined: sorted([...own.joined, ensemble.myId, ...synced.map(({ sid }) => sid)]),
+      keepers: sorted([...own.keepers, ...keepers]),
+    });
+  }
+
+  /** Records the learners that a reconfiguration makes voters. */
+  followView(): void {
+    if (this.#view !== this.#context.view) this.#context.attempt(() => this.recordJoined());
+  }
+
+  #change(change: Partial<HistoryIdentity>): void {
+    const { history } = this.#context.storage;
+    const before = history.record;
+    history.update(change);
+    if (history.record !== before) this.#master.announceHistory();
+  }
+
+  #claimsFrom(stage: LearnerStage): HistoryClaim[] {
+    return this.#master.learners.all().flatMap((link) => (link.stage >= stage && link.claim) || []);
+  }
+}
+
+function sorted(sids: readonly number[]): number[] {
+  return [...new Set(sids)].sort((a, b) => a - b);
+}

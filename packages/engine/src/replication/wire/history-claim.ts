@@ -1,0 +1,64 @@
+/**
+ * The claim of a member about its files, as JSON at the end of its votes and of its FOLLOWERINFO or
+ * OBSERVERINFO. ZooKeeper and earlier releases neither read nor send it.
+ */
+import type { JuteReader, JuteWriter } from '@meerkat/protocol';
+import { type HistoryIdentity, identityIn, parseFields } from '../../storage/files/history-id.ts';
+
+export interface HistoryClaim extends HistoryIdentity {
+  /**
+   * `empty`: a new database. `none`: no database, or one that is not trusted. `unmarked`: data
+   * without the file `historyId`. `marked`: data with it.
+   */
+  readonly files: 'empty' | 'none' | 'unmarked' | 'marked';
+  /** The epoch in which the member has stored its identity. */
+  readonly epoch: number;
+  /** Whether voters that have lost their data may count, because this member's data is enough. */
+  readonly acceptsLoss: boolean;
+}
+
+/** The packet with a leader's claim, for learners that have sent theirs. Not in ZooKeeper. */
+export const claimPacketType = 101;
+
+/** Parses a claim. Returns null when there is none, or it is not valid. */
+export function parseClaim(text: string | undefined): HistoryClaim | null {
+  const fields = text === undefined ? null : parseFields(text);
+  const identity = fields === null ? null : identityIn(fields);
+  if (fields === null || identity === null) return null;
+  const { epoch, acceptsLoss, files: given } = fields;
+  const files = fileKinds.find((kind) => kind === given);
+  if (files === undefined || typeof epoch !== 'number') return null;
+  return { ...identity, files, epoch, acceptsLoss: acceptsLoss === true };
+}
+
+/** Appends a claim to a packet. */
+export function writeClaim(writer: JuteWriter, claim: HistoryClaim): void {
+  writer.writeInt(marker);
+  writer.writeString(JSON.stringify(claim));
+}
+
+/** Reads the rest of a packet. Returns null unless it starts with a claim. */
+export function readClaim(reader: JuteReader): HistoryClaim | null {
+  if (reader.remaining < 8 || reader.readInt() !== marker) return null;
+  const length = reader.readInt();
+  if (length < 0 || length > reader.remaining) return null;
+  reader.position -= 4;
+  return parseClaim(reader.readString());
+}
+
+/** Whether two members must neither elect nor synchronise each other. */
+export function areForeign(a: HistoryIdentity, b: HistoryIdentity): boolean {
+  if (a.id === b.id) return false;
+  const hasLeft = ({ formerId }: HistoryIdentity, { id }: HistoryIdentity): boolean =>
+    id !== null && formerId === id;
+  return (a.isFinal && b.isFinal) || hasLeft(a, b) || hasLeft(b, a);
+}
+
+/** Whether a quorum has restored `later` in the place of `earlier`. */
+export function supersedes(later: HistoryIdentity, earlier: HistoryIdentity): boolean {
+  return later.isFinal && earlier.id !== null && later.formerId === earlier.id;
+}
+
+const fileKinds = ['empty', 'none', 'unmarked', 'marked'] as const;
+/** `hid1` in ASCII. Distinguishes a claim from fields that ZooKeeper may add. */
+const marker = 0x68696431;

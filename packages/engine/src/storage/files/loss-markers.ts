@@ -1,0 +1,41 @@
+/**
+ * The empty files in `dataDir` with which `meerkat accept-loss` tells a server, running or not,
+ * what its operator has decided. The server removes them when it has taken the decision.
+ */
+import type { Disk } from '../../base/ports.ts';
+import type { ReplicaConfig } from '../../base/replica-config.ts';
+
+/**
+ * `accept`: the data of this server is the history, whatever it lacks. `discard`: this member gives
+ * up its data, and takes that of the ensemble.
+ */
+export type LossDecision = 'accept' | 'discard';
+
+/**
+ * Returns the command that writes a file, for a message.
+ *
+ * @param config that of the server to run it for; null for another one
+ */
+export function lossCommand(decision: LossDecision, config: ReplicaConfig | null): string {
+  const path = config?.configPath;
+  const isPlain = path === undefined || /^[\w./:@=+-]+$/.test(path);
+  const argument = isPlain ? (path ?? '<zoo.cfg>') : `'${path.replaceAll("'", "'\\''")}'`;
+  return `\`meerkat accept-loss ${argument}${decision === 'discard' ? ' --discard' : ''}\``;
+}
+
+/** Returns the file of a decision. */
+export function lossMarkerPath(dataDir: string, decision: LossDecision): string {
+  return `${dataDir}/${decision === 'accept' ? 'accept-loss' : 'discard-data'}`;
+}
+
+/** Whether the file of a decision exists. */
+export function isLossDecided(disk: Disk, dataDir: string, decision: LossDecision): boolean {
+  return disk.sizeBytes(lossMarkerPath(dataDir, decision)) >= 0;
+}
+
+/** Removes the files of all decisions. */
+export function removeLossMarkers(disk: Disk, dataDir: string): void {
+  for (const decision of ['accept', 'discard'] as const) {
+    if (isLossDecided(disk, dataDir, decision)) disk.remove(lossMarkerPath(dataDir, decision));
+  }
+}

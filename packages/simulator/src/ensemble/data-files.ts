@@ -1,0 +1,61 @@
+/** Reads and replaces the data files of members. */
+import { type HistoryRecord, readHistoryRecord } from '@meerkat/engine';
+import type { Configurations } from '../checkers/configurations.ts';
+import type { EnsembleMember } from '../members/ensemble-member.ts';
+
+/** The files of a member's data directories, by name. */
+export type DataFiles = ReadonlyMap<string, Uint8Array>;
+
+/** The members of an ensemble, and which of them vote. */
+export interface Voters {
+  readonly members: readonly EnsembleMember[];
+  readonly configurations: Configurations;
+}
+
+/** Returns the durable files in all directories of a member. */
+export function filesOf({ disk, config }: EnsembleMember): DataFiles {
+  const files = new Map<string, Uint8Array>();
+  for (const directory of new Set([config.dataDir, config.dataLogDir])) {
+    for (const [name, bytes] of disk.durableFiles(`${directory}/version-2`)) {
+      files.set(name, bytes.slice());
+    }
+  }
+  return files;
+}
+
+/** Replaces all data files of a member that is down. */
+export function replaceFiles(member: EnsembleMember, files: DataFiles): void {
+  member.wipe();
+  const { snapshotDirectory, logDirectory, disk } = member;
+  for (const [name, bytes] of files) {
+    disk.place(`${name.startsWith('log.') ? logDirectory : snapshotDirectory}/${name}`, bytes);
+    if (name === 'historyId') disk.place(`${logDirectory}/${name}`, bytes);
+  }
+}
+
+/** Returns the durable content of a member's file `historyId`. */
+export function recordOf({ disk, snapshotDirectory }: EnsembleMember): HistoryRecord | null {
+  const readSmallFile = (path: string): Uint8Array | null => disk.durableContent(path) ?? null;
+  return readHistoryRecord({ readSmallFile }, snapshotDirectory);
+}
+
+/** Returns the members besides one that vote, or may vote soon. */
+export function otherVoters(member: EnsembleMember, world: Voters): EnsembleMember[] {
+  const { possible } = world.configurations;
+  const mayVote = ({ id }: EnsembleMember): boolean => possible.some((voters) => voters.has(id));
+  return world.members.filter((each) => each !== member && mayVote(each));
+}
+
+/** Whether all other voters have recorded that a member has had their history. */
+export function isKnownToAll(
+  member: EnsembleMember,
+  world: Voters,
+  list: 'joined' | 'keepers',
+): boolean {
+  const isVoter = world.configurations.possible.some((voters) => voters.has(member.id));
+  return otherVoters(member, world).every((other) => {
+    if (other.isDamaged) return true;
+    const record = recordOf(other);
+    return record?.isFinal === true && (!isVoter || record[list].includes(member.id));
+  });
+}

@@ -1,0 +1,230 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { listLogs, listSetAside, listSnapshots, typeIn } from '@meerkat/engine';
+import { OpCode } from '@meerkat/protocol';
+import { ScriptedCluster, type ScriptedClusterOptions } from '../cluster/scripted-cluster.ts';
+import type { EnsembleMember } from '../members/ensemble-member.ts';
+import { create } from '../model/operations.ts';
+import { ScriptedClient } from '../standalone/scripted-client.ts';
+import { autocreate, decide, hasBytes, served, waitText, write } from '../testing/wrong-disks.ts';
+
+/**
+ * Three members with one log for `/first` and, in the next epoch, one for `later`. All are down.
+ */
+function twoEpochs(later = ['/second'], options: ScriptedClusterOptions = {}): ScriptedCluster {
+  const cluster = new ScriptedCluster({ ...options, config: { ...autocreate, ...options.config } });
+  for (const paths of [['/first'], later]) {
+    cluster.start();
+    if (paths.length > 0) write(cluster, ...paths);
+    cluster.advance(100);
+    for (const member of cluster.members) member.crash('kill');
+  }
+  return cluster;
+}
+
+function removeOldestLog({ disk, logDirectory }: EnsembleMember): void {
+  disk.remove(listLogs(disk, logDirectory)[0]?.path ?? '');
+}
+
+/** Leaves only what ZooKeeper writes, so that nothing but a digest shows a gap. */
+function removeIds({ members }: ScriptedCluster): void {
+  for (const { disk, snapshotDirectory } of members) disk.remove(`${snapshotDirectory}/historyId`);
+}
+
+function start(cluster: ScriptedCluster, ...ids: number[]): void {
+  for (const id of ids) cluster.member(id).start();
+  cluster.advance(30 * cluster.tickTimeMs);
+}
+
+test('a member whose tree contradicts its log does not vote, and takes the state of the leader', () => {
+  const cluster = twoEpochs();
+  const member = cluster.member(3);
+  removeIds(cluster);
+  removeOldestLog(member);
+  start(cluster, 3, 2);
+  assert.deepEqual(served(cluster, '/'), []);
+  assert.match(waitText(cluster, 3), /differs from the digests in the log since 0x200000001/);
+  start(cluster, 1);
+  assert.deepEqual(served(cluster, '/first'), [1, 2, 3]);
+  assert.ok(hasBytes(member, 'version-2.replaced-1', '/second'));
+  assert.match(cluster.notices.join('\n'), /^3: files replaced: .*version-2\.replaced-1/m);
+});
+
+test('a lost log is noticed without a digest after it', () => {
+  for (const cluster of [
+    twoEpochs([]),
+    twoEpochs(['/second'], { config: { digestEnabled: false } }),
+  ]) {
+    removeOldestLog(cluster.member(3));
+    start(cluster, 1, 2, 3);
+    assert.match(
+      cluster.notices.join('\n'),
+      /^3: history not trusted: .*0x100000002, but it is gone/m,
+    );
+    assert.deepEqual(served(cluster, '/first'), [1, 2, 3]);
+  }
+});
+
+test('the newest log is missed after an orderly stop', () => {
+  const cluster = new ScriptedCluster({ config: autocreate }).start();
+  cluster.member(1).crash('kill');
+  write(cluster, '/acknowledged');
+  for (const id of [2, 3]) cluster.member(id).stop(() => {});
+  cluster.advance(5 * cluster.tickTimeMs);
+  removeOldestLog(cluster.member(2));
+  start(cluster, 1, 2);
+  assert.deepEqual(served(cluster, '/'), []);
+});
+
+test('a gap after the snapshot of a leader is noticed', () => {
+  const cluster = new ScriptedCluster({ ensemble: () => ({ snapshotSizeFactor: -1 }) }).start(1, 2);
+  write(cluster, '/before');
+  for (const path of ['/first', '/second']) {
+    for (const member of cluster.members) if (!member.isUp) member.start();
+    write(cluster, path);
+    for (const member of cluster.members) member.crash('kill');
+  }
+  removeIds(cluster);
+  removeOldestLog(cluster.member(3));
+  start(cluster, 1, 2, 3);
+  assert.deepEqual(served(cluster, '/first'), [1, 2, 3]);
+});
+
+test('a snapshot of a wrong tree is found by the last record before it', () => {
+  const cluster = twoEpochs();
+  const member = cluster.member(3);
+  removeIds(cluster);
+  removeOldestLog(member);
+  const { config } = member;
+  // It runs alone on an accepted tree, and writes a snapshot, as ZooKeeper does without asking.
+  member.config = { ...config, ensemble: null };
+  decide(cluster, 3, 'accept');
+  start(cluster, 3);
+  member.crash('kill');
+  member.config = config;
+  member.disk.remove(`${member.snapshotDirectory}/historyId`);
+  const { disk, logDirectory, snapshotDirectory } = member;
+  assert.equal(listSnapshots(disk, snapshotDirectory).at(-1)?.zxid, 0x2_0000_0002);
+  for (const { path } of listLogs(disk, logDirectory).slice(1)) disk.remove(path);
+  start(cluster, 1, 2, 3);
+  assert.match(cluster.notices.join('\n'), /^3: history not trusted: The tree differs/m);
+  assert.deepEqual(served(cluster, '/first'), [1, 2, 3]);
+});
+
+test('alone, such a server does not start, until an operator accepts its tree', () => {
+  const cluster = twoEpochs();
+  const member = cluster.member(1);
+  removeOldestLog(member);
+  member.config = { ...member.config, ensemble: null };
+  assert.equal(member.start(), false);
+  cluster.advance(1);
+  assert.match(cluster.notices.at(-1) ?? '', /cannot start: The tree differs.*meerkat accept-loss/);
+  member.crash('kill');
+  decide(cluster, 1, 'accept');
+  for (let life = 0; life < 2; life++) {
+    assert.equal(member.start(), true);
+    member.crash('kill');
+  }
+  assert.ok(!member.disk.list(member.config.dataDir).includes('accept-loss'));
+});
+
+test('when no member can prove its tree, an accepted one becomes that of all', () => {
+  const cluster = twoEpochs();
+  removeIds(cluster);
+  for (const member of cluster.members) removeOldestLog(member);
+  start(cluster, 1, 2, 3);
+  assert.match(waitText(cluster, 2), /accept-loss.* here, unless another voter/);
+  decide(cluster, 2, 'accept');
+  assert.deepEqual([cluster.leader.id, served(cluster, '/second')], [2, [1, 2, 3]]);
+  for (const member of cluster.members) member.crash('kill');
+  start(cluster, 1, 2);
+  assert.deepEqual(served(cluster, '/second'), [1, 2]);
+});
+
+/** Makes a running member apply its next create with another time, as a fault of memory would. */
+function spoilTree({ replica }: EnsembleMember): void {
+  const { applier } = replica ?? assert.fail();
+  const apply = applier.apply.bind(applier);
+  applier.apply = (bytes, start, end, reply, known) => {
+    if (typeIn(bytes, start) === OpCode.createSession)
+      return apply(bytes, start, end, reply, known);
+    applier.apply = apply;
+    const copy = bytes.slice(start, end);
+    copy.set([(copy[27] ?? 0) ^ 1], 27);
+    return apply(copy, 0, copy.length, reply);
+  };
+}
+
+test('a leader whose tree contradicts its own log steps down', () => {
+  const cluster = new ScriptedCluster().start();
+  const { leader } = cluster;
+  spoilTree(leader);
+  ScriptedClient.open(cluster.server(leader)).send(...create('/a'));
+  cluster.advance(100);
+  assert.match(cluster.notices.join('\n'), new RegExp(`^${leader.id}: looking treeDifferent`, 'm'));
+  write(cluster, '/next');
+  assert.deepEqual(served(cluster, '/next'), [1, 2, 3]);
+  assert.ok(cluster.members.every(({ replica }) => replica?.applier.isContradicted === false));
+});
+
+test('a follower logs its first different digest, and votes with its files instead of that tree', () => {
+  const cluster = new ScriptedCluster().start();
+  const follower = cluster.first('following');
+  spoilTree(follower);
+  write(cluster, '/a', '/b');
+  const logged = cluster.notices.filter((line) => line.includes('different tree'));
+  assert.equal(logged.length, 1);
+  assert.match(logged[0] ?? '', /since transaction 0x100000002/);
+  cluster.leader.crash('kill');
+  cluster.advance(10 * cluster.tickTimeMs);
+  write(cluster, '/c');
+  assert.equal(follower.replica?.applier.isContradicted, false);
+});
+
+test('a member without a database does not lead, even if the others still follow it', () => {
+  for (let afterMs = 0; afterMs < 12; afterMs++) {
+    const cluster = new ScriptedCluster();
+    for (const member of cluster.members) member.start();
+    const member = cluster.member(3);
+    cluster.until(() => cluster.member(1).replica?.member?.phase === 'discovery');
+    member.crash('kill');
+    member.disk.place(`${member.logDirectory}/log.1`, Buffer.from('not a log, but long enough'));
+    cluster.advance(afterMs);
+    member.start();
+    cluster.until(() => {
+      assert.ok(member.replica?.member?.leaderId !== 3, `after ${afterMs} ms`);
+      return cluster.members.every(({ isServing }) => isServing);
+    });
+  }
+});
+
+test('a cut to a transaction that only the snapshot of an epoch has needs no other snapshot', () => {
+  const cluster = new ScriptedCluster({ voters: 5 }).start(1, 2, 3, 4);
+  write(cluster, '/kept');
+  cluster.leader.crash('kill');
+  cluster.until(() => cluster.members.filter(({ role }) => role === 'looking').length === 5);
+  cluster.until(() => cluster.members.filter(({ isServing }) => isServing).length === 3);
+  // Member 5 gets a snapshot at the start of the epoch, and is the only one to log a proposal.
+  const late = cluster.member(5);
+  cluster.start(5);
+  const { leader } = cluster;
+  for (const other of cluster.members) {
+    if (other !== late && other !== leader)
+      cluster.fabric.setBlocked(leader.host, other.host, true);
+  }
+  assert.throws(() => write(cluster, '/unacknowledged'));
+  for (const member of [leader, late]) member.crash('kill');
+  cluster.fabric.heal();
+  cluster.member(4).start();
+  cluster.until(
+    () => cluster.members.filter(({ isServing, epoch }) => isServing && epoch === 3).length === 3,
+  );
+  cluster.start(5);
+  assert.match(cluster.notices.join('\n'), /follower 5 at 0x200000001 gets a TRUNC/);
+  assert.ok(!cluster.notices.some((line) => line.includes('not trusted')));
+  assert.ok(served(cluster, '/kept').includes(5));
+  assert.deepEqual(
+    listSetAside(late.disk, late.config).map(({ kind }) => kind),
+    ['cut'],
+  );
+});

@@ -1,0 +1,54 @@
+/** Steps and questions of the scripts about wrong disks. */
+import {
+  defaultReplicaConfig,
+  type LossDecision,
+  lossMarkerPath,
+  type ReplicaConfig,
+} from '@meerkat/engine';
+import { assert, ErrorCode } from '@meerkat/protocol';
+import type { ScriptedCluster } from '../cluster/scripted-cluster.ts';
+import type { EnsembleMember } from '../members/ensemble-member.ts';
+import { create, exists } from '../model/operations.ts';
+import { ScriptedClient } from '../standalone/scripted-client.ts';
+
+/** ZooKeeper's default: an empty disk is a new database. */
+export const autocreate: Partial<ReplicaConfig> = { snapshot: defaultReplicaConfig.snapshot };
+
+/** Waits until all running members serve, and creates znodes. */
+export function write(cluster: ScriptedCluster, ...paths: readonly string[]): void {
+  cluster.advance(100);
+  cluster.until(() => cluster.members.every(({ isUp, isServing }) => !isUp || isServing));
+  const client = ScriptedClient.open(cluster.server(cluster.leader));
+  for (const path of paths) {
+    assert(client.call(...create(path)).err === ErrorCode.ok, 'a write of a script succeeds');
+  }
+}
+
+/** Returns the members that serve a tree with this znode. */
+export function served(cluster: ScriptedCluster, path: string): number[] {
+  const has = (member: EnsembleMember): boolean =>
+    ScriptedClient.open(cluster.server(member)).call(...exists(path)).err === ErrorCode.ok;
+  return cluster.members.filter((member) => member.isServing && has(member)).map(({ id }) => id);
+}
+
+/** Does what `meerkat accept-loss` does, and waits for its effect. */
+export function decide(cluster: ScriptedCluster, id: number, decision: LossDecision): void {
+  const { disk, config } = cluster.member(id);
+  disk.place(lossMarkerPath(config.dataDir, decision), new Uint8Array(0));
+  cluster.advance(5 * cluster.tickTimeMs);
+}
+
+/** Returns what a member says that it waits for. */
+export function waitText(cluster: ScriptedCluster, id: number): string {
+  return cluster.member(id).replica?.member?.waitText ?? '';
+}
+
+/** Whether a file in a directory of `dataDir` contains a text. */
+export function hasBytes(
+  { disk, config }: EnsembleMember,
+  directory: string,
+  text: string,
+): boolean {
+  const files = [...disk.durableFiles(`${config.dataDir}/${directory}`)];
+  return files.some(([, bytes]) => Buffer.from(bytes).includes(text));
+}

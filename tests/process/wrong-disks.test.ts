@@ -1,0 +1,150 @@
+import assert from 'node:assert/strict';
+import { cpSync, readdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { connect } from '@meerkat/client';
+import { runProgram } from '../harness/child-processes.ts';
+import { Ensemble } from '../harness/ensemble.ts';
+import { meerkatPath } from '../harness/paths.ts';
+import { freePort } from '../harness/ports.ts';
+import { ServerProcess } from '../harness/server-process.ts';
+import { logFiles } from '../support/log-files.ts';
+
+/* The rules are tested in the simulator. These tests follow an operator through the messages. */
+
+async function threeMembers(t: TestContext) {
+  const adminPorts = [await freePort(), await freePort(), await freePort()];
+  const ensemble = await Ensemble.of(t, {
+    voters: ['meerkat', 'meerkat', 'meerkat'],
+    config: { preAllocSize: 64 },
+    memberOptions: (id) => ({
+      config: { 'admin.enableServer': 'true', 'admin.serverPort': adminPorts[id - 1] },
+    }),
+  });
+  await ensemble.start();
+  const [one, two, three] = [ensemble.member(1), ensemble.member(2), ensemble.member(3)];
+  return { ensemble, one, two, three, adminPorts };
+}
+
+async function create(server: ServerProcess, path: string): Promise<void> {
+  await server.untilServing();
+  const zk = await connect(server.connectString);
+  await zk.create(path, 'data');
+  await zk.close();
+}
+
+async function childrenOn(server: ServerProcess): Promise<string[]> {
+  await server.untilServing();
+  const zk = await connect(server.connectString);
+  await zk.sync('/');
+  const names = await zk.getChildren('/');
+  await zk.close();
+  return names.filter((name) => name !== 'zookeeper').sort();
+}
+
+/** Waits for a line of the log, and returns the arguments of the command in it. */
+function untilAdvice(server: ServerProcess, pattern: RegExp): Promise<string[]> {
+  return server.until(`it logs ${pattern}`, async () => {
+    const line = server.log.split('\n').findLast((each) => pattern.test(each));
+    return /`meerkat (accept-loss [^`]+)`/.exec(line ?? '')?.[1]?.split(' ');
+  });
+}
+
+function runMeerkat(args: readonly string[]) {
+  return runProgram(process.execPath, [meerkatPath, ...args]);
+}
+
+function version2({ dataDirectory }: ServerProcess): string {
+  return join(dataDirectory, 'version-2');
+}
+
+test('an empty volume does not vote; the wait is explained, and one command ends it', async (t) => {
+  const { ensemble, one, two, three, adminPorts } = await threeMembers(t);
+  await create(one, '/before');
+  await ensemble.untilEqual();
+  await one.kill();
+  await ensemble.leader();
+  await create(await ensemble.leader(), '/acknowledged');
+  await ensemble.kill();
+  two.wipe();
+  for (const member of [one, two]) member.start();
+  const command = await untilAdvice(one, /server 2 has lost the data.*waits for server 3/);
+  const { reason } = await one.until('its probe knows', async () => {
+    const response = await fetch(`http://127.0.0.1:${adminPorts[0]}/health/ready`);
+    const body = (await response.json()) as { reason: string };
+    return response.status === 503 && body.reason.includes('Waiting') && body;
+  });
+  assert.ok(reason.includes(`meerkat accept-loss ${one.configPath}`), reason);
+  const doctor = await runMeerkat(['doctor', one.configPath]);
+  assert.match(doctor.stdout, /^critical +ensemble +server\.1 has no leader: .*accept-loss/m);
+  const refused = await runMeerkat(['accept-loss', two.configPath]);
+  assert.deepEqual([refused.code, /has no data/.test(refused.stderr)], [1, true]);
+  assert.equal(await one.mode(), 'none');
+
+  assert.equal((await runMeerkat(command)).code, 0);
+  await create(two, '/later');
+  three.start();
+  assert.deepEqual(await childrenOn(three), ['before', 'later']);
+  const [cut = ''] = logFiles(join(three.dataDirectory, 'version-2.cut-1'));
+  assert.match((await runMeerkat(['log', cut])).stdout, /\/acknowledged/);
+  assert.match(
+    (await runMeerkat(['doctor', three.configPath])).stdout,
+    /kept in .*version-2\.cut-1/,
+  );
+});
+
+test('an empty majority leaves the last copy alone, and a foreign disk wins no start of all', async (t) => {
+  const { ensemble, one, two, three } = await threeMembers(t);
+  await create(three, '/old');
+  await ensemble.untilEqual();
+  // A later epoch than the new history will have.
+  await ensemble.kill();
+  await ensemble.start();
+  await ensemble.kill();
+  for (const member of [one, two]) member.wipe();
+  for (const member of [one, two]) member.start();
+  await create(one, '/new');
+  await ensemble.kill();
+  three.start();
+  await three.untilUp();
+  for (const member of [one, two]) member.start();
+  assert.deepEqual(await childrenOn(two), ['new']);
+  const command = await untilAdvice(three, /To give up its data and join/);
+  assert.equal(await three.mode(), 'none');
+
+  assert.equal((await runMeerkat(command)).code, 0);
+  assert.deepEqual(await childrenOn(three), ['new']);
+  const [log = ''] = logFiles(join(three.dataDirectory, 'version-2.replaced-1'));
+  assert.match((await runMeerkat(['log', log])).stdout, /\/old/);
+  assert.match((await runMeerkat(['doctor', three.configPath])).stdout, /^warning.*replaced-1/m);
+});
+
+test('the doctor finds a hidden gap; a member heals it, and alone a server needs consent', async (t) => {
+  const { ensemble, three } = await threeMembers(t);
+  for (const path of ['/first', '/second']) {
+    await ensemble.start();
+    await create(three, path);
+    await ensemble.untilEqual();
+    await ensemble.kill();
+  }
+  for (const member of ensemble.members) rmSync(join(version2(member), 'historyId'));
+  rmSync(logFiles(version2(three))[0] ?? '');
+  const doctor = await runMeerkat(['doctor', three.configPath]);
+  assert.match(doctor.stdout, /^critical +data files +The tree differs from the digests/m);
+
+  const alone = new ServerProcess(await freePort(), {});
+  t.after(() => alone.kill());
+  cpSync(version2(three), version2(alone), { recursive: true });
+  alone.start();
+  await alone.ended();
+  assert.equal(alone.ending, 3);
+  assert.equal((await runMeerkat(await untilAdvice(alone, /The tree differs/))).code, 0);
+  alone.start();
+  assert.deepEqual(await childrenOn(alone), ['second']);
+  assert.ok(!readdirSync(alone.dataDirectory).includes('accept-loss'));
+
+  await ensemble.start();
+  for (const member of ensemble.members) {
+    assert.deepEqual(await childrenOn(member), ['first', 'second']);
+  }
+});
