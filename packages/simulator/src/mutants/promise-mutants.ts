@@ -23,8 +23,8 @@ export const promiseMutants: readonly Mutant[] = [
     fault: 'the logs of a replaced history are looked for in the snapshot directory',
     package: 'engine',
     file: 'storage/adopt-snapshot.js',
-    find: 'for (const log of listLogs(disk, logs).reverse())',
-    replace: 'for (const log of listLogs(disk, snapshots).reverse())',
+    find: '[...files, ...logs].reverse()',
+    replace: '[...files, ...listLogs(disk, snapshots)].reverse()',
   },
   {
     name: 'replay-from-inside-the-walk',
