@@ -104,12 +104,20 @@ function checkEpoch(member: EnsembleMember, file: string, epoch: number, deed: s
   });
 }
 
-/** Checks that the configurations and foreign voters that a member acts on are in its files. */
+/** Checks that a member has stored its history id, foreign voters and configurations. */
 function checkRemembered(member: EnsembleMember): void {
   const context = member.replica?.member?.context;
   if (context === undefined) return;
   const { membership, foreignVoters } = context;
   const rule = 'what a member has to remember is durable';
+  const historyId = member.replica?.member?.historyId ?? '';
+  // A member with a damaged file may have read the copy beside its logs.
+  const isStored = member.hasDamagedFiles || durableText(member, 'historyId').includes(historyId);
+  demand(
+    isStored || member.isDamaged,
+    rule,
+    () => `${member.id} has not stored its id ${historyId}`,
+  );
   for (const id of membership.lastSeen.members.keys()) {
     if (!foreignVoters.isForeignLearner(id, Number.POSITIVE_INFINITY)) continue;
     const isListed = durableText(member, 'foreignVoters').includes(`server ${id} `);
