@@ -248,7 +248,7 @@ export class ReplicaStorage {
    */
   get #canSnapshot(): boolean {
     const isLogging = this.#log !== null && this.#closing === null && !this.#areFilesBehind;
-    return isLogging && !this.#database.isFuzzy;
+    return isLogging && !this.#database.isFuzzy && this.#state.lastProcessedZxid >= 0;
   }
 
   /** Calls `done` when the log is durable; at once when it is closed. */

@@ -171,10 +171,10 @@ export class Elector {
     this.#election.sendOutcome();
   }
 
-  /** Leaves the running election, until the next `lookForLeader`. */
-  pause(): void {
+  /** Withdraws all votes, because the history changes. `lookForLeader` takes part again. */
+  withdraw(): void {
     this.#postponed = null;
-    this.#election.close();
+    this.#election.withdraw();
   }
 
   /** Closes the election port and all links. */

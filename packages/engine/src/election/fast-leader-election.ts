@@ -134,6 +134,13 @@ export class FastLeaderElection implements TimerListener {
     this.#stopTimer();
   }
 
+  /** Like `close`, and nothing that this member has said so far is sent again. */
+  withdraw(): void {
+    this.close();
+    this.#currentVote = null;
+    this.#outputs.clearMessages();
+  }
+
   /**
    * Sets the configurations that count. A running election starts again, because this member may
    * have another role.

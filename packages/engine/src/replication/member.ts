@@ -349,14 +349,13 @@ export class Member implements RoleEvents, TimerListener {
 
   /** Starts a running election again. Otherwise the next one takes the decision. */
   #onLossDecided(): void {
-    if (this.#leader !== null || this.#learner !== null || !this.#isElecting) return;
-    this.#elector.pause();
-    this.#lookForLeader(this.#reason);
+    if (this.#isElecting) this.#lookForLeader(this.#reason);
   }
 
   /** Loads the files again, as an operator has decided, then looks for a leader. */
   #reloadThenLook(): void {
     this.#isElecting = false;
+    this.#elector.withdraw();
     this.#readOnlyMode.stop();
     this.#foreignDisk.onJoined();
     settleHistory(this.context, true, {

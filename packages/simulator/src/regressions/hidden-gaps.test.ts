@@ -228,3 +228,10 @@ test('a cut to a transaction that only the snapshot of an epoch has needs no oth
     ['cut'],
   );
 });
+
+test('a member without a database writes no snapshot', () => {
+  const member = new ScriptedCluster().member(1);
+  member.wipe();
+  member.start();
+  assert.deepEqual([member.lastProcessedZxid, member.replica?.beginSnapshot()], [-1, false]);
+});
