@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
+import { closeSync, existsSync, openSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { runProgram, track } from '../../harness/child-processes.ts';
-import { meerkatPath } from '../../harness/paths.ts';
+import { meerkatPath, temporaryDirectory } from '../../harness/paths.ts';
 import { until } from '../../harness/until.ts';
 import { meerkat, refusal } from '../../support/archive/restore-commands.ts';
 import { connectedServer, createZnodes } from '../../support/archive/stored-backup.ts';
@@ -53,6 +53,26 @@ test('a command that fails says why in one line', async (t) => {
         return (JSON.parse(status) as { storedZxid?: number }).storedZxid === zxid;
       });
     }
+  });
+
+  await t.test('a restore on a full disk asks for space and a second run', { skip }, async () => {
+    const folder = temporaryDirectory('machine');
+    const other = join(folder, 'zoo.cfg');
+    writeFileSync(other, `dataDir=${folder}\nclientPort=2181\n`);
+    symlinkSync('/dev/full', join(folder, 'unfinished-restore'));
+    const restore = [
+      'restore',
+      other,
+      '--source',
+      store,
+      '--at',
+      'latest',
+      '--clone',
+      '--ignore-running',
+      '--apply',
+    ];
+    assert.match(await refusal(...restore), /disk is full .*ENOSPC.*run the same command again/);
+    assert.match(await meerkat(...restore), /restored to/);
   });
 
   await t.test('a folder that cannot be written is named, with a remedy', async () => {

@@ -159,12 +159,17 @@ test('a store refuses another server, and notices the loss of its last segment',
     assert.match(await meerkat('drill', '--source', store), /ends at 0x4/);
   });
 
-  await t.test('the result of backup get has no history id, and starts', async () => {
-    const directory = temporaryDirectory('fetched');
-    await meerkat('backup', 'get', join(directory, 'data'), '--store', store);
-    assert.ok(!existsSync(join(directory, 'data/version-2/historyId')));
-    const copy = await ServerProcess.start({ target: server.target, directory });
-    t.after(() => copy.kill());
-    assert.ok(await visit(copy, (other) => other.exists('/production')));
-  });
+  await t.test(
+    'the result of backup get starts without an id, and can begin a new line',
+    async () => {
+      const directory = temporaryDirectory('fetched');
+      await meerkat('backup', 'get', join(directory, 'data'), '--store', store);
+      assert.ok(!existsSync(join(directory, 'data/version-2/historyId')));
+      const copy = await ServerProcess.start({ target: server.target, directory });
+      t.after(() => copy.kill());
+      assert.ok(await visit(copy, (other) => other.exists('/production')));
+      await meerkat('backup', 'join', copy.configPath, '--store', store, '--new-line');
+      assert.match(await meerkat('backup', 'now', copy.configPath), /000002: fork.*\n +restorable/);
+    },
+  );
 });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { connect } from '@meerkat/client';
@@ -138,7 +138,14 @@ test('a copied data directory cannot write to the store, and a fork needs a new 
     /already has a backup/,
   );
 
-  await backup(['join', copy.configuration]);
+  assert.match(await refusedBackup(['join', copy.configuration]), /has forked.*join --new-line/);
+  // A copy that is put in the place of its original has a valid identity.
+  const copied = join(copy.server.dataDirectory, 'backup.id');
+  const path = realpathSync(copy.server.dataDirectory);
+  writeFileSync(
+    copied,
+    JSON.stringify({ ...(JSON.parse(readFileSync(copied, 'utf8')) as object), path }),
+  );
   assert.match(await refusedBackup(['run', copy.configuration]), /has forked.*--new-line/);
   await backup(['init', copy.configuration, '--new-line']);
   assert.match(

@@ -28,7 +28,8 @@ export async function lostEndOf(line: Line): Promise<string | null> {
 export function lostEndError(line: Line, reason: string): ArchiveError {
   return new ArchiveError(
     `The end of ${line.address} cannot be restored: ${reason}. Replace the objects with copies. ` +
-      'If the ensemble runs, begin a new backup with `meerkat backup init --new-line`. ' +
+      'If the ensemble runs and `meerkat backup now` does not repair it, begin a new backup with ' +
+      '`meerkat backup init --new-line`. ' +
       'For an earlier state, pass the address of a line from `meerkat backup list` instead of the store.',
   );
 }

@@ -59,6 +59,7 @@ function join(): Command {
   return withMemberOptions(new Command('join'))
     .description('Allow this member to write to the store of its ensemble')
     .argument('<member>', memberHelp)
+    .option('--new-line', 'make the history of this member the latest one in the store')
     .action((place: string, options: JoinOptions) =>
       runOperation(options, async () =>
         (await import('./init-backup.ts')).joinBackup(place, options),

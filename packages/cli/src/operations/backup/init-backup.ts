@@ -31,13 +31,13 @@ import {
 export interface JoinOptions extends Partial<ListOptions> {
   readonly server?: string;
   readonly clientConfiguration?: string;
+  readonly newLine?: boolean;
 }
 
 /** The options of `backup init`. */
 export interface InitOptions extends JoinOptions {
   readonly packing?: 'gzip' | 'none';
   readonly onlyFrom?: number;
-  readonly newLine?: boolean;
 }
 
 /** The options of `backup now`. */
@@ -76,14 +76,19 @@ export async function joinBackup(place: string, options: JoinOptions): Promise<v
   const { store, keyFile } = settings;
   const repository = await openRepository(store, keyFile);
   const { id } = repository.settings;
-  const line = await repository.currentLine();
-  if (line !== null) {
+  const line = await (options.newLine
+    ? beginLine(repository, member, 'fork')
+    : repository.currentLine());
+  if (line !== null && !options.newLine) {
     const stored = { repository, line, stage: temporaryFile };
     await requireJoinable(member.archived(settings), member.history(), stored);
   }
   writeIdentity(member.dataDir, { ...settings, storeId: id });
-  if (options.json) printJson({ store, id });
-  else printLine(`joined ${store}. Next: ${commandName} backup run ${place}`);
+  if (options.json) printJson({ store, id, line: line?.number ?? null });
+  else
+    printLine(
+      `joined ${store}${options.newLine ? ` with line ${line?.number}` : ''}. Next: ${commandName} backup run ${place}`,
+    );
 }
 
 /** Takes one backup, and prints the line. */

@@ -18,6 +18,8 @@ import {
 } from '@meerkat/archive';
 import type { ReplicaConfig } from '@meerkat/engine';
 import { asZxid, CreateFlag, makeZxid, OpCode, openAclUnsafe } from '@meerkat/protocol';
+import { archivedMember } from '../backup/archived-member.ts';
+import { stageInMemory, stoppedMember } from '../backup/restore-operator.ts';
 import { ScriptedCluster } from '../cluster/scripted-cluster.ts';
 import {
   create,
@@ -30,8 +32,6 @@ import {
 } from '../model/operations.ts';
 import { ScriptedClient } from '../standalone/scripted-client.ts';
 import { scriptedBackup } from '../testing/scripted-backup.ts';
-import { archivedMember } from './archived-member.ts';
-import { stageInMemory, stoppedMember } from './restore-operator.ts';
 
 const firstZxid = makeZxid(2, 1);
 
