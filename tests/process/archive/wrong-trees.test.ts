@@ -133,7 +133,7 @@ test('a store refuses another server, and notices the loss of its last segment',
     for (let round = 0; round < 10; round++) await createZnodes(staging.zk, 10);
     rmSync(join(staging.server.dataDirectory, 'version-2/log.1'));
     const message = await refusal('backup', 'join', staging.configuration, '--store', store);
-    assert.match(message, /another history than .*000001/);
+    assert.match(message, /another history than .*000001: its id is [0-9a-f]{32}, not/);
     assert.ok(!existsSync(join(staging.server.dataDirectory, 'backup.id')));
   });
 
@@ -157,6 +157,14 @@ test('a store refuses another server, and notices the loss of its last segment',
     await reported;
     await second.untilStored(await createZnodes(zk, 1));
     assert.match(await meerkat('drill', '--source', store), /ends at 0x4/);
+  });
+
+  await t.test('a clone knows the id of its original, and cannot join its store', async () => {
+    const folder = temporaryDirectory('clone');
+    const file = join(folder, 'zoo.cfg');
+    writeFileSync(file, `dataDir=${folder}\nclientPort=${await freePort()}\n`);
+    await meerkat('restore', file, '--source', store, '--at', 'latest', '--clone', '--apply');
+    assert.match(await refusal('backup', 'join', file, '--store', store), /has left the history/);
   });
 
   await t.test(

@@ -1,4 +1,5 @@
 import { type ArchivedMember, ArchiveError, memoryFile } from '@meerkat/archive';
+import { readHistoryId } from '@meerkat/engine';
 import { asZxid } from '@meerkat/protocol';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 
@@ -6,7 +7,7 @@ import type { EnsembleMember } from '../members/ensemble-member.ts';
  * Returns a simulated member as another process sees it. Its reads do not count as the member's
  * disk operations, at which faults are injected.
  *
- * @param hasMntr whether it reports `unbrokenFrom`, which Java does not
+ * @param hasMntr whether it reports `unbrokenFrom` and a history id, which Java does not
  * @param files replaces the content of its files
  */
 export function archivedMember(
@@ -15,6 +16,10 @@ export function archivedMember(
   files?: { contentOf(path: string): Uint8Array },
 ): ArchivedMember {
   const file = (path: string) => memoryFile((files ?? member.disk).contentOf(path));
+  const smallFiles = {
+    readSmallFile: (path: string) =>
+      member.disk.sizeBytes(path) < 0 ? null : member.disk.contentOf(path),
+  };
   return {
     id: String(member.id),
     folders: { snapshots: member.snapshotDirectory, logs: member.logDirectory, history: 'history' },
@@ -30,6 +35,7 @@ export function archivedMember(
         isLeader: member.role === 'leading',
         zxid: asZxid(member.lastProcessedZxid),
         unbrokenFrom: hasMntr ? (member.replica?.member?.unbrokenFrom ?? null) : null,
+        ...(hasMntr && { history: readHistoryId(smallFiles, member.snapshotDirectory) }),
       };
     },
   };

@@ -1,15 +1,30 @@
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
-import { Archiver, CheckedStore, ForkError, Line, Spool } from '@meerkat/archive';
+import {
+  type ArchivedMember,
+  Archiver,
+  CheckedStore,
+  ForkError,
+  Line,
+  Spool,
+} from '@meerkat/archive';
 import { asZxid, epochOf } from '@meerkat/protocol';
 import { ScriptedCluster } from '../cluster/scripted-cluster.ts';
 import { filesOf } from '../ensemble/data-files.ts';
+import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { create, type Operation, remove } from '../model/operations.ts';
 import { ScriptedClient } from '../standalone/scripted-client.ts';
 import { scriptedBackup } from '../testing/scripted-backup.ts';
 import { SeededRandom } from '../world/seeded-random.ts';
 import { archivedMember } from './archived-member.ts';
 import { MemoryStore, simulatedCodec } from './memory-store.ts';
+
+/** Returns a member of an earlier release. With a history id, none of these proofs is needed. */
+function withoutId(member: EnsembleMember): ArchivedMember {
+  const files = archivedMember(member, true);
+  const history = { id: null, formerId: null };
+  return { ...files, ask: async () => ({ ...(await files.ask()), history }) };
+}
 
 /** Three members, and a backup of some operations in epoch 1: in its logs, or its full backup. */
 async function setUp(operations: readonly Operation[], storedIn: 'log' | 'snapshot' = 'log') {
@@ -21,7 +36,7 @@ async function setUp(operations: readonly Operation[], storedIn: 'log' | 'snapsh
     cluster.advance(20);
   };
   const archive = (member = cluster.leader) => {
-    const ports = { member: archivedMember(member, true), clock: cluster.clock, openRepository };
+    const ports = { member: withoutId(member), clock: cluster.clock, openRepository };
     return new Archiver(ports).archiveNow();
   };
   const restart = (wipedIds: number[]) => {
@@ -69,6 +84,20 @@ for (const [state, writes, hasSnapshot] of [
   });
 }
 
+test('an empty start has another history id, even if the old tree has had no znode', async () => {
+  const { cluster, line, openRepository, write, restart } = await setUp([]);
+  const archive = () => {
+    const member = archivedMember(cluster.leader, true);
+    return new Archiver({ member, clock: cluster.clock, openRepository }).archiveNow();
+  };
+  await archive();
+  assert.match((await line.historyId()) ?? '', /^[0-9a-f]{32}$/);
+  restart([1, 2, 3]);
+  restart([]);
+  write(create('/b'));
+  await assert.rejects(archive(), /another history.*its id is/);
+});
+
 test('an empty start is a fork also if only the full backup has the old znodes', async () => {
   const { write, archive, restart, takeSnapshots } = await setUp([create('/a')], 'snapshot');
   restart([1, 2, 3]);
@@ -112,7 +141,7 @@ test('an empty start does not enter the backup through the spool', async () => {
   const spooled = new MemoryStore();
   const space = { bytesMax: 1e6, usedBytes: () => spooled.sizeBytes, freeBytes: () => Infinity };
   const archiver = new Archiver({
-    member: archivedMember(cluster.leader, true),
+    member: withoutId(cluster.leader),
     clock: cluster.clock,
     openRepository,
     spool: new Spool(new CheckedStore(spooled, simulatedCodec(new SeededRandom(1))), space),

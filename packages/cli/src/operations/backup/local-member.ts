@@ -9,7 +9,13 @@ import {
   type MemberHistory,
   type MemberProgress,
 } from '@meerkat/archive';
-import { formatMember, historyDirectory, isWildcardHost, versionDirectory } from '@meerkat/engine';
+import {
+  formatMember,
+  historyDirectory,
+  isWildcardHost,
+  readHistoryId,
+  versionDirectory,
+} from '@meerkat/engine';
 import { asZxid } from '@meerkat/protocol';
 import { NodeDisk, readConfigurationFile, type ServerConfig } from '@meerkat/server';
 import { askWord } from '../../bench/ask-word.ts';
@@ -54,7 +60,7 @@ export class LocalMember {
 
   /** Reads the history id in its files. */
   history(): MemberHistory {
-    return { id: null, formerId: null };
+    return readHistoryId(new NodeDisk(), this.#folders.snapshots);
   }
 
   /** Returns the member for an archiver. */

@@ -1,4 +1,4 @@
-import { statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import {
   ArchiveError,
@@ -13,11 +13,11 @@ import {
   type StoppedMember,
   shownEpoch,
 } from '@meerkat/archive';
-import { compressionOf, listSnapshots } from '@meerkat/engine';
+import { compressionOf, listSnapshots, readHistoryId } from '@meerkat/engine';
 import { asZxid } from '@meerkat/protocol';
 import { NodeDisk } from '@meerkat/server';
 import { pointBefore } from '../base/arguments.ts';
-import { openSource } from '../source/open-source.ts';
+import { dataFolders, openSource } from '../source/open-source.ts';
 import { isStore, openRepository, splitPlace, storeSource } from '../stores/open-repository.ts';
 import { chooseLine, type StoredLine } from './choose-line.ts';
 import type { RestoreOptions } from './restore-options.ts';
@@ -55,6 +55,26 @@ export async function openHistories(
 /** Opens the value of `--source` if it is a store or one of its lines; otherwise returns null. */
 export async function repositoryOf(place: string | undefined): Promise<Repository | null> {
   return place && isStore(place) ? openRepository(splitPlace(place).address) : null;
+}
+
+/**
+ * Returns the id of the history that the restore into an epoch replaces: that of the store's last
+ * line before it, or of the source folder. Members that miss the restore still have it.
+ */
+export async function replacedId(
+  repository: Repository | null,
+  { source }: RestoreOptions,
+  epoch: number,
+): Promise<string | null> {
+  if (repository === null) {
+    if (!source || !existsSync(source) || isSnapshot(source)) return null;
+    return readHistoryId(new NodeDisk(), dataFolders(source).snapshots).id;
+  }
+  for (const line of (await repository.lines()).reverse()) {
+    const id = line.origin.name === `r${epoch}` ? null : await line.historyId().catch(returnDamage);
+    if (typeof id === 'string') return id;
+  }
+  return null;
 }
 
 /** Returns a single snapshot. Its zxid is 0 if its name has none. */

@@ -14,7 +14,7 @@ import { markClone, refuseClone } from './clone-marker.ts';
 import { localMember, withLock } from './local-member.ts';
 import type { RestoreOptions } from './restore-options.ts';
 import { type Outcome, printRestore } from './restore-output.ts';
-import { openHistories, repositoryOf, snapshotFile } from './restore-sources.ts';
+import { openHistories, replacedId, repositoryOf, snapshotFile } from './restore-sources.ts';
 import { findRunningMember } from './running-members.ts';
 
 /** Runs `meerkat restore <zoo.cfg>`. */
@@ -135,14 +135,15 @@ class MemberRestore {
   async #finish(epoch: number): Promise<Outcome> {
     const outcome = { kind: 'interrupted', epoch } as const;
     if (!this.#options.apply) return outcome;
-    await this.#member.finish(epoch);
+    await this.#member.finish(epoch, await replacedId(this.#repository, this.#options, epoch));
     const line = this.#repository && (await RestoredLine.newest(this.#repository));
     return { ...outcome, ...(await this.#announce(line?.facts.epoch === epoch ? line : null)) };
   }
 
-  #install(epoch: number): Promise<void> {
+  async #install(epoch: number): Promise<void> {
+    const sourceId = await replacedId(this.#repository, this.#options, epoch);
     if (this.#options.clone) markClone(this.#member);
-    return this.#member.install(epoch);
+    await this.#member.install(epoch, sourceId);
   }
 
   async #announce(line: RestoredLine | null): Promise<Pick<Outcome, 'stored'>> {
