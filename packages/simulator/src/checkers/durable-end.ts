@@ -26,6 +26,8 @@ export function durableEnd(
   for (const [name, bytes] of [...directories].flatMap((each) => [...disk.durableFiles(each)])) {
     const dot = name.indexOf('.');
     const named = Number.parseInt(name.slice(dot + 1), 16);
+    // A misdirected write can leave any name.
+    if (Number.isNaN(named)) continue;
     if (name.startsWith('snapshot.') && bytes.length > 0) zxid = Math.max(zxid, named);
     if (!name.startsWith('log.') || (newest !== '' && named < newestNamed)) continue;
     if (recordEndAt(bytes, fileHeaderBytes) === -1) continue;

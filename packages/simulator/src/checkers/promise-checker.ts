@@ -25,6 +25,8 @@ export function checkVote(member: EnsembleMember, vote: Notification): void {
   checkEpoch(member, 'currentEpoch', vote.peerEpoch, 'votes for itself');
   // The start of an epoch is promised by that file alone.
   if (vote.zxid % zxidsOfEpoch === 0 && vote.zxid <= vote.peerEpoch * zxidsOfEpoch) return;
+  // Java names the zxid of its tree, here and in ACKEPOCH.
+  if (member.runsJava) return;
   checkHistory(member, vote.zxid, 'a vote names a durable history');
 }
 
@@ -63,7 +65,7 @@ export class LinkPromises implements LinkListener {
     const currentEpoch = dataReader(packet, new JuteReader()).readInt();
     checkEpoch(this.#learner, 'acceptedEpoch', this.#epoch, 'accepts it');
     checkEpoch(this.#learner, 'currentEpoch', currentEpoch, 'reports it');
-    if (packet.zxid % zxidsOfEpoch === 0) return;
+    if (packet.zxid % zxidsOfEpoch === 0 || this.#learner.runsJava) return;
     checkHistory(this.#learner, packet.zxid, 'a learner reports a durable history');
   }
 

@@ -75,7 +75,8 @@ export class SnapshotDeadlines {
       seen = { roleSinceMs, newest, at };
     this.#seenAt.set(member, seen);
     const count = this.#history.indexAt(at) - this.#history.indexAt(seen.at);
-    return count > this.#settings.snapCount ? `no snapshot after ${newest.toString(16)}` : null;
+    const { snapCount } = member.config.txnLog;
+    return count > snapCount ? `no snapshot after ${newest.toString(16)}` : null;
   }
 }
 

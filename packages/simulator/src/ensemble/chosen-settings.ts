@@ -25,6 +25,7 @@ const plainEnsemble: Partial<EnsembleSettings> = {
   ...plainLimits,
   voters: 3,
   spares: 0,
+  javaIds: [],
   firstId: 1,
   clients: 3,
   tickTimeMs: 500,

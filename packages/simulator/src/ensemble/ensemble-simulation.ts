@@ -10,12 +10,18 @@ import { Workload } from '../clients/workload.ts';
 import { checkNothingLeft } from '../deadlines/leftovers.ts';
 import type { FaultHost } from '../faults/fault.ts';
 import { FaultSchedule } from '../faults/fault-schedule.ts';
+import { javaFaults } from '../faults/java-faults.ts';
 import { drawHours } from '../faults/process-faults.ts';
 import { purgeFiles } from '../faults/purge.ts';
 import { drawLimits } from '../members/drawn-limits.ts';
 import { drawStorage, plainStorage } from '../members/drawn-storage.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
-import { drawSettings, drawSpares, type EnsembleSettings } from '../members/ensemble-settings.ts';
+import {
+  drawJavaIds,
+  drawSettings,
+  drawSpares,
+  type EnsembleSettings,
+} from '../members/ensemble-settings.ts';
 import { credentials, digestId } from '../model/random-requests.ts';
 import { SeededRandom } from '../world/seeded-random.ts';
 import { AimedFaults, type AimedHost } from './aimed-faults.ts';
@@ -53,6 +59,7 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost, Aime
   readonly #seed: number;
   readonly #actionRandom: SeededRandom;
   readonly #faults: FaultSchedule;
+  readonly #javaFaults: FaultSchedule;
   readonly #workload: Workload;
   /** Draws client actions other than requests. */
   readonly #variety: SeededRandom;
@@ -79,6 +86,7 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost, Aime
     this.#workload = new Workload(requests, this.tickTimeMs, { hasEphemerals, ttlMsMax: 20_000 });
     this.#variety = new SeededRandom(random.below(2 ** 32));
     this.#faults = new FaultSchedule(new SeededRandom(random.below(2 ** 32)), this);
+    this.#javaFaults = new FaultSchedule(new SeededRandom(seed + javaSeed + 1), this, javaFaults);
     const changes = new SeededRandom(seed + changesSeed);
     this.#changes = new MembershipChanges(changes, this, (member) => {
       this.#startLater(member, 4 * this.tickTimeMs);
@@ -118,6 +126,7 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost, Aime
       epochs: this.leadership.epochs,
       faults: new Map([
         ...this.#faults.counts,
+        ...this.#javaFaults.counts,
         ...this.#changes.counts,
         ...this.#replacedDisks.counts,
         ...this.#aimed.counts,
@@ -140,6 +149,7 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost, Aime
       yield 1 + this.#actionRandom.below(this.settings.faultGapMs);
       this.#aimed.cancel();
       this.inject(() => this.#faults.injectFault());
+      this.inject(() => this.#javaFaults.injectFault());
       this.inject(() => this.#replacedDisks.act());
     }
   }
@@ -223,6 +233,7 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost, Aime
   protected heal(): number {
     this.#isStorm = false;
     this.#faults.stop();
+    this.#javaFaults.stop();
     this.#changes.stop();
     this.#replacedDisks.stop();
     for (const member of this.members) {
@@ -380,8 +391,10 @@ function drawnSettings(
   const settings = { ...members, ...storage, ...atOnce, ...limits, ...overrides };
   const drawn = drawSpares(new SeededRandom(seed + changesSeed), settings.voters);
   const spares = overrides.spares ?? drawn;
+  const javaIds =
+    overrides.javaIds ?? drawJavaIds(new SeededRandom(seed + javaSeed), { ...settings, spares });
   // One additional client requests the reconfigurations.
-  return { ...settings, spares, clients: settings.clients + (spares > 0 ? 1 : 0) };
+  return { ...settings, spares, javaIds, clients: settings.clients + (spares > 0 ? 1 : 0) };
 }
 
 /** Reconfigurations have a random sequence of their own. */
@@ -392,6 +405,7 @@ const disksSeed = 13_000_003;
 const storageSeed = 11_000_003;
 const limitsSeed = 17_000_003;
 const aimedSeed = 23_000_003;
+const javaSeed = 29_000_003;
 
 /** The default quota of 256 units takes about a millisecond. */
 const unitMs = 0.004;

@@ -93,7 +93,8 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     this.members = Array.from({ length: voters + observers + spares }, (_, i) =>
       this.#newMember(firstId + i),
     );
-    const { firstEpoch } = settings;
+    const { firstEpoch, javaIds = [] } = settings;
+    for (const member of this.members) member.isJava = javaIds.includes(member.id);
     if (firstEpoch > 0 && voters > 1) for (const member of this.members) member.beginIn(firstEpoch);
     this.#recovery = new RecoveryChecker(this.history);
     this.#durability = new DurabilityChecker(this.members, this.configurations);
@@ -325,7 +326,11 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
       return { host, port: this.members.find((each) => each.host === host)?.clientPort ?? port };
     };
     const onConnectionLost = ({ name }: ConnectionChecker): void => {
-      this.steadiness.onLost(`${name} is cut off`, this.nowMs());
+      // A leader closes its clients before it waits for Java followers, and steps down after that.
+      const newestZxid = this.leader?.replica?.log?.lastZxid ?? 0;
+      const isUsedUp = newestZxid % 2 ** 32 >= this.settings.epochTransactionsMax;
+      const cause = isUsedUp ? ': zxidsExhausted' : '';
+      this.steadiness.onLost(`${name} is cut off${cause}`, this.nowMs());
     };
     const ports = { clock, fabric, random, servers, locate };
     return new SimulatedClient(number, { ...ports, checkers: this, onConnectionLost });

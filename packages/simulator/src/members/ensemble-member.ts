@@ -24,6 +24,7 @@ import { ClientPort } from './client-port.ts';
 import { ConfigurationFiles } from './configuration-files.ts';
 import { describeReason } from './describe-reason.ts';
 import { discardedAudit } from './discarded-audit.ts';
+import { behaveLikeJava } from './java-member.ts';
 
 /** How a member crashes: a power failure, which loses unsynced data, or only its process. */
 export type EndOfLife = 'power' | 'kill';
@@ -128,6 +129,10 @@ export class EnsembleMember {
    * Digest mismatches during recovery from a damaged disk. The member does not serve that state.
    */
   mismatchesOnDamagedDisk = 0;
+  /** Whether it starts as ZooKeeper 3.8 (`java-member.ts`), unless its disk is damaged. */
+  isJava = false;
+  /** Whether it does so in this life. */
+  runsJava = false;
   /** Whether it is recovering from its disk. */
   isStarting = false;
   /** Decides which disk operations fail, and how. */
@@ -259,6 +264,9 @@ export class EnsembleMember {
     this.#interceptOperations(process, peers);
     const replica = this.#newReplica(process, peers, network);
     this.#replica = replica;
+    // ZooKeeper serves whatever a damaged disk has, which no other member can prevent.
+    this.runsJava = this.isJava && !this.isDamaged && !this.hasDamagedFiles;
+    if (this.runsJava) behaveLikeJava(replica, peers, (text) => this.#note(text));
     this.#tap(replica);
     this.isStarting = true;
     try {

@@ -49,11 +49,27 @@ export interface EnsembleSettings extends DrawnRoles, DrawnStorage, DrawnLimits 
   readonly faultGapMs: number;
   /** The longest pause of a client between two actions, ms. */
   readonly thinkMs: number;
+  /** The ids of the members that behave like ZooKeeper 3.8. Default: none. */
+  readonly javaIds?: readonly number[];
+  /** `repairJavaFollowers`. Default: true. */
+  readonly repairJavaFollowers?: boolean;
 }
 
 /** Draws the reconfiguration settings separately, so that they do not affect the other draws. */
 export function drawSpares(random: SeededRandom, voters: number): number {
   return voters >= 3 && random.percent(35) ? 1 + random.below(3) : 0;
+}
+
+/** Draws the Java members: a fifth of the ensembles have some, and at least one of Meerkat. */
+export function drawJavaIds(
+  random: SeededRandom,
+  { voters, observers, firstId }: EnsembleSettings,
+): number[] {
+  if (voters === 1 || !random.percent(20)) return [];
+  const ids = Array.from({ length: voters + observers }, (_, i) => firstId + i);
+  ids.splice(random.below(voters), 1);
+  const certain = random.below(voters - 1);
+  return ids.filter((_, index) => index === certain || random.percent(40));
 }
 
 /** Draws the settings of an ensemble. */
@@ -105,7 +121,8 @@ export function memberConfig(settings: EnsembleSettings, id: number): ReplicaCon
     maxSessionTimeoutMs: 20 * tickTimeMs,
     txnLog: {
       ...base.txnLog,
-      snapCount: settings.snapCount,
+      // Each snapshot closes the gaps in the log of a Java member.
+      snapCount: settings.javaIds?.includes(id) ? 20 * settings.snapCount : settings.snapCount,
       preAllocSizeKb: settings.preAllocSizeKb,
       txnLogSizeLimitKb: settings.logFileKb,
     },
@@ -134,8 +151,8 @@ export function memberConfig(settings: EnsembleSettings, id: number): ReplicaCon
             observerLogs: settings.observerLogs,
             observerMasterPort: settings.observerMasters ? observerMasterPort : 0,
             commitLogCount: settings.commitLogCount,
-            snapshotSizeFactor:
-              settings.evenSendSnapshots && id % 2 === 0 ? -1 : settings.snapshotSizeFactor,
+            snapshotSizeFactor: sendsNoLogs(settings, id) ? -1 : settings.snapshotSizeFactor,
+            repairJavaFollowers: settings.repairJavaFollowers ?? true,
             epochTransactionsMax: settings.epochTransactionsMax,
             limits: { ...defaultEnsembleLimits, ...settings.ensembleLimits },
             dynamicFile:
@@ -148,6 +165,11 @@ export function memberConfig(settings: EnsembleSettings, id: number): ReplicaCon
       snapshotSliceBytes: settings.snapshotSliceBytes,
     },
   };
+}
+
+/** A Java leader would send its logs across a gap [ZOOKEEPER-2418]. */
+function sendsNoLogs({ evenSendSnapshots, javaIds = [] }: EnsembleSettings, id: number): boolean {
+  return (evenSendSnapshots && id % 2 === 0) || javaIds.includes(id);
 }
 
 /** A member's data directory. It is unique, so that an error identifies the member. */

@@ -3,6 +3,7 @@ import { boundMutants } from './bound-mutants.ts';
 import { deadlineMutants } from './deadline-mutants.ts';
 import { endlessMutants } from './endless-mutants.ts';
 import { historyMutants } from './history-mutants.ts';
+import { javaMutants } from './java-mutants.ts';
 import { membershipMutants } from './membership-mutants.ts';
 import type { Mutant } from './mutant.ts';
 import { promiseMutants } from './promise-mutants.ts';
@@ -292,6 +293,7 @@ export const mutants: readonly Mutant[] = [
     replace: 'if (!rearmWatches)',
   },
   ...historyMutants,
+  ...javaMutants,
   ...boundMutants,
   ...deadlineMutants,
   ...membershipMutants,

@@ -1,0 +1,29 @@
+import type { Mutant } from './mutant.ts';
+
+/** Deliberate faults in how a leader protects the logs of Java followers. */
+export const javaMutants: readonly Mutant[] = [
+  {
+    name: 'java-gap-not-repaired',
+    fault: 'a leader believes the zxid that a Java follower reports',
+    package: 'engine',
+    file: 'replication/learner-master/java-logs.js',
+    find: 'ensemble.repairJavaFollowers === false',
+    replace: 'true',
+  },
+  {
+    name: 'java-follower-known-once',
+    fault: 'a leader believes a Java follower that it has synchronised before',
+    package: 'engine',
+    file: 'replication/learner-master/java-logs.js',
+    find: 'this.#ends.get(sid) !== peerLastZxid',
+    replace: '!this.#ends.has(sid)',
+  },
+  {
+    name: 'stop-without-waiting',
+    fault: 'a leader ends the links of Java followers that have proposals to log',
+    package: 'engine',
+    file: 'replication/leader/follower-wait.js',
+    find: 'return link.ackedZxid < zxid && link.syncedZxid < zxid;',
+    replace: 'return false;',
+  },
+];
