@@ -1,43 +1,68 @@
+import assert from 'node:assert/strict';
 import { Ensemble } from '../../harness/ensemble.ts';
 import { peerTest } from '../../harness/peers.ts';
 import type { Target } from '../../harness/server-process.ts';
+import { until } from '../../harness/until.ts';
+import { damageOf } from '../../support/doctor-findings.ts';
 import { Load } from '../../support/load-client.ts';
 import { replaceAll } from '../../support/replace-all.ts';
+import { SlowDisk } from '../../support/slow-disk.ts';
 import { assertSameTrees } from '../../support/trees.ts';
 
 /*
- * Replaces three Java members by Meerkat one by one, and back, on the same directories and ports
- * while clients write. No acknowledged write, session, ephemeral node or watch may be lost. The
- * leader is replaced last, as described in docs/running-an-ensemble.md. ENSEMBLE_KINDS=java
- * restarts Java members instead.
+ * Follows docs/migrating.md: replaces three Java members by Meerkat one by one, and back, on the
+ * same directories and ports while clients write. Member 1 has a slow disk. No acknowledged write,
+ * session, ephemeral node or watch may be lost, also after a restart of all members.
+ * ENSEMBLE_KINDS=java restarts Java members instead.
  */
 const replacement: Target = process.env.ENSEMBLE_KINDS === 'java' ? 'java' : 'meerkat';
 
 peerTest(
-  'three Java members are replaced by Meerkat and back under load',
-  ['java', 'zookeeper.jar'],
+  'three Java members, one with a slow disk, are replaced by Meerkat and back under load',
+  ['java', 'zookeeper.jar', 'gcc'],
   async (t) => {
-    const ensemble = await Ensemble.of(t, { voters: ['java', 'java', 'java'] });
+    const disk = new SlowDisk();
+    const ensemble = await Ensemble.of(t, {
+      voters: ['java', 'java', 'java'],
+      config: { tickTime: 2000 },
+      memberOptions: disk.of(1),
+    });
     await ensemble.start(3);
-    const load = await Load.begin(ensemble.connectString, 6);
-    load.run();
-    await load.untilProgress();
+    const load = await Load.begin(ensemble.connectString, 6, 60_000);
+    disk.delay(300);
     for (const kind of [replacement, 'java'] as const) {
-      await replaceAll(ensemble, load, (member) => {
+      load.run();
+      await load.untilProgress();
+      await untilHealthy(ensemble);
+      for (const member of ensemble.members) assert.deepEqual(await damageOf(member), []);
+      const change = (member: { target: Target }): void => {
         member.target = kind;
-      });
+      };
+      await replaceAll(ensemble, load, change, () => untilHealthy(ensemble));
       await load.pauseAndCheck(ensemble.connectString);
       await assertSameTrees(ensemble);
       t.diagnostic(
         `all ${kind}: ${load.acknowledged} writes acknowledged, ${load.losses} answers lost, the slowest write took ${Math.round(load.slowestMs)} ms`,
       );
-      load.run();
+      // Only now does each tree come from the files. A leader would repair some of their gaps.
+      await ensemble.stop();
+      for (const member of ensemble.members) assert.deepEqual(await damageOf(member), []);
+      await ensemble.start();
+      await load.pauseAndCheck(ensemble.connectString);
+      await assertSameTrees(ensemble);
     }
-    await load.untilProgress();
-    await load.pauseAndCheck(ensemble.connectString);
     await load.close();
-    await ensemble.untilEqual();
-    await assertSameTrees(ensemble);
+    assert.ok(disk.isWaitedFor);
   },
-  { timeoutMs: 300_000 },
+  { timeoutMs: 600_000 },
 );
+
+/** Waits until all members serve, and the leader counts both followers. */
+async function untilHealthy(ensemble: Ensemble): Promise<void> {
+  await ensemble.untilServing();
+  await until('the ensemble is healthy', async () => {
+    const leader = await ensemble.leader();
+    const followers = await leader.monitored('zk_synced_followers');
+    return followers === 2 && (await leader.monitored('zk_pending_syncs')) === 0;
+  });
+}
