@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { connect } from '@meerkat/client';
@@ -12,8 +12,10 @@ import {
   withServer,
 } from '../../harness/server-process.ts';
 import { until } from '../../harness/until.ts';
+import { damageOf } from '../../support/doctor-findings.ts';
 import { logFiles } from '../../support/log-files.ts';
 import { SlowDisk } from '../../support/slow-disk.ts';
+import { assertSameTrees } from '../../support/trees.ts';
 
 /*
  * A Java follower before 3.9.3 drops the proposals that wait for its disk when its link ends
@@ -75,6 +77,51 @@ for (const end of ['stop', 'kill'] as const) {
     },
   );
 }
+
+peerTest(
+  'a hidden gap of one Java member reaches no tree in a migration',
+  peers,
+  async (t) => {
+    const disk = new SlowDisk();
+    const ensemble = await Ensemble.of(t, {
+      voters: ['java', 'java', 'java'],
+      config: { tickTime: 2000 },
+      memberOptions: disk.of(2),
+    });
+    const [one, slow, three] = [ensemble.member(1), ensemble.member(2), ensemble.member(3)];
+    // With a later epoch, member 1 leads first. Member 3 leads next, and member 2 after it.
+    const folder = join(one.dataDirectory, 'version-2');
+    mkdirSync(folder);
+    for (const name of ['currentEpoch', 'acceptedEpoch']) writeFileSync(join(folder, name), '1');
+    for (const member of [one, three]) member.start();
+    await one.untilMode('leader');
+    await slow.restart();
+    const paths = await leaveGap(ensemble, slow, disk, 'stop');
+    await three.untilMode('leader');
+    await one.restart();
+    await slow.untilServing();
+    await write(three, '/after');
+    await slow.until('logs the write', async () => notLogged(slow, ['/after']).length === 0);
+    await assertSameTrees(ensemble);
+    for (const member of ensemble.members) {
+      const hasGap = isZooKeeper38 && member === slow;
+      assert.equal((await damageOf(member)).length > 0, hasGap, member.name);
+    }
+    for (const member of ensemble.members) {
+      await ensemble.untilEqual();
+      await member.stop();
+      member.target = 'meerkat';
+      await ensemble.leader();
+      await member.restart();
+      await ensemble.untilServing();
+    }
+    if (isZooKeeper38) assert.match(slow.log, /The tree differs from the digests in the log/);
+    await assertSameTrees(ensemble);
+    await ensemble.stop();
+    for (const member of ensemble.members) assert.deepEqual(await lostInRestart(member, paths), []);
+  },
+  { timeoutMs: 300_000 },
+);
 
 /** Starts an ensemble that member 3 leads. The disk belongs to member 1. */
 async function begin(
