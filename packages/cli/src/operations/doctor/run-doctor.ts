@@ -70,7 +70,8 @@ function allChecks(local: LoadedConfiguration | null, survey: Survey): Record<st
   const config = local?.config ?? null;
   const replica = config?.replica;
   const configPath = resolve(config?.file ?? '');
-  const files = replica && probeDataFiles({ ...replica, configPath }, own.failure !== 'ECONNREFUSED');
+  const files =
+    replica && probeDataFiles({ ...replica, configPath }, own.failure !== 'ECONNREFUSED');
   const hasMembers = Boolean(replica?.ensemble);
   const tree = files?.tree ?? null;
   const remote = [skipped('needs the files of a member', 'Pass its zoo.cfg on its machine.')];
