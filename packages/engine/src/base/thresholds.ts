@@ -85,6 +85,16 @@ export interface Thresholds {
   readonly logScalarRecords: number;
   /** Number of written bytes after which a snapshot is synced. */
   readonly snapshotUnsyncedBytesMax: number;
+  /** Step in which an incomplete item of a leader's snapshot is extended, bytes. */
+  readonly snapshotHeldStepBytes: number;
+  /** Size of the buffer that a link between members keeps while no packet is incomplete, bytes. */
+  readonly packetKeptBytesMax: number;
+  /** Size of the blocks that recent transactions share, bytes. */
+  readonly recentBlockBytes: number;
+  /** Number of a leader's unanswered rounds of pings. Further syncs share the next round. */
+  readonly quorumRoundsUnderWayMax: number;
+  /** Number of answered requests whose sizes a learner removes together. */
+  readonly forwardedSizesKeptMax: number;
 }
 
 /** The defaults. */
@@ -139,4 +149,9 @@ export const defaultThresholds: Thresholds = {
   // Short logs do not pay for compiling WebAssembly.
   logScalarRecords: 1000,
   snapshotUnsyncedBytesMax: 8 * 1024 * 1024,
+  snapshotHeldStepBytes: 4096,
+  packetKeptBytesMax: 64 * 1024,
+  recentBlockBytes: 256 * 1024,
+  quorumRoundsUnderWayMax: 32,
+  forwardedSizesKeptMax: 4096,
 };

@@ -1,6 +1,7 @@
 import { assert, asZxid, counterOf, formatZxid, type Zxid } from '@meerkat/protocol';
 import type { Disk } from '../base/ports.ts';
 import type { ReplicaConfig } from '../base/replica-config.ts';
+import type { Thresholds } from '../base/thresholds.ts';
 import {
   type DataDirectories,
   findInitializeMarkers,
@@ -65,6 +66,8 @@ export interface RecoveryOptions {
   readonly groupBytesMax: number;
   /** `forceSync`. Without it, a crash can damage more than the last group. */
   readonly sync: boolean;
+  /** Default: `defaultThresholds`. */
+  readonly limits?: Thresholds;
 }
 
 /** Returns the options for the recovery of a replica. */
@@ -79,6 +82,7 @@ export function recoveryOptionsOf(config: ReplicaConfig): RecoveryOptions {
     itemBytesMax: config.limits.frameBytesMax + config.limits.extraBytesMax,
     groupBytesMax: config.limits.logGroupBytesMax,
     sync: config.txnLog.forceSync,
+    limits: config.limits,
   };
 }
 
@@ -165,7 +169,8 @@ class Recovery {
       return this.#skip(file, 'it is incomplete, as after a crash while it was written', size);
     }
     this.#state.reset();
-    const loaded = readSnapshot(this.#disk, file, this.#state, this.#options.itemBytesMax);
+    const { itemBytesMax, limits } = this.#options;
+    const loaded = readSnapshot(this.#disk, file, this.#state, itemBytesMax, limits);
     if ('reason' in loaded) return this.#skip(file, loaded.reason, loaded.offset);
     const replay = this.#replay(loaded.zxid, true);
     this.#refuseLoss(file, replay.lastZxid);
@@ -187,7 +192,7 @@ class Recovery {
   }
 
   #replay(fromZxid: Zxid, anchored: boolean): ReplayedLogs {
-    const { sync, groupBytesMax } = this.#options;
+    const { sync, groupBytesMax, limits } = this.#options;
     const tearBytesMax = sync ? groupBytesMax : Number.POSITIVE_INFINITY;
     const directory = this.#directories.logs;
     const { applyRecord, skipRecord } = this.#state;
@@ -198,7 +203,7 @@ class Recovery {
       if (waypoints.has(zxid)) this.#passed.add(zxid);
     };
     const sink = waypoints.size === 0 ? applyRecord : apply;
-    const options = { directory, fromZxid, anchored, tearBytesMax, skipRecord };
+    const options = { directory, fromZxid, anchored, tearBytesMax, skipRecord, limits };
     return replayLogs(this.#disk, options, sink);
   }
 

@@ -35,7 +35,7 @@ export class LeaderBroadcast implements ProposalListener {
   readonly #toObservers: JuteWriter;
   readonly #membership: LeaderMembership;
   readonly #followers: FollowerWait;
-  readonly #rounds = new QuorumRounds();
+  readonly #rounds: QuorumRounds;
   #pipeline: WritePipeline | null = null;
   /** Requests of the learners' clients; null until the leader serves. */
   #requests: LearnerRequests | null = null;
@@ -59,6 +59,7 @@ export class LeaderBroadcast implements ProposalListener {
   ) {
     this.#followers = followers;
     this.#context = context;
+    this.#rounds = new QuorumRounds(context.config.limits.quorumRoundsUnderWayMax);
     this.#links = links;
     this.#toFollowers = links.toFollowers;
     this.#toObservers = links.toObservers;

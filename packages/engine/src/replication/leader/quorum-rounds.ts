@@ -6,6 +6,7 @@
  * when a quorum has answered it or a later one. A voter answers only while it has accepted no later
  * epoch, so no other member can have led when a confirmed round began.
  */
+import { defaultThresholds } from '../../base/thresholds.ts';
 import type { QuorumView } from '../../quorum/quorum-view.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
 import { agreedRound } from './commit-rule.ts';
@@ -14,6 +15,11 @@ export class QuorumRounds {
   #sent = 0;
   #requested = 0;
   #confirmed = 0;
+  readonly #underWayMax: number;
+
+  constructor(underWayMax: number = defaultThresholds.quorumRoundsUnderWayMax) {
+    this.#underWayMax = underWayMax;
+  }
 
   /** The last round that was sent. */
   get sent(): number {
@@ -32,7 +38,7 @@ export class QuorumRounds {
 
   /** Whether a round has to be sent now. */
   get isDue(): boolean {
-    return this.#requested > this.#sent && this.#sent - this.#confirmed <= underWayMax;
+    return this.#requested > this.#sent && this.#sent - this.#confirmed <= this.#underWayMax;
   }
 
   /**
@@ -67,6 +73,3 @@ export class QuorumRounds {
     return true;
   }
 }
-
-/** Limit of unanswered rounds. Further requests share the next round. */
-const underWayMax = 32;

@@ -220,7 +220,13 @@ export class LearnerSync {
     // Logs older than a snapshot that was taken over from a leader can end anywhere. Zxids do not
     // show that gap when a new epoch begins behind it [ZOOKEEPER-2418].
     if (peer < storage.unbrokenFrom) return null;
-    const range = new LogRange(disk, directories.logs, peer);
+    const range = new LogRange(
+      disk,
+      directories.logs,
+      peer,
+      undefined,
+      this.#context.config.limits,
+    );
     if (range.sizeBytesMin <= this.#bytesMax(directories.snapshots)) return range;
     range.close();
     return null;

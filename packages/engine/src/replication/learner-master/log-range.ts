@@ -1,5 +1,6 @@
 import { assert, asZxid, counterOf, formatZxid, type Zxid } from '@meerkat/protocol';
 import { type Disk, DiskError } from '../../base/ports.ts';
+import { defaultThresholds, type Thresholds } from '../../base/thresholds.ts';
 import { type DataFile, listLogs } from '../../storage/files/file-names.ts';
 import { StorageError, type StorageErrorPlace } from '../../storage/files/storage-error.ts';
 import { isZero, LogFileReader } from '../../storage/log/log-file-reader.ts';
@@ -29,6 +30,7 @@ export class LogRange {
   lastZxid: Zxid;
 
   readonly #disk: Disk;
+  readonly #limits: Thresholds;
   readonly #directory: string;
   readonly #afterZxid: Zxid;
   readonly #throughZxid: Zxid;
@@ -54,7 +56,9 @@ export class LogRange {
     directory: string,
     afterZxid: Zxid,
     throughZxid: Zxid = asZxid(Number.MAX_SAFE_INTEGER),
+    limits: Thresholds = defaultThresholds,
   ) {
+    this.#limits = limits;
     this.#disk = disk;
     this.#directory = directory;
     this.#afterZxid = afterZxid;
@@ -72,7 +76,13 @@ export class LogRange {
    * @throws StorageError, DiskError
    */
   reopened(throughZxid: Zxid): LogRange {
-    const range = new LogRange(this.#disk, this.#directory, this.#afterZxid, throughZxid);
+    const range = new LogRange(
+      this.#disk,
+      this.#directory,
+      this.#afterZxid,
+      throughZxid,
+      this.#limits,
+    );
     const found = this.#reader;
     const path = this.#path();
     this.close();
@@ -81,7 +91,7 @@ export class LogRange {
     range.digestZxid = this.digestZxid;
     range.#index = range.#files.findIndex((file) => file.path === path);
     if (found !== null && range.#index >= 0) {
-      range.#reader = new LogFileReader(this.#disk, path, found);
+      range.#reader = new LogFileReader(this.#disk, path, found, this.#limits);
       range.#openNextFile();
     }
     range.#endSearch();
@@ -249,7 +259,7 @@ export class LogRange {
       const file = this.#files[this.#index + 1];
       if (file === undefined) return false;
       this.#index++;
-      this.#reader = new LogFileReader(this.#disk, file.path);
+      this.#reader = new LogFileReader(this.#disk, file.path, null, this.#limits);
     }
   }
 

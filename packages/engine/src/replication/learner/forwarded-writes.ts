@@ -66,6 +66,7 @@ export class ForwardedWrites implements WriteRoute {
     new RevalidationQueue();
   readonly #observerRequests: ObserverRequests;
   readonly #limits: EnsembleLimits;
+  readonly #sizesKeptMax: number;
   /** The observers that follow this member; null when it accepts none. */
   observerMaster: ObserverAnswers | null = null;
 
@@ -73,6 +74,7 @@ export class ForwardedWrites implements WriteRoute {
   constructor(outbox: JuteWriter, context: MemberContext) {
     this.#outbox = outbox;
     this.#limits = context.ensemble.limits;
+    this.#sizesKeptMax = context.config.limits.forwardedSizesKeptMax;
     this.#observerRequests = new ObserverRequests(
       context.config.extendedTypesEnabled,
       this.#limits,
@@ -322,7 +324,7 @@ export class ForwardedWrites implements WriteRoute {
     }
     this.largeBytes -= pending.largeBytes;
     this.pendingBytes -= this.#sizes[this.#sizesHead++] ?? 0;
-    if (this.#sizesHead === sizesKeptMax) {
+    if (this.#sizesHead === this.#sizesKeptMax) {
       this.#sizes = this.#sizes.slice(this.#sizesHead);
       this.#sizesHead = 0;
     }
@@ -367,5 +369,3 @@ const touchBytes = 12;
 const revalidationBytes = 9;
 /** A null vector of ids. */
 const noIdsBytes = 4;
-/** Number of sizes of answered requests that are removed together. */
-const sizesKeptMax = 4096;

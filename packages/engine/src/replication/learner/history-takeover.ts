@@ -183,7 +183,13 @@ export class HistoryTakeover {
     const { database, config, clock, ensemble } = this.#context;
     const itemBytesMax = config.limits.frameBytesMax + config.limits.extraBytesMax;
     this.#isMemoryStale = true;
-    this.#snapshot = new SnapshotReceiver(database, zxid, itemBytesMax, ensemble.limits);
+    this.#snapshot = new SnapshotReceiver(
+      database,
+      zxid,
+      itemBytesMax,
+      ensemble.limits,
+      this.#context.config.limits.snapshotHeldStepBytes,
+    );
     this.#snapshotZxid = zxid;
     this.#snapshotSinceMs = clock.monotonicMs();
     this.#stage = 'receiving';

@@ -82,7 +82,11 @@ export class MemberContext {
     this.storage = parts.storage;
     this.duties = parts.duties;
     this.epochs = new EpochStore(ports.disk);
-    this.recent = new RecentTransactions(ensemble.commitLogCount, ensemble.limits.recentBytesMax);
+    this.recent = new RecentTransactions(
+      ensemble.commitLogCount,
+      ensemble.limits.recentBytesMax,
+      this.config.limits.recentBlockBytes,
+    );
     this.foreignVoters = new ForeignVoters(ports.disk, (voter, epoch) => {
       this.notice('foreign history', voter.leader, foreignVoterText(voter, epoch));
     });
@@ -93,6 +97,7 @@ export class MemberContext {
       helloBytesMax: ensemble.limits.helloBytesMax,
       streamAheadBytes: ensemble.limits.streamAheadBytes,
       sliceMs: limits.sliceMs,
+      keptBytesMax: limits.packetKeptBytesMax,
     };
     // A restarted leader can bring learners up to date from these transactions, without a snapshot.
     this.database.replayed = this.recent;

@@ -6,7 +6,9 @@
  * Each is stored as a PROPOSAL packet that can be sent as it is. Committed ones are kept for
  * learners that reconnect. There is never a gap between two transactions.
  */
+
 import { assert, formatZxid, OpCode, type Zxid } from '@meerkat/protocol';
+import { defaultThresholds } from '../../base/thresholds.ts';
 import type { ReplayListener } from '../../database/database.ts';
 import { follows } from '../../storage/log/log-format.ts';
 import { typeIn } from '../../transactions/transaction-bytes.ts';
@@ -27,8 +29,9 @@ export class RecentTransactions implements ReplayListener {
   #tail = 0;
   #bytes = 0;
   #committedBytes = 0;
-  #block: Uint8Array = new Uint8Array(firstBlockBytes);
-  #view: DataView = new DataView(this.#block.buffer);
+  readonly #blockBytes: number;
+  #block: Uint8Array;
+  #view: DataView;
   #blockUsed = 0;
   /**
    * The last removed transaction that has changed the tree, for its digest; null when there is
@@ -42,7 +45,14 @@ export class RecentTransactions implements ReplayListener {
    * @param countMax number of committed transactions to keep: `commitLogCount`
    * @param bytesMax size of the committed transactions to keep, bytes
    */
-  constructor(countMax: number, bytesMax: number) {
+  constructor(
+    countMax: number,
+    bytesMax: number,
+    blockBytes: number = defaultThresholds.recentBlockBytes,
+  ) {
+    this.#blockBytes = blockBytes;
+    this.#block = new Uint8Array(Math.min(firstBlockBytes, blockBytes));
+    this.#view = new DataView(this.#block.buffer);
     this.#countMax = Math.max(1, countMax);
     this.#bytesMax = bytesMax;
   }
@@ -143,7 +153,7 @@ export class RecentTransactions implements ReplayListener {
     assert(this.isNextZxid(zxid), 'a transaction follows the one before', zxid, this.newestZxid);
     const length = headBytes + (end - start) + 4;
     if (this.#blockUsed + length > this.#block.length) {
-      this.#block = new Uint8Array(Math.max(blockBytes, length));
+      this.#block = new Uint8Array(Math.max(this.#blockBytes, length));
       this.#view = new DataView(this.#block.buffer);
       this.#blockUsed = 0;
     }
@@ -258,7 +268,5 @@ export class RecentTransactions implements ReplayListener {
 }
 
 const capacityFirst = 16;
-/** Size of the blocks that transactions share, bytes. */
-const blockBytes = 256 * 1024;
 const firstBlockBytes = 16 * 1024;
 const two32 = 4294967296;

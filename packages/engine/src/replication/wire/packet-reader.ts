@@ -1,5 +1,7 @@
 /** Cuts the stream of a leader or learner into packets (`QuorumPacket`). */
+
 import { assert, JuteError, type Zxid } from '@meerkat/protocol';
+import { defaultThresholds } from '../../base/thresholds.ts';
 import { LongRequest } from './long-request.ts';
 import { headBytes, PacketType, type ReceivedPacket, requestHeadBytes } from './quorum-packet.ts';
 
@@ -26,6 +28,8 @@ export interface PacketLimits {
   readonly authIdsMax: number;
   /** Size of all ids together, bytes. */
   readonly authBytesMax: number;
+  /** See `Thresholds.packetKeptBytesMax`, which is the default. */
+  readonly keptBytesMax?: number;
 }
 
 /** Limits of the leader's connection to one learner. */
@@ -44,6 +48,7 @@ export interface LearnerHandlerLimits extends PacketLimits {
  */
 export class PacketReader {
   readonly #limits: PacketLimits;
+  readonly #keptBytesMax: number;
   readonly #receiver: PacketReceiver;
   readonly #packet: ReceivedPacket;
   #kept: Uint8Array = none;
@@ -57,6 +62,7 @@ export class PacketReader {
 
   constructor(limits: PacketLimits, receiver: PacketReceiver) {
     this.#limits = limits;
+    this.#keptBytesMax = limits.keptBytesMax ?? defaultThresholds.packetKeptBytesMax;
     this.#receiver = receiver;
     this.#packet = {
       type: 0,
@@ -98,7 +104,7 @@ export class PacketReader {
     if (this.keptBytes > 0) return;
     this.#keptStart = 0;
     this.#keptEnd = 0;
-    if (this.#kept.length > keptBytesIdle) this.#kept = none;
+    if (this.#kept.length > this.#keptBytesMax) this.#kept = none;
   }
 
   /** @returns the offset after the last handled byte */
@@ -209,7 +215,7 @@ export class PacketReader {
     const more = end - start;
     if (this.#keptEnd + more > this.#kept.length) {
       const kept = this.keptBytes;
-      const room = Math.max(2 * (kept + more), keptBytesMin);
+      const room = Math.max(2 * (kept + more), Math.min(keptBytesMin, this.#keptBytesMax));
       const target = kept + more <= this.#kept.length / 2 ? this.#kept : new Uint8Array(room);
       target.set(this.#kept.subarray(this.#keptStart, this.#keptEnd));
       this.#kept = target;
@@ -225,7 +231,5 @@ const two32 = 4294967296;
 const none = new Uint8Array(0);
 /** A result that is no offset. */
 const tooLong = -2;
-/** Buffer size that is kept while no packet is incomplete. */
-const keptBytesIdle = 64 * 1024;
 /** Size of the first buffer for an incomplete packet. */
 const keptBytesMin = 4096;

@@ -8,8 +8,10 @@
  * ustring "BenWasHere"
  * ```
  */
+
 import { assert, JuteError, JuteWriter, type Zxid } from '@meerkat/protocol';
 import { defaultEnsembleLimits, type EnsembleLimits } from '../../base/limits.ts';
+import { defaultThresholds } from '../../base/thresholds.ts';
 import { SnapshotBody } from '../../storage/snapshot/snapshot-body.ts';
 import type {
   SnapshotCursor,
@@ -100,9 +102,6 @@ export class SnapshotSender {
 /** Limits for a snapshot that a leader sends. */
 type StreamLimits = Pick<EnsembleLimits, 'snapshotStreamBytesMax' | 'snapshotStreamMsMax'>;
 
-/** Step in which an incomplete item is extended, bytes. */
-const heldStepBytes = 4096;
-
 /**
  * Reads the stream into a target, from pieces that can end anywhere. Keeps one incomplete item, or
  * the incomplete table of ACLs.
@@ -113,7 +112,8 @@ export class SnapshotReceiver {
   readonly #body: SnapshotBody;
   readonly #limits: StreamLimits;
   /** `#held[0, #heldBytes)` is the start of an incomplete item. */
-  #held: Uint8Array = new Uint8Array(2 * heldStepBytes);
+  #held: Uint8Array;
+  readonly #heldStepBytes: number;
   #heldBytes = 0;
   #signatureBytes = 0;
   #takenBytes = 0;
@@ -132,7 +132,10 @@ export class SnapshotReceiver {
     zxid: Zxid,
     itemBytesMax: number,
     limits: StreamLimits = defaultEnsembleLimits,
+    heldStepBytes: number = defaultThresholds.snapshotHeldStepBytes,
   ) {
+    this.#heldStepBytes = heldStepBytes;
+    this.#held = new Uint8Array(2 * heldStepBytes);
     this.#limits = limits;
     this.#target = target;
     this.#zxid = zxid;
@@ -188,7 +191,7 @@ export class SnapshotReceiver {
   #complete(bytes: Uint8Array, start: number, end: number): number {
     const body = this.#body;
     const before = this.#heldBytes;
-    const wanted = Math.max(heldStepBytes, body.neededBytes - before);
+    const wanted = Math.max(this.#heldStepBytes, body.neededBytes - before);
     const added = Math.min(end - start, wanted);
     this.#hold(bytes, start, start + added);
     body.take(this.#held, 0, this.#heldBytes);
