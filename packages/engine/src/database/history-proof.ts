@@ -67,12 +67,7 @@ export function doubtOf(
     { file: report.files.at(-1) ?? logs },
     `The tree differs from the digests in the log since ${formatZxid(difference.firstZxid)}: ` +
       'transactions before it are missing, or the snapshot is wrong',
-    isMember
-      ? 'Meerkat takes the data of its leader instead, if the other voters are a quorum; ZooKeeper ' +
-          'would serve this tree. If no member has a better one, run ' +
-          `${lossCommand('accept', config)}.`
-      : 'Put the missing log back, or restore a backup. To continue with this tree, run ' +
-          `${lossCommand('accept', config)}.`,
+    remedyOf(config, 'Put the missing log back, or restore a backup.'),
   );
 }
 
@@ -95,7 +90,15 @@ function logsMissing(config: ReplicaConfig, directory: string, what: string): St
     'logsMissing',
     { file: directory },
     what,
-    'Check dataLogDir and its volume, or put the missing logs back. To continue without them, run ' +
-      `${lossCommand('accept', config)}.`,
+    remedyOf(config, 'Check dataLogDir and its volume, or put the missing logs back.'),
+  );
+}
+
+function remedyOf(config: ReplicaConfig, repair: string): string {
+  const command = lossCommand('accept', config);
+  if (config.ensemble === null) return `${repair} To continue with this tree, run ${command}.`;
+  return (
+    'Meerkat takes the data of its leader instead, if the other voters are a quorum; ZooKeeper ' +
+    `would serve this tree. Only if no member has a better one, run ${command}.`
   );
 }

@@ -112,7 +112,7 @@ export class ElectionWait implements TimerListener {
 
   #unmarkedCause(): string {
     return (
-      'Its files have no history id, so they are not those that it has had as a voter. If it does ' +
+      'Its files lack the history id that it has stored as a voter, so they are others. If it does ' +
       `not join a running leader, their epoch is too late: run ${lossCommand('discard', this.#context.config)}`
     );
   }
@@ -131,7 +131,8 @@ export class ElectionWait implements TimerListener {
       );
     }
     const remedy = claims.isOutvoted
-      ? `To give up its data and join the others, run ${lossCommand('discard', config)}`
+      ? 'If its data is the right one, see "End a wait" in docs/disks.md. To give up its data and ' +
+        `join the others, run ${lossCommand('discard', config)}`
       : `To make a member give up its data, run ${lossCommand('discard', null)} with its zoo.cfg`;
     return (
       `this member has ${historyName(claims.own.id)}, but ${others}. It keeps its files, and waits ` +

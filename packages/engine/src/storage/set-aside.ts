@@ -142,7 +142,7 @@ export function trimSetAside(disk: Disk, parents: Parents, limits: Limits): SetA
 export function setAsideText({ kind, directories }: SetAsideFiles): string {
   const place = directories.join(' and ');
   return kind === 'cut'
-    ? `transactions that the leader did not have are kept in ${place}. Unless a voter has lost data, ` +
+    ? `transactions that the leader may not have are kept in ${place}. Unless a voter has lost data, ` +
         'no client was told that they succeeded. Print them with `meerkat log <file>`'
     : `files of another history, or damaged ones, are kept in ${place}. Print them with ` +
         '`meerkat log <file>` and `meerkat snapshot <file>`';

@@ -7,8 +7,8 @@ export const historyMutants: readonly Mutant[] = [
     fault: 'a voter that has joined and comes back empty still votes',
     package: 'engine',
     file: 'replication/state/history-claims.js',
-    find: 'known[list].includes(sid)',
-    replace: "list === 'keepers' && known[list].includes(sid)",
+    find: 'known.joined.includes(sid)',
+    replace: 'false',
   },
   {
     name: 'history-ids-ignored',

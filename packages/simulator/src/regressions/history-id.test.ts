@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { type HistoryRecord, noRecord, writeHistoryRecord } from '@meerkat/engine';
 import { ScriptedCluster } from '../cluster/scripted-cluster.ts';
 import { filesOf, recordOf, replaceFiles } from '../ensemble/data-files.ts';
+import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { foreignFiles } from '../testing/foreign-disk.ts';
 import { autocreate, decide, hasBytes, served, waitText, write } from '../testing/wrong-disks.ts';
 
@@ -236,4 +238,52 @@ test('a damaged file historyId costs a snapshot, and one of a later format stops
   assert.equal(member.start(), false);
   cluster.advance(1);
   assert.match(cluster.notices.at(-1) ?? '', /has format 2, but this release reads format 1/);
+});
+
+/** Changes the file `historyId` of a member that is down. */
+function changeRecord(member: EnsembleMember, change: Partial<HistoryRecord>): void {
+  const directories = { snapshots: member.snapshotDirectory, logs: member.logDirectory };
+  writeHistoryRecord(member.disk, directories, { ...(recordOf(member) ?? noRecord), ...change });
+}
+
+test('a foreign disk with a provisional id, or a record without one, wins no election', () => {
+  for (const id of [null, 'f'.repeat(32)]) {
+    const cluster = stopped();
+    replaceFiles(cluster.member(3), foreignFiles(5, 1, true));
+    changeRecord(cluster.member(3), { id, isFinal: false });
+    start(cluster, 3, 1);
+    assert.deepEqual(served(cluster, '/'), []);
+    start(cluster, 2);
+    assert.deepEqual(served(cluster, '/kept').slice(0, 2), [1, 2]);
+  }
+});
+
+test('an id that the others have lost while ZooKeeper ran yields to their new one', () => {
+  const cluster = stopped();
+  const [first, ...others] = cluster.members;
+  assert.ok(first !== undefined);
+  for (const member of cluster.members) member.beginIn(7);
+  for (const member of others) member.disk.remove(`${member.snapshotDirectory}/historyId`);
+  start(cluster, 2, 3);
+  start(cluster, 1);
+  assert.deepEqual(served(cluster, '/kept'), [1, 2, 3]);
+  assert.equal(recordOf(first)?.id, recordOf(cluster.leader)?.id);
+});
+
+test('writes that an older copy has lost are set aside, however late their member returns', () => {
+  for (const laterWrites of [0, 1, 10]) {
+    const ensemble = () => ({ commitLogCount: 4, snapshotSizeFactor: -1 });
+    const cluster = new ScriptedCluster({ config: autocreate, ensemble }).start();
+    write(cluster, '/before');
+    const copy = filesOf(cluster.member(2));
+    cluster.member(1).crash('kill');
+    write(cluster, '/acknowledged');
+    for (const id of [2, 3]) cluster.member(id).crash('kill');
+    replaceFiles(cluster.member(2), copy);
+    start(cluster, 1, 2);
+    if (laterWrites > 0) write(cluster, ...Array.from({ length: laterWrites }, (_, i) => `/${i}`));
+    start(cluster, 3);
+    assert.deepEqual(served(cluster, '/before'), [1, 2, 3]);
+    assert.ok(hasBytes(cluster.member(3), 'version-2.cut-1', '/acknowledged'), `${laterWrites}`);
+  }
 });

@@ -29,18 +29,20 @@ export class LeaderHistory {
     const { claims, view, random } = this.#context;
     const { own } = claims;
     const all = [own, ...this.#claimsFrom(LearnerStage.promised)];
-    const withId = all.filter((claim) => claim.id !== null && !areForeign(own, claim));
+    const compatible = all.filter((claim) => !areForeign(own, claim));
+    const withId = compatible.filter(({ id }) => id !== null);
     const [best] = withId.sort(
       (a, b) => Number(b.isFinal) - Number(a.isFinal) || b.epoch - a.epoch,
     );
-    const voters = (list: 'joined' | 'keepers'): number[] =>
-      sorted(withId.flatMap((claim) => claim[list]).filter((sid) => view.isVoter(sid)));
+    const voters = (sids: readonly number[]): number[] =>
+      sorted(sids.filter((sid) => view.isVoter(sid)));
+    const restored = compatible.find(({ formerId }) => formerId !== null);
     return {
       id: best?.id ?? drawHistoryId(random),
       isFinal: best?.isFinal ?? false,
-      formerId: best?.formerId ?? own.formerId,
-      joined: voters('joined'),
-      keepers: voters('keepers'),
+      formerId: best?.formerId ?? restored?.formerId ?? null,
+      joined: voters(withId.flatMap(({ joined }) => joined)),
+      keepers: voters(withId.flatMap(({ id, keepers }) => (id === best?.id ? keepers : []))),
     };
   }
 
@@ -51,13 +53,10 @@ export class LeaderHistory {
   takeFinalId(link: LearnerHandler): void {
     const { claim } = link;
     const { own } = this.#context.claims;
-    if (
-      own.isFinal ||
-      claim?.isFinal !== true ||
-      historyRefusal(this.#context, link, false) !== null
-    )
-      return;
-    this.#change({ id: claim.id, isFinal: true, formerId: claim.formerId });
+    if (own.isFinal || claim?.isFinal !== true) return;
+    if (historyRefusal(this.#context, link, false) !== null) return;
+    const { id, formerId, keepers } = claim;
+    this.#change({ id, isFinal: true, formerId, keepers });
   }
 
   /**

@@ -3,7 +3,7 @@
  * stream of missing data. Owns the searches in the logs on disk, and the number of observers that
  * are synchronised at a time (`LearnerSyncThrottler.java`).
  */
-import { asZxid, counterOf, formatZxid, type Zxid } from '@meerkat/protocol';
+import { asZxid, counterOf, epochOf, formatZxid, type Zxid } from '@meerkat/protocol';
 import { listSnapshots } from '../../storage/index.ts';
 import { transactionBytesMax } from '../../transactions/transaction-size.ts';
 import type { MemberContext } from '../state/member-context.ts';
@@ -137,13 +137,19 @@ export class LearnerSync {
    * 0 for another history; null when nothing is known to differ. The learner sets the rest aside.
    */
   #sharedZxid({ claim, isLost, peerLastZxid }: LearnerHandler): Zxid | null {
-    const { recent } = this.#context;
+    const { recent, storage, epochs } = this.#context;
     if (claim === null || peerLastZxid <= 0) return null;
     if (isLost) return asZxid(0);
     const next = recent.numberFrom(peerLastZxid);
     const isShared = next < recent.end && recent.zxidOf(next) === peerLastZxid;
-    if (isShared || next === recent.first || counterOf(peerLastZxid) === 0) return null;
-    return recent.zxidOf(next - 1);
+    if (isShared || counterOf(peerLastZxid) === 0) return null;
+    if (next > recent.first) return recent.zxidOf(next - 1);
+    // Before the transactions in memory, this member knows only how far it has had some epochs.
+    const known = storage.history.record?.durableZxids ?? [];
+    const epoch = epochOf(peerLastZxid);
+    const isKnown = known.some((zxid) => zxid >= peerLastZxid && epochOf(asZxid(zxid)) === epoch);
+    const before = known.findLast((zxid) => zxid < peerLastZxid);
+    return isKnown || before === undefined || epoch >= epochs.currentEpoch ? null : asZxid(before);
   }
 
   /** The transaction from which the learner's history is continued; -1 for a snapshot. */

@@ -155,10 +155,14 @@ export class HistoryClaims {
 
   /** Whether a server has no database, or has joined this history and lost it. */
   isLost(sid: number, claim: HistoryClaim | null = this.of(sid) ?? null): boolean {
-    if (claim === null || claim.files === 'marked') return false;
+    if (claim === null) return false;
     if (claim.files === 'none') return true;
-    const list = claim.files === 'empty' ? 'joined' : 'keepers';
-    return this.#known().some(([, known]) => known[list].includes(sid));
+    return this.#known().some(([, known]) => {
+      if (claim.files === 'empty') return known.joined.includes(sid);
+      // A provisional id may have been replaced by that of a later leader.
+      const isOther = claim.files === 'unmarked' || (known.isFinal && known.id !== claim.id);
+      return isOther && known.keepers.includes(sid);
+    });
   }
 
   /** Whether a voter counts for the quorum of an election or of a new epoch. */

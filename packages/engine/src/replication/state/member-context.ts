@@ -135,9 +135,12 @@ export class MemberContext {
     this.epochs.load(directories.snapshots, asZxid(Math.max(0, this.state.lastProcessedZxid)));
     const { currentEpoch: epoch } = this.epochs;
     if (history.record === null || history.record.epoch >= epoch) return;
-    // Another program has run since. It may have cut these logs, and given new disks to the others.
+    // Another program has run since. It may have cut these logs, and given new disks to the others,
+    // so that no quorum has the id any more.
     const isOutdated = history.record.epoch < storedEpoch;
-    history.update(isOutdated ? { epoch, keepers: [], durableZxids: [] } : { epoch });
+    history.update(
+      isOutdated ? { epoch, isFinal: false, keepers: [], durableZxids: [] } : { epoch },
+    );
   }
 
   /**

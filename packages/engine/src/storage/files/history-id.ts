@@ -18,7 +18,7 @@ export interface HistoryIdentity {
   readonly formerId: string | null;
   /** The voters that have been synchronised, so that a write may depend on their disks. */
   readonly joined: readonly number[];
-  /** Those of `joined` that keep this file. ZooKeeper and earlier releases do not. */
+  /** Those of `joined` that have stored `id`. ZooKeeper and earlier releases do not. */
   readonly keepers: readonly number[];
 }
 

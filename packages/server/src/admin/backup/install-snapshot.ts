@@ -7,9 +7,11 @@ import {
   lastLoggedZxid,
   listLogs,
   listSnapshots,
+  noRecord,
   type Replica,
   snapshotFileName,
   writeAcceptedEpoch,
+  writeHistoryRecord,
 } from '@meerkat/engine';
 import { assert, asZxid, counterOf, epochOf, makeZxid, type Zxid } from '@meerkat/protocol';
 import { syncDirectory } from '../../ports/node-disk.ts';
@@ -42,6 +44,15 @@ export function installSnapshot(
   syncDirectory(snapshots);
   const name = `${previousPrefix}${Math.floor(nowMs)}`;
   moveOthers(disk, directories, zxid, name);
+  if (member !== null) {
+    // As after `meerkat restore`, the restored members agree on a new id.
+    const { id, formerId } = member.context.claims.own;
+    writeHistoryRecord(disk, directories, {
+      ...noRecord,
+      formerId: id ?? formerId,
+      epoch: epochOf(zxid),
+    });
+  }
   return name;
 }
 
