@@ -60,6 +60,8 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
    * after reading all of it.
    */
   #shown: { zxid: number; bytes: Uint8Array; before: number }[] = [];
+  /** Likewise for running members, until the end of the event. */
+  #reread: { member: EnsembleMember; zxid: number; bytes: Uint8Array; before: number }[] = [];
   /** The zxid at which each member has last changed its role. */
   readonly #roleZxids = new Map<EnsembleMember, number>();
   readonly #membership: MembershipChecker;
@@ -302,6 +304,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
         onDistrusted: (member, why) => {
           checkDistrust(member, why);
           this.#wire.files.onDistrusted(member);
+          this.#reread = this.#reread.filter((each) => each.member !== member);
         },
         onMembersChanged: (member, text) => {
           this.#membership.onTold(member, text);
@@ -366,9 +369,20 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
       this.#shown.push({ zxid, bytes: bytes.slice(), before });
       return;
     }
+    if (member.isDamaged && !member.isServing) {
+      // It may be reading its files again, after a TRUNC or a SNAP that has failed.
+      if (this.#reread.length === 0) this.clock.after(0, () => this.#seeReread());
+      this.#reread.push({ member, zxid, bytes: bytes.slice(), before });
+      return;
+    }
     const stood = member.role === 'leading' ? member.historyZxid : before;
     this.#saw(member, zxid, bytes, stood);
     if (member.isServing && !member.isStarting) this.#serves(member, zxid);
+  }
+
+  #seeReread(): void {
+    for (const { member, zxid, bytes, before } of this.#reread.splice(0))
+      this.#saw(member, zxid, bytes, before);
   }
 
   #serves(member: EnsembleMember, zxid: number): void {
@@ -386,6 +400,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
   }
 
   #roleChanged(member: EnsembleMember, role: string, detail: RoleDetail): void {
+    this.#seeReread();
     this.#roleZxids.set(member, member.lastProcessedZxid);
     const at = formatZxid(member.lastProcessedZxid);
     this.logEvent(
