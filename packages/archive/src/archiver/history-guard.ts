@@ -55,9 +55,13 @@ export class HistoryGuard {
   /** Compares the trees, for a member that has no transaction in common with the end of a chain. */
   async requireSameTree(chain: Chain, endZxid: Zxid, progress: MemberProgress): Promise<void> {
     const files = this.#describe(chain.number, endZxid);
-    if (this.requireKnownId(progress)) return;
+    // A copy of a data directory has the id of its original, but an empty start has not.
+    const hasSameId = this.requireKnownId(progress);
     const isCurrent = (zxid: Zxid) => this.#log.isCurrent(zxid, progress);
-    if (await hasStartedEmpty(this.#member, this.#stored.line, chain, endZxid, isCurrent)) {
+    if (
+      !hasSameId &&
+      (await hasStartedEmpty(this.#member, this.#stored.line, chain, endZxid, isCurrent))
+    ) {
       throw forkAt(endZxid, true);
     }
     if (files !== this.#compared) await requireSameZnodes(this.#member, this.#stored, isCurrent);

@@ -1,4 +1,4 @@
-/** Tells whether a member has the history of a line: by their ids, or else by their files. */
+/** Tells whether a member has the history of a line: by their ids and by their files. */
 import { asZxid, formatZxid, type Zxid } from '@meerkat/protocol';
 import { backupLimits } from '../base/limits.ts';
 import { memoryFile } from '../base/memory-file.ts';
@@ -41,7 +41,8 @@ export async function requireJoinable(
 ): Promise<void> {
   const { line } = stored;
   const lineId = await line.historyId();
-  if (compareIds(history, line, lineId)) return;
+  // Equal ids do not end the comparison: a copy of a data directory has the id of its original.
+  compareIds(history, line, lineId);
   if (lineId === null) await refuseUnrestored(history, stored);
   const endZxid = (await line.ranges()).at(-1)?.throughZxid;
   if (endZxid === undefined) return;

@@ -54,7 +54,7 @@ export const backupLimits = {
   fetchesMax: 20,
   /** Size of the parts in which a member's files are read. */
   chunkBytes: 65_536,
-  /** Number of znodes whose creation is compared with the store, for a member without an id. */
+  /** Number of znodes whose creation is compared with the store, if the logs do not decide. */
   comparedZnodesMax: 1000,
   /** The spool does not grow while its disk has less free space. */
   spoolDiskFreeBytesMin: 1_000_000_000,

@@ -73,14 +73,14 @@ test('only restored members continue the line of a restore, and only that line',
   assert.deepEqual([await newLine.historyId(), await boundsOf(newLine)], ['new', [[zxid, next]]]);
 });
 
-/** An ensemble whose leader is seen like a Java server: without an id. */
-function ensemble(startMs: number) {
+/** An ensemble whose leader reports the given id; by default none, like a Java server. */
+function ensemble(startMs: number, history: MemberHistory = noId) {
   const cluster = new ScriptedCluster().start();
   cluster.advance(startMs);
   const { leader } = cluster;
   const client = ScriptedClient.open(cluster.server(leader));
   const files = archivedMember(leader, false);
-  const ask = async () => ({ ...(await files.ask()), history: noId });
+  const ask = async () => ({ ...(await files.ask()), history });
   return {
     member: { ...files, ask },
     write(...paths: string[]) {
@@ -134,4 +134,15 @@ test('without ids, the log of another history does not continue a full backup', 
   for (const attempt of [join, archive]) {
     await assert.rejects(attempt(other.member), /another history.*created \/app/);
   }
+});
+
+test('a copy with the id of its original is refused once it has other znodes', async () => {
+  const [own, copy] = [ensemble(0, idOf('a')), ensemble(0, idOf('a'))];
+  own.write('/app', '/production');
+  copy.write('/app', '/staging', '/more');
+  copy.takeSnapshot();
+  copy.removeLogs();
+  const { line, archive } = await backupOf(own.member);
+  assert.equal(await line.historyId(), 'a');
+  await assert.rejects(archive(copy.member), /another history.*created \/staging/);
 });
