@@ -223,3 +223,19 @@ test('a running server that is added as an observer stops following and observes
   assert.equal(added.role, 'observing');
   ensemble.finish();
 });
+
+test('a read behind a sync does not see a reconfiguration that was sent after it', () => {
+  const ensemble = new ScriptedMembership().begin();
+  const leader = ensemble.theLeader();
+  const admin = ensemble.adminAt(leader);
+  for (const { host } of ensemble.theFollowers()) ensemble.fabric.setSlow(host, leader.host, 500);
+  // These use up the PINGs that may be under way, so only the commit confirms the last sync.
+  for (let i = 0; i < 80; i++) {
+    admin.submit([sync()]);
+    ensemble.runFor(4);
+  }
+  admin.submit([sync(), getData('/zookeeper/config')]);
+  ensemble.propose(admin, reconfig({ leaving: '9999' }));
+  ensemble.ask(admin);
+  ensemble.finish();
+});

@@ -238,8 +238,7 @@ export class WritePipeline implements WriteRoute {
   /** Applies and answers the oldest pending transaction, `bytes[start, end)`. */
   commitOne(bytes: Uint8Array, start: number, end: number): void {
     const { pending } = this;
-    // The quorum that acknowledged this transaction confirms the syncs before it as well.
-    if (!this.#syncs.isEmpty) this.#answerSyncs(Number.POSITIVE_INFINITY);
+    this.beforeCommit();
     const connection = pending.connection;
     const { xid, type, receivedMs } = pending;
     const ending = type === OpCode.closeSession ? sessionIn(bytes, start) : null;
@@ -289,6 +288,11 @@ export class WritePipeline implements WriteRoute {
   }
 
   /** Answers the syncs before the oldest pending transaction that `round` confirms. */
+  /** Answers the syncs before the oldest transaction: the quorum of that confirms them as well. */
+  beforeCommit(): void {
+    if (!this.#syncs.isEmpty) this.#answerSyncs(Number.POSITIVE_INFINITY);
+  }
+
   #answerSyncs(round: number): void {
     while (this.#syncs.isReady(round)) {
       this.largeBytes -= this.pending.largeBytes;
