@@ -17,7 +17,12 @@ export { LateTimer } from './base/late-timer.ts';
 export * from './base/limits.ts';
 export * from './base/ports.ts';
 export * from './base/replica-config.ts';
-export { applyReplicaSettings, type ReplicaSettings } from './base/replica-settings.ts';
+export {
+  applyReplicaSettings,
+  completeReplicaConfig,
+  type DeclaredReplicaConfig,
+  type ReplicaSettings,
+} from './base/replica-settings.ts';
 export type * from './base/role-end-reason.ts';
 export { ServerCounters } from './base/server-counters.ts';
 export { LatencySummary, Summary, stepStartMs } from './base/summary.ts';

@@ -3,14 +3,19 @@
  * releases (docs/versioning.md), which the rest of the server does not know.
  */
 
-import { applyReplicaSettings, type Oracle, type ReplicaSettings } from '@meerkat/engine';
+import {
+  applyReplicaSettings,
+  type DeclaredReplicaConfig,
+  type Oracle,
+  type ReplicaSettings,
+} from '@meerkat/engine';
 import type { Defaults } from './configuration/defaults.ts';
 import * as reader from './configuration/read-configuration.ts';
 import { emptyDraft } from './configuration/settings/draft.ts';
 import type {
   ClientPortConfig,
+  ServerConfig as CompleteServerConfig,
   ConfigurationNotice,
-  ServerConfig,
 } from './configuration/settings/server-config.ts';
 import * as logs from './logging/create-log.ts';
 import { silentLog as discardingLog, type Log as ServerLog } from './logging/log.ts';
@@ -30,8 +35,13 @@ interface CompleteLog extends ServerLog {
   remark: ServerLog['warnRateLimited'];
 }
 
+/** The configuration of a server, as programs see it. */
+export interface ServerConfig extends Omit<CompleteServerConfig, 'replica'> {
+  readonly replica: DeclaredReplicaConfig;
+}
+
 /** A configuration with messages about it. */
-export interface LoadedConfiguration extends reader.LoadedConfiguration {
+export interface LoadedConfiguration extends Omit<reader.LoadedConfiguration, 'config'> {
   readonly config: ServerConfig & {
     readonly listener: { readonly handshakeMs: number };
     readonly replica: {
@@ -50,7 +60,7 @@ export type ReadConfiguration = LoadedConfiguration;
 export type ConfigurationRemark = ConfigurationNotice;
 
 /** A `ServerConfig` in which the settings that a later release has added may be missing. */
-interface ServerSettings extends Partial<Omit<ServerConfig, 'listener' | 'replica'>> {
+interface ServerSettings extends Partial<Omit<CompleteServerConfig, 'listener' | 'replica'>> {
   readonly listener: Partial<ClientPortConfig>;
   readonly replica: ReplicaSettings;
 }
@@ -103,9 +113,9 @@ export const configurationOfArguments: typeof readConfigurationArguments =
  *   when the client port cannot be opened
  */
 export async function startServer(config: ServerSettings, log: Log): Promise<RunningServer> {
-  const base: ServerConfig = emptyDraft().server;
+  const base: CompleteServerConfig = emptyDraft().server;
   const { handshakeMs, ...listener } = { ...base.listener, ...config.listener };
-  const complete: ServerConfig = {
+  const complete: CompleteServerConfig = {
     ...base,
     admin: { ...base.admin, enabled: false },
     ...config,

@@ -5,7 +5,6 @@ export type {
   ClientPortConfig,
   ConfigurationNotice,
   FourLetterWordsConfig,
-  ServerConfig,
 } from './configuration/settings/server-config.ts';
 export { moveMembersToDynamicFile } from './configuration/static-configuration.ts';
 export { DataDirectoryLock, DirectoryLockedError } from './directory-lock/data-directory-lock.ts';

@@ -7,6 +7,7 @@ import {
 } from './ensemble-config.ts';
 import type { Limits } from './limits.ts';
 import type { DigestAuthConfig, ReplicaConfig } from './replica-config.ts';
+import { defaultThresholds, type Thresholds } from './thresholds.ts';
 
 /**
  * The settings of a replica as a program passes them. The program may be written for an earlier
@@ -18,7 +19,12 @@ export interface ReplicaSettings
     readonly superDigest: Secret | string | null;
   };
   readonly ensemble?: EnsembleSettings | null;
-  readonly limits?: Partial<Limits>;
+  readonly limits?: Partial<DeclaredReplicaConfig['limits']>;
+}
+
+/** A `ReplicaConfig` as programs see it. The thresholds are internal, and may change. */
+export interface DeclaredReplicaConfig extends Omit<ReplicaConfig, 'limits'> {
+  readonly limits: Omit<Limits, keyof Thresholds>;
 }
 
 interface EnsembleSettings extends Partial<Omit<EnsembleConfig, 'election' | 'oracle'>> {
@@ -26,6 +32,11 @@ interface EnsembleSettings extends Partial<Omit<EnsembleConfig, 'election' | 'or
   readonly members: EnsembleConfig['members'];
   readonly election?: Partial<ElectionConfig>;
   readonly oracle?: Partial<Oracle> | null;
+}
+
+/** Returns a configuration with the engine's thresholds. */
+export function completeReplicaConfig(config: DeclaredReplicaConfig): ReplicaConfig {
+  return { ...config, limits: { ...defaultThresholds, ...config.limits } };
 }
 
 /** Replaces deprecated names, and takes the missing settings from `base`. */

@@ -1,6 +1,7 @@
 import { existsSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
+  completeReplicaConfig,
   isAcceptable,
   lossMarkerPath,
   type ReplicaConfig,
@@ -30,7 +31,7 @@ export async function runAcceptLoss(file: string, { discard }: AcceptLossOptions
   const { config } = isDirectory
     ? readConfigurationArguments(['0', file], process.env)
     : readConfigurationFile(file, process.env);
-  const { replica } = config;
+  const replica = completeReplicaConfig(config.replica);
   const isRunning = (await findOwnServer(config)) !== null;
   const beganMs = Date.now();
   const effect = discard ? describeDiscard(replica) : describeAcceptance(replica, isRunning);

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { completeReplicaConfig } from '@meerkat/engine';
 import { type LoadedConfiguration, readConfigurationFile } from '@meerkat/server';
 import { type HostAndPort, parseHosts } from '../../bench/bench-options.ts';
 import { dialOf, dialPlain } from '../../bench/load-socket.ts';
@@ -68,7 +69,7 @@ async function prepareChecks(
 function allChecks(local: LoadedConfiguration | null, survey: Survey): Record<string, Check> {
   const { members, own } = survey;
   const config = local?.config ?? null;
-  const replica = config?.replica;
+  const replica = config && completeReplicaConfig(config.replica);
   const configPath = resolve(config?.file ?? '');
   const files =
     replica && probeDataFiles({ ...replica, configPath }, own.failure !== 'ECONNREFUSED');

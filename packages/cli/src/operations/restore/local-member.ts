@@ -1,6 +1,7 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { ArchiveError, type DrillOptions, StoppedMember } from '@meerkat/archive';
+import { completeReplicaConfig } from '@meerkat/engine';
 import {
   lockDataDirectories,
   moveMembersToDynamicFile,
@@ -14,7 +15,7 @@ import {
 export function localMember(file: string, { replica }: ServerConfig): StoppedMember {
   const useDynamicFile = (version: number): void =>
     moveMembersToDynamicFile(file, `${resolve(file)}.dynamic.${version.toString(16)}`, []);
-  return new StoppedMember({ ...localPorts(), useDynamicFile }, replica);
+  return new StoppedMember({ ...localPorts(), useDynamicFile }, completeReplicaConfig(replica));
 }
 
 /** Returns the disk, the clock and the randomness of this machine. */
