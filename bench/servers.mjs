@@ -49,8 +49,15 @@ export async function startServer(options) {
  * @param {string} directory gets a data directory for each member, named by its id
  * @param {(id: number) => Config} [configOf] further keys of zoo.cfg
  * @param {string} [heap] for Java
+ * @param {string} [executable] to run instead of this clone
  */
-export async function startEnsemble(target, directory, configOf = () => ({}), heap = '1g') {
+export async function startEnsemble(
+  target,
+  directory,
+  configOf = () => ({}),
+  heap = '1g',
+  executable = undefined,
+) {
   const limits = { initLimit: 10, syncLimit: 5, maxSessionTimeout: undefined };
   const ensemble = await Ensemble.create({
     voters: [target, target, target],
@@ -58,7 +65,13 @@ export async function startEnsemble(target, directory, configOf = () => ({}), he
     hasClientAddresses: configOf(1)['admin.enableServer'] === 'true',
     memberOptions: (id) => {
       const config = { ...limits, ...configOf(id) };
-      return asInProduction({ target, dataDirectory: join(directory, `${id}`), config, heap });
+      return asInProduction({
+        target,
+        dataDirectory: join(directory, `${id}`),
+        config,
+        heap,
+        executable,
+      });
     },
   });
   for (const member of ensemble.members) member.start();
