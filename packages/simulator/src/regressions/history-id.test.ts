@@ -287,3 +287,16 @@ test('writes that an older copy has lost are set aside, however late their membe
     assert.ok(hasBytes(cluster.member(3), 'version-2.cut-1', '/acknowledged'), `${laterWrites}`);
   }
 });
+
+test('a member with the logs of one history and the snapshots of another trusts neither', () => {
+  const cluster = stopped({ config: { ...autocreate, dataLogDir: '/logs' } });
+  const member = cluster.member(3);
+  const ownId = recordOf(member)?.id;
+  const record = member.disk.contentOf(`${member.logDirectory}/historyId`);
+  changeRecord(member, { id: 'f'.repeat(32) });
+  member.disk.place(`${member.logDirectory}/historyId`, record);
+  start(cluster, 3, 1);
+  assert.match(waitText(cluster, 3), /logs belong to history .* the snapshots to history f{32}/);
+  start(cluster, 2);
+  assert.deepEqual([served(cluster, '/kept'), recordOf(member)?.id], [[1, 2, 3], ownId]);
+});

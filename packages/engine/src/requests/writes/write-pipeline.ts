@@ -287,12 +287,12 @@ export class WritePipeline implements WriteRoute {
     return this.#enqueue(request);
   }
 
-  /** Answers the syncs before the oldest pending transaction that `round` confirms. */
   /** Answers the syncs before the oldest transaction: the quorum of that confirms them as well. */
   beforeCommit(): void {
     if (!this.#syncs.isEmpty) this.#answerSyncs(Number.POSITIVE_INFINITY);
   }
 
+  /** Answers the syncs before the oldest pending transaction that `round` confirms. */
   #answerSyncs(round: number): void {
     while (this.#syncs.isReady(round)) {
       this.largeBytes -= this.pending.largeBytes;
