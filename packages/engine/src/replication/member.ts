@@ -288,7 +288,12 @@ export class Member implements RoleEvents, TimerListener {
 
   /** See `RoleEvents`. */
   onMembersChanged({ before, now, isDifferent }: MembershipChange): void {
-    this.context.writeConfigNode();
+    const { recent } = this.context;
+    // A transaction that is about to be applied writes the znode itself. Reads that are ordered
+    // before it may still run, and must not see the new configuration.
+    const isNext =
+      recent.outstandingCount > 0 && recent.zxidOf(recent.committedEnd) === now.version;
+    if (!isNext) this.context.writeConfigNode();
     this.#events.ensemble?.onMembersChanged(formatQuorumConfig(now), now.version);
     this.context.attempt(() => this.context.membership.settle());
     const { myId } = this.context.ensemble;

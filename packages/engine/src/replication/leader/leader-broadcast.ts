@@ -235,8 +235,6 @@ export class LeaderBroadcast implements ProposalListener {
     assert(this.#pipeline !== null, 'a leader that serves has a pipeline');
     this.#requests?.beforeCommit(zxid);
     if (zxid === this.#membership.zxid) {
-      // Reads behind earlier syncs must not see the new configuration.
-      this.#pipeline.beforeCommit();
       this.#announceReconfig(block, start, end, zxid);
     } else {
       writeBarePacket(this.#toFollowers, PacketType.commit, zxid);

@@ -238,7 +238,8 @@ export class WritePipeline implements WriteRoute {
   /** Applies and answers the oldest pending transaction, `bytes[start, end)`. */
   commitOne(bytes: Uint8Array, start: number, end: number): void {
     const { pending } = this;
-    this.beforeCommit();
+    // The quorum that acknowledged this transaction confirms the syncs before it as well.
+    if (!this.#syncs.isEmpty) this.#answerSyncs(Number.POSITIVE_INFINITY);
     const connection = pending.connection;
     const { xid, type, receivedMs } = pending;
     const ending = type === OpCode.closeSession ? sessionIn(bytes, start) : null;
@@ -285,11 +286,6 @@ export class WritePipeline implements WriteRoute {
     const path = reader.readNullableString();
     this.#syncs.add(path, this.#proposals.requestRound());
     return this.#enqueue(request);
-  }
-
-  /** Answers the syncs before the oldest transaction: the quorum of that confirms them as well. */
-  beforeCommit(): void {
-    if (!this.#syncs.isEmpty) this.#answerSyncs(Number.POSITIVE_INFINITY);
   }
 
   /** Answers the syncs before the oldest pending transaction that `round` confirms. */
