@@ -23,18 +23,22 @@ const load = { connections: 50, warmUpSeconds: 1, seconds: 2 };
 async function figuresOf(executable, directory, stored) {
   /** @type {Map<string, number>} */
   const figures = new Map();
-  /** @type {(name: string, address: string) => Promise<void>} */
-  const measureWrites = async (name, address) => {
-    for (const depth of [1, 50]) {
-      const { operationsPerSecond } = await measure({ ...load, mix: 'set', depth, address });
-      figures.set(`${name}, setData, ${depth} at a time, 1/s`, operationsPerSecond);
+  /** @type {(name: string, address: string, servers: { kill(): Promise<void> }) => Promise<void>} */
+  const measureWrites = async (name, address, servers) => {
+    try {
+      for (const depth of [1, 50]) {
+        const { operationsPerSecond } = await measure({ ...load, mix: 'set', depth, address });
+        figures.set(`${name}, setData, ${depth} at a time, 1/s`, operationsPerSecond);
+      }
+    } finally {
+      await servers.kill();
     }
   };
   const options = { target: /** @type {const} */ ('meerkat'), executable };
   const server = await startServer({ ...options, dataDirectory: join(directory, 'alone') });
-  await measureWrites('standalone', server.connectString).finally(() => server.kill());
+  await measureWrites('standalone', server.connectString, server);
   const ensemble = await startEnsemble('meerkat', directory, undefined, undefined, executable);
-  await measureWrites('three members', ensemble.connectString).finally(() => ensemble.kill());
+  await measureWrites('three members', ensemble.connectString, ensemble);
   const dataDirectory = join(directory, 'restart');
   cpSync(stored, dataDirectory, { recursive: true });
   const restarted = await startServer({ ...options, dataDirectory });

@@ -56,7 +56,7 @@ export async function startEnsemble(
   directory,
   configOf = () => ({}),
   heap = '1g',
-  executable = undefined,
+  executable = '',
 ) {
   const limits = { initLimit: 10, syncLimit: 5, maxSessionTimeout: undefined };
   const ensemble = await Ensemble.create({

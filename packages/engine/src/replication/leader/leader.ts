@@ -267,7 +267,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
         const { sid: voter, peerLastZxid: zxid } = link;
         return this.#end({ code: 'voterAhead', voter, epoch: currentEpoch, zxid });
       }
-      // A voter with a claim is judged when the quorum is counted, by all that is known then.
+      // A voter with a claim is checked when the quorum is counted, by all that is known then.
       const mayCount = link.claim !== null || (link.peerLastZxid !== -1 && claims.counts(link.sid));
       if (mayCount && this.#isFirstAcceptance(link, currentEpoch)) {
         this.#agreement.addAcceptance(link.sid);
