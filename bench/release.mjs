@@ -23,7 +23,11 @@ const load = { connections: 50, warmUpSeconds: 1, seconds: 2 };
 async function figuresOf(executable, directory, stored) {
   /** @type {Map<string, number>} */
   const figures = new Map();
-  /** @type {(name: string, address: string, servers: { kill(): Promise<void> }) => Promise<void>} */
+  /**
+   * @param {string} name
+   * @param {string} address
+   * @param {{ kill(): Promise<void> }} servers
+   */
   const measureWrites = async (name, address, servers) => {
     try {
       for (const depth of [1, 50]) {

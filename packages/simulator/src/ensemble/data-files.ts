@@ -46,14 +46,19 @@ export function otherVoters(member: EnsembleMember, world: Voters): EnsembleMemb
   return world.members.filter((each) => each !== member && mayVote(each));
 }
 
-/** Whether all other voters have recorded that a member has had their history. */
+/** Whether every quorum has a voter that has recorded that a member has had its history. */
 export function isKnownToAll(
   member: EnsembleMember,
   world: Voters,
   list: 'joined' | 'keepers',
 ): boolean {
   const isVoter = world.configurations.possible.some((voters) => voters.has(member.id));
-  return otherVoters(member, world).every((other) => {
+  const others = otherVoters(member, world);
+  // ZooKeeper records nothing.
+  const unaware = [member, ...others.filter(({ isJava, isDamaged }) => isJava || isDamaged)];
+  const ids = unaware.map(({ id }) => id);
+  if (world.configurations.possible.some((voters) => voters.isQuorum(ids))) return false;
+  return others.every((other) => {
     if (other.isDamaged) return true;
     const record = recordOf(other);
     return record?.isFinal === true && (!isVoter || record[list].includes(member.id));

@@ -258,6 +258,13 @@ test('a foreign disk with a provisional id, or a record without one, wins no ele
   }
 });
 
+test('a voter that a ZooKeeper leader has synchronised counts without the id', () => {
+  const cluster = stopped();
+  changeRecord(cluster.member(2), { id: null, isFinal: false, joined: [], keepers: [] });
+  start(cluster, 1, 2);
+  assert.deepEqual(served(cluster, '/kept'), [1, 2]);
+});
+
 test('an id that the others have lost while ZooKeeper ran yields to their new one', () => {
   const cluster = stopped();
   const [first, ...others] = cluster.members;

@@ -23,6 +23,7 @@ interface Claimant {
   readonly epochs: EpochStore;
   readonly storage: ReplicaStorage;
   readonly durableZxid: number;
+  readonly ownAddress: string;
 }
 
 /** The claim of a server that sends none, like ZooKeeper, when it shows an empty database. */
@@ -53,13 +54,16 @@ export class HistoryClaims {
     const { record } = storage.history;
     const { id, isFinal, formerId, joined, keepers, epoch } = record ?? noRecord;
     const hasData = durableZxid >= 0;
+    // Under a ZooKeeper leader a member gets no id, so its address has to show that the files are
+    // its own.
+    const isMarked = isFinal || record?.address === this.#context.ownAddress;
     return {
       id,
       isFinal,
       formerId,
       joined,
       keepers,
-      files: !hasData ? 'none' : record === null ? 'unmarked' : 'marked',
+      files: !hasData ? 'none' : isMarked ? 'marked' : 'unmarked',
       epoch,
       acceptsLoss: hasData && (this.isLossDecided || this.#isInEveryQuorum),
     };
@@ -159,9 +163,7 @@ export class HistoryClaims {
     if (claim.files === 'none') return true;
     return this.#known().some(([, known]) => {
       if (claim.files === 'empty') return known.joined.includes(sid);
-      // A provisional id may have been replaced by that of a later leader.
-      const isOther = claim.files === 'unmarked' || (known.isFinal && known.id !== claim.id);
-      return isOther && known.keepers.includes(sid);
+      return claim.files === 'unmarked' && known.id !== claim.id && known.keepers.includes(sid);
     });
   }
 

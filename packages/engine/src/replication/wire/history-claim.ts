@@ -7,8 +7,8 @@ import { type HistoryIdentity, identityIn, parseFields } from '../../storage/fil
 
 export interface HistoryClaim extends HistoryIdentity {
   /**
-   * `empty`: a new database. `none`: no database, or one that is not trusted. `unmarked`: data
-   * without the file `historyId`. `marked`: data with it.
+   * `empty`: a new database. `none`: no database, or one that is not trusted. `marked`: data with
+   * a final id, or that the member has served from at its address. `unmarked`: any other data.
    */
   readonly files: 'empty' | 'none' | 'unmarked' | 'marked';
   /** The epoch in which the member has stored its identity. */
