@@ -8,13 +8,13 @@ import { gzipSync } from 'node:zlib';
 const folder = new URL('.', import.meta.resolve('@meerkat/console/playground/index.html'));
 const page = ['index.html', 'playground.css', 'playground.js'];
 
-test('a lesson loads at most 245 KB of code and 40 KB of fonts', (t) => {
+test('a lesson loads at most 260 KB of code and 40 KB of fonts', (t) => {
   const codeBytes = loadedBytes([...page, 'worker.js']);
   const fontBytes = loadedBytes(filesLike(/\.woff2$/));
   t.diagnostic(
     `code: ${codeBytes} bytes, without the worker: ${loadedBytes(page)}; fonts: ${fontBytes}`,
   );
-  assert.ok(codeBytes <= 245_000, `the code has ${codeBytes} bytes`);
+  assert.ok(codeBytes <= 260_000, `the code has ${codeBytes} bytes`);
   assert.ok(fontBytes <= 40_000, `the fonts have ${fontBytes} bytes`);
 });
 

@@ -71,6 +71,8 @@ function startWith(files: Readonly<Record<string, Buffer>>): boolean {
   for (const [name, bytes] of Object.entries(files)) {
     server.disk.place(`/data/version-2/${name}`, new Uint8Array(bytes));
   }
+  // Nearly every change of a file changes a digest, and the server has to work with that tree too.
+  server.disk.place('/data/accept-loss', new Uint8Array(0));
   server.start();
   assert.equal(ScriptedClient.open(server).call(OpCode.closeSession).err, 0);
   server.advance(2 * server.config.maxSessionTimeoutMs);

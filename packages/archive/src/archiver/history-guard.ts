@@ -35,7 +35,7 @@ export class HistoryGuard {
     const { history } = progress;
     if (history === undefined || (history.id ?? history.formerId) === null) return;
     this.#lineId ??= await this.#stored.line.historyId();
-    if (this.#lineId === null) await refuseUnrestored(history, this.#stored);
+    if (this.#lineId === null) await refuseUnrestored(this.#member, history, this.#stored);
     this.requireKnownId(progress);
   }
 

@@ -1,4 +1,5 @@
 /** Tells whether a member has the history of a line: by their ids and by their files. */
+import { listSnapshots } from '@meerkat/engine';
 import { asZxid, formatZxid, type Zxid } from '@meerkat/protocol';
 import { backupLimits } from '../base/limits.ts';
 import { memoryFile } from '../base/memory-file.ts';
@@ -43,7 +44,7 @@ export async function requireJoinable(
   const lineId = await line.historyId();
   // Equal ids do not end the comparison: a copy of a data directory has the id of its original.
   compareIds(history, line, lineId);
-  if (lineId === null) await refuseUnrestored(history, stored);
+  if (lineId === null) await refuseUnrestored(member, history, stored);
   const endZxid = (await line.ranges()).at(-1)?.throughZxid;
   if (endZxid === undefined) return;
   const own = await lastRecordThrough(await memberSource(member).logs(), endZxid);
@@ -85,10 +86,14 @@ export function compareIds(
  * @throws ForkError when the member still has the id of an earlier line
  */
 export async function refuseUnrestored(
+  member: ArchivedMember,
   { id }: MemberHistory,
   { repository, line }: StoredHistory,
 ): Promise<void> {
   if (id === null || line.origin.reason !== 'restore') return;
+  // The restore of an earlier release leaves the id as it is, but its epoch shows it.
+  const newest = listSnapshots(member.disk, member.folders.snapshots).at(-1)?.zxid ?? 0;
+  if (newest >= ((await line.ranges())[0]?.fromZxid ?? Number.POSITIVE_INFINITY)) return;
   for (const earlier of await repository.lines()) {
     if (earlier.number >= line.number) return;
     if ((await earlier.historyId().catch(returnDamage)) !== id) continue;

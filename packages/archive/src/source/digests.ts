@@ -5,7 +5,7 @@ import { ArchiveError } from '../base/archive-error.ts';
 import { decodeDigest } from '../base/transaction.ts';
 import { joinDigest, znodeDigest } from '../base/znode-digest.ts';
 import { loadSnapshot } from './load-snapshot.ts';
-import { recordAt } from './read-records.ts';
+import { isSuccess, lastRecordThrough } from './read-records.ts';
 import { SnapshotDecoder } from './snapshot-decoder.ts';
 import type { Source, SourceSnapshot } from './source.ts';
 
@@ -31,8 +31,15 @@ export async function snapshotDigest(file: SourceSnapshot): Promise<bigint | nul
  */
 export async function contradictsLog(source: Source, { digest }: LoadedSnapshot): Promise<boolean> {
   if (digest === null) return false;
-  const record = await recordAt(await source.logs(), digest.zxid);
-  const logged = record && decodeDigest(record);
+  // A failed request has no digest, and leaves that of the transaction before it.
+  const failed = new Set<number>();
+  const record = await lastRecordThrough(await source.logs(), digest.zxid, (each) => {
+    if (!isSuccess(each)) failed.add(each.zxid);
+    return isSuccess(each);
+  });
+  let zxid: number = digest.zxid;
+  while (failed.has(zxid)) zxid--;
+  const logged = record?.zxid === zxid ? decodeDigest(record.bytes) : null;
   return logged !== null && logged !== joinDigest(digest.digestHi, digest.digestLo);
 }
 

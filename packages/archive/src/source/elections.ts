@@ -1,6 +1,6 @@
 /** Proves that no change of the tree is missing at the end of an epoch. */
-import { logsFrom, typeIn } from '@meerkat/engine';
-import { asZxid, formatZxid, OpCode, type Zxid } from '@meerkat/protocol';
+import { logsFrom } from '@meerkat/engine';
+import { asZxid, formatZxid, makeZxid, OpCode, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import { type Election, linkBetween } from '../base/gaps.ts';
 import { parentOf } from '../base/paths.ts';
@@ -12,7 +12,7 @@ import {
 } from '../base/transaction.ts';
 import { isDigested, znodeDigest } from '../base/znode-digest.ts';
 import { snapshotDigest } from './digests.ts';
-import { type LogRecord, lastRecordThrough, openLogs } from './read-records.ts';
+import { isSuccess, lastRecordThrough, openLogs } from './read-records.ts';
 import { replaySubtree, type Subtree } from './replay-subtree.ts';
 import { nullIfIncomplete, type Source } from './source.ts';
 
@@ -61,7 +61,9 @@ const results = new WeakMap<Source, Map<string, ElectionResult>>();
 async function compareDigests(source: Source, election: Election): Promise<ElectionResult> {
   const record = await firstSuccess(source, election.firstZxid);
   const after = record && decodeDigest(record);
-  if (record === null || after === null) return 'unverified';
+  // No epoch lies before the first one.
+  const isFirst = election.lastZxid === 0 && election.firstZxid === makeZxid(1, 1);
+  if (record === null || after === null) return isFirst ? 'proved' : 'unverified';
   const before = await digestThrough(source, election.lastZxid);
   if (before === null) return 'unverified';
   const transaction = decodeTransaction(record, 0, record.length);
@@ -82,11 +84,6 @@ async function compareDigests(source: Source, election: Election): Promise<Elect
   if (!hasJump) return 'proved';
   // Only a multi can raise a number.
   return type === OpCode.multi ? 'unverified' : 'gap';
-}
-
-/** A failed request changes nothing, and its transaction has no digest. */
-function isSuccess({ bytes, start }: LogRecord): boolean {
-  return typeIn(bytes, start) !== OpCode.error;
 }
 
 /**

@@ -1,5 +1,5 @@
-import { LogFileReader, type LogSource, logsFrom } from '@meerkat/engine';
-import { counterOf, formatZxid, JuteError, type Zxid } from '@meerkat/protocol';
+import { LogFileReader, type LogSource, logsFrom, typeIn } from '@meerkat/engine';
+import { counterOf, formatZxid, JuteError, OpCode, type Zxid } from '@meerkat/protocol';
 import type { ArchiveError } from '../base/archive-error.ts';
 import { type Election, linkBetween } from '../base/gaps.ts';
 import { endingNow, hidesRecords, isTornRecord } from '../base/log-end.ts';
@@ -75,6 +75,11 @@ export async function replayRecords(
     (isEpochStart && linkBetween(last, throughZxid + 1, { snapshots }) !== 'gap');
   if (isComplete) return { lastZxid: last, elections };
   throw gapAfter(last, source);
+}
+
+/** A failed request changes nothing, and its transaction has no digest. */
+export function isSuccess({ bytes, start }: LogRecord): boolean {
+  return typeIn(bytes, start) !== OpCode.error;
 }
 
 /** Returns the body of a transaction; null if the logs do not have it. */

@@ -55,6 +55,19 @@ test('another history does not enter the spool', async () => {
   assert.equal(member.spooled.sizeBytes, 0);
 });
 
+test('a member that an earlier release has restored continues that line with its old id', async () => {
+  const { repository, line, archiverOf } = await scriptedBackup();
+  await archiverOf(memberWith(idOf('old')).log(1)).runRound();
+  const [zxid, next] = [makeZxid(100, 0), makeZxid(101, 1)];
+  const restored = memberWith(idOf('old')).snapshot(zxid).log(next);
+  const newLine = await repository.beginLine({ ...line.origin, reason: 'restore', name: 'r100' });
+  const facts = { zxid, coveredZxid: zxid, digest: null, drilled: true, createdMs: 0 };
+  const snapshot = restored.files.get('snapshot.6400000000') ?? assert.fail();
+  await newLine.beginRange(1, await newLine.addFullBackup(facts, [snapshot]));
+  await archiverOf(restored).archiveNow();
+  assert.deepEqual(await boundsOf(newLine), [[zxid, next]]);
+});
+
 test('only restored members continue the line of a restore, and only that line', async () => {
   const { repository, line, archiverOf } = await scriptedBackup();
   await archiverOf(memberWith(idOf('old')).log(1)).runRound();

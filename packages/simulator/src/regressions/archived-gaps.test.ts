@@ -212,6 +212,18 @@ test('the snapshot of a server that has started from a log with a gap is not use
   assert.ok((await line.fullBackups()).every((backup) => backup.zxid < firstZxid));
 });
 
+test('neither is such a snapshot that ends with failed requests', async (t) => {
+  const { sound, cluster, write, takeSnapshot } = await setUp(create('/lost'), create('/c'));
+  write(create('/c'), create('/c'));
+  const digest = cluster.leader.replica?.state.tree.digest ?? assert.fail();
+  const { lo } = digest;
+  const { mock } = t.mock.getter(digest, 'lo', () => lo ^ 1);
+  takeSnapshot();
+  mock.restore();
+  const zxid = write(create('/d'));
+  await assert.rejects(subtreeAt(memberSource(sound), '/a', zxid), /not the tree of the ensemble/);
+});
+
 test('without digests, an election is unverified, and a full backup follows it', async () => {
   const { sick, line, lastZxid, archiverOf, takeSnapshot } = await setUp(
     create('/lost'),
