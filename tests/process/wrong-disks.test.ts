@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { cpSync, readdirSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { connect } from '@meerkat/client';
 import { runProgram } from '../harness/child-processes.ts';
 import { Ensemble } from '../harness/ensemble.ts';
-import { meerkatPath } from '../harness/paths.ts';
+import { meerkatPath, temporaryDirectory } from '../harness/paths.ts';
 import { freePort } from '../harness/ports.ts';
 import { ServerProcess } from '../harness/server-process.ts';
 import { logFiles } from '../support/log-files.ts';
@@ -147,4 +147,19 @@ test('the doctor finds a hidden gap; a member heals it, and alone a server needs
   for (const member of ensemble.members) {
     assert.deepEqual(await childrenOn(member), ['first', 'second']);
   }
+});
+
+test('a decision goes to the data beside its zoo.cfg, from any working directory', async () => {
+  const folder = temporaryDirectory('members');
+  const lines = `dataDir=data\nclientPort=${await freePort()}\ninitLimit=5\nsyncLimit=2\n`;
+  for (const id of ['1', '2']) {
+    mkdirSync(join(folder, id, 'data/version-2'), { recursive: true });
+    writeFileSync(join(folder, id, 'data/myid'), id);
+    writeFileSync(join(folder, id, 'zoo.cfg'), `${lines}server.1=a:1:2\nserver.2=b:1:2\n`);
+  }
+  const args = [meerkatPath, 'accept-loss', '../2/zoo.cfg', '--discard'];
+  const { stdout } = await runProgram(process.execPath, args, { cwd: join(folder, '1') });
+  assert.match(stdout, /^At its next start, server 2 sets its files aside/);
+  const isDecided = (id: string) => existsSync(join(folder, id, 'data/discard-data'));
+  assert.deepEqual(['1', '2'].map(isDecided), [false, true]);
 });

@@ -1,4 +1,5 @@
 import { existsSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
   completeReplicaConfig,
@@ -8,7 +9,12 @@ import {
   readCurrentEpoch,
 } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
-import { NodeDisk, readConfigurationArguments, readConfigurationFile } from '@meerkat/server';
+import {
+  type LoadedConfiguration,
+  NodeDisk,
+  readConfigurationArguments,
+  readConfigurationFile,
+} from '@meerkat/server';
 import { cliLimits } from '../../base/limits.ts';
 import { printLine } from '../base/run-operation.ts';
 import { probeDataFiles } from '../doctor/probes/data-files.ts';
@@ -30,12 +36,12 @@ export async function runAcceptLoss(file: string, { discard }: AcceptLossOptions
   }
   const { config } = isDirectory
     ? readConfigurationArguments(['0', file], process.env)
-    : readConfigurationFile(file, process.env);
+    : readBesideFile(resolve(file));
   const replica = completeReplicaConfig(config.replica);
   const isRunning = (await findOwnServer(config)) !== null;
   const beganMs = Date.now();
   const effect = discard ? describeDiscard(replica) : describeAcceptance(replica, isRunning);
-  const marker = lossMarkerPath(replica.dataDir, discard ? 'discard' : 'accept');
+  const marker = lossMarkerPath(resolve(replica.dataDir), discard ? 'discard' : 'accept');
   writeFileSync(marker, '');
   if (!isRunning) {
     printLine(`At its next start, ${effect}.`);
@@ -50,6 +56,23 @@ export async function runAcceptLoss(file: string, { discard }: AcceptLossOptions
     'Cannot accept a loss: the server has a leader, or runs ZooKeeper or an earlier release. ' +
       'Nothing was changed. Check it with meerkat doctor.',
   );
+}
+
+/**
+ * A relative `dataDir` starts in the server's working directory, which is unknown here. If there is
+ * data beside the zoo.cfg, as after `meerkat init`, the command must not act on another member's.
+ */
+function readBesideFile(file: string): LoadedConfiguration {
+  const current = process.cwd();
+  try {
+    process.chdir(dirname(file));
+    const loaded = readConfigurationFile(file, process.env);
+    if (existsSync(`${loaded.config.replica.dataDir}/version-2`)) return loaded;
+  } catch {
+    // Reading the file again reports the error, if it remains.
+  }
+  process.chdir(current);
+  return readConfigurationFile(file, process.env);
 }
 
 function describeDiscard({ ensemble, dataDir }: ReplicaConfig): string {
