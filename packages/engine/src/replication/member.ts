@@ -16,7 +16,7 @@ import {
   type Notification,
   PeerState,
 } from '../election/index.ts';
-import { formatQuorumConfig, votersOf } from '../quorum/quorum-config.ts';
+import { formatQuorumConfig, type QuorumConfig, votersOf } from '../quorum/quorum-config.ts';
 import type { QuorumView } from '../quorum/quorum-view.ts';
 import type { RecoveryReport } from '../storage/index.ts';
 import { ElectionWait } from './election-wait.ts';
@@ -57,6 +57,8 @@ export class Member implements RoleEvents, TimerListener {
   #syncMs = 0;
   /** Whether an election runs: no role does, and the history is settled. */
   #isElecting = false;
+  /** The version of the configuration in the recovered tree. */
+  #recoveredVersion = 0;
   #isClosed = false;
   /** The callback of `stop`, until the member has left. */
   #onStopped: (() => void) | null = null;
@@ -186,6 +188,7 @@ export class Member implements RoleEvents, TimerListener {
     this.context.loadEpochs();
     this.context.foreignVoters.load(report.directories.snapshots);
     this.context.durableZxid = report.lastZxid;
+    this.#recoveredVersion = this.context.state.tree.configVersion;
     this.context.settleTree();
     this.#elector.listen();
     this.#lookForLeader(null);
@@ -433,6 +436,16 @@ export class Member implements RoleEvents, TimerListener {
     return { learnerType, lastZxid: epochs.historyEnd(state.lastProcessedZxid), currentEpoch };
   }
 
+  #onNewerConfig(config: QuorumConfig): void {
+    const { membership } = this.context;
+    // A former member that is to join again has files without a version, and its old data. With the
+    // configuration of a stale voter, the two could be a quorum that has long been replaced.
+    const isJoining = this.context.config.reconfigEnabled && membership.current.version === 0;
+    if (isJoining && config.version < this.#recoveredVersion) return;
+    const change = membership.activate(config);
+    if (change !== null) this.onMembersChanged(change);
+  }
+
   #onVoterLooking(sid: number, candidate: Candidate): void {
     // Only a voter's vote for itself shows its history.
     if (candidate.leader === sid && !this.context.claims.isForeign(sid)) {
@@ -503,10 +516,7 @@ export class Member implements RoleEvents, TimerListener {
       { clock, peers },
       {
         onElected: (election) => this.#onElected(election),
-        onNewerConfig: (config) => {
-          const change = this.context.membership.activate(config);
-          if (change !== null) this.onMembersChanged(change);
-        },
+        onNewerConfig: (config) => this.#onNewerConfig(config),
         onVoterLooking: (sid, candidate) => this.#onVoterLooking(sid, candidate),
         isForeign: (candidate) => this.context.foreignVoters.isForeign(candidate),
         claims: {

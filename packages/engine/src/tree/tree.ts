@@ -238,6 +238,12 @@ export class Tree {
     this.setData(ZnodeChange.of('/zookeeper/config', utf8(text), fields));
   }
 
+  /** The version of the configuration in /zookeeper/config. */
+  get configVersion(): number {
+    const node = this.znodes.findString('/zookeeper/config');
+    return node === noNode ? 0 : this.znodes.mzxid(node);
+  }
+
   /** Overwrites a part of a znode's stat. Only for a tree that no replica serves. */
   overwriteStat(node: NodeId, field: StatField, value: number): void {
     const { nodes } = this.#store;

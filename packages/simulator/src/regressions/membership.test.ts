@@ -239,3 +239,26 @@ test('a read behind a sync does not see a reconfiguration that was sent after it
   ensemble.ask(admin);
   ensemble.finish();
 });
+
+test('a member with new files and old data does not return to a replaced configuration', () => {
+  const ensemble = new ScriptedMembership({ spares: 1 }).begin();
+  const [stale, rejoining] = ensemble.theFollowers();
+  const leader = ensemble.theLeader();
+  ensemble.change(reconfig({ leaving: '9999' }));
+  ensemble.runFor(ensemble.tickTimeMs);
+  ensemble.crash(stale, 'kill');
+  ensemble.change(leaving(stale));
+  ensemble.runFor(ensemble.tickTimeMs);
+  ensemble.crashAll([rejoining, leader], 'kill');
+  const lines = [rejoining, leader].map(
+    ({ id }) => `server.${id}=${memberLine(id, 'participant')}`,
+  );
+  rejoining.files.write(rejoining.disk, `${lines.join('\n')}\n`);
+  rejoining.toldVersion = -1;
+  rejoining.isGivenMembers = true;
+  for (const member of [rejoining, stale]) ensemble.start(member);
+  ensemble.runFor(10 * ensemble.tickTimeMs);
+  assert.equal(ensemble.leader, undefined);
+  ensemble.start(leader);
+  ensemble.untilServing([leader, rejoining]);
+});
