@@ -71,8 +71,8 @@ export async function replacedId(
     return readHistoryId(new NodeDisk(), dataFolders(source).snapshots).id;
   }
   for (const line of (await repository.lines()).reverse()) {
-    const id = line.origin.name === `r${epoch}` ? null : await line.historyId().catch(returnDamage);
-    if (typeof id === 'string') return id;
+    const id = line.origin.name === `r${epoch}` ? null : await line.historyId();
+    if (id !== null) return id;
   }
   return null;
 }

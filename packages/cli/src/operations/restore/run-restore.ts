@@ -86,6 +86,8 @@ class MemberRestore {
   async #begin(): Promise<Outcome> {
     const { clone, exact, back, newMembers, apply } = this.#options;
     const histories = await openHistories(this.#member, this.#repository, this.#options);
+    // A damaged id has to stop the restore before its first write.
+    await replacedId(this.#repository, this.#options, 0);
     const plan = await planRestore(this.#member, {
       ...this.#options,
       ...histories,
