@@ -1,80 +1,79 @@
-// Compares write throughput and restart time with another build, in alternating rounds.
+// Compares the restart and the throughput of writes with another build, in alternating rounds.
 //
 //   node bench/release.mjs <built checkout> [rounds]
 import { cpSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { meerkatPath } from '../tests/dist/harness/paths.js';
+import { createZnodes } from './large-tree.mjs';
 import { measure } from './load.mjs';
 import { startEnsemble, startServer, withDirectory } from './servers.mjs';
 import { fixed, median, printTable, whole } from './table.mjs';
 
-const [checkout, rounds = '5'] = process.argv.slice(2);
+const [checkout, rounds = '12'] = process.argv.slice(2);
 if (checkout === undefined) throw new Error('Cannot compare: pass the path of a built checkout');
 const builds = [meerkatPath, resolve(checkout, 'packages/cli/bin/meerkat.js')];
-const load = { connections: 50, warmUpSeconds: 1, seconds: 2 };
+const znodes = 500_000;
+/** @type {string[][]} */
+const rows = [];
 
 /**
- * Returns the figures of one build, by name.
- * @param {string} executable
- * @param {string} directory
- * @param {string} stored a data directory to restart from
+ * Adds a row. The first round warms up, and does not count.
+ * @param {string} name
+ * @param {(build: number) => Promise<number>} run
  */
-async function figuresOf(executable, directory, stored) {
-  /** @type {Map<string, number>} */
-  const figures = new Map();
-  /**
-   * @param {string} name
-   * @param {string} address
-   * @param {{ kill(): Promise<void> }} servers
-   */
-  const measureWrites = async (name, address, servers) => {
-    try {
-      for (const depth of [1, 50]) {
-        const { operationsPerSecond } = await measure({ ...load, mix: 'set', depth, address });
-        figures.set(`${name}, setData, ${depth} at a time, 1/s`, operationsPerSecond);
-      }
-    } finally {
-      await servers.kill();
-    }
-  };
-  const options = { target: /** @type {const} */ ('meerkat'), executable };
-  const server = await startServer({ ...options, dataDirectory: join(directory, 'alone') });
-  await measureWrites('standalone', server.connectString, server);
-  const ensemble = await startEnsemble('meerkat', directory, undefined, undefined, executable);
-  await measureWrites('three members', ensemble.connectString, ensemble);
-  const dataDirectory = join(directory, 'restart');
-  cpSync(stored, dataDirectory, { recursive: true });
-  const restarted = await startServer({ ...options, dataDirectory });
-  await restarted.kill();
-  return figures.set('restart, ms', restarted.startMs);
-}
-
-await withDirectory(tmpdir(), async (stored) => {
-  // The other build writes the files, so that both can read them.
-  const server = await startServer({
-    target: 'meerkat',
-    executable: builds[1],
-    dataDirectory: stored,
-  });
-  await measure({ ...load, mix: 'create', depth: 50, address: server.connectString });
-  const znodes = await server.monitored('zk_znode_count');
-  await server.stop();
-  /** @type {Map<string, number>[][]} */
-  const results = [[], []];
-  for (let round = 0; round < Number(rounds); round++) {
-    for (const index of round % 2 === 0 ? [0, 1] : [1, 0]) {
-      const run = (/** @type {string} */ directory) =>
-        figuresOf(builds[index] ?? '', directory, stored);
-      results[index]?.push(await withDirectory(tmpdir(), run));
+async function compare(name, run) {
+  /** @type {[number[], number[]]} */
+  const [own, other] = [[], []];
+  for (let round = 0; round <= Number(rounds); round++) {
+    for (const build of round % 2 === 0 ? [0, 1] : [1, 0]) {
+      const value = await run(build);
+      if (round > 0) (build === 0 ? own : other).push(value);
     }
   }
-  const rows = [...(results[0]?.[0]?.keys() ?? [])].map((name) => {
-    const [own = [], other = []] = results.map((runs) => runs.map((run) => run.get(name) ?? 0));
-    const ratios = own.map((value, round) => value / (other[round] ?? 0));
-    const range = `${fixed(Math.min(...ratios), 2)} to ${fixed(Math.max(...ratios), 2)}`;
-    return [name, whole(median(own)), whole(median(other)), fixed(median(ratios), 2), range];
+  const ratios = own.map((value, round) => value / (other[round] ?? 0));
+  const range = `${fixed(Math.min(...ratios), 2)} to ${fixed(Math.max(...ratios), 2)}`;
+  rows.push([name, whole(median(own)), whole(median(other)), fixed(median(ratios), 2), range]);
+}
+
+/**
+ * @param {string} name
+ * @param {{ connectString: string, kill(): Promise<void> }[]} servers one of each build
+ */
+async function compareWrites(name, servers) {
+  try {
+    const load = { mix: 'set', connections: 50, depth: 50, warmUpSeconds: 0.3, seconds: 1 };
+    await compare(`${name}, pipelined setData, 1/s`, async (build) => {
+      const address = servers[build]?.connectString ?? '';
+      return (await measure({ ...load, address })).operationsPerSecond;
+    });
+  } finally {
+    for (const server of servers) await server.kill();
+  }
+}
+
+await withDirectory(tmpdir(), async (directory) => {
+  /** @type {(name: string, build: number) => ReturnType<typeof startServer>} */
+  const start = (name, build) => {
+    const dataDirectory = join(directory, `${name}-${build}`);
+    return startServer({ target: 'meerkat', executable: builds[build], dataDirectory });
+  };
+  // The other build writes the files, so that both can read them.
+  const writer = await start('restart', 1);
+  await createZnodes(writer, znodes);
+  await writer.stop();
+  cpSync(join(directory, 'restart-1'), join(directory, 'restart-0'), { recursive: true });
+  await compare(`restart with ${whole(znodes)} znodes, ms`, async (build) => {
+    const server = await start('restart', build);
+    await server.kill();
+    return server.startMs;
   });
-  const title = `Median of ${rounds} rounds; a restart loads ${whole(znodes)} znodes`;
-  printTable(title, ['work', 'this build', 'other build', 'ratio', 'range'], rows);
+  await compareWrites('standalone', [await start('alone', 0), await start('alone', 1)]);
+  const ensembles = [];
+  for (const [build, executable] of builds.entries()) {
+    const folder = join(directory, `ensemble-${build}`);
+    ensembles.push(await startEnsemble('meerkat', folder, undefined, undefined, executable));
+  }
+  await compareWrites('three members', ensembles);
 });
+printTable(`Median of ${rounds} rounds`, ['work', 'this', 'other', 'ratio', 'range'], rows);
