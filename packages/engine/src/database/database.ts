@@ -5,7 +5,6 @@ import {
   epochOf,
   JuteReader,
   type JuteWriter,
-  OpCode,
   type Zxid,
 } from '@meerkat/protocol';
 import type { Clock } from '../base/ports.ts';
@@ -19,10 +18,9 @@ import type {
 import type { ReplicaState } from '../transactions/replica-state.ts';
 import type { TransactionApplier } from '../transactions/transaction-applier.ts';
 import {
-  digestBytes,
-  int32At,
-  transactionBytesMin,
-  typeIn,
+  digestIn,
+  type RecordedDigest,
+  type TreeDigest,
 } from '../transactions/transaction-bytes.ts';
 import { noNode, rootNode } from '../tree/tree.ts';
 import type { TreeLoader } from '../tree/tree-loader.ts';
@@ -50,8 +48,9 @@ export class Database implements RecoveryState, SnapshotSource {
   #snapshotZxid = 0;
   /** The last replayed transaction of each epoch but the last. */
   #epochEnds: Zxid[] = [];
-  /** The last transaction in the log that the snapshot contains, and its digest if it is known. */
-  readonly #skipped = { zxid: -1, hasDigest: false, hi: 0, lo: 0 };
+  /** The last transaction in the log that the snapshot contains, and its digest. */
+  #skippedZxid = -1;
+  #skippedDigest: RecordedDigest = 'unknown';
 
   constructor(state: ReplicaState, applier: TransactionApplier, clock: Clock) {
     this.#state = state;
@@ -69,16 +68,10 @@ export class Database implements RecoveryState, SnapshotSource {
   };
 
   readonly skipRecord = (bytes: Uint8Array, start: number, end: number, zxid: Zxid): void => {
-    const skipped = this.#skipped;
-    const at = end - digestBytes;
+    const digest = digestIn(bytes, start, end);
     // A failed transaction has no digest, and leaves that of the one before.
-    if (typeIn(bytes, start) === OpCode.error) skipped.hasDigest &&= zxid === skipped.zxid + 1;
-    else {
-      skipped.hasDigest = at >= start + transactionBytesMin && int32At(bytes, at) === digestVersion;
-      skipped.hi = int32At(bytes, at + 4);
-      skipped.lo = int32At(bytes, at + 8);
-    }
-    skipped.zxid = zxid;
+    if (digest !== 'unknown' || zxid !== this.#skippedZxid + 1) this.#skippedDigest = digest;
+    this.#skippedZxid = zxid;
   };
 
   /** Whether the snapshot or the replay has covered a zxid. Valid right after a recovery. */
@@ -98,11 +91,11 @@ export class Database implements RecoveryState, SnapshotSource {
   ): { readonly firstZxid: number; readonly lastZxid: number } | null {
     const { differingZxid, differing } = this.#applier;
     if (differingZxid === 0) {
-      const skipped = this.#skipped;
-      const { zxid } = skipped;
+      const zxid = this.#skippedZxid;
+      const digest = this.#skippedDigest;
       // A standalone server removes orphans without a transaction, and then writes a snapshot.
-      const isKnown = isMember && skipped.hasDigest && snapshot?.digest?.zxid === zxid;
-      const isDifferent = isKnown && zxid === this.lastZxid() && !this.#hasDigest(skipped);
+      const isKnown = isMember && typeof digest === 'object' && snapshot?.digest?.zxid === zxid;
+      const isDifferent = isKnown && zxid === this.lastZxid() && !this.#hasDigest(digest);
       return isDifferent ? { firstZxid: zxid, lastZxid: zxid } : null;
     }
     // The snapshot reaches beyond the log: a crash has interrupted a synchronisation.
@@ -128,13 +121,13 @@ export class Database implements RecoveryState, SnapshotSource {
     return asZxid(zxid);
   }
 
-  #hasDigest({ hi, lo }: { readonly hi: number; readonly lo: number }): boolean {
+  #hasDigest({ hi, lo }: TreeDigest): boolean {
     const { tree, config } = this.#state;
     return !config.digestEnabled || (hi === tree.digest.hi && lo === tree.digest.lo);
   }
 
   reset(): void {
-    this.#skipped.hasDigest = false;
+    this.#skippedDigest = 'unknown';
     this.#snapshotZxid = 0;
     this.#epochEnds = [];
     this.replayed?.onHistoryCleared();

@@ -305,7 +305,7 @@ export class FastLeaderElection implements TimerListener {
 
   #takeLookingVote(sid: number, notification: Notification): void {
     const { electionEpoch, zxid } = notification;
-    if (this.#isForLostHistory(notification)) return this.#withdraw(sid, electionEpoch);
+    if (this.#isForLostHistory(notification)) return this.#endRound(sid, electionEpoch);
     if (
       votingZxid(this.#candidateState) === -1 ||
       zxid === -1 ||
@@ -345,7 +345,7 @@ export class FastLeaderElection implements TimerListener {
   }
 
   /** Ends the round of such a vote. Without a database, only its sender can do that. */
-  #withdraw(sid: number, electionEpoch: number): void {
+  #endRound(sid: number, electionEpoch: number): void {
     if (this.#candidateState.lastZxid === -1) {
       return this.#outputs.send(
         sid,

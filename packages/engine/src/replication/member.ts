@@ -71,7 +71,10 @@ export class Member implements RoleEvents, TimerListener {
     const limitTicks = Math.max(ensemble.initLimitTicks, ensemble.syncLimitTicks) + 1;
     this.#foreignDisk = new ForeignDisk(limitTicks * config.tickTimeMs);
     this.#readOnlyMode = new ReadOnlyMode(this.context);
-    this.#wait = new ElectionWait(this.context, () => this.#onLossDecided());
+    this.#wait = new ElectionWait(this.context, () => {
+      // Otherwise the next election takes the operator's decision.
+      if (this.#isElecting) this.#lookForLeader(this.#reason);
+    });
     this.#observerMasters = new ObserverMasterChoice(this.#random);
     this.#elector = this.#newElector();
   }
@@ -353,11 +356,6 @@ export class Member implements RoleEvents, TimerListener {
       if (error !== null || storage.log !== log || storage.isClosing) return;
       this.context.attempt(() => storage.history.update({ fuzzyZxid: -1 }));
     });
-  }
-
-  /** Starts a running election again. Otherwise the next one takes the decision. */
-  #onLossDecided(): void {
-    if (this.#isElecting) this.#lookForLeader(this.#reason);
   }
 
   /** Loads the files again, as an operator has decided, then looks for a leader. */

@@ -1,5 +1,5 @@
 /** Offsets in a transaction: TxnHeader (clientId, cxid, zxid, time, type), then the record. */
-import { decodeUtf8, JuteReader } from '@meerkat/protocol';
+import { decodeUtf8, JuteReader, OpCode } from '@meerkat/protocol';
 import { digestVersion } from '../tree/znodes/digest.ts';
 
 /** Size of a TxnHeader, the smallest transaction. */
@@ -41,6 +41,26 @@ const two32 = 4294967296;
 
 /** A TxnDigest: version (4), digest (8). */
 export const digestBytes = 12;
+
+export interface TreeDigest {
+  readonly hi: number;
+  readonly lo: number;
+}
+
+/**
+ * The digest in the records of a history: `off` when they were written without digests; `unknown`
+ * when it is in an earlier record that is not available.
+ */
+export type RecordedDigest = TreeDigest | 'off' | 'unknown';
+
+/** Returns the digest of the tree after a transaction. */
+export function digestIn(bytes: Uint8Array, start: number, end: number): RecordedDigest {
+  // A failed transaction has no digest, because it changes nothing: see the one before.
+  if (typeIn(bytes, start) === OpCode.error) return 'unknown';
+  const at = end - digestBytes;
+  if (at < start + transactionBytesMin || int32At(bytes, at) !== digestVersion) return 'off';
+  return { hi: int32At(bytes, at + 4), lo: int32At(bytes, at + 8) };
+}
 
 /**
  * Whether a closeSession lists paths. Without `closeSessionTxn.enabled`, only a digest follows the

@@ -21,6 +21,7 @@ import {
 import { WaitingTime } from '../../base/waiting-time.ts';
 import type { LearnerType } from '../../quorum/member.ts';
 import { StorageError } from '../../storage/index.ts';
+import type { TreeDigest } from '../../transactions/transaction-bytes.ts';
 import { type HistoryClaim, readClaim } from '../wire/history-claim.ts';
 import {
   type LearnerHandlerLimits,
@@ -36,7 +37,7 @@ import {
   requestHeadBytes,
 } from '../wire/quorum-packet.ts';
 import { readSchemeList } from '../wire/scheme-list.ts';
-import { readDigest, type TreeDigest } from '../wire/tree-digest.ts';
+import { readDigest } from '../wire/tree-digest.ts';
 import { StreamSlices } from './stream-slices.ts';
 
 /**

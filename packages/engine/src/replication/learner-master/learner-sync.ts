@@ -5,10 +5,11 @@
  */
 import { asZxid, counterOf, epochOf, formatZxid, type Zxid } from '@meerkat/protocol';
 import { listSnapshots } from '../../storage/index.ts';
+import type { RecordedDigest } from '../../transactions/transaction-bytes.ts';
 import { transactionBytesMax } from '../../transactions/transaction-size.ts';
 import type { MemberContext } from '../state/member-context.ts';
 import { beginPacket, endPacket, PacketType } from '../wire/quorum-packet.ts';
-import { areDifferent, type RecordedDigest, writeDigest } from '../wire/tree-digest.ts';
+import { areDifferent, writeDigest } from '../wire/tree-digest.ts';
 import { JavaLogs } from './java-logs.ts';
 import type { LearnerHandler, SyncStream } from './learner-handler.ts';
 import { isUnreadableLog, LogRange } from './log-range.ts';

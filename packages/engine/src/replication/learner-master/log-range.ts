@@ -7,7 +7,7 @@ import { isZero, LogFileReader } from '../../storage/log/log-file-reader.ts';
 import { follows } from '../../storage/log/log-format.ts';
 import { logsFrom, type RecordSink } from '../../storage/log/log-replay.ts';
 import { ReadOrder } from '../../storage/log/read-order.ts';
-import { digestIn, type RecordedDigest } from '../wire/tree-digest.ts';
+import { digestIn, type RecordedDigest } from '../../transactions/transaction-bytes.ts';
 
 /**
  * The transactions that a learner lacks, read from the logs on disk while the newest log is being

@@ -10,10 +10,11 @@
 import { assert, asZxid, counterOf, JuteReader, type Zxid } from '@meerkat/protocol';
 import type { RoleEndReason } from '../../base/role-end-reason.ts';
 import { type HistoryIdentity, identityOf, noIdentity } from '../../storage/files/history-id.ts';
+import type { TreeDigest } from '../../transactions/transaction-bytes.ts';
 import type { MemberContext } from '../state/member-context.ts';
 import { dataReader, PacketType, type ReceivedPacket } from '../wire/quorum-packet.ts';
 import { SnapshotReceiver } from '../wire/snapshot-stream.ts';
-import { areDifferent, readDigest, type TreeDigest } from '../wire/tree-digest.ts';
+import { areDifferent, readDigest } from '../wire/tree-digest.ts';
 
 /** Receives the result of a takeover. */
 export interface TakeoverEvents {

@@ -11,9 +11,8 @@ import { assert, formatZxid, OpCode, type Zxid } from '@meerkat/protocol';
 import { defaultThresholds } from '../../base/thresholds.ts';
 import type { ReplayListener } from '../../database/database.ts';
 import { follows } from '../../storage/log/log-format.ts';
-import { typeIn } from '../../transactions/transaction-bytes.ts';
+import { digestIn, type RecordedDigest, typeIn } from '../../transactions/transaction-bytes.ts';
 import { headBytes, PacketType } from '../wire/quorum-packet.ts';
-import { digestIn, type RecordedDigest } from '../wire/tree-digest.ts';
 
 export class RecentTransactions implements ReplayListener {
   readonly #countMax: number;
