@@ -155,4 +155,4 @@ function ownData(plan: EditPlan, version: number, writesMax: number) {
 }
 
 /** Stands for data that another client has written. It is compared, and never written. */
-const dataOfOthers = utf8('\0written behind the curtain');
+const dataOfOthers = utf8('\0written-behind-the-curtain');
