@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import test from 'node:test';
+import test, { type TestContext } from 'node:test';
 import {
   Archiver,
   checkElection,
@@ -21,6 +21,7 @@ import { asZxid, CreateFlag, makeZxid, OpCode, openAclUnsafe } from '@meerkat/pr
 import { archivedMember } from '../backup/archived-member.ts';
 import { stageInMemory, stoppedMember } from '../backup/restore-operator.ts';
 import { ScriptedCluster } from '../cluster/scripted-cluster.ts';
+import type { EnsembleMember } from '../members/ensemble-member.ts';
 import {
   create,
   ephemeral,
@@ -196,16 +197,21 @@ test('a lost first log is noticed by the tree of a snapshot without a digest', a
   await assert.rejects(subtreeAt(source, '/c', firstZxid), /lacks transactions between 0x\w*0 and/);
 });
 
+/** Runs `act` while the tree of a member has a digest that its log does not lead to. */
+function withWrongDigest(t: TestContext, member: EnsembleMember, act: () => void): void {
+  const digest = member.replica?.state.tree.digest ?? assert.fail();
+  const { lo } = digest;
+  const { mock } = t.mock.getter(digest, 'lo', () => lo ^ 1);
+  act();
+  mock.restore();
+}
+
 test('the snapshot of a server that has started from a log with a gap is not used', async (t) => {
   const { sound, line, archiverOf, cluster, write, takeSnapshot } = await setUp(
     create('/lost'),
     create('/c'),
   );
-  const digest = cluster.leader.replica?.state.tree.digest ?? assert.fail();
-  const { lo } = digest;
-  const { mock } = t.mock.getter(digest, 'lo', () => lo ^ 1);
-  takeSnapshot();
-  mock.restore();
+  withWrongDigest(t, cluster.leader, takeSnapshot);
   const zxid = write(create('/d'));
   await assert.rejects(subtreeAt(memberSource(sound), '/a', zxid), /not the tree of the ensemble/);
   await archiverOf(sound).archiveNow();
@@ -215,11 +221,7 @@ test('the snapshot of a server that has started from a log with a gap is not use
 test('neither is such a snapshot that ends with failed requests', async (t) => {
   const { sound, cluster, write, takeSnapshot } = await setUp(create('/lost'), create('/c'));
   write(create('/c'), create('/c'));
-  const digest = cluster.leader.replica?.state.tree.digest ?? assert.fail();
-  const { lo } = digest;
-  const { mock } = t.mock.getter(digest, 'lo', () => lo ^ 1);
-  takeSnapshot();
-  mock.restore();
+  withWrongDigest(t, cluster.leader, takeSnapshot);
   const zxid = write(create('/d'));
   await assert.rejects(subtreeAt(memberSource(sound), '/a', zxid), /not the tree of the ensemble/);
 });

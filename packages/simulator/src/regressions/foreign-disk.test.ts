@@ -148,9 +148,10 @@ test('a voter that is legitimately ahead of a follower cut off from its ensemble
   const client = ScriptedClient.open(cluster.server(next));
   assert.equal(client.call(...create('/kept')).err, ErrorCode.ok);
   // One of them looks for a leader, and the stale follower receives its vote.
-  next.crash('power');
-  cluster.advance(500);
-  assert.deepEqual([old.role, stale.role], ['leading', 'following']);
+  next.crash('kill');
+  cluster.until(() => ahead.role === 'looking');
+  cluster.advance(100);
+  assert.deepEqual([old.role, stale.role, ahead.role], ['leading', 'following', 'looking']);
   old.crash('power');
   cluster.fabric.heal();
   const left = [stale, ...rest.filter((each) => each !== next)];

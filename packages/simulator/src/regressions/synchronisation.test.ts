@@ -297,6 +297,30 @@ test('a snapshot that becomes durable after its leader has failed counts in the 
   ensemble.finish();
 });
 
+test('one TRUNC removes what only a former leader has, also from a separate dataLogDir', () => {
+  for (const separateLogs of [false, true]) {
+    const ensemble = new ScriptedEnsemble({ separateLogs }).begin();
+    const old = ensemble.theLeader();
+    const client = ensemble.client(1, old);
+    ensemble.write(client, 'all', 3);
+    ensemble.cutOff(old);
+    client.submit(['/alone0', '/alone1'].map((path) => create(path)));
+    const others = ensemble.theOthers(old);
+    ensemble.runFor(7 * ensemble.tickTimeMs);
+    ensemble.untilServing(others);
+    // A wrong truncation shows as a second synchronisation, because digests then differ.
+    const syncs: string[] = [];
+    ensemble.trace.onLine = (line) => {
+      const kind = new RegExp(`follower ${old.id} at 0x\\w+ gets a (\\w+)`).exec(line)?.[1];
+      if (kind !== undefined) syncs.push(kind);
+    };
+    ensemble.fabric.heal();
+    ensemble.untilServing([old, ...others]);
+    assert.deepEqual(syncs, ['TRUNC']);
+    ensemble.finish();
+  }
+});
+
 test('a leader may fail while a learner closes its log for a truncation or a snapshot', () => {
   for (let seed = 1; seed <= 24; seed++) {
     // The disk is slow, so the learner notices the leader's crash before the log is closed.
