@@ -44,7 +44,7 @@ const folderRules = Object.entries(folders).flatMap(([name, rows]) => {
     ...rules,
     {
       name: `${name}-folders`,
-      comment: 'A new folder needs a row in the table of folders',
+      comment: 'A new folder needs a place in tools/checks/folder-imports.cjs',
       severity: 'error',
       from: {
         path: `${source}.+/`,
