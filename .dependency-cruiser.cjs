@@ -11,14 +11,13 @@ const mayImport = {
   protocol: [],
   api: ['protocol'],
   console: ['api'],
-  sasl: ['protocol'],
+  security: ['protocol'],
   engine: ['protocol'],
   archive: ['protocol', 'engine'],
-  tls: ['protocol'],
-  admin: ['protocol', 'tls', 'engine', 'client', 'api', 'archive'],
-  server: ['protocol', 'tls', 'sasl', 'engine', 'api', 'admin', 'archive'],
-  client: ['protocol', 'tls', 'sasl'],
-  cli: ['protocol', 'api', 'sasl', 'client', 'admin', 'server', 'testing', 'engine', 'archive'],
+  admin: ['protocol', 'security', 'engine', 'client', 'api', 'archive'],
+  server: ['protocol', 'security', 'engine', 'api', 'admin', 'archive'],
+  client: ['protocol', 'security'],
+  cli: ['protocol', 'api', 'security', 'client', 'admin', 'server', 'testing', 'engine', 'archive'],
   simulator: ['protocol', 'engine', 'client', 'archive'],
   playground: ['console', 'protocol', 'engine', 'client', 'cli', 'simulator'],
   testing: ['protocol', 'engine', 'server', 'client', 'simulator'],
@@ -94,7 +93,7 @@ module.exports = {
       from: { path: '^packages/([^/]+)/src/' },
       to: {
         path: '^packages/[^/]+/',
-        pathNot: '^packages/$1/src/|^packages/[^/]+/dist/([a-z]+/index|index)[.](js|d[.]ts)$',
+        pathNot: '^packages/$1/src/|^packages/[^/]+/dist/[a-z/]*index[.](js|d[.]ts)$',
       },
     },
     {
@@ -111,7 +110,7 @@ module.exports = {
       from: {
         path: '^packages/(client/src/(browser|core|recipes/index)|cli/src/shell/index|simulator/src/browser)[.]ts$',
       },
-      to: { path: '^[a-z_:/]+$|^packages/(client|sasl|tls)/dist/index[.]js$', reachable: true },
+      to: { path: '^[a-z_:/]+$|^packages/(client/dist/index[.]js$|security/)', reachable: true },
     },
     {
       name: 'no-npm-dependency',

@@ -15,8 +15,8 @@ import { commandModules, root } from './set-up.mjs';
 /** The libraries that are loaded by their name at run time, which bundlers do not follow. */
 const libraries = ['jks-js', 'koffi', 'minizlib', 'node-forge'];
 
-/** A server loads these packages only if its settings need them. */
-const optionalPackages = ['@meerkat/sasl', '@meerkat/tls'];
+/** A server loads TLS and SASL only if its settings need them. */
+const optionalPackages = ['@meerkat/security'];
 
 /** @satisfies {BuildOptions} */
 const common = {
@@ -55,8 +55,7 @@ const files = await Promise.all([
     named,
   ),
   bundle('admin', ['thread'], { ...split, external: optionalPackages }),
-  bundle('tls', ['index', 'stores/index'], named),
-  bundle('sasl', ['index'], named),
+  bundle('security', ['sasl/index', 'tls/index', 'tls/stores/index'], named),
   ...libraries.map(bundleLibrary),
 ]);
 replaceFiles(commandModules, [
@@ -64,7 +63,7 @@ replaceFiles(commandModules, [
   ...['static', 'playground'].flatMap((page) =>
     copiesOf(join(sourceOf('console'), 'dist', page), join(targetOf('console'), 'dist', page)),
   ),
-  ...['cli', 'admin', 'console', 'tls', 'sasl'].map((name) => manifest(name)),
+  ...['cli', 'admin', 'console', 'security'].map((name) => manifest(name)),
   manifest('server', { exports: { './run-server': './dist/bundle/run-server.js' } }),
 ]);
 

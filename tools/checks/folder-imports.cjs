@@ -131,7 +131,7 @@ const engine = {
 const layers = {
   api: 'base schemas text transfer locks',
   archive: 'authors base source values subtree history/index history store restore archiver',
-  tls: 'base x509 stores revocation',
+  security: 'tls/base tls/x509 tls/stores tls/revocation tls sasl/base sasl/gssapi sasl/jaas sasl',
   client: `
     base servers sasl node operations requests watches session znodes client recipes/primitives
     recipes/barriers recipes/caches recipes/locks recipes/elections recipes/queues recipes/config
@@ -144,7 +144,6 @@ const layers = {
     page/base page/lesson page/panels page/frame page/stage page/timeline page/seed-player
     page/controls page/free-mode page`,
   protocol: 'base jute records sasl',
-  sasl: 'base gssapi jaas',
   admin: `
     base queries channel listener static http members metrics cluster log identity znodes writes
     changes past sessions locks commands`,

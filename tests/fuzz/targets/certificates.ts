@@ -5,18 +5,22 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
-import { Downloader } from '#packages/tls/dist/revocation/downloader.js';
-import { OcspQuery } from '#packages/tls/dist/revocation/ocsp.js';
-import { RevocationList } from '#packages/tls/dist/revocation/revocation-list.js';
-import { RevocationError } from '#packages/tls/dist/revocation/status.js';
-import { readKeyStore, readTrustStore, StoreError } from '#packages/tls/dist/stores/index.js';
+import { Downloader } from '#packages/security/dist/tls/revocation/downloader.js';
+import { OcspQuery } from '#packages/security/dist/tls/revocation/ocsp.js';
+import { RevocationList } from '#packages/security/dist/tls/revocation/revocation-list.js';
+import { RevocationError } from '#packages/security/dist/tls/revocation/status.js';
+import {
+  readKeyStore,
+  readTrustStore,
+  StoreError,
+} from '#packages/security/dist/tls/stores/index.js';
 import {
   listAddressesOf,
   responderAddressesOf,
-} from '#packages/tls/dist/x509/certificate-fields.js';
-import { DerError, DerValue } from '#packages/tls/dist/x509/der.js';
-import { PeerCertificate } from '#packages/tls/dist/x509/peer-certificate.js';
-import { formatX500Name } from '#packages/tls/dist/x509/x500-name.js';
+} from '#packages/security/dist/tls/x509/certificate-fields.js';
+import { DerError, DerValue } from '#packages/security/dist/tls/x509/der.js';
+import { PeerCertificate } from '#packages/security/dist/tls/x509/peer-certificate.js';
+import { formatX500Name } from '#packages/security/dist/tls/x509/x500-name.js';
 import { repositoryRoot } from '../../harness/paths.ts';
 import type { Target } from '../target.ts';
 

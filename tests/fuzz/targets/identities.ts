@@ -18,7 +18,7 @@ import {
   isValidAddressExpression,
 } from '#packages/engine/dist/access/addresses.js';
 import { isDistinguishedName } from '#packages/engine/dist/access/distinguished-name.js';
-import { JaasError, parseJaas } from '#packages/sasl/dist/jaas/parse-jaas.js';
+import { JaasError, parseJaas } from '#packages/security/dist/sasl/jaas/parse-jaas.js';
 import { joinParts, splitParts } from '../inputs.ts';
 import type { Target } from '../target.ts';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import { AuthFailedError, connect, type KerberosCredential } from '@meerkat/client';
 import { clientPortService, SaslError } from '@meerkat/protocol';
-import { createSaslServer, GssapiClient } from '@meerkat/sasl';
+import { createSaslServer, GssapiClient } from '@meerkat/security/sasl';
 import { hasPeer, type PeerName, peerTest } from '../../harness/peers.ts';
 import { type ServerOptions, withServer } from '../../harness/server-process.ts';
 import { realm, TestKdc } from '../../support/security/kdc.ts';

@@ -1,4 +1,4 @@
-// `@meerkat/client`, with the parts of protocol, tls and sasl that it uses. Every runtime loads the
+// `@meerkat/client`, with the parts of protocol and security that it uses. Every runtime loads the
 // same CommonJS files for `import` and `require`, so each class exists once.
 import { writeFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
@@ -21,7 +21,7 @@ const entries = {
 /** The modules of the shared chunks; the first match counts. Others stay in their entry point. */
 const namedChunks = {
   errors: /\/(client|protocol)\/dist\/(.*\/)?errors\.js$/,
-  kerberos: /\/sasl\/dist\//,
+  kerberos: /\/security\/dist\/sasl\//,
   client: /\/(protocol\/dist|client\/dist\/(?!node|recipes)\w+)\//,
 };
 
@@ -99,10 +99,7 @@ function entryFields() {
 
 /** The packages that Kerberos and Java's key stores load on demand. npm does not install them. */
 function peerFields() {
-  const ranges = {
-    ...manifestOf(join(root, 'packages/sasl')).peerDependencies,
-    ...manifestOf(join(root, 'packages/tls')).peerDependencies,
-  };
+  const ranges = { ...manifestOf(join(root, 'packages/security')).peerDependencies };
   const names = ['jks-js', 'koffi', 'node-forge'];
   return {
     peerDependencies: Object.fromEntries(names.map((name) => [name, ranges[name]])),

@@ -1,4 +1,4 @@
-import type { TlsSettings } from '@meerkat/tls';
+import type { TlsSettings } from '@meerkat/security/tls';
 
 /** The data that a new admin thread receives. */
 export interface AdminSettings extends AdminOptions {

@@ -1,7 +1,12 @@
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { type Id, Secret } from '@meerkat/protocol';
-import { Revocation, type StoreSettings, TlsContext, type TlsSettings } from '@meerkat/tls';
+import {
+  Revocation,
+  type StoreSettings,
+  TlsContext,
+  type TlsSettings,
+} from '@meerkat/security/tls';
 import type { AdminLog } from '../base/admin-log.ts';
 import type { PortTls } from '../base/admin-settings.ts';
 import { ApiError } from '../base/api-error.ts';

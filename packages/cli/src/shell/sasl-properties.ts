@@ -1,5 +1,5 @@
 import type { ConnectOptions } from '@meerkat/client';
-import { type ClientLogin, JaasError, JaasFile } from '@meerkat/sasl';
+import { type ClientLogin, JaasError, JaasFile } from '@meerkat/security/sasl';
 import { CliError, invalidInvocation } from './base/cli-error.ts';
 
 /**

@@ -8,7 +8,7 @@ export function kerberos(credential: KerberosCredential, host: string): SaslMech
   let isClosed = false;
   return {
     async step(token) {
-      const { GssapiClient, KdcUnreachableError } = await import('@meerkat/sasl');
+      const { GssapiClient, KdcUnreachableError } = await import('@meerkat/security/sasl');
       if (isClosed) throw new Error('Cannot authenticate: the connection is closed');
       client ??= new GssapiClient(credential, target);
       try {

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { createSecureContext, type SecureContext } from 'node:tls';
-import { readKeyStore, readTrustStore, StoreError } from '@meerkat/tls/stores';
+import { readKeyStore, readTrustStore, StoreError } from '@meerkat/security/tls/stores';
 import { BadArgumentsError } from '../base/errors.ts';
 
 /**

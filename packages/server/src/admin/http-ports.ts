@@ -1,5 +1,5 @@
 import type { HttpPort, PortTls } from '@meerkat/admin';
-import type { TlsSettings } from '@meerkat/tls';
+import type { TlsSettings } from '@meerkat/security/tls';
 import { serverLimits } from '../base/limits.ts';
 import type { MetricsPortConfig } from '../configuration/settings/admin-config.ts';
 import { ConfigurationError } from '../configuration/settings/configuration-error.ts';

@@ -1,5 +1,5 @@
 import { Secret } from '@meerkat/protocol';
-import type { TlsSettings, TlsVersion } from '@meerkat/tls';
+import type { TlsSettings, TlsVersion } from '@meerkat/security/tls';
 import { invalidValue, quoteValue, ValueError } from '../settings/configuration-error.ts';
 import type { ConfigurationDraft, Draft } from '../settings/draft.ts';
 import { defaultTlsSettings } from '../settings/tls-defaults.ts';

@@ -1,5 +1,5 @@
 import type { AdminOptions } from '@meerkat/admin';
-import type { TlsSettings } from '@meerkat/tls';
+import type { TlsSettings } from '@meerkat/security/tls';
 import { defaultTlsSettings } from './tls-defaults.ts';
 
 /** The keys `admin.*` and `metricsProvider.*`. Null means that a key is not set. */

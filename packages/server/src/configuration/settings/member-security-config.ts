@@ -1,4 +1,4 @@
-import type { TlsSettings } from '@meerkat/tls';
+import type { TlsSettings } from '@meerkat/security/tls';
 import { defaultTlsSettings } from './tls-defaults.ts';
 
 /** TLS and SASL on the election, quorum and observer master ports. */

@@ -1,5 +1,5 @@
 import type { ReplicaConfig } from '@meerkat/engine';
-import type { TlsSettings } from '@meerkat/tls';
+import type { TlsSettings } from '@meerkat/security/tls';
 import type { AdminConfig } from './admin-config.ts';
 import type { AuditConfig } from './audit-config.ts';
 import type { MemberSecurityConfig } from './member-security-config.ts';

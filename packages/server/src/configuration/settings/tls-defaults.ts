@@ -1,4 +1,4 @@
-import type { TlsSettings } from '@meerkat/tls';
+import type { TlsSettings } from '@meerkat/security/tls';
 
 /** Creates the settings of a zoo.cfg without keys that begin with `prefix`. */
 export function defaultTlsSettings(prefix: TlsSettings['prefix']): TlsSettings {

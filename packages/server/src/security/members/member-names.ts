@@ -1,7 +1,7 @@
 /** The rules that compare the names in certificates and principals with the configuration. */
 import type { ServerClaim } from '@meerkat/engine';
 import { parseKerberosName } from '@meerkat/protocol';
-import type { PeerCertificate } from '@meerkat/tls';
+import type { PeerCertificate } from '@meerkat/security/tls';
 
 /** How the names of a certificate are checked. */
 export interface NameRules {

@@ -1,5 +1,5 @@
 import type { DigestService } from '@meerkat/protocol';
-import type * as Sasl from '@meerkat/sasl';
+import type * as Sasl from '@meerkat/security/sasl';
 import { ConfigurationError } from '../../configuration/settings/configuration-error.ts';
 import type { ServerConfig } from '../../configuration/settings/server-config.ts';
 import { recordReload } from '../../logging/security-events.ts';
@@ -33,7 +33,7 @@ export async function loadMemberSasl(
       'Cannot start: quorum.auth.enableSasl needs a JAAS file; set java.security.auth.login.config',
     );
   }
-  const sasl = await import('@meerkat/sasl');
+  const sasl = await import('@meerkat/security/sasl');
   let logins: Logins;
   let hasReloadFailed = false;
   await files.watch([sasl.JaasFile.pathOf(jaasFile)], () => {

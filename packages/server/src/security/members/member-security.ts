@@ -7,7 +7,7 @@ import {
   type ServerClaim,
 } from '@meerkat/engine';
 import { quorumAuthFirstByte } from '@meerkat/protocol';
-import type { PeerCertificate } from '@meerkat/tls';
+import type { PeerCertificate } from '@meerkat/security/tls';
 import { serverLimits } from '../../base/limits.ts';
 import type { MemberSecurityConfig } from '../../configuration/settings/member-security-config.ts';
 import { DeadlineQueue } from '../../listener/deadline-queue.ts';

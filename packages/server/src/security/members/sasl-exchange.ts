@@ -7,7 +7,7 @@ import {
   type SaslClientStep,
   type SaslServerStep,
 } from '@meerkat/protocol';
-import type { SaslMechanism } from '@meerkat/sasl';
+import type { SaslMechanism } from '@meerkat/security/sasl';
 import { serverLimits } from '../../base/limits.ts';
 import type { PeerHandshake } from './peer-handshake.ts';
 

@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import type { AuthClient, Authenticator } from '@meerkat/engine';
 import { clientPortService, parseNameRules, type Secret } from '@meerkat/protocol';
-import type * as Sasl from '@meerkat/sasl';
+import type * as Sasl from '@meerkat/security/sasl';
 import { serverLimits } from '../../base/limits.ts';
 import { isLoopback } from '../../base/loopback.ts';
 import { ConfigurationError } from '../../configuration/settings/configuration-error.ts';
@@ -39,7 +39,7 @@ export class ClientSasl {
     if (jaasFile === null) return null;
     // The Kerberos library has no other way to receive it.
     if (kerberosConfig !== null) process.env.KRB5_CONFIG = kerberosConfig;
-    const sasl = await import('@meerkat/sasl');
+    const sasl = await import('@meerkat/security/sasl');
     let loaded: ClientSasl | null = null;
     await environment.files.watch(
       [sasl.JaasFile.pathOf(jaasFile)],

@@ -1,5 +1,5 @@
 import { mapPrincipal, type PrincipalMapping, type SaslServerStep } from '@meerkat/protocol';
-import type { SaslMechanism, Slots } from '@meerkat/sasl';
+import type { SaslMechanism, Slots } from '@meerkat/security/sasl';
 
 /** A GSSAPI exchange with a client: waits for a slot, and turns the principal into an id. */
 export class KerberosExchange implements SaslMechanism<SaslServerStep> {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import { parseNameRules } from '@meerkat/protocol';
-import { Slots } from '@meerkat/sasl';
+import { Slots } from '@meerkat/security/sasl';
 import { serverLimits } from '../../base/limits.ts';
 import { ManualClock } from '../../testing/manual-clock.ts';
 import { KerberosExchange } from './kerberos-exchange.ts';

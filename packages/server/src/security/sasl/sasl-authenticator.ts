@@ -1,6 +1,6 @@
 import type { AuthClient, Authenticator, Clock, SaslExchange, SaslResult } from '@meerkat/engine';
 import type { SaslServerStep } from '@meerkat/protocol';
-import type { SaslMechanism } from '@meerkat/sasl';
+import type { SaslMechanism } from '@meerkat/security/sasl';
 import { serverLimits } from '../../base/limits.ts';
 import { RecentFailures } from './recent-failures.ts';
 

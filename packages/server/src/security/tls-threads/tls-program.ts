@@ -1,4 +1,4 @@
-import type { Refusal, TlsMaterial, TlsSettings } from '@meerkat/tls';
+import type { Refusal, TlsMaterial, TlsSettings } from '@meerkat/security/tls';
 import type { Log } from '../../logging/log.ts';
 
 /** The values that `ClientTls` and `tls-worker.ts` exchange. Bytes are in Base64. */

@@ -1,6 +1,6 @@
 // The program of an I/O thread: TLS with the clients that `ClientTls` passes to it.
 import { assert } from '@meerkat/protocol';
-import { Revocation, TlsContext } from '@meerkat/tls';
+import { Revocation, TlsContext } from '@meerkat/security/tls';
 import { ThreadHost } from '../../io-threads/thread-host.ts';
 import { NodeClock } from '../../ports/node-clock.ts';
 import { HandshakeQueue } from '../tls/handshake-queue.ts';

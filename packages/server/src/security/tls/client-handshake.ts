@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
-import type { PeerCertificate, Refusal } from '@meerkat/tls';
+import type { PeerCertificate, Refusal } from '@meerkat/security/tls';
 import { serverLimits } from '../../base/limits.ts';
 import {
   type ClientStream,

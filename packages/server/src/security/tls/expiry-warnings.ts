@@ -1,4 +1,4 @@
-import type { TlsSettings } from '@meerkat/tls';
+import type { TlsSettings } from '@meerkat/security/tls';
 import type { Log } from '../../logging/log.ts';
 
 /** Logs a line 30, 7 and 1 days before the server's certificate expires, and when it has. */

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import type { Clock, TimerListener } from '@meerkat/engine';
-import type { PeerVerification, Revocation, TlsContext, TlsSettings } from '@meerkat/tls';
+import type { PeerVerification, Revocation, TlsContext, TlsSettings } from '@meerkat/security/tls';
 import { serverLimits } from '../../base/limits.ts';
 import type { Log } from '../../logging/log.ts';
 import { ChainPenalties, type WatchedHandshake } from './chain-penalties.ts';

@@ -1,4 +1,4 @@
-import type { Refusal } from '@meerkat/tls';
+import type { Refusal } from '@meerkat/security/tls';
 
 /** Reasons to refuse a client, besides an invalid certificate. */
 export const refusals = {

@@ -1,4 +1,4 @@
-import type { Revocation, TlsContext, TlsSettings } from '@meerkat/tls';
+import type { Revocation, TlsContext, TlsSettings } from '@meerkat/security/tls';
 import { ConfigurationError } from '../../configuration/settings/configuration-error.ts';
 import { recordReload } from '../../logging/security-events.ts';
 import type { SecurityEnvironment } from '../security-environment.ts';
@@ -24,7 +24,7 @@ export class TlsEndpoint extends Handshaker {
    */
   static async load(settings: TlsSettings, environment: SecurityEnvironment): Promise<TlsEndpoint> {
     const { clock, log, files, place } = environment;
-    const tls = await import('@meerkat/tls');
+    const tls = await import('@meerkat/security/tls');
     const revocation = new tls.Revocation(settings, () => clock.wallMs());
     let endpoint: TlsEndpoint | null = null;
     for (const group of fileGroups) {
@@ -89,14 +89,14 @@ export class TlsEndpoint extends Handshaker {
         `Cannot reload the ${group}, the previous ones stay in use: ${(error as Error).message}`,
         { files },
       );
-      const { UnreadableFileError } = await import('@meerkat/tls');
+      const { UnreadableFileError } = await import('@meerkat/security/tls');
       return !(error instanceof NotYetValidError || error instanceof UnreadableFileError);
     }
   }
 
   async #replaceContext(): Promise<void> {
     const { clock, log } = this.#environment;
-    const tls = await import('@meerkat/tls');
+    const tls = await import('@meerkat/security/tls');
     const context = await tls.TlsContext.load(this.settings, this.revocation, (text) =>
       log.warn(text),
     );

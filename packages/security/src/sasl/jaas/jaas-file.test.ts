@@ -23,7 +23,7 @@ function usersOf(text: string): Record<string, string> {
 
 test('27 files have the same users as in Java, or are refused where Java finds none', () => {
   const recorded = readFileSync(
-    new URL('../../src/jaas/testdata/java-17.json', import.meta.url),
+    new URL('../../../src/sasl/jaas/testdata/java-17.json', import.meta.url),
     'utf8',
   );
   const cases = JSON.parse(recorded) as { text: string; users: object | null }[];

@@ -5,7 +5,7 @@ import { formatX500Name } from './x500-name.ts';
 
 /** Pairs of lines: a subject in DER, and the result of Java's `X500Principal.getName`. */
 const recorded = readFileSync(
-  new URL('../../src/x509/testdata/subjects.txt', import.meta.url),
+  new URL('../../../src/tls/x509/testdata/subjects.txt', import.meta.url),
   'utf8',
 );
 const subjects = Array.from(recorded.matchAll(/^(\w+)\n {2}(.*)$/gm), ([, hex = '', text]) => ({
