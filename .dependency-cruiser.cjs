@@ -13,14 +13,15 @@ const mayImport = {
   console: ['api'],
   security: ['protocol'],
   engine: ['protocol'],
+  world: ['protocol', 'engine'],
   archive: ['protocol', 'engine'],
   admin: ['protocol', 'security', 'engine', 'client', 'api', 'archive'],
   server: ['protocol', 'security', 'engine', 'api', 'admin', 'archive'],
   client: ['protocol', 'security'],
   cli: ['protocol', 'api', 'security', 'client', 'admin', 'server', 'testing', 'engine', 'archive'],
-  simulator: ['protocol', 'engine', 'client', 'archive'],
-  playground: ['console', 'protocol', 'engine', 'client', 'cli', 'simulator'],
-  testing: ['protocol', 'engine', 'server', 'client', 'simulator'],
+  simulator: ['protocol', 'engine', 'world', 'client', 'archive'],
+  playground: ['console', 'protocol', 'engine', 'client', 'cli', 'world', 'simulator'],
+  testing: ['protocol', 'engine', 'server', 'client', 'world', 'simulator'],
 };
 
 const folderRules = Object.entries(folders).flatMap(([name, rows]) => {
@@ -93,7 +94,7 @@ module.exports = {
       from: { path: '^packages/([^/]+)/src/' },
       to: {
         path: '^packages/[^/]+/',
-        pathNot: '^packages/$1/src/|^packages/[^/]+/dist/[a-z/]*index[.](js|d[.]ts)$',
+        pathNot: '^packages/$1/src/|^packages/[^/]+/dist/[a-z/]*(index|node)[.](js|d[.]ts)$',
       },
     },
     {
@@ -108,9 +109,12 @@ module.exports = {
       comment: 'The playground runs these in a browser: they must not lead to a module of Node',
       severity: 'error',
       from: {
-        path: '^packages/(client/src/(browser|core|recipes/index)|cli/src/shell/index|simulator/src/browser)[.]ts$',
+        path: '^packages/(client/src/(browser|core|recipes/index)|cli/src/shell/index|world/src/index|simulator/src/browser)[.]ts$',
       },
-      to: { path: '^[a-z_:/]+$|^packages/(client/dist/index[.]js$|security/)', reachable: true },
+      to: {
+        path: '^[a-z_:/]+$|^packages/((client/dist/index|world/dist/node)[.]js$|security/)',
+        reachable: true,
+      },
     },
     {
       name: 'no-npm-dependency',
@@ -161,7 +165,7 @@ module.exports = {
     // The dependencies of tests/runners are installed in that folder, those of the programs in
     // tests/release/npm/testdata in a temporary project.
     exclude: {
-      path: '^tests/(runners|release/npm/testdata)/|^(packages/[^/]+|tests)/dist/.*(?<!index[.]js)$',
+      path: '^tests/(runners|release/npm/testdata)/|^(packages/[^/]+|tests)/dist/.*(?<!(index|/node)[.]js)$',
     },
     doNotFollow: { path: 'node_modules|/dist/' },
     enhancedResolveOptions: { exportsFields: ['exports'], conditionNames: ['import', 'default'] },

@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { NodeDisk } from '@meerkat/server';
-import { diskContract } from '@meerkat/simulator';
+import { diskContract } from '@meerkat/world/node';
 
-// The simulated disk has the same tests: packages/simulator/src/world/simulated-disk.test.ts.
+// The simulated disk has the same tests: packages/world/src/ports/simulated-disk.test.ts.
 for (const { name, check } of diskContract) {
   test(`the disk of this machine: ${name}`, async () => {
     const directory = mkdtempSync(join(tmpdir(), 'meerkat-disk-'));

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { SeededRandom as Draws, Workload } from '@meerkat/simulator';
+import { Workload } from '@meerkat/simulator';
+import { SeededRandom as Draws } from '@meerkat/world';
 import { until } from '../harness/until.ts';
 import { SeededRandom } from '../support/seeded-random.ts';
 import { type ChaosEnsemble, tickTimeMs } from './chaos-ensemble.ts';

@@ -1,11 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { createInterface } from 'node:readline';
-import {
-  type RecordedEntry,
-  RecordedHistory,
-  type RecordedReport,
-  Violation,
-} from '@meerkat/simulator';
+import { type RecordedEntry, RecordedHistory, type RecordedReport } from '@meerkat/simulator';
+import { Violation } from '@meerkat/world';
 import { tickTimeMs } from './chaos-ensemble.ts';
 
 /**

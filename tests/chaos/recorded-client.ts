@@ -7,7 +7,8 @@ import {
   ZooKeeperError,
 } from '@meerkat/client';
 import { ErrorCode } from '@meerkat/protocol';
-import type { ModelRead, ModelWrite, SeededRandom, Workload } from '@meerkat/simulator';
+import type { ModelRead, ModelWrite, Workload } from '@meerkat/simulator';
+import type { SeededRandom } from '@meerkat/world';
 import { performRequest } from './perform-request.ts';
 import type { Recorder } from './recorder.ts';
 import { recordingPorts } from './recording-ports.ts';

@@ -130,6 +130,7 @@ const engine = {
 /** The folders of the other packages, lowest first. A folder may import those before it. */
 const layers = {
   api: 'base schemas text transfer locks',
+  world: 'base ports standalone',
   archive: 'authors base source values subtree history/index history store restore archiver',
   security: 'tls/base tls/x509 tls/stores tls/revocation tls sasl/base sasl/gssapi sasl/jaas sasl',
   client: `
@@ -160,7 +161,7 @@ const layers = {
     operations/restore operations/backup operations/files operations/doctor/probes
     operations/doctor/checks operations/doctor operations/history operations/accept-loss operations`,
   simulator: `
-    base world standalone model members cluster election faults checkers clients deadlines ensemble
+    model members cluster election faults checkers clients deadlines ensemble
     branches recorded regressions recipes/world recipes/scenarios recipes subtree mutants backup`,
 };
 

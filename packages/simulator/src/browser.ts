@@ -1,8 +1,5 @@
 /** The parts of the simulator that also run in a browser. They use nothing of Node. */
 
-export { concatBytes, textOf } from './base/bytes.ts';
-export { isDeepEqual } from './base/deep-equal.ts';
-export { settlePromises } from './base/event-loop.ts';
 export { chosenSettings } from './ensemble/chosen-settings.ts';
 export { EnsembleSimulation } from './ensemble/ensemble-simulation.ts';
 export { fullDisk } from './faults/disk-faults.ts';
@@ -26,9 +23,3 @@ export { MemberWorld } from './members/member-world.ts';
 export { superCredentials } from './model/model-reconfig.ts';
 export { factoryOf } from './recipes/recipe-scenarios.ts';
 export { RecipeSimulation } from './recipes/recipe-simulation.ts';
-export { ManualClock } from './world/manual-clock.ts';
-export type { Departure } from './world/peer-stream.ts';
-export { ProcessClock } from './world/process-clock.ts';
-export { SeededRandom } from './world/seeded-random.ts';
-export { PeerFabric } from './world/simulated-peer-network.ts';
-export { Violation } from './world/violation.ts';

@@ -1,4 +1,3 @@
-export { nodeGzip } from './base/node-gzip.ts';
 export { Workload } from './clients/workload.ts';
 export { type ElectionReport, ElectionSimulation } from './election/election-simulation.ts';
 export type { ModelRead } from './model/model-reads.ts';
@@ -10,35 +9,3 @@ export {
   type RecordedHistoryOptions,
   type RecordedReport,
 } from './recorded/recorded-history.ts';
-export {
-  InProcessServer,
-  type InProcessServerOptions,
-  type ServerNotice,
-} from './standalone/in-process-server.ts';
-export {
-  type HandshakeOptions,
-  type Received,
-  type Reply,
-  ScriptedClient,
-} from './standalone/scripted-client.ts';
-export { type DiskRule, type DiskUnderTest, diskContract } from './world/disk-contract.ts';
-export type { PeerFabricOptions } from './world/fabric-options.ts';
-export { ManualClock } from './world/manual-clock.ts';
-export { ProcessClock } from './world/process-clock.ts';
-export { SeededRandom } from './world/seeded-random.ts';
-export {
-  type DiskOperation,
-  SimulatedDisk,
-  type SimulatedDiskOptions,
-} from './world/simulated-disk.ts';
-export {
-  type NetworkEvents,
-  SimulatedConnection,
-  SimulatedNetwork,
-  type SimulatedNetworkOptions,
-} from './world/simulated-network.ts';
-export {
-  PeerFabric,
-  SimulatedPeerNetwork,
-} from './world/simulated-peer-network.ts';
-export { Violation } from './world/violation.ts';

@@ -1,2 +1,2 @@
 // A stable path for the scripts in bug reports, which import it from a built checkout.
-export { ScriptedClient } from './standalone/scripted-client.ts';
+export { ScriptedClient } from '@meerkat/world';

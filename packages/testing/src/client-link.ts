@@ -1,5 +1,5 @@
 import type { Stream, StreamHandler } from '@meerkat/client';
-import type { SimulatedConnection } from '@meerkat/simulator';
+import type { SimulatedConnection } from '@meerkat/world';
 import type { EnsembleTime } from './ensemble-time.ts';
 import type { Member } from './member.ts';
 import type { LinkOwner } from './partition.ts';

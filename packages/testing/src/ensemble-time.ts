@@ -1,4 +1,4 @@
-import { ManualClock } from '@meerkat/simulator';
+import { ManualClock } from '@meerkat/world';
 import { testLimits } from './limits.ts';
 
 // The real functions: a test runner may replace them with fake ones.

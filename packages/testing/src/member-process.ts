@@ -6,7 +6,7 @@ import {
   type SimulatedConnection,
   SimulatedNetwork,
   type SimulatedPeerNetwork,
-} from '@meerkat/simulator';
+} from '@meerkat/world';
 import type { EnsembleTime } from './ensemble-time.ts';
 import { ProcessDisk } from './process-disk.ts';
 import type { Storage } from './storage.ts';

@@ -1,5 +1,5 @@
 import type { Random, Replica, ReplicaConfig } from '@meerkat/engine';
-import type { PeerFabric, SimulatedConnection } from '@meerkat/simulator';
+import type { PeerFabric, SimulatedConnection } from '@meerkat/world';
 import type { EnsembleTime } from './ensemble-time.ts';
 import { MemberProcess } from './member-process.ts';
 import type { Storage } from './storage.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ConnectionLossError, NodeExistsError, SessionExpiredError } from '@meerkat/client';
-import { SeededRandom } from '@meerkat/simulator';
+import { SeededRandom } from '@meerkat/world';
 import { TestEnsemble } from './index.ts';
 
 /*

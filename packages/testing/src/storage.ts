@@ -2,7 +2,8 @@ import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Disk } from '@meerkat/engine';
-import { nodeGzip, SimulatedDisk } from '@meerkat/simulator';
+import { SimulatedDisk } from '@meerkat/world';
+import { nodeGzip } from '@meerkat/world/node';
 import type { EnsembleTime } from './ensemble-time.ts';
 import type { ProcessDisk } from './process-disk.ts';
 

@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { type ClientPorts, formatLong, isFinal, ZooKeeper } from '@meerkat/client';
-import { PeerFabric, SeededRandom } from '@meerkat/simulator';
+import { PeerFabric, SeededRandom } from '@meerkat/world';
 import { ClientLinks } from './client-links.ts';
 import { ClientPort } from './client-port.ts';
 import { EnsembleTime, nextTurn } from './ensemble-time.ts';

@@ -18,8 +18,8 @@ import {
   sealBytes,
   snapshotEnd,
 } from '#packages/engine/dist/storage/snapshot/snapshot-format.js';
-import { InProcessServer } from '#packages/simulator/dist/standalone/in-process-server.js';
-import { ScriptedClient } from '#packages/simulator/dist/standalone/scripted-client.js';
+import { InProcessServer } from '#packages/world/dist/standalone/in-process-server.js';
+import { ScriptedClient } from '#packages/world/dist/standalone/scripted-client.js';
 import { repositoryRoot } from '../../harness/paths.ts';
 import { framed, joinParts, separator, splitParts } from '../inputs.ts';
 import type { Target } from '../target.ts';

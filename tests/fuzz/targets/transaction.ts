@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { decodeTransaction } from '@meerkat/archive';
 import { JuteError, JuteWriter } from '@meerkat/protocol';
 import { TransactionShape } from '#packages/engine/dist/transactions/transaction-shape.js';
-import { InProcessServer } from '#packages/simulator/dist/standalone/in-process-server.js';
+import { InProcessServer } from '#packages/world/dist/standalone/in-process-server.js';
 import type { Target } from '../target.ts';
 import { javaTransactions } from './data-files.ts';
 

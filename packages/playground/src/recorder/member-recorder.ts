@@ -1,5 +1,6 @@
 import { type Candidate, noCandidate, PeerState, type Replica, votersOf } from '@meerkat/engine';
-import { type EnsembleMember, fullDisk, isDeepEqual } from '@meerkat/simulator/browser';
+import { type EnsembleMember, fullDisk } from '@meerkat/simulator/browser';
+import { isDeepEqual } from '@meerkat/world';
 import type { EventBody } from '../recording/events.ts';
 import { memberName } from '../recording/names.ts';
 import type { MemberState, Vote } from '../recording/states.ts';

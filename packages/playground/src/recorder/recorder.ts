@@ -1,10 +1,6 @@
 import { formatLong } from '@meerkat/protocol';
-import {
-  type Departure,
-  type EnsembleMember,
-  isDeepEqual,
-  type MemberWorld,
-} from '@meerkat/simulator/browser';
+import type { EnsembleMember, MemberWorld } from '@meerkat/simulator/browser';
+import { type Departure, isDeepEqual } from '@meerkat/world';
 import type { EventBody, MessageContent, RecordedEvent } from '../recording/events.ts';
 import type { NodeName } from '../recording/names.ts';
 import type { LinkState, SessionState, Watch } from '../recording/states.ts';

@@ -1,6 +1,7 @@
 import type { Notification } from '@meerkat/engine';
 import { JuteError } from '@meerkat/protocol';
-import { type Departure, electionPort, observerMasterPort } from '@meerkat/simulator/browser';
+import { electionPort, observerMasterPort } from '@meerkat/simulator/browser';
+import type { Departure } from '@meerkat/world';
 import type { MessageContent } from '../recording/events.ts';
 import { limits } from '../recording/limits.ts';
 import type { Vote } from '../recording/states.ts';

@@ -1,6 +1,6 @@
 import { type NodeId, NodeKind, noNode, rootNode, type Tree } from '@meerkat/engine';
 import { formatLong } from '@meerkat/protocol';
-import { textOf } from '@meerkat/simulator/browser';
+import { textOf } from '@meerkat/world';
 import { limits } from '../recording/limits.ts';
 import type { Znode } from '../recording/states.ts';
 import type { ZnodeTree } from '../recording/world-state.ts';

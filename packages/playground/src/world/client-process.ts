@@ -1,5 +1,6 @@
 import { ZooKeeper } from '@meerkat/client/browser';
-import { AsyncClientPorts, clientPort, SeededRandom } from '@meerkat/simulator/browser';
+import { AsyncClientPorts, clientPort } from '@meerkat/simulator/browser';
+import { SeededRandom } from '@meerkat/world';
 import type { ProgramContext } from '../programs/program.ts';
 import { hostOf } from '../recorder/recorder.ts';
 import type { AddClient } from '../recording/actions.ts';

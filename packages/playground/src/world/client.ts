@@ -1,5 +1,5 @@
 import { isConnected, isFinal } from '@meerkat/client/browser';
-import { isDeepEqual } from '@meerkat/simulator/browser';
+import { isDeepEqual } from '@meerkat/world';
 import type { Program } from '../programs/program.ts';
 import { memberIdOf } from '../recording/names.ts';
 import type { ClientState } from '../recording/states.ts';

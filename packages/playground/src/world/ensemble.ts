@@ -5,11 +5,9 @@ import {
   type EnsembleMemberEvents,
   MemberWorld,
   memberConfig,
-  type ProcessClock,
   purgeFiles,
-  SeededRandom,
-  settlePromises,
 } from '@meerkat/simulator/browser';
+import { type ProcessClock, SeededRandom, settlePromises } from '@meerkat/world';
 import { nodeOn, Recorder } from '../recorder/recorder.ts';
 import type { Scenario } from '../recording/actions.ts';
 import { memberName } from '../recording/names.ts';

@@ -4,9 +4,9 @@ import {
   clientPort,
   type EnsembleMember,
   memberLine,
-  SeededRandom,
   superCredentials,
 } from '@meerkat/simulator/browser';
+import { SeededRandom } from '@meerkat/world';
 import { leaderAmong } from '../recorder/recorder.ts';
 import { limits } from '../recording/limits.ts';
 import { type Ensemble, operatorHost } from './ensemble.ts';

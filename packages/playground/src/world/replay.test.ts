@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SeededRandom } from '@meerkat/simulator/browser';
+import { SeededRandom } from '@meerkat/world';
 import { Player } from '../playback/player.ts';
 import { programs } from '../programs/programs.ts';
 import type { Action } from '../recording/actions.ts';

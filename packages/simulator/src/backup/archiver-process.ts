@@ -7,11 +7,10 @@ import {
   Spool,
 } from '@meerkat/archive';
 import { asZxid, epochOf, formatZxid } from '@meerkat/protocol';
+import type { ManualClock, SeededRandom } from '@meerkat/world';
+import { demand } from '@meerkat/world';
 import type { EnsembleWorld } from '../ensemble/ensemble-world.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
-import type { ManualClock } from '../world/manual-clock.ts';
-import type { SeededRandom } from '../world/seeded-random.ts';
-import { demand } from '../world/violation.ts';
 import { archivedMember } from './archived-member.ts';
 import { DamagedLogs } from './damaged-logs.ts';
 import { MemoryStore } from './memory-store.ts';

@@ -1,10 +1,8 @@
 import { Archiver, type Codec, ForkError, type Line, Repository } from '@meerkat/archive';
 import { formatZxid } from '@meerkat/protocol';
-import { settlePromises } from '../base/event-loop.ts';
+import { demand, SeededRandom, settlePromises } from '@meerkat/world';
 import { EnsembleSimulation } from '../ensemble/ensemble-simulation.ts';
 import type { EnsembleSettings } from '../members/ensemble-settings.ts';
-import { SeededRandom } from '../world/seeded-random.ts';
-import { demand } from '../world/violation.ts';
 import { archivedMember } from './archived-member.ts';
 import { type ArchiverHost, ArchiverProcess } from './archiver-process.ts';
 import { forkedMember } from './forked-member.ts';

@@ -1,10 +1,10 @@
 import { decodeDigest, decodeTransaction, segmentReader } from '@meerkat/archive';
 import { listLogs, recordHeadBytes } from '@meerkat/engine';
 import { epochOf, OpCode, type Zxid } from '@meerkat/protocol';
-import { isSameBytes } from '../base/bytes.ts';
+import type { SeededRandom } from '@meerkat/world';
+import { isSameBytes } from '@meerkat/world';
 import type { EnsembleWorld } from '../ensemble/ensemble-world.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
-import type { SeededRandom } from '../world/seeded-random.ts';
 
 /**
  * Damages the ends of the logs that an archiver has not stored yet. Only the archiver sees it: a

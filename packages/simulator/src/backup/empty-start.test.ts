@@ -9,13 +9,12 @@ import {
   Spool,
 } from '@meerkat/archive';
 import { asZxid, epochOf } from '@meerkat/protocol';
+import { ScriptedClient, SeededRandom } from '@meerkat/world';
 import { ScriptedCluster } from '../cluster/scripted-cluster.ts';
 import { filesOf } from '../ensemble/data-files.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { create, type Operation, remove } from '../model/operations.ts';
-import { ScriptedClient } from '../standalone/scripted-client.ts';
 import { scriptedBackup } from '../testing/scripted-backup.ts';
-import { SeededRandom } from '../world/seeded-random.ts';
 import { archivedMember } from './archived-member.ts';
 import { MemoryStore, simulatedCodec } from './memory-store.ts';
 

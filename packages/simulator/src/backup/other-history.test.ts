@@ -8,9 +8,9 @@ import {
 } from '@meerkat/archive';
 import { listLogs } from '@meerkat/engine';
 import { makeZxid } from '@meerkat/protocol';
+import { ScriptedClient } from '@meerkat/world';
 import { ScriptedCluster } from '../cluster/scripted-cluster.ts';
 import { create } from '../model/operations.ts';
-import { ScriptedClient } from '../standalone/scripted-client.ts';
 import { boundsOf, ScriptedMember, scriptedBackup } from '../testing/scripted-backup.ts';
 import { archivedMember } from './archived-member.ts';
 

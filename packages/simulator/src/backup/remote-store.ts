@@ -1,5 +1,5 @@
 import { type Chunks, collect, type ObjectStore, StoreError } from '@meerkat/archive';
-import type { SeededRandom } from '../world/seeded-random.ts';
+import type { SeededRandom } from '@meerkat/world';
 import type { MemoryStore } from './memory-store.ts';
 
 /** A store behind a network, on which requests and answers are lost, late or repeated. */

@@ -6,9 +6,8 @@ import {
   type Stage,
   StoppedMember,
 } from '@meerkat/archive';
-import { settlePromises } from '../base/event-loop.ts';
+import { SeededRandom, settlePromises } from '@meerkat/world';
 import type { ScriptedCluster } from '../cluster/scripted-cluster.ts';
-import { SeededRandom } from '../world/seeded-random.ts';
 
 /** Returns a member that is down as the command sees it, until its next crash. */
 export function stoppedMember(cluster: ScriptedCluster, id: number): StoppedMember {

@@ -13,13 +13,12 @@ import {
 } from '@meerkat/archive';
 import { lastLoggedZxid, passwordBytes, writeSessionPassword } from '@meerkat/engine';
 import { assert, asZxid, formatZxid } from '@meerkat/protocol';
+import { demand, ScriptedClient } from '@meerkat/world';
 import { compareTrees } from '../checkers/state-comparison.ts';
 import { ScriptedCluster } from '../cluster/scripted-cluster.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { configPath } from '../model/model-reconfig.ts';
 import type { ModelNode, ModelTree } from '../model/model-tree.ts';
-import { ScriptedClient } from '../standalone/scripted-client.ts';
-import { demand } from '../world/violation.ts';
 import { archivedMember } from './archived-member.ts';
 import type { BackupSimulation } from './backup-simulation.ts';
 import { install, stageInMemory, stoppedMember } from './restore-operator.ts';

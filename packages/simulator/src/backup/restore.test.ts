@@ -14,12 +14,11 @@ import {
 } from '@meerkat/archive';
 import { type ReplicaConfig, snapshotChunks } from '@meerkat/engine';
 import { asZxid, CreateFlag, OpCode, openAclUnsafe } from '@meerkat/protocol';
+import { ScriptedClient, SeededRandom } from '@meerkat/world';
 import { ScriptedCluster } from '../cluster/scripted-cluster.ts';
 import { filesOf, replaceFiles } from '../ensemble/data-files.ts';
 import { statOf } from '../model/model-tree.ts';
 import { acl, create, type Operation, remove, setAcl, setData } from '../model/operations.ts';
-import { ScriptedClient } from '../standalone/scripted-client.ts';
-import { SeededRandom } from '../world/seeded-random.ts';
 import { archivedMember } from './archived-member.ts';
 import { beginFirstLine, MemoryStore, simulatedCodec } from './memory-store.ts';
 import { install, stageInMemory, stoppedMember, withClock } from './restore-operator.ts';

@@ -8,13 +8,11 @@ import {
   SnapshotDecoder,
 } from '@meerkat/archive';
 import { asZxid, formatZxid, makeZxid } from '@meerkat/protocol';
-import { textOf } from '../base/bytes.ts';
-import { isDeepEqual } from '../base/deep-equal.ts';
+import { demand, isDeepEqual, textOf } from '@meerkat/world';
 import type { ModelHistory } from '../checkers/model-history.ts';
 import { withQuotas } from '../model/model-quotas.ts';
 import { configPath } from '../model/model-reconfig.ts';
 import { applyWrite, type ModelNode, type ModelTree } from '../model/model-tree.ts';
-import { demand } from '../world/violation.ts';
 import { stageInMemory } from './restore-operator.ts';
 
 /**

@@ -1,8 +1,7 @@
 import { type Line, parseSegment, segmentReader } from '@meerkat/archive';
 import { formatZxid } from '@meerkat/protocol';
-import { isSameBytes } from '../base/bytes.ts';
+import { demand, isSameBytes } from '@meerkat/world';
 import type { EnsembleWorld } from '../ensemble/ensemble-world.ts';
-import { demand } from '../world/violation.ts';
 
 /** Compares a store without packing with the history that the members have agreed on. */
 export class StoreChecker {

@@ -7,8 +7,7 @@ import {
   StoreError,
 } from '@meerkat/archive';
 import { formatZxid } from '@meerkat/protocol';
-import { SimulatedDisk } from '../world/simulated-disk.ts';
-import { demand } from '../world/violation.ts';
+import { demand, SimulatedDisk } from '@meerkat/world';
 import type { ArchiverHost } from './archiver-process.ts';
 import { RemoteStore } from './remote-store.ts';
 import { stageInMemory } from './restore-operator.ts';

@@ -1,7 +1,5 @@
 import { formatZxid, toHex } from '@meerkat/protocol';
-import { isSameBytes } from '../base/bytes.ts';
-import { ByteArena } from '../world/byte-arena.ts';
-import { demand } from '../world/violation.ts';
+import { ByteArena, demand, isSameBytes } from '@meerkat/world';
 
 /** A transaction, the same forevery member that has it. */
 export interface KnownTransaction {

@@ -1,5 +1,6 @@
 import { formatQuorumConfig } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
+import { demand } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { Electorate } from '../model/electorate.ts';
 import {
@@ -8,7 +9,6 @@ import {
   type ModelMembers,
   readMembers,
 } from '../model/model-members.ts';
-import { demand } from '../world/violation.ts';
 
 /** A configuration and its starting point: its transaction, or the start of an epoch. */
 interface InForce {

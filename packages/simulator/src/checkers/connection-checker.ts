@@ -14,7 +14,8 @@ import {
   readWatcherEvent,
   SpecialXid,
 } from '@meerkat/protocol';
-import { isDeepEqual } from '../base/deep-equal.ts';
+import type { Reply } from '@meerkat/world';
+import { demand, isDeepEqual, Violation } from '@meerkat/world';
 import type { ConnectionTap } from '../members/client-ports.ts';
 import { describeReply } from '../model/describe-reply.ts';
 import { isSameMembersText } from '../model/model-members.ts';
@@ -22,8 +23,6 @@ import { answerRead, type ModelRead } from '../model/model-reads.ts';
 import { configPath } from '../model/model-reconfig.ts';
 import type { ModelTree, ModelWrite } from '../model/model-tree.ts';
 import { ModelWatches } from '../model/model-watches.ts';
-import type { Reply } from '../standalone/scripted-client.ts';
-import { demand, Violation } from '../world/violation.ts';
 import type { ModelHistory, ModelVersion } from './model-history.ts';
 import { ReplayChecker, type ReplayReach } from './replay-checker.ts';
 import { RestoredWatches } from './restored-watches.ts';

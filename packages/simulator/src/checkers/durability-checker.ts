@@ -1,6 +1,6 @@
 import { formatZxid } from '@meerkat/protocol';
+import { demand } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
-import { demand } from '../world/violation.ts';
 import type { Configurations } from './configurations.ts';
 import { type DurableEnd, durableEnd, readOn } from './durable-end.ts';
 

@@ -1,7 +1,7 @@
 /** Finds the end of a member's durable history, without the engine's readers. */
 import { fileHeaderBytes, recordHeadBytes } from '@meerkat/engine';
+import type { SimulatedDisk } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
-import type { SimulatedDisk } from '../world/simulated-disk.ts';
 
 /** Where the durable part of a member's history ends. */
 export interface DurableEnd {

@@ -1,6 +1,6 @@
+import type { PeerFabric } from '@meerkat/world';
+import { demand } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
-import type { PeerFabric } from '../world/simulated-peer-network.ts';
-import { demand } from '../world/violation.ts';
 import type { Configurations } from './configurations.ts';
 
 /**

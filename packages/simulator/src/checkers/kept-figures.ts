@@ -1,6 +1,5 @@
 import { noNode, type Replica, rootNode } from '@meerkat/engine';
-import { isDeepEqual } from '../base/deep-equal.ts';
-import { demand } from '../world/violation.ts';
+import { demand, isDeepEqual } from '@meerkat/world';
 
 /**
  * Checks the figures and lists that a replica keeps for its operators against a count: those of

@@ -1,8 +1,7 @@
 import type { MemberRole, RoleDetail } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
-import { textOf } from '../base/bytes.ts';
+import { demand, textOf } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
-import { demand } from '../world/violation.ts';
 import type { AgreedHistory } from './agreed-history.ts';
 import type { Configurations } from './configurations.ts';
 

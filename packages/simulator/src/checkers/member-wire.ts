@@ -7,14 +7,14 @@ import {
   type ReceivedPacket,
 } from '@meerkat/engine';
 import { FrameDecoder, type FrameReceiver } from '@meerkat/protocol';
+import type { Departure } from '@meerkat/world';
+import { Violation } from '@meerkat/world';
 import {
   type EnsembleMember,
   electionPort,
   observerMasterPort,
   quorumPort,
 } from '../members/ensemble-member.ts';
-import type { Departure } from '../world/peer-stream.ts';
-import { Violation } from '../world/violation.ts';
 
 /** Receives messages at the moment at which they leave a member. */
 export interface WireListener {

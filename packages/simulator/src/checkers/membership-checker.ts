@@ -1,7 +1,7 @@
 import { formatQuorumConfig } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
+import { demand } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
-import { demand } from '../world/violation.ts';
 import type { Configurations } from './configurations.ts';
 import type { ModelHistory } from './model-history.ts';
 

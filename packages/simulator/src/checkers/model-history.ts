@@ -7,7 +7,7 @@ import {
   readTxnHeader,
   type TxnHeader,
 } from '@meerkat/protocol';
-import { textOf } from '../base/bytes.ts';
+import { demand, textOf } from '@meerkat/world';
 import { isSameMembersText } from '../model/model-members.ts';
 import { withQuotas } from '../model/model-quotas.ts';
 import { applyReconfig, configPath, configured } from '../model/model-reconfig.ts';
@@ -23,7 +23,6 @@ import {
   newTree,
   statOf,
 } from '../model/model-tree.ts';
-import { demand } from '../world/violation.ts';
 import type { KnownTransaction } from './agreed-history.ts';
 
 /** The state after one committed transaction, worked out by the model. */

@@ -6,9 +6,8 @@ import {
   type ReceivedPacket,
 } from '@meerkat/engine';
 import { formatZxid, JuteReader } from '@meerkat/protocol';
-import { textOf } from '../base/bytes.ts';
+import { demand, textOf } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
-import { demand } from '../world/violation.ts';
 import { type DurableEnd, durableEnd, readOn } from './durable-end.ts';
 import type { LinkListener } from './member-wire.ts';
 

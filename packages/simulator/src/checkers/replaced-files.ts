@@ -1,7 +1,7 @@
 import { PacketType, type ReceivedPacket } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
+import { demand } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
-import { demand } from '../world/violation.ts';
 import { lastZxidIn } from './durable-end.ts';
 import type { LinkListener } from './member-wire.ts';
 

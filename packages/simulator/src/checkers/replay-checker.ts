@@ -1,7 +1,7 @@
 import { formatZxid, replayedWatchesZxid } from '@meerkat/protocol';
+import { demand } from '@meerkat/world';
 import type { ModelRead } from '../model/model-reads.ts';
 import type { ModelWatches } from '../model/model-watches.ts';
-import { demand } from '../world/violation.ts';
 
 /** The state of a member when a client sends it its persistent watches. */
 export interface ReplayReach {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { Violation } from '@meerkat/world';
 import { fullDisk } from '../faults/disk-faults.ts';
 import { create, ScriptedEnsemble } from '../regressions/scripted-ensemble.ts';
-import { Violation } from '../world/violation.ts';
 
 test('the election after a used-up epoch gets its time, however long the ensemble was quiet before', () => {
   const ensemble = quietEnsemble();

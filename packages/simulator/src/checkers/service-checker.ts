@@ -1,7 +1,7 @@
+import type { PeerFabric } from '@meerkat/world';
+import { demand } from '@meerkat/world';
 import { fullDisk } from '../faults/disk-faults.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
-import type { PeerFabric } from '../world/simulated-peer-network.ts';
-import { demand } from '../world/violation.ts';
 import type { Configurations } from './configurations.ts';
 
 /**

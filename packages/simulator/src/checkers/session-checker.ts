@@ -1,6 +1,6 @@
 import { formatZxid } from '@meerkat/protocol';
+import { demand } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
-import { demand } from '../world/violation.ts';
 import type { ModelHistory, ModelVersion } from './model-history.ts';
 import type { SessionRecord } from './session-record.ts';
 import type { TouchedSessions } from './touched-sessions.ts';

@@ -1,13 +1,11 @@
 import { noNode, type Replica } from '@meerkat/engine';
 import { formatZxid, JuteReader, JuteWriter, readStat } from '@meerkat/protocol';
-import { textOf } from '../base/bytes.ts';
-import { isDeepEqual } from '../base/deep-equal.ts';
+import { demand, isDeepEqual, textOf } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { describeStat, sessionName } from '../model/describe-reply.ts';
 import { isSameMembersText } from '../model/model-members.ts';
 import { configPath } from '../model/model-reconfig.ts';
 import { type ModelTree, statOf } from '../model/model-tree.ts';
-import { demand } from '../world/violation.ts';
 import { checkFigures } from './kept-figures.ts';
 import type { ModelHistory, ModelVersion } from './model-history.ts';
 import { checkOrders } from './tree-orders.ts';

@@ -1,6 +1,6 @@
+import type { Route } from '@meerkat/world';
+import { demand } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
-import type { Route } from '../world/peer-pipe.ts';
-import { demand } from '../world/violation.ts';
 import type { Configurations } from './configurations.ts';
 import { isQuorumPort } from './member-wire.ts';
 

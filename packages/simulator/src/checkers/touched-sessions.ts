@@ -11,6 +11,7 @@
  * count.
  */
 
+import type { Arrival } from '@meerkat/world';
 import {
   clientPort,
   clientPortCount,
@@ -18,7 +19,6 @@ import {
   observerMasterPort,
   quorumPort,
 } from '../members/ensemble-member.ts';
-import type { Arrival } from '../world/peer-pipe.ts';
 import type { Hearing, SessionRecord } from './session-record.ts';
 
 export class TouchedSessions {

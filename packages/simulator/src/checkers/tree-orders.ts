@@ -1,6 +1,6 @@
 import { type NodeId, noNode, rootNode, type Tree } from '@meerkat/engine';
+import { demand } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
-import { demand } from '../world/violation.ts';
 
 /**
  * Checks the orders that a load and a replay have to restore: the children of a znode, and the

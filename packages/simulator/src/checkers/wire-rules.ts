@@ -1,6 +1,6 @@
 import { PacketType, PeerState } from '@meerkat/engine';
+import type { PeerFabric } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
-import type { PeerFabric } from '../world/simulated-peer-network.ts';
 import type { Configurations } from './configurations.ts';
 import { type LinkListener, MemberWire } from './member-wire.ts';
 import { checkVote, LinkPromises } from './promise-checker.ts';

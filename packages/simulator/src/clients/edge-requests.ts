@@ -1,8 +1,9 @@
 /** Requests that lead to rare states of the engine's data structures. */
+
+import type { SeededRandom } from '@meerkat/world';
 import type { ModelRead } from '../model/model-reads.ts';
 import type { ModelWrite } from '../model/model-tree.ts';
 import * as operations from '../model/operations.ts';
-import type { SeededRandom } from '../world/seeded-random.ts';
 
 /**
  * Deletes a few znodes and creates them again, in any order, and lists them in between. A replay

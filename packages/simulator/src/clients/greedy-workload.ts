@@ -1,9 +1,9 @@
 import { defaultLimits } from '@meerkat/engine';
+import type { SeededRandom } from '@meerkat/world';
 import type { DrawnLimits } from '../members/drawn-limits.ts';
 import type { ModelRead } from '../model/model-reads.ts';
 import type { ModelWrite } from '../model/model-tree.ts';
 import * as operations from '../model/operations.ts';
-import type { SeededRandom } from '../world/seeded-random.ts';
 import { drawChurn, drawWideValue } from './edge-requests.ts';
 import type { OpenOptions } from './simulated-client.ts';
 

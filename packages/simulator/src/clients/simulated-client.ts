@@ -8,7 +8,8 @@ import {
 } from '@meerkat/client/core';
 import type { PeerStreamId } from '@meerkat/engine';
 import { type JuteReader, type JuteWriter, OpCode } from '@meerkat/protocol';
-import { digestIdOf } from '../base/sha1.ts';
+import type { ManualClock, PeerFabric } from '@meerkat/world';
+import { digestIdOf } from '@meerkat/world';
 import {
   type CheckerHost,
   ConnectionChecker,
@@ -20,8 +21,6 @@ import type { ModelRead } from '../model/model-reads.ts';
 import type { ModelWrite } from '../model/model-tree.ts';
 import type { Operation } from '../model/operations.ts';
 import { encodeRequest } from '../model/random-requests.ts';
-import type { ManualClock } from '../world/manual-clock.ts';
-import type { PeerFabric } from '../world/simulated-peer-network.ts';
 
 /** The options of a simulated client. */
 export interface SimulatedClientOptions {

@@ -1,10 +1,10 @@
 import { OpCode } from '@meerkat/protocol';
+import type { SeededRandom } from '@meerkat/world';
 import { limitsName, quotaPath, statsName } from '../model/model-quotas.ts';
 import type { ModelRead } from '../model/model-reads.ts';
 import type { ModelWrite } from '../model/model-tree.ts';
 import * as operations from '../model/operations.ts';
 import { credentials, digestId, drawRequest } from '../model/random-requests.ts';
-import type { SeededRandom } from '../world/seeded-random.ts';
 import type { OpenOptions } from './simulated-client.ts';
 
 /** The paths that a client may know. */

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { CloseXid } from '@meerkat/engine';
 import { ErrorCode } from '@meerkat/protocol';
+import { ScriptedClient, type ScriptedConnection } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { create, exists } from '../model/operations.ts';
-import { ScriptedClient, type ScriptedConnection } from '../standalone/scripted-client.ts';
 import { ScriptedCluster } from './scripted-cluster.ts';
 
 /* Unlike an expiry, an operator closes a session while its client is sending requests. */

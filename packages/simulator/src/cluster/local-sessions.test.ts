@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ErrorCode, OpCode } from '@meerkat/protocol';
+import { ScriptedClient } from '@meerkat/world';
 import { create, ephemeral, exists, getChildren, multi, setData } from '../model/operations.ts';
-import { ScriptedClient } from '../standalone/scripted-client.ts';
 import { ScriptedCluster } from './scripted-cluster.ts';
 
 /** A running cluster of three with local sessions. */

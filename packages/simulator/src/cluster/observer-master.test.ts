@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ErrorCode, OpCode } from '@meerkat/protocol';
+import { ScriptedClient } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import {
   create,
@@ -12,7 +13,6 @@ import {
   readText,
   setData,
 } from '../model/operations.ts';
-import { ScriptedClient } from '../standalone/scripted-client.ts';
 import { ScriptedCluster } from './scripted-cluster.ts';
 
 const observerMasterPort = 2191;

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ErrorCode } from '@meerkat/protocol';
+import { ScriptedClient } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { create, exists, reconfig } from '../model/operations.ts';
-import { ScriptedClient } from '../standalone/scripted-client.ts';
 import { ScriptedCluster } from './scripted-cluster.ts';
 
 /** Three voters and an observer that writes no log, `syncEnabled=false`. */

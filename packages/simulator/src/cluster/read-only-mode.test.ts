@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ErrorCode, OpCode } from '@meerkat/protocol';
+import { ScriptedClient } from '@meerkat/world';
 import { check, create, exists, multi, setData } from '../model/operations.ts';
-import { ScriptedClient } from '../standalone/scripted-client.ts';
 import { ScriptedCluster } from './scripted-cluster.ts';
 
 function onPath(path: string): (writer: { writeString(text: string): void }) => void {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { OpCode } from '@meerkat/protocol';
-import { ScriptedClient } from '../standalone/scripted-client.ts';
+import { ScriptedClient } from '@meerkat/world';
 import { ScriptedCluster } from './scripted-cluster.ts';
 
 /** Five voters with reconfiguration enabled. */

@@ -2,10 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { defaultReplicaConfig } from '@meerkat/engine';
 import { Perms } from '@meerkat/protocol';
+import { ScriptedClient, saslStepMs } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { create, exists, getData, type Operation, sasl, setData } from '../model/operations.ts';
-import { ScriptedClient } from '../standalone/scripted-client.ts';
-import { saslStepMs } from '../world/simulated-authenticator.ts';
 import { ScriptedCluster } from './scripted-cluster.ts';
 
 /** A cluster that requires SASL, with a znode `/a` that only bob may use. */

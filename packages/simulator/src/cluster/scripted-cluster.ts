@@ -6,17 +6,20 @@ import type {
   ReplicaConfig,
 } from '@meerkat/engine';
 import { assert } from '@meerkat/protocol';
+import type { ScriptedConnection, ScriptedServer } from '@meerkat/world';
+import {
+  ManualClock,
+  PeerFabric,
+  ProcessClock,
+  SeededRandom,
+  type SimulatedPeerNetwork,
+} from '@meerkat/world';
 import { describeReason } from '../members/describe-reason.ts';
 import { plainLimits } from '../members/drawn-limits.ts';
 import { plainRoles } from '../members/drawn-roles.ts';
 import { plainStorage } from '../members/drawn-storage.ts';
 import { clientPort, EnsembleMember } from '../members/ensemble-member.ts';
 import { memberConfig } from '../members/ensemble-settings.ts';
-import type { ScriptedConnection, ScriptedServer } from '../standalone/scripted-client.ts';
-import { ManualClock } from '../world/manual-clock.ts';
-import { ProcessClock } from '../world/process-clock.ts';
-import { SeededRandom } from '../world/seeded-random.ts';
-import { PeerFabric, type SimulatedPeerNetwork } from '../world/simulated-peer-network.ts';
 
 /** Options of a cluster. All have defaults. */
 export interface ScriptedClusterOptions {

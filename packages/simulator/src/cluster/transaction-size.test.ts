@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { defaultEnsembleLimits, defaultLimits } from '@meerkat/engine';
 import { ErrorCode, OpCode } from '@meerkat/protocol';
+import { ScriptedClient } from '@meerkat/world';
 import {
   auth,
   create,
@@ -13,7 +14,6 @@ import {
   setAcl,
   setData,
 } from '../model/operations.ts';
-import { ScriptedClient } from '../standalone/scripted-client.ts';
 import { ScriptedCluster } from './scripted-cluster.ts';
 
 /** Transactions of at most 5 KB. */

@@ -1,7 +1,7 @@
+import { demand } from '@meerkat/world';
 import type { ConnectionChecker } from '../checkers/connection-checker.ts';
 import type { SimulatedClient } from '../clients/simulated-client.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
-import { demand } from '../world/violation.ts';
 
 /**
  * Every request is answered within a bound, or its connection is closed, also while the pings of

@@ -1,6 +1,6 @@
+import { demand } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import type { ModelTree } from '../model/model-tree.ts';
-import { demand } from '../world/violation.ts';
 
 /**
  * Checks the members after all clients have been gone for longer than any session timeout: no

@@ -1,4 +1,4 @@
-import { Violation } from '../world/violation.ts';
+import { Violation } from '@meerkat/world';
 
 /**
  * Members of one version never refuse each other's packets: under any fault, a link or a role

@@ -1,6 +1,6 @@
+import { demand } from '@meerkat/world';
 import type { ModelHistory } from '../checkers/model-history.ts';
 import type { SessionRecord } from '../checkers/session-record.ts';
-import { demand } from '../world/violation.ts';
 import { type LeaderTenure, longestStayMs } from './leader-tenure.ts';
 
 /**

@@ -1,6 +1,6 @@
+import { demand } from '@meerkat/world';
 import type { ModelHistory } from '../checkers/model-history.ts';
 import { deleteUnused, type ModelNode } from '../model/model-tree.ts';
-import { demand } from '../world/violation.ts';
 import { type LeaderTenure, longestStayMs } from './leader-tenure.ts';
 
 /**

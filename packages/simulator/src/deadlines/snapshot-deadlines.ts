@@ -1,7 +1,7 @@
+import { demand } from '@meerkat/world';
 import type { ModelHistory } from '../checkers/model-history.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import type { EnsembleSettings } from '../members/ensemble-settings.ts';
-import { demand } from '../world/violation.ts';
 
 /**
  * Checks that snapshots start after the configured number of transactions, and finish. Reads the

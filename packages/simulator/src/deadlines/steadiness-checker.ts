@@ -1,4 +1,4 @@
-import { Violation } from '../world/violation.ts';
+import { Violation } from '@meerkat/world';
 
 /**
  * Checks that no role, learner connection or client connection is lost once the faults have ended

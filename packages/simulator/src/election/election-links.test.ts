@@ -11,10 +11,13 @@ import {
   QuorumView,
   quorumVerifierOf,
 } from '@meerkat/engine';
-import { ManualClock } from '../world/manual-clock.ts';
-import { ProcessClock } from '../world/process-clock.ts';
-import { SeededRandom } from '../world/seeded-random.ts';
-import { PeerFabric, type SimulatedPeerNetwork } from '../world/simulated-peer-network.ts';
+import {
+  ManualClock,
+  PeerFabric,
+  ProcessClock,
+  SeededRandom,
+  type SimulatedPeerNetwork,
+} from '@meerkat/world';
 
 const view = new QuorumView(
   quorumVerifierOf(

@@ -9,9 +9,8 @@ import {
   QuorumView,
   quorumVerifierOf,
 } from '@meerkat/engine';
-import type { ManualClock } from '../world/manual-clock.ts';
-import { ProcessClock } from '../world/process-clock.ts';
-import type { PeerFabric, SimulatedPeerNetwork } from '../world/simulated-peer-network.ts';
+import type { ManualClock, PeerFabric, SimulatedPeerNetwork } from '@meerkat/world';
+import { ProcessClock } from '@meerkat/world';
 
 /** Receives the events of members. */
 export interface ElectionMemberEvents {

@@ -13,9 +13,7 @@ import {
   type QuorumVerifier,
   quorumVerifierOf,
 } from '@meerkat/engine';
-import { ManualClock } from '../world/manual-clock.ts';
-import { SeededRandom } from '../world/seeded-random.ts';
-import { PeerFabric } from '../world/simulated-peer-network.ts';
+import { ManualClock, PeerFabric, SeededRandom } from '@meerkat/world';
 import { ElectionChecker } from './election-checker.ts';
 import { ElectionMember, electionPort } from './election-member.ts';
 

@@ -1,6 +1,6 @@
+import type { SeededRandom } from '@meerkat/world';
 import { setBlocked } from '../faults/fault.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
-import type { SeededRandom } from '../world/seeded-random.ts';
 import type { EnsembleWorld, Moment } from './ensemble-world.ts';
 
 /** The simulation that faults are aimed in. */

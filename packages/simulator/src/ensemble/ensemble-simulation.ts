@@ -4,6 +4,7 @@
  * faults. After a period with faults there is one without, in which every client must be served.
  */
 
+import { SeededRandom } from '@meerkat/world';
 import { GreedyWorkload, smallWrite } from '../clients/greedy-workload.ts';
 import type { SimulatedClient } from '../clients/simulated-client.ts';
 import { Workload } from '../clients/workload.ts';
@@ -23,7 +24,6 @@ import {
   type EnsembleSettings,
 } from '../members/ensemble-settings.ts';
 import { credentials, digestId } from '../model/random-requests.ts';
-import { SeededRandom } from '../world/seeded-random.ts';
 import { AimedFaults, type AimedHost } from './aimed-faults.ts';
 import { EnsembleWorld } from './ensemble-world.ts';
 import { checkFlood } from './flood.ts';

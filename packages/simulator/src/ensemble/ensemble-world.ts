@@ -6,6 +6,8 @@
 import type { HostPort } from '@meerkat/client/browser';
 import { type RoleDetail, zxidIn } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
+import type { Arrival } from '@meerkat/world';
+import { demand, SeededRandom } from '@meerkat/world';
 import { AgreedHistory } from '../checkers/agreed-history.ts';
 import { Configurations } from '../checkers/configurations.ts';
 import type { CheckerHost, ConnectionChecker } from '../checkers/connection-checker.ts';
@@ -29,9 +31,6 @@ import { describeReason } from '../members/describe-reason.ts';
 import { clientPort, EnsembleMember } from '../members/ensemble-member.ts';
 import { type EnsembleSettings, memberConfig, membersText } from '../members/ensemble-settings.ts';
 import { MemberWorld } from '../members/member-world.ts';
-import type { Arrival } from '../world/peer-pipe.ts';
-import { SeededRandom } from '../world/seeded-random.ts';
-import { demand } from '../world/violation.ts';
 import { isKnownToAll } from './data-files.ts';
 import { RecoveryChecker } from './recovery-checker.ts';
 

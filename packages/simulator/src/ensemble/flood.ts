@@ -1,7 +1,7 @@
+import { demand } from '@meerkat/world';
 import type { SimulatedClient } from '../clients/simulated-client.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import type { ModelRead } from '../model/model-reads.ts';
-import { demand } from '../world/violation.ts';
 import type { EnsembleWorld } from './ensemble-world.ts';
 
 /**

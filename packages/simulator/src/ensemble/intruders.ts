@@ -1,9 +1,7 @@
+import type { SeededRandom } from '@meerkat/world';
+import { demand, ProcessClock, ScriptedClient, type ScriptedConnection } from '@meerkat/world';
 import { ClusterConnection } from '../cluster/scripted-cluster.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
-import { ScriptedClient, type ScriptedConnection } from '../standalone/scripted-client.ts';
-import { ProcessClock } from '../world/process-clock.ts';
-import type { SeededRandom } from '../world/seeded-random.ts';
-import { demand } from '../world/violation.ts';
 import type { EnsembleWorld } from './ensemble-world.ts';
 
 /**

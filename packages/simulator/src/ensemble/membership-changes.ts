@@ -1,3 +1,4 @@
+import type { SeededRandom } from '@meerkat/world';
 import type { OpenOptions, SimulatedClient } from '../clients/simulated-client.ts';
 import { clientPort, clientPortCount, type EnsembleMember } from '../members/ensemble-member.ts';
 import { memberLine } from '../members/ensemble-settings.ts';
@@ -10,7 +11,6 @@ import {
   superCredentials,
   superDigest,
 } from '../model/model-reconfig.ts';
-import type { SeededRandom } from '../world/seeded-random.ts';
 import type { EnsembleWorld } from './ensemble-world.ts';
 
 /**

@@ -1,12 +1,15 @@
 import { defaultLimits, type Random, Replica } from '@meerkat/engine';
-import { sha1 } from '../base/sha1.ts';
+import type { ScriptedServer } from '@meerkat/world';
+import {
+  ManualClock,
+  ProcessClock,
+  type SimulatedConnection,
+  SimulatedDisk,
+  SimulatedNetwork,
+  sha1,
+  Violation,
+} from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
-import type { ScriptedServer } from '../standalone/scripted-client.ts';
-import { ManualClock } from '../world/manual-clock.ts';
-import { ProcessClock } from '../world/process-clock.ts';
-import { SimulatedDisk } from '../world/simulated-disk.ts';
-import { type SimulatedConnection, SimulatedNetwork } from '../world/simulated-network.ts';
-import { Violation } from '../world/violation.ts';
 
 /** A standalone server on a copy of a member's durable files, with a clock of its own. */
 export class RecoveredCopy implements ScriptedServer<SimulatedConnection> {

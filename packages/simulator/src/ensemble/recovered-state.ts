@@ -1,12 +1,11 @@
 /** Checks the state that a recovery rebuilds beside the tree, by the behaviour of the server. */
 import { noNode } from '@meerkat/engine';
 import { formatZxid, replayedWatchesZxid } from '@meerkat/protocol';
+import { demand, ScriptedClient } from '@meerkat/world';
 import type { ModelHistory, ModelVersion } from '../checkers/model-history.ts';
 import { deleteUnused } from '../model/model-tree.ts';
 import { ModelWatches } from '../model/model-watches.ts';
 import { setWatches } from '../model/operations.ts';
-import { ScriptedClient } from '../standalone/scripted-client.ts';
-import { demand } from '../world/violation.ts';
 import type { RecoveredCopy } from './recovered-copy.ts';
 
 /**

@@ -15,9 +15,9 @@ import {
   writeHistoryRecord,
 } from '@meerkat/engine';
 import { asZxid, makeZxid, utf8 } from '@meerkat/protocol';
+import type { SeededRandom } from '@meerkat/world';
+import { demand } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
-import type { SeededRandom } from '../world/seeded-random.ts';
-import { demand } from '../world/violation.ts';
 import {
   type DataFiles,
   filesOf,

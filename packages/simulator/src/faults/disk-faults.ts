@@ -1,6 +1,5 @@
+import type { DiskOperation, SeededRandom } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
-import type { SeededRandom } from '../world/seeded-random.ts';
-import type { DiskOperation } from '../world/simulated-disk.ts';
 import { anyUp, type Fault, healLater } from './fault.ts';
 import { misdirectWrite, newestOf, usedBytes } from './misdirected-writes.ts';
 

@@ -1,4 +1,4 @@
-import type { SeededRandom } from '../world/seeded-random.ts';
+import type { SeededRandom } from '@meerkat/world';
 import { diskFaults } from './disk-faults.ts';
 import type { Fault, FaultHost } from './fault.ts';
 import { networkFaults } from './network-faults.ts';

@@ -1,6 +1,5 @@
+import type { PeerFabric, SeededRandom } from '@meerkat/world';
 import type { EndOfLife, EnsembleMember } from '../members/ensemble-member.ts';
-import type { SeededRandom } from '../world/seeded-random.ts';
-import type { PeerFabric } from '../world/simulated-peer-network.ts';
 
 /** Injects a fault. Returns false if there was no target. */
 export type Fault = (host: FaultHost, random: SeededRandom, isOver: () => boolean) => boolean;

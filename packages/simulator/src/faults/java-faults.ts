@@ -1,5 +1,5 @@
+import type { SeededRandom } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
-import type { SeededRandom } from '../world/seeded-random.ts';
 import type { Fault, FaultHost } from './fault.ts';
 
 /** Faults that end the link of a Java follower while proposals wait for its disk. */

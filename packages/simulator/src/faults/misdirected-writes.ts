@@ -1,7 +1,6 @@
 import { fileHeaderBytes, recordHeadBytes } from '@meerkat/engine';
-import { isSameBytes, textOf } from '../base/bytes.ts';
-import type { SeededRandom } from '../world/seeded-random.ts';
-import type { SimulatedDisk } from '../world/simulated-disk.ts';
+import type { SeededRandom, SimulatedDisk } from '@meerkat/world';
+import { isSameBytes, textOf } from '@meerkat/world';
 
 /** Bytes of a file. */
 interface Place {

@@ -1,4 +1,4 @@
-import type { SeededRandom } from '../world/seeded-random.ts';
+import type { SeededRandom } from '@meerkat/world';
 import { anyUp, type Fault } from './fault.ts';
 import { purgeFiles } from './purge.ts';
 

@@ -1,6 +1,6 @@
 import { Purge } from '@meerkat/engine';
+import { demand } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
-import { demand } from '../world/violation.ts';
 
 /**
  * Purges old snapshots and logs of a member, as a server does periodically, and checks the

@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { defaultEnsembleLimits, defaultLimits } from '@meerkat/engine';
 import { ErrorCode } from '@meerkat/protocol';
+import { ScriptedClient, SeededRandom } from '@meerkat/world';
+import { InProcessServer } from '@meerkat/world/node';
 import { ScriptedCluster } from '../cluster/scripted-cluster.ts';
 import {
   acl,
@@ -14,10 +16,7 @@ import {
   readMultiResults,
   setData,
 } from '../model/operations.ts';
-import { InProcessServer } from '../standalone/in-process-server.ts';
-import { ScriptedClient } from '../standalone/scripted-client.ts';
 import { HostileFrames } from '../testing/hostile-frames.ts';
-import { SeededRandom } from '../world/seeded-random.ts';
 
 /** Anybody can add a digest identity. Each `auth` entry of an ACL then stands for 7 KB. */
 const longIdentity = auth('digest', `${'u'.repeat(7000)}:secret`);

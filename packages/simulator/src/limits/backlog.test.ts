@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { defaultLimits } from '@meerkat/engine';
 import { OpCode, SpecialXid } from '@meerkat/protocol';
+import { ScriptedClient } from '@meerkat/world';
+import { InProcessServer } from '@meerkat/world/node';
 import { exists, getData, setData } from '../model/operations.ts';
-import { InProcessServer } from '../standalone/in-process-server.ts';
-import { ScriptedClient } from '../standalone/scripted-client.ts';
 
 const timeOut = 6000;
 const data = new Uint8Array(100_000);

@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { defaultLimits, type Limits } from '@meerkat/engine';
 import { OpCode } from '@meerkat/protocol';
+import { ScriptedClient, type ScriptedConnection, type ScriptedServer } from '@meerkat/world';
+import { InProcessServer } from '@meerkat/world/node';
 import { ScriptedCluster } from '../cluster/scripted-cluster.ts';
 import {
   auth,
@@ -18,12 +20,6 @@ import {
   setData,
   setWatches,
 } from '../model/operations.ts';
-import { InProcessServer } from '../standalone/in-process-server.ts';
-import {
-  ScriptedClient,
-  type ScriptedConnection,
-  type ScriptedServer,
-} from '../standalone/scripted-client.ts';
 
 /*
  * Work takes no virtual time, so these tests count what a flooding client gets done in a

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { AddWatchMode, ErrorCode, OpCode } from '@meerkat/protocol';
+import { ScriptedClient } from '@meerkat/world';
+import { InProcessServer } from '@meerkat/world/node';
 import { create, multi, onPathWith, setData } from '../model/operations.ts';
-import { InProcessServer } from '../standalone/in-process-server.ts';
-import { ScriptedClient } from '../standalone/scripted-client.ts';
 
 function watch(server: InProcessServer, path: string): ScriptedClient {
   const client = ScriptedClient.open(server);

@@ -1,7 +1,6 @@
 import type { HostPort, Random } from '@meerkat/client/browser';
-import type { ManualClock } from '../world/manual-clock.ts';
-import { ProcessClock } from '../world/process-clock.ts';
-import type { PeerFabric } from '../world/simulated-peer-network.ts';
+import type { ManualClock, PeerFabric } from '@meerkat/world';
+import { ProcessClock } from '@meerkat/world';
 import { SimulatedClientPorts } from './client-ports.ts';
 
 /** The ports of a client that uses promises: a turn ends after they have settled. */

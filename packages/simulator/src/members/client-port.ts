@@ -7,7 +7,7 @@ import type {
   PeerStreamEvents,
   PeerStreamId,
 } from '@meerkat/engine';
-import type { SimulatedPeerNetwork } from '../world/simulated-peer-network.ts';
+import type { SimulatedPeerNetwork } from '@meerkat/world';
 
 /** Receives the port's events; `Replica` has these methods. */
 export interface ClientPortEvents {

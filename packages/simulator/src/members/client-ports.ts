@@ -9,9 +9,8 @@ import type {
   Transport,
 } from '@meerkat/client/browser';
 import type { PeerStreamEvents, PeerStreamId } from '@meerkat/engine';
-import type { ManualClock } from '../world/manual-clock.ts';
-import { ProcessClock } from '../world/process-clock.ts';
-import type { PeerFabric, SimulatedPeerNetwork } from '../world/simulated-peer-network.ts';
+import type { ManualClock, PeerFabric, SimulatedPeerNetwork } from '@meerkat/world';
+import { ProcessClock } from '@meerkat/world';
 
 /** Observes the traffic of a client connection in both directions, before the client does. */
 export interface ConnectionTap {

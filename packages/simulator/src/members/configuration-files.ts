@@ -1,7 +1,7 @@
 import { parseQuorumConfig, type QuorumConfig } from '@meerkat/engine';
 import { utf8 } from '@meerkat/protocol';
-import { textOf } from '../base/bytes.ts';
-import type { SimulatedDisk } from '../world/simulated-disk.ts';
+import type { SimulatedDisk } from '@meerkat/world';
+import { textOf } from '@meerkat/world';
 
 /** The configurations that a member starts with. */
 export interface StoredMembers {

@@ -4,7 +4,7 @@ import {
   type EnsembleLimits,
   type Limits,
 } from '@meerkat/engine';
-import { SeededRandom } from '../world/seeded-random.ts';
+import { SeededRandom } from '@meerkat/world';
 import { drawThresholds } from './drawn-thresholds.ts';
 
 /** The limits of all members, drawn from a seed. */

@@ -1,4 +1,4 @@
-import type { SeededRandom } from '../world/seeded-random.ts';
+import type { SeededRandom } from '@meerkat/world';
 
 /** The members besides the voters, and the kind of sessions, as drawn from a seed. */
 export interface DrawnRoles {

@@ -1,4 +1,4 @@
-import type { SeededRandom } from '../world/seeded-random.ts';
+import type { SeededRandom } from '@meerkat/world';
 
 /** The storage settings of members, drawn from a seed. */
 export interface DrawnStorage {

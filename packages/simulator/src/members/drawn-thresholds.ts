@@ -1,5 +1,5 @@
 import { defaultThresholds, type Thresholds } from '@meerkat/engine';
-import type { SeededRandom } from '../world/seeded-random.ts';
+import type { SeededRandom } from '@meerkat/world';
 
 /**
  * Draws the sizes of the engine's windows, parts, slices, queues and caches. Clients must not

@@ -9,17 +9,17 @@ import {
   StorageError,
 } from '@meerkat/engine';
 import { assert, formatLong, formatZxid } from '@meerkat/protocol';
-import { sha1 } from '../base/sha1.ts';
-import type { ManualClock } from '../world/manual-clock.ts';
-import { ProcessClock, type ProcessClockOptions } from '../world/process-clock.ts';
-import { SeededRandom } from '../world/seeded-random.ts';
-import { SimulatedAuthenticator } from '../world/simulated-authenticator.ts';
+import type { ManualClock, PeerFabric, SimulatedPeerNetwork } from '@meerkat/world';
 import {
   type DiskOperation,
+  ProcessClock,
+  type ProcessClockOptions,
+  SeededRandom,
+  SimulatedAuthenticator,
   SimulatedDisk,
   type SimulatedDiskOptions,
-} from '../world/simulated-disk.ts';
-import type { PeerFabric, SimulatedPeerNetwork } from '../world/simulated-peer-network.ts';
+  sha1,
+} from '@meerkat/world';
 import { ClientPort } from './client-port.ts';
 import { ConfigurationFiles } from './configuration-files.ts';
 import { describeReason } from './describe-reason.ts';

@@ -7,8 +7,8 @@ import {
   type ReplicaConfig,
 } from '@meerkat/engine';
 import { Secret } from '@meerkat/protocol';
+import { SeededRandom } from '@meerkat/world';
 import { superDigest } from '../model/model-reconfig.ts';
-import { SeededRandom } from '../world/seeded-random.ts';
 import { ConfigurationFiles } from './configuration-files.ts';
 import type { DrawnLimits } from './drawn-limits.ts';
 import { type DrawnRoles, drawRoles } from './drawn-roles.ts';

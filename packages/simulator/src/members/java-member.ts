@@ -24,7 +24,7 @@ import {
   zxidIn,
 } from '@meerkat/engine';
 import { asZxid, formatZxid, type Zxid } from '@meerkat/protocol';
-import type { SimulatedPeerNetwork } from '../world/simulated-peer-network.ts';
+import type { SimulatedPeerNetwork } from '@meerkat/world';
 import { speakLikeJava } from './java-wire.ts';
 
 /**

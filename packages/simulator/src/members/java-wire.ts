@@ -1,6 +1,6 @@
 /** Removes Meerkat's additions from the messages of a member: ZooKeeper has none of them. */
 import { type Member, PacketType } from '@meerkat/engine';
-import type { SimulatedPeerNetwork } from '../world/simulated-peer-network.ts';
+import type { SimulatedPeerNetwork } from '@meerkat/world';
 import { ClientPort } from './client-port.ts';
 
 /** Changes what a member sends, and makes it ignore what the others say about their files. */

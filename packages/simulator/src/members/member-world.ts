@@ -1,9 +1,6 @@
 import { DiskError } from '@meerkat/engine';
-import type { PeerFabricOptions } from '../world/fabric-options.ts';
-import { ManualClock } from '../world/manual-clock.ts';
-import { SeededRandom } from '../world/seeded-random.ts';
-import { PeerFabric } from '../world/simulated-peer-network.ts';
-import { Trace } from '../world/trace.ts';
+import type { PeerFabricOptions } from '@meerkat/world';
+import { ManualClock, PeerFabric, SeededRandom, Trace } from '@meerkat/world';
 import { type EndOfLife, type EnsembleMember, ProcessDied } from './ensemble-member.ts';
 import { dataDirOf, type EnsembleSettings } from './ensemble-settings.ts';
 

@@ -1,5 +1,5 @@
 import { assert, formatLong, OpCode, readStat, type Stat } from '@meerkat/protocol';
-import type { Reply } from '../standalone/scripted-client.ts';
+import type { Reply } from '@meerkat/world';
 import type { ModelRead } from './model-reads.ts';
 import type { ModelWrite } from './model-tree.ts';
 import { readAcls, readMultiResults, readStrings, readText } from './operations.ts';

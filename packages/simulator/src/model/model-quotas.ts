@@ -1,4 +1,4 @@
-import { byteLength } from '../base/bytes.ts';
+import { byteLength } from '@meerkat/world';
 import type { ModelNode, ModelTree } from './model-tree.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { type Acl, CreateFlag, ErrorCode, OpCode } from '@meerkat/protocol';
-import { byteLength } from '../base/bytes.ts';
+import { byteLength } from '@meerkat/world';
 
 /**
  * ZooKeeper's data in the simplest form: a map of paths to immutable records, copied with every

@@ -17,8 +17,8 @@ import {
   writeRaiseHeader,
   writeSetWatches2,
 } from '@meerkat/protocol';
-import { textOf } from '../base/bytes.ts';
-import type { Reply } from '../standalone/scripted-client.ts';
+import type { Reply } from '@meerkat/world';
+import { textOf } from '@meerkat/world';
 
 /**
  * Requests as `ScriptedClient.send` and `call` take them, and as parts of a multi: the operation's

@@ -1,5 +1,5 @@
 import { type Acl, type JuteWriter, OpCode } from '@meerkat/protocol';
-import type { SeededRandom } from '../world/seeded-random.ts';
+import type { SeededRandom } from '@meerkat/world';
 import type { ModelRead } from './model-reads.ts';
 import { defaultTtlMs, type ModelWrite } from './model-tree.ts';
 import * as operations from './operations.ts';

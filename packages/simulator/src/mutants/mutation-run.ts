@@ -46,7 +46,7 @@ export class MutationRun {
   constructor() {
     const packages = fileURLToPath(new URL('../../../', import.meta.url));
     this.#folder = mkdtempSync(join(tmpdir(), 'meerkat-mutants-'));
-    for (const name of ['protocol', 'engine', 'client', 'archive', 'simulator']) {
+    for (const name of ['protocol', 'engine', 'world', 'client', 'archive', 'simulator']) {
       const target = this.#packageFolder(name);
       mkdirSync(target, { recursive: true });
       cpSync(join(packages, name, 'package.json'), join(target, 'package.json'));

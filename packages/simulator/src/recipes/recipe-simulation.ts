@@ -4,7 +4,7 @@
  * then every process must be served, and the final state must satisfy the guarantee of the recipe.
  */
 
-import { onUnhandledRejection } from '../base/event-loop.ts';
+import { onUnhandledRejection, SeededRandom } from '@meerkat/world';
 import type { Fault } from '../faults/fault.ts';
 import { FaultSchedule } from '../faults/fault-schedule.ts';
 import { networkFaults } from '../faults/network-faults.ts';
@@ -13,7 +13,6 @@ import { plainLimits } from '../members/drawn-limits.ts';
 import { plainRoles } from '../members/drawn-roles.ts';
 import { plainStorage } from '../members/drawn-storage.ts';
 import type { EnsembleSettings } from '../members/ensemble-settings.ts';
-import { SeededRandom } from '../world/seeded-random.ts';
 import type { RecipeProcess } from './world/recipe-process.ts';
 import type { RecipeScenario, ScenarioHost } from './world/recipe-scenario.ts';
 import { RecipeWorld } from './world/recipe-world.ts';

@@ -7,13 +7,13 @@ import {
   readReplyHeader,
   SpecialXid,
 } from '@meerkat/protocol';
+import { Violation } from '@meerkat/world';
 import {
   type CheckerHost,
   ConnectionChecker,
   type SentRequest,
 } from '../checkers/connection-checker.ts';
 import type { SessionRecord } from '../checkers/session-record.ts';
-import { Violation } from '../world/violation.ts';
 import { readDigestId, readSentRequest } from './recorded-requests.ts';
 
 /** The history that a recorded connection belongs to. */

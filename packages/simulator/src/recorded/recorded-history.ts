@@ -1,10 +1,10 @@
 import { formatLong, formatZxid, JuteReader, OpCode, readTxnHeader } from '@meerkat/protocol';
+import { demand, Violation } from '@meerkat/world';
 import { AgreedHistory, type KnownTransaction } from '../checkers/agreed-history.ts';
 import { ModelHistory } from '../checkers/model-history.ts';
 import { SessionChecker } from '../checkers/session-checker.ts';
 import { SessionRecord } from '../checkers/session-record.ts';
 import { TouchedSessions } from '../checkers/touched-sessions.ts';
-import { demand, Violation } from '../world/violation.ts';
 import { type ConnectionHost, RecordedConnection } from './recorded-connection.ts';
 import type {
   ConnectionEntry,

@@ -11,7 +11,7 @@ import {
   readSetACLRequest,
   readSetDataRequest,
 } from '@meerkat/protocol';
-import { digestIdOf } from '../base/sha1.ts';
+import { digestIdOf } from '@meerkat/world';
 import type { SentRequest } from '../checkers/connection-checker.ts';
 import type { ModelRead } from '../model/model-reads.ts';
 import type { ModelWrite } from '../model/model-tree.ts';

@@ -18,6 +18,7 @@ import {
 } from '@meerkat/archive';
 import type { ReplicaConfig } from '@meerkat/engine';
 import { asZxid, CreateFlag, makeZxid, OpCode, openAclUnsafe } from '@meerkat/protocol';
+import { ScriptedClient } from '@meerkat/world';
 import { archivedMember } from '../backup/archived-member.ts';
 import { stageInMemory, stoppedMember } from '../backup/restore-operator.ts';
 import { ScriptedCluster } from '../cluster/scripted-cluster.ts';
@@ -31,7 +32,6 @@ import {
   setAcl,
   setData,
 } from '../model/operations.ts';
-import { ScriptedClient } from '../standalone/scripted-client.ts';
 import { scriptedBackup } from '../testing/scripted-backup.ts';
 
 const firstZxid = makeZxid(2, 1);

@@ -1,7 +1,7 @@
 import type { PeerListenerEvents, PeerStreamEvents } from '@meerkat/engine';
+import type { SimulatedPeerNetwork } from '@meerkat/world';
+import { ProcessClock } from '@meerkat/world';
 import { electionPort } from '../members/ensemble-member.ts';
-import { ProcessClock } from '../world/process-clock.ts';
-import type { SimulatedPeerNetwork } from '../world/simulated-peer-network.ts';
 import type { ScriptedEnsemble } from './scripted-ensemble.ts';
 
 /** A process on the host of a stopped member that sends scripted messages to election ports. */

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ErrorCode } from '@meerkat/protocol';
+import { ScriptedClient } from '@meerkat/world';
+import { InProcessServer } from '@meerkat/world/node';
 import { ScriptedCluster } from '../cluster/scripted-cluster.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { create, ephemeral, exists } from '../model/operations.ts';
-import { InProcessServer } from '../standalone/in-process-server.ts';
-import { ScriptedClient } from '../standalone/scripted-client.ts';
 
 /** Advances the clock until a member other than `old` leads. */
 function nextLeader(cluster: ScriptedCluster, old: EnsembleMember): EnsembleMember {

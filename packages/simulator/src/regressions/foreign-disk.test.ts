@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ErrorCode } from '@meerkat/protocol';
+import { ScriptedClient } from '@meerkat/world';
 import { ScriptedCluster, type ScriptedClusterOptions } from '../cluster/scripted-cluster.ts';
 import { replaceFiles } from '../ensemble/data-files.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { create, exists } from '../model/operations.ts';
-import { ScriptedClient } from '../standalone/scripted-client.ts';
 import { foreignFiles } from '../testing/foreign-disk.ts';
 
 const later = foreignFiles(99);

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { type Acl, openAclUnsafe } from '@meerkat/protocol';
+import { SeededRandom } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import type { ModelWrite } from '../model/model-tree.ts';
-import { SeededRandom } from '../world/seeded-random.ts';
 import { create, remove, ScriptedEnsemble, setData } from './scripted-ensemble.ts';
 
 /** Each lets every client do everything. */

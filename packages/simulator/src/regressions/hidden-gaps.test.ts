@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { listLogs, listSetAside, listSnapshots, typeIn } from '@meerkat/engine';
 import { OpCode } from '@meerkat/protocol';
+import { ScriptedClient } from '@meerkat/world';
 import { ScriptedCluster, type ScriptedClusterOptions } from '../cluster/scripted-cluster.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { create } from '../model/operations.ts';
-import { ScriptedClient } from '../standalone/scripted-client.ts';
 import { autocreate, decide, hasBytes, served, waitText, write } from '../testing/wrong-disks.ts';
 
 /**

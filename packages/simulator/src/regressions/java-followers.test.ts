@@ -1,12 +1,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { defaultEnsembleLimits, PacketType } from '@meerkat/engine';
-import { textOf } from '../base/bytes.ts';
+import { textOf, Violation } from '@meerkat/world';
 import type { SimulatedClient } from '../clients/simulated-client.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import type { EnsembleSettings } from '../members/ensemble-settings.ts';
 import { ackEpoch, HostileEnsemble, hello, packet, zxidOf } from '../testing/hostile-ensemble.ts';
-import { Violation } from '../world/violation.ts';
 import { create, type ScriptedEnsemble } from './scripted-ensemble.ts';
 import { joining, leaving, ScriptedMembership } from './scripted-membership.ts';
 

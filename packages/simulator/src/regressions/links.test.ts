@@ -2,13 +2,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { defaultEnsembleLimits, type EnsembleConfig, type EnsembleLimits } from '@meerkat/engine';
 import { ErrorCode, OpCode } from '@meerkat/protocol';
+import { ScriptedClient, type ScriptedConnection, SeededRandom } from '@meerkat/world';
 import { ScriptedCluster } from '../cluster/scripted-cluster.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { create, exists, multi, onPath } from '../model/operations.ts';
-import { ScriptedClient, type ScriptedConnection } from '../standalone/scripted-client.ts';
 import { mutate } from '../testing/hostile-frames.ts';
 import { requestCorpus } from '../testing/request-corpus.ts';
-import { SeededRandom } from '../world/seeded-random.ts';
 
 const sync = onPath(OpCode.sync, '/');
 

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { defaultEnsembleLimits } from '@meerkat/engine';
 import { ErrorCode } from '@meerkat/protocol';
+import { ScriptedClient } from '@meerkat/world';
 import { ScriptedCluster } from '../cluster/scripted-cluster.ts';
 import { create, exists } from '../model/operations.ts';
-import { ScriptedClient } from '../standalone/scripted-client.ts';
 
 test('a leader answers its clients while it looks for a returning follower in a long log', () => {
   const limits = { ...defaultEnsembleLimits, searchSliceBytes: 2000 };

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ErrorCode, OpCode, SpecialXid } from '@meerkat/protocol';
+import { ScriptedClient } from '@meerkat/world';
+import { InProcessServer } from '@meerkat/world/node';
 import { ScriptedCluster } from '../cluster/scripted-cluster.ts';
 import { ephemeral, exists } from '../model/operations.ts';
-import { InProcessServer } from '../standalone/in-process-server.ts';
-import { ScriptedClient } from '../standalone/scripted-client.ts';
 
 test('the locks of a dead client are freed on a server that pauses a little every two seconds', () => {
   const server = new InProcessServer().start();

@@ -1,4 +1,5 @@
 import { openAclUnsafe } from '@meerkat/protocol';
+import { demand, SeededRandom } from '@meerkat/world';
 import type { SimulatedClient } from '../clients/simulated-client.ts';
 import { EnsembleWorld } from '../ensemble/ensemble-world.ts';
 import { plainLimits } from '../members/drawn-limits.ts';
@@ -8,8 +9,6 @@ import { clientPort, type EndOfLife, type EnsembleMember } from '../members/ense
 import type { EnsembleSettings } from '../members/ensemble-settings.ts';
 import type { ModelRead } from '../model/model-reads.ts';
 import type { ModelWrite } from '../model/model-tree.ts';
-import { SeededRandom } from '../world/seeded-random.ts';
-import { demand } from '../world/violation.ts';
 
 /** Settings of a quiet ensemble of three, with optional overrides. */
 const quiet: EnsembleSettings = {

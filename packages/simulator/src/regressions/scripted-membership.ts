@@ -1,3 +1,4 @@
+import { demand } from '@meerkat/world';
 import type { SimulatedClient } from '../clients/simulated-client.ts';
 import { clientPort, type EnsembleMember } from '../members/ensemble-member.ts';
 import { type EnsembleSettings, memberLine } from '../members/ensemble-settings.ts';
@@ -7,7 +8,6 @@ import {
   superCredentials,
   superDigest,
 } from '../model/model-reconfig.ts';
-import { demand } from '../world/violation.ts';
 import { ScriptedEnsemble } from './scripted-ensemble.ts';
 
 /** A scripted ensemble with reconfiguration enabled. */

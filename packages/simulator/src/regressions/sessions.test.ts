@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { defaultReplicaConfig } from '@meerkat/engine';
 import { ErrorCode } from '@meerkat/protocol';
+import { ScriptedClient } from '@meerkat/world';
 import { ScriptedCluster } from '../cluster/scripted-cluster.ts';
 import { clientPort } from '../members/ensemble-member.ts';
 import { create, exists } from '../model/operations.ts';
-import { ScriptedClient } from '../standalone/scripted-client.ts';
 import { ScriptedEnsemble } from './scripted-ensemble.ts';
 
 test('an uncommitted session is not restored from a snapshot', () => {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { CreateFlag, ErrorCode, OpCode } from '@meerkat/protocol';
+import { ScriptedClient } from '@meerkat/world';
 import { ScriptedCluster } from '../cluster/scripted-cluster.ts';
 import { create, exists, remove, setData } from '../model/operations.ts';
-import { ScriptedClient } from '../standalone/scripted-client.ts';
 
 const ttl = { type: OpCode.createTTL, flags: CreateFlag.persistentWithTtl, ttlMs: 5000 };
 const container = { type: OpCode.createContainer, flags: CreateFlag.container };

@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import { ErrorCode, OpCode, Perms, Secret } from '@meerkat/protocol';
+import { ScriptedClient } from '@meerkat/world';
+import { InProcessServer } from '@meerkat/world/node';
 import {
   acl,
   auth,
@@ -18,8 +20,6 @@ import {
   setAcl,
   setData,
 } from '../model/operations.ts';
-import { InProcessServer } from '../standalone/in-process-server.ts';
-import { ScriptedClient } from '../standalone/scripted-client.ts';
 
 function idOf(user: string, password: string): string {
   const hash = createHash('sha1').update(`${user}:${password}`).digest('base64');

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { AuditField, type AuditSink, AuditType, unknownOutcome, userName } from '@meerkat/engine';
 import { errorName, JuteReader, JuteWriter, readId } from '@meerkat/protocol';
+import { ScriptedClient } from '@meerkat/world';
+import { InProcessServer } from '@meerkat/world/node';
 import { auth, create, ephemeral, multi, raise, remove } from '../model/operations.ts';
-import { InProcessServer } from '../standalone/in-process-server.ts';
-import { ScriptedClient } from '../standalone/scripted-client.ts';
 
 /** Keeps each change as its newest user, path and result. */
 class TextSink implements AuditSink {

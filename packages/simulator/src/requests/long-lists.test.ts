@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Limits } from '@meerkat/engine';
 import { ErrorCode, EventType } from '@meerkat/protocol';
+import { ScriptedClient } from '@meerkat/world';
+import { InProcessServer } from '@meerkat/world/node';
 import { checkOrders } from '../checkers/tree-orders.ts';
 import {
   create,
@@ -13,8 +15,6 @@ import {
   remove,
   setData,
 } from '../model/operations.ts';
-import { InProcessServer } from '../standalone/in-process-server.ts';
-import { ScriptedClient } from '../standalone/scripted-client.ts';
 
 /*
  * Lists of children that are too long for one turn are collected in parts

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { CreateFlag, ErrorCode, OpCode } from '@meerkat/protocol';
+import { ScriptedClient } from '@meerkat/world';
+import { InProcessServer } from '@meerkat/world/node';
 import {
   acl,
   check,
@@ -18,8 +20,6 @@ import {
   setAcl,
   setData,
 } from '../model/operations.ts';
-import { InProcessServer } from '../standalone/in-process-server.ts';
-import { ScriptedClient } from '../standalone/scripted-client.ts';
 
 function start(): [InProcessServer, ScriptedClient] {
   const server = new InProcessServer({ config: { extendedTypesEnabled: true } }).start();

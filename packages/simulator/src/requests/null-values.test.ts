@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ErrorCode, EventType, type JuteWriter, OpCode, Perms } from '@meerkat/protocol';
+import { ScriptedClient } from '@meerkat/world';
+import { InProcessServer } from '@meerkat/world/node';
 import {
   auth,
   create,
@@ -11,8 +13,6 @@ import {
   readAcls,
   readMultiResults,
 } from '../model/operations.ts';
-import { InProcessServer } from '../standalone/in-process-server.ts';
-import { ScriptedClient } from '../standalone/scripted-client.ts';
 
 /*
  * Null in the place of text or of a list: some clients write an empty string as null.

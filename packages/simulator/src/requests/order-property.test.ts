@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { OpCode } from '@meerkat/protocol';
+import { ScriptedClient, SeededRandom } from '@meerkat/world';
+import { InProcessServer } from '@meerkat/world/node';
 import {
   create,
   getData,
@@ -10,9 +12,6 @@ import {
   readText,
   setData,
 } from '../model/operations.ts';
-import { InProcessServer } from '../standalone/in-process-server.ts';
-import { ScriptedClient } from '../standalone/scripted-client.ts';
-import { SeededRandom } from '../world/seeded-random.ts';
 
 /** `ORDER_SEEDS=first..last` runs others: `ORDER_SEEDS=17..17` one that failed. */
 const range = (process.env.ORDER_SEEDS ?? '1..150').split('..').map(Number);

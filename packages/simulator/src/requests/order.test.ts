@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { OpCode } from '@meerkat/protocol';
+import { ScriptedClient } from '@meerkat/world';
+import { InProcessServer } from '@meerkat/world/node';
 import {
   auth,
   create,
@@ -13,8 +15,6 @@ import {
   readText,
   setData,
 } from '../model/operations.ts';
-import { InProcessServer } from '../standalone/in-process-server.ts';
-import { ScriptedClient } from '../standalone/scripted-client.ts';
 
 /** A slow disk, so that requests arrive while writes are not yet durable. */
 function slowServer(): InProcessServer {

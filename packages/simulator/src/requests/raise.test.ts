@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { defaultReplicaConfig } from '@meerkat/engine';
 import { ErrorCode, Secret } from '@meerkat/protocol';
+import { ScriptedClient } from '@meerkat/world';
+import { InProcessServer } from '@meerkat/world/node';
 import {
   auth,
   check,
@@ -15,8 +17,6 @@ import {
   setData,
 } from '../model/operations.ts';
 import { credentials, digestId } from '../model/random-requests.ts';
-import { InProcessServer } from '../standalone/in-process-server.ts';
-import { ScriptedClient } from '../standalone/scripted-client.ts';
 
 function start() {
   const digestAuth = { ...defaultReplicaConfig.digestAuth, superDigest: new Secret(digestId) };

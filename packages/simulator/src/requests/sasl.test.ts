@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { defaultReplicaConfig, type ReplicaConfig } from '@meerkat/engine';
 import { OpCode, Perms } from '@meerkat/protocol';
+import { ScriptedClient, saslStepMs } from '@meerkat/world';
+import { InProcessServer } from '@meerkat/world/node';
 import {
   auth,
   create,
@@ -11,9 +13,6 @@ import {
   sasl,
   setData,
 } from '../model/operations.ts';
-import { InProcessServer } from '../standalone/in-process-server.ts';
-import { ScriptedClient } from '../standalone/scripted-client.ts';
-import { saslStepMs } from '../world/simulated-authenticator.ts';
 
 const acl = [{ perms: Perms.all, id: { scheme: 'sasl', id: 'bob' } }];
 const required = { requiredSchemes: ['sasl'] };

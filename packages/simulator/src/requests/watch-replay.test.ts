@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { AddWatchMode, OpCode, SpecialXid } from '@meerkat/protocol';
+import { ScriptedClient } from '@meerkat/world';
+import { InProcessServer, type InProcessServerOptions } from '@meerkat/world/node';
 import {
   acl,
   auth,
@@ -17,8 +19,6 @@ import {
   type WatchLists,
 } from '../model/operations.ts';
 import { credentials, digestId } from '../model/random-requests.ts';
-import { InProcessServer, type InProcessServerOptions } from '../standalone/in-process-server.ts';
-import { ScriptedClient } from '../standalone/scripted-client.ts';
 
 /** Starts a server with the znode /a. `replay` asks for the events since then. */
 function start(options: InProcessServerOptions = {}) {

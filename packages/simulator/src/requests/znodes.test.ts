@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { CreateFlag, ErrorCode, OpCode, readStat, type Stat } from '@meerkat/protocol';
+import { ScriptedClient } from '@meerkat/world';
+import { InProcessServer, type InProcessServerOptions } from '@meerkat/world/node';
 import {
   acl,
   create,
@@ -18,8 +20,6 @@ import {
   setAcl,
   setData,
 } from '../model/operations.ts';
-import { InProcessServer, type InProcessServerOptions } from '../standalone/in-process-server.ts';
-import { ScriptedClient } from '../standalone/scripted-client.ts';
 
 function start(options: InProcessServerOptions = {}): [InProcessServer, ScriptedClient] {
   const server = new InProcessServer(options).start();

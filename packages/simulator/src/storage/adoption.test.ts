@@ -10,10 +10,8 @@ import {
   truncateLog,
 } from '@meerkat/engine';
 import { asZxid } from '@meerkat/protocol';
+import { ManualClock, SeededRandom, SimulatedDisk } from '@meerkat/world';
 import { ModelState } from '../testing/model-state.ts';
-import { ManualClock } from '../world/manual-clock.ts';
-import { SeededRandom } from '../world/seeded-random.ts';
-import { SimulatedDisk } from '../world/simulated-disk.ts';
 
 const directories = {
   dataDir: '/data',

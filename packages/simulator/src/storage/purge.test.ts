@@ -2,11 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type DiskError, filesToPurge, Purge, recover, truncateLog } from '@meerkat/engine';
 import { asZxid } from '@meerkat/protocol';
+import { ManualClock, SeededRandom, SimulatedDisk } from '@meerkat/world';
 import { CrashingStore } from '../testing/crashing-store.ts';
 import { ModelState } from '../testing/model-state.ts';
-import { ManualClock } from '../world/manual-clock.ts';
-import { SeededRandom } from '../world/seeded-random.ts';
-import { SimulatedDisk } from '../world/simulated-disk.ts';
 
 const whole = new Uint8Array([0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0x2f]);
 const partial = new Uint8Array(20);

@@ -13,9 +13,8 @@ import {
   writeCurrentEpoch,
 } from '@meerkat/engine';
 import { asZxid, JuteWriter, type Zxid } from '@meerkat/protocol';
+import { ManualClock, SimulatedDisk } from '@meerkat/world';
 import { expectedNodes, ModelState } from '../testing/model-state.ts';
-import { ManualClock } from '../world/manual-clock.ts';
-import { SimulatedDisk } from '../world/simulated-disk.ts';
 
 const directory = '/data/version-2';
 const defaults: RecoveryOptions = {

@@ -7,8 +7,7 @@ import {
   type SetAsideKind,
   trimSetAside,
 } from '@meerkat/engine';
-import { ManualClock } from '../world/manual-clock.ts';
-import { SimulatedDisk } from '../world/simulated-disk.ts';
+import { ManualClock, SimulatedDisk } from '@meerkat/world';
 
 const parents = { dataDir: '/data', dataLogDir: '/logs' };
 

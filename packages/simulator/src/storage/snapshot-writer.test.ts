@@ -13,8 +13,7 @@ import {
   type WrittenSnapshot,
 } from '@meerkat/engine';
 import { asZxid, type JuteReader, JuteWriter, type Zxid } from '@meerkat/protocol';
-import { ManualClock } from '../world/manual-clock.ts';
-import { SimulatedDisk } from '../world/simulated-disk.ts';
+import { ManualClock, SimulatedDisk } from '@meerkat/world';
 
 const directory = '/data';
 const golden = new URL('../../../engine/src/storage/testdata/java-3.8.0/', import.meta.url);

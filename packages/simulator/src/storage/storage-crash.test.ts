@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { SeededRandom } from '@meerkat/world';
 import { CrashingStore, type StoreOptions } from '../testing/crashing-store.ts';
-import { SeededRandom } from '../world/seeded-random.ts';
 
 /** `STORAGE_SEEDS=first..last` runs others: `STORAGE_SEEDS=17..17` one that failed. */
 const range = (process.env.STORAGE_SEEDS ?? '1..100').split('..').map(Number);

@@ -3,10 +3,9 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { recover, StorageError } from '@meerkat/engine';
 import { formatLong, formatZxid, JuteReader, readTxnHeader } from '@meerkat/protocol';
-import { nodeGzip } from '../base/node-gzip.ts';
+import { ManualClock, SimulatedDisk } from '@meerkat/world';
+import { nodeGzip } from '@meerkat/world/node';
 import { ModelState } from '../testing/model-state.ts';
-import { ManualClock } from '../world/manual-clock.ts';
-import { SimulatedDisk } from '../world/simulated-disk.ts';
 
 const golden = new URL('../../../engine/src/storage/testdata/java-3.8.0/', import.meta.url);
 

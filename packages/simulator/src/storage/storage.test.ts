@@ -10,10 +10,9 @@ import {
   type WrittenSnapshot,
 } from '@meerkat/engine';
 import { asZxid, type Zxid } from '@meerkat/protocol';
-import { nodeGzip } from '../base/node-gzip.ts';
+import { ManualClock, SimulatedDisk } from '@meerkat/world';
+import { nodeGzip } from '@meerkat/world/node';
 import { expectedNodes, ModelState } from '../testing/model-state.ts';
-import { ManualClock } from '../world/manual-clock.ts';
-import { SimulatedDisk } from '../world/simulated-disk.ts';
 
 const options: RecoveryOptions = {
   dataDir: '/data',

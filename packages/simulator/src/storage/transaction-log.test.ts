@@ -9,9 +9,8 @@ import {
   type TransactionLogOptions,
 } from '@meerkat/engine';
 import { asZxid, type Zxid } from '@meerkat/protocol';
+import { ManualClock, SimulatedDisk } from '@meerkat/world';
 import { ModelState } from '../testing/model-state.ts';
-import { ManualClock } from '../world/manual-clock.ts';
-import { SimulatedDisk } from '../world/simulated-disk.ts';
 
 const directory = '/data/version-2';
 

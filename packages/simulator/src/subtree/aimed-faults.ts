@@ -1,4 +1,4 @@
-import type { SeededRandom } from '../world/seeded-random.ts';
+import type { SeededRandom } from '@meerkat/world';
 import type { SubtreeWorld } from './subtree-world.ts';
 
 /**

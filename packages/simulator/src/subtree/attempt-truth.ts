@@ -1,6 +1,6 @@
 import { isInSubtree } from '@meerkat/archive';
 import { formatZxid, OpCode, Perms } from '@meerkat/protocol';
-import { demand } from '../world/violation.ts';
+import { demand } from '@meerkat/world';
 import type { Attempt, Job, Run } from './job.ts';
 import type { Revision, Timeline, ZnodeState } from './timeline.ts';
 

@@ -1,5 +1,5 @@
 import { asZxid } from '@meerkat/protocol';
-import type { SeededRandom } from '../world/seeded-random.ts';
+import type { SeededRandom } from '@meerkat/world';
 import type { Job } from './job.ts';
 import type { RandomWrites } from './random-writes.ts';
 import type { SubtreeWorld } from './subtree-world.ts';

@@ -3,7 +3,7 @@ import test from 'node:test';
 import type { Journal } from '@meerkat/archive';
 import { ConnectionLossError, openAcl, type ZooKeeper } from '@meerkat/client/browser';
 import { asZxid } from '@meerkat/protocol';
-import { SeededRandom } from '../world/seeded-random.ts';
+import { SeededRandom } from '@meerkat/world';
 import type { Attempt, Job, Run } from './job.ts';
 import { MemoryFolder } from './memory-folder.ts';
 import { type Step, SubtreeCommand } from './subtree-command.ts';

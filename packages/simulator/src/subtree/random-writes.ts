@@ -1,7 +1,7 @@
 import { parentOf } from '@meerkat/archive';
 import { type Acl, openAcl, Perms, type ZooKeeper, ZooKeeperError } from '@meerkat/client/browser';
+import type { SeededRandom } from '@meerkat/world';
 import type { ServerTruth } from '../recipes/world/server-truth.ts';
-import type { SeededRandom } from '../world/seeded-random.ts';
 
 /**
  * The writes of applications. They use few names, so they meet the writes of a plan. No data and no

@@ -1,10 +1,8 @@
 import { parentOf } from '@meerkat/archive';
-import { onUnhandledRejection } from '../base/event-loop.ts';
+import { demand, onUnhandledRejection, SeededRandom } from '@meerkat/world';
 import { FaultSchedule } from '../faults/fault-schedule.ts';
 import { faultsOfProcesses } from '../recipes/recipe-simulation.ts';
 import { isSessionEnd, type RecipeProcess } from '../recipes/world/recipe-process.ts';
-import { SeededRandom } from '../world/seeded-random.ts';
-import { demand } from '../world/violation.ts';
 import { aimedFaults } from './aimed-faults.ts';
 import { drawJob } from './draw-job.ts';
 import type { Attempt, Job, Run } from './job.ts';

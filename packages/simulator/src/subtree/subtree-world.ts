@@ -1,12 +1,12 @@
 import type { Source } from '@meerkat/archive';
 import { formatZxid } from '@meerkat/protocol';
+import type { SeededRandom } from '@meerkat/world';
+import { demand } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { drawRecipeSettings } from '../recipes/recipe-simulation.ts';
 import type { Life, RecipeProcess } from '../recipes/world/recipe-process.ts';
 import { RecipeWorld } from '../recipes/world/recipe-world.ts';
 import { subtreeOf } from '../recipes/world/true-znode.ts';
-import type { SeededRandom } from '../world/seeded-random.ts';
-import { demand } from '../world/violation.ts';
 import { AttemptTruth } from './attempt-truth.ts';
 import { CommittedHistory } from './committed-history.ts';
 import { copiedSource } from './copied-source.ts';

@@ -1,6 +1,6 @@
 import { type Change, parentOf, type Transaction } from '@meerkat/archive';
 import type { Acl } from '@meerkat/protocol';
-import { textOf } from '../base/bytes.ts';
+import { textOf } from '@meerkat/world';
 
 /** A znode after a change. */
 export interface ZnodeState {

@@ -9,10 +9,9 @@ import {
   type TransactionLogListener,
 } from '@meerkat/engine';
 import { asZxid, formatZxid, type Zxid } from '@meerkat/protocol';
-import { nodeGzip } from '../base/node-gzip.ts';
-import { ManualClock } from '../world/manual-clock.ts';
-import type { SeededRandom } from '../world/seeded-random.ts';
-import { SimulatedDisk } from '../world/simulated-disk.ts';
+import type { SeededRandom } from '@meerkat/world';
+import { ManualClock, SimulatedDisk } from '@meerkat/world';
+import { nodeGzip } from '@meerkat/world/node';
 import { expectedNodes, ModelState } from './model-state.ts';
 
 const directory = '/data/version-2';

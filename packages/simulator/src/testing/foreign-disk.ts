@@ -1,7 +1,7 @@
+import { ScriptedClient } from '@meerkat/world';
 import { ScriptedCluster } from '../cluster/scripted-cluster.ts';
 import { type DataFiles, filesOf } from '../ensemble/data-files.ts';
 import { create } from '../model/operations.ts';
-import { ScriptedClient } from '../standalone/scripted-client.ts';
 
 /**
  * The data directory of a member of another ensemble, which has `/foreign` and is in a later epoch

@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
 import { type Limits, Purge } from '@meerkat/engine';
 import { OpCode } from '@meerkat/protocol';
+import { ScriptedClient, SeededRandom } from '@meerkat/world';
+import { InProcessServer } from '@meerkat/world/node';
 import { getChildren, readStrings, remove } from '../model/operations.ts';
-import { InProcessServer } from '../standalone/in-process-server.ts';
-import { ScriptedClient } from '../standalone/scripted-client.ts';
-import { SeededRandom } from '../world/seeded-random.ts';
 import { HostileFrames } from './hostile-frames.ts';
 
 /** The result of a run with damaged frames. */

@@ -6,15 +6,18 @@ import {
   type ReplicaConfig,
 } from '@meerkat/engine';
 import { formatZxid, JuteReader, JuteWriter, utf8 } from '@meerkat/protocol';
+import {
+  ManualClock,
+  PeerFabric,
+  ProcessClock,
+  SeededRandom,
+  type SimulatedPeerNetwork,
+} from '@meerkat/world';
 import { describeReason } from '../members/describe-reason.ts';
 import { plainLimits } from '../members/drawn-limits.ts';
 import { plainStorage } from '../members/drawn-storage.ts';
 import { EnsembleMember, electionPort, quorumPort } from '../members/ensemble-member.ts';
 import { drawSettings, memberConfig } from '../members/ensemble-settings.ts';
-import { ManualClock } from '../world/manual-clock.ts';
-import { ProcessClock } from '../world/process-clock.ts';
-import { SeededRandom } from '../world/seeded-random.ts';
-import { PeerFabric, type SimulatedPeerNetwork } from '../world/simulated-peer-network.ts';
 
 /** Options of an ensemble for these tests. */
 export interface HostileOptions {

@@ -13,7 +13,7 @@ import {
   readSetACLRequest,
   readSetWatches2,
 } from '@meerkat/protocol';
-import { SeededRandom } from '../world/seeded-random.ts';
+import { SeededRandom } from '@meerkat/world';
 import { HostileFrames, mutate } from './hostile-frames.ts';
 import { requestCorpus } from './request-corpus.ts';
 

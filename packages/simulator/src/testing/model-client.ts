@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
+import type { Received, Reply, ScriptedClient } from '@meerkat/world';
 import { describeReply } from '../model/describe-reply.ts';
 import { answerRead, type ModelRead } from '../model/model-reads.ts';
 import type { ModelCaller, ModelChange, ModelTree, ModelWrite } from '../model/model-tree.ts';
 import { ModelWatches } from '../model/model-watches.ts';
-import type { Received, Reply, ScriptedClient } from '../standalone/scripted-client.ts';
 
 /** All transactions in order, with their trees and changes. */
 export interface ModelHistory {

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { type Acl, JuteReader, JuteWriter, readStat, Secret } from '@meerkat/protocol';
+import { ScriptedClient, SeededRandom } from '@meerkat/world';
+import { InProcessServer } from '@meerkat/world/node';
 import { sessionName } from '../model/describe-reply.ts';
 import type { ModelRead } from '../model/model-reads.ts';
 import {
@@ -19,9 +21,6 @@ import {
   drawRequest,
   encodeRequest,
 } from '../model/random-requests.ts';
-import { InProcessServer } from '../standalone/in-process-server.ts';
-import { ScriptedClient } from '../standalone/scripted-client.ts';
-import { SeededRandom } from '../world/seeded-random.ts';
 import { ModelClient, type ModelHistory } from './model-client.ts';
 
 /** One transaction of the model. */

@@ -12,9 +12,8 @@ import {
 } from '@meerkat/archive';
 import { adler32, DiskError, writeLogHeader } from '@meerkat/engine';
 import { asZxid, JuteWriter, OpCode } from '@meerkat/protocol';
+import { ManualClock, SeededRandom } from '@meerkat/world';
 import { beginFirstLine, MemoryStore, simulatedCodec } from '../backup/memory-store.ts';
-import { ManualClock } from '../world/manual-clock.ts';
-import { SeededRandom } from '../world/seeded-random.ts';
 
 /** A store with one line, for archivers whose rounds a test runs by hand. */
 export async function scriptedBackup(settings: Partial<RepositorySettings> = {}) {

@@ -6,10 +6,10 @@ import {
   type ReplicaConfig,
 } from '@meerkat/engine';
 import { assert, ErrorCode } from '@meerkat/protocol';
+import { ScriptedClient } from '@meerkat/world';
 import type { ScriptedCluster } from '../cluster/scripted-cluster.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { create, exists } from '../model/operations.ts';
-import { ScriptedClient } from '../standalone/scripted-client.ts';
 
 /** ZooKeeper's default: an empty disk is a new database. */
 export const autocreate: Partial<ReplicaConfig> = { snapshot: defaultReplicaConfig.snapshot };

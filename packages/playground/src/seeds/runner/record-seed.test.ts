@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { formatZxid } from '@meerkat/protocol';
-import { chosenSettings, EnsembleSimulation, Violation } from '@meerkat/simulator/browser';
+import { chosenSettings, EnsembleSimulation } from '@meerkat/simulator/browser';
+import { Violation } from '@meerkat/world';
 import { Recording } from '../../recording/recording.ts';
 import { historyOf, lineOf, messageBefore, subjectsOf } from '../evidence.ts';
 import { faultsOf, neighbours, openingPosition, positionOf, roleChangesOf } from '../navigation.ts';

@@ -1,4 +1,5 @@
-import { type MemberWorld, Violation } from '@meerkat/simulator/browser';
+import type { MemberWorld } from '@meerkat/simulator/browser';
+import { Violation } from '@meerkat/world';
 import { nodeOn, Recorder } from '../../recorder/recorder.ts';
 import type { RecordedEvent } from '../../recording/events.ts';
 import { limits } from '../../recording/limits.ts';

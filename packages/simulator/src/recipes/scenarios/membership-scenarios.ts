@@ -1,6 +1,6 @@
 import { NoNodeError, type ZooKeeper } from '@meerkat/client/browser';
 import { GroupMember, PersistentNode } from '@meerkat/client/recipes';
-import { textOf } from '../../base/bytes.ts';
+import { textOf } from '@meerkat/world';
 import { isInterruption, isSessionEnd, type RecipeProcess } from '../world/recipe-process.ts';
 import type { TreeState } from '../world/tree-history.ts';
 import { TurnScenario } from './turn-scenario.ts';

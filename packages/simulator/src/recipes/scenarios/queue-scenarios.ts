@@ -8,7 +8,7 @@ import {
   WorkQueue,
   type WorkSource,
 } from '@meerkat/client/recipes';
-import { textOf } from '../../base/bytes.ts';
+import { textOf } from '@meerkat/world';
 import { exclusive, LeaseLedger } from '../world/lease-ledger.ts';
 import { isInterruption, type RecipeProcess } from '../world/recipe-process.ts';
 import { RecipeScenario } from '../world/recipe-scenario.ts';

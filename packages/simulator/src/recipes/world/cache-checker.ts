@@ -1,5 +1,5 @@
 import type { CacheChange, CachedNode, CacheSnapshot, ZnodeCache } from '@meerkat/client/recipes';
-import { byteLength, textOf } from '../../base/bytes.ts';
+import { byteLength, textOf } from '@meerkat/world';
 import type { RecipeProcess } from './recipe-process.ts';
 import type { RecipeScenario } from './recipe-scenario.ts';
 import type { TreeHistory, TreeState } from './tree-history.ts';

@@ -5,10 +5,10 @@ import {
   ZooKeeper,
   ZooKeeperError,
 } from '@meerkat/client/browser';
+import type { SeededRandom } from '@meerkat/world';
+import { Violation } from '@meerkat/world';
 import type { FaultyClient } from '../../faults/fault.ts';
 import { type AsyncClientHost, AsyncClientPorts } from '../../members/async-client-ports.ts';
-import type { SeededRandom } from '../../world/seeded-random.ts';
-import { Violation } from '../../world/violation.ts';
 
 /** The environment of a process. */
 export interface RecipeProcessHost extends AsyncClientHost {

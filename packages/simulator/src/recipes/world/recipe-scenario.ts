@@ -1,5 +1,5 @@
-import type { SeededRandom } from '../../world/seeded-random.ts';
-import { demand } from '../../world/violation.ts';
+import type { SeededRandom } from '@meerkat/world';
+import { demand } from '@meerkat/world';
 import type { RecipeProcess } from './recipe-process.ts';
 import type { ServerTruth } from './server-truth.ts';
 

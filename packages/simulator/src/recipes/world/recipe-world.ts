@@ -3,14 +3,13 @@
  * each event of a process all its promises settle before the next event. This makes a seed
  * repeatable.
  */
-import { settlePromises } from '../../base/event-loop.ts';
+
+import type { ProcessClock } from '@meerkat/world';
+import { SeededRandom, settlePromises, Violation } from '@meerkat/world';
 import type { FaultHost } from '../../faults/fault.ts';
 import { clientPort, EnsembleMember } from '../../members/ensemble-member.ts';
 import { type EnsembleSettings, memberConfig } from '../../members/ensemble-settings.ts';
 import { MemberWorld } from '../../members/member-world.ts';
-import type { ProcessClock } from '../../world/process-clock.ts';
-import { SeededRandom } from '../../world/seeded-random.ts';
-import { Violation } from '../../world/violation.ts';
 import { type Life, RecipeProcess, type RecipeProcessHost } from './recipe-process.ts';
 import { ServerTruth } from './server-truth.ts';
 

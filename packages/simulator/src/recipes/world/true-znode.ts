@@ -1,5 +1,5 @@
 import { noNode } from '@meerkat/engine';
-import { textOf } from '../../base/bytes.ts';
+import { textOf } from '@meerkat/world';
 import type { EnsembleMember } from '../../members/ensemble-member.ts';
 
 /** A znode of a member's tree. */

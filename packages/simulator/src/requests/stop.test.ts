@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { defaultReplicaConfig } from '@meerkat/engine';
+import { ScriptedClient } from '@meerkat/world';
+import { InProcessServer } from '@meerkat/world/node';
 import { create, exists } from '../model/operations.ts';
-import { InProcessServer } from './in-process-server.ts';
-import { ScriptedClient } from './scripted-client.ts';
 
 test('a server that stops under load keeps acknowledged writes, and leaves no snapshot half written', () => {
   const txnLog = { ...defaultReplicaConfig.txnLog, preAllocSizeKb: 64, snapCount: 4 };

@@ -12,7 +12,7 @@ import {
   writeConnectRequest,
   writeRequestHeader,
 } from '@meerkat/protocol';
-import type { SimulatedConnection } from '../world/simulated-network.ts';
+import type { SimulatedConnection } from '../ports/simulated-network.ts';
 
 /** A packet that a client has received: the reply to the handshake, a reply, or a watch event. */
 export type Received =

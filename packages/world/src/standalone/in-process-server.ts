@@ -12,16 +12,16 @@ import {
 } from '@meerkat/engine';
 import { formatLong, formatZxid } from '@meerkat/protocol';
 import { nodeGzip } from '../base/node-gzip.ts';
-import { ManualClock } from '../world/manual-clock.ts';
-import { ProcessClock } from '../world/process-clock.ts';
-import { SeededRandom } from '../world/seeded-random.ts';
-import { SimulatedAuthenticator } from '../world/simulated-authenticator.ts';
-import { SimulatedDisk, type SimulatedDiskOptions } from '../world/simulated-disk.ts';
+import { ManualClock } from '../ports/manual-clock.ts';
+import { ProcessClock } from '../ports/process-clock.ts';
+import { SeededRandom } from '../ports/seeded-random.ts';
+import { SimulatedAuthenticator } from '../ports/simulated-authenticator.ts';
+import { SimulatedDisk, type SimulatedDiskOptions } from '../ports/simulated-disk.ts';
 import {
   type SimulatedConnection,
   SimulatedNetwork,
   type SimulatedNetworkOptions,
-} from '../world/simulated-network.ts';
+} from '../ports/simulated-network.ts';
 
 /** Options of a server in this process. All have defaults. */
 export interface InProcessServerOptions {
