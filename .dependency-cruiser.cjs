@@ -18,9 +18,21 @@ const mayImport = {
   admin: ['protocol', 'security', 'engine', 'client', 'api', 'archive'],
   server: ['protocol', 'security', 'engine', 'api', 'admin', 'archive'],
   client: ['protocol', 'security'],
-  cli: ['protocol', 'api', 'security', 'client', 'admin', 'server', 'testing', 'engine', 'archive'],
+  shell: ['protocol', 'client'],
+  cli: [
+    'protocol',
+    'shell',
+    'api',
+    'security',
+    'client',
+    'admin',
+    'server',
+    'testing',
+    'engine',
+    'archive',
+  ],
   simulator: ['protocol', 'engine', 'world', 'client', 'archive'],
-  playground: ['console', 'protocol', 'engine', 'client', 'cli', 'world', 'simulator'],
+  playground: ['console', 'protocol', 'engine', 'client', 'shell', 'world', 'simulator'],
   testing: ['protocol', 'engine', 'server', 'client', 'world', 'simulator'],
 };
 
@@ -109,7 +121,7 @@ module.exports = {
       comment: 'The playground runs these in a browser: they must not lead to a module of Node',
       severity: 'error',
       from: {
-        path: '^packages/(client/src/(browser|core|recipes/index)|cli/src/shell/index|world/src/index|simulator/src/browser)[.]ts$',
+        path: '^packages/(client/src/(browser|core|recipes/index)|shell/src/index|world/src/index|simulator/src/browser)[.]ts$',
       },
       to: {
         path: '^[a-z_:/]+$|^packages/((client/dist/index|world/dist/node)[.]js$|security/)',

@@ -12,6 +12,7 @@ import { root } from './set-up.mjs';
 const packages = [
   'client',
   'cli',
+  'shell',
   'testing',
   'server',
   'admin',

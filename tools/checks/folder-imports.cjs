@@ -154,8 +154,9 @@ const layers = {
     four-letter-words security/sasl security/tls security/tls-threads configuration offline
     security/members admin/sampling admin/access admin/base admin/sessions admin/backup admin/past
     admin/commands admin/znodes admin`,
+  shell: 'base commands',
   cli: `
-    terminal base admin shell/base test-server playground shell/commands shell/friendly/base
+    terminal base admin test-server playground shell/friendly/base
     shell/friendly/commands shell/friendly shell completion bench init ensemble
     operations/connection operations/base operations/stores operations/source operations/subtree
     operations/restore operations/backup operations/files operations/doctor/probes

@@ -1,4 +1,4 @@
-import { shellCommands } from '../shell/commands/command-table.ts';
+import { shellCommands } from '@meerkat/shell';
 import { additionalCommands } from '../shell/friendly/command-table.ts';
 import { startOptionTable } from '../shell/shell-help.ts';
 import { type CommandOutline, candidatesFor } from './command-outline.ts';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { ConnectOptions, TlsOptions, TlsStore } from '@meerkat/client';
-import { CliError, invalidInvocation } from './base/cli-error.ts';
+import { CliError, invalidInvocation } from '@meerkat/shell';
 
 /**
  * Translates the properties of Java's client (`ZKClientConfig`) to options of `connect`.

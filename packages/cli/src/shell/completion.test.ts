@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ScriptedClient } from '../testing/scripted-client.ts';
-import { shellCommands } from './commands/command-table.ts';
+import type { ZooKeeper } from '@meerkat/client';
+import { shellCommands } from '@meerkat/shell';
+import { friendlyScript } from '../testing/friendly-script.ts';
 import { completeLine as complete } from './completion.ts';
 
-const completeLine = (line: string, client: ScriptedClient | undefined) =>
+const completeLine = (line: string, client: ZooKeeper | undefined) =>
   complete(line, client, shellCommands);
 
 test('the first word is completed to commands', async () => {
@@ -24,8 +25,8 @@ test('a word after a hyphen is completed to options', async () => {
   assert.deepEqual(await completeLine('quit -', undefined), [[], '-']);
 });
 
-test('a word after a slash is completed to paths', async () => {
-  const client = new ScriptedClient();
+test('a word after a slash is completed to paths', async (t) => {
+  const { client } = await friendlyScript(t);
   assert.deepEqual(await completeLine('ls /zoo', client), [['/zookeeper'], '/zoo']);
   assert.deepEqual(await completeLine('ls -s /zookeeper/', client), [
     ['/zookeeper/config', '/zookeeper/quota'],

@@ -1,9 +1,7 @@
 import { readdir } from 'node:fs/promises';
+import type { ShellClient, ShellCommand } from '@meerkat/shell';
+import { childPath, ownCommands, shellLimits } from '@meerkat/shell';
 import { printable } from '../terminal/printable.ts';
-import type { ShellClient, ShellCommand } from './base/command.ts';
-import { shellLimits } from './base/limits.ts';
-import { childPath } from './base/znode-path.ts';
-import { ownCommands } from './commands/command-table.ts';
 
 /**
  * Completes the last word of a line to a command, an option, a path or a local file. Returns the

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
+import type { ShellPlatform } from '@meerkat/shell';
 import { packageVersion } from '../base/package-version.ts';
-import type { ShellPlatform } from './base/command.ts';
 
 /** The platform of a shell that runs in Node. */
 export const nodePlatform: ShellPlatform = {

@@ -1,16 +1,14 @@
 import { createInterface } from 'node:readline';
 import { open } from '@meerkat/client';
+import { CliError, Shell, type ShellPorts, zkCliDialect } from '@meerkat/shell';
 import { displayOf } from '../terminal/table.ts';
-import { CliError } from './base/cli-error.ts';
 import { Cluster } from './friendly/base/cluster.ts';
 import { additionalCommands } from './friendly/command-table.ts';
 import { friendlyDialect } from './friendly/friendly-dialect.ts';
 import { nodePlatform } from './node-platform.ts';
-import { Shell, type ShellPorts } from './shell.ts';
 import { shellHelp } from './shell-help.ts';
 import { parseStartOptions, type StartOptions } from './start-options.ts';
 import { Terminal } from './terminal.ts';
-import { zkCliDialect } from './zkcli-dialect.ts';
 
 /** `meerkat shell`: runs the shell and returns its exit code. */
 export async function runShell(args: readonly string[]): Promise<number> {

@@ -1,6 +1,6 @@
 import type { ConnectOptions } from '@meerkat/client';
 import { type ClientLogin, JaasError, JaasFile } from '@meerkat/security/sasl';
-import { CliError, invalidInvocation } from './base/cli-error.ts';
+import { CliError, invalidInvocation } from '@meerkat/shell';
 
 /**
  * Translates the SASL properties of Java's client and its JAAS file to the option `sasl`. Passes

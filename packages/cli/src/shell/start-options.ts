@@ -1,8 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { ConnectOptions } from '@meerkat/client';
-import { CliError, invalidInvocation } from './base/cli-error.ts';
-import { parseWhole } from './base/command.ts';
-import { parseProperties } from './base/properties.ts';
+import { CliError, invalidInvocation, parseProperties, parseWhole } from '@meerkat/shell';
 import { clientOptionsOf } from './client-properties.ts';
 import { rgbOf } from './friendly/base/badge.ts';
 import type { ClusterOptions } from './friendly/base/cluster.ts';

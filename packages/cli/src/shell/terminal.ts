@@ -1,9 +1,9 @@
 import { createInterface, type Interface } from 'node:readline';
 import { callbackify } from 'node:util';
-import { shellLimits } from './base/limits.ts';
+import type { Shell } from '@meerkat/shell';
+import { shellLimits } from '@meerkat/shell';
 import { completeLine } from './completion.ts';
 import type { Dialogue } from './friendly/base/friendly-command.ts';
-import type { Shell } from './shell.ts';
 
 /** Number of lines in the history of the arrow keys. */
 const historySize = 1000;

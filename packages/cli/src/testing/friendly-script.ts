@@ -2,12 +2,12 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
+import { Shell } from '@meerkat/shell';
 import { TestEnsemble } from '@meerkat/testing';
 import { Cluster } from '../shell/friendly/base/cluster.ts';
 import type { Dialogue } from '../shell/friendly/base/friendly-command.ts';
 import { friendlyDialect } from '../shell/friendly/friendly-dialect.ts';
 import { nodePlatform } from '../shell/node-platform.ts';
-import { Shell } from '../shell/shell.ts';
 import { plainStyle } from '../terminal/style.ts';
 
 /** Starts a friendly shell without colours and admin server, and a server in this process. */

@@ -1,4 +1,4 @@
-import { Shell, type ShellPorts, zkCliDialect } from '@meerkat/cli/shell';
+import { Shell, type ShellPorts, zkCliDialect } from '@meerkat/shell';
 import type { ProgramContext } from './program.ts';
 
 /**

@@ -1,5 +1,5 @@
 /** Formats local times like Java 17 in English. `Intl` is too slow for millions of them. */
-import { formatDate } from '../../shell/base/java-text.ts';
+import { formatDate } from '@meerkat/shell';
 
 /** Returns a time as in the dump of a log: `11/20/26, 7:15:56 PM UTC`. */
 export function logDate(timeMs: number): string {

@@ -11,7 +11,7 @@ import {
   readMultiTxn,
   readTxnHeader,
 } from '@meerkat/protocol';
-import { escapeJute, formatList } from '../../shell/base/java-text.ts';
+import { escapeJute, formatList } from '@meerkat/shell';
 import { logDate } from './java-dates.ts';
 
 /** Formats the body of a log record like zkTxnLogToolkit of ZooKeeper 3.8, with a newline. */

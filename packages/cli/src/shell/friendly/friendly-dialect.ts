@@ -1,9 +1,7 @@
 import { type ConnectionState, isFinal, type WatchEventType } from '@meerkat/client';
+import type { Dialect, ShellCommand } from '@meerkat/shell';
+import { CliError, shellCommands, UsageError } from '@meerkat/shell';
 import { printable } from '../../terminal/printable.ts';
-import { CliError, UsageError } from '../base/cli-error.ts';
-import type { ShellCommand } from '../base/command.ts';
-import type { Dialect } from '../base/dialect.ts';
-import { shellCommands } from '../commands/command-table.ts';
 import { badge } from './base/badge.ts';
 import { printableText } from './base/data-text.ts';
 import type { FriendlyCommand, Surroundings } from './base/friendly-command.ts';

@@ -6,7 +6,7 @@ import {
   NoNodeError,
   parsePerms,
 } from '@meerkat/client';
-import type { CommandContext } from '../../base/command.ts';
+import type { CommandContext } from '@meerkat/shell';
 
 /** The tree behind a session, for exports and imports. Ctrl-C takes effect between requests. */
 export function clientTree({ client, signal }: CommandContext): TreeSource & TreeTarget {

@@ -1,5 +1,5 @@
 import { type ConnectionState, isConnected } from '@meerkat/client';
-import type { ShellClient } from '../../base/command.ts';
+import type { ShellClient } from '@meerkat/shell';
 import type { AdminServer } from './admin-server.ts';
 
 /** The name of a cluster, and its colour as `#rrggbb`. */

@@ -1,7 +1,7 @@
 import { encodeData } from '@meerkat/api/transfer';
+import { shellLimits } from '@meerkat/shell';
 import { printable } from '../../../terminal/printable.ts';
 import type { Style } from '../../../terminal/style.ts';
-import { shellLimits } from '../../base/limits.ts';
 
 /** Returns data as text; undefined when it is binary. */
 export function textOf(bytes: Uint8Array | null): string | undefined {

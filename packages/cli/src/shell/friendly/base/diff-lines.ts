@@ -1,6 +1,6 @@
+import { shellLimits } from '@meerkat/shell';
 import { structuredPatch } from 'diff';
 import { plainStyle, type Style } from '../../../terminal/style.ts';
-import { shellLimits } from '../../base/limits.ts';
 import { formatText, textOf } from './data-text.ts';
 
 /** Returns the difference of two values as printable lines. JSON is compared when indented. */

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { CliError } from '../../base/cli-error.ts';
+import { CliError } from '@meerkat/shell';
 import { isJson } from './data-text.ts';
 
 /** A text for the user's editor, in a temporary directory that other users cannot read. */

@@ -1,6 +1,5 @@
+import type { CommandContext, ParsedCommandLine, ShellCommand } from '@meerkat/shell';
 import type { Display } from '../../../terminal/table.ts';
-import type { CommandContext, ShellCommand } from '../../base/command.ts';
-import type { ParsedCommandLine } from '../../base/command-line.ts';
 import type { Cluster } from './cluster.ts';
 
 /** A command of the friendly dialect. It accepts no more arguments than it has `operands`. */

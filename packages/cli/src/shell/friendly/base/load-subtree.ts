@@ -5,10 +5,8 @@ import {
   readTree,
   type TreeSource,
 } from '@meerkat/api/transfer';
-import { CliError } from '../../base/cli-error.ts';
-import type { CommandContext } from '../../base/command.ts';
-import { shellLimits } from '../../base/limits.ts';
-import { checkPath } from '../../base/znode-path.ts';
+import type { CommandContext } from '@meerkat/shell';
+import { CliError, checkPath, shellLimits } from '@meerkat/shell';
 import { clientTree } from './client-tree.ts';
 
 /** The persistent znodes of a subtree, parents first. */

@@ -1,7 +1,7 @@
 import { parentOf } from '@meerkat/api/transfer';
 import { ErrorCode, ZooKeeperError } from '@meerkat/client';
-import { CliError, reasonOf, UsageError } from '../../base/cli-error.ts';
-import type { ShellCommand } from '../../base/command.ts';
+import type { ShellCommand } from '@meerkat/shell';
+import { CliError, reasonOf, UsageError } from '@meerkat/shell';
 
 /** Says in plain words why a command has failed, and what to do. */
 export function plainError(error: unknown, command?: ShellCommand): string {

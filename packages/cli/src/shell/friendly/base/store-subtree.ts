@@ -7,7 +7,7 @@ import {
   type TreeTarget,
 } from '@meerkat/api/transfer';
 import { NoAuthError } from '@meerkat/client';
-import { CliError } from '../../base/cli-error.ts';
+import { CliError } from '@meerkat/shell';
 import { plainError } from './plain-error.ts';
 
 /**

@@ -1,5 +1,5 @@
+import { ownCommands } from '@meerkat/shell';
 import { diffChars } from 'diff';
-import { ownCommands } from '../../commands/command-table.ts';
 
 /** Returns one line about an unknown command, with the nearest known one. */
 export function unknownCommandText(name: string, commands: ReadonlyMap<string, unknown>): string {

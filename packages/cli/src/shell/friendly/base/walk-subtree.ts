@@ -1,9 +1,8 @@
 import { counted } from '@meerkat/api/text';
 import type { Unread } from '@meerkat/api/transfer';
 import type { ChildrenAndStat, Stat } from '@meerkat/client';
-import type { CommandContext } from '../../base/command.ts';
-import { shellLimits } from '../../base/limits.ts';
-import { checkPath, childPath } from '../../base/znode-path.ts';
+import type { CommandContext } from '@meerkat/shell';
+import { checkPath, childPath, shellLimits } from '@meerkat/shell';
 import { asUnread } from './client-tree.ts';
 
 /** The position of a znode in a walk. */

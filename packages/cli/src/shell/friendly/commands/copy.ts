@@ -1,9 +1,7 @@
 import { counted } from '@meerkat/api/text';
 import { isReserved, isWithin, type TreeSource, type TreeTarget } from '@meerkat/api/transfer';
 import { BadArgumentsError, ErrorCode, type MultiOperation, ZooKeeperError } from '@meerkat/client';
-import { CliError } from '../../base/cli-error.ts';
-import { type CommandContext, noOptions } from '../../base/command.ts';
-import { checkPath } from '../../base/znode-path.ts';
+import { CliError, type CommandContext, checkPath, noOptions } from '@meerkat/shell';
 import { clientTree, operationOf } from '../base/client-tree.ts';
 import type { FriendlyCommand } from '../base/friendly-command.ts';
 import { loadSubtree, reportEphemerals, type Subtree } from '../base/load-subtree.ts';

@@ -1,8 +1,8 @@
 import { counted } from '@meerkat/api/text';
 import { type ExportedZnode, joinPaths } from '@meerkat/api/transfer';
+import { CliError, UsageError } from '@meerkat/shell';
 import { printable } from '../../../terminal/printable.ts';
 import type { Style } from '../../../terminal/style.ts';
-import { CliError, UsageError } from '../../base/cli-error.ts';
 import { diffLines } from '../base/diff-lines.ts';
 import type { FriendlyCommand } from '../base/friendly-command.ts';
 import { loadSubtree, reportEphemerals } from '../base/load-subtree.ts';

@@ -1,7 +1,5 @@
 import { BadVersionError, type NodeData } from '@meerkat/client';
-import { CliError } from '../../base/cli-error.ts';
-import { noOptions } from '../../base/command.ts';
-import { checkPath } from '../../base/znode-path.ts';
+import { CliError, checkPath, noOptions } from '@meerkat/shell';
 import { isJson, textOf } from '../base/data-text.ts';
 import { diffLines } from '../base/diff-lines.ts';
 import { Draft } from '../base/draft.ts';

@@ -1,6 +1,4 @@
-import { formatHexDump, formatStat } from '../../base/java-text.ts';
-import { checkPath } from '../../base/znode-path.ts';
-import { getCommand } from '../../commands/get.ts';
+import { checkPath, formatHexDump, formatStat, getCommand } from '@meerkat/shell';
 import { formatText, textOf } from '../base/data-text.ts';
 import type { FriendlyCommand } from '../base/friendly-command.ts';
 

@@ -1,9 +1,13 @@
+import {
+  CliError,
+  commandNames,
+  describeOptions,
+  noOptions,
+  ownCommands,
+  type ShellCommand,
+} from '@meerkat/shell';
 import { proseLines } from '../../../terminal/prose.ts';
 import { plainStyle } from '../../../terminal/style.ts';
-import { CliError } from '../../base/cli-error.ts';
-import { noOptions, type ShellCommand } from '../../base/command.ts';
-import { describeOptions } from '../../base/command-line.ts';
-import { commandNames, ownCommands } from '../../commands/command-table.ts';
 import type { FriendlyCommand } from '../base/friendly-command.ts';
 import { unknownCommandText } from '../base/unknown-command.ts';
 

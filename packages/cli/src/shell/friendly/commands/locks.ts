@@ -8,9 +8,8 @@ import {
   lockLabel,
   parseLockName,
 } from '@meerkat/api/locks';
+import { hex, noOptions } from '@meerkat/shell';
 import { lockLines } from '../../../admin/lock-lines.ts';
-import { noOptions } from '../../base/command.ts';
-import { hex } from '../../base/java-text.ts';
 import { asUnread } from '../base/client-tree.ts';
 import type { FriendlyCommand, FriendlyContext } from '../base/friendly-command.ts';
 import { walkSubtree } from '../base/walk-subtree.ts';

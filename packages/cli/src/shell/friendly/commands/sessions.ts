@@ -1,7 +1,6 @@
 import { counted } from '@meerkat/api/text';
+import { CliError, hex, UsageError } from '@meerkat/shell';
 import { type Column, tableLines } from '../../../terminal/table.ts';
-import { CliError, UsageError } from '../../base/cli-error.ts';
-import { hex } from '../../base/java-text.ts';
 import { asUnread } from '../base/client-tree.ts';
 import type { FriendlyCommand, FriendlyContext } from '../base/friendly-command.ts';
 import { walkSubtree } from '../base/walk-subtree.ts';

@@ -10,10 +10,7 @@ import {
   formatZnode,
   parseExport,
 } from '@meerkat/api/transfer';
-import { CliError } from '../../base/cli-error.ts';
-import { noOptions } from '../../base/command.ts';
-import { shellLimits } from '../../base/limits.ts';
-import { checkPath } from '../../base/znode-path.ts';
+import { CliError, checkPath, noOptions, shellLimits } from '@meerkat/shell';
 import { clientTree } from '../base/client-tree.ts';
 import type { FriendlyCommand } from '../base/friendly-command.ts';
 import { loadSubtree, reportEphemerals } from '../base/load-subtree.ts';

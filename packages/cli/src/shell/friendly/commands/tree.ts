@@ -1,7 +1,7 @@
 import { counted } from '@meerkat/api/text';
 import type { Stat } from '@meerkat/client';
+import { intOption } from '@meerkat/shell';
 import { printable } from '../../../terminal/printable.ts';
-import { intOption } from '../../base/command.ts';
 import type { FriendlyCommand } from '../base/friendly-command.ts';
 import { walkSubtree } from '../base/walk-subtree.ts';
 

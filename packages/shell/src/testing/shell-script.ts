@@ -1,6 +1,6 @@
-import { nodePlatform } from '../shell/node-platform.ts';
-import { Shell } from '../shell/shell.ts';
-import { zkCliDialect } from '../shell/zkcli-dialect.ts';
+import { readFileSync } from 'node:fs';
+import { Shell } from '../shell.ts';
+import { zkCliDialect } from '../zkcli-dialect.ts';
 import { connectedState, ScriptedClient } from './scripted-client.ts';
 
 /** Runs a shell with scripted clients and records its output. */
@@ -15,7 +15,7 @@ export class ShellScript {
     this.shell = new Shell(
       'zoo:2181',
       {
-        platform: nodePlatform,
+        platform: { version: () => '0.1.0', readFile: (file) => readFileSync(file, 'utf8') },
         open: () => {
           const client = new ScriptedClient();
           this.clients.push(client);

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ErrorCode } from '@meerkat/protocol';
-import { connectedState } from '../testing/scripted-client.ts';
-import { ShellScript } from '../testing/shell-script.ts';
+import { connectedState } from './testing/scripted-client.ts';
+import { ShellScript } from './testing/shell-script.ts';
 
 const script = (): Promise<ShellScript> => ShellScript.start();
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ErrorCode } from '@meerkat/protocol';
-import { ShellScript } from '../../testing/shell-script.ts';
+import { ShellScript } from '../testing/shell-script.ts';
 
 /** Executes lines in a new shell. Returns the output of the last one. */
 async function last(...lines: readonly string[]): Promise<{ out: string; err: string }> {

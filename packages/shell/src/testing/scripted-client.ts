@@ -8,7 +8,7 @@ import {
   type Watcher,
 } from '@meerkat/client';
 import { asZxid, ErrorCode, JuteWriter, writeStat } from '@meerkat/protocol';
-import type { ShellClient } from '../shell/base/command.ts';
+import type { ShellClient } from '../base/command.ts';
 
 interface Znode {
   data: Uint8Array | null;

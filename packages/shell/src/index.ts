@@ -1,0 +1,28 @@
+// The playground runs the shell in a browser, so this file must not lead to a module of Node.
+export { CliError, invalidInvocation, reasonOf, UsageError } from './base/cli-error.ts';
+export {
+  type CommandContext,
+  intOption,
+  noOptions,
+  parseWhole,
+  type ShellClient,
+  type ShellCommand,
+  type ShellPlatform,
+} from './base/command.ts';
+export { describeOptions, type ParsedCommandLine } from './base/command-line.ts';
+export type { Dialect } from './base/dialect.ts';
+export {
+  escapeJute,
+  formatDate,
+  formatHexDump,
+  formatList,
+  formatStat,
+  hex,
+} from './base/java-text.ts';
+export { shellLimits } from './base/limits.ts';
+export { parseProperties } from './base/properties.ts';
+export { checkPath, childPath } from './base/znode-path.ts';
+export { commandNames, ownCommands, shellCommands } from './commands/command-table.ts';
+export { getCommand } from './commands/get.ts';
+export { Shell, type ShellPorts } from './shell.ts';
+export { zkCliDialect } from './zkcli-dialect.ts';
