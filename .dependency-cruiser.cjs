@@ -111,9 +111,12 @@ module.exports = {
     },
     {
       name: 'no-node-modules-of-the-platform',
-      comment: 'protocol, api, engine and archive run anywhere: no module of Node',
+      comment: 'protocol, api, engine and archive (but for node/) run anywhere: no module of Node',
       severity: 'error',
-      from: { path: '^packages/(protocol|api|engine|archive)/src/', pathNot: testSource },
+      from: {
+        path: '^packages/(protocol|api|engine|archive)/src/',
+        pathNot: `${testSource}|^packages/archive/src/node/`,
+      },
       to: { dependencyTypes: ['core'] },
     },
     {

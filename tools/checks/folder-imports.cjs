@@ -131,7 +131,7 @@ const engine = {
 const layers = {
   api: 'base schemas text transfer locks',
   world: 'base ports standalone',
-  archive: 'authors base source values subtree history/index history store restore archiver',
+  archive: 'authors base source values subtree history/index history store restore archiver node',
   security: 'tls/base tls/x509 tls/stores tls/revocation tls sasl/base sasl/gssapi sasl/jaas sasl',
   client: `
     base servers sasl node operations requests watches session znodes client recipes/primitives
@@ -156,11 +156,9 @@ const layers = {
     admin/commands admin/znodes admin`,
   shell: 'base commands',
   cli: `
-    terminal base admin test-server playground shell/friendly/base
-    shell/friendly/commands shell/friendly shell completion bench init ensemble
-    operations/connection operations/base operations/stores operations/source operations/subtree
-    operations/restore operations/backup operations/files operations/doctor/probes
-    operations/doctor/checks operations/doctor operations/history operations/accept-loss operations`,
+    terminal base status test-server playground shell/friendly/base shell/friendly/commands
+    shell/friendly shell completion bench init ensemble connection source subtree restore backup
+    files doctor/probes doctor/checks doctor history accept-loss`,
   simulator: `
     model members cluster election faults checkers clients deadlines ensemble
     branches recorded regressions recipes/world recipes/scenarios recipes subtree mutants backup`,

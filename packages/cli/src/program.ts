@@ -1,14 +1,14 @@
 import type { RunServerOptions } from '@meerkat/server';
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { adminCommands } from './admin/admin-commands.ts';
 import { commandName } from './base/invocation.ts';
 import { packageVersion } from './base/package-version.ts';
 import { benchCommand } from './bench/bench-command.ts';
 import { completionCommand } from './completion/completion-command.ts';
 import { ensembleCommand } from './ensemble/ensemble-command.ts';
 import { initCommand } from './init/init-command.ts';
-import { operationCommands } from './operations/operation-commands.ts';
+import { operationCommands } from './operation-commands.ts';
 import { playgroundCommand } from './playground/playground-command.ts';
+import { adminCommands } from './status/admin-commands.ts';
 import { testServerCommand } from './test-server/test-server-command.ts';
 
 const examples = `

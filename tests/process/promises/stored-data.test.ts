@@ -16,7 +16,7 @@ import { connect, fileStore, open, QuotaExceededError, type ZooKeeper } from '@m
 import { ConfigCenter } from '@meerkat/client/recipes';
 import { isRestoredEpoch } from '@meerkat/engine';
 import { NodeDisk } from '@meerkat/server';
-import { readStatus } from '#packages/cli/dist/operations/backup/member-files.js';
+import { readStatus } from '#packages/cli/dist/backup/member-files.js';
 import { ForeignVoters } from '#packages/engine/dist/replication/state/foreign-voters.js';
 import { freePort } from '../../harness/ports.ts';
 import { meerkatCommand, RunningProgram } from '../../harness/running-program.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { connect } from '@meerkat/client';
 import { formatZxid } from '@meerkat/protocol';
-import { openSource } from '#packages/cli/dist/operations/source/open-source.js';
+import { openSource } from '#packages/cli/dist/source/open-source.js';
 import { runProgram, runProgramOk } from '../../harness/child-processes.ts';
 import { Ensemble } from '../../harness/ensemble.ts';
 import { fourLetterWord } from '../../harness/four-letter-words.ts';

@@ -26,18 +26,10 @@ export const cliLimits = {
   historyDetailsLengthMax: 120,
 } as const;
 
-/** The limits of backup stores. */
-export const storeLimits = {
-  /** A request to S3 fails when its connection is idle for this time. */
-  silenceMsMax: 15_000,
+/** The limits of the commands that write backups. */
+export const archiverLimits = {
   /** The last of the doubling pauses in which `backup now` waits for the log of its member. */
   logPauseMsMax: 1600,
-  /** Size of the parts of an upload. S3 allows 10,000 parts of at least 5 MiB. */
-  partBytes: 5_242_880,
-  /** Number of keys in one answer of S3. */
-  keysPerPageMax: 1000,
-  /** A temporary file in a folder is removed when it has not changed for this time. */
-  temporaryFileAgeMsMax: 3_600_000,
   /** Size of an archiver's spool, in millions of bytes. `--spool-mb`. */
   spoolMbMax: 1000,
   /** Size of the buffers that an archiver keeps between two rounds. */

@@ -1,9 +1,9 @@
 import { AnySession, type Contender, LockList, ServerLabel } from '@meerkat/api';
 import type { ConnectedState } from '@meerkat/client';
 import { hex, shellLimits } from '@meerkat/shell';
-import { AdminClient, AdminError } from '../../../admin/admin-client.ts';
-import { adminOrigin } from '../../../admin/options.ts';
-import { type Report, sessionReport, sessionsReport } from '../../../admin/reports.ts';
+import { AdminClient, AdminError } from '../../../status/admin-client.ts';
+import { adminOrigin } from '../../../status/options.ts';
+import { type Report, sessionReport, sessionsReport } from '../../../status/reports.ts';
 
 /** The questions of the shell to the HTTP API. */
 export interface AdminServer {

@@ -9,7 +9,7 @@ import {
   parseLockName,
 } from '@meerkat/api/locks';
 import { hex, noOptions } from '@meerkat/shell';
-import { lockLines } from '../../../admin/lock-lines.ts';
+import { lockLines } from '../../../status/lock-lines.ts';
 import { asUnread } from '../base/client-tree.ts';
 import type { FriendlyCommand, FriendlyContext } from '../base/friendly-command.ts';
 import { walkSubtree } from '../base/walk-subtree.ts';

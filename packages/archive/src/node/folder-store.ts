@@ -1,0 +1,139 @@
+import { randomUUID } from 'node:crypto';
+import { lchown, link, mkdir, open, readdir, rm, stat, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { storeLimits } from '../base/limits.ts';
+import type { Chunks, ObjectStore } from '../store/ports.ts';
+import { StoreError } from '../store/store-errors.ts';
+import { download, hasCode } from './failures.ts';
+
+/**
+ * A store in an existing folder, local or on NFS. An object is written to a temporary file and then
+ * gets its name as a hard link, which fails if the name exists.
+ */
+export class FolderStore implements ObjectStore {
+  readonly address: string;
+  #hasRemovedLeftovers = false;
+
+  /** @param folder an absolute path */
+  constructor(folder: string) {
+    this.address = folder;
+  }
+
+  async putIfAbsent(key: string, content: Chunks): Promise<boolean> {
+    const path = join(this.address, key);
+    const temporary = join(this.address, `${temporaryPrefix}${randomUUID()}`);
+    try {
+      await this.#removeLeftovers();
+      await writeDurably(temporary, content);
+      await this.#setOwner(temporary);
+      await this.#makeFolder(dirname(key));
+      const isNew = (await link(temporary, path).catch(nullOn('EEXIST'))) !== null;
+      await syncFolder(dirname(path));
+      return isNew;
+    } catch (cause) {
+      throw new StoreError(`write ${path}`, cause);
+    } finally {
+      await rm(temporary, { force: true }).catch(() => {});
+    }
+  }
+
+  async get(key: string): Promise<Chunks | null> {
+    const path = join(this.address, key);
+    try {
+      const file = await open(path).catch(nullOn('ENOENT'));
+      if (file !== null) return download(path, file.createReadStream());
+      await stat(this.address);
+      return null;
+    } catch (cause) {
+      throw new StoreError(`read ${path}`, cause);
+    }
+  }
+
+  async *list(prefix: string, afterKey = ''): AsyncGenerator<string> {
+    try {
+      yield* this.#walk('', prefix, afterKey);
+    } catch (cause) {
+      throw new StoreError(`list ${this.address}`, cause);
+    }
+  }
+
+  async remove(key: string): Promise<void> {
+    const path = join(this.address, key);
+    await rm(path, { force: true }).catch((cause: unknown) => {
+      throw new StoreError(`remove ${path}`, cause);
+    });
+  }
+
+  async *#walk(folder: string, prefix: string, afterKey: string): AsyncGenerator<string> {
+    const keys = (await readdir(join(this.address, folder), { withFileTypes: true }))
+      .filter(({ name }) => !name.startsWith('.'))
+      .map((entry) => `${folder}${entry.name}${entry.isDirectory() ? '/' : ''}`);
+    for (const key of keys.sort()) {
+      const leadsTo = (other: string) => key.endsWith('/') && other.startsWith(key);
+      if (!key.startsWith(prefix) && !leadsTo(prefix)) continue;
+      if (key <= afterKey && !leadsTo(afterKey)) continue;
+      if (key.endsWith('/')) yield* this.#walk(key, prefix, afterKey);
+      else yield key;
+    }
+  }
+
+  /** Never creates the store itself, whose absence may mean that a volume is not mounted. */
+  async #makeFolder(folder: string): Promise<void> {
+    if (folder === '.') return;
+    await this.#makeFolder(dirname(folder));
+    const path = join(this.address, folder);
+    if ((await mkdir(path, 0o700).catch(nullOn('EEXIST'))) === null) return;
+    await this.#setOwner(path);
+    await syncFolder(dirname(path));
+  }
+
+  /** A command that runs as root must not lock the archivers out. */
+  async #setOwner(path: string): Promise<void> {
+    if (process.getuid?.() !== 0) return;
+    const { uid, gid } = await stat(this.address);
+    // NFS usually gives root no privileges.
+    await lchown(path, uid, gid).catch(nullOn('EPERM'));
+  }
+
+  /** Removes the temporary files of killed processes. */
+  async #removeLeftovers(): Promise<void> {
+    if (this.#hasRemovedLeftovers) return;
+    for (const name of await readdir(this.address)) {
+      if (!name.startsWith(temporaryPrefix)) continue;
+      const path = join(this.address, name);
+      const { mtimeMs = Infinity } = (await stat(path).catch(nullOn('ENOENT'))) ?? {};
+      if (Date.now() - mtimeMs > storeLimits.temporaryFileAgeMsMax) await rm(path, { force: true });
+    }
+    this.#hasRemovedLeftovers = true;
+  }
+}
+
+const temporaryPrefix = '.unfinished-';
+
+async function writeDurably(path: string, content: Chunks): Promise<void> {
+  const file = await open(path, 'wx', 0o600);
+  try {
+    await writeFile(file, content);
+    await file.sync();
+  } finally {
+    await file.close();
+  }
+}
+
+async function syncFolder(path: string): Promise<void> {
+  // Windows cannot sync a folder.
+  if (process.platform === 'win32') return;
+  const folder = await open(path);
+  try {
+    await folder.sync();
+  } finally {
+    await folder.close();
+  }
+}
+
+function nullOn(code: string): (error: unknown) => null {
+  return (error) => {
+    if (hasCode(error, code)) return null;
+    throw error;
+  };
+}

@@ -1,0 +1,18 @@
+import { resolve } from 'node:path';
+import { ArchiveError } from '../base/archive-error.ts';
+import type { ObjectStore } from '../store/ports.ts';
+import { FolderStore } from './folder-store.ts';
+
+/** Whether an address is that of S3. */
+export function isBucket(address: string): boolean {
+  return address.startsWith('s3://');
+}
+
+/** Returns a store without accessing it. The library for S3 is loaded only when it is needed. */
+export async function openStore(address: string): Promise<ObjectStore> {
+  if (isBucket(address)) return new (await import('./s3-store.ts')).S3Store(address, process.env);
+  if (!/^\w+:\/\//.test(address)) return new FolderStore(resolve(address));
+  throw new ArchiveError(
+    `Cannot open the store: its address is ${address}, expected a folder or s3://bucket/folder`,
+  );
+}

@@ -1,0 +1,105 @@
+import { existsSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import {
+  completeReplicaConfig,
+  isAcceptable,
+  lossMarkerPath,
+  type ReplicaConfig,
+  readCurrentEpoch,
+} from '@meerkat/engine';
+import { formatZxid } from '@meerkat/protocol';
+import {
+  type LoadedConfiguration,
+  NodeDisk,
+  readConfigurationArguments,
+  readConfigurationFile,
+} from '@meerkat/server';
+import { cliLimits } from '../base/limits.ts';
+import { printLine } from '../base/run-operation.ts';
+import { probeDataFiles } from '../doctor/probes/data-files.ts';
+import { findOwnServer } from '../restore/running-members.ts';
+
+/** The options of `meerkat accept-loss`. */
+export interface AcceptLossOptions {
+  readonly discard?: true;
+}
+
+/**
+ * Leaves a decision in the data directory. A running server takes it only while it has no leader;
+ * otherwise the decision is withdrawn, so that it cannot apply to a later fault.
+ */
+export async function runAcceptLoss(file: string, { discard }: AcceptLossOptions): Promise<void> {
+  const isDirectory = statSync(file, { throwIfNoEntry: false })?.isDirectory() === true;
+  if (isDirectory && existsSync(`${file}/myid`)) {
+    throw new Error(`Cannot accept a loss: ${file} belongs to a member. Pass its zoo.cfg.`);
+  }
+  const { config } = isDirectory
+    ? readConfigurationArguments(['0', file], process.env)
+    : readBesideFile(resolve(file));
+  const replica = completeReplicaConfig(config.replica);
+  const isRunning = (await findOwnServer(config)) !== null;
+  const beganMs = Date.now();
+  const effect = discard ? describeDiscard(replica) : describeAcceptance(replica, isRunning);
+  const marker = lossMarkerPath(resolve(replica.dataDir), discard ? 'discard' : 'accept');
+  writeFileSync(marker, '');
+  if (!isRunning) {
+    printLine(`At its next start, ${effect}.`);
+    return printLine(`To withdraw this before, remove ${marker}.`);
+  }
+  // The server may have to load its data again, as this command has.
+  const untilMs = Date.now() + cliLimits.decisionTimeoutMs + 3 * (Date.now() - beganMs);
+  while (existsSync(marker) && Date.now() < untilMs) await sleep(100);
+  if (!existsSync(marker)) return printLine(`Now ${effect}. Follow it with meerkat doctor.`);
+  rmSync(marker, { force: true });
+  throw new Error(
+    'Cannot accept a loss: the server has a leader, or runs ZooKeeper or an earlier release. ' +
+      'Nothing was changed. Check it with meerkat doctor.',
+  );
+}
+
+/**
+ * A relative `dataDir` starts in the server's working directory, which is unknown here. If there is
+ * data beside the zoo.cfg, as after `meerkat init`, the command must not act on another member's.
+ */
+function readBesideFile(file: string): LoadedConfiguration {
+  const current = process.cwd();
+  try {
+    process.chdir(dirname(file));
+    const loaded = readConfigurationFile(file, process.env);
+    if (existsSync(`${loaded.config.replica.dataDir}/version-2`)) return loaded;
+  } catch {
+    // Reading the file again reports the error, if it remains.
+  }
+  process.chdir(current);
+  return readConfigurationFile(file, process.env);
+}
+
+function describeDiscard({ ensemble, dataDir }: ReplicaConfig): string {
+  if (ensemble === null) {
+    throw new Error(
+      'Cannot discard the data of a standalone server: no other server has a copy. To start with ' +
+        `an empty tree, move ${dataDir}/version-2 away.`,
+    );
+  }
+  return `server ${ensemble.myId} sets its files aside, and takes the data of its ensemble`;
+}
+
+/** Refuses files that the server could not serve from. */
+function describeAcceptance(replica: ReplicaConfig, isRunning: boolean): string {
+  const { recovery, doubt } = probeDataFiles(replica, isRunning);
+  const refusal = (why: string): Error => new Error(`Cannot accept a loss here: ${why}`);
+  if (recovery instanceof Error) throw refusal(`the data cannot be loaded. ${recovery.message}`);
+  if (doubt !== null && !isAcceptable(doubt)) throw refusal(doubt.message);
+  if (doubt === null && replica.ensemble === null) {
+    throw refusal('the data of this standalone server is complete. Nothing was changed.');
+  }
+  const epoch = readCurrentEpoch(new NodeDisk(), recovery.directories.snapshots);
+  if (doubt === null && recovery.lastZxid <= 0 && epoch === 0) {
+    throw refusal('this member has no data. Run the command on a voter that has.');
+  }
+  const tree = `its tree at ${formatZxid(recovery.lastZxid)}`;
+  const inSpite = doubt === null ? '' : `, in spite of this: ${doubt.fault}`;
+  if (replica.ensemble === null) return `the server continues with ${tree}${inSpite}`;
+  return `server ${replica.ensemble.myId} offers ${tree} to voters that have lost their data${inSpite}`;
+}

@@ -1,0 +1,178 @@
+/** The commands that connect a member with a store: `init`, `join` and `now`. */
+
+import { mkdirSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import {
+  ArchiveError,
+  Archiver,
+  type Line,
+  Repository,
+  requireJoinable,
+  shortLogsError,
+} from '@meerkat/archive';
+import { isBucket, openStore, temporaryFile } from '@meerkat/archive/node';
+import { counterOf } from '@meerkat/protocol';
+import { commandName } from '../base/invocation.ts';
+import { archiverLimits } from '../base/limits.ts';
+import { printJson, printLine } from '../base/run-operation.ts';
+import { openCodec, openRepository } from '../source/open-repository.ts';
+import { type ListOptions, printLines } from './list-backups.ts';
+import { LocalMember, lowerPriority } from './local-member.ts';
+import {
+  type BackupIdentity,
+  readIdentity,
+  requireIdentity,
+  requireJoined,
+  writeIdentity,
+} from './member-files.ts';
+
+/** The options of `backup join`. The defaults are those in `backup.id`. */
+export interface JoinOptions extends Partial<ListOptions> {
+  readonly server?: string;
+  readonly clientConfiguration?: string;
+  readonly newLine?: boolean;
+}
+
+/** The options of `backup init`. */
+export interface InitOptions extends JoinOptions {
+  readonly packing?: 'gzip' | 'none';
+  readonly onlyFrom?: number;
+}
+
+/** The options of `backup now`. */
+export interface NowOptions extends JoinOptions {
+  readonly source?: string;
+}
+
+/** Creates a repository, or a new line in one. The server need not be running. */
+export async function initBackup(place: string, options: InitOptions): Promise<void> {
+  const member = new LocalMember(place);
+  const settings = settingsOf(member, options);
+  const { store } = settings;
+  if (options.newLine) {
+    const { number } = await beginLine(await openJoined(member, settings), member, 'fork');
+    if (options.json) return printJson({ store, line: number });
+    return printLine(`began line ${number} of ${store}. Next: ${commandName} backup run ${place}`);
+  }
+  const { id, encryption } = (await createRepository(member, settings, options)).settings;
+  if (options.json) return printJson({ store, line: 1, id, encryption });
+  printLine(`created ${store}, ${encryption === 'none' ? 'not encrypted' : 'encrypted'}`);
+  if (settings.keyFile !== null) {
+    printLine(`Keep a copy of ${settings.keyFile} elsewhere: a restore needs it.`);
+  }
+  printLine(`Nothing is stored yet. Next: ${commandName} backup run ${place}`);
+  if (member.origin('init').members.length > 1) {
+    printLine(
+      `On each other member, before that: ${commandName} backup join <zoo.cfg> --store ${store}`,
+    );
+  }
+}
+
+/** Writes `backup.id` for an existing repository, unless that has another history. */
+export async function joinBackup(place: string, options: JoinOptions): Promise<void> {
+  const member = new LocalMember(place);
+  const settings = settingsOf(member, options);
+  const { store, keyFile } = settings;
+  const repository = await openRepository(store, keyFile);
+  const { id } = repository.settings;
+  const line = await (options.newLine
+    ? beginLine(repository, member, 'fork')
+    : repository.currentLine());
+  if (line !== null && !options.newLine) {
+    const stored = { repository, line, stage: temporaryFile };
+    await requireJoinable(member.archived(settings), member.history(), stored);
+  }
+  writeIdentity(member.dataDir, { ...settings, storeId: id });
+  if (options.json) printJson({ store, id, line: line?.number ?? null });
+  else
+    printLine(
+      `joined ${store}${options.newLine ? ` with line ${line?.number}` : ''}. Next: ${commandName} backup run ${place}`,
+    );
+}
+
+/** Takes one backup, and prints the line. */
+export async function backUpNow(argument: string | undefined, options: NowOptions): Promise<void> {
+  const place = argument ?? options.source;
+  if (!place) throw new ArchiveError('No server is given. Name its zoo.cfg or its data directory.');
+  const local = new LocalMember(place);
+  const settings = settingsOf(local, options);
+  const member = local.archived(settings);
+  lowerPriority();
+  const { zxid } = await member.ask();
+  const isNew = readIdentity(local.dataDir) === null;
+  const repository = await (isNew
+    ? createRepository(local, settings)
+    : openJoined(local, settings));
+  const clock = { wallMs: Date.now };
+  const archiver = new Archiver({
+    member,
+    clock,
+    openRepository: async () => repository,
+    stage: temporaryFile,
+  });
+  for (let pauseMs = 100; ; pauseMs *= 2) {
+    const line = await archiver.archiveNow();
+    const endZxid = (await line.ranges()).at(-1)?.throughZxid;
+    // A zxid with the counter 0 is the start of an epoch, not a transaction.
+    if (endZxid !== undefined && (endZxid >= zxid || counterOf(zxid) === 0))
+      return printLines([line], options);
+    if (pauseMs > archiverLimits.logPauseMsMax) throw shortLogsError(member, endZxid ?? 0);
+    await delay(pauseMs);
+  }
+}
+
+type Settings = Pick<BackupIdentity, 'store' | 'keyFile' | 'server' | 'clientConfiguration'>;
+
+function settingsOf(member: LocalMember, options: JoinOptions): Settings {
+  const { store, keyFile, server, clientConfiguration } = {
+    ...readIdentity(member.dataDir),
+    ...options,
+  };
+  if (!store) {
+    throw new ArchiveError(
+      'No store is given. Pass --store with a folder or s3://bucket/folder, or set MEERKAT_STORE.',
+    );
+  }
+  const settings = {
+    store: store.includes('://') ? store : resolve(store),
+    keyFile: keyFile ? resolve(keyFile) : null,
+    server: server || null,
+    clientConfiguration: clientConfiguration ? resolve(clientConfiguration) : null,
+  };
+  // Refuses a wrong address before anything is written.
+  member.archived(settings);
+  return settings;
+}
+
+async function createRepository(
+  member: LocalMember,
+  settings: Settings,
+  { packing = 'gzip', onlyFrom }: InitOptions = {},
+): Promise<Repository> {
+  const store = await openStore(settings.store);
+  const codec = openCodec(settings.keyFile);
+  if (!isBucket(store.address)) mkdirSync(store.address, { recursive: true, mode: 0o700 });
+  const repository = await Repository.create(store, codec, {
+    packing,
+    onlyFrom: onlyFrom?.toString() ?? null,
+  });
+  await beginLine(repository, member, 'init');
+  writeIdentity(member.dataDir, { ...settings, storeId: repository.settings.id });
+  return repository;
+}
+
+async function beginLine(
+  repository: Repository,
+  member: LocalMember,
+  reason: 'init' | 'fork',
+): Promise<Line> {
+  const line = await repository.beginLine(member.origin(reason));
+  const { id } = member.history();
+  if (id !== null) await line.recordHistoryId(id);
+  return line;
+}
+
+async function openJoined(member: LocalMember, { store, keyFile }: Settings): Promise<Repository> {
+  return requireJoined(requireIdentity(member.dataDir), await openRepository(store, keyFile));
+}

@@ -1,0 +1,111 @@
+/** The files of the archiver in a member's `dataDir`. */
+
+import { existsSync, readFileSync, realpathSync, renameSync, writeFileSync } from 'node:fs';
+import { hostname } from 'node:os';
+import { join } from 'node:path';
+import {
+  ArchiveError,
+  type ArchiverStatus,
+  archiverStatusShape,
+  field,
+  hasShape,
+  type Repository,
+  type Shape,
+} from '@meerkat/archive';
+import { commandName } from '../base/invocation.ts';
+
+/** The content of `backup.id`: the permission of one data directory to write to one store. */
+export interface BackupIdentity {
+  readonly storeId: string;
+  readonly host: string;
+  readonly path: string;
+  /** The options of `backup init` or `backup join`. */
+  readonly store: string;
+  readonly keyFile: string | null;
+  readonly server: string | null;
+  readonly clientConfiguration: string | null;
+}
+
+/** Writes `backup.id` for this host and path. */
+export function writeIdentity(
+  dataDir: string,
+  settings: Omit<BackupIdentity, 'host' | 'path'>,
+): BackupIdentity {
+  const identity = { ...settings, host: hostname(), path: realpathSync(dataDir) };
+  replaceFile(join(dataDir, identityName), identity, { flush: true });
+  return identity;
+}
+
+/** Returns `backup.id`; null if it is missing or damaged. */
+export function readIdentity(dataDir: string): BackupIdentity | null {
+  return readFile(join(dataDir, identityName), identityShape);
+}
+
+/** @throws ArchiveError unless `backup.id` was written for this host and path */
+export function requireIdentity(dataDir: string): BackupIdentity {
+  const identity = readIdentity(dataDir);
+  if (identity === null) {
+    throw new ArchiveError(
+      `${dataDir} has no valid ${identityName}. Run \`${commandName} backup join\` if the store has a backup of ` +
+        `this ensemble, also after a restore. For a new store, run \`${commandName} backup init\`.`,
+    );
+  }
+  const [here, there] = [
+    `${hostname()}:${realpathSync(dataDir)}`,
+    `${identity.host}:${identity.path}`,
+  ];
+  if (here === there) return identity;
+  throw new ArchiveError(
+    `${identityName} was written for ${there}, but this is ${here}. A copy must not write to ` +
+      `${identity.store}. If the member itself has moved, run \`${commandName} backup join\`.`,
+  );
+}
+
+/** @throws ArchiveError unless the repository is the one that the member has joined */
+export function requireJoined(identity: BackupIdentity, repository: Repository): Repository {
+  if (repository.settings.id === identity.storeId) return repository;
+  throw new ArchiveError(
+    `${repository.objects.store.address} is not the backup that this member has joined. ` +
+      `If it belongs to this ensemble, run \`${commandName} backup join\`.`,
+  );
+}
+
+/** Writes `backup.status`, for `meerkat doctor` and monitoring. */
+export function writeStatus(dataDir: string, status: ArchiverStatus): void {
+  // A sync would compete with that of the member's log.
+  replaceFile(join(dataDir, statusName), status, { flush: false });
+}
+
+/** Returns the status of the last round; null if there is none. */
+export function readStatus(dataDir: string): ArchiverStatus | null {
+  return readFile(join(dataDir, statusName), archiverStatusShape);
+}
+
+const identityName = 'backup.id';
+const statusName = 'backup.status';
+
+const identityShape: Shape<BackupIdentity> = {
+  storeId: field.text,
+  host: field.text,
+  path: field.text,
+  store: field.text,
+  keyFile: field.orNull(field.text),
+  server: field.orNull(field.text),
+  clientConfiguration: field.orNull(field.text),
+};
+
+function replaceFile(path: string, value: object, options: { flush: boolean }): void {
+  writeFileSync(`${path}.tmp`, `${JSON.stringify(value, null, 2)}\n`, options);
+  renameSync(`${path}.tmp`, path);
+}
+
+function readFile<T>(path: string, shape: Shape<T>): T | null {
+  if (!existsSync(path)) return null;
+  const text = readFileSync(path, 'utf8');
+  try {
+    const value: unknown = JSON.parse(text);
+    return hasShape(value, shape) ? value : null;
+  } catch {
+    return null;
+  }
+}

@@ -1,0 +1,44 @@
+import { backupLimits, drilledBackupsMin, type ObjectStore, planPrune } from '@meerkat/archive';
+import { formatZxid } from '@meerkat/protocol';
+import { commandName } from '../base/invocation.ts';
+import { printJson, printLine } from '../base/run-operation.ts';
+import { timeText } from '../base/time-text.ts';
+import { openRepository } from '../source/open-repository.ts';
+import type { ListOptions } from './list-backups.ts';
+
+/** The options of `backup prune`. */
+export interface PruneOptions extends ListOptions {
+  /** In ms. */
+  readonly keep: number;
+  readonly apply?: boolean;
+}
+
+/** Shows or removes the objects from before the retention period. */
+export async function pruneBackups(options: PruneOptions): Promise<void> {
+  const { apply = false } = options;
+  const repository = await openRepository(options.store, options.keyFile);
+  const { oldest, steps } = await planPrune(repository, Date.now() - options.keep);
+  if (apply) for (const keys of steps) await removeAll(repository.objects.store, keys);
+  const keys = steps.flat();
+  if (options.json)
+    return printJson({ applied: apply, oldestKept: oldest?.backup.key ?? null, keys });
+  if (oldest === null) {
+    return printLine(
+      `nothing is removed until ${drilledBackupsMin} full backups are drilled. Run \`${commandName} drill\` every night.`,
+    );
+  }
+  const { zxid, createdMs } = oldest.backup;
+  printLine(
+    `${apply ? 'removed' : 'plan: remove'} ${keys.length} objects from before the full backup ` +
+      `${formatZxid(zxid)} of line ${oldest.line.number}, ${timeText(createdMs)}`,
+  );
+  if (!apply && keys.length > 0)
+    printLine('Nothing is removed yet. Next: the same command with --apply');
+}
+
+async function removeAll(store: ObjectStore, keys: readonly string[]): Promise<void> {
+  const { fetchesMax } = backupLimits;
+  for (let index = 0; index < keys.length; index += fetchesMax) {
+    await Promise.all(keys.slice(index, index + fetchesMax).map((key) => store.remove(key)));
+  }
+}

@@ -1,0 +1,47 @@
+import { printable } from '../terminal/printable.ts';
+
+/**
+ * Runs the action of a command, which may return an exit status. A failure is printed to stderr and
+ * gives the status 1; with `--json`, stdout also gets `{"error": ...}`. Programming errors keep
+ * their stack trace.
+ */
+export async function runOperation(
+  options: { readonly json?: boolean },
+  action: () => Promise<number> | Promise<void>,
+): Promise<void> {
+  let hasLostOutput = false;
+  // Neither a full disk nor a reader that leaves, as `head` does, interrupts an operation.
+  process.stderr.on('error', () => {});
+  process.stdout.on('error', (error: NodeJS.ErrnoException) => {
+    if (error.code === 'EPIPE' || hasLostOutput) return;
+    hasLostOutput = true;
+    process.exitCode = 1;
+    printNote(`Cannot write the output: ${error.message}. Free some space, or send it elsewhere.`);
+  });
+  try {
+    const status = (await action()) ?? 0;
+    process.exitCode = hasLostOutput ? 1 : status;
+  } catch (error) {
+    if (!(error instanceof Error) || programmingErrors.has(error.name)) throw error;
+    if (options.json) printJson({ error: error.message });
+    process.stderr.write(`${error.message.split('\n').map(printable).join('\n')}\n`);
+    process.exitCode = 1;
+  }
+}
+
+const programmingErrors = new Set(['TypeError', 'ReferenceError', 'RangeError', 'InvariantError']);
+
+/** Prints a line. Control characters are escaped, since paths and data come from clients. */
+export function printLine(text: string): void {
+  process.stdout.write(`${printable(text)}\n`);
+}
+
+/** Prints a line to stderr, so that it does not mix with the output in a pipe. */
+export function printNote(text: string): void {
+  process.stderr.write(`${printable(text)}\n`);
+}
+
+/** Prints a value as one line of JSON. */
+export function printJson(value: unknown): void {
+  printLine(JSON.stringify(value));
+}

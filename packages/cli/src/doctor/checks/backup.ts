@@ -1,0 +1,90 @@
+import { bytesText, elapsedText } from '@meerkat/api/text';
+import type { ArchiverStatus } from '@meerkat/archive';
+import { formatZxid } from '@meerkat/protocol';
+import { commandName } from '../../base/invocation.ts';
+import type { BackupState, StoredRange } from '../probes/backup.ts';
+import { critical, type Finding, ok, orOk, warning } from './finding.ts';
+import { thresholds } from './thresholds.ts';
+
+/** Checks the archiver, the store, its gaps, and the last drill. */
+export function checkBackup(backup: BackupState | null, nowMs: number): Finding[] {
+  if (backup === null) {
+    return [
+      warning(
+        'this member has no backup',
+        `Run \`${commandName} backup init\` or \`join\`: docs/backup.md.`,
+      ),
+    ];
+  }
+  const { status, ranges } = backup;
+  const archiver = archiverState(status, nowMs);
+  if (ranges instanceof Error) {
+    return [
+      archiver,
+      critical(
+        ranges.message.replace(/\.$/, ''),
+        "The doctor needs the archiver's user and environment.",
+      ),
+    ];
+  }
+  // The probe is an empty object, which even a full store accepts.
+  const writable = status?.state === 'spooling' ? '' : 'is writable and ';
+  return [
+    archiver,
+    ...orOk([...gapsOf(ranges), ...lostEnd(backup)], `the store ${writable}has no gap`),
+    lastDrill(ranges, nowMs),
+  ];
+}
+
+function archiverState(status: ArchiverStatus | null, nowMs: number): Finding {
+  const start = `Start \`${commandName} backup run\`.`;
+  if (status === null) return warning('the archiver has never run', start);
+  const { state, problem, updatedMs, completeMs, spoolBytes, isSpoolFull } = status;
+  const ageMs = Math.max(0, nowMs - (completeMs ?? updatedMs));
+  const report = ageMs >= thresholds.backupCriticalMs || isSpoolFull ? critical : warning;
+  if (nowMs - updatedMs >= thresholds.backupWarningMs) {
+    return report(`the archiver last ran ${elapsedText(nowMs - updatedMs, 'en')} ago`, start);
+  }
+  const remedy = problem ?? `Read the output of \`${commandName} backup run\`.`;
+  const age =
+    completeMs === null
+      ? 'the backup has not caught up'
+      : `the backup is ${elapsedText(ageMs, 'en')} old`;
+  if (state === 'spooling') {
+    return report(
+      `${age}; ${bytesText(spoolBytes)} wait in the ${isSpoolFull ? 'full ' : ''}spool`,
+      remedy,
+    );
+  }
+  return completeMs === null || ageMs >= thresholds.backupWarningMs ? report(age, remedy) : ok(age);
+}
+
+function* gapsOf(ranges: readonly StoredRange[]): Generator<Finding> {
+  for (const [i, { fromZxid }] of ranges.entries()) {
+    const endZxid = ranges[i - 1]?.throughZxid;
+    if (endZxid === undefined || fromZxid <= endZxid + 1) continue;
+    yield warning(
+      `the backup has a gap between ${formatZxid(endZxid)} and ${formatZxid(fromZxid)}`,
+      'Keep an archiver running beside every member.',
+    );
+  }
+}
+
+function* lostEnd({ status, lostAfterZxid }: BackupState): Generator<Finding> {
+  if (lostAfterZxid === undefined) return;
+  yield critical(
+    `the store ends at ${formatZxid(lostAfterZxid)}, but the archiver has stored through ${formatZxid(status?.storedZxid ?? 0)}`,
+    `Run \`${commandName} backup now\` while the member has the logs, and find out what removes objects.`,
+  );
+}
+
+function lastDrill(ranges: readonly StoredRange[], nowMs: number): Finding {
+  const remedy = `Run \`${commandName} drill\` every night.`;
+  const last = ranges.flatMap(({ fullBackups }) => fullBackups).findLast(({ drilled }) => drilled);
+  if (last === undefined) return warning('no drill has restored the backup', remedy);
+  const ageMs = Math.max(0, nowMs - last.createdMs);
+  const measured = `the last drilled full backup is ${elapsedText(ageMs, 'en')} old`;
+  // A drill saves nothing if there were no transactions.
+  const isCurrent = ageMs <= thresholds.drillAgeMs || last.zxid === ranges.at(-1)?.throughZxid;
+  return isCurrent ? ok(measured) : warning(measured, remedy);
+}

@@ -1,0 +1,45 @@
+import { type EndedSession, EndedSessionList } from '@meerkat/api';
+import { AdminClient, AdminError } from '../../status/admin-client.ts';
+import { probeLimits } from './limits.ts';
+import type { MemberAnswers } from './member.ts';
+
+/** The end of a session, with the evidence of one member. */
+export type Expiry = Pick<
+  EndedSession,
+  'id' | 'endedAtMs' | 'timeoutMs' | 'stalledMs' | 'wasConnected' | 'disconnection'
+>;
+
+/**
+ * Returns the expiries that members remember, or the reason why none has listed them.
+ *
+ * @param areHostsConfigured whether the names of the members come from a zoo.cfg, not from a reply
+ */
+export async function probeExpiries(
+  members: readonly MemberAnswers[],
+  areHostsConfigured: boolean,
+): Promise<Expiry[] | string> {
+  const urls = members.flatMap(({ adminUrl }) => adminUrl ?? []);
+  const authFor = (url: string) =>
+    maySignIn(url, areHostsConfigured) ? process.env.MEERKAT_AUTH : undefined;
+  const answers = await Promise.all(urls.map((url) => ask(url, authFor(url))));
+  const lists = answers.filter((answer) => typeof answer !== 'string');
+  return lists.length > 0 ? lists.flat() : (answers[0] ?? 'no admin server of Meerkat is known');
+}
+
+/** Whether the operator's password may be sent to a URL that the operator has not typed. */
+export function maySignIn(url: string, isHostConfigured: boolean): boolean {
+  const isLoopback = /^https?:\/\/(localhost|127(\.\d+){3}|\[::1\]):\d+$/.test(url);
+  return isLoopback || (isHostConfigured && url.startsWith('https:'));
+}
+
+async function ask(url: string, auth: string | undefined): Promise<Expiry[] | string> {
+  const client = new AdminClient({ url, auth, timeoutMs: probeLimits.timeoutMs });
+  try {
+    const query = { ended: true, limit: probeLimits.endedSessionsMax };
+    const { sessions } = await client.get('/sessions', EndedSessionList, query);
+    return sessions.filter(({ endedBy }) => endedBy === 'timeout');
+  } catch (error) {
+    if (!(error instanceof AdminError)) throw error;
+    return error.message.replace(/\.$/, '');
+  }
+}

@@ -1,0 +1,109 @@
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { completeReplicaConfig } from '@meerkat/engine';
+import { type LoadedConfiguration, readConfigurationFile } from '@meerkat/server';
+import { printJson, printLine } from '../base/run-operation.ts';
+import { type HostAndPort, parseHosts } from '../bench/bench-options.ts';
+import { dialOf, dialPlain } from '../bench/load-socket.ts';
+import type { ConnectionOptions } from '../connection/connection-options.ts';
+import { checkAgreement } from './checks/agreement.ts';
+import { checkBackup } from './checks/backup.ts';
+import { checkClocks } from './checks/clocks.ts';
+import { checkConfiguration } from './checks/configuration.ts';
+import { checkDataFiles } from './checks/data-files.ts';
+import { checkLogDisk, checkRoom } from './checks/disks.ts';
+import { checkEnsemble } from './checks/ensemble.ts';
+import { critical, type Finding, skipped, warning } from './checks/finding.ts';
+import { checkNumbers } from './checks/numbers.ts';
+import { checkSecurity } from './checks/security.ts';
+import { checkSessions } from './checks/sessions.ts';
+import { checkSizes } from './checks/sizes.ts';
+import { probeBackup } from './probes/backup.ts';
+import { probeDataFiles } from './probes/data-files.ts';
+import { probeRoom, probeSyncs } from './probes/disks.ts';
+import { probeExpiries } from './probes/expiries.ts';
+import { type Survey, surveyEnsemble } from './probes/survey.ts';
+
+/** The options of `meerkat doctor`. */
+export interface DoctorOptions extends ConnectionOptions {
+  readonly server?: readonly HostAndPort[];
+  readonly json?: true;
+}
+
+/** Runs all checks, prints their findings, and returns the exit status. */
+export async function runDoctor(target: string, options: DoctorOptions): Promise<number> {
+  let status = 0;
+  for (const [check, run] of Object.entries(await prepareChecks(target, options))) {
+    for (const { level, measured, remedy } of await findingsOf(run)) {
+      status = Math.max(status, exitStatuses[level]);
+      const line = `${level.padEnd(10)}${check.padEnd(15)}${measured}`;
+      if (options.json) printJson({ check, level, measured, remedy });
+      else printLine(remedy === null ? line : `${line}. ${remedy}`);
+    }
+  }
+  return status;
+}
+
+type Check = () => Finding[] | Promise<Finding[]>;
+
+const exitStatuses = { ok: 0, skipped: 0, warning: 1, critical: 2 };
+
+async function prepareChecks(
+  target: string,
+  options: DoctorOptions,
+): Promise<Record<string, Check>> {
+  const { clientConfiguration, server } = options;
+  let local: LoadedConfiguration | null;
+  let survey: Survey;
+  try {
+    const isFile = existsSync(target) || /[/\\]|\.cfg$/.test(target);
+    local = isFile ? readConfigurationFile(target, process.env) : null;
+    const dial = clientConfiguration === undefined ? dialPlain : await dialOf(clientConfiguration);
+    survey = await surveyEnsemble(local?.config ?? parseHosts(target), dial, server);
+  } catch (error) {
+    return { configuration: () => [critical(reasonOf(error), 'Correct that first.')] };
+  }
+  return allChecks(local, survey);
+}
+
+function allChecks(local: LoadedConfiguration | null, survey: Survey): Record<string, Check> {
+  const { members, own } = survey;
+  const config = local?.config ?? null;
+  const replica = config && completeReplicaConfig(config.replica);
+  const configPath = resolve(config?.file ?? '');
+  const files =
+    replica && probeDataFiles({ ...replica, configPath }, own.failure !== 'ECONNREFUSED');
+  const hasMembers = Boolean(replica?.ensemble);
+  const tree = files?.tree ?? null;
+  const remote = [skipped('needs the files of a member', 'Pass its zoo.cfg on its machine.')];
+  return {
+    'log disk': () => (replica ? checkLogDisk(probeSyncs(replica.dataLogDir)) : remote),
+    room: () => (replica ? checkRoom(probeRoom(replica, Date.now()), replica) : remote),
+    'data files': () => (files ? checkDataFiles(files) : remote),
+    ensemble: () => checkEnsemble(survey),
+    configuration: () => checkConfiguration(survey, local?.notices ?? null),
+    agreement: () => checkAgreement(members),
+    clocks: () => checkClocks(members),
+    numbers: () => checkNumbers(survey, tree, Date.now()),
+    sizes: () => (replica ? checkSizes(tree, replica.limits.frameBytesMax) : remote),
+    sessions: async () => checkSessions(await probeExpiries(members, hasMembers), Date.now()),
+    backup: async () =>
+      replica ? checkBackup(await probeBackup(replica.dataDir), Date.now()) : remote,
+    security: () => (config ? checkSecurity(config, tree?.rootAcl ?? null) : remote),
+  };
+}
+
+/** A check that fails must not hide the findings of the others. */
+async function findingsOf(run: Check): Promise<Finding[]> {
+  try {
+    return await run();
+  } catch (error) {
+    return [
+      warning(reasonOf(error), "Run the doctor as the server's user, in its working directory."),
+    ];
+  }
+}
+
+function reasonOf(error: unknown): string {
+  return (error as Error).message.replace(/\.$/, '');
+}

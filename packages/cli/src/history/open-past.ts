@@ -1,0 +1,88 @@
+import { join } from 'node:path';
+import {
+  ArchiveError,
+  type AuthorFiles,
+  Authors,
+  authorFilesOf,
+  extendSource,
+  LogSearch,
+  type Source,
+  storedAuthors,
+} from '@meerkat/archive';
+import { historyDirectory } from '@meerkat/engine';
+import { NodeDisk } from '@meerkat/server/offline';
+import { printNote } from '../base/run-operation.ts';
+import { openIndexes } from '../source/open-indexes.ts';
+import { isStore, namedSource, openLine } from '../source/open-repository.ts';
+import { openSource } from '../source/open-source.ts';
+import { notingUnverified } from '../source/unverified.ts';
+
+/**
+ * Opens `--source`. The files of a member are continued by `--store`, if it has the same history.
+ *
+ * @throws ArchiveError
+ */
+export async function openPast(options: PastOptions): Promise<Past> {
+  const place = options.source ?? options.store;
+  const { source: files, notes } =
+    place && isStore(place)
+      ? await storeFiles(place)
+      : await withStore(await memberFiles(place), options.store);
+  const source = notingUnverified(files);
+  const indexes = source.dataLogDir === undefined ? undefined : openIndexes(source.dataLogDir);
+  return { source, search: await LogSearch.open(source, indexes), authors: new Authors(notes) };
+}
+
+/** The options that all commands about the past have. */
+export interface PastOptions {
+  readonly source?: string;
+  readonly store?: string;
+  readonly json?: boolean;
+}
+
+/** The states, changes and authors of a history. */
+export interface Past {
+  readonly source: Source;
+  readonly search: LogSearch;
+  readonly authors: Authors;
+}
+
+interface Files {
+  readonly source: Source;
+  readonly notes: AuthorFiles;
+}
+
+async function storeFiles(place: string): Promise<Files> {
+  const opened = await openLine(place);
+  return { source: await namedSource(opened), notes: storedAuthors(opened.line) };
+}
+
+async function memberFiles(place: string | undefined): Promise<Files> {
+  const source = await openSource(place);
+  if ((await source.logs()).length + (await source.snapshots()).length === 0) {
+    throw new ArchiveError(`${source.name} has no snapshot or log. Check --source.`);
+  }
+  const { dataLogDir } = source;
+  const read = async (name: string) =>
+    dataLogDir ? new NodeDisk().readSmallFile(join(dataLogDir, historyDirectory, name)) : null;
+  return { source, notes: authorFilesOf(read) };
+}
+
+/** A store that is down must not keep an operator from the files at hand. */
+async function withStore(member: Files, address: string | undefined): Promise<Files> {
+  if (!address) return member;
+  try {
+    const store = await storeFiles(address);
+    const readAuthors: AuthorFiles['readAuthors'] = async (spanZxid) => [
+      ...(await store.notes.readAuthors(spanZxid)),
+      ...(await member.notes.readAuthors(spanZxid)),
+    ];
+    const source = await extendSource(member.source, store.source);
+    if (source !== null) return { source, notes: { ...member.notes, readAuthors } };
+    printNote(`${address} is left out: its log does not match that of ${member.source.name}.`);
+  } catch (error) {
+    if (!(error instanceof ArchiveError)) throw error;
+    printNote(`${address} is left out: ${error.message}`);
+  }
+  return member;
+}

@@ -1,0 +1,42 @@
+import { bracketed, isWildcardHost } from '@meerkat/engine';
+import type { ServerConfig } from '@meerkat/server';
+import { dialPort } from '../base/dial-port.ts';
+import { cliLimits } from '../base/limits.ts';
+
+/**
+ * Looks for this member, since a Java server takes no lock, and for a leader. Only a leader listens
+ * on its quorum port, so the search needs neither client addresses nor credentials.
+ *
+ * @returns a description of the first one that runs; null if there is none
+ */
+export async function findRunningMember(config: ServerConfig): Promise<string | null> {
+  const { replica } = config;
+  const leaders = [...(replica.ensemble?.members.members.values() ?? [])].flatMap(
+    ({ id, addresses }) =>
+      addresses.map(({ host, quorumPort }) => probe(`server ${id} is leading`, host, quorumPort)),
+  );
+  return firstOf([findOwnServer(config), ...leaders]);
+}
+
+/** Looks for the server of this configuration. Returns null if it does not run. */
+export function findOwnServer({ listener }: ServerConfig): Promise<string | null> {
+  return firstOf(
+    [listener, listener.secure].flatMap((address) =>
+      address?.port ? [probe('this member is running', address.host, address.port)] : [],
+    ),
+  );
+}
+
+async function firstOf(probes: readonly Promise<string | null>[]): Promise<string | null> {
+  return (await Promise.all(probes)).find((found) => found !== null) ?? null;
+}
+
+async function probe(
+  meaning: string,
+  listedHost: string | null,
+  port: number,
+): Promise<string | null> {
+  const host = listedHost === null || isWildcardHost(listedHost) ? 'localhost' : listedHost;
+  const failure = await dialPort({ host, port }, cliLimits.runningMemberTimeoutMs);
+  return failure === null ? `${meaning} (${bracketed(host)}:${port} is open)` : null;
+}

@@ -1,0 +1,200 @@
+import { bytesText, counted } from '@meerkat/api/text';
+import {
+  type CheckedPlan,
+  type Edit,
+  type EditConflict,
+  type KeyChange,
+  type PlanNote,
+  type ResolvedPoint,
+  writesBytes,
+  zxidRangeText,
+} from '@meerkat/archive';
+import { formatZxid, type Zxid } from '@meerkat/protocol';
+import { commandName } from '../base/invocation.ts';
+import { cliLimits } from '../base/limits.ts';
+import { printJson, printLine } from '../base/run-operation.ts';
+import { stampJson, stampText } from '../base/time-text.ts';
+import type { WritingOptions } from './subtree-options.ts';
+
+/** Prints a plan. Only JSON has all paths. */
+export function printPlan(
+  plan: CheckedPlan,
+  options: WritingOptions,
+  target?: ResolvedPoint,
+): void {
+  if (options.json) return printJson({ plan: planJson(plan, target) });
+  if (target !== undefined) {
+    printLine(
+      `state: ${target.lastIn === null ? formatZxid(target.zxid) : stampText(target.lastIn)}`,
+    );
+    if (target.firstOut !== null)
+      printLine(`       the first transaction after it: ${stampText(target.firstOut)}`);
+  }
+  printLine(`plan:  ${summary(plan)}`);
+  const lines = [
+    ...Object.entries(verbs).flatMap(([type, [verb]]) =>
+      listed(editsOf(plan, type).map(({ path }) => `${verb} ${path}`)),
+    ),
+    ...noteLines(plan),
+    ...conflictLines(plan.conflicts).map((line) => `skipped: ${line}`),
+    sizeLine(plan, options.server),
+  ];
+  for (const line of lines) printLine(`       ${line}`);
+  const hasWork = plan.schedule.parts.length > 0 || options.resume || options.rollBack;
+  if (hasWork && !options.apply)
+    printLine('Nothing is written yet. Next: the same command with --apply');
+}
+
+/** Prints the result of at least one transaction. */
+export function printResult(
+  plan: CheckedPlan,
+  zxids: readonly Zxid[],
+  { json }: WritingOptions,
+  undo: string | null,
+): void {
+  if (json) return printJson({ written: zxids.map(formatZxid), undo });
+  const done = Object.entries(verbs).flatMap(([type, [, verb]]) =>
+    ifAny(editsOf(plan, type), (count) => `${verb} ${counted(count, 'znode')}`),
+  );
+  const hint = undo === null || done.length === 0 ? '' : ` To take it back: ${undo}`;
+  printLine(`${done.join(', ') || 'written'} at ${rangeOf(zxids)}.${hint}`);
+}
+
+/** Returns the command that takes a run back. Other sessions may have written between its parts. */
+export function undoHint(
+  zxids: readonly Zxid[],
+  sessionId: bigint,
+  options: WritingOptions,
+): string {
+  const values = {
+    session: zxids.length > 1 ? `0x${BigInt.asUintN(64, sessionId).toString(16)}` : undefined,
+    server: options.server,
+    source: options.source === process.env.MEERKAT_STORE ? undefined : options.source,
+    'client-configuration': options.clientConfiguration,
+  };
+  const words = Object.entries(values).flatMap(([name, value]) =>
+    value === undefined ? [] : [`--${name}`, quoted(value)],
+  );
+  return [commandName, 'undo', rangeOf(zxids), ...words].join(' ');
+}
+
+/** Returns a line for each of the first conflicts. */
+export function conflictLines(conflicts: readonly EditConflict[]): string[] {
+  return listed(conflicts.map(({ path, reason }) => `${path} ${reason}`));
+}
+
+/** Returns the first lines, and the number of the others. */
+export function listed(lines: readonly string[]): string[] {
+  const more = lines.length - cliLimits.listedPathsMax;
+  return more > 1
+    ? [...lines.slice(0, -more), `and ${more.toLocaleString('en')} more`]
+    : [...lines];
+}
+
+function summary(plan: CheckedPlan): string {
+  return [
+    `create ${editsOf(plan, 'create').length}, change ${editsOf(plan, 'set').length}`,
+    ...ifAny(editsOf(plan, 'delete'), (count) => `delete ${count}`),
+    ...ifAny(editsOf(plan, 'setAcl'), (count) => `set ${counted(count, 'ACL')}`),
+    ...ifAny(
+      notesOf(plan, 'ephemeral'),
+      (count) => `leave out ${counted(count, 'ephemeral')} (their owners make them again)`,
+    ),
+    ...ifAny(
+      plan.schedule.raisedCounters,
+      (count) => `raise ${counted(count, 'sequence counter')}`,
+    ),
+  ].join(', ');
+}
+
+function noteLines(plan: CheckedPlan): string[] {
+  const merges = plan.notes.flatMap((note) =>
+    note.type === 'merged'
+      ? [
+          `${note.path} has changed since, in other keys: only ${listed(note.keys.map(keyText)).join(', ')}`,
+        ]
+      : [],
+  );
+  return [
+    ...listed(merges),
+    ...listed(
+      notesOf(plan, 'extra').map(({ path }) => `keep ${path}, which is newer (see --delete-extra)`),
+    ),
+    ...listed(
+      notesOf(plan, 'otherAcl').map(({ path }) => `keep the newer ACL of ${path} (see --acl)`),
+    ),
+    ...ifAny(
+      notesOf(plan, 'unseenDeletion'),
+      (count) =>
+        `the source shows no deletion of ${counted(count, 'znode')}, so it may lack the last versions and sequence numbers`,
+    ),
+    ...ifAny(
+      plan.schedule.lowVersions,
+      (count) =>
+        `${counted(count, 'version')} will be lower than before: raising versions needs a superuser, and Meerkat as leader`,
+    ),
+  ];
+}
+
+function keyText({ key, after }: KeyChange): string {
+  if (after === null) return `${key} is removed`;
+  return `${key} goes back${after.length > cliLimits.listedValueCharactersMax ? '' : ` to ${after}`}`;
+}
+
+function sizeLine(plan: CheckedPlan, server: string): string {
+  const { length } = plan.schedule.parts;
+  if (length === 0) return `${server} needs no change`;
+  const size = `${bytesText(bytesOf(plan))} to ${server}`;
+  return length === 1
+    ? `1 transaction of ${size}: all or nothing`
+    : `not atomic: ${length} parts, ${size}`;
+}
+
+function planJson(plan: CheckedPlan, target: ResolvedPoint | undefined): object {
+  const { parts, raisedCounters, lowVersions } = plan.schedule;
+  return {
+    target: target && {
+      zxid: formatZxid(target.zxid),
+      lastIn: target.lastIn && stampJson(target.lastIn),
+      firstOut: target.firstOut && stampJson(target.firstOut),
+    },
+    edits: plan.edits.map(({ type, path }) => ({ type, path })),
+    notes: plan.notes,
+    skipped: plan.conflicts,
+    raisedCounters,
+    lowVersions,
+    parts: parts.length,
+    bytes: bytesOf(plan),
+  };
+}
+
+function bytesOf({ schedule }: CheckedPlan): number {
+  return schedule.parts.reduce((sum, { writes }) => sum + writesBytes(writes), 0);
+}
+
+function editsOf({ edits }: CheckedPlan, type: string): Edit[] {
+  return edits.filter((edit) => edit.type === type);
+}
+
+function notesOf({ notes }: CheckedPlan, type: PlanNote['type']): PlanNote[] {
+  return notes.filter((note) => note.type === type);
+}
+
+function ifAny(items: readonly unknown[], text: (count: number) => string): string[] {
+  return items.length === 0 ? [] : [text(items.length)];
+}
+
+function rangeOf(zxids: readonly Zxid[]): string {
+  return zxidRangeText(zxids[0] as Zxid, zxids.at(-1) as Zxid);
+}
+
+function quoted(word: string): string {
+  return /^[\w.,:/-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+}
+
+const verbs: Record<Edit['type'], readonly [planned: string, done: string]> = {
+  create: ['create', 'created'],
+  set: ['change', 'changed'],
+  delete: ['delete', 'deleted'],
+  setAcl: ['set the ACL of', 'set the ACL of'],
+};

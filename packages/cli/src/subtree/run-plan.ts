@@ -1,0 +1,129 @@
+import {
+  ArchiveError,
+  beginRun,
+  type CheckedPlan,
+  clientLiveTree,
+  continueAdvice,
+  type EditPlan,
+  finishRun,
+  type LiveTree,
+  type PlanRun,
+  planAgainAdvice,
+  type ResolvedPoint,
+  type RunResult,
+  refuse,
+} from '@meerkat/archive';
+import { connect } from '@meerkat/client';
+import type { Zxid } from '@meerkat/protocol';
+import { commandName } from '../base/invocation.ts';
+import { cliLimits } from '../base/limits.ts';
+import { timeText } from '../base/time-text.ts';
+import { connectOptionsOf } from '../connection/client-security.ts';
+import { PlanFolder } from './plan-folder.ts';
+import { conflictLines, listed, printPlan, printResult, undoHint } from './plan-output.ts';
+import { changedPaths, shownPlanOf, shownTarget } from './shown-plan.ts';
+import type { WritingOptions } from './subtree-options.ts';
+
+/** Makes the plan of a command. `shownZxid` is the target of the plan that `--apply` refers to. */
+export type Planner = (
+  tree: LiveTree,
+  shownZxid: Zxid | undefined,
+) => Promise<{ plan: EditPlan; target?: ResolvedPoint }>;
+
+/**
+ * Shows a plan, and writes it with `--apply`.
+ *
+ * @param subject identifies the plan and its journal, together with `--server`
+ * @returns the exit status
+ */
+export async function runPlan(
+  options: WritingOptions,
+  subject: string,
+  planner: Planner,
+): Promise<number> {
+  const { server } = options;
+  if (server.includes('/')) {
+    throw new ArchiveError(
+      `Cannot connect: --server is ${server}, expected no chroot, because the log has whole paths.`,
+    );
+  }
+  const folder = new PlanFolder(options, subject);
+  const lock = options.apply ? await folder.lock() : null;
+  try {
+    return await runInFolder(folder, options, subject, planner);
+  } finally {
+    lock?.release();
+  }
+}
+
+async function runInFolder(
+  folder: PlanFolder,
+  options: WritingOptions,
+  subject: string,
+  planner: Planner,
+): Promise<number> {
+  const { server, maxBuffer } = options;
+  const journal = folder.readJournal();
+  if (journal === null && (options.resume || options.rollBack)) {
+    throw new ArchiveError(
+      `There is no interrupted run for ${subject} on ${server}. Use the machine, user, --server and --journal of that run.`,
+    );
+  }
+  if (journal !== null && !options.resume && !options.rollBack) {
+    throw new ArchiveError(
+      `A run for ${subject} is not finished. ${continueAdvice} To abandon it, delete ${folder.path}.`,
+    );
+  }
+  const connectOptions = {
+    ...connectOptionsOf(options),
+    requestBytesMax: maxBuffer,
+    connectTimeoutMs: cliLimits.connectTimeoutMs,
+  };
+  const client = await connect(server, connectOptions);
+  try {
+    const run: Run = {
+      options,
+      folder,
+      tree: clientLiveTree(client, maxBuffer),
+      session: client.session,
+      connect: (session) => connect(server, { ...connectOptions, session }),
+      commandName,
+      conflictLines,
+      show: (plan) => printPlan(plan, options),
+    };
+    const { plan, zxids } = await (journal === null
+      ? begin(run, planner)
+      : finishRun(run, journal));
+    if (zxids.length > 0) {
+      const undo = journal === null ? undoHint(zxids, client.sessionId, options) : null;
+      printResult(plan, zxids, options, undo);
+    }
+    return options.apply && plan.conflicts.length > 0 ? 1 : 0;
+  } finally {
+    await client.close();
+  }
+}
+
+interface Run extends PlanRun {
+  readonly options: WritingOptions;
+  readonly folder: PlanFolder;
+}
+
+/** Runs a new plan, unless it differs from the one that was shown. */
+async function begin(run: Run, planner: Planner): Promise<RunResult> {
+  const { options, folder, tree } = run;
+  const shown = options.apply ? folder.readShown() : null;
+  const { plan, target } = await planner(tree, shownTarget(shown));
+  if (shown !== null) {
+    const time = timeText(shown.timeMs);
+    refuse(
+      listed(changedPaths(shown, plan).map((path) => `${path} differs from the plan of ${time}`)),
+      planAgainAdvice,
+    );
+  }
+  const show = (checked: CheckedPlan): void => {
+    if (!options.apply) folder.saveShown(shownPlanOf(checked, target?.zxid));
+    printPlan(checked, options, target);
+  };
+  return beginRun({ ...run, show }, plan);
+}
