@@ -5,11 +5,11 @@ import assert from 'node:assert/strict';
 import { syncBuiltinESMExports } from 'node:module';
 import threads from 'node:worker_threads';
 import { JuteWriter, OpCode, writeCreateRequest, writeGetDataRequest } from '@meerkat/protocol';
-import { ThreadHost } from '../packages/server/dist/io-threads/thread-host.js';
 import { SocketStream } from '../packages/server/dist/listener/socket-stream.js';
+import { ThreadHost } from '../packages/server/dist/threads/thread-host.js';
 
 /**
- * @typedef {import('../packages/server/dist/listener/client-stream.js').StreamReceiver} Receiver
+ * @typedef {import('../packages/server/dist/base/client-stream.js').StreamReceiver} Receiver
  */
 
 const xid = 1;

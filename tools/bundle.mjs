@@ -45,7 +45,7 @@ const files = await Promise.all([
     external: ['@meerkat/server/run-server'],
   }),
   bundleServer(),
-  bundle('server', ['security/tls-threads/tls-worker', 'placement/plain-worker'], {
+  bundle('server', ['threads/tls/tls-worker', 'threads/placement/plain-worker'], {
     entryNames: 'dist/bundle/[name]',
     external: optionalPackages,
   }),

@@ -149,10 +149,10 @@ const layers = {
     base queries channel listener static http members metrics cluster log identity znodes writes
     changes past sessions locks commands`,
   server: `
-    base ports/snappy logging ports configuration/settings messages history directory-lock audit
-    configuration/values listener io-threads placement security security/access configuration/keys
-    four-letter-words security/sasl security/tls security/tls-threads configuration offline
-    security/members admin/sampling admin/access admin/base admin/sessions admin/backup admin/past
+    base ports/snappy logging runtime ports configuration/settings messages history directory-lock
+    audit configuration/values listener threads threads/placement security security/access
+    configuration/keys four-letter-words security/sasl security/tls threads/tls configuration
+    offline security/members admin/sampling admin/access admin/base admin/sessions admin/backup admin/past
     admin/commands admin/znodes admin`,
   shell: 'base commands',
   cli: `

@@ -13,14 +13,14 @@ import { ConfigurationError } from './configuration/settings/configuration-error
 import type { ServerConfig } from './configuration/settings/server-config.ts';
 import { DirectoryLockedError } from './directory-lock/data-directory-lock.ts';
 import { ExitCode } from './exit-codes.ts';
-import { raiseHeapGrowth } from './heap-growth.ts';
-import { raiseInliningBudget } from './inlining.ts';
 import { formatAddress } from './listener/listening-socket.ts';
 import { createLog, type LogFormat, type LogLevel } from './logging/create-log.ts';
 import { type Log, silentLog } from './logging/log.ts';
 import { sourceTrace } from './logging/source-trace.ts';
 import { withDiskAdvice } from './messages/disk-advice.ts';
 import type { RunningServer } from './running-server.ts';
+import { raiseHeapGrowth } from './runtime/heap-growth.ts';
+import { raiseInliningBudget } from './runtime/inlining.ts';
 import { startServer } from './start-server.ts';
 
 /**

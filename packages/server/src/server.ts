@@ -20,8 +20,6 @@ import type { Log } from './logging/log.ts';
 import { withDiskAdvice } from './messages/disk-advice.ts';
 import { logEnsemble } from './messages/ensemble-log.ts';
 import { logReplica } from './messages/replica-log.ts';
-import { createPlacement } from './placement/create-placement.ts';
-import type { Placement } from './placement/placement.ts';
 import { NodeClock } from './ports/node-clock.ts';
 import { NodeDisk } from './ports/node-disk.ts';
 import { NodePeerNetwork } from './ports/node-peer-network.ts';
@@ -31,8 +29,10 @@ import { Reconfiguration } from './reconfiguration.ts';
 import type { RunningServer } from './running-server.ts';
 import { memberMetrics } from './security/members/member-metrics.ts';
 import { loadedCertificates } from './security/tls/loaded-certificates.ts';
-import { ClientTls } from './security/tls-threads/client-tls.ts';
-import { tlsMetrics } from './security/tls-threads/tls-metrics.ts';
+import { createPlacement } from './threads/placement/create-placement.ts';
+import type { Placement } from './threads/placement/placement.ts';
+import { ClientTls } from './threads/tls/client-tls.ts';
+import { tlsMetrics } from './threads/tls/tls-metrics.ts';
 
 /** Connects a replica to the ports of this machine. */
 export class Server implements RunningServer {

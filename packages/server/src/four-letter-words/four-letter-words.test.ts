@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
+import type { ClientStream } from '../base/client-stream.ts';
 import { emptyDraft } from '../configuration/settings/draft.ts';
 import type { ServerConfig } from '../configuration/settings/server-config.ts';
 import { ClientConnection } from '../listener/client-connection.ts';
-import type { ClientStream } from '../listener/client-stream.ts';
 import type { WordAnswer } from '../listener/long-answers.ts';
 import { silentLog } from '../logging/log.ts';
-import { tlsMetrics } from '../security/tls-threads/tls-metrics.ts';
+import { tlsMetrics } from '../threads/tls/tls-metrics.ts';
 import { codeOf, FourLetterWords } from './four-letter-words.ts';
 import type { ConnectionStatistics, ServerView, SessionIdView } from './server-view.ts';
 import { javaDouble } from './status-words.ts';

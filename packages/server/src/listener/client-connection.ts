@@ -1,6 +1,6 @@
 import type { ConnectionId } from '@meerkat/engine';
+import type { ClientStream, StreamReceiver } from '../base/client-stream.ts';
 import type { PortKind } from '../configuration/settings/server-config.ts';
-import type { ClientStream, StreamReceiver } from './client-stream.ts';
 
 /** The meaning of the next bytes of a connection. */
 export const Phase = {

@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import type { Clock } from '@meerkat/engine';
 import { assert } from '@meerkat/protocol';
+import type { ClientStream } from '../base/client-stream.ts';
 import { serverLimits } from '../base/limits.ts';
 import type {
   ListeningAddress,
@@ -9,8 +10,8 @@ import type {
 } from '../configuration/settings/server-config.ts';
 import type { Log } from '../logging/log.ts';
 import { logRefusal } from '../logging/security-events.ts';
+import { adoptSocket } from '../runtime/static-buffer-socket.ts';
 import type { ClientConnection, ClientPeer } from './client-connection.ts';
-import type { ClientStream } from './client-stream.ts';
 import { descriptorsMax } from './descriptors.ts';
 import type { ListenerCounters } from './listener-counters.ts';
 import { ListeningSocket } from './listening-socket.ts';
@@ -18,7 +19,6 @@ import { NegotiatingStream } from './negotiating-stream.ts';
 import type { NodeNetwork } from './node-network.ts';
 import { PortUnification } from './port-unification.ts';
 import { SocketStream } from './socket-stream.ts';
-import { adoptSocket } from './static-buffer-socket.ts';
 
 /** The configuration of the client port. */
 export type ListenerConfig = ServerConfig['listener'];

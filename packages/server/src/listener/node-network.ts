@@ -1,6 +1,7 @@
 import { Buffer } from 'node:buffer';
 import type { Clock, ConnectionId, Network } from '@meerkat/engine';
 import { assert, type Id } from '@meerkat/protocol';
+import { type ClientStream, tlsFirstByte } from '../base/client-stream.ts';
 import { serverLimits } from '../base/limits.ts';
 import type { Turn } from '../base/turn.ts';
 import {
@@ -10,7 +11,6 @@ import {
   ConnectionReceiver,
   Phase,
 } from './client-connection.ts';
-import { type ClientStream, tlsFirstByte } from './client-stream.ts';
 import { DeadlineQueue } from './deadline-queue.ts';
 import { LongAnswers, type WordAnswer } from './long-answers.ts';
 import { StuckConnections } from './stuck-connections.ts';

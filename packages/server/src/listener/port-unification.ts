@@ -1,8 +1,8 @@
 import type { Socket } from 'node:net';
-import { type ClientStream, type StreamReceiver, tlsFirstByte } from './client-stream.ts';
+import { type ClientStream, type StreamReceiver, tlsFirstByte } from '../base/client-stream.ts';
+import { setReceiver } from '../runtime/static-buffer-socket.ts';
 import type { Negotiation } from './negotiating-stream.ts';
 import { SocketStream } from './socket-stream.ts';
-import { setReceiver } from './static-buffer-socket.ts';
 
 /** Decides by the first byte of a connection whether it is plain or uses TLS. */
 export class PortUnification implements Negotiation {

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import type { Id } from '@meerkat/protocol';
-import type { ClientStream, StreamReceiver } from './client-stream.ts';
-import { startReading, usesStaticBuffer } from './static-buffer-socket.ts';
+import type { ClientStream, StreamReceiver } from '../base/client-stream.ts';
+import { startReading, usesStaticBuffer } from '../runtime/static-buffer-socket.ts';
 
 /** A stream over a socket of this thread. */
 export class SocketStream implements ClientStream {

@@ -1,6 +1,6 @@
 import type { Visitor } from '@meerkat/admin';
 import type { Id } from '@meerkat/protocol';
-import type { ClientStream, StreamReceiver } from '../../listener/client-stream.ts';
+import type { ClientStream, StreamReceiver } from '../../base/client-stream.ts';
 
 /**
  * The connection of a client in the admin thread. It needs no limits of its own, because that

@@ -1,12 +1,8 @@
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import type { PeerCertificate, Refusal } from '@meerkat/security/tls';
+import { type ClientStream, type StreamReceiver, tlsFirstByte } from '../../base/client-stream.ts';
 import { serverLimits } from '../../base/limits.ts';
-import {
-  type ClientStream,
-  type StreamReceiver,
-  tlsFirstByte,
-} from '../../listener/client-stream.ts';
 import type { DeadlineQueue } from '../../listener/deadline-queue.ts';
 import type { Negotiation } from '../../listener/negotiating-stream.ts';
 import { SocketStream } from '../../listener/socket-stream.ts';

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
-import type { StreamReceiver } from '../../listener/client-stream.ts';
-import { startReading } from '../../listener/static-buffer-socket.ts';
+import type { StreamReceiver } from '../../base/client-stream.ts';
+import { startReading } from '../../runtime/static-buffer-socket.ts';
 
 /**
  * Stands between a socket and OpenSSL, and controls how many bytes of a handshake OpenSSL gets, and

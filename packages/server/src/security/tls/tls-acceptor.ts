@@ -1,9 +1,9 @@
 import type { Socket } from 'node:net';
 import type { Clock } from '@meerkat/engine';
-import type { ClientStream } from '../../listener/client-stream.ts';
+import type { ClientStream } from '../../base/client-stream.ts';
 import { DeadlineQueue } from '../../listener/deadline-queue.ts';
 import { NegotiatingStream } from '../../listener/negotiating-stream.ts';
-import { adoptSocket } from '../../listener/static-buffer-socket.ts';
+import { adoptSocket } from '../../runtime/static-buffer-socket.ts';
 import { ClientHandshake, type HandshakeHost } from './client-handshake.ts';
 import type { HandshakeQueue } from './handshake-queue.ts';
 import type { Handshaker } from './handshaker.ts';

@@ -1,9 +1,9 @@
 import type { TLSSocket } from 'node:tls';
 import type { Id } from '@meerkat/protocol';
-import type { ClientStream, StreamReceiver } from '../../listener/client-stream.ts';
+import type { ClientStream, StreamReceiver } from '../../base/client-stream.ts';
 import { SocketStream } from '../../listener/socket-stream.ts';
-import { shareReadBuffer } from '../../listener/static-buffer-socket.ts';
-import { RecordPerFrame } from './record-per-frame.ts';
+import { RecordPerFrame } from '../../runtime/record-per-frame.ts';
+import { shareReadBuffer } from '../../runtime/static-buffer-socket.ts';
 
 /** A stream over a TLS socket. It delivers no bytes before `admit`. */
 export class TlsStream extends SocketStream implements ClientStream, StreamReceiver {

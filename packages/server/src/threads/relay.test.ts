@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import type { ClientStream } from '../base/client-stream.ts';
 import { serverLimits } from '../base/limits.ts';
-import type { ClientStream } from '../listener/client-stream.ts';
 import { Relay } from './relay.ts';
 import { RemoteStream } from './remote-stream.ts';
 import { Recorder } from './testing/recorder.ts';

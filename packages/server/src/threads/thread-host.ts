@@ -1,13 +1,13 @@
 import type { Socket } from 'node:net';
 import { constants, getPriority, setPriority } from 'node:os';
 import { parentPort, workerData } from 'node:worker_threads';
+import type { ClientStream } from '../base/client-stream.ts';
 import { serverLimits } from '../base/limits.ts';
-import type { ClientStream } from '../listener/client-stream.ts';
-import { type StreamHandle, socketOver } from '../listener/static-buffer-socket.ts';
+import { receiveSockets } from '../runtime/socket-channel.ts';
+import { type StreamHandle, socketOver } from '../runtime/static-buffer-socket.ts';
 import { Link } from './link.ts';
 import type { Command, Notice, ProgramTypes, ThreadData } from './records.ts';
 import { Relay } from './relay.ts';
-import { receiveSockets } from './socket-channel.ts';
 
 /** The inside of an I/O thread: receives sockets, and relays the streams that a program makes. */
 export class ThreadHost<Types extends ProgramTypes> {

@@ -2,10 +2,10 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import type { TestContext } from 'node:test';
 import { connect as connectTls, TLSSocket } from 'node:tls';
-import type { ClientStream, StreamReceiver } from '../../listener/client-stream.ts';
+import type { ClientStream, StreamReceiver } from '../../base/client-stream.ts';
 import { NegotiatingStream } from '../../listener/negotiating-stream.ts';
 import { SocketStream } from '../../listener/socket-stream.ts';
-import { adoptSocket } from '../../listener/static-buffer-socket.ts';
+import { adoptSocket } from '../../runtime/static-buffer-socket.ts';
 import { HandshakeGate } from '../../security/tls/handshake-gate.ts';
 import { TlsStream } from '../../security/tls/tls-stream.ts';
 

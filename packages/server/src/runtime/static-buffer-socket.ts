@@ -1,6 +1,6 @@
 import { Socket, type SocketConstructorOpts } from 'node:net';
+import type { StreamReceiver } from '../base/client-stream.ts';
 import { serverLimits } from '../base/limits.ts';
-import type { StreamReceiver } from './client-stream.ts';
 
 /**
  * The buffer into which all sockets read. Each read is processed before the next one, so one buffer

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
+import type { ClientStream } from '../base/client-stream.ts';
 import { serverLimits } from '../base/limits.ts';
-import type { ClientStream } from '../listener/client-stream.ts';
 import type { Log } from '../logging/log.ts';
 import { IoThread, type IoThreadOptions } from './io-thread.ts';
 import type { ProgramTypes } from './records.ts';

@@ -1,11 +1,11 @@
 // The program of an I/O thread: TLS with the clients that `ClientTls` passes to it.
 import { assert } from '@meerkat/protocol';
 import { Revocation, TlsContext } from '@meerkat/security/tls';
-import { ThreadHost } from '../../io-threads/thread-host.ts';
 import { NodeClock } from '../../ports/node-clock.ts';
-import { HandshakeQueue } from '../tls/handshake-queue.ts';
-import { Handshaker, type HandshakerEnvironment } from '../tls/handshaker.ts';
-import { TlsAcceptor } from '../tls/tls-acceptor.ts';
+import { HandshakeQueue } from '../../security/tls/handshake-queue.ts';
+import { Handshaker, type HandshakerEnvironment } from '../../security/tls/handshaker.ts';
+import { TlsAcceptor } from '../../security/tls/tls-acceptor.ts';
+import { ThreadHost } from '../thread-host.ts';
 import type { TlsProgram } from './tls-program.ts';
 
 const host: ThreadHost<TlsProgram> = new ThreadHost<TlsProgram>({

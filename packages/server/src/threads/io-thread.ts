@@ -2,14 +2,14 @@ import type { Socket } from 'node:net';
 import { Worker } from 'node:worker_threads';
 import type { Clock, TimerListener } from '@meerkat/engine';
 import { assert } from '@meerkat/protocol';
+import type { ClientStream } from '../base/client-stream.ts';
 import { serverLimits } from '../base/limits.ts';
-import type { ClientStream } from '../listener/client-stream.ts';
+import { SocketChannel } from '../runtime/socket-channel.ts';
 import { LentStream } from './lent-stream.ts';
 import { Link } from './link.ts';
 import { type Command, Kind, type Notice, type ProgramTypes, type ThreadData } from './records.ts';
 import { RemoteStream } from './remote-stream.ts';
 import { Ring } from './ring.ts';
-import { SocketChannel } from './socket-channel.ts';
 
 /** One I/O thread, as the engine's thread sees it. When it ends, all its streams are closed. */
 export class IoThread<Types extends ProgramTypes> implements TimerListener {

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import type { ClientStream, StreamReceiver } from '../../listener/client-stream.ts';
+import type { ClientStream, StreamReceiver } from '../../base/client-stream.ts';
 import type { Negotiation } from '../../listener/negotiating-stream.ts';
 import type { IoThread } from '../io-thread.ts';
 import { LentStream } from '../lent-stream.ts';

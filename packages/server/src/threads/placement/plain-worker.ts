@@ -1,6 +1,7 @@
 // The program of an I/O thread for the plain sockets that `Placement` lends to it.
-import { ThreadHost } from '../io-threads/thread-host.ts';
-import { SocketStream } from '../listener/socket-stream.ts';
+
+import { SocketStream } from '../../listener/socket-stream.ts';
+import { ThreadHost } from '../thread-host.ts';
 
 new ThreadHost({
   // A connection must not lose its share of the processor by moving here.

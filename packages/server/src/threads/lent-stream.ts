@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import type { Id } from '@meerkat/protocol';
-import type { ClientStream, StreamReceiver } from '../listener/client-stream.ts';
+import type { ClientStream, StreamReceiver } from '../base/client-stream.ts';
 import { SocketStream } from '../listener/socket-stream.ts';
 import type { Lender, RemoteStream } from './remote-stream.ts';
 

@@ -1,18 +1,18 @@
 import type { Clock, TimerListener } from '@meerkat/engine';
-import { serverLimits } from '../base/limits.ts';
-import type { IoThread } from '../io-threads/io-thread.ts';
-import { IoThreadPool } from '../io-threads/io-thread-pool.ts';
-import type { LentStream } from '../io-threads/lent-stream.ts';
-import type { ProgramTypes } from '../io-threads/records.ts';
+import { serverLimits } from '../../base/limits.ts';
 import {
   type ClientConnection,
   type ConnectionEvents,
   ConnectionReceiver,
   Phase,
-} from '../listener/client-connection.ts';
-import type { ClientListener } from '../listener/client-listener.ts';
-import type { NodeNetwork } from '../listener/node-network.ts';
-import type { Log } from '../logging/log.ts';
+} from '../../listener/client-connection.ts';
+import type { ClientListener } from '../../listener/client-listener.ts';
+import type { NodeNetwork } from '../../listener/node-network.ts';
+import type { Log } from '../../logging/log.ts';
+import type { IoThread } from '../io-thread.ts';
+import { IoThreadPool } from '../io-thread-pool.ts';
+import type { LentStream } from '../lent-stream.ts';
+import type { ProgramTypes } from '../records.ts';
 import type { CoreMeter } from './core-meter.ts';
 import { type Move, type PlacementRule, recallAll, type Sample } from './placement-rule.ts';
 

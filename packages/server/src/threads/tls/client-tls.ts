@@ -1,17 +1,17 @@
 import type { Socket } from 'node:net';
 import { availableParallelism } from 'node:os';
 import type { Clock } from '@meerkat/engine';
+import type { ClientStream } from '../../base/client-stream.ts';
 import { serverLimits } from '../../base/limits.ts';
 import type { ClientPortConfig } from '../../configuration/settings/server-config.ts';
-import { IoThreadPool } from '../../io-threads/io-thread-pool.ts';
 import type { TlsLayer } from '../../listener/client-listener.ts';
-import type { ClientStream } from '../../listener/client-stream.ts';
 import type { Log } from '../../logging/log.ts';
 import { logRefusal } from '../../logging/security-events.ts';
-import { HandshakeQueue } from '../tls/handshake-queue.ts';
-import { refusals } from '../tls/refusals.ts';
-import { TlsAcceptor } from '../tls/tls-acceptor.ts';
-import type { TlsEndpoint } from '../tls/tls-endpoint.ts';
+import { HandshakeQueue } from '../../security/tls/handshake-queue.ts';
+import { refusals } from '../../security/tls/refusals.ts';
+import { TlsAcceptor } from '../../security/tls/tls-acceptor.ts';
+import type { TlsEndpoint } from '../../security/tls/tls-endpoint.ts';
+import { IoThreadPool } from '../io-thread-pool.ts';
 import type { RefusedClient, TlsProgram } from './tls-program.ts';
 
 /** Runs the TLS of clients in I/O threads, or in this thread while there is none. */

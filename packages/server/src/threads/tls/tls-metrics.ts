@@ -1,4 +1,4 @@
-import type { TlsEndpoint } from '../tls/tls-endpoint.ts';
+import type { TlsEndpoint } from '../../security/tls/tls-endpoint.ts';
 import type { ClientTls } from './client-tls.ts';
 
 /** The values of `mntr` about handshakes with clients, and about all certificates of the server. */

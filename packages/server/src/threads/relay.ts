@@ -1,5 +1,5 @@
+import type { ClientStream, StreamReceiver } from '../base/client-stream.ts';
 import { serverLimits } from '../base/limits.ts';
-import type { ClientStream, StreamReceiver } from '../listener/client-stream.ts';
 import { CopyingSender } from './copying-sender.ts';
 import type { RecordSender } from './link.ts';
 import { Kind, type Notice } from './records.ts';

@@ -1,6 +1,6 @@
 import type { Id } from '@meerkat/protocol';
+import type { ClientStream, StreamReceiver } from '../base/client-stream.ts';
 import { serverLimits } from '../base/limits.ts';
-import type { ClientStream, StreamReceiver } from '../listener/client-stream.ts';
 import type { RecordSender } from './link.ts';
 import { Kind } from './records.ts';
 

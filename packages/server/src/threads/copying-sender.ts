@@ -1,5 +1,5 @@
+import type { ClientStream } from '../base/client-stream.ts';
 import { serverLimits } from '../base/limits.ts';
-import type { ClientStream } from '../listener/client-stream.ts';
 
 /**
  * Sends bytes that are valid only during the call. Node allocates each long `Buffer` separately,

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { ClientStream, StreamReceiver } from '../../listener/client-stream.ts';
+import type { ClientStream, StreamReceiver } from '../../base/client-stream.ts';
 
 /** Starts a stream and records its events. */
 export class Recorder implements StreamReceiver {

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { getSystemErrorName } from 'node:util';
 import { isMainThread } from 'node:worker_threads';
 import { withSocketPath } from '../base/socket-path.ts';
-import type { StreamHandle } from '../listener/static-buffer-socket.ts';
+import type { StreamHandle } from './static-buffer-socket.ts';
 
 /**
  * Passes sockets to another thread in the way in which Node passes them to child processes: as

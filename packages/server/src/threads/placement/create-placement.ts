@@ -1,5 +1,5 @@
 import { availableParallelism } from 'node:os';
-import { serverLimits } from '../base/limits.ts';
+import { serverLimits } from '../../base/limits.ts';
 import { CoreMeter } from './core-meter.ts';
 import { forcedRules } from './forced-rules.ts';
 import { LoadRule } from './load-rule.ts';
