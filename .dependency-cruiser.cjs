@@ -6,6 +6,9 @@ const { folders } = require('./tools/checks/folder-imports.cjs');
 const productionSource = '^packages/[^/]+/src/';
 const testSource = '[.]test[.]ts$|/src/.*testing/';
 
+/** Has only types: the queries of all features, which the channel between the threads carries. */
+const adminQueries = '^packages/server/src/admin/queries[.]ts$';
+
 /** @type {Record<string, readonly string[]>} */
 const mayImport = {
   protocol: [],
@@ -15,22 +18,10 @@ const mayImport = {
   engine: ['protocol'],
   world: ['protocol', 'engine'],
   archive: ['protocol', 'engine'],
-  admin: ['protocol', 'security', 'engine', 'client', 'api', 'archive'],
-  server: ['protocol', 'security', 'engine', 'api', 'admin', 'archive'],
+  server: ['protocol', 'security', 'engine', 'api', 'client', 'archive'],
   client: ['protocol', 'security'],
   shell: ['protocol', 'client'],
-  cli: [
-    'protocol',
-    'shell',
-    'api',
-    'security',
-    'client',
-    'admin',
-    'server',
-    'testing',
-    'engine',
-    'archive',
-  ],
+  cli: ['protocol', 'shell', 'api', 'security', 'client', 'server', 'testing', 'engine', 'archive'],
   simulator: ['protocol', 'engine', 'world', 'client', 'archive'],
   playground: ['console', 'protocol', 'engine', 'client', 'shell', 'world', 'simulator'],
   testing: ['protocol', 'engine', 'server', 'client', 'world', 'simulator'],
@@ -49,7 +40,10 @@ const folderRules = Object.entries(folders).flatMap(([name, rows]) => {
       comment: `${name}/${folder} may import ${allowed.join(', ') || 'no other folder'}`,
       severity: 'error',
       from: { path: `${source}${folder}/[^/]+$`, pathNot: testSource },
-      to: { path: source, pathNot: `${source}(${[folder, ...allowed].join('|')})/[^/]+$` },
+      to: {
+        path: source,
+        pathNot: [`${source}(${[folder, ...allowed].join('|')})/[^/]+$`, adminQueries],
+      },
     };
   });
   return [

@@ -54,7 +54,7 @@ const files = await Promise.all([
     ['audit/audit-worker', 'admin/backup/copy-worker', 'admin/past/past-worker'],
     named,
   ),
-  bundle('admin', ['thread'], { ...split, external: optionalPackages }),
+  bundle('server', ['admin/admin-worker'], { ...split, external: optionalPackages }),
   bundle('security', ['sasl/index', 'tls/index', 'tls/stores/index'], named),
   ...libraries.map(bundleLibrary),
 ]);
@@ -63,7 +63,7 @@ replaceFiles(commandModules, [
   ...['static', 'playground'].flatMap((page) =>
     copiesOf(join(sourceOf('console'), 'dist', page), join(targetOf('console'), 'dist', page)),
   ),
-  ...['cli', 'admin', 'console', 'security'].map((name) => manifest(name)),
+  ...['cli', 'console', 'security'].map((name) => manifest(name)),
   manifest('server', { exports: { './run-server': './dist/bundle/run-server.js' } }),
 ]);
 

@@ -15,7 +15,6 @@ const packages = [
   'shell',
   'testing',
   'server',
-  'admin',
   'api',
   'security',
   'archive',

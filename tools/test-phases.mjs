@@ -20,7 +20,7 @@ const seriesFolder = 'packages/simulator/src/series/';
 /** The folders of the gate whose tests open real sockets and start real servers. */
 export const processFolders = [
   'tests/process/',
-  ...['admin', 'server', 'testing', 'cli'].map((name) => `packages/${name}/`),
+  ...['server', 'testing', 'cli'].map((name) => `packages/${name}/`),
 ];
 
 /**

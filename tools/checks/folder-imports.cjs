@@ -145,15 +145,14 @@ const layers = {
     page/base page/lesson page/panels page/frame page/stage page/timeline page/seed-player
     page/controls page/free-mode page`,
   protocol: 'base jute records sasl',
-  admin: `
-    base queries channel listener static http members metrics cluster log identity znodes writes
-    changes past sessions locks commands`,
   server: `
     base ports/snappy logging runtime ports configuration/settings messages history directory-lock
     audit configuration/values listener threads threads/placement security security/access
     configuration/keys four-letter-words security/sasl security/tls threads/tls configuration
-    offline security/members admin/sampling admin/access admin/base admin/sessions admin/backup admin/past
-    admin/commands admin/znodes admin`,
+    offline security/members
+    admin/base members admin/channel admin/sampling admin/access admin/listener admin/static
+    admin/http admin/identity admin/metrics admin/cluster admin/znodes admin/writes admin/changes
+    admin/past admin/sessions admin/locks admin/commands admin/backup admin`,
   shell: 'base commands',
   cli: `
     terminal base status test-server playground shell/friendly/base shell/friendly/commands

@@ -1,7 +1,6 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { constants, getPriority, setPriority } from 'node:os';
 import { dirname, join } from 'node:path';
-import { parseMntr, parseSrvr } from '@meerkat/admin';
 import {
   type ArchivedMember,
   ArchiveError,
@@ -18,6 +17,7 @@ import {
 } from '@meerkat/engine';
 import { asZxid } from '@meerkat/protocol';
 import { NodeDisk, readConfigurationFile, type ServerConfig } from '@meerkat/server';
+import { parseMntr, parseSrvr } from '@meerkat/server/members';
 import { askWord } from '../bench/ask-word.ts';
 import { type HostAndPort, parseHosts } from '../bench/bench-options.ts';
 import { dialOf, dialPlain } from '../bench/load-socket.ts';

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { playgroundSite, type StaticSite } from '@meerkat/admin/static';
+import { playgroundSite, type StaticSite } from '@meerkat/server/static';
 import { cliLimits } from '../base/limits.ts';
 
 /**

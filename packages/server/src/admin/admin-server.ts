@@ -1,18 +1,14 @@
-import {
-  type AdminSettings,
-  adminLimits,
-  type HealthState,
-  type HttpPort,
-  SharedHealth,
-} from '@meerkat/admin';
 import { isLoopback } from '../base/loopback.ts';
 import { fullVersion } from '../four-letter-words/version.ts';
 import type { SecurityEnvironment } from '../security/security-environment.ts';
 import { TlsEndpoint } from '../security/tls/tls-endpoint.ts';
+import type { AdminContext, ServerParts } from './access/admin-context.ts';
 import { VisitorAccess } from './access/visitor-access.ts';
 import { AdminThread } from './admin-thread.ts';
 import { createAnswers, type RouteAnswers } from './answers.ts';
-import type { AdminContext, ServerParts } from './base/admin-context.ts';
+import type { AdminSettings, HttpPort } from './base/admin-settings.ts';
+import { adminLimits } from './base/limits.ts';
+import { type HealthState, SharedHealth } from './base/shared-health.ts';
 import { HttpPortError, httpPorts, urlOf } from './http-ports.ts';
 import { Monitor } from './sampling/monitor.ts';
 

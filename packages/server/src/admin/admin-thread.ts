@@ -1,18 +1,14 @@
 import { Worker } from 'node:worker_threads';
-import {
-  type AdminSettings,
-  type Answers,
-  adminLimits,
-  type ListenResult,
-  type Notices,
-  type Queries,
-  QueryRunner,
-  type ToAdmin,
-  type ToMain,
-} from '@meerkat/admin';
 import type { Log } from '../logging/log.ts';
 import { sourceTrace } from '../logging/source-trace.ts';
 import type { RouteAnswers } from './answers.ts';
+import type { AdminSettings } from './base/admin-settings.ts';
+import { adminLimits } from './base/limits.ts';
+import type { Answers } from './base/query-types.ts';
+import type { ToAdmin, ToMain } from './channel/messages.ts';
+import { QueryRunner } from './channel/query-runner.ts';
+import type { ListenResult } from './channel/server-queries.ts';
+import type { Notices, Queries } from './queries.ts';
 
 /** One admin thread, from its start to its end. None of its errors reach the main thread. */
 export class AdminThread {
@@ -25,7 +21,7 @@ export class AdminThread {
   #isStuck = false;
 
   constructor(settings: AdminSettings, answers: RouteAnswers, log: Log) {
-    this.#worker = new Worker(new URL(import.meta.resolve('@meerkat/admin/thread')), {
+    this.#worker = new Worker(new URL(import.meta.resolve('#admin-worker')), {
       name: 'admin',
       workerData: settings,
       execArgv: [],

@@ -1,14 +1,16 @@
-import type { Answers, Queries, ServerQueries } from '@meerkat/admin';
+import type { AdminContext } from './access/admin-context.ts';
 import { backupAnswers } from './backup/backups.ts';
-import type { AdminContext } from './base/admin-context.ts';
-import { clusterAnswers } from './cluster-answers.ts';
-import { commandAnswers } from './commands/command-answers.ts';
-import { pastAnswers } from './past/past-answers.ts';
-import { sessionAnswers } from './sessions/session-answers.ts';
-import { changeAnswers } from './znodes/change-answers.ts';
-import { connectionAnswers } from './znodes/connection-answers.ts';
-import { identityAnswers } from './znodes/identity-answers.ts';
-import { znodeAnswers } from './znodes/znode-answers.ts';
+import type { Answers } from './base/query-types.ts';
+import { changeAnswers } from './changes/answers.ts';
+import type { ServerQueries } from './channel/server-queries.ts';
+import { clusterAnswers } from './cluster/answers.ts';
+import { commandAnswers } from './commands/answers.ts';
+import { identityAnswers } from './identity/answers.ts';
+import { pastAnswers } from './past/answers.ts';
+import type { Queries } from './queries.ts';
+import { sessionAnswers } from './sessions/answers.ts';
+import { connectionAnswers } from './writes/answers.ts';
+import { znodeAnswers } from './znodes/answers.ts';
 
 /** Creates the answers to the queries of all routes. Called once, before the recovery. */
 export function createAnswers(context: AdminContext): RouteAnswers {

@@ -1,10 +1,10 @@
-import type { HttpPort, PortTls } from '@meerkat/admin';
 import type { TlsSettings } from '@meerkat/security/tls';
 import { serverLimits } from '../base/limits.ts';
 import type { MetricsPortConfig } from '../configuration/settings/admin-config.ts';
 import { ConfigurationError } from '../configuration/settings/configuration-error.ts';
 import type { ServerConfig } from '../configuration/settings/server-config.ts';
 import { formatAddress } from '../listener/listening-socket.ts';
+import type { HttpPort, PortTls } from './base/admin-settings.ts';
 
 /**
  * Returns the ports of the admin thread.

@@ -1,7 +1,7 @@
-import { compareSettings } from '@meerkat/admin';
 import { counted } from '@meerkat/api/text';
 import { configDifference, votersOf } from '@meerkat/engine';
 import type { ConfigurationNotice } from '@meerkat/server';
+import { compareSettings } from '@meerkat/server/members';
 import type { Survey } from '../probes/survey.ts';
 import { critical, type Finding, lacksWord, ok, orOk, warning } from './finding.ts';
 

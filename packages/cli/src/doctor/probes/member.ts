@@ -1,5 +1,4 @@
 import { get } from 'node:http';
-import { parseMntr, parseSrvr } from '@meerkat/admin';
 import type { MemberState } from '@meerkat/api';
 import {
   bracketed,
@@ -7,6 +6,7 @@ import {
   type QuorumConfig,
   QuorumConfigError,
 } from '@meerkat/engine';
+import { parseMntr, parseSrvr } from '@meerkat/server/members';
 import { askWord } from '../../bench/ask-word.ts';
 import type { HostAndPort } from '../../bench/bench-options.ts';
 import type { Dial } from '../../bench/load-socket.ts';

@@ -1,6 +1,7 @@
-import { ApiError, type Visitor } from '@meerkat/admin';
 import { isLoopback } from '../../base/loopback.ts';
 import type { ServerConfig } from '../../configuration/settings/server-config.ts';
+import { ApiError } from '../base/api-error.ts';
+import type { Visitor } from '../base/visitor.ts';
 
 /** Returns why the secure client port would not even connect with this visitor. */
 export function tlsRefusal(

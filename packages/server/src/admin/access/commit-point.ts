@@ -1,6 +1,6 @@
-import { ApiError } from '@meerkat/admin';
 import type { NodeId, Replica } from '@meerkat/engine';
 import { makeZxid } from '@meerkat/protocol';
+import { ApiError } from '../base/api-error.ts';
 
 /**
  * Tells which part of the tree is committed. While a member has a leader, all of it is. A member

@@ -1,5 +1,5 @@
-import { adminLimits } from '@meerkat/admin';
 import { type Acl, Perms } from '@meerkat/protocol';
+import { adminLimits } from '../base/limits.ts';
 
 /**
  * The restrictive ACLs that have left the tree, by setACL or with their znodes. They keep

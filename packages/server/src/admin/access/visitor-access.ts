@@ -1,4 +1,3 @@
-import { type ApiError, adminLimits, type Visibility, type Visitor } from '@meerkat/admin';
 import { parentOf } from '@meerkat/api/transfer';
 import {
   type NodeId,
@@ -10,6 +9,9 @@ import {
 } from '@meerkat/engine';
 import { type Acl, Perms } from '@meerkat/protocol';
 import type { ServerConfig } from '../../configuration/settings/server-config.ts';
+import type { ApiError } from '../base/api-error.ts';
+import { adminLimits } from '../base/limits.ts';
+import type { Visibility, Visitor } from '../base/visitor.ts';
 import { schemeRefusal, tlsRefusal } from './admission.ts';
 import { CommitPoint } from './commit-point.ts';
 import { FormerAcls, isPublic } from './former-acls.ts';

@@ -1,10 +1,12 @@
 /** The commands about connections, sessions and watches. Their lists are read in steps. */
-import { Entries, type JsonObject, type Sliced } from '@meerkat/admin';
+
 import type { PortKind } from '../../configuration/settings/server-config.ts';
 import type { SessionIdView, SessionStatistics } from '../../four-letter-words/server-view.ts';
 import { interestOps } from '../../four-letter-words/status-words.ts';
 import { formatAddress } from '../../listener/listening-socket.ts';
-import type { AdminContext } from '../base/admin-context.ts';
+import type { AdminContext } from '../access/admin-context.ts';
+import { Entries, type JsonObject } from '../base/jackson.ts';
+import type { Sliced } from '../base/query-types.ts';
 import type { Command } from './command.ts';
 
 /** `connections`, and the end of `stats`. */

@@ -1,9 +1,10 @@
 /** The commands about the ensemble. */
-import { Entries, type JsonObject } from '@meerkat/admin';
+
 import type { Member, NetworkAddress, QuorumMember } from '@meerkat/engine';
 import { asZxid, counterOf, epochOf, formatZxid } from '@meerkat/protocol';
 import { formatAddress } from '../../listener/listening-socket.ts';
-import type { AdminContext } from '../base/admin-context.ts';
+import type { AdminContext } from '../access/admin-context.ts';
+import { Entries, type JsonObject } from '../base/jackson.ts';
 import type { Command } from './command.ts';
 
 /** `leader`. */

@@ -1,11 +1,11 @@
 /** The commands about the server itself. */
 import { resolve } from 'node:path';
-import { type JsonObject, NumberText } from '@meerkat/admin';
 import { versionDirectory } from '@meerkat/engine';
 import { environmentEntries } from '../../four-letter-words/machine-words.ts';
 import { monitorEntries } from '../../four-letter-words/monitor-word.ts';
 import { javaDouble } from '../../four-letter-words/status-words.ts';
 import { fullVersion } from '../../four-letter-words/version.ts';
+import { type JsonObject, NumberText } from '../base/jackson.ts';
 import type { Command } from './command.ts';
 
 /** `configuration`. */

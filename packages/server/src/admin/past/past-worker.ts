@@ -1,7 +1,6 @@
 /** The program of the thread that answers `PastQueries`. It gets one request at a time. */
 import { resolve } from 'node:path';
 import { parentPort, workerData } from 'node:worker_threads';
-import { type Answers, adminLimits, type PastLevel, type PastQueries } from '@meerkat/admin';
 import {
   ArchiveError,
   dataBefore,
@@ -16,6 +15,9 @@ import {
 import { DiskError, type ReplicaConfig, versionDirectory } from '@meerkat/engine';
 import { asZxid } from '@meerkat/protocol';
 import { NodeDisk } from '../../ports/node-disk.ts';
+import { adminLimits } from '../base/limits.ts';
+import type { Answers } from '../base/query-types.ts';
+import type { PastLevel, PastQueries } from './queries.ts';
 
 /** The data that the thread starts with. */
 export type PastFolders = Pick<ReplicaConfig, 'dataDir' | 'dataLogDir'>;

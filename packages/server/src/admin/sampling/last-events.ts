@@ -1,6 +1,6 @@
-import { adminLimits } from '@meerkat/admin';
 import type { ClusterEvent } from '@meerkat/api';
 import type { Clock, EnsembleEvents, MemberRole, ReplicaEvents, RoleDetail } from '@meerkat/engine';
+import { adminLimits } from '../base/limits.ts';
 
 type Details = Partial<Pick<ClusterEvent, 'member' | 'session' | 'durationMs'>>;
 

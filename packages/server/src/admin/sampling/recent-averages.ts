@@ -1,4 +1,5 @@
-import { adminLimits, median } from '@meerkat/admin';
+import { adminLimits } from '../base/limits.ts';
+import { median } from '../base/median.ts';
 
 /** A sum and the number of its values. */
 export interface Total {

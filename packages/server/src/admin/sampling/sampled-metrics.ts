@@ -1,9 +1,9 @@
-import type { SampledSummary } from '@meerkat/admin';
 import { type LatencySummary, type Replica, stepStartMs } from '@meerkat/engine';
 import { asZxid, counterOf, makeZxid } from '@meerkat/protocol';
 import { serverMetrics } from '../../four-letter-words/monitor-word.ts';
 import type { ServerView } from '../../four-letter-words/server-view.ts';
 import type { WordContext } from '../../four-letter-words/word-context.ts';
+import type { SampledSummary } from '../base/sample.ts';
 import { ackTimes, servingLearners, totalOf } from './member-figures.ts';
 import type { Total } from './recent-averages.ts';
 import type { StallMonitor } from './stall-monitor.ts';

@@ -1,5 +1,5 @@
-import { adminLimits } from '@meerkat/admin';
 import { type Clock, Summary, type TimerListener } from '@meerkat/engine';
+import { adminLimits } from '../base/limits.ts';
 
 /** The stalls in a span of time. */
 export interface Stalls {

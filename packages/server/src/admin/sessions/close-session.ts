@@ -1,7 +1,9 @@
-import { ApiError, adminLimits, type Visitor } from '@meerkat/admin';
 import { type Clock, CloseXid } from '@meerkat/engine';
 import { Perms } from '@meerkat/protocol';
-import type { AdminContext } from '../base/admin-context.ts';
+import type { AdminContext } from '../access/admin-context.ts';
+import { ApiError } from '../base/api-error.ts';
+import { adminLimits } from '../base/limits.ts';
+import type { Visitor } from '../base/visitor.ts';
 import { clientOf, findSession } from './session-facts.ts';
 import type { SessionRecorder } from './session-recorder.ts';
 

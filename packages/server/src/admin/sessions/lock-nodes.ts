@@ -1,4 +1,3 @@
-import { adminLimits, type Sliced, type SlicedParts, type Visitor } from '@meerkat/admin';
 import {
   apiLimits,
   kazooQueueSuffix,
@@ -8,7 +7,10 @@ import {
 } from '@meerkat/api/locks';
 import { type NodeId, noNode } from '@meerkat/engine';
 import { formatLong } from '@meerkat/protocol';
-import type { AdminContext } from '../base/admin-context.ts';
+import type { AdminContext } from '../access/admin-context.ts';
+import { adminLimits } from '../base/limits.ts';
+import type { Sliced, SlicedParts } from '../base/query-types.ts';
+import type { Visitor } from '../base/visitor.ts';
 
 /**
  * Finds the ephemeral znodes that belong to locks. The result is kept until an ephemeral is added.

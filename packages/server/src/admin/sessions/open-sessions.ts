@@ -1,117 +1,110 @@
-import {
-  adminLimits,
-  type SampledSession,
-  type Sliced,
-  type SlicedParts,
-  type Visitor,
-} from '@meerkat/admin';
-import { apiLimits } from '@meerkat/api/locks';
-import { isWithin } from '@meerkat/api/transfer';
-import { type NodeId, operationName, type Session } from '@meerkat/engine';
-import { formatLong } from '@meerkat/protocol';
-import type { AdminContext } from '../base/admin-context.ts';
-import { findSession, learnerIdOf, ownMemberId, silentMsOf } from './session-facts.ts';
-import type { SessionRecorder } from './session-recorder.ts';
+import type { Session, UnlistedMember } from '@meerkat/api';
+import { askMember } from '../../members/ask-member.ts';
+import { type MemberPlace, memberPlaces } from '../../members/member-places.ts';
+import { ApiError } from '../base/api-error.ts';
+import { adminLimits } from '../base/limits.ts';
+import type { MemberFacts } from '../base/sample.ts';
+import { SharedRuns } from '../base/shared-runs.ts';
+import type { MainThread } from '../channel/main-thread.ts';
+import { type ListedSession, parseCons } from './cons-answer.ts';
+import type { SampledSession } from './queries.ts';
+import { RequestRates } from './request-rates.ts';
+import type { SessionDirectory } from './session-directory.ts';
 
-/** See `SessionQueries`. */
-export function* openSessions(
-  context: AdminContext,
-  recorder: SessionRecorder,
-): SlicedParts<SampledSession[]> {
-  const part: SampledSession[] = [];
-  for (const session of context.replica.state.sessions.all()) {
-    if (session.committed || session.isLocal) part.push(sample(context, recorder, session));
-    if (part.length === adminLimits.sessionPartMax) yield part.splice(0);
-  }
-  yield part;
+/** The open sessions of an ensemble, by id. */
+export interface EnsembleSessions {
+  readonly sessions: ReadonlyMap<string, Session>;
+  readonly unlistedMembers: UnlistedMember[];
 }
 
-/** See `SessionQueries`. */
-export function* ephemeralOwners(
-  context: AdminContext,
-  visitor: Visitor,
-  path: string,
-): Sliced<Set<string>> {
-  const { tree } = context.replica.state;
-  const owners = new Set<string>();
-  for (const { hi, lo } of tree.ephemerals.sessions()) {
-    for (const node of tree.ephemerals.of(hi, lo)) {
-      yield;
-      if (!tree.znodes.isEphemeralOf(node, hi, lo) || !isVisible(context, visitor, node)) continue;
-      if (!isWithin(path, tree.znodes.pathOf(node))) continue;
-      owners.add(formatLong(hi, lo));
-      break;
+/**
+ * Lists the open sessions of the ensemble. Every member knows their ids and ephemerals, but only
+ * its own connections, so the other members are asked with `cons`.
+ */
+export class OpenSessions {
+  readonly #main: MainThread;
+  readonly #directory: SessionDirectory;
+  readonly #facts: () => MemberFacts;
+  readonly #rates = new RequestRates();
+  readonly #runs = new SharedRuns(() => this.#collect());
+
+  constructor(main: MainThread, directory: SessionDirectory, facts: () => MemberFacts) {
+    this.#main = main;
+    this.#directory = directory;
+    this.#facts = facts;
+  }
+
+  /** Returns a list that is not older than the call. Concurrent callers share one. */
+  list(): Promise<EnsembleSessions> {
+    return this.#runs.next();
+  }
+
+  async #collect(): Promise<EnsembleSessions> {
+    const { hasSecurePort, hasLocalSessions } = await this.#main.ask('sessionSettings');
+    const known = await this.#ownSamples();
+    const facts = this.#facts();
+    const others = memberPlaces(facts).filter(({ id }) => id !== facts.id);
+    const { listed, unlistedMembers } = await askForClients(others);
+    for (const remote of listed) {
+      const own = known.get(remote.id) ?? (hasLocalSessions ? localSession : undefined);
+      if (own === undefined || !isLater(remote, own)) continue;
+      const silentMs = own.connectedAtMs === null ? own.silentMs : null;
+      const session = { ...own, ...remote, silentMs, watches: null };
+      known.set(session.id, session);
+      this.#directory.remember(session.id, session);
     }
+    const hasUnlistedPorts = others.some(
+      ({ secureClient }) => hasSecurePort || secureClient !== null,
+    );
+    const state = hasUnlistedPorts || unlistedMembers.length > 0 ? 'unknown' : 'disconnected';
+    const samples = [...known.values()].map(
+      (sample): SampledSession =>
+        sample.state === 'connected'
+          ? sample
+          : { ...sample, ...this.#directory.recall(sample.id), state },
+    );
+    const sessions = this.#rates.update(samples, Date.now());
+    return { sessions: new Map(sessions.map((session) => [session.id, session])), unlistedMembers };
   }
-  return owners;
+
+  async #ownSamples(): Promise<Map<string, SampledSession>> {
+    const samples = new Map<string, SampledSession>();
+    for await (const part of this.#main.parts('openSessions')) {
+      for (const sample of part) samples.set(sample.id, sample);
+      if (samples.size <= adminLimits.openSessionsMax) continue;
+      const message = `Cannot list the sessions: there are more than ${adminLimits.openSessionsMax}.`;
+      throw new ApiError('TOOLARGE', message, 'Use /commands/connections on each member.');
+    }
+    return samples;
+  }
 }
 
-/** See `SessionQueries`. */
-export function* ephemeralPaths(
-  context: AdminContext,
-  visitor: Visitor,
-  id: string,
-): Sliced<string[]> {
-  const { tree } = context.replica.state;
-  const session = findSession(context.replica, id);
-  if (session === undefined) return [];
-  const { idHi, idLo } = session;
-  const paths: string[] = [];
-  let bytesLeft: number = adminLimits.listedPathBytesMax;
-  for (const node of tree.ephemerals.of(idHi, idLo)) {
-    yield;
-    if (!tree.znodes.isEphemeralOf(node, idHi, idLo) || !isVisible(context, visitor, node))
-      continue;
-    paths.push(tree.znodes.pathOf(node));
-    bytesLeft -= tree.znodes.pathLength(node);
-    if (paths.length === apiLimits.listedPathsMax || bytesLeft <= 0) break;
-  }
-  return paths;
-}
-
-/** A client learns the name of a znode from its parent, so both have to be readable. */
-function isVisible({ access, replica }: AdminContext, visitor: Visitor, node: NodeId): boolean {
-  const parent = replica.state.tree.znodes.parentOf(node);
-  return (
-    access.commits.isTreeCommitted &&
-    access.mayReadNode(visitor, node) &&
-    access.mayReadNode(visitor, parent)
+async function askForClients(members: readonly MemberPlace[]) {
+  const bytesMax = adminLimits.consBytesMax / members.length;
+  const answers = await Promise.all(
+    members.map(async ({ id, name, client }) => {
+      const member = { id: String(id), name };
+      if (client === null) return { member, result: 'no-address' as const };
+      const answer = await askMember(client, 'cons', { bytesMax });
+      return { member, result: parseCons(answer?.text ?? '', member.id) };
+    }),
   );
+  const listed: ListedSession[] = answers.flatMap(({ result }) =>
+    Array.isArray(result) ? result : [],
+  );
+  const unlistedMembers = answers.flatMap(({ member, result }): UnlistedMember[] =>
+    Array.isArray(result) ? [] : [{ ...member, reason: result }],
+  );
+  return { listed, unlistedMembers };
 }
 
-function sample(
-  { replica, clock }: AdminContext,
-  recorder: SessionRecorder,
-  session: Session,
-): SampledSession {
-  const nowMs = clock.monotonicMs();
-  const unconnected: SampledSession = {
-    id: formatLong(session.idHi, session.idLo),
-    ...recorder.clientOf(session),
-    state: 'unknown',
-    memberId: learnerIdOf(session),
-    timeoutMs: session.timeoutMs,
-    connectedAtMs: null,
-    silentMs: silentMsOf(replica, session, nowMs),
-    lastOperation: null,
-    received: null,
-    latencyMs: null,
-    outstandingRequests: null,
-    ephemerals: replica.state.tree.ephemerals.countOf(session.idHi, session.idLo),
-    watches: null,
-  };
-  const connection = replica.intake.connections.bySession(session);
-  if (connection === undefined) return unconnected;
-  const { stats } = connection;
-  return {
-    ...unconnected,
-    state: 'connected',
-    memberId: ownMemberId(replica),
-    connectedAtMs: Math.round(clock.wallMs() - (nowMs - connection.openedMs)),
-    lastOperation: stats.lastType === null ? null : operationName(stats.lastType),
-    received: stats.received,
-    latencyMs: stats.answered === 0 ? null : stats.totalLatencyMs / stats.answered,
-    outstandingRequests: connection.pendingWrites + connection.deferredCount,
-    watches: replica.state.watches.watchCountOf(connection.slot),
-  };
+/** A member can still have the old connection of a client that has moved to another one. */
+function isLater(
+  remote: ListedSession,
+  { connectedAtMs }: { connectedAtMs: number | null },
+): boolean {
+  return connectedAtMs === null || (remote.connectedAtMs ?? 0) > connectedAtMs;
 }
+
+/** The local session of another member is not in this member's table. */
+const localSession = { users: [], silentMs: null, ephemerals: 0, connectedAtMs: null };

@@ -1,7 +1,7 @@
-import { adminLimits } from '@meerkat/admin';
 import type { Client } from '@meerkat/api';
 import type { ObservedClient, Replica, Session } from '@meerkat/engine';
 import { publicName } from '../../base/public-name.ts';
+import { adminLimits } from '../base/limits.ts';
 
 /** Returns the session with an id in hexadecimal. */
 export function findSession({ state }: Replica, id: string): Session | undefined {

@@ -1,4 +1,3 @@
-import { adminLimits, type SessionClient, type SessionEnd } from '@meerkat/admin';
 import type { Client, Disconnection } from '@meerkat/api';
 import {
   CloseXid,
@@ -10,7 +9,9 @@ import {
   type TimerListener,
 } from '@meerkat/engine';
 import { formatLong } from '@meerkat/protocol';
-import type { AdminContext } from '../base/admin-context.ts';
+import type { AdminContext } from '../access/admin-context.ts';
+import { adminLimits } from '../base/limits.ts';
+import type { SessionClient, SessionEnd } from './queries.ts';
 import {
   clientOf,
   decidesExpiry,

@@ -1,9 +1,12 @@
-import { adminLimits, type Sliced, type Visitor, type WatchSearch } from '@meerkat/admin';
 import type { Watch } from '@meerkat/api';
 import { parentOf } from '@meerkat/api/transfer';
 import { type ClientConnection, ConnectionPhase, type Replica } from '@meerkat/engine';
 import { formatLong, utf8, WatcherType } from '@meerkat/protocol';
-import type { AdminContext } from '../base/admin-context.ts';
+import type { AdminContext } from '../access/admin-context.ts';
+import { adminLimits } from '../base/limits.ts';
+import type { Sliced } from '../base/query-types.ts';
+import type { Visitor } from '../base/visitor.ts';
+import type { WatchSearch } from './queries.ts';
 import { findSession } from './session-facts.ts';
 
 /** Returns a page of the watches of this member's clients, on paths that the visitor can read. */

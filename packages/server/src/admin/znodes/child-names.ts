@@ -1,8 +1,12 @@
-import { ApiError, adminLimits, type ChildNames, type Sliced, type Visitor } from '@meerkat/admin';
 import type { Unread } from '@meerkat/api/transfer';
 import { JuteWriter } from '@meerkat/protocol';
-import type { AdminContext } from '../base/admin-context.ts';
+import type { AdminContext } from '../access/admin-context.ts';
+import { ApiError } from '../base/api-error.ts';
+import { adminLimits } from '../base/limits.ts';
+import type { Sliced } from '../base/query-types.ts';
+import type { Visitor } from '../base/visitor.ts';
 import { findReadable } from './find-readable.ts';
+import type { ChildNames } from './queries.ts';
 
 /** Collects the names of the children in steps. The result is the list at the last step. */
 export function* childNames(

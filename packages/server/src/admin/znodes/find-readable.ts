@@ -1,8 +1,8 @@
-import type { Visitor } from '@meerkat/admin';
 import { isWithin, type Unread } from '@meerkat/api/transfer';
 import { type NodeId, noNode } from '@meerkat/engine';
 import { Perms } from '@meerkat/protocol';
-import type { AdminContext } from '../base/admin-context.ts';
+import type { AdminContext } from '../access/admin-context.ts';
+import type { Visitor } from '../base/visitor.ts';
 
 /**
  * Returns a znode on which the visitor has one of `perms`. It is valid until the next `yield`.

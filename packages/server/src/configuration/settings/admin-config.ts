@@ -1,6 +1,25 @@
-import type { AdminOptions } from '@meerkat/admin';
 import type { TlsSettings } from '@meerkat/security/tls';
 import { defaultTlsSettings } from './tls-defaults.ts';
+
+/** The values of zoo.cfg that the admin thread uses as they are. */
+export interface AdminOptions {
+  /** The path of ZooKeeper's commands. `admin.commandURL`. */
+  readonly commandPath: string;
+  /** Time after which a connection without traffic is closed, ms. `admin.idleTimeout`. */
+  readonly idleTimeoutMs: number;
+  /** The addresses that may use the console and the API. `admin.openTo`. */
+  readonly openTo: 'loopback' | 'all';
+  /** Further accepted values of `Host`, in lower case. `admin.hosts`. */
+  readonly hosts: readonly string[];
+  /** The visitors that may write. `admin.writes`. */
+  readonly writes: 'proved' | 'open' | 'off';
+  /** `admin.clusterName`. */
+  readonly clusterName: string | null;
+  /** `admin.clusterColor`, as `#rrggbb`. */
+  readonly clusterColor: string | null;
+  /** `IPAuthenticationProvider.usexforwardedfor`. */
+  readonly usesForwardedFor: boolean;
+}
 
 /** The keys `admin.*` and `metricsProvider.*`. Null means that a key is not set. */
 export interface AdminConfig {

@@ -1,0 +1,131 @@
+import type { Change, ChangeDetail, ChangesPage, ChangesQuery, PastData } from '@meerkat/api';
+import { encodeData } from '@meerkat/api/transfer';
+import { formatZxid, OpCode } from '@meerkat/protocol';
+import { ApiError } from '../base/api-error.ts';
+import { adminLimits } from '../base/limits.ts';
+import type { Visitor } from '../base/visitor.ts';
+import type { MainThread } from '../channel/main-thread.ts';
+import type { Author, ChangeAuthors } from './change-authors.ts';
+import { type ChangeFilter, type Entry, entriesOf } from './change-filter.ts';
+import { ChangeSelection, cursorAt } from './change-selection.ts';
+import type { CommittedLog } from './committed-log.ts';
+import type { LogHead } from './queries.ts';
+
+/** Finds past changes for admitted visitors. A request reads at most `logSearchBytesMax`. */
+export class ChangeSearch {
+  readonly #main: MainThread;
+  readonly #log: CommittedLog;
+  readonly #filter: ChangeFilter;
+  readonly #authors: ChangeAuthors;
+
+  constructor(main: MainThread, log: CommittedLog, filter: ChangeFilter, authors: ChangeAuthors) {
+    this.#main = main;
+    this.#log = log;
+    this.#filter = filter;
+    this.#authors = authors;
+  }
+
+  /** Returns the newest matching changes. */
+  async page(visitor: Visitor, query: ChangesQuery): Promise<ChangesPage> {
+    const { limit = defaultLimit, address } = query;
+    const selection = new ChangeSelection(query);
+    const head = await this.#log.settledHead();
+    const page: ChangesPage = { changes: [], next: null, zxid: formatZxid(head.zxid) };
+    const clients = new Map<string, Author | undefined>();
+    let lengthLeft: number = adminLimits.listedPathBytesMax;
+    let bytesLeft: number = adminLimits.logSearchBytesMax;
+    for await (const { block } of this.#log.backwards(head, selection.afterZxid)) {
+      if (block === null || !selection.overlaps(block)) continue;
+      if (bytesLeft <= 0) return { ...page, next: cursorAt(block.lastZxid + 1, 0) };
+      bytesLeft -= block.end - block.start;
+      const transactions = await this.#log.read(block, selection.afterZxid, selection.path);
+      const entries = await this.#filter.visible(visitor, head, selection.select(transactions));
+      const listed = entries.map(({ transaction }) => transaction);
+      const authors = await this.#authors.find(listed, clients);
+      for (const entry of entries) {
+        const change = changeOf(entry, authors.get(entry.transaction));
+        if (address !== undefined && change.address !== address) continue;
+        if (page.changes.length === limit || lengthLeft <= 0) {
+          return { ...page, next: cursorAt(entry.transaction.zxid, entry.index + 1) };
+        }
+        page.changes.push(change);
+        lengthLeft -= change.path.length + change.users.join().length;
+      }
+    }
+    return page;
+  }
+
+  /**
+   * Returns a change with the data before and after it.
+   *
+   * @throws ApiError NOTFOUND if the log does not have it, or the visitor may not see it
+   */
+  async detail(visitor: Visitor, zxid: number, index: number): Promise<ChangeDetail> {
+    const head = await this.#log.settledHead();
+    const transaction = await this.#log.find(head, zxid);
+    const entry = transaction && entriesOf([transaction], () => true)[index];
+    const [visibility] = await this.#filter.visibilities(visitor, head, entry ? [entry] : []);
+    if (entry === undefined || visibility === 'nothing') {
+      throw new ApiError(
+        'NOTFOUND',
+        'The log of this member has no such change that you can read.',
+        'Take zxid and index from /api/v1/changes. Old logs are purged.',
+      );
+    }
+    const [author] = (await this.#authors.find([entry.transaction])).values();
+    const change = changeOf(entry, author);
+    if (visibility !== 'data') return { change, before: noData('hidden'), after: noData('hidden') };
+    const before = change.type === 'create' ? noData('absent') : await this.#before(head, entry);
+    return { change, before, after: change.type === 'setAcl' ? before : dataAfter(entry) };
+  }
+
+  /** The log has only new data, so the old data is that of the previous write, or of a snapshot. */
+  async #before(head: LogHead, { transaction, index, change }: Entry): Promise<PastData> {
+    const after = cursorAt(transaction.zxid, index);
+    const earlier = new ChangeSelection({ path: change.path, exact: 'true', after });
+    let bytesLeft: number = adminLimits.logSearchBytesMax;
+    for await (const { block } of this.#log.backwards(head, 0)) {
+      if (bytesLeft <= 0) break;
+      if (block === null || !earlier.overlaps(block)) continue;
+      bytesLeft -= block.end - block.start;
+      const entries = earlier.select(await this.#log.read(block, 0, change.path));
+      const write = entries.find((entry) => entry.change.type !== 'setAcl');
+      if (write !== undefined) return dataAfter(write);
+    }
+    const data = await this.#main.ask('pastData', change.path, transaction.zxid);
+    return data === undefined ? noData('unknown') : { state: 'known', ...encodeData(data) };
+  }
+}
+
+const defaultLimit = 100;
+
+function changeOf({ transaction, index, change }: Entry, author: Author | undefined): Change {
+  const { zxid, timeMs, session } = transaction;
+  const { type, path, version } = change;
+  return {
+    zxid: formatZxid(zxid),
+    index,
+    time: timeMs,
+    type,
+    path,
+    version,
+    size: 'data' in change ? (change.data?.length ?? 0) : null,
+    session,
+    address: author?.address ?? null,
+    users: author?.users ?? [],
+    cause: causes[transaction.type] ?? 'request',
+  };
+}
+
+const causes: Readonly<Record<number, Change['cause']>> = {
+  [OpCode.closeSession]: 'sessionEnd',
+  [OpCode.deleteContainer]: 'cleanup',
+};
+
+function dataAfter({ change }: Entry): PastData {
+  return 'data' in change ? { state: 'known', ...encodeData(change.data) } : noData('absent');
+}
+
+function noData(state: PastData['state']): PastData {
+  return { state, ...encodeData(null) };
+}

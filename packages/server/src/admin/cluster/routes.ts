@@ -1,0 +1,108 @@
+import { Cluster, ClusterQuery, ClusterSettings, isSet, MemberStorage } from '@meerkat/api';
+import { healthText, stopText } from '@meerkat/api/text';
+import { askMember } from '../../members/ask-member.ts';
+import { compareSettings } from '../../members/compare-settings.ts';
+import { memberPlaces } from '../../members/member-places.ts';
+import { SharedRuns } from '../base/shared-runs.ts';
+import type { Visitor } from '../base/visitor.ts';
+import type { Admin } from '../channel/admin.ts';
+import type { Api } from '../http/api.ts';
+import { machineFigures } from '../metrics/machine-figures.ts';
+import type { SampleFeed } from '../metrics/sample-feed.ts';
+import { clusterHealth } from './cluster-health.ts';
+import { clusterLimits } from './cluster-limits.ts';
+import { describeMembers } from './describe-members.ts';
+import { storageDirectory } from './member-storage.ts';
+import { adviceByState, stopAdvice } from './stop-advice.ts';
+import type { Survey } from './survey.ts';
+import { inTime, Surveyor } from './surveyor.ts';
+
+/** The routes that describe the ensemble. */
+export class ClusterRoutes {
+  readonly #admin: Admin;
+  readonly #feed: SampleFeed;
+  readonly #surveyor: Surveyor;
+  readonly #settings = new SharedRuns(() => this.#compareSettings());
+
+  constructor(admin: Admin, feed: SampleFeed) {
+    this.#admin = admin;
+    this.#feed = feed;
+    this.#surveyor = new Surveyor(admin, feed);
+  }
+
+  /** Adds `/health/safe-to-stop`. */
+  addProbe(root: Api): void {
+    root.get('/health/safe-to-stop', async (_request, reply) => {
+      const { facts } = this.#feed.latest();
+      const name =
+        memberPlaces(facts).find(({ id }) => id === facts.id)?.name ?? `server.${facts.id}`;
+      const stop =
+        adviceByState(this.#admin.health.state) ??
+        stopAdvice(await this.#surveyor.fresh(), facts.id);
+      void reply.code(stop.safe ? 200 : 409);
+      return { state: this.#admin.health.state, reason: stopText({ name, stop }, 'en').sentence };
+    });
+  }
+
+  /** Adds `/cluster` and the routes below it. */
+  addApi(api: Api): void {
+    const { dataDir, dataLogDir } = this.#admin.settings;
+    api.get('/cluster', { schema: schemas.cluster }, async ({ query, visitor }) => {
+      const [survey, parent] = await Promise.all([
+        isSet(query.fresh) ? this.#surveyor.fresh() : this.#surveyor.recent(),
+        this.#largestParent(visitor),
+      ]);
+      return this.#describe(survey, parent);
+    });
+    api.get('/cluster/settings', { schema: schemas.settings }, () => this.#settings.current());
+    api.get('/cluster/storage', { schema: schemas.storage }, () => ({
+      snapshots: storageDirectory(dataDir, 'snapshot'),
+      logs: storageDirectory(dataLogDir, 'log'),
+    }));
+  }
+
+  async #largestParent(visitor: Visitor): Promise<string | null> {
+    if (this.#feed.latest().numbers.meerkat_largest_child_list_bytes === undefined) return null;
+    return await inTime(this.#admin.main.ask('largestParent', visitor));
+  }
+
+  #describe(survey: Survey, largestParent: string | null): Cluster {
+    const { settings } = this.#admin;
+    const { facts } = survey;
+    const members = describeMembers(survey);
+    const ensemble = { members, health: clusterHealth(members, facts), nowMs: Date.now() };
+    const { headline, detail } = healthText(ensemble, 'en');
+    return {
+      ...ensemble,
+      name: settings.clusterName,
+      color: settings.clusterColor,
+      checkedMs: survey.timeMs,
+      selfId: String(facts.id),
+      leaderId: members.find(({ state }) => state === 'leader')?.id ?? null,
+      connectString: members.flatMap(({ address }) => address ?? []).join(','),
+      explanation: `${headline} ${detail}`,
+      limits: clusterLimits(this.#feed.latest().numbers, machineFigures(settings), largestParent),
+      events: [...facts.events],
+    };
+  }
+
+  async #compareSettings(): Promise<ClusterSettings> {
+    const { facts } = this.#feed.latest();
+    const members = memberPlaces(facts).map(async ({ id, name, client }) => {
+      if (id === facts.id) return { id, name, conf: await this.#admin.main.ask('ownSettings') };
+      const answer = client === null ? null : await askMember(client, 'conf');
+      return { id, name, conf: answer?.text ?? '' };
+    });
+    return compareSettings(await Promise.all(members));
+  }
+}
+
+const schemas = {
+  cluster: {
+    summary: 'The members and their health, and the limits and last events of this member',
+    querystring: ClusterQuery,
+    response: { 200: Cluster },
+  },
+  settings: { summary: 'The settings of all members', response: { 200: ClusterSettings } },
+  storage: { summary: 'The snapshots and logs of this member', response: { 200: MemberStorage } },
+};

@@ -1,0 +1,161 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { MemberState } from '@meerkat/api';
+import { healthText } from '@meerkat/api/text';
+import { memberPlaces } from '../../members/member-places.ts';
+import { bareReport } from '../../members/member-report.ts';
+import type { MemberFacts } from '../base/sample.ts';
+import { factsOf } from '../testing/member-facts.ts';
+import { clusterHealth } from './cluster-health.ts';
+import { describeMembers } from './describe-members.ts';
+import { confirmVoters } from './reliable-voters.ts';
+import { crossCheck, type Survey } from './survey.ts';
+import { withRates } from './with-rates.ts';
+
+type Said = MemberState | [MemberState, Record<string, number>];
+
+/** A survey of the members zk1, zk2 and so on. */
+function surveyOf(said: readonly Said[], changes: Partial<MemberFacts> = {}): Survey {
+  const servers = said.map((each, i) => `zk${i + 1}:1:2${each === 'observer' ? ':observer' : ''}`);
+  const facts = factsOf(servers, changes);
+  const members = memberPlaces(facts).map((place, index) => {
+    const each = said[index] ?? 'unknown';
+    const [state, figures] = typeof each === 'string' ? [each, {}] : each;
+    const zxid =
+      state === 'leader' || state === 'follower' ? (figures.zxid ?? 0x2_0000_0009) : null;
+    return { ...place, ...bareReport(state), zxid, figures: new Map(Object.entries(figures)) };
+  });
+  return crossCheck({ timeMs: 0, facts, members }, null);
+}
+
+/** A Meerkat leader with these measurements of its learners 2 and 3. */
+function measuring(figures: Record<string, number>): Said {
+  const all = Object.entries({ '2_stuck_ms': 0, '3_stuck_ms': 0, ...figures });
+  const named = all.map(([name, value]) => [`meerkat_member_${name}`, value] as const);
+  return ['leader', { meerkat_leader_epoch: 2, ...Object.fromEntries(named) }];
+}
+
+const stoppable = (survey: Survey) =>
+  describeMembers(survey).flatMap(({ id, stop }) => (stop.safe ? +id : []));
+const causes = (survey: Survey) => describeMembers(survey).map(({ slow }) => slow?.cause ?? null);
+const voters = (count: number) =>
+  Array.from({ length: count }, (_, i) => `server.${i + 1}=zk${i + 1}:1:2\n`).join('');
+
+/** Confirms a survey while the members give the reports of `later`. */
+function confirmed(survey: Survey, later: Survey): Promise<Survey> {
+  let attempts = 2;
+  return confirmVoters(survey, {
+    ask: async ({ id }) => later.members[id - 1] ?? bareReport('unknown'),
+    pause: async () => attempts-- > 0,
+  });
+}
+
+test('only voters that serve with a leader allow another one to stop', () => {
+  assert.deepEqual(stoppable(surveyOf(['leader', 'follower', 'follower'])), [1, 2, 3]);
+  for (const state of [
+    'looking',
+    'read-only',
+    'unreachable',
+    'unknown',
+    'recovering',
+    'observer',
+  ] as const) {
+    assert.deepEqual(stoppable(surveyOf(['leader', 'follower', state])), [3], state);
+  }
+  assert.deepEqual(stoppable(surveyOf(['unreachable', 'follower', 'follower'])), []);
+  assert.deepEqual(stoppable(surveyOf(['looking', 'looking', 'recovering', 'observer'])), [3, 4]);
+});
+
+test('the leader of an earlier epoch does not count', () => {
+  assert.deepEqual(
+    stoppable(surveyOf([['leader', { zxid: 0x1_0000_0020 }], 'leader', 'follower'])),
+    [1],
+  );
+});
+
+test('weights count, and so does a configuration that is only proposed', () => {
+  const said = ['leader', 'follower', 'follower'] as const;
+  const weighted = [`${voters(3)}group.1=1:2:3\nweight.2=5`];
+  assert.deepEqual(stoppable(surveyOf(said, { configurations: weighted })), [1, 3]);
+  assert.deepEqual(stoppable(surveyOf(said, { configurations: [voters(3), voters(2)] })), [3]);
+});
+
+test('without addresses, the leader knows its followers, but a follower has no evidence', () => {
+  assert.deepEqual(stoppable(surveyOf([measuring({}), 'unknown', 'unknown'])), [1, 2, 3]);
+  const [own, leader] = describeMembers(
+    surveyOf(['follower', 'unknown', 'follower'], { leaderId: 2 }),
+  );
+  assert.deepEqual(
+    [own?.stop.reason, leader?.state, leader?.stop.safe],
+    ['noEvidence', 'leader', false],
+  );
+});
+
+test('the follower of a Java leader counts when it has caught up', async () => {
+  const behind = surveyOf(['leader', 'follower', ['follower', { zxid: 0x2_0000_0005 }]]);
+  assert.equal(describeMembers(behind)[2]?.lagTransactions, 4);
+  assert.deepEqual(stoppable(crossCheck(behind, behind)), [3]);
+  assert.deepEqual(stoppable(await confirmed(behind, behind)), [3]);
+  assert.deepEqual(
+    stoppable(await confirmed(behind, surveyOf(['leader', 'follower', 'follower']))),
+    [1, 2, 3],
+  );
+});
+
+test('the answer to a ping from before the question confirms nothing', async () => {
+  const acks = { '1_acks': 0, '2_acks': 0, '3_acks': 0 };
+  const at = (pings: Record<string, number>) =>
+    surveyOf([measuring({ ...acks, ...pings }), 'follower', 'follower']);
+  const survey = at({ '2_pings': 7, '3_pings': 7, '3_pings_pending': 1 });
+  assert.deepEqual(stoppable(await confirmed(survey, at({ '2_pings': 8, '3_pings': 8 }))), [3]);
+  assert.deepEqual(
+    stoppable(await confirmed(survey, at({ '2_pings': 9, '3_pings': 9 }))),
+    [1, 2, 3],
+  );
+});
+
+test('small differences, and the distance of all followers, make no member slow', () => {
+  for (const [second, third] of [
+    [0.5, 4],
+    [30, 50],
+  ] as const) {
+    const leader = measuring({ '1_ack_ms': 0.4, '2_ack_ms': second, '3_ack_ms': third });
+    assert.deepEqual(causes(surveyOf([leader, 'follower', 'follower'])), [null, null, null]);
+  }
+});
+
+test('the disk of a leader can be slow, and the load of a Java follower is not guessed', () => {
+  const leader = measuring({ '1_ack_ms': 20, '2_ack_ms': 1, '3_ack_ms': 9, '3_ping_ms': 8 });
+  assert.deepEqual(causes(surveyOf([leader, 'follower', 'follower'])), [
+    'disk',
+    null,
+    'loadOrNetwork',
+  ]);
+});
+
+test('with a Java leader, the recent syncs of the members are compared', () => {
+  const at = (count: number, leaderMs: number, followerMs: number) =>
+    surveyOf([
+      ['leader', { cnt_fsynctime: count, sum_fsynctime: leaderMs }],
+      ['follower', { cnt_fsynctime: count, sum_fsynctime: followerMs }],
+    ]);
+  assert.deepEqual(causes(withRates({ ...at(110, 9010, 400), timeMs: 2000 }, at(100, 9000, 100))), [
+    null,
+    'disk',
+  ]);
+});
+
+test('the health is explained in English and in Chinese', () => {
+  const survey = surveyOf(['looking', 'unreachable', 'unreachable'], { leaderlessSinceMs: 0 });
+  const members = describeMembers(survey);
+  const cluster = { members, health: clusterHealth(members, survey.facts), nowMs: 12_000 };
+  assert.equal(cluster.health.level, 'critical');
+  assert.deepEqual(healthText(cluster, 'en'), {
+    headline: 'No leader for 12 s.',
+    detail: '1 of 3 voters answers, 2 are needed. Start zk2 or zk3.',
+  });
+  assert.equal(
+    healthText(cluster, 'zh').detail,
+    '3 个投票成员中有 1 个响应，需要 2 个。请启动 zk2 或 zk3。',
+  );
+});

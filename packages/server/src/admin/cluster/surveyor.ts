@@ -1,0 +1,100 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { isServing } from '@meerkat/api/text';
+import { type MemberPlace, memberPlaces } from '../../members/member-places.ts';
+import { MemberProbe } from '../../members/member-probe.ts';
+import { bareReport, type MemberReport, parseSrvr } from '../../members/member-report.ts';
+import { adminLimits } from '../base/limits.ts';
+import type { MemberFacts } from '../base/sample.ts';
+import { SharedRuns } from '../base/shared-runs.ts';
+import type { Admin } from '../channel/admin.ts';
+import type { SampleFeed } from '../metrics/sample-feed.ts';
+import { confirmVoters } from './reliable-voters.ts';
+import { crossCheck, type Survey } from './survey.ts';
+import { withRates } from './with-rates.ts';
+
+/** Surveys the members on demand. Their load does not depend on the number of visitors. */
+export class Surveyor {
+  readonly #admin: Admin;
+  readonly #feed: SampleFeed;
+  readonly #recentRuns = new SharedRuns(() => this.#survey(false));
+  readonly #freshRuns = new SharedRuns(async () => {
+    // The probe is open to all addresses. The pause bounds the rate at which members are asked.
+    await delay(adminLimits.surveyPauseMs);
+    return await this.#survey(true);
+  });
+  #last: { readonly survey: Survey; readonly startMs: number } | null = null;
+
+  constructor(admin: Admin, feed: SampleFeed) {
+    this.#admin = admin;
+    this.#feed = feed;
+  }
+
+  /** Returns a survey of the last two seconds, or a newer one while the ensemble changes. */
+  async recent(): Promise<Survey> {
+    const last = this.#lastWithin(adminLimits.surveyAgeMs);
+    if (last !== null && this.#isSettled(last)) return last;
+    return this.#lastWithin(adminLimits.unsettledSurveyAgeMs) ?? (await this.#recentRuns.current());
+  }
+
+  /** Returns a survey that begins after this call, with confirmed voters. */
+  fresh(): Promise<Survey> {
+    return this.#freshRuns.next();
+  }
+
+  #lastWithin(ageMs: number): Survey | null {
+    const last = this.#last;
+    return last !== null && performance.now() - last.startMs < ageMs ? last.survey : null;
+  }
+
+  #isSettled({ members, timeMs }: Survey): boolean {
+    const eventMs = this.#feed.latest().facts.events[0]?.timeMs ?? 0;
+    return eventMs < timeMs && members.every(({ state }) => isServing(state));
+  }
+
+  async #survey(confirms: boolean): Promise<Survey> {
+    const [startMs, timeMs] = [performance.now(), Date.now()];
+    const { facts, report: own } = await this.#askSelf();
+    const probe = new MemberProbe(facts, this.#admin.settings);
+    const members = await Promise.all(
+      memberPlaces(facts).map(async (place) => ({
+        ...place,
+        ...(place.id === facts.id ? own : await probe.ask(place)),
+      })),
+    );
+    const previous = this.#lastWithin(adminLimits.comparedSurveyAgeMs);
+    const survey = crossCheck(withRates({ timeMs, facts, members }, previous), previous);
+    this.#last = { survey, startMs };
+    return confirms ? await this.#confirm(survey, probe) : survey;
+  }
+
+  #confirm(survey: Survey, probe: MemberProbe): Promise<Survey> {
+    const { id, tickTimeMs } = survey.facts;
+    // A leader sends pings twice per tick.
+    const endMs = performance.now() + tickTimeMs / 2 + adminLimits.memberTimeoutMs;
+    return confirmVoters(survey, {
+      ask: async (place: MemberPlace) =>
+        place.id === id ? (await this.#askSelf()).report : await probe.ask(place),
+      pause: async () =>
+        performance.now() < endMs && (await delay(adminLimits.surveyPauseMs, true)),
+    });
+  }
+
+  /** Asks the main thread. It counts as stalled if it does not answer in time. */
+  async #askSelf(): Promise<{ facts: MemberFacts; report: MemberReport }> {
+    const { main, health } = this.#admin;
+    const answer = await inTime(main.ask('ownReport'));
+    const { state } = health;
+    const facts = answer?.facts ?? this.#feed.latest().facts;
+    if (state === 'recovering' || state === 'stopping') return { facts, report: bareReport(state) };
+    if (answer === null) return { facts, report: bareReport('stalled') };
+    const report = parseSrvr(answer.srvr);
+    const figures = new Map([...report.figures, ...answer.figures]);
+    return { facts, report: { ...report, version: this.#admin.settings.version, figures } };
+  }
+}
+
+/** Returns an answer of the main thread; null if it fails or is late. */
+export function inTime<Answer>(answer: Promise<Answer>): Promise<Answer | null> {
+  const late = delay(adminLimits.memberTimeoutMs, null, { ref: false });
+  return Promise.race([answer.catch(() => null), late]);
+}

@@ -1,0 +1,96 @@
+import type { SignInState } from '@meerkat/api';
+import { builtInSchemes, identify, userName } from '@meerkat/engine';
+import type { AdminContext } from '../access/admin-context.ts';
+import { isSuperuser } from '../access/visitor-access.ts';
+import { ApiError } from '../base/api-error.ts';
+import type { Answers, Sliced } from '../base/query-types.ts';
+import type { Visitor } from '../base/visitor.ts';
+import type { IdentityQueries } from './queries.ts';
+
+/** Signs visitors in by the rules of the client ports, and applies `admin.writes`. */
+export function identityAnswers(context: AdminContext): Answers<IdentityQueries> {
+  return {
+    identify(visitor, credential) {
+      const { address, port, secure, ids } = visitor;
+      // A visitor that cannot reach a client port must not get to try passwords.
+      if (context.access.connectionRefusalOf(visitor) !== null) return ids.slice(0, 1);
+      const client = { address, port, secure, authIds: ids.slice(0, 1) };
+      const result = identify(context.replica.state, client, ids.slice(1), credential);
+      if (!('reason' in result)) return result;
+      const hint = 'Check the scheme and the credentials.';
+      throw new ApiError('AUTHFAILED', `Cannot sign in: ${result.reason}.`, hint);
+    },
+    rights: (visitor) => rightsOf(context, visitor),
+    *admitWriter(visitor, action) {
+      const proved =
+        context.config.admin.options.writes === 'proved' && (yield* isProved(context, visitor));
+      const refusal = writeRefusal(context, visitor, proved);
+      const { address, port, secure, ids: authIds } = visitor;
+      context.log.audit?.record('admin', {
+        operation: 'httpWrite',
+        result: refusal === null ? 'invoked' : 'failure',
+        client: { address, port, secure, authIds, session: null },
+        isLimited: refusal !== null,
+        details: { action },
+      });
+      if (refusal !== null) throw refusal;
+    },
+  };
+}
+
+function* rightsOf(context: AdminContext, visitor: Visitor): Sliced<SignInState> {
+  const proved = yield* isProved(context, visitor);
+  const refusal = writeRefusal(context, visitor, proved);
+  return {
+    identity: identityOf(visitor),
+    address: visitor.address,
+    superuser: proved && isSuperuser(visitor),
+    proved,
+    writes: context.config.admin.options.writes,
+    mayRead: context.access.refusalOf(visitor) === null,
+    mayWrite: refusal === null,
+    schemes: [...context.replica.state.schemes.keys()].filter(
+      (scheme) => scheme === 'digest' || !builtInSchemes.includes(scheme),
+    ),
+    notice: refusal === null ? null : `${refusal.message} ${refusal.hint}`,
+  };
+}
+
+/** The scheme digest accepts every password. Only an ACL can tell that it was the right one. */
+function* isProved({ access, replica }: AdminContext, visitor: Visitor): Sliced<boolean> {
+  if (access.refusalOf(visitor) !== null) return false;
+  if (isSuperuser(visitor)) return true;
+  if (identityOf(visitor) === null) return false;
+  for (const acl of replica.state.tree.acls.all()) {
+    if (acl.some((entry) => entry.id.scheme !== 'ip' && access.names(entry, visitor))) return true;
+    yield;
+  }
+  return false;
+}
+
+function writeRefusal(context: AdminContext, visitor: Visitor, proved: boolean): ApiError | null {
+  const { writes } = context.config.admin.options;
+  const refusal = context.access.refusalOf(visitor);
+  if (refusal !== null || writes === 'open') return refusal;
+  if (writes === 'off') {
+    const hint = 'Use a ZooKeeper client, or change admin.writes.';
+    return new ApiError('FORBIDDEN', 'This server accepts no changes over HTTP.', hint);
+  }
+  if (proved) return null;
+  const identity = identityOf(visitor);
+  if (identity === null) {
+    return new ApiError(
+      'NOTSIGNEDIN',
+      'Changes need an identity that an ACL names, or a superuser.',
+      'Sign in, or send the header "Authorization: digest user:password".',
+    );
+  }
+  const hint = identity.scheme === 'digest' ? 'Check the password.' : 'Add it to an ACL.';
+  return new ApiError('NOAUTH', `No ACL names ${identity.user}.`, hint);
+}
+
+/** The newest identity: that of the credential, or else that of the certificate. */
+function identityOf({ ids }: Visitor): SignInState['identity'] {
+  const id = ids.findLast(({ scheme }) => scheme !== 'ip' && scheme !== 'super');
+  return id === undefined ? null : { scheme: id.scheme, user: userName(id) };
+}

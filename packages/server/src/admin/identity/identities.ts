@@ -1,0 +1,70 @@
+import type { FastifyRequest } from 'fastify';
+import { ApiError } from '../base/api-error.ts';
+import type { Visitor } from '../base/visitor.ts';
+import type { Admin } from '../channel/admin.ts';
+import { visitorOf } from '../listener/visitors.ts';
+import type { Credential } from './queries.ts';
+import { SignIns } from './sign-ins.ts';
+
+/** Finds the identities of a request: from its certificate, and its header or else its cookie. */
+export class Identities {
+  readonly signIns: SignIns = new SignIns(() => performance.now());
+  readonly #admin: Admin;
+
+  constructor(admin: Admin) {
+    this.#admin = admin;
+  }
+
+  /**
+   * Returns the visitor with all identities. An unknown or expired cookie adds none.
+   *
+   * @throws ApiError AUTHFAILED if the header or the certificate is refused
+   */
+  async identify(request: FastifyRequest): Promise<Visitor> {
+    const peer = visitorOf(request.raw);
+    const credential = headerCredential(request);
+    const signIn = credential === null ? this.signIns.find(tokenOf(request), peer) : undefined;
+    return signIn === undefined ? this.prove(request, credential) : { ...peer, ids: signIn.ids };
+  }
+
+  /** Like `identify`, with a credential in place of header and cookie. */
+  async prove(request: FastifyRequest, credential: Credential | null): Promise<Visitor> {
+    const peer = visitorOf(request.raw);
+    if (credential === null && peer.ids.length === 1) return peer;
+    return { ...peer, ids: await this.#admin.main.ask('identify', peer, credential) };
+  }
+
+  /** Returns the credential that a connection needs to get the identities of a request. */
+  credentialOf(request: FastifyRequest): Credential | null {
+    const signIn = this.signIns.find(tokenOf(request), visitorOf(request.raw));
+    return headerCredential(request) ?? signIn?.credential ?? null;
+  }
+}
+
+/** Returns the value of the sign-in cookie; '' if there is none. */
+export function tokenOf(request: FastifyRequest): string {
+  const prefix = `${cookieName(request)}=`;
+  const cookies = request.headers.cookie?.split(/;\s*/) ?? [];
+  return cookies.find((cookie) => cookie.startsWith(prefix))?.slice(prefix.length) ?? '';
+}
+
+/**
+ * Cookies ignore ports, and the members on one host, or tunnels to them, differ in nothing else.
+ */
+export function cookieName({ port, socket }: FastifyRequest): string {
+  return `meerkat-${port || socket.localPort}`;
+}
+
+/** Parses ZooKeeper's form of the header: a scheme, a space, and the credentials as they are. */
+function headerCredential({ headers: { authorization } }: FastifyRequest): Credential | null {
+  // Browsers send these two by themselves, for a proxy in front of the server.
+  if (authorization === undefined || /^(Basic|Negotiate) /.test(authorization)) return null;
+  const [, scheme, auth = ''] = /^([\w.-]+)(?: (.*))?$/s.exec(authorization) ?? [];
+  // Node decodes headers as Latin-1.
+  if (scheme !== undefined) return { scheme, auth: new Uint8Array(Buffer.from(auth, 'latin1')) };
+  throw new ApiError(
+    'AUTHFAILED',
+    'The header Authorization does not begin with a scheme.',
+    'Send "Authorization: digest user:password".',
+  );
+}

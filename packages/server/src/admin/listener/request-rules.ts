@@ -1,0 +1,124 @@
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
+import { isIPv4 } from 'node:net';
+import { hostname } from 'node:os';
+import type { AdminOptions } from '../../configuration/settings/admin-config.ts';
+import type { HttpPort } from '../base/admin-settings.ts';
+import { ApiError } from '../base/api-error.ts';
+
+/**
+ * Decides whether a request reaches the routes. Only exact spellings of paths are exempt from a
+ * rule, so every path that the router would decode first is subject to all rules.
+ */
+export class RequestRules {
+  readonly #kind: HttpPort['kind'];
+  readonly #options: RuleOptions;
+  #hosts: ReadonlySet<string> = new Set();
+
+  constructor(kind: HttpPort['kind'], options: RuleOptions) {
+    this.#kind = kind;
+    this.#options = options;
+    this.setMemberHosts([]);
+  }
+
+  /** Sets the names of the members, which are accepted in `Host`. */
+  setMemberHosts(hosts: readonly string[]): void {
+    this.#hosts = new Set([hostname(), ...this.#options.hosts, ...hosts].map(canonical));
+  }
+
+  /**
+   * Returns the reason to refuse a request, or null.
+   *
+   * @param addresses that of the connection, and the forwarded one
+   */
+  check(request: RequestHead, addresses: readonly string[]): ApiError | null {
+    const { method, url = '', headers } = request;
+    const [path = ''] = url.split('?', 1);
+    const isRead = method === 'GET' || method === 'HEAD';
+    if (isRead && path === '/metrics') return null;
+    if (this.#kind === 'metrics') return onlyMetrics();
+    if (isRead && /^\/health\/[a-z-]+$/.test(path)) return null;
+    if (!this.#isKnownHost(headers.host ?? '')) return unknownHost(headers.host ?? '');
+    if (!isRead && isFromOtherOrigin(headers)) return otherOrigin();
+    const { commandPath, openTo } = this.#options;
+    if (path.startsWith(commandPath) && /^(\/\w*)?$/.test(path.slice(commandPath.length))) {
+      return null;
+    }
+    if (openTo === 'loopback' && !addresses.every(isLoopback)) return onlyLoopback();
+    // Pages can send a POST with the content type of a form, or with none, to every origin.
+    const [type = ''] = (headers['content-type'] ?? '').toLowerCase().split(';', 1);
+    return method === 'POST' && !bodyTypes.includes(type.trim()) ? badContentType() : null;
+  }
+
+  /** With a name whose DNS an attacker controls, the attacker's page would be of this origin. */
+  #isKnownHost(header: string): boolean {
+    const name = canonical(header.replace(/:\d*$/, ''));
+    if (isIPv4(name) || /^\[[\da-f:.]+\]$/.test(name) || !name.includes('.')) return true;
+    return /\.(local|localhost|internal|svc)$/.test(name) || this.#hosts.has(name);
+  }
+}
+
+/** The settings of the rules. */
+export type RuleOptions = Pick<AdminOptions, 'commandPath' | 'openTo' | 'hosts'>;
+
+/** A request without its body. */
+export type RequestHead = Pick<IncomingMessage, 'method' | 'url' | 'headers'>;
+
+/** The content types of bodies that routes receive as bytes. */
+export const binaryTypes: readonly string[] = ['application/octet-stream', 'application/x-ndjson'];
+
+const bodyTypes = ['application/json', ...binaryTypes];
+
+/** The error for a body that has none of the accepted types. */
+export function badContentType(types: readonly string[] = bodyTypes): ApiError {
+  return new ApiError(
+    'BADCONTENTTYPE',
+    'The content type of the request is missing or not supported.',
+    `Set the header Content-Type to one of ${types.join(', ')}.`,
+  );
+}
+
+/** Browsers send `Sec-Fetch-Site` only over HTTPS and to loopback addresses. */
+function isFromOtherOrigin({ origin, host, 'sec-fetch-site': site }: IncomingHttpHeaders): boolean {
+  if (site !== undefined) return site !== 'same-origin';
+  return origin !== undefined && origin !== `http://${host}` && origin !== `https://${host}`;
+}
+
+function canonical(host: string): string {
+  return host.toLowerCase().replace(/\.$/, '');
+}
+
+function isLoopback(address: string): boolean {
+  return address.startsWith('127.') || address === '::1';
+}
+
+function onlyMetrics(): ApiError {
+  return new ApiError(
+    'NOTFOUND',
+    'This port serves only GET /metrics.',
+    'Send other requests to admin.serverPort.',
+  );
+}
+
+function unknownHost(host: string): ApiError {
+  return new ApiError(
+    'UNKNOWNHOST',
+    `The host ${host} is not a known name of this server.`,
+    'Use the IP address, or add the name to admin.hosts in zoo.cfg.',
+  );
+}
+
+function otherOrigin(): ApiError {
+  return new ApiError(
+    'FORBIDDEN',
+    'Pages of other origins cannot send changes to this server.',
+    'Use the console of this server. A proxy has to pass on the header Host unchanged.',
+  );
+}
+
+function onlyLoopback(): ApiError {
+  return new ApiError(
+    'FORBIDDEN',
+    'The console and the API answer only requests from the machine of the server.',
+    'Use a tunnel (ssh -L, kubectl port-forward), or set admin.openTo=all in zoo.cfg.',
+  );
+}

@@ -1,0 +1,119 @@
+import type { FormerChildrenPage, FormerZnode, PastZnodeQuery } from '@meerkat/api';
+import { isSet } from '@meerkat/api';
+import { encodeData, joinPaths } from '@meerkat/api/transfer';
+import { maskedEntry } from '@meerkat/engine';
+import { formatPerms, formatZxid } from '@meerkat/protocol';
+import { adminLimits } from '../base/limits.ts';
+import { Sequence } from '../base/sequence.ts';
+import type { Visitor } from '../base/visitor.ts';
+import type { ChangeFilter } from '../changes/change-filter.ts';
+import type { MainThread } from '../channel/main-thread.ts';
+import { pageOf } from '../znodes/children-page.ts';
+import { found, unreadable } from '../znodes/znode-errors.ts';
+import { type CommittedPoint, unverifiedField } from './committed-point.ts';
+import type { PastLevel } from './queries.ts';
+
+/** Reads znodes as they were. An admitted visitor needs the same rights as for their changes. */
+export class PastTree {
+  readonly #main: MainThread;
+  readonly #filter: ChangeFilter;
+  /** The last used one comes last. */
+  readonly #kept = new Map<string, { level: PastLevel | null; bytes: number }>();
+  /** One at a time, so that simultaneous requests for a znode read the files once. */
+  readonly #loads = new Sequence();
+  #keptBytes = 0;
+
+  constructor(main: MainThread, filter: ChangeFilter) {
+    this.#main = main;
+    this.#filter = filter;
+  }
+
+  /** @throws ApiError NONODE or NOAUTH */
+  async znode(visitor: Visitor, path: string, point: CommittedPoint): Promise<FormerZnode> {
+    const level = await this.#readable(visitor, path, point);
+    const { data, kind, acl } = level.znode;
+    return {
+      path,
+      ...encodeData(data),
+      stat: statOf(level),
+      kind,
+      acl: acl
+        .map(maskedEntry)
+        .map(({ id, perms }) => ({ ...id, permissions: formatPerms(perms) })),
+      zxid: formatZxid(point.zxid),
+      ...unverifiedField(point, level),
+    };
+  }
+
+  /** @throws ApiError NONODE or NOAUTH */
+  async children(
+    visitor: Visitor,
+    path: string,
+    point: CommittedPoint,
+    query: PastZnodeQuery,
+  ): Promise<FormerChildrenPage> {
+    const { head, zxid } = point;
+    const level = await this.#readable(visitor, path, point);
+    const names = level.names.split('/').slice(0, -1);
+    const zxids = { pzxid: formatZxid(level.znode.pzxid), zxid: formatZxid(zxid) };
+    const page = { ...pageOf(path, names, query), ...zxids, ...unverifiedField(point, level) };
+    if (!isSet(query.stat)) return page;
+    const first = names.indexOf(page.children[0] ?? '');
+    const znodes = page.children.map((name) => [joinPaths(path, `/${name}`), zxid] as const);
+    const stats = (await this.#filter.ofZnodes(visitor, head, znodes)).map((visibility, at) => {
+      const isEphemeral = level.ephemerals[first + at] === 1;
+      const hasHadChildren = level.parents[first + at] === 1;
+      return visibility === 'data' ? { isEphemeral, hasHadChildren } : null;
+    });
+    return { ...page, stats };
+  }
+
+  async #readable(visitor: Visitor, path: string, point: CommittedPoint): Promise<PastLevel> {
+    const [visibility] = await this.#filter.ofZnodes(visitor, point.head, [[path, point.zxid]]);
+    if (visibility === 'nothing') throw unreadable(path);
+    const level = found(path, (await this.#loads.run(() => this.#load(path, point))) ?? 'missing');
+    if (visibility !== 'data') throw unreadable(path);
+    return level;
+  }
+
+  async #load(path: string, { head, zxid }: CommittedPoint): Promise<PastLevel | null> {
+    const key = `${head.generation} ${zxid} ${path}`;
+    const kept = this.#kept.get(key);
+    const level = kept ? kept.level : await this.#main.ask('pastLevel', path, zxid);
+    const bytes = key.length + estimatedBytes(level);
+    if (!this.#kept.delete(key)) this.#keptBytes += bytes;
+    for (const [oldKey, old] of this.#kept) {
+      if (this.#keptBytes <= adminLimits.keptLevelsBytesMax) break;
+      this.#kept.delete(oldKey);
+      this.#keptBytes -= old.bytes;
+    }
+    this.#kept.set(key, { level, bytes });
+    return level;
+  }
+}
+
+function statOf({ znode, parents: { length: numChildren } }: PastLevel): FormerZnode['stat'] {
+  const { ctime, mtime, version, aversion } = znode;
+  return {
+    czxid: formatZxid(znode.czxid),
+    mzxid: formatZxid(znode.mzxid),
+    pzxid: formatZxid(znode.pzxid),
+    ctime,
+    mtime,
+    version,
+    cversion: (2 * znode.createCounter - numChildren) | 0,
+    aversion,
+    ephemeralOwner: znode.owner,
+    dataLength: znode.data?.length ?? 0,
+    numChildren,
+  };
+}
+
+function estimatedBytes(level: PastLevel | null): number {
+  if (level === null) return objectBytes;
+  const { names, znode } = level;
+  const aclBytes = znode.acl.reduce((sum, { id }) => sum + objectBytes + id.id.length, 0);
+  return objectBytes + 2 * names.length + (znode.data?.length ?? 0) + aclBytes;
+}
+
+const objectBytes = 512;

@@ -1,0 +1,58 @@
+import { CommittedLog } from './changes/committed-log.ts';
+import { changeRoutes } from './changes/routes.ts';
+import { ClusterRoutes } from './cluster/routes.ts';
+import { commandRoutes } from './commands/routes.ts';
+import { wordRoutes } from './commands/word-routes.ts';
+import type { Api } from './http/api.ts';
+import { consoleRoutes } from './http/console-routes.ts';
+import { createApp } from './http/create-app.ts';
+import { endWithVisitor } from './http/end-with-visitor.ts';
+import { openApiRoute } from './http/open-api.ts';
+import { Identities } from './identity/identities.ts';
+import { signInRoutes } from './identity/routes.ts';
+import { lockRoutes } from './locks/routes.ts';
+import { historyRoute, metricsRoute } from './metrics/routes.ts';
+import { pastRoutes } from './past/routes.ts';
+import type { Services } from './services.ts';
+import { OpenSessions } from './sessions/open-sessions.ts';
+import { sessionRoutes } from './sessions/routes.ts';
+import { SessionLists } from './sessions/session-lists.ts';
+import { writeRoutes } from './writes/routes.ts';
+import { readRoutes } from './znodes/routes.ts';
+import { TreeReader } from './znodes/tree-reader.ts';
+
+/** Creates the application with all routes. */
+export async function createRoutes(services: Services): Promise<Api> {
+  const { admin } = services;
+  const identities = new Identities(admin);
+  const tree = new TreeReader(admin.main);
+  const log = new CommittedLog(admin.settings, () => admin.main.ask('logHead'));
+  const open = new OpenSessions(
+    admin.main,
+    services.sessions,
+    () => services.samples.latest().facts,
+  );
+  const root = createApp(admin.log);
+  consoleRoutes(root);
+  const cluster = new ClusterRoutes(admin, services.samples);
+  cluster.addProbe(root);
+  metricsRoute(root, admin, services.samples);
+  const addApi = async (api: Api): Promise<void> => {
+    endWithVisitor(api);
+    openApiRoute(api, admin.settings.version);
+    cluster.addApi(api);
+    historyRoute(api, services.samples);
+    signInRoutes(api, admin, identities);
+    wordRoutes(api, admin);
+    readRoutes(api, admin, tree);
+    writeRoutes(api, admin, identities, tree);
+    changeRoutes(api, admin, log, services.sessions);
+    pastRoutes(api, admin, log);
+    sessionRoutes(api, admin, new SessionLists(admin.main, open, services.sessions));
+    lockRoutes(api, admin.main, open, log);
+  };
+  await root.register(addApi, { prefix: '/api/v1' });
+  await root.register(async (scope: Api) => commandRoutes(scope, admin, identities));
+  await root.ready();
+  return root;
+}

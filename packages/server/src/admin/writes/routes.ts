@@ -1,0 +1,205 @@
+import {
+  apiLimits,
+  Conditions,
+  Deleted,
+  DeletePreview,
+  DeleteQuery,
+  ImportQuery,
+  ImportReport,
+  isSet,
+  MultiBody,
+  MultiResults,
+  noOtherFields,
+  Written,
+  ZnodeBody,
+  ZnodeParams,
+} from '@meerkat/api';
+import { importTree, type TreeTarget } from '@meerkat/api/transfer';
+import type { FastifyRequest } from 'fastify';
+import { Type } from 'typebox';
+import { ApiError } from '../base/api-error.ts';
+import { adminLimits } from '../base/limits.ts';
+import type { Admin } from '../channel/admin.ts';
+import type { Api } from '../http/api.ts';
+import type { Identities } from '../identity/identities.ts';
+import { requireWriter } from '../identity/require-writer.ts';
+import { badContentType } from '../listener/request-rules.ts';
+import { firstNames } from '../znodes/first-names.ts';
+import { bytesType, linesType } from '../znodes/routes.ts';
+import { statOf } from '../znodes/stats.ts';
+import type { TreeReader } from '../znodes/tree-reader.ts';
+import { validPath } from '../znodes/znode-errors.ts';
+import { deleteSubtree, listSubtree } from './delete-subtree.ts';
+import { importedZnodes, writeImported } from './import-subtree.ts';
+import {
+  createOptionsOf,
+  dataOf,
+  expectedVersion,
+  operationOf,
+  refuseCreateOptions,
+} from './write-arguments.ts';
+import { WriteSessions } from './write-sessions.ts';
+
+/** Adds `PUT` and `DELETE /znodes/{path}`, `/multi` and `/import`. */
+export function writeRoutes(
+  api: Api,
+  admin: Admin,
+  identities: Identities,
+  reader: TreeReader,
+): void {
+  const requestBytesMax = admin.settings.frameBytesMax;
+  const parts: WriteParts = {
+    reader,
+    sessions: new WriteSessions(admin, identities),
+    onRequest: (request) => requireWriter(admin, request),
+    requestBytesMax,
+    jsonBytesMax: 2 * requestBytesMax + adminLimits.bodyBytesMax,
+  };
+  putRoute(api, parts);
+  deleteRoute(api, parts);
+  multiRoute(api, parts);
+  void api.register(async (scope: Api) => importRoute(scope, parts));
+}
+
+interface WriteParts {
+  readonly reader: TreeReader;
+  readonly sessions: WriteSessions;
+  /** Refuses a visitor before its body is read. */
+  readonly onRequest: (request: FastifyRequest) => Promise<void>;
+  readonly requestBytesMax: number;
+  /** Room for the largest request in JSON, where escapes can double the data. */
+  readonly jsonBytesMax: number;
+}
+
+/** A request with `?dryRun` must not write, also if its route has no such option. */
+const noQuery = Type.Object({}, noOtherFields);
+
+function putRoute(
+  api: Api,
+  { sessions, onRequest, requestBytesMax, jsonBytesMax }: WriteParts,
+): void {
+  const schema = {
+    summary: 'Creates a znode, or sets its data',
+    params: ZnodeParams,
+    querystring: noQuery,
+    headers: Conditions,
+    body: { content: { 'application/json': { schema: ZnodeBody } } },
+    consumes: [bytesType],
+    response: { 200: Written, 201: Written },
+  };
+  api.put('/znodes/*', { schema, onRequest, bodyLimit: jsonBytesMax }, async (request, reply) => {
+    const path = validPath(`/${request.params['*']}`);
+    const { data, fields } = contentOf(request.body);
+    if ((data?.length ?? 0) + Buffer.byteLength(path) + requestFieldsBytes > requestBytesMax) {
+      const message = `The data and the path do not fit into a request of ${requestBytesMax} bytes.`;
+      throw new ApiError('TOOLARGE', message, 'Store less, or raise jute.maxbuffer.');
+    }
+    const { 'if-match': ifMatch, 'if-none-match': ifNoneMatch } = request.headers;
+    if (ifNoneMatch === '*') {
+      if (ifMatch !== undefined) {
+        const message = 'If-Match and If-None-Match contradict each other.';
+        throw new ApiError('BADARGUMENTS', message, 'Send only one of them.');
+      }
+      const options = createOptionsOf(fields);
+      const created = await sessions.run(request, (zk) => zk.createWithStat(path, data, options));
+      reply.code(201).header('ETag', '"0"');
+      return { path: created.path, stat: statOf(created.stat) };
+    }
+    const version = expectedVersion(ifMatch);
+    refuseCreateOptions(fields);
+    const stat = await sessions.run(request, (zk) => zk.setData(path, data, { version }));
+    reply.header('ETag', `"${stat.version}"`);
+    return { path, stat: statOf(stat) };
+  });
+}
+
+/** The size of a setData without its path and data. */
+const requestFieldsBytes = 20;
+
+/** A body is bytes, validated JSON, or missing. */
+function contentOf(body: unknown): { data: Uint8Array | null; fields: Partial<ZnodeBody> } {
+  if (Buffer.isBuffer(body)) return { data: body, fields: {} };
+  if (body === undefined) throw badContentType();
+  const fields = body as Partial<ZnodeBody>;
+  return { data: dataOf(fields), fields };
+}
+
+function deleteRoute(api: Api, { reader, sessions, onRequest, requestBytesMax }: WriteParts): void {
+  const schema = {
+    summary: 'Deletes a znode or a subtree',
+    params: ZnodeParams,
+    querystring: DeleteQuery,
+    headers: Type.Pick(Conditions, ['if-match']),
+    response: { 200: Type.Union([Deleted, DeletePreview]) },
+  };
+  api.delete('/znodes/*', { schema }, async (request, reply) => {
+    const { visitor, query } = request;
+    const path = validPath(`/${request.params['*']}`);
+    const isRecursive = isSet(query.recursive);
+    if (isSet(query.dryRun)) {
+      const all = await reader.walk(visitor, reply.raw, (tree) =>
+        listSubtree(tree, path, isRecursive),
+      );
+      return { ...all, paths: firstNames(all.paths.slice(0, apiLimits.listedPathsMax)) };
+    }
+    await onRequest(request);
+    const version = expectedVersion(request.headers['if-match']);
+    if (!isRecursive) {
+      await sessions.run(request, (zk) => zk.delete(path, { version }));
+      return { deleted: 1 };
+    }
+    return reader.walk(visitor, reply.raw, async (tree) => {
+      const { paths } = await listSubtree(tree, path, true);
+      await sessions.run(request, (zk) => deleteSubtree(zk, paths, version, requestBytesMax));
+      return { deleted: paths.length };
+    });
+  });
+}
+
+function multiRoute(api: Api, { sessions, onRequest, jsonBytesMax }: WriteParts): void {
+  const schema = {
+    summary: 'Applies all operations or none',
+    querystring: noQuery,
+    body: MultiBody,
+    response: { 200: MultiResults },
+  };
+  api.post('/multi', { schema, onRequest, bodyLimit: jsonBytesMax }, async (request) => {
+    const operations = request.body.map(operationOf);
+    const outcomes = await sessions.run(request, (zk) => zk.multi(operations));
+    const results = request.body.map(({ op, path }, index) => {
+      const outcome = outcomes[index];
+      if (outcome?.op === 'setData') return { op, path, stat: statOf(outcome.stat) };
+      return { op, path: outcome?.op === 'create' ? outcome.path : path };
+    });
+    return { results };
+  });
+}
+
+/** @param api a scope of its own, because JSON of this length could fill the heap in one step */
+function importRoute(api: Api, parts: WriteParts): void {
+  api.removeContentTypeParser('application/json');
+  const { reader, sessions, onRequest, requestBytesMax, jsonBytesMax } = parts;
+  const schema = {
+    summary: 'Writes an export below a path, unless a znode is in conflict',
+    querystring: ImportQuery,
+    consumes: [linesType],
+    response: { 200: ImportReport },
+  };
+  const bodyLimit = adminLimits.importBytesMax;
+  api.post('/import', { schema, onRequest, bodyLimit }, (request, reply) => {
+    const { visitor, query } = request;
+    const path = validPath(query.path);
+    const options = {
+      dryRun: isSet(query.dryRun),
+      overwrite: isSet(query.overwrite),
+      ignoreAcls: isSet(query.ignoreAcls),
+    };
+    return reader.walk(visitor, reply.raw, (tree) => {
+      const znodes = importedZnodes(request.body, jsonBytesMax);
+      return sessions.run(request, (zk) => {
+        const write: TreeTarget['write'] = (writes) => writeImported(zk, writes);
+        return importTree({ ...tree, requestBytesMax, write }, path, znodes, options);
+      });
+    });
+  });
+}
