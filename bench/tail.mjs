@@ -40,7 +40,7 @@ export async function tail(settings) {
 }
 
 /** @param {TailRow[]} measured */
-export function tailTable(measured) {
+function tailTable(measured) {
   return {
     head: [
       'reads during',

@@ -59,7 +59,7 @@ export function measureThroughput(settings) {
 }
 
 /** @param {SpeedRow[]} measured */
-export function throughputTable(measured) {
+function throughputTable(measured) {
   const rows = measured.map(({ name, target, java, meerkat }) => {
     const factor = meerkat.perSecond / java.perSecond;
     const hasResult = target !== undefined && Number.isFinite(factor);

@@ -14,6 +14,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { repositoryRoot } from './harness/paths.ts';
+import { renderCommandsPage } from './process/promises/surface/commands-page.ts';
 
 interface StyleCheck {
   findDocumentErrors: (text: string) => { line: number }[];
@@ -26,7 +27,7 @@ interface TitleCheck {
 
 interface MessageFinder {
   findMessages: (source: string) => string[];
-  renderMessages: () => string;
+  renderMessages: (parts: string[]) => string;
 }
 
 interface WatCompiler {
@@ -151,9 +152,16 @@ test('messages are found whole, with names for their values', () => {
   assert.deepEqual(findMessages(source), ['Cannot open <path>: <error>, <count> tries']);
 });
 
-test('docs/messages.md is up to date with the sources', () => {
-  const page = readFileSync(join(repositoryRoot, 'docs/messages.md'), 'utf8');
-  assert.ok(page === renderMessages(), 'docs/messages.md is out of date: run `npm run generate`');
+test('the list of messages has those of the chosen files, by package', () => {
+  const list = renderMessages(['packages/cli/src/program.ts']);
+  assert.deepEqual(list.match(/^##+ .*/gm), ['## cli', '### `cli/program.ts`']);
+  assert.match(list, /^print the version$/m);
+});
+
+test('docs/commands.md is up to date with the help texts', async () => {
+  const page = readFileSync(join(repositoryRoot, 'docs/commands.md'), 'utf8');
+  const expected = await renderCommandsPage();
+  assert.ok(page === expected, 'docs/commands.md is out of date: run `npm run generate`');
 });
 
 test('the compiled WebAssembly module is up to date with its text', async () => {

@@ -15,9 +15,10 @@ test('the StatefulSet has the configuration of three members', () => {
   assert.equal(replicas, '3');
 });
 
-test('docs/running-an-ensemble.md has the configuration of three members', () => {
-  const guide = readFileSync(join(repositoryRoot, 'docs/running-an-ensemble.md'), 'utf8');
-  requireMembers(/```properties\n([\s\S]*?)```/.exec(guide)?.[1] ?? '', 3);
+test('the settings in docs/production.md are together the configuration of three members', () => {
+  const page = readFileSync(join(repositoryRoot, 'docs/production.md'), 'utf8');
+  const blocks = [...page.matchAll(/```properties\n(.*?)```/gs)].map(([, block]) => block);
+  requireMembers(blocks.join(''), 3);
 });
 
 function requireMembers(text: string, count: number): void {

@@ -1,22 +1,25 @@
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import { test } from 'node:test';
 import { repositoryRoot } from './harness/paths.ts';
 
-/* Checks links, file names and the completeness of lists in the documents. */
+/* Checks links, file names, lengths and the completeness of lists in the documents. */
 
 const packages = readdirSync(join(repositoryRoot, 'packages'));
+
+/** The references in `docs/` that `npm run generate` writes. */
+const generatedPages = ['commands.md', 'configuration.md', 'errors.md'];
+
+/** The folders whose messages and comments name pages. */
+const linkingFolders = ['packages', 'tools', 'deploy', 'conf', 'bench', 'examples', '.github'];
 
 test('relative links in documents point to existing files and headings', () => {
   const broken: string[] = [];
   for (const file of documents()) {
     for (const target of linksIn(file)) {
-      const [path = '', heading] = target.split('#');
-      const linked = path === '' ? file : join(dirname(file), decodeURIComponent(path));
-      const isThere = existsSync(linked);
-      const hasHeading = heading === undefined || (isThere && headingsOf(linked).has(heading));
-      if (!isThere || !hasHeading) broken.push(`${nameOf(file)}: ${target}`);
+      const link = target.startsWith('#') ? basename(file) + target : target;
+      if (!leadsSomewhere(dirname(file), link)) broken.push(`${nameOf(file)}: ${target}`);
     }
   }
   assert.deepEqual(broken, []);
@@ -58,16 +61,40 @@ test('documents that use await using say which target it needs', () => {
   assert.deepEqual(silent.map(nameOf), []);
 });
 
-test('decision records have a unique number and are listed in docs/README.md', () => {
-  const folder = join(repositoryRoot, 'docs/decisions');
-  const index = readFileSync(join(repositoryRoot, 'docs/README.md'), 'utf8');
-  const names = readdirSync(folder);
-  assert.equal(new Set(names.map((name) => name.slice(0, 4))).size, names.length);
-  for (const name of names) {
-    const heading = `# ${name.slice(0, 4)}: `;
-    assert.ok(readFileSync(join(folder, name), 'utf8').startsWith(heading), name);
-    assert.ok(index.includes(`decisions/${name}`), `docs/README.md does not list ${name}`);
+test('links from sources, tools and deploy files lead to existing pages and headings', () => {
+  const links = filesBelow(...linkingFolders)
+    .filter((file) => !file.endsWith('.md'))
+    .flatMap((file) => pageLinksIn(file).map((target) => ({ file, target })));
+  assert.ok(links.length > 20);
+  const broken = links.filter(({ target }) => !leadsSomewhere(repositoryRoot, target));
+  assert.deepEqual(
+    broken.map(({ file, target }) => `${nameOf(file)}: ${target}`),
+    [],
+  );
+});
+
+test('docs/README.md lists every page', () => {
+  const index = join(repositoryRoot, 'docs/README.md');
+  const listed = linksIn(index).map((target) => join(dirname(index), target.replace(/#.*/, '')));
+  const missing = pages().filter((page) => page !== index && !listed.includes(page));
+  assert.deepEqual(missing.map(nameOf), []);
+});
+
+test('the README and ARCHITECTURE.md keep their word limits', () => {
+  for (const [name, wordsMax] of Object.entries({ 'README.md': 700, 'ARCHITECTURE.md': 2000 })) {
+    const words = wordCountOf(join(repositoryRoot, name));
+    assert.ok(words <= wordsMax, `${name} has ${words} words, expected at most ${wordsMax}`);
   }
+});
+
+test('the manual has at most 30,000 words without the generated references', () => {
+  const manual = pages().filter((page) => {
+    const name = relative(join(repositoryRoot, 'docs'), page);
+    return dirname(name) !== 'contributing' && !generatedPages.includes(name);
+  });
+  assert.ok(manual.length > 10);
+  const words = manual.reduce((sum, page) => sum + wordCountOf(page), 0);
+  assert.ok(words <= 30_000, `the manual has ${words} words`);
 });
 
 test('docs/troubleshooting.md describes all storage errors and exit codes', () => {
@@ -103,16 +130,23 @@ function sourcesIn(folder: string): string[] {
 
 /** All Markdown files of this repository. */
 function documents(): string[] {
-  const files: string[] = [];
-  const visit = (folder: string): void => {
-    for (const entry of readdirSync(folder, { withFileTypes: true })) {
-      const path = join(folder, entry.name);
-      if (entry.isDirectory() && !isForeign(entry.name)) visit(path);
-      else if (entry.isFile() && entry.name.endsWith('.md')) files.push(path);
-    }
-  };
-  visit(repositoryRoot);
-  return files;
+  return filesBelow('.').filter((file) => file.endsWith('.md'));
+}
+
+/** The Markdown files in `docs/`. */
+function pages(): string[] {
+  return filesBelow('docs').filter((file) => file.endsWith('.md'));
+}
+
+/** The files in folders of this repository, without installed, built and recorded ones. */
+function filesBelow(...folders: string[]): string[] {
+  return folders.flatMap((folder) =>
+    readdirSync(join(repositoryRoot, folder), { withFileTypes: true }).flatMap((entry) => {
+      if (entry.isFile()) return [join(repositoryRoot, folder, entry.name)];
+      const isOwn = entry.isDirectory() && !isForeign(entry.name);
+      return isOwn ? filesBelow(join(folder, entry.name)) : [];
+    }),
+  );
 }
 
 function isForeign(folder: string): boolean {
@@ -125,6 +159,23 @@ function linksIn(file: string): string[] {
   return links.filter((target) => !/^[a-z]+:/.test(target));
 }
 
+/** The pages that a file names by their path from the root, with their anchors. */
+function pageLinksIn(file: string): string[] {
+  return readFileSync(file, 'utf8').match(/\bdocs\/[\w/.-]+\.md(#[\w-]+)?/g) ?? [];
+}
+
+/** Whether the file of a link exists, and has the heading if the link names one. */
+function leadsSomewhere(folder: string, link: string): boolean {
+  const [path = '', heading] = link.split('#');
+  const linked = join(folder, decodeURIComponent(path));
+  return existsSync(linked) && (heading === undefined || headingsOf(linked).has(heading));
+}
+
+/** Counts like `wc -w`. */
+function wordCountOf(file: string): number {
+  return readFileSync(file, 'utf8').match(/\S+/g)?.length ?? 0;
+}
+
 /**
  * Files and folders in code spans, relative to the root of the repository. `engine/replica.ts` is
  * short for `packages/engine/src/replica.ts`. Java files are those of ZooKeeper.
@@ -135,7 +186,7 @@ function pathsIn(file: string): string[] {
     const path = span ?? '';
     const [top = '', ...rest] = path.split('/');
     const isFile = /\.(ts|mts|cts|mjs|cjs|js|json|md|py|c|java)$/.test(path);
-    if (rest.length === 0 || path.includes('NNNN') || !(isFile || path.endsWith('/'))) continue;
+    if (rest.length === 0 || !(isFile || path.endsWith('/'))) continue;
     if (packages.includes(top)) paths.push(join('packages', top, 'src', ...rest));
     else if (isFolderHere(top)) paths.push(path);
   }

@@ -10,7 +10,10 @@ import { JuteReader, JuteWriter } from '@meerkat/protocol';
 import { readConfigurationArguments, silentLog, startServer } from '@meerkat/server';
 
 // One double in a field changes that field in all objects of its class, and then all arithmetic
-// with it (docs/decisions/0044-offsets-stay-integers.md). No result shows this, only the speed.
+// with it. No result shows this, only the speed. The usual causes are an object literal that shares
+// its first key with one that has a fraction, and a function that reads arrays of both offsets and
+// zxids. To find the cause, run this file with `node --trace-generalization --no-opt
+// --no-sparkplug`, and look for the first offset with `s{…}->d`.
 setFlagsFromString('--allow-natives-syntax');
 const isSmallInteger = runInThisContext('(value) => %IsSmi(value)') as (value: number) => boolean;
 

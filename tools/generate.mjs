@@ -1,10 +1,10 @@
 // `npm run generate`: generates the record codecs from the schema, the WebAssembly module, and the
 // pages that are derived from the sources: docs/errors.md, docs/configuration.md and
-// docs/messages.md.
+// docs/commands.md.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { compiledWatPath, compileWat } from './compile-wat.mjs';
-import { renderMessages } from './messages.mjs';
 import { root, runTool } from './set-up.mjs';
 
 // The other packages may compile only with the new records, so their pages come second.
@@ -19,7 +19,13 @@ writeFileSync(compiledWatPath, await compileWat());
 compile('packages/server');
 const { renderConfigurationPage } = await import('@meerkat/server');
 writeFileSync(join(root, 'docs/configuration.md'), renderConfigurationPage());
-writeFileSync(join(root, 'docs/messages.md'), renderMessages());
+
+compile('tests');
+const commandsPage = join(root, 'tests/dist/process/promises/surface/commands-page.js');
+const { renderCommandsPage } = /** @type {{ renderCommandsPage: () => Promise<string> }} */ (
+  await import(pathToFileURL(commandsPage).href)
+);
+writeFileSync(join(root, 'docs/commands.md'), await renderCommandsPage());
 
 /** @param {string} project */
 function compile(project) {

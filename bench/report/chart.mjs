@@ -10,22 +10,21 @@ const pairHeight = 40;
 const colors = { java: '#8c959f', meerkat: '#c2610c' };
 
 /**
+ * Each pair has a scale of its own.
  * @param {string} title
  * @param {Pair[]} pairs
- * @param {'one scale' | 'a scale for each pair'} scale
  */
-export function drawChart(title, pairs, scale) {
+export function drawChart(title, pairs) {
   const height = top + pairs.length * pairHeight + 4;
   const bars = pairs.map((pair, index) => {
-    const compared = scale === 'one scale' ? pairs : [pair];
-    const largest = Math.max(...compared.flatMap(({ java, meerkat }) => [java, meerkat]));
+    const largest = Math.max(pair.java, pair.meerkat);
     return drawPair(pair, top + index * pairHeight, barWidthMax / largest);
   });
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" width="720" height="${height}" viewBox="0 0 720 ${height}" font-family="system-ui, sans-serif" font-size="12" fill="#1f2328">`,
     `<title>${title}</title>`,
     `<rect width="720" height="${height}" rx="8" fill="#fff"/>`,
-    `<text x="16" y="24" font-size="14" font-weight="600">${title} (${scale})</text>`,
+    `<text x="16" y="24" font-size="14" font-weight="600">${title} (a scale for each pair)</text>`,
     drawBar(left, 36, 14, colors.java, 'ZooKeeper'),
     drawBar(left + 110, 36, 14, colors.meerkat, 'Meerkat'),
     ...bars,

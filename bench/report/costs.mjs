@@ -1,5 +1,4 @@
-// Measures the processor time per request and thread, and calculates the throughput with more
-// cores.
+// Measures the processor time per request and thread.
 import { dialOf } from '@meerkat/cli';
 import { freePort } from '../../tests/dist/harness/ports.js';
 import { withDirectory } from '../servers.mjs';
@@ -13,21 +12,12 @@ import { createTlsFiles } from '../tls-files.mjs';
  * @typedef {object} ThreadTimes
  * @property {number} allUs of all threads
  * @property {number} serialUs of the busiest thread that exists only once
- * @property {string} serialThread its name
- * @property {number} selectorUs of Java's selector threads
  */
 
 /** @typedef {{ name: string } & Record<'java' | 'oneThread' | 'ioThread', ThreadTimes>} CostRow */
 
-/** The numbers of cores in the calculation. */
-export const coreCounts = [2, 4, 8, 16, 32];
-
 /** Java's threads that exist once, by the 15 characters that Linux keeps of a name. */
-const serialThreads = {
-  'SyncThread:0': 'SyncThread',
-  'ProcessThread(s': 'ProcessThread',
-  RequestThrottle: 'RequestThrottler',
-};
+const serialThreads = ['SyncThread:0', 'ProcessThread(s', 'RequestThrottle'];
 
 /**
  * @param {import('../run.mjs').BenchSettings} settings
@@ -56,19 +46,6 @@ export function measureCosts(settings) {
     );
     return [...plain, rowOf('getData with TLS', secure)];
   });
-}
-
-/**
- * Calculates requests per second: the cores or one kind of thread are the limit.
- * @param {CostRow} row
- * @param {number} cores
- */
-export function calculate({ java, oneThread, ioThread }, cores) {
-  // NIOServerCnxnFactory.configure
-  const selectors = Math.max(1, Math.floor(Math.sqrt(cores / 2)));
-  const limit = (/** @type {ThreadTimes} */ { allUs, serialUs, selectorUs }) =>
-    1e6 * Math.min(cores / allUs, 1 / serialUs, selectors / selectorUs);
-  return { java: limit(java), oneThread: limit(oneThread), meerkat: limit(ioThread) };
 }
 
 /**
@@ -102,8 +79,6 @@ function timesOf(rounds) {
   return {
     allUs: median(rounds.map((round) => round.processUs)),
     serialUs: median(rounds.map((round) => round.engineUs)),
-    serialThread: 'engine',
-    selectorUs: 0,
   };
 }
 
@@ -111,12 +86,9 @@ function timesOf(rounds) {
 function timesOfJava(rounds) {
   const usOf = (/** @type {string} */ name) =>
     median(rounds.map(({ namedUs }) => namedUs[name] ?? 0));
-  const serial = Object.entries(serialThreads)
-    .map(([name, serialThread]) => ({ serialThread, serialUs: usOf(name) }))
-    .reduce((most, next) => (next.serialUs > most.serialUs ? next : most));
-  if (serial.serialUs === 0)
-    throw new Error("Cannot measure: the names of Java's threads are unknown");
+  const serialUs = Math.max(...serialThreads.map(usOf));
+  if (serialUs === 0) throw new Error("Cannot measure: the names of Java's threads are unknown");
   // A server that runs for days has finished compiling.
   const allUs = timesOf(rounds).allUs - usOf('C1 CompilerThre') - usOf('C2 CompilerThre');
-  return { ...serial, allUs, selectorUs: usOf('NIOServerCxnFac') };
+  return { allUs, serialUs };
 }

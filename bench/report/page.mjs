@@ -1,173 +1,179 @@
-// Turns the results of a report into Markdown and pictures.
-import { fixed, formatTable, megabytes, milliseconds, ratio, whole } from '../table.mjs';
-import { tailTable } from '../tail.mjs';
-import { throughputTable } from '../throughput.mjs';
+// Turns the results of a report into Markdown and a picture. The pages are written by hand, except
+// for the blocks between `<!--name-->` and `<!--/name-->`.
+import { fixed, formatTable, megabytes, whole } from '../table.mjs';
 import { drawChart } from './chart.mjs';
-import { calculate, coreCounts } from './costs.mjs';
 
 /** @typedef {import('./report.mjs').Results} Results */
 
 /** A smaller advantage is within the noise of a shared machine. */
 const clearFactor = 1.2;
 
-/** Returns the texts of the page and its pictures, by path. @param {Results} results */
-export function renderFiles(results) {
-  const sections = [introduction, throughput, costs, moreCores, tail, footprint, commands];
-  const cores = coreRows(results).filter((row) => [2, 8, 32].includes(row.cores));
-  return {
-    'docs/performance.md': sections.map((section) => section(results)).join('\n'),
+/** The blocks of each page, by name. */
+const pages = {
+  'README.md': { report: headlines },
+  'README.zh-CN.md': { report: chineseHeadlines },
+  'docs/sizing.md': { report: memoryOfLargeTree },
+  'docs/performance.md': { method, behind, throughput, costs, tail, footprint },
+};
+
+/**
+ * Returns the new texts of the pages and of the picture, by path.
+ * @param {Results} results
+ * @param {(path: string) => string} read returns the present text of a page
+ * @throws when a page lacks one of its blocks
+ */
+export function renderFiles(results, read) {
+  /** @type {Record<string, string>} */
+  const files = {
     'docs/images/performance-throughput.svg': drawChart(
       'Measured requests per second',
       speeds(results),
-      'a scale for each pair',
-    ),
-    'docs/images/performance-cores.svg': drawChart(
-      'Calculated requests per second',
-      cores,
-      'one scale',
     ),
   };
-}
-
-/** Returns the part of the README. @param {Results} results */
-export function renderSummary(results) {
-  return `
-![Requests per second of ZooKeeper and Meerkat](docs/images/performance-throughput.svg)
-
-Measured on ${results.date}:
-${results.machine}.
-
-${weakPoints(results)}
-
-[docs/performance.md](docs/performance.md) has the whole comparison: latency, memory, processor time
-per thread, and a calculation for more cores. \`npm run bench -- report\` repeats it on your machine.
-
-`;
+  for (const [path, blocks] of Object.entries(pages)) {
+    let text = read(path);
+    for (const [name, render] of Object.entries(blocks)) {
+      const block = new RegExp(`(?<=<!--${name}-->\n).*(?=<!--/${name}-->)`, 's');
+      if (!block.test(text)) {
+        throw new Error(`Cannot write the report: ${path} lacks <!--${name}--> or its end`);
+      }
+      text = text.replace(block, () => `\n${render(results)}\n\n`);
+    }
+    files[path] = text;
+  }
+  return files;
 }
 
 /** @param {Results} results */
-function introduction(results) {
-  return `# Meerkat beside ZooKeeper
-
-\`npm run bench -- report\` wrote this page on ${results.date}, with
+function headlines(results) {
+  const { connections } = results.throughput.settings;
+  const table = headlineTable(results, [
+    'Reads per second',
+    'Durable writes per second',
+    `Memory with ${whole(results.footprint.settings.znodes)} znodes`,
+  ]);
+  return `Measured on a standalone server, with ${connections} connections that send one request at a time:
 ${results.machine}.
 
-Both servers have the same \`zoo.cfg\`, with \`forceSync\` on and without an admin server. Values have
-100 bytes. The servers take turns, and each number is the median of its rounds. The load runs on the
-same machine and needs a part of it, so the ratios mean more than the numbers.
+${table}
 
-${weakPoints(results)}
-
-Not compared here: large values, watches, and the throughput of ensembles
-(\`npm run bench -- ensemble\`).
-`;
+Ten million znodes of 100 bytes need about **${tenMillion(results)}** on each member. That figure is extrapolated.`;
 }
 
 /** @param {Results} results */
-function weakPoints(results) {
-  const slower = (/** @type {import('./chart.mjs').Pair[]} */ pairs, note = '') =>
-    pairs
-      .filter(({ java, meerkat }) => meerkat < clearFactor * java)
-      .map(
-        ({ name, java, meerkat }) => `- ${name}${note}: ${ratio(meerkat, java)} Java's throughput`,
-      );
+function chineseHeadlines(results) {
+  const { connections } = results.throughput.settings;
+  const table = headlineTable(results, [
+    '每秒读请求',
+    '每秒持久化写请求',
+    `${whole(results.footprint.settings.znodes)} 个 znode 占用的内存`,
+  ]);
+  return `以下为单机实测结果，${connections} 个连接，每个连接一次发送一个请求。测试环境：
+${results.machine}。
+
+${table}
+
+一千万个 100 字节的 znode 在每个成员上约需 **${tenMillion(results)}** 内存。该数字为推算值，未经实测。`;
+}
+
+/**
+ * @param {Results} results
+ * @param {[reads: string, writes: string, memory: string]} labels
+ */
+function headlineTable(results, [reads, writes, memory]) {
+  const speedOf = (/** @type {string} */ workload) => {
+    const pair = speeds(results).find(({ name }) => name === workload);
+    if (pair === undefined) throw new Error(`Cannot write the report: "${workload}" is missing`);
+    return [pair.java, pair.meerkat].map(whole);
+  };
+  const { java, meerkat } = results.footprint.measured;
+  return formatTable(
+    ['', 'ZooKeeper', 'Meerkat'],
+    [
+      [reads, ...speedOf('getData, one at a time')],
+      [writes, ...speedOf('setData, one at a time')],
+      [memory, megabytes(java.loadedBytes), megabytes(meerkat.loadedBytes)],
+    ],
+  );
+}
+
+/** @param {Results} results */
+function memoryOfLargeTree(results) {
+  return `**Ten million znodes with 100 bytes of data need about ${tenMillion(results)} on each member.** This is extrapolated
+from a [measured tree](performance.md#restart-and-memory) of ${whole(results.footprint.settings.znodes)} znodes, at ${whole(bytesPerZnode(results))} bytes for each.`;
+}
+
+/** @param {Results} results */
+function method(results) {
+  const parts = [results.throughput, results.costs, results.tail, results.footprint];
+  return `These commands measured the next four sections on ${results.date}, with
+${results.machine}:
+
+\`\`\`sh
+${[...new Set(parts.map(({ command }) => command))].join('\n')}
+\`\`\``;
+}
+
+/** @param {Results} results */
+function behind(results) {
+  const slower = speeds(results)
+    .filter(({ java, meerkat }) => meerkat < clearFactor * java)
+    .map(({ name }) => `the throughput of ${name}`);
   const latencies = [
-    ...results.throughput.measured,
-    ...results.tail.measured.map((row) => ({ ...row, name: `reads during ${row.name}` })),
-  ].map(({ name, java, meerkat }) => ({
-    name: `p99.9 of ${name}`,
-    java: java.p999Us,
-    meerkat: meerkat.p999Us,
-    format: milliseconds,
-  }));
+    ...results.throughput.measured.map(({ name, java, meerkat }) => ({
+      name: `the p99.9 of ${name}`,
+      java: java.p999Us,
+      meerkat: meerkat.p999Us,
+    })),
+    ...results.tail.measured.flatMap(({ name, java, meerkat }) => [
+      { name: `the p99 of reads during ${name}`, java: java.p99Us, meerkat: meerkat.p99Us },
+      { name: `the p99.9 of reads during ${name}`, java: java.p999Us, meerkat: meerkat.p999Us },
+    ]),
+  ];
   const larger = [...latencies, ...footprintRows(results)]
     .filter(({ java, meerkat }) => java < clearFactor * meerkat)
-    .map(
-      ({ name, java, meerkat, format }) => `- ${name}: ${format(meerkat)}, Java ${format(java)}`,
-    );
-  return [
-    `**Where Meerkat is not ahead**, or by less than ${clearFactor} x:\n`,
-    ...slower(speeds(results)),
-    ...slower(coreRows(results), ' (calculated)'),
-    ...larger,
-    '- One thread runs all requests, so more cores help with sockets and TLS only. A Java member of an\n  ensemble also runs reads in several threads.',
-  ].join('\n');
+    .map(({ name }) => name);
+  const items = [...slower, ...larger].map((name) => `- ${name}`);
+  if (items.length === 0)
+    return `Meerkat is ahead by a factor of ${clearFactor} or more in throughput, latency and memory.`;
+  return `Meerkat is behind, or ahead by less than a factor of ${clearFactor}, in:\n\n${items.join('\n')}`;
 }
 
 /** @param {Results} results */
 function throughput({ throughput: { measured, settings } }) {
-  const { head, rows } = throughputTable(measured);
-  return `## Throughput
+  const rows = measured.map(({ name, java, meerkat }) => [
+    name,
+    ...[java.perSecond, meerkat.perSecond].map(whole),
+    ...[java.p999Us, meerkat.p999Us].map(asMs),
+  ]);
+  return `Requests per second of a standalone server with ${settings.connections} connections, and the p99.9 of their latency in ms:
 
-Requests per second of a standalone server with ${settings.connections} connections.
-
-![Requests per second of ZooKeeper and Meerkat](images/performance-throughput.svg)
-
-${formatTable(head, rows)}
-`;
+${formatTable(['Workload', 'Java', 'Meerkat', 'Java p99.9', 'Meerkat p99.9'], rows)}`;
 }
 
 /** @param {Results} results */
 function costs({ costs: { measured, settings } }) {
-  const rows = measured.flatMap(({ name, java, oneThread, ioThread }) =>
-    Object.entries({
-      Java: java,
-      'Meerkat, `ioThreads=0`': oneThread,
-      'Meerkat, one I/O thread': ioThread,
-    }).map(([server, { allUs, serialUs, serialThread, selectorUs }]) => [
-      `${name}: ${server}`,
-      fixed(allUs, 1),
-      `${serialThread} ${fixed(serialUs, 1)}`,
-      selectorUs > 0 ? fixed(selectorUs, 1) : '',
-      fixed(allUs - serialUs - selectorUs, 1),
-    ]),
-  );
-  return `## Processor time per request
-
-Microseconds, including the kernel, while ${settings.connections} connections send one request at a time. A serial thread
-exists only once, however many cores there are. The threads of Java's compilers are not counted.
-
-${formatTable(['', 'all threads', 'busiest serial thread', 'selectors', 'others'], rows)}
-`;
-}
-
-/** @param {Results} results */
-function moreCores(results) {
-  const rows = coreRows(results).map(({ name, java, oneThread, meerkat }) => [
+  const rows = measured.map(({ name, java, oneThread, ioThread }) => [
     name,
-    ...[java, oneThread, meerkat].map(whole),
-    ratio(meerkat, java),
+    ...[java, oneThread, ioThread].map(
+      ({ allUs, serialUs }) => `${fixed(allUs, 1)} (${fixed(serialUs, 1)})`,
+    ),
   ]);
-  return `## More cores
+  return `Microseconds of all threads, while ${settings.connections} connections send one request at a time:
 
-**These numbers are calculated, not measured.** The throughput is the smallest of three limits:
-cores / time of all threads, 1 / time of the busiest serial thread, and selectors / their time. The
-assumptions are:
-
-- The clients run on other machines, and there are enough of them. Disk and network are no limit.
-- The time per request stays as measured. In reality, larger batches lower it, and traffic between
-  cores raises it.
-- Java is standalone, and has its default of max(1, ⌊√(cores / 2)⌋) selectors.
-- Meerkat has enough I/O threads, and they have all connections.
-
-![Calculated requests per second by cores](images/performance-cores.svg)
-
-${formatTable(['', 'Java', 'Meerkat, `ioThreads=0`', 'Meerkat', 'ratio'], rows)}
-`;
+${formatTable(['Request', 'Java', 'Meerkat, `ioThreads=0`', 'Meerkat, one I/O thread'], rows)}`;
 }
 
 /** @param {Results} results */
 function tail({ tail: { measured, settings } }) {
-  const { head, rows } = tailTable(measured);
-  return `## The slowest reads
+  const rows = measured.map(({ name, java, meerkat }) => [
+    name,
+    ...[java, meerkat].flatMap(({ p99Us, p999Us, maxUs }) => [p99Us, p999Us, maxUs].map(asMs)),
+  ]);
+  const head = ['Reads during', 'Java p99', 'p99.9', 'max', 'Meerkat p99', 'p99.9', 'max'];
+  return `Latency in ms. The tree has ${whole(settings.znodes)} znodes, except for the expiry.
 
-A read is sent every millisecond without waiting for replies, so that a pause counts in full. The
-tree has ${whole(settings.znodes)} znodes, except for the expiry. The first row shows the noise of the machine. A
-collection or a purge lasts a few seconds at most, so its p99.9 is close to its maximum. For Java,
-a second JVM starts both, which also takes processor time.
-
-${formatTable(head, rows)}
-`;
+${formatTable(head, rows)}`;
 }
 
 /** @param {Results} results */
@@ -176,29 +182,8 @@ function footprint(results) {
     name,
     format(java),
     format(meerkat),
-    fixed(meerkat / java, 2),
   ]);
-  return `## Restart and memory
-
-Both servers start from copies of one directory. Java may use a heap of 4 GB; with a smaller one, it
-takes less memory and collects more often.
-
-${formatTable(['', 'Java', 'Meerkat', 'share'], rows)}
-`;
-}
-
-/** @param {Results} results */
-function commands(results) {
-  const parts = [results.throughput, results.costs, results.tail, results.footprint];
-  return `## Repeat it
-
-On Debian, in a clone of the repository, with nothing else running:
-
-\`\`\`sh
-sudo apt install zookeeper libzookeeper-java openjdk-17-jdk-headless
-${[...new Set(parts.map(({ command }) => command))].join('\n')}
-\`\`\`
-`;
+  return formatTable(['', 'Java', 'Meerkat'], rows);
 }
 
 /** @param {Results} results */
@@ -208,17 +193,6 @@ function speeds({ throughput: { measured } }) {
     java: java.perSecond,
     meerkat: meerkat.perSecond,
   }));
-}
-
-/** @param {Results} results */
-function coreRows({ costs: { measured } }) {
-  return measured.flatMap((row) =>
-    coreCounts.map((cores) => ({
-      name: `${row.name}, ${cores} cores`,
-      cores,
-      ...calculate(row, cores),
-    })),
-  );
 }
 
 /** @param {Results} results */
@@ -235,6 +209,22 @@ function footprintRows({ footprint: { measured, settings } }) {
       format: (/** @type {number} */ ms) => `${whole(ms)} ms`,
     },
     { name: `resident memory with ${tree}`, ...both('loadedBytes'), format: megabytes },
-    { name: 'resident memory of an idle server', ...both('idleBytes'), format: megabytes },
+    { name: 'resident memory when idle', ...both('idleBytes'), format: megabytes },
   ];
+}
+
+/** @param {Results} results */
+function bytesPerZnode({ footprint: { measured, settings } }) {
+  return (measured.meerkat.loadedBytes - measured.meerkat.idleBytes) / settings.znodes;
+}
+
+/** Extrapolates the resident memory to ten million znodes. @param {Results} results */
+function tenMillion(results) {
+  const bytes = results.footprint.measured.meerkat.idleBytes + 1e7 * bytesPerZnode(results);
+  return `${fixed(bytes / 1e9, 1)} GB`;
+}
+
+/** @param {number} us */
+function asMs(us) {
+  return fixed(us / 1000, us < 10_000 ? 2 : 1);
 }

@@ -1,5 +1,5 @@
-// Measures Meerkat beside the Java server, and writes docs/performance.md, its pictures, and the
-// summary in the README. Linux only.
+// Measures Meerkat beside the Java server, and writes the figures into docs/performance.md and the
+// other pages that page.mjs lists. Linux only.
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism, cpus, totalmem } from 'node:os';
@@ -10,7 +10,7 @@ import { measureFootprint } from '../footprint.mjs';
 import { measureTail } from '../tail.mjs';
 import { measureThroughput } from '../throughput.mjs';
 import { measureCosts } from './costs.mjs';
-import { renderFiles, renderSummary } from './page.mjs';
+import { renderFiles } from './page.mjs';
 
 const parts = {
   throughput: measureThroughput,
@@ -51,7 +51,8 @@ export async function report(settings) {
     );
   }
   const results = readResults();
-  const command = `npm run bench -- ${process.argv.slice(2).join(' ')}`;
+  const version = process.env.ZOOKEEPER === undefined ? '' : `ZOOKEEPER=${process.env.ZOOKEEPER} `;
+  const command = `${version}npm run bench -- ${process.argv.slice(2).join(' ')}`;
   mkdirSync(join(root, '.build'), { recursive: true });
   for (const [name, measure] of Object.entries(parts)) {
     if (!chosen.includes(name)) continue;
@@ -65,12 +66,7 @@ export async function report(settings) {
 
 /** @param {Results} results */
 function writePages(results) {
-  const readme = readFileSync(join(root, 'README.md'), 'utf8');
-  const summary = /(?<=<!-- report -->\n).*(?=<!-- \/report -->)/s;
-  const files = {
-    ...renderFiles(results),
-    'README.md': readme.replace(summary, () => renderSummary(results)),
-  };
+  const files = renderFiles(results, (path) => readFileSync(join(root, path), 'utf8'));
   for (const [path, text] of Object.entries(files)) writeFileSync(join(root, path), text);
   console.log(`Wrote ${Object.keys(files).join(', ')}`);
 }

@@ -33,7 +33,9 @@ export interface Compilation {
  */
 const clientOfExamples = `
 import * as client from '@meerkat/client';
+import type { TestEnsemble } from '@meerkat/testing';
 export * from '@meerkat/client';
+declare const ensemble: TestEnsemble;
 export const connect: typeof client.connect = (_servers, options) => {
   return client.connect(ensemble.connectString, { ...options, ports: ensemble.ports });
 };

@@ -1,4 +1,4 @@
-/** `npm run fuzz`: see docs/fuzzing.md. */
+/** `npm run fuzz`: see docs/contributing/simulation.md#fuzzing. */
 import { randomInt } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';

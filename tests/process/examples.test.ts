@@ -12,10 +12,10 @@ import { repositoryRoot, temporaryDirectory } from '../harness/paths.ts';
 /* Compiles and runs the examples in documents and doc comments. */
 
 const blocks = [
-  ...blocksOfDocument('docs/guide.md'),
+  // `client-documents.test.ts` compiles the other examples of these two pages.
+  ...['docs/client.md', 'docs/recipes.md'].flatMap(blocksOfDocument).filter(({ isRun }) => isRun),
   ...blocksOfDocument('docs/testing.md'),
-  ...blocksOfDocument('docs/coming-from.md'),
-  ...blocksOfTables('docs/coming-from.md'),
+  ...blocksOfTables('examples/other-clients.md'),
   ...blocksOfDocument('packages/client/README.md'),
   ...blocksOfPackage('client'),
   ...blocksOfPackage('testing'),
@@ -29,8 +29,8 @@ test('examples in documents and doc comments compile', () => {
   assert.ok(blocks.length > 40);
 });
 
-test('node-zookeeper-client has the methods named in docs/coming-from.md', () => {
-  const page = readFileSync(join(repositoryRoot, 'docs/coming-from.md'), 'utf8');
+test('node-zookeeper-client has the methods named in examples/other-clients.md', () => {
+  const page = readFileSync(join(repositoryRoot, 'examples/other-clients.md'), 'utf8');
   const zookeeper = createRequire(import.meta.url)('node-zookeeper-client') as {
     createClient(servers: string): Record<string, unknown>;
   };

@@ -30,8 +30,8 @@ async function openSeed(args) {
   }
   if (!isSeedOptions(options)) {
     console.error(
-      `Cannot open a seed: the options are "${args.join(' ')}", expected --seed N, names from ` +
-        `docs/proof.md, and at most ${seedLimits.membersMax} voters or spares`,
+      `Cannot open a seed: the options are "${args.join(' ')}", expected --seed N, names of ` +
+        `existing recipes and faults, and at most ${seedLimits.membersMax} voters or spares`,
     );
     return 2;
   }

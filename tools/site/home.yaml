@@ -11,7 +11,7 @@ hero:
 features:
   - title: Write a program
     details: Common tasks and the code for them, with a client that needs no native code.
-    link: /docs/guide
+    link: /docs/client
   - title: Use a recipe
     details: Locks, elections, queues and caches that work together with those of Curator.
     link: /docs/recipes
@@ -19,11 +19,11 @@ features:
     details: Expire sessions and cut networks in an ensemble inside the test process.
     link: /docs/testing
   - title: Operate an ensemble
-    details: Install, configure, observe, upgrade and troubleshoot.
-    link: /docs/handbook
+    details: Set up three members with TLS, metrics and backups, and restart them without downtime.
+    link: /docs/production
   - title: Move from ZooKeeper
     details: Change the name of an image, or replace one member at a time.
     link: /docs/migrating
   - title: See how it is tested
     details: Deterministic simulation, the guarantees that it checks, and its limits.
-    link: /docs/proof
+    link: /docs/contributing/simulation

@@ -9,12 +9,11 @@ const titles = new Map([
   ['README.zh-CN.md', '简介（中文）'],
 ]);
 
-/** Returns the groups in the list of documents: each has a title in bold, and links. */
+/** Returns the groups in the list of documents: each has a heading and links. */
 export function documentSidebar() {
-  const [lists = ''] = readFileSync(join(root, contentsFile), 'utf8').split(/^## /m);
-  const [, ...groups] = lists.split(/^\*\*/m);
+  const [, ...groups] = readFileSync(join(root, contentsFile), 'utf8').split(/^## /m);
   return groups.map((group, index) => ({
-    text: group.slice(0, group.indexOf('**')),
+    text: group.slice(0, group.indexOf('\n')),
     collapsed: index > 0,
     items: [...group.matchAll(/\]\(([^()]+\.md)\)/g)].map(([, target = '']) => {
       const file = posix.join(posix.dirname(contentsFile), target);

@@ -30,6 +30,11 @@ export interface ConnectOptions extends ClientOptions {
  * const { text, stat } = await zk.getData('/greeting', { watch: (event) => console.log(event) });
  * ```
  *
+ * The client shuffles the hosts once and tries them in turn. It looks up a host when its turn
+ * comes, and dials each of its addresses as a server of its own. An IPv6 address with a port needs
+ * brackets. `dns-srv://name/chroot` reads the servers from SRV records, without their priority and
+ * weight.
+ *
  * @param connectString `host:port,host:port/chroot`; the port defaults to 2181
  * @throws BadArgumentsError when the connect string or an option is invalid
  * @throws ConnectionLossError when no server was reached in time; `cause` is the error of the last

@@ -5,7 +5,11 @@ import { readRaiseHeader } from './records/generated.ts';
 /**
  * The type of Meerkat's `raise` in a MultiHeader. A `RaiseHeader` and the record of a create or a
  * setData follow. The operation runs as usual, but the parent's create counter or the znode's
- * version becomes at least the header's minimum (docs/decisions/0037-raise.md).
+ * version becomes at least the header's minimum. The transaction is that of the plain operation, so
+ * Java members apply it.
+ *
+ * As a request of its own, it would let a client take a low number between a create and its raise.
+ * A Java follower would not forward it, and a Java leader would not answer it.
  *
  * It is no `OpCode`, because neither requests nor transactions have this type.
  */

@@ -28,7 +28,7 @@ npm run simulate -- --seeds 1000 --from K  runs many, with a line for each that 
   --voters N                               so many voting members; 1 is a server that is alone
   --spares N                               members that may be added; 0 where the members never change
   --plain                                  three voters and three clients with the usual settings
-  --fault NAME                             with one of the deliberate faults of docs/proof.md`;
+  --fault NAME                             with a deliberate fault of packages/simulator/src/mutants/`;
 
 const overrides = chosenSettings(values);
 
@@ -43,7 +43,9 @@ else await runMany(Number(values.from), Number(values.seeds));
 function runWithFault(name: string): number {
   const mutant = mutants.find((each) => each.name === name);
   if (mutant === undefined) {
-    console.error(`Cannot simulate: --fault is ${name}, expected a name from docs/proof.md`);
+    console.error(
+      `Cannot simulate: --fault is ${name}, expected a name from packages/simulator/src/mutants/`,
+    );
     return 2;
   }
   const subtree = values.subtree || isOfSubtrees(mutant);

@@ -13,7 +13,7 @@ import { peerHostOf } from './member.ts';
 
 /** Options of `TestEnsemble.start`. */
 export interface TestEnsembleOptions {
-  /** Number of members. Default 1. */
+  /** Number of members, 1 to 9. Default 1. */
   readonly members?: number;
   /**
    * `tcp`: each member has a port on 127.0.0.1 for clients in any process. `memory`: no ports are
@@ -39,7 +39,10 @@ export interface TestEnsembleOptions {
   readonly minSessionTimeoutMs?: number;
   /** The maximum session timeout, ms. Default 60,000, or 20 ticks if that is more. */
   readonly maxSessionTimeoutMs?: number;
-  /** Other settings of the members, by their names in the engine. */
+  /**
+   * Other settings of the members, by their names in the engine. By default TTL znodes are enabled,
+   * `initLimit` is 2 ticks, and `syncLimit` is 5.
+   */
   readonly config?: ReplicaSettings;
 }
 

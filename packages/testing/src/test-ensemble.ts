@@ -261,6 +261,8 @@ export class TestEnsemble implements AsyncDisposable {
    * clients of `client()` ping, time out and reconnect. Sessions of other clients are kept alive
    * while these are connected and not partitioned.
    *
+   * Each event is simulated, about five per second and member, so skipping days takes seconds.
+   *
    * @throws Error when `ms` is negative or not a number
    */
   async advanceTime(ms: number): Promise<void> {

@@ -154,19 +154,22 @@ describe('events and changes', () => {
     assert.deepEqual(pairs, ['absent a', 'a b', 'b c', 'c c', 'c absent', ' root']);
   });
 
-  for (const [language, peer, command] of [
-    ['sh', 'curl', ['sh', '-ec']],
-    ['python', 'python', [pythonPath, '-c']],
-  ] as const) {
-    peerTest(`the ${language} client of the documentation prints its output`, [peer], async () => {
-      const page = readFileSync(join(repositoryRoot, 'docs/http-api.md'), 'utf8');
-      const blocks = new RegExp(`\`{3}${language} run\n(.*?)\`{3}\n.*?\`{3}text\n(.*?)\`{3}`, 's');
-      const [, source = '', output] = blocks.exec(page) ?? [];
-      const program = source.replace('http://127.0.0.1:8080', admin.url);
-      const options = { cwd: temporaryDirectory('http-client'), env: { no_proxy: '*' } };
-      assert.equal((await runProgramOk(command[0], [command[1], program], options)).stdout, output);
-    });
+  async function outputOf(command: string, option: string, source: string): Promise<string> {
+    const program = source.replace('http://127.0.0.1:8080', admin.url);
+    const options = { cwd: temporaryDirectory('http-client'), env: { no_proxy: '*' } };
+    return (await runProgramOk(command, [option, program], options)).stdout;
   }
+
+  peerTest('the sh client of the documentation prints its output', ['curl'], async () => {
+    const page = readFileSync(join(repositoryRoot, 'docs/http-api.md'), 'utf8');
+    const [, source = '', output] = /```sh run\n(.*?)```\n.*?```text\n(.*?)```/s.exec(page) ?? [];
+    assert.equal(await outputOf('sh', '-ec', source), output);
+  });
+
+  peerTest('the python client of the documentation prints its output', ['python'], async () => {
+    const source = readFileSync(join(repositoryRoot, 'examples/http-api/client.py'), 'utf8');
+    assert.equal(await outputOf(pythonPath, '-c', source), 'set /counter 1\nset /counter 2\n');
+  });
 });
 
 test('of 1,000 idle streams 64 are accepted, 8 for an address, and clients are served', async (t) => {

@@ -6,12 +6,12 @@ import { creatorAllAcl } from '@meerkat/client';
 import { runProgramOk } from '../../harness/child-processes.ts';
 import { Ensemble } from '../../harness/ensemble.ts';
 import { meerkatPath, repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
-import type { ServerProcess } from '../../harness/server-process.ts';
+import { ServerProcess } from '../../harness/server-process.ts';
 import { digestOf } from '../../soak/security/access/wire-client.ts';
 import { backup, configurationOf } from '../../support/archive/backup-commands.ts';
 import { EditedTree, untilLogged } from '../../support/archive/edited-tree.ts';
 
-/** Follows docs/worst-night.md, as a user without a home directory. */
+/** Follows one part of docs/recovery.md, as a user without a home directory. */
 class Reader {
   readonly #blocks: string[];
   readonly #signIn: string;
@@ -21,9 +21,13 @@ class Reader {
     TMPDIR: temporaryDirectory('night'),
   };
 
-  constructor() {
-    const page = readFileSync(join(repositoryRoot, 'docs/worst-night.md'), 'utf8');
-    [this.#signIn = '', ...this.#blocks] = page.match(/(?<=```sh\n)[^`]*/g) ?? [];
+  constructor(part: 'the shortest way' | 'the rest') {
+    const page = readFileSync(join(repositoryRoot, 'docs/recovery.md'), 'utf8');
+    const [shortest = [], [signIn = '', ...rest] = []] = page
+      .split('\n## Choose a way back\n')
+      .map((text) => text.match(/(?<=```sh\n)[^`]*/g) ?? []);
+    this.#signIn = part === 'the rest' ? signIn : '';
+    this.#blocks = part === 'the rest' ? rest : shortest;
   }
 
   get unreadBlocks(): number {
@@ -33,7 +37,7 @@ class Reader {
   /** Runs the next block on each member, with `value` as its zxid or store. Returns the output. */
   async runNext(members: readonly ServerProcess[], value = ''): Promise<string> {
     const block =
-      this.#blocks.shift()?.replaceAll(/0x\w+|s3:\S+/g, `'${value}'`) ??
+      this.#blocks.shift()?.replaceAll(/0x\w+|s3:\S+|\/mnt\/\S+/g, `'${value}'`) ??
       assert.fail('the page has ended');
     const start = `meerkat() { '${process.execPath}' '${meerkatPath}' "$@"; }\n${this.#signIn}`;
     let output = '';
@@ -56,6 +60,28 @@ function zxidBeside(text: string, output: string): string {
   );
 }
 
+test('one command backs up a server, and one restores it on an empty disk', async (t) => {
+  const server = await ServerProcess.start({ target: 'meerkat' });
+  t.after(() => server.kill());
+  const reader = new Reader('the shortest way');
+  const store = temporaryDirectory('store');
+  await using app = await EditedTree.open(server, 'deploy:d');
+  await app.zk.create('/app/config', 'kept', { parents: 'persistent' });
+  const before = await app.dump('/app');
+  await app.zk.close();
+
+  await reader.runNext([server], store);
+  await server.kill();
+  server.wipe();
+  rmSync(join(server.dataDirectory, 'backup.id'));
+  await reader.runNext([server], store);
+  server.start();
+  await server.untilServing();
+  await using returned = await EditedTree.open(server, 'deploy:d');
+  assert.deepEqual(await returned.dump('/app'), before);
+  assert.equal(reader.unreadBlocks, 0);
+});
+
 test('the commands for the worst night bring back a subtree, a value, and the ensemble', async (t) => {
   const config = {
     'DigestAuthenticationProvider.superDigest': digestOf('super:secret'),
@@ -69,7 +95,7 @@ test('the commands for the worst night bring back a subtree, a value, and the en
   await ensemble.untilServing();
   await ensemble.start();
   const first = ensemble.member(1);
-  const reader = new Reader();
+  const reader = new Reader('the rest');
   await using app = await EditedTree.open(first, 'deploy:d');
   const { zk } = app;
 

@@ -26,30 +26,50 @@ const examples = [
   'work-queue',
 ];
 
-const pages = [
-  'docs/guide.md',
-  'docs/testing.md',
-  'docs/coming-from.md',
-  'packages/client/README.md',
-];
+/** The places of the programs in the pages of a release. */
+interface Layout {
+  /** Pages whose examples need only the common declarations. */
+  readonly pages: readonly string[];
+  /** The page with the equivalents of other clients. */
+  readonly tables: string;
+  /** Pages with fragments that only compile, and the tests that declare the names they use. */
+  readonly fragments: Readonly<Record<string, string>>;
+  readonly hasProgramsInReadme: boolean;
+}
 
-/** Pages with fragments that only compile, and the tests that declare the names they use. */
-const fragments = {
-  'docs/client.md': 'tests/client-document.test.ts',
-  'docs/recipes.md': 'tests/recipes-document.test.ts',
+const presentLayout: Layout = {
+  pages: ['docs/testing.md', 'packages/client/README.md'],
+  tables: 'examples/other-clients.md',
+  fragments: {
+    'docs/client.md': 'tests/client-documents.test.ts',
+    'docs/recipes.md': 'tests/client-documents.test.ts',
+  },
+  hasProgramsInReadme: false,
+};
+
+/** The layout of the releases that have a guide. */
+const guideLayout: Layout = {
+  pages: ['docs/guide.md', 'docs/testing.md', 'docs/coming-from.md', 'packages/client/README.md'],
+  tables: 'docs/coming-from.md',
+  fragments: {
+    'docs/client.md': 'tests/client-document.test.ts',
+    'docs/recipes.md': 'tests/recipes-document.test.ts',
+  },
+  hasProgramsInReadme: true,
 };
 
 // Some programs write files.
 chdir(temporaryDirectory('old-programs'));
 
 for (const release of releases) {
-  const isKnown =
-    spawnSync('git', ['cat-file', '-e', release], { cwd: repositoryRoot }).status === 0;
+  const isKnown = isInHistory(release);
+  const layout = isInHistory(`${release}:docs/guide.md`) ? guideLayout : presentLayout;
+  const { pages, tables, fragments } = layout;
   const skip = !isKnown && `this copy of the repository lacks the commit ${release}`;
   // Below the repository, so that the programs find the present packages.
   const name = `programs-of-${release}`;
   const folder = `tests/dist/${name}`;
-  if (isKnown) extract(release, folder);
+  if (isKnown) extract(release, layout, folder);
 
   test(`the examples of ${release} compile and run`, { skip, concurrency: true }, (t) =>
     checkExamples(t, join(repositoryRoot, folder)),
@@ -60,7 +80,10 @@ for (const release of releases) {
   }, async (t) => {
     const blocks = [
       ...pages.flatMap((page) => blocksOfDocument(`${folder}/${page}`)),
-      ...blocksOfTables(`${folder}/docs/coming-from.md`),
+      ...Object.keys(fragments)
+        .flatMap((page) => blocksOfDocument(`${folder}/${page}`))
+        .filter(({ isRun }) => isRun),
+      ...blocksOfTables(`${folder}/${tables}`),
     ];
     const { examples: programs, problems } = compileExamples(`${name}/pages`, blocks);
     assert.equal(problems, '');
@@ -79,8 +102,7 @@ for (const release of releases) {
   test(`the fragments in the pages of ${release} compile`, { skip }, () => {
     for (const [page, testFile] of Object.entries(fragments)) {
       const source = readFileSync(join(repositoryRoot, folder, testFile), 'utf8');
-      const own = /^const surroundings = `([^`]*)`/m.exec(source)?.[1] ?? '';
-      const surroundings = `${own}\ndeclare global { const ensemble: import('@meerkat/testing').TestEnsemble }`;
+      const surroundings = /^const surroundings = `([^`]*)`/m.exec(source)?.[1] ?? '';
       // OpenTelemetry is not installed in this repository.
       const blocks = blocksOfDocument(`${folder}/${page}`).filter(
         ({ code }) => !code.includes('@opentelemetry/api'),
@@ -90,12 +112,18 @@ for (const release of releases) {
     }
   });
 
-  test(`the programs in the README of ${release} run`, { skip }, () =>
-    checkReadme(join(repositoryRoot, folder)),
-  );
+  if (!isKnown || layout.hasProgramsInReadme) {
+    test(`the programs in the README of ${release} run`, { skip }, () =>
+      checkReadme(join(repositoryRoot, folder)),
+    );
+  }
 }
 
-function extract(release: string, folder: string): void {
+function isInHistory(object: string): boolean {
+  return spawnSync('git', ['cat-file', '-e', object], { cwd: repositoryRoot }).status === 0;
+}
+
+function extract(release: string, { pages, fragments }: Layout, folder: string): void {
   const git = (...args: string[]): string =>
     execFileSync('git', args, { cwd: repositoryRoot, encoding: 'utf8' });
   const paths = [

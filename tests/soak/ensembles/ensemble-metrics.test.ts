@@ -18,7 +18,7 @@ const withoutCounterpart = new Set(
   skip_learner_request_to_next_processor_count stale_replies stale_requests
   tls_handshake_exceeded unsuccessful_handshake`.split(/\s+/),
 );
-/** Counters of the admin commands of 3.9 that Meerkat lacks: docs/compatibility.md. */
+/** Counters of the admin commands of 3.9 that Meerkat lacks: docs/differences.md. */
 const notReported = /^(restore_error|restore_rate_limited|snapshot_rate_limited)_count$/;
 /** Metrics that Java 3.8 does not have: those of 3.9, those of versions before 3.5, and our own. */
 const beside = new Set(['snapshot_error_count', 'followers', 'current_epoch', 'log_unbroken_from']);

@@ -1,5 +1,6 @@
 // Builds the single executables: Node.js with a ZIP archive, which it mounts as a file system in
-// every thread (docs/decisions/0034-single-executable.md).
+// every thread. Unpacking it instead would need a directory that is writable, executable and
+// trusted. That file system is experimental, so the version of Node.js is pinned.
 // `node tools/release/linux/executables.mjs [folder]` builds only the one for this machine.
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';

@@ -45,7 +45,8 @@ export function addRelease(text, version, date) {
 }
 
 /**
- * Lists the versions that a release with these notes may have (docs/versioning.md).
+ * Lists the versions that a release with these notes may have
+ * (docs/upgrading.md#promises-between-versions).
  * @param {string} previous
  * @param {string} notes
  * @returns {string[]} the lowest first

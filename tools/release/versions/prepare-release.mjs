@@ -79,14 +79,17 @@ function* notesProblems(version, notes, previous) {
   if (previous === undefined) return;
   const allowed = allowedVersions(previous, notes);
   if (!allowed.includes(version)) {
-    yield `The changes since ${previous} need ${allowed.join(' or ')}: see docs/versioning.md.`;
+    yield `The changes since ${previous} need ${allowed.join(' or ')}: see docs/upgrading.md#promises-between-versions.`;
   }
 }
 
 function addressProblems() {
   return filesWithAddresses
     .filter((path) => readSource(path).includes('example.org'))
-    .map((path) => `${path} has the placeholder example.org. Replace it: see docs/releasing.md.`);
+    .map(
+      (path) =>
+        `${path} has the placeholder example.org. Replace it: see docs/contributing/releasing.md.`,
+    );
 }
 
 /** @param {string[]} args */

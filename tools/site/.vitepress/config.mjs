@@ -19,9 +19,9 @@ export default {
   themeConfig: {
     logo: '/logo.svg',
     nav: [
-      { text: 'Guide', link: '/docs/guide' },
+      { text: 'Client', link: '/docs/client' },
       { text: 'Recipes', link: '/docs/recipes' },
-      { text: 'Handbook', link: '/docs/handbook' },
+      { text: 'Production', link: '/docs/production' },
       { text: 'API', link: '/api/@meerkat/client/', activeMatch: '^/api/' },
       // With a target, the router leaves the link to the browser.
       { text: 'Playground', link: '/playground/', target: '_self' },
@@ -76,9 +76,9 @@ function tokenize(text) {
 }
 
 /**
- * Ranks explanations above generated pages and history.
+ * Ranks the manual above the API reference, the pages for contributors and the changelog.
  * @param {string} address
  */
 function boostDocument(address) {
-  return /\/(api\/|decisions\/|messages\.|changelog\.)/.test(address) ? 0.3 : 1;
+  return /\/(api\/|contributing\/|changelog\.)/.test(address) ? 0.3 : 1;
 }

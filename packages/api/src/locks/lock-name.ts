@@ -1,4 +1,7 @@
-/** The meaning of the name of a lock node. */
+/**
+ * The meaning of the name of a lock node. It cannot tell Meerkat's recipes from Curator's, which
+ * have the same names, nor an election of kazoo from its lock.
+ */
 export interface LockName {
   readonly layout: 'curator' | 'kazoo';
   readonly role: 'lock' | 'latch' | 'read' | 'write' | 'lease';

@@ -47,7 +47,7 @@ export class ForkError extends ArchiveError {
 /** @param hasStartedEmpty whether the member's history is known to begin after `zxid` */
 export function forkAt(zxid: Zxid, hasStartedEmpty = false): ForkError {
   const cause = hasStartedEmpty
-    ? 'The ensemble has started with an empty tree. To get the old one back, see docs/worst-night.md.'
+    ? 'The ensemble has started with an empty tree. To get the old one back, see docs/recovery.md#the-ensemble-has-started-empty.'
     : 'The member has lost writes (forceSync=no), or has other files.';
   return new ForkError(
     `The history has forked: the backup has a transaction ${formatZxid(zxid)} that is not in ` +

@@ -76,7 +76,7 @@ export function compareIds(
   throw new ForkError(
     `This member has another history than ${line.address}: its id is ${id}, not ${lineId}. ` +
       'It belongs to another ensemble, has missed a restore, or has started with an empty tree ' +
-      '(docs/worst-night.md).',
+      '(docs/recovery.md#the-ensemble-has-started-empty).',
   );
 }
 
@@ -175,7 +175,7 @@ async function compareZnodes(
     throw new ForkError(
       `This member has another history than ${line.address}: only one of them has created ` +
         `${path} with the transaction ${formatZxid(czxid)} at ${new Date(ctime).toJSON()}. ` +
-        'It belongs to another ensemble, or has started with an empty tree (docs/worst-night.md).',
+        'It belongs to another ensemble, or has started with an empty tree (docs/recovery.md#the-ensemble-has-started-empty).',
     );
   }
   return true;

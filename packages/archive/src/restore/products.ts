@@ -1,6 +1,9 @@
 import { type NodeId, noNode, rootNode, type Tree } from '@meerkat/engine';
 
-/** An application that has state outside of the tree. docs/restore.md has a section for each. */
+/**
+ * An application that has state outside of the tree.
+ * docs/recovery.md#applications-with-state-of-their-own has a row for each.
+ */
 export interface Product {
   readonly name: string;
   /** The znode by which it was recognised. */

@@ -20,7 +20,10 @@ export interface PrunePlan {
 /** The number of drilled full backups that are always kept. */
 export const drilledBackupsMin = 2;
 
-/** Plans the removal of all objects that no restore to a time from `sinceMs` on needs. */
+/**
+ * Plans the removal of all objects that no restore to a time from `sinceMs` on needs. After each
+ * step, every range that is still listed can be restored.
+ */
 export async function planPrune(repository: Repository, sinceMs: number): Promise<PrunePlan> {
   const lines = await repository.lines();
   const usable: { line: Line; backup: FullBackup }[] = [];

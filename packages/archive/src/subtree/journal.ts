@@ -3,7 +3,7 @@ import type { EditPlan } from './edit-plan.ts';
 import type { Mark } from './marks.ts';
 import type { SessionTicket } from './tree-client.ts';
 
-/** The durable record of a plan with several parts. */
+/** The durable record of a plan with several parts. A run can resume or roll back at each step. */
 export interface Journal {
   readonly plan: EditPlan;
   readonly progress: Progress;

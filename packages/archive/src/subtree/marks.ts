@@ -3,7 +3,10 @@ import { parentOf } from '../base/paths.ts';
 import type { Edit } from './edit.ts';
 import { inBatches, type LiveTree, type LiveZnode, type Write } from './live-tree.ts';
 
-/** The numbers of a znode before a part. They show later whether the part has changed it. */
+/**
+ * The numbers of a znode before a part. They show later whether the part has changed it. A marker
+ * znode in each part would be exact, but applications would see it, and it needs a permission.
+ */
 export type Mark = Pick<
   LiveZnode,
   'czxid' | 'version' | 'aversion' | 'createCounter' | 'childCount'

@@ -34,6 +34,7 @@ export const transactionNames: Readonly<Record<TransactionCode, string>> = {
   [OpCode.create]: 'create',
   [OpCode.create2]: 'create2',
   [OpCode.createContainer]: 'createContainer',
+  // As in ZooKeeper 3.8.0; 3.9.6 prints `createTTL`.
   [OpCode.createTTL]: 'createTtl',
   [OpCode.delete]: 'delete',
   [OpCode.deleteContainer]: 'deleteContainer',

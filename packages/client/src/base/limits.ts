@@ -2,32 +2,44 @@
 export interface ClientLimits {
   /**
    * Size of one reply in bytes, Java's `jute.maxbuffer` of clients. A larger reply drops the
-   * connection.
+   * connection. Default 64 MiB.
    */
   readonly replyBytesMax: number;
   /**
    * Size of one request in bytes. A larger request fails before it is sent: a server would close
-   * the connection, and with it fail all other calls. The default is the server's `jute.maxbuffer`.
+   * the connection, and with it fail all other calls. Default 1,048,575, like the server's
+   * `jute.maxbuffer`.
    */
   readonly requestBytesMax: number;
-  /** Requests sent and not answered; further ones wait. */
+  /** Requests sent and not answered; further ones wait. Default 10,000. */
   readonly inFlightRequestsMax: number;
-  /** Bytes that the socket has not accepted yet; further requests wait. */
+  /** Bytes that the socket has not accepted yet; further requests wait. Default 4 MiB. */
   readonly unsentBytesMax: number;
-  /** Waiting requests; further ones fail with `RequestQueueFullError`. */
+  /** Waiting requests; further ones fail with `RequestQueueFullError`. Default 100,000. */
   readonly waitingRequestsMax: number;
   /**
    * Total size of the waiting requests in bytes; further ones fail with `RequestQueueFullError`.
+   * Default 64 MiB.
    */
   readonly waitingBytesMax: number;
   /**
    * Total size of the paths in one setWatches request in bytes (Java's `SET_WATCHES_MAX_LENGTH`).
-   * `requestBytesMax` limits it, too.
+   * `requestBytesMax` limits it, too. Default 128 KiB.
+   *
+   * Order and completeness of a replay hold for each request. A server sends an event twice if it
+   * matches watches in two requests. The client drops the repetition, except if the change happens
+   * between the two requests and is the first one for the second.
    */
   readonly setWatchesBytesMax: number;
-  /** States buffered for a slow reader of `states()`; beyond that the oldest are skipped. */
+  /**
+   * States buffered for a slow reader of `states()`; beyond that the oldest are skipped. Default
+   * 1,000.
+   */
   readonly statesLagMax: number;
-  /** Events buffered for a slow reader of `watch()`; beyond that one `gap` replaces all of them. */
+  /**
+   * Events buffered for a slow reader of `watch()`; beyond that one `gap` replaces all of them.
+   * Default 1,000.
+   */
   readonly watchLagMax: number;
 }
 

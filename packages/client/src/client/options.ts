@@ -34,13 +34,15 @@ export interface ClientOptions extends Partial<ClientLimits> {
   readonly auth?: readonly Credential[];
   /**
    * Password or Kerberos credentials, proved at the start of every connection. Default: no SASL.
+   * A password uses DIGEST-MD5, and the server has to prove that it knows the password, too.
+   * Kerberos needs the package `koffi`. A server without SASL causes the state `authFailed`.
    */
   readonly sasl?: SaslCredential;
   /** Time limit of calls without an own `timeoutMs`, ms. Default: no limit. */
   readonly requestTimeoutMs?: number;
   /**
    * Whether watches are set again after a reconnect. Default true (the opposite of Java's
-   * `disableAutoWatchReset`).
+   * `disableAutoWatchReset`). Streams and recipes always set theirs again.
    */
   readonly rearmWatches?: boolean;
   /**
@@ -51,8 +53,8 @@ export interface ClientOptions extends Partial<ClientLimits> {
   /** Pause after all servers have failed, ms. Default 1,000. */
   readonly retryDelayMs?: number;
   /**
-   * Interval between DNS lookups for `dns-srv://`, ms. A changed list is used from the next
-   * connection on. Default 60,000.
+   * Interval between DNS lookups for `dns-srv://`, ms. The client also looks up the list when all
+   * servers have failed. A changed list is used from the next connection on. Default 60,000.
    */
   readonly srvRefreshMs?: number;
   /**

@@ -35,7 +35,11 @@ export interface TlsOptions {
   readonly key?: TlsFile;
   /** The passphrase of an encrypted `key`. */
   readonly passphrase?: string;
-  /** Certificate and key as a store, like Java's `ssl.keyStore.location`. */
+  /**
+   * Certificate and key as a store, like Java's `ssl.keyStore.location`. PKCS#12 with the
+   * encryption of Java 8 requires the package `node-forge`. Node also trusts the authorities in a
+   * PKCS#12 key store; use PEM or JKS if they must not sign servers.
+   */
   readonly keyStore?: TlsStore;
   /**
    * The expected name in the server's certificate, also sent as SNI. Default: the host of the

@@ -23,6 +23,9 @@ import { isUnanswered } from '../requests/retry.ts';
  * - `data`: creation, change and deletion of the znode. `children`: changes of the list of its
  *   children. Both work with every server. They use one-shot watches, which the stream sets again
  *   before it delivers an event, so several changes in quick succession may arrive as one event.
+ *
+ * Servers before 3.9 store one mode per path and connection. With them, do not use `persistent` and
+ * `persistentRecursive` on the same path in one client.
  */
 export type WatchStreamMode = PersistentWatchMode | 'data' | 'children';
 
@@ -88,6 +91,11 @@ interface GapSource {
  * The stream ends when it is closed (`break`, `return`, `close`, `await using`), when its signal
  * aborts, when the client is closed, or when `removeWatches` removes its watch. It fails when the
  * session expires or the watch cannot be set again.
+ *
+ * After a reconnect, Meerkat replays the events that a persistent watch has missed, and the stream
+ * delivers each of them once. Without a replay it delivers a `gap`, and also when the client leaves
+ * a read-only member, whose changes may be rolled back. Events of ZooKeeper before 3.9 have no
+ * zxid: after a move from such a member to Meerkat, those since the last reply or ping come again.
  */
 export class WatchStream implements AsyncIterableIterator<WatchStreamEvent>, AsyncDisposable {
   /** The watched path. */

@@ -96,7 +96,7 @@ export interface CodecErrorDetails {
 
 /**
  * A value could not be encoded, in which case nothing was sent, or the bytes of a znode could not
- * be decoded.
+ * be decoded. The client does not put the value into the message, because it may be a secret.
  */
 export class CodecError extends Error {
   override readonly name: string = 'CodecError';

@@ -8,6 +8,8 @@ import type { Schemes } from './scheme.ts';
  * Checks a client's identities against ACLs (`ZooKeeperServer.checkACL`). An entry of a scheme that
  * the server does not have grants nothing.
  *
+ * No client is granted more than a Java server would grant it.
+ *
  * An ACL can have ten thousands of entries, a client dozens of identities, and one multi can need
  * fifty thousand checks of both. Long ACLs are therefore indexed, and results are cached for each
  * pair of ACL and identities. Both lists are immutable: a connection that proves another identity

@@ -1,7 +1,8 @@
 /**
  * The binary records of the audit log. A write takes about two microseconds, in which there is no
  * time to format a line. The engine only copies numbers and paths, and another thread makes text of
- * them (docs/decisions/0022-audit-log.md). Records never leave the process.
+ * them. Records also stay small: as text, one multi of 1 MB can take 400 MB. They never leave the
+ * process.
  */
 import type { JuteWriter } from '@meerkat/protocol';
 

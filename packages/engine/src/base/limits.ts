@@ -2,7 +2,7 @@ import { defaultThresholds, type Thresholds } from './thresholds.ts';
 
 /**
  * The limits of a replica, with their units, defaults and configuration keys. A limit without a key
- * does not exist in ZooKeeper.
+ * does not exist in ZooKeeper. Every queue and buffer has a limit.
  */
 export interface Limits extends Thresholds {
   /**

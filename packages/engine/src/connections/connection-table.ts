@@ -68,7 +68,10 @@ export class ConnectionTable {
     return connection;
   }
 
-  /** Makes a connection the one that its session uses. */
+  /**
+   * Makes a connection the one that its session uses. A session has one connection at a time, and
+   * only its password moves it to another one.
+   */
   attach(connection: ClientConnection, session: Session): void {
     connection.session = session;
     this.#bySession.set(session, connection);

@@ -48,7 +48,7 @@ export interface EnsembleEvents {
   onEnsembleNotice(kind: string, peer: number | null, text: string): void;
   /** One of this member's own addresses cannot be listened on. */
   onListenFailed(failure: ListenFailure): void;
-  /** This member has failed: the process must exit with this code (ZB 9.4). */
+  /** This member has failed: the process must exit with this code (`ExitCode.java`). */
   onEnsembleFailed(exitCode: number, failure: MemberFailure): void;
   /** Another configuration is in force: `text` is that of the config node, `version` its zxid. */
   onMembersChanged(text: string, version: number): void;

@@ -402,7 +402,10 @@ export class FastLeaderElection implements TimerListener {
     this.#finish(vote, supporters);
   }
 
-  /** Once a quorum votes for this member's candidate, waits a short time for a better one. */
+  /**
+   * Once a quorum votes for this member's candidate, waits a short time for a better one. Only a
+   * better vote restarts that wait; in Java, every message does.
+   */
   #countVotes(): void {
     if (this.#hasOwnVote()) {
       const own = { ...this.#proposal, electionEpoch: this.#electionEpoch };

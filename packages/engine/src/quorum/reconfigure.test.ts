@@ -33,7 +33,7 @@ function outcomeOf(
   return formatQuorumConfig(outcome);
 }
 
-test('members are removed and added, and the caller sets the version (ZB 8.5)', () => {
+test('members are removed and added, and the caller sets the version', () => {
   assert.equal(
     outcomeOf({ joiningServers: ' server.4 = d:1:2:observer;2181 ,', leavingServers: '3, 7,' }),
     'server.1=a:1:2:participant;0.0.0.0:2181\nserver.2=b:1:2:participant;0.0.0.0:2181\n' +
@@ -121,7 +121,7 @@ test('hierarchical quorums can only be replaced as a whole', () => {
   );
 });
 
-test('two members cannot share an address, except for wildcards and loopback (ZB 8.5)', () => {
+test('two members cannot share an address, except for wildcards and loopback', () => {
   const members = parseQuorumConfig(
     'server.1=10.0.0.1:1:2;10.0.0.1:2181\nserver.2=b:1:2;2181\nserver.3=localhost:1:2;2181\n' +
       'server.4=127.0.0.1:1:2;2181\nserver.5=[::1]:1:2;2181',

@@ -131,7 +131,7 @@ export class ElectionWait implements TimerListener {
       );
     }
     const remedy = claims.isOutvoted
-      ? 'If its data is the right one, see "End a wait" in docs/disks.md. To give up its data and ' +
+      ? 'If its data is the right one, see docs/recovery.md#end-a-wait. To give up its data and ' +
         `join the others, run ${lossCommand('discard', config)}`
       : `To make a member give up its data, run ${lossCommand('discard', null)} with its zoo.cfg`;
     return (

@@ -33,7 +33,7 @@ export type HandshakeOutcome =
   | { readonly kind: 'new' };
 
 /**
- * Checks a ConnectRequest (ZB 1.2, `ZooKeeperServer.processConnectRequest`). Changes only the
+ * Checks a ConnectRequest (`ZooKeeperServer.processConnectRequest`). Changes only the
  * negotiated values of the connection.
  *
  * @throws JuteError when the bytes are not a ConnectRequest

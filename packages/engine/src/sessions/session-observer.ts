@@ -39,7 +39,10 @@ export interface ObservedClient {
   readonly authIds: readonly Id[];
 }
 
-/** The side that has closed a connection. `client` includes the network. */
+/**
+ * The side that has closed a connection. `client` includes the network. An error code would prove
+ * no more: a process that exits, or a proxy, can cause both a reset and an ordinary close.
+ */
 export type ClosingSide = 'client' | 'member';
 
 /**

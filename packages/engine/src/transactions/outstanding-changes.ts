@@ -13,6 +13,7 @@ import { RecordBuckets } from './record-buckets.ts';
  *
  * Has one record for each znode that a pending transaction changes, and the digest that the tree
  * will have. Records of existing znodes are found by number, those of new znodes by path.
+ * So each transaction carries the digest of the tree after it. A failed multi leaves no record.
  */
 export class OutstandingChanges {
   /** Whether digests are computed. If not, `digestHi` and `digestLo` have no meaning. */

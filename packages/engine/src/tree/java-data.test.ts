@@ -26,7 +26,7 @@ import { containerOwner, ttlOwner } from './znodes/ephemeral-type.ts';
 const testdata = join(import.meta.dirname, '../../src/storage/testdata/java-3.8.0');
 const read = (path: string): Uint8Array => new Uint8Array(readFileSync(path));
 
-test('replaying the logs of a Java server gives its digest after every transaction (ZB 7.6)', () => {
+test('replaying the logs of a Java server gives its digest after every transaction', () => {
   let compared = 0;
   for (const name of ['log-only', 'restarted', 'rolled']) {
     const directory = join(testdata, name, 'version-2');
@@ -39,7 +39,7 @@ test('replaying the logs of a Java server gives its digest after every transacti
   assert(compared > 150, `${compared} digests were compared`);
 });
 
-test('every snapshot of a Java server together with its logs gives the same tree (ZB 7.4, 7.5)', () => {
+test('every snapshot of a Java server together with its logs gives the same tree', () => {
   let loaded = 0;
   for (const name of ['restarted', 'rolled', 'gzip', 'no-digest', 'no-close-session-txn']) {
     const directory = join(testdata, name, 'version-2');

@@ -142,7 +142,7 @@ function validated(model: ModelTree, wish: Change): Change[] {
   return [{ ...wish, parentCVersion: parent.createCounter + 1 }];
 }
 
-test('a snapshot taken during changes and a replay of them give the tree (ZB 7.5)', () => {
+test('a snapshot taken during changes and a replay of them give the tree', () => {
   const wishes = fc.array(change, { minLength: 20, maxLength: 150 });
   const pace = fc.array(fc.nat({ max: 3 }), { minLength: 1, maxLength: 20 });
   fc.assert(

@@ -33,7 +33,7 @@ function create(tree: Tree, path: string, zxid: number, creation: Creation = {})
   );
 }
 
-test('a new server has 5 znodes and the digest of Java (ZB 2, Special paths)', () => {
+test('a new server has 5 znodes and the digest of Java', () => {
   const tree = new Tree(defaultOptions);
   assert.equal(tree.znodes.count, 5);
   assert.equal(digestOf(tree), 0x51c6d660n);
@@ -49,7 +49,7 @@ test('a new server has 5 znodes and the digest of Java (ZB 2, Special paths)', (
   assert.deepEqual(tree.znodes.copyData(config), new Uint8Array(0));
 });
 
-test('a creation changes only cversion and pzxid of the parent (ZB 2, On create child)', () => {
+test('a creation changes only cversion and pzxid of the parent', () => {
   const tree = new Tree(defaultOptions);
   create(tree, '/p', 10);
   create(tree, '/p/a', 11, { parentCVersion: 1 });
@@ -66,7 +66,7 @@ test('a creation changes only cversion and pzxid of the parent (ZB 2, On create 
   assert.equal(readStat(new JuteReader(stat.toBytes())).cversion, 2 * 6 - 4);
 });
 
-test('a replayed creation updates the ACL and the parent (ZB 7.5, Fuzzy snapshot)', () => {
+test('a replayed creation updates the ACL and the parent', () => {
   const tree = new Tree(defaultOptions);
   create(tree, '/p', 10);
   create(tree, '/p/a', 11, { data: utf8('new') });
@@ -88,7 +88,7 @@ test('a replayed creation updates the ACL and the parent (ZB 7.5, Fuzzy snapshot
   assert.deepEqual([tree.znodes.createCounter(parent), tree.znodes.pzxid(parent)], [4, 20]);
 });
 
-test('a replayed deletion of a missing znode updates pzxid (ZB 7.5, Fuzzy snapshot)', () => {
+test('a replayed deletion of a missing znode updates pzxid', () => {
   const tree = new Tree(defaultOptions);
   create(tree, '/p', 10);
   assert.equal(applyTo(tree, { type: 'delete', path: '/p/x' }, 15, 0), ErrorCode.noNode);
@@ -158,7 +158,7 @@ test('a session that has had ephemeral znodes stays listed until it is killed (D
   assert.equal(tree.ephemerals.sessionCount, 0);
 });
 
-test('useless containers and TTL znodes are candidates for deletion (ZB 2, Containers, TTL)', () => {
+test('useless containers and TTL znodes are candidates for deletion', () => {
   const tree = new Tree(defaultOptions);
   const container = { ownerHi: -0x80000000, ownerLo: 0 };
   create(tree, '/unused', 10, { ...container, time: 1000 });
@@ -351,7 +351,7 @@ test('a snapshot whose root belongs to a session is refused', () => {
   assert.throws(() => new Tree(defaultOptions).beginLoad().loadNode(root), /not persistent/);
 });
 
-test('a znode with an unknown ACL waits for its transaction (ZB 7.5, ACL ordering)', () => {
+test('a znode with an unknown ACL waits for its transaction', () => {
   const tree = new Tree(defaultOptions);
   const acl = [{ perms: 1, id: { scheme: 'ip', id: '::1' } }];
   const { acls } = snapshotOf(tree);

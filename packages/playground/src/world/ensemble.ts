@@ -13,7 +13,11 @@ import type { Scenario } from '../recording/actions.ts';
 import { memberName } from '../recording/names.ts';
 import { settingsOf } from './settings.ts';
 
-/** The members of a scenario with their clock, their network and their recorder. */
+/**
+ * The members of a scenario with their clock, their network and their recorder. The same scenario
+ * and actions give the same recording: time passes only on command, and all promises of clients
+ * settle before the next event.
+ */
 export class Ensemble extends MemberWorld implements AsyncClientHost {
   readonly members: EnsembleMember[] = [];
   /** The time of the clock at the start of the recording. */

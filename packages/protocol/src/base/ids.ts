@@ -1,9 +1,9 @@
 /**
  * Branded types for numbers that must not be confused.
  *
- * Representation of 64-bit values (docs/decisions/0001-64-bit-ids.md): zxids and times are doubles,
- * since every reader checks that they are below 2^53. Session ids, ephemeral owners and digests use
- * all 64 bits and are two signed 32-bit numbers, `…Hi` and `…Lo`.
+ * No 64-bit value is a BigInt, which is slow to create and is an object for the garbage collector.
+ * Zxids and times are doubles, since every reader checks that they are below 2^53. Session ids,
+ * ephemeral owners and digests use all 64 bits and are two signed 32-bit numbers, `…Hi` and `…Lo`.
  */
 
 declare const brand: unique symbol;

@@ -1,4 +1,7 @@
-/** A password or key that appears as `***` in texts, JSON and logs. */
+/**
+ * A password or key that appears as `***` in texts, JSON and logs. No log, error, four-letter word
+ * or setting may show one.
+ */
 export class Secret {
   readonly #text: string;
 

@@ -29,7 +29,7 @@ export class JuteReader {
       this.bytes = bytes;
       this.view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
     }
-    // One offset that V8 stores as a double would slow down all readers (decision 0044).
+    // One offset that V8 stores as a double would slow down all readers.
     this.position = start | 0;
     this.end = end | 0;
     return this;

@@ -34,7 +34,10 @@ export interface AuditQueueOptions {
   readonly lossLine: (count: number) => string;
 }
 
-/** Collects records into batches, and applies `audit.overflow` when too many of them wait. */
+/**
+ * Collects records into batches, and applies `audit.overflow` when too many of them wait. Each
+ * event becomes one line, or is counted as dropped.
+ */
 export class AuditQueue implements AuditSink, TimerListener {
   readonly records: JuteWriter = new JuteWriter();
   isBlocking = false;

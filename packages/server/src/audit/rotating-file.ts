@@ -30,6 +30,7 @@ export interface RotationOptions {
  * never split between files. A device, a pipe or a symbolic link is not rotated.
  *
  * All methods block, and throw the errors of the system. They can be called again after an error.
+ * Blocking keeps a hanging audit disk out of Node's thread pool, which the transaction log needs.
  */
 export class RotatingFile {
   readonly #options: RotationOptions;

@@ -10,7 +10,10 @@ export interface ClientStream {
   readonly secure: boolean;
   /** The identities that the transport has proved. Final at the same time. */
   readonly identities: readonly Id[];
-  /** Number of bytes that wait to be sent. */
+  /**
+   * Number of bytes that wait to be sent. It includes those in an I/O thread, so that a client that
+   * does not read is disconnected wherever its socket is.
+   */
   readonly unsentBytes: number;
   /** Whether a sender of much data has to wait for `onDrain`. Stays true when it is closed. */
   readonly isFull: boolean;

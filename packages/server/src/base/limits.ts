@@ -61,7 +61,11 @@ export interface ServerLimits {
   readonly ioRecordBytesMin: number;
   /** Time per turn of the engine's thread for the records of one I/O thread, ms. */
   readonly ioSliceMs: number;
-  /** The nice value of I/O threads for TLS, relative to that of the engine's thread. */
+  /**
+   * The nice value of I/O threads for TLS, relative to that of the engine's thread. A higher one
+   * shields the engine better from handshakes, but starves TLS clients on a busy machine, and their
+   * sessions then expire.
+   */
   readonly ioNiceness: number;
   /** Interval at which I/O threads are checked for progress, ms. */
   readonly ioCheckMs: number;

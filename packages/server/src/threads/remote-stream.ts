@@ -9,6 +9,8 @@ const { ioCreditBytes, ioWindowBytes, ioRecordBytesMin } = serverLimits;
 /**
  * A stream whose socket is in an I/O thread, where a `Relay` is its counterpart.
  *
+ * It behaves like a stream of the engine's thread, and closes once, also when its thread fails.
+ *
  * Each side returns credit for the bytes that it has consumed. A paused stream holds the bytes that
  * arrive and returns none, so the relay stops reading after `ioWindowBytes`. The rings themselves
  * never wait for a client.

@@ -75,7 +75,7 @@ for (const [state, writes, hasSnapshot] of [
     for (const member of writes.length > 0 ? cluster.members : [cluster.leader]) {
       await assert.rejects(archive(member), (error) => {
         assert.ok(error instanceof ForkError);
-        assert.match(error.message, /has started with an empty tree.*worst-night/);
+        assert.match(error.message, /has started with an empty tree.*recovery/);
         return true;
       });
     }

@@ -14,7 +14,7 @@ export interface KnownTransaction {
  * The history that all members agree on, built from the transactions that they apply.
  *
  * A transaction has one content and one predecessor, on every member and at any time, committed or
- * not: TotalOrder, LocalPrimaryOrder and Integrity of ZB 14.3. Members serve only committed
+ * not: TotalOrder, LocalPrimaryOrder and Integrity of ZAB. Members serve only committed
  * transactions, and these are one chain without forks: Agreement and PrefixConsistency. So no
  * acknowledged write is lost.
  */

@@ -6,7 +6,7 @@ import type { AgreedHistory } from './agreed-history.ts';
 import type { Configurations } from './configurations.ts';
 
 /**
- * Leaders and epochs (ZB 14.3): an epoch has at most one leader, epochs only increase, and a leader
+ * Leaders and epochs of ZAB: an epoch has at most one leader, epochs only increase, and a leader
  * has everything that was committed before its epoch. So has every member with that epoch on its
  * disk.
  */

@@ -5,6 +5,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'archive-past-commit',
     fault: 'the archiver stores all logged transactions, also those that are not committed',
+    detectedBy: { seed: 2 },
     package: 'archive',
     file: 'archiver/archiver.js',
     find: 'let segments = this.#log.segments(position, progress);',
@@ -14,6 +15,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'archive-without-comparison',
     fault: 'the archiver does not compare the last stored transaction with its own',
+    detectedBy: { seed: 1 },
     package: 'archive',
     file: 'archiver/member.js',
     find: 'throw forkAt(zxid);',
@@ -22,6 +24,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'archive-trusts-new-epoch',
     fault: 'the archiver takes the first transaction of an epoch for the successor of any other',
+    detectedBy: { seed: 3 },
     package: 'archive',
     file: 'base/gaps.js',
     find: 'newest === undefined ? snapshots.length === 0 : newest.zxid <= last',
@@ -30,6 +33,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'archive-ignores-damaged-end',
     fault: 'the archiver takes a damaged record at the end of an epoch for the end of its log',
+    detectedBy: { seed: 9 },
     package: 'archive',
     file: 'archiver/member-log.js',
     find: '!ended.some(isDamaged)',
@@ -38,6 +42,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'archive-ignores-digests',
     fault: 'the archiver crosses an election although the digests show a gap',
+    detectedBy: { script: 'archived-gaps.test.ts' },
     package: 'archive',
     file: 'archiver/member-log.js',
     find: "result === 'gap'",
@@ -46,6 +51,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'prune-removes-needed-segment',
     fault: 'a prune removes the segment in which the oldest full backup lies',
+    detectedBy: { seed: 1 },
     package: 'archive',
     file: 'store/prune.js',
     find: 'else if (previousKey !== undefined)\n                yield previousKey;',
@@ -54,6 +60,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'archive-ignores-lost-race',
     fault: 'the archiver continues after its own segment although the store has refused it',
+    detectedBy: { seed: 22 },
     package: 'archive',
     file: 'store/chain.js',
     find: 'isStored ? segment : await this.read(key)',
@@ -62,6 +69,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'spool-without-limit',
     fault: 'the spool grows beyond its limit',
+    detectedBy: { seed: 3 },
     package: 'archive',
     file: 'archiver/spool.js',
     find: 'this.sizeBytes >= space.bytesMax',

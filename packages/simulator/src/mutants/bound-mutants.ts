@@ -8,6 +8,7 @@ export const boundMutants: readonly Mutant[] = [
   {
     name: 'ring-loses-its-newest',
     fault: 'a growing ring of transactions loses the origin of the newest one',
+    detectedBy: { seed: 2 },
     package: 'engine',
     file: 'requests/writes/pending-transactions.js',
     find: 'for (let i = this.#head; i < this.#tail; i++) {',
@@ -16,6 +17,7 @@ export const boundMutants: readonly Mutant[] = [
   {
     name: 'purge-takes-a-log-more',
     fault: 'a purge removes the log in which the oldest snapshot that is kept was taken',
+    detectedBy: { seed: 2 },
     package: 'engine',
     file: 'storage/purge.js',
     find: 'logs.findLast((log) => log.zxid <= zxid)?.zxid ?? zxid',
@@ -24,6 +26,7 @@ export const boundMutants: readonly Mutant[] = [
   {
     name: 'quota-counts-up-only',
     fault: 'znodes that are deleted stay in the count of their quota',
+    detectedBy: { seed: 1 },
     package: 'engine',
     file: 'tree/quotas/quotas.js',
     find: 'this.changed(path, start, end, -dataBytes, -1);',
@@ -32,6 +35,7 @@ export const boundMutants: readonly Mutant[] = [
   {
     name: 'own-syncs-unconfirmed',
     fault: 'a leader answers the syncs of its own clients without asking whether it still leads',
+    detectedBy: { seed: 20 },
     package: 'engine',
     file: 'replication/leader/leader-broadcast.js',
     find: 'return this.#rounds.request();',

@@ -8,6 +8,7 @@ export const deadlineMutants: readonly Mutant[] = [
   {
     name: 'sessions-of-learners-stay',
     fault: 'a leader expires only the sessions of its own clients',
+    detectedBy: { seed: 1 },
     package: 'engine',
     file: 'sessions/session-expirer.js',
     find: 'this.#expire(session);',
@@ -16,6 +17,7 @@ export const deadlineMutants: readonly Mutant[] = [
   {
     name: 'useless-looked-for-once',
     fault: 'a leader looks for unused containers and TTL znodes only once',
+    detectedBy: { seed: 4 },
     package: 'engine',
     file: 'requests/leader-duties.js',
     find: 'this.#nextContainerCheckMs = nowMs + container.checkIntervalMs;\n            this',
@@ -24,6 +26,7 @@ export const deadlineMutants: readonly Mutant[] = [
   {
     name: 'watches-of-the-dead-stay',
     fault: 'the watches of a connection that has ended stay',
+    detectedBy: { seed: 1 },
     package: 'engine',
     file: 'connections/connection-table.js',
     find: 'this.#closedSlots.push(connection.slot);',
@@ -32,6 +35,7 @@ export const deadlineMutants: readonly Mutant[] = [
   {
     name: 'read-behind-a-write-forgotten',
     fault: 'a read that waits for a write of its connection is answered only with a later write',
+    detectedBy: { seed: 1 },
     package: 'engine',
     file: 'requests/client-intake.js',
     find: 'else if (connection.deferredCount > 0)\n            this.#dispatcher.waiting.drain(connection);',
@@ -41,6 +45,7 @@ export const deadlineMutants: readonly Mutant[] = [
   {
     name: 'learners-let-go',
     fault: 'a leader disconnects learners that responded in time',
+    detectedBy: { seed: 1 },
     package: 'engine',
     file: 'replication/learner-master/learner-deadlines.js',
     find: 'this.extend(link);',
@@ -49,6 +54,7 @@ export const deadlineMutants: readonly Mutant[] = [
   {
     name: 'moved-client-costs-the-link',
     fault: 'a leader disconnects a learner that revalidates a session',
+    detectedBy: { seed: 1 },
     package: 'engine',
     file: 'replication/learner-master/learner-handler.js',
     find: "if (reader.remaining < touchBytes)\n                    return this.#refuse(packet, 'a whole REVALIDATE');",

@@ -8,6 +8,7 @@ export const endlessMutants: readonly Mutant[] = [
   {
     name: 'expiry-without-close',
     fault: 'the leader counts sessions that time out, and does not close them',
+    detectedBy: { seed: 1 },
     package: 'engine',
     file: 'requests/leader-duties.js',
     find: 'intake.closeSession(session);',
@@ -16,6 +17,7 @@ export const endlessMutants: readonly Mutant[] = [
   {
     name: 'touched-for-longer',
     fault: 'a session that a learner has touched lives for ten times its timeout',
+    detectedBy: { seed: 1 },
     package: 'engine',
     file: 'replication/leader/learner-requests.js',
     find: 'timeoutMs <= 0)\n            return;\n        state.sessions.expiry.touch(session, clock.monotonicMs(), this.#negotiatedTimeoutMs(timeoutMs));',
@@ -25,6 +27,7 @@ export const endlessMutants: readonly Mutant[] = [
   {
     name: 'pause-rounded-up',
     fault: 'a pause of the leader gives every session more time than it took',
+    detectedBy: { seed: 1 },
     package: 'engine',
     file: 'sessions/running-time.js',
     find: 'this.#pausedMs += pausedMs;',
@@ -33,6 +36,7 @@ export const endlessMutants: readonly Mutant[] = [
   {
     name: 'first-useless-stays',
     fault: 'each check skips the first unused znode',
+    detectedBy: { seed: 6 },
     package: 'engine',
     file: 'requests/leader-duties.js',
     find: 'this.#uselessContainers.splice(0, limits.containersDeletedPerBeat)',
@@ -41,6 +45,7 @@ export const endlessMutants: readonly Mutant[] = [
   {
     name: 'ttl-never-over',
     fault: 'TTL znodes outlive their TTL',
+    detectedBy: { seed: 3 },
     package: 'engine',
     file: 'tree/expiring-znodes.js',
     find: 'if (ttlMs !== 0 && nowMs - znodes.mtime(node) > ttlMs)',
@@ -49,6 +54,7 @@ export const endlessMutants: readonly Mutant[] = [
   {
     name: 'paused-clients-stay-paused',
     fault: 'the server never resumes reading from a throttled client',
+    detectedBy: { seed: 3 },
     package: 'engine',
     file: 'connections/backpressure.js',
     find: 'this.#network.setReading(connection.id, true);',
@@ -57,6 +63,7 @@ export const endlessMutants: readonly Mutant[] = [
   {
     name: 'follower-bytes-never-fall',
     fault: 'requests that a follower has forwarded count as pending forever',
+    detectedBy: { seed: 1 },
     package: 'engine',
     file: 'replication/learner/forwarded-writes.js',
     find: 'this.pendingBytes -= this.#sizes[this.#sizesHead++] ?? 0;',
@@ -65,6 +72,7 @@ export const endlessMutants: readonly Mutant[] = [
   {
     name: 'searching-learner-is-late',
     fault: 'a leader drops a learner while it searches its logs for that learner',
+    detectedBy: { script: 'synchronisation.test.ts' },
     package: 'engine',
     file: 'replication/learner-master/learner-master.js',
     find: 'learner.isPaused || this.#sync.isSearching(learner)',
@@ -73,6 +81,7 @@ export const endlessMutants: readonly Mutant[] = [
   {
     name: 'idle-follower-is-late',
     fault: 'a leader drops a follower that has acknowledged everything, as if it answered nothing',
+    detectedBy: { seed: 1 },
     package: 'engine',
     file: 'replication/learner-master/learner-deadlines.js',
     find: 'if (link.ackedZxid >= link.paceZxid || link.paceZxid <= link.ackFromZxid) {',
@@ -81,6 +90,7 @@ export const endlessMutants: readonly Mutant[] = [
   {
     name: 'committed-counts-as-outstanding',
     fault: 'a learner counts committed bytes as pending, and leaves a busy leader',
+    detectedBy: { seed: 1 },
     package: 'engine',
     file: 'replication/state/recent-transactions.js',
     find: 'return this.#bytes - this.#committedBytes;',
@@ -89,6 +99,7 @@ export const endlessMutants: readonly Mutant[] = [
   {
     name: 'heard-for-ever',
     fault: 'a learner reports a session as active in every ping after one packet',
+    detectedBy: { seed: 1 },
     package: 'engine',
     file: 'connections/touched-sessions.js',
     find: 'if (!session.wasTouched)\n                continue;\n            session.wasTouched = false;',

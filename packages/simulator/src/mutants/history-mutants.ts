@@ -5,6 +5,7 @@ export const historyMutants: readonly Mutant[] = [
   {
     name: 'empty-voter-counts',
     fault: 'a voter that has joined and comes back empty still votes',
+    detectedBy: { script: 'history-id.test.ts' },
     package: 'engine',
     file: 'replication/state/history-claims.js',
     find: 'known.joined.includes(sid)',
@@ -13,6 +14,7 @@ export const historyMutants: readonly Mutant[] = [
   {
     name: 'history-ids-ignored',
     fault: 'members with different history ids elect each other',
+    detectedBy: { script: 'history-id.test.ts' },
     package: 'engine',
     file: 'replication/wire/history-claim.js',
     find: '(a.isFinal && b.isFinal) || ',
@@ -21,6 +23,7 @@ export const historyMutants: readonly Mutant[] = [
   {
     name: 'tree-not-proved',
     fault: 'a recovered tree is not compared with the digests in its log',
+    detectedBy: { script: 'hidden-gaps.test.ts' },
     package: 'engine',
     file: 'database/history-proof.js',
     find: 'difference === null || ',
@@ -29,6 +32,7 @@ export const historyMutants: readonly Mutant[] = [
   {
     name: 'replaced-files-deleted',
     fault: 'files that a snapshot of the leader replaces are deleted',
+    detectedBy: { script: 'hidden-gaps.test.ts' },
     package: 'engine',
     file: 'storage/set-aside.js',
     find: 'this.#disk.rename(path, this.#placeFor(path, name));',
@@ -37,6 +41,7 @@ export const historyMutants: readonly Mutant[] = [
   {
     name: 'foreign-votes-count',
     fault: 'a vote for a history of another ensemble counts like any other',
+    detectedBy: { script: 'foreign-disk.test.ts' },
     package: 'engine',
     file: 'election/fast-leader-election.js',
     find: 'else if (this.#outputs.isForeign(notification))',
@@ -46,6 +51,7 @@ export const historyMutants: readonly Mutant[] = [
     name: 'foreign-without-a-quorum',
     fault:
       'a follower calls a voter foreign without knowing whether a quorum still follows its leader',
+    detectedBy: { script: 'foreign-disk.test.ts' },
     package: 'engine',
     file: 'replication/learner/learner.js',
     find: 'this.#forwardedWrites.sync(onConfirmed);',
@@ -54,6 +60,7 @@ export const historyMutants: readonly Mutant[] = [
   {
     name: 'digests-not-compared',
     fault: 'a learner with matching zxids is accepted regardless of its digest',
+    detectedBy: { script: 'foreign-disk.test.ts' },
     package: 'engine',
     file: 'replication/wire/tree-digest.js',
     find: 'return a !== null && b !== null && (a.hi !== b.hi || a.lo !== b.lo);',
@@ -62,6 +69,7 @@ export const historyMutants: readonly Mutant[] = [
   {
     name: 'later-history-believed',
     fault: 'a leader steps down for a voter with a history that the ensemble never had',
+    detectedBy: { script: 'foreign-disk.test.ts' },
     package: 'engine',
     file: 'replication/leader/later-epoch-claims.js',
     find: 'if (isAhead)',

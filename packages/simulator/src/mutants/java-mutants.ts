@@ -5,6 +5,7 @@ export const javaMutants: readonly Mutant[] = [
   {
     name: 'java-gap-not-repaired',
     fault: 'a leader believes the zxid that a Java follower reports',
+    detectedBy: { seed: 30 },
     package: 'engine',
     file: 'replication/learner-master/java-logs.js',
     find: 'ensemble.repairJavaFollowers === false',
@@ -13,6 +14,7 @@ export const javaMutants: readonly Mutant[] = [
   {
     name: 'java-follower-known-once',
     fault: 'a leader believes a Java follower that it has synchronised before',
+    detectedBy: { seed: 30 },
     package: 'engine',
     file: 'replication/learner-master/java-logs.js',
     find: 'this.#ends.get(sid) !== peerLastZxid',
@@ -21,6 +23,7 @@ export const javaMutants: readonly Mutant[] = [
   {
     name: 'stop-without-waiting',
     fault: 'a leader ends the links of Java followers that have proposals to log',
+    detectedBy: { script: 'java-followers.test.ts' },
     package: 'engine',
     file: 'replication/leader/follower-wait.js',
     find: 'return link.ackedZxid < zxid && link.syncedZxid < zxid;',

@@ -5,6 +5,7 @@ export const membershipMutants: readonly Mutant[] = [
   {
     name: 'reconfig-counts-old-quorum-only',
     fault: 'a reconfiguration is committed by a quorum of the old voters alone',
+    detectedBy: { seed: 3 },
     package: 'engine',
     file: 'replication/leader/commit-rule.js',
     find: 'const both = asZxid(newestOf(acked, view));',
@@ -13,6 +14,7 @@ export const membershipMutants: readonly Mutant[] = [
   {
     name: 'reconfig-counts-new-quorum-only',
     fault: 'a reconfiguration is committed by a quorum of the new voters alone',
+    detectedBy: { seed: 55 },
     package: 'engine',
     file: 'replication/leader/commit-rule.js',
     find: 'const both = asZxid(newestOf(acked, view));',
@@ -22,6 +24,7 @@ export const membershipMutants: readonly Mutant[] = [
   {
     name: 'joint-quorum-left-out',
     fault: 'a configuration that was proposed, and may be active elsewhere, does not count',
+    detectedBy: { seed: 3 },
     package: 'engine',
     file: 'quorum/quorum-view.js',
     find: 'new QuorumTracker(isPending ? [current, lastSeen] : [current])',
@@ -30,6 +33,7 @@ export const membershipMutants: readonly Mutant[] = [
   {
     name: 'new-config-served-before-commit',
     fault: 'a learner that joins during a reconfiguration serves with the proposed configuration',
+    detectedBy: { script: 'membership.test.ts' },
     package: 'engine',
     file: 'replication/leader/leader.js',
     find: "this.#phase === 'broadcast' ? current : lastSeen",
@@ -38,6 +42,7 @@ export const membershipMutants: readonly Mutant[] = [
   {
     name: 'removed-leader-stays',
     fault: 'a removed leader keeps leading',
+    detectedBy: { seed: 41 },
     package: 'engine',
     file: 'replication/leader/leader-membership.js',
     find: 'return leader;',
@@ -46,6 +51,7 @@ export const membershipMutants: readonly Mutant[] = [
   {
     name: 'reconfig-version-not-checked',
     fault: 'a reconfiguration is accepted regardless of its expected version',
+    detectedBy: { seed: 3 },
     package: 'engine',
     file: 'quorum/reconfigure.js',
     find: 'if (curConfigId !== -1 && curConfigId !== lastSeen.version)',
@@ -54,6 +60,7 @@ export const membershipMutants: readonly Mutant[] = [
   {
     name: 'observers-make-the-quorum',
     fault: 'observers that are being promoted count as connected voters',
+    detectedBy: { script: 'membership.test.ts' },
     package: 'engine',
     file: 'replication/leader/leader-broadcast.js',
     find: "stage >= LearnerStage.synced && type === 'participant'",
@@ -62,6 +69,7 @@ export const membershipMutants: readonly Mutant[] = [
   {
     name: 'members-forgotten',
     fault: 'the proposed configuration is deleted before a restart can find the active one',
+    detectedBy: { script: 'membership.test.ts' },
     package: 'engine',
     file: 'replication/state/membership.js',
     find: 'if (config.version >= this.#lastSeen.version)\n            this.#lastSeen = config;',
@@ -71,6 +79,7 @@ export const membershipMutants: readonly Mutant[] = [
   {
     name: 'moved-member-does-not-answer',
     fault: 'a member whose election address changes forgets the leader',
+    detectedBy: { script: 'membership.test.ts' },
     package: 'engine',
     file: 'replication/member.js',
     find: 'this.#elector.continueFrom(former);',
@@ -79,6 +88,7 @@ export const membershipMutants: readonly Mutant[] = [
   {
     name: 'dead-proposal-kept',
     fault: 'a member never discards a configuration that only it has proposed',
+    detectedBy: { script: 'membership.test.ts' },
     package: 'engine',
     file: 'replication/learner/learner-membership.js',
     find: 'membership.discardProposed();',
@@ -87,6 +97,7 @@ export const membershipMutants: readonly Mutant[] = [
   {
     name: 'second-reconfig-taken',
     fault: 'a reconfiguration is accepted while another one is in progress',
+    detectedBy: { seed: 3 },
     package: 'engine',
     file: 'replication/leader/leader-membership.js',
     find: 'if (membership.isChanging)',

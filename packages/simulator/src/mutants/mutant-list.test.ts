@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { documentedFaults } from './documented-faults.ts';
 import { mutants } from './mutants.ts';
 import { MutationRun } from './mutation-run.ts';
 
@@ -20,6 +19,9 @@ test('every deliberate fault applies to the compiled packages', () => {
   }
 });
 
-test('docs/proof.md says of every deliberate fault which seed or script notices it', () => {
-  assert.deepEqual([...documentedFaults().keys()].sort(), mutants.map(({ name }) => name).sort());
+test('every deliberate fault names a seed or a script that detects it', () => {
+  for (const { name, detectedBy } of mutants) {
+    if ('script' in detectedBy) assert.match(detectedBy.script, /^[\w-]+\.test\.ts$/, name);
+    else assert.ok(Number.isInteger(detectedBy.seed) && detectedBy.seed > 0, name);
+  }
 });

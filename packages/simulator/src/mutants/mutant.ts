@@ -3,6 +3,11 @@ export interface Mutant {
   readonly name: string;
   /** Which guarantee it breaks, and how. */
   readonly fault: string;
+  /**
+   * A seed that detects it, as `npm run simulate:mutants <name>` prints it. If the seeds miss the
+   * fault, the file name of a scripted scenario that detects it.
+   */
+  readonly detectedBy: { readonly seed: number } | { readonly script: string };
   /** The simulation of backups must detect the faults of `archive`; see `isOfSubtrees`. */
   readonly package: 'engine' | 'client' | 'archive';
   /** Relative to the package's `dist`. */

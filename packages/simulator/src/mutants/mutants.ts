@@ -23,6 +23,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'ack-before-fsync',
     fault: 'a follower acknowledges proposals before they are durable',
+    detectedBy: { seed: 1 },
     package: 'engine',
     file: 'replication/learner/learner-broadcast.js',
     find: 'if (zxid > durable)\n                break;',
@@ -31,6 +32,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'fsync-left-out',
     fault: 'the log is written and not synced before it is called durable',
+    detectedBy: { seed: 1 },
     package: 'engine',
     file: 'storage/log/transaction-log.js',
     find: 'this.#position, this.#options.sync, this.#onStepDone',
@@ -39,6 +41,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'own-ack-before-fsync',
     fault: 'a leader counts itself before its own log is durable',
+    detectedBy: { seed: 4 },
     package: 'engine',
     file: 'replication/leader/leader-broadcast.js',
     find: '[ensemble.myId, durableZxid]',
@@ -47,6 +50,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'commit-on-minority',
     fault: 'one acknowledgement is enough to commit',
+    detectedBy: { seed: 1 },
     package: 'engine',
     file: 'replication/leader/commit-rule.js',
     find: 'if (tracker.hasAllQuorums())\n            return number;',
@@ -55,6 +59,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'half-is-a-quorum',
     fault: 'half of the voters are enough',
+    detectedBy: { seed: 2 },
     package: 'engine',
     file: 'quorum/quorum-verifier.js',
     find: 'if (count > this.voters.length / 2)',
@@ -63,6 +68,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'snapshots-are-believed',
     fault: 'the checksum of a snapshot is not compared',
+    detectedBy: { seed: 42 },
     package: 'engine',
     file: 'storage/snapshot/snapshot-reader.js',
     find: 'if (view.getInt32(at) !== 0 || view.getUint32(at + 4) !== checksum)',
@@ -71,6 +77,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'epoch-too-early',
     fault: 'currentEpoch is written when the epoch is promised, before its history is there',
+    detectedBy: { seed: 1 },
     package: 'engine',
     file: 'replication/state/epoch-store.js',
     find: 'this.#acceptedEpoch = epoch;\n    }',
@@ -79,6 +86,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'current-epoch-not-written',
     fault: 'currentEpoch changes in memory only',
+    detectedBy: { seed: 7 },
     package: 'engine',
     file: 'replication/state/epoch-store.js',
     find: 'writeCurrentEpoch(this.#disk, this.#directory, epoch);',
@@ -87,6 +95,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'accepted-epoch-not-written',
     fault: 'a promise to a leader is forgotten by a crash',
+    detectedBy: { seed: 1 },
     package: 'engine',
     file: 'replication/state/epoch-store.js',
     find: 'writeAcceptedEpoch(this.#disk, this.#directory, epoch);',
@@ -95,6 +104,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'new-leader-acked-at-once',
     fault: 'NEWLEADER is acknowledged before the history is durable',
+    detectedBy: { seed: 6 },
     package: 'engine',
     file: 'replication/learner/learner.js',
     find: 'storage.barrier((error) => {\n            if (this.#phase !== ',
@@ -103,6 +113,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'truncated-suffix-kept',
     fault: 'a learner that is ahead keeps transactions that the leader does not have',
+    detectedBy: { script: 'synchronisation.test.ts' },
     package: 'engine',
     file: 'replication/learner-master/sync-plan.js',
     find: "return { kind: 'TRUNC', zxid: last, from: end, disk: false };",
@@ -111,6 +122,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'truncation-in-memory-only',
     fault: 'TRUNC reloads the database without truncating the log',
+    detectedBy: { seed: 3 },
     package: 'engine',
     file: 'database/replica-storage.js',
     find: 'truncateLog(disk, snapshots, logs, point)',
@@ -119,6 +131,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'diff-one-short',
     fault: 'a DIFF begins one transaction too late',
+    detectedBy: { seed: 1 },
     package: 'engine',
     file: 'replication/learner-master/sync-plan.js',
     find: 'return diffFrom(next + 1, last);',
@@ -127,6 +140,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'snapshot-onto-old-tree',
     fault: 'a snapshot from the leader is loaded on top of the old state',
+    detectedBy: { seed: 4 },
     package: 'engine',
     file: 'database/database.js',
     find: 'this.#state.tree.reset();\n        this.#state.sessions.clear();',
@@ -135,6 +149,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'uptodate-without-quorum',
     fault: 'a learner serves before a quorum has the history',
+    detectedBy: { seed: 1 },
     package: 'engine',
     file: 'replication/leader/leader.js',
     find: "if (this.#phase === 'broadcast')\n            return this.#startServing(link);",
@@ -143,6 +158,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'stale-leader-serves',
     fault: 'a leader that has lost its quorum keeps serving',
+    detectedBy: { seed: 6 },
     package: 'engine',
     file: 'replication/leader/leader.js',
     find: 'if (isWholeTick && !this.#hasQuorum())',
@@ -151,6 +167,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'stale-follower-serves',
     fault: 'a follower with a silent leader keeps serving',
+    detectedBy: { seed: 19 },
     package: 'engine',
     file: 'replication/learner/learner.js',
     find: 'this.#silentHalfTicks > 2 * ticks',
@@ -159,6 +176,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'election-by-id',
     fault: 'votes are compared by id alone',
+    detectedBy: { seed: 13 },
     package: 'engine',
     file: 'election/vote.js',
     find: 'if (a.zxid !== b.zxid)\n        return a.zxid > b.zxid;',
@@ -167,6 +185,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'proposals-dropped',
     fault: 'logged proposals do not count in the vote of a member',
+    detectedBy: { seed: 3 },
     package: 'engine',
     file: 'replication/settle-history.js',
     find: 'while (recent.outstandingCount > 0) {',
@@ -175,6 +194,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'replay-one-short',
     fault: 'recovery leaves out the last transaction of a log that was closed cleanly',
+    detectedBy: { seed: 1 },
     package: 'engine',
     file: 'storage/log/log-replay.js',
     find: 'if (zxid <= this.lastZxid) {',
@@ -183,6 +203,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'sequence-off-by-one',
     fault: 'the numbers of sequential znodes begin one too low after the first',
+    detectedBy: { seed: 1 },
     package: 'engine',
     file: 'requests/writes/create-request.js',
     find: 'writeSequentialSuffix(counter, ',
@@ -191,6 +212,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'multi-by-halves',
     fault: 'a failed multi keeps the operations before its error',
+    detectedBy: { seed: 1 },
     package: 'engine',
     file: 'transactions/transaction-applier.js',
     find: 'failed = reader.readInt() === OpCode.error || failed;',
@@ -199,6 +221,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'version-not-checked',
     fault: 'setData takes any version',
+    detectedBy: { seed: 1 },
     package: 'engine',
     file: 'requests/writes/prepare-set.js',
     find: 'return ErrorCode.quotaExceeded;\n    if (version !== -1 && version !== record.version)',
@@ -207,6 +230,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'ephemerals-stay',
     fault: 'the ephemeral znodes of a session stay when it ends',
+    detectedBy: { seed: 36 },
     package: 'engine',
     file: 'transactions/transaction-applier.js',
     find: 'const owned = tree.ephemerals.of(this.#sessionHi, this.#sessionLo);',
@@ -215,6 +239,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'learners-pings-unheard',
     fault: 'the leader ignores the active sessions that its learners report',
+    detectedBy: { seed: 1 },
     package: 'engine',
     file: 'replication/leader/learner-requests.js',
     find: 'touch(sessionHi, sessionLo, timeoutMs) {',
@@ -223,6 +248,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'old-deadlines-count',
     fault: 'a new leader does not restart the session timeouts',
+    detectedBy: { seed: 1 },
     package: 'engine',
     file: 'sessions/session-expirer.js',
     find: 'this.#sessions.expiry.touch(session, nowMs, session.timeoutMs);',
@@ -231,6 +257,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'useless-not-looked-at-again',
     fault: 'unused containers and TTL znodes are deleted despite pending writes',
+    detectedBy: { script: 'useless-znodes.test.ts' },
     package: 'engine',
     file: 'requests/writes/prepare-delete.js',
     find: 'if (!isUseless(record, context))',
@@ -239,6 +266,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'dead-session-revalidated',
     fault: 'a follower resumes a session that has ended',
+    detectedBy: { seed: 21 },
     package: 'engine',
     file: 'replication/learner/forwarded-writes.js',
     find: 'isValid ? this.#sessions.track',
@@ -247,6 +275,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'reads-overtake-writes',
     fault: "reads do not wait for the same connection's writes",
+    detectedBy: { seed: 1 },
     package: 'engine',
     file: 'requests/read-dispatcher.js',
     find: 'if (connection.pendingWrites > 0 || connection.deferredCount > 0) {',
@@ -255,6 +284,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'sync-not-forwarded',
     fault: 'a learner answers a sync by itself',
+    detectedBy: { seed: 16 },
     package: 'engine',
     file: 'replication/learner/forwarded-writes.js',
     find: 'preparesSyncs = true',
@@ -263,6 +293,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'watch-dropped-on-reconnect',
     fault: 'a server does not restore the data watches of a reconnecting client',
+    detectedBy: { seed: 2 },
     package: 'engine',
     file: 'requests/reads/watch-operations.js',
     find: 'writeNotification(events, event, bytes, start, end, -1);\n        else if (fits(start, end))\n            watches.addData(slot, bytes, start, end);',
@@ -271,6 +302,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'missed-events-not-made-up',
     fault: 'a reconnecting client does not receive the events that it missed',
+    detectedBy: { seed: 24 },
     package: 'engine',
     file: 'requests/reads/watch-operations.js',
     find: 'if (exists)\n                writeNotification(events, EventType.nodeCreated, bytes, start, end, -1);\n            else if',
@@ -279,6 +311,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'parent-not-told',
     fault: 'child watches do not fire on deletions',
+    detectedBy: { seed: 2 },
     package: 'engine',
     file: 'watches/watch-table.js',
     find: 'this.#deliver(EventType.nodeDeleted, bytes, start, end, zxid, AclOf.node, sink);\n        this.#fireParent(bytes, start, end, zxid, sink);',
@@ -287,6 +320,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'client-forgets-watches',
     fault: 'the client library does not set its watches again on a new connection',
+    detectedBy: { seed: 5 },
     package: 'client',
     file: 'session/session-requests.js',
     find: 'if (rearmWatches)',

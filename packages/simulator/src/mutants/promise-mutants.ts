@@ -5,6 +5,7 @@ export const promiseMutants: readonly Mutant[] = [
   {
     name: 'vote-before-fsync',
     fault: 'a member stands for election before its log is durable',
+    detectedBy: { seed: 8 },
     package: 'engine',
     file: 'replication/settle-history.js',
     find: 'storage.barrier((error) => (error === null ? onDurable() : undefined));',
@@ -13,6 +14,7 @@ export const promiseMutants: readonly Mutant[] = [
   {
     name: 'foreign-voter-not-stored',
     fault: 'a foreign voter is remembered only until the next restart',
+    detectedBy: { seed: 5 },
     package: 'engine',
     file: 'replication/state/foreign-voters.js',
     find: 'this.#voters.set(voter.leader, voter);\n        this.#save();',
@@ -21,6 +23,7 @@ export const promiseMutants: readonly Mutant[] = [
   {
     name: 'replaced-logs-stay',
     fault: 'the logs of a replaced history are looked for in the snapshot directory',
+    detectedBy: { seed: 5 },
     package: 'engine',
     file: 'storage/adopt-snapshot.js',
     find: '[...files, ...logs].reverse()',
@@ -29,6 +32,7 @@ export const promiseMutants: readonly Mutant[] = [
   {
     name: 'replay-from-inside-the-walk',
     fault: 'a recovered server replays events of transactions that its snapshot had in part',
+    detectedBy: { seed: 6 },
     package: 'engine',
     file: 'transactions/transaction-applier.js',
     find: 'Math.max(fuzzyUpToZxid, this.#state.lastProcessedZxid)',
@@ -37,6 +41,7 @@ export const promiseMutants: readonly Mutant[] = [
   {
     name: 'container-check-by-wall-clock',
     fault: 'a leader stops looking for unused znodes when its wall clock goes back by hours',
+    detectedBy: { seed: 9 },
     package: 'engine',
     file: 'requests/leader-duties.js',
     find: 'this.#deleteContainers(nowMs));',
@@ -45,6 +50,7 @@ export const promiseMutants: readonly Mutant[] = [
   {
     name: 'flood-not-held',
     fault: 'a heavy client is never held',
+    detectedBy: { seed: 8 },
     package: 'engine',
     file: 'connections/fair-service.js',
     find: 'this.#hold(account, waitMs);',
@@ -53,6 +59,7 @@ export const promiseMutants: readonly Mutant[] = [
   {
     name: 'quota-too-large',
     fault: 'a heavy client gets twice its quota',
+    detectedBy: { seed: 8 },
     package: 'engine',
     file: 'connections/fair-service.js',
     find: 'this.#quota = limits.quotaUnits;',

@@ -8,6 +8,7 @@ export const rareStateMutants: readonly Mutant[] = [
   {
     name: 'replay-keeps-place',
     fault: 'a replayed creation leaves a znode of the snapshot in its place among its siblings',
+    detectedBy: { seed: 20 },
     package: 'engine',
     file: 'tree/tree.js',
     find: 'this.#makeNewest(existing);',
@@ -16,6 +17,7 @@ export const rareStateMutants: readonly Mutant[] = [
   {
     name: 'listed-name-stays',
     fault: 'a long list misses the deletion of the first child of a block',
+    detectedBy: { seed: 14 },
     package: 'engine',
     file: 'tree/walks/long-list.js',
     find: 'czxid < block.czxidMin || czxid',
@@ -25,6 +27,7 @@ export const rareStateMutants: readonly Mutant[] = [
     name: 'window-drops-proposals',
     fault:
       'the window of recent transactions counts proposals too, and evicts committed ones early',
+    detectedBy: { seed: 19 },
     package: 'engine',
     file: 'replication/state/recent-transactions.js',
     find: 'while (this.#committed - this.#head > this.#countMax ||',
@@ -33,6 +36,7 @@ export const rareStateMutants: readonly Mutant[] = [
   {
     name: 'piece-loses-rest',
     fault: 'data that does not fit into a snapshot chunk for a learner is dropped',
+    detectedBy: { seed: 7 },
     package: 'engine',
     file: 'replication/wire/snapshot-stream.js',
     find: 'this.#handedOut += count;',
@@ -41,6 +45,7 @@ export const rareStateMutants: readonly Mutant[] = [
   {
     name: 'long-transaction-logged',
     fault: 'a transaction may be twice as long as learners accept',
+    detectedBy: { seed: 15 },
     package: 'engine',
     file: 'requests/writes/write-pipeline.js',
     find: 'if (writer.length <= lengthMax)',
@@ -49,6 +54,7 @@ export const rareStateMutants: readonly Mutant[] = [
   {
     name: 'slot-reused-too-early',
     fault: 'a new client reuses a slot that still has watches, and receives their events',
+    detectedBy: { seed: 2 },
     package: 'engine',
     file: 'connections/connection-table.js',
     find: 'this.#closedSlots.push(connection.slot);',
@@ -58,6 +64,7 @@ export const rareStateMutants: readonly Mutant[] = [
   {
     name: 'snapshot-not-synced',
     fault: 'a snapshot gets its name before it is durable itself',
+    detectedBy: { seed: 1 },
     package: 'engine',
     file: 'storage/snapshot/snapshot-writer.js',
     find: 'run.file.sync(this.#onSynced);',
@@ -66,6 +73,7 @@ export const rareStateMutants: readonly Mutant[] = [
   {
     name: 'purge-keeps-newest-log',
     fault: 'a purge removes all logs but the newest one',
+    detectedBy: { seed: 9 },
     package: 'engine',
     file: 'storage/purge.js',
     find: 'const firstKept = logs.findLast((log) => log.zxid <= zxid)?.zxid ?? zxid;',
@@ -74,6 +82,7 @@ export const rareStateMutants: readonly Mutant[] = [
   {
     name: 'last-identity-counts',
     fault: 'a client that logs in again loses the identity that it had',
+    detectedBy: { seed: 15 },
     package: 'engine',
     file: 'authentication/sign-in.js',
     find: 'const authIds = [...connection.authIds, ...added];',
@@ -82,6 +91,7 @@ export const rareStateMutants: readonly Mutant[] = [
   {
     name: 'identities-not-forwarded',
     fault: 'a learner forwards requests without the identities of their client',
+    detectedBy: { seed: 1 },
     package: 'engine',
     file: 'replication/learner/forwarded-writes.js',
     find: 'endPacket(writer, packet, request.authIds);',
@@ -90,6 +100,7 @@ export const rareStateMutants: readonly Mutant[] = [
   {
     name: 'stalled-not-resumed',
     fault: 'a client is not served again after it has read its backlog',
+    detectedBy: { seed: 3 },
     package: 'engine',
     file: 'requests/waiting-requests.js',
     find: 'return this.stall(connection);',
@@ -98,6 +109,7 @@ export const rareStateMutants: readonly Mutant[] = [
   {
     name: 'closing-session-writes',
     fault: 'a session that is being closed may still write',
+    detectedBy: { seed: 10 },
     package: 'engine',
     file: 'requests/writes/write-pipeline.js',
     find: 'if (session.closing)\n            return ErrorCode.sessionExpired;',
@@ -107,6 +119,7 @@ export const rareStateMutants: readonly Mutant[] = [
     name: 'emptied-container-stays',
     fault:
       'a container that has lost its last child is deleted no sooner than one that never had any',
+    detectedBy: { seed: 4 },
     package: 'engine',
     file: 'tree/expiring-znodes.js',
     find: 'const isUsed = znodes.createCounter(node) > 0;',

@@ -5,6 +5,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'cache-reads-once',
     fault: 'a cache does not read a znode again that changed during a read',
+    detectedBy: { seed: 2 },
     package: 'client',
     file: 'recipes/caches/cached-znodes.js',
     find: 'if (this.#pendingReads.has(path))\n            this.#queue.push(path);',
@@ -14,6 +15,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'cache-replaced-unlisted',
     fault: 'a cache does not watch the children of a znode that was replaced',
+    detectedBy: { seed: 17 },
     package: 'client',
     file: 'recipes/caches/cached-znodes.js',
     find: "withChildren || (isNew && method === 'oneShot')",
@@ -23,6 +25,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'cache-snapshot-early',
     fault: 'a snapshot does not wait until the cache is in sync',
+    detectedBy: { seed: 2 },
     package: 'client',
     file: 'recipes/caches/znode-cache.js',
     find: 'await this.whenInStep(signal);\n            for (',
@@ -32,6 +35,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'cache-drops-silently',
     fault: 'changes are dropped without a `missed` event',
+    detectedBy: { seed: 3 },
     package: 'client',
     file: 'recipes/primitives/event-queue.js',
     find: 'this.#events = [this.#missed];',
@@ -41,6 +45,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'count-again',
     fault: 'an addition is repeated although it may have happened',
+    detectedBy: { seed: 6 },
     package: 'client',
     file: 'recipes/values/atomic-value.js',
     find: 'return;\n        throw error;',
@@ -50,6 +55,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'update-unchecked',
     fault: 'an update replaces the value unconditionally',
+    detectedBy: { seed: 1 },
     package: 'client',
     file: 'recipes/values/atomic-value.js',
     find: 'setData(this.path, after, { version })',
@@ -59,6 +65,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'shared-value-goes-back',
     fault: 'an older value from the cache replaces the one just set',
+    detectedBy: { seed: 1 },
     package: 'client',
     file: 'recipes/values/shared-value.js',
     find: 'cached.stat.mzxid > this.#latest.mzxid',
@@ -68,6 +75,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'id-blocks-overlap',
     fault: 'a block of ids starts with the last id of the previous one',
+    detectedBy: { seed: 1 },
     package: 'client',
     file: 'recipes/ids/id-sequence.js',
     find: 'this.#next = before + 1n;',
@@ -77,6 +85,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'reserved-time-ignored',
     fault: 'the next holder of a worker id ignores the reserved time',
+    detectedBy: { seed: 7 },
     package: 'client',
     file: 'recipes/ids/snowflake-ids.js',
     find: 'Math.max(before.untilMs, epochMs)',
@@ -86,6 +95,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'given-back-unseen',
     fault: "a release deletes another client's znode",
+    detectedBy: { seed: 6 },
     package: 'client',
     file: 'recipes/primitives/znodes.js',
     find: 'if (!isOwn(await syncAndRead(zk, path)))',
@@ -95,6 +105,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'commit-unanimous-or-not',
     fault: 'a transaction commits without all votes',
+    detectedBy: { seed: 1 },
     package: 'client',
     file: 'recipes/transactions/transaction-record.js',
     find: "const canCommit = request !== 'abort' && votes.every((name) => read.children.has(name));\n        const checks = canCommit ? votes.map((name) => checkOf(path, name)) : [];",
@@ -104,6 +115,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'decided-twice',
     fault: 'a decision can be replaced',
+    detectedBy: { seed: 7 },
     package: 'client',
     file: 'recipes/transactions/transaction-record.js',
     find: "{ op: 'setData', path, data, version: 0 }",
@@ -113,6 +125,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'record-stays',
     fault: 'the znodes of a transaction remain if its coordinator fails',
+    detectedBy: { seed: 2 },
     package: 'client',
     file: 'recipes/transactions/transaction-participant.js',
     find: "=== 'unacknowledged'",
@@ -122,6 +135,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'one-lock-kept',
     fault: 'a multi lock does not release its last lock',
+    detectedBy: { seed: 1 },
     package: 'client',
     file: 'recipes/locks/multi-lock.js',
     find: '[...this.leases].reverse()',
@@ -131,6 +145,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'taken-before-due',
     fault: 'items are taken before they are due',
+    detectedBy: { seed: 1 },
     package: 'client',
     file: 'recipes/queues/queue-nodes.js',
     find: 'if (this.layout.dueInMs(name) > 0) {',
@@ -140,6 +155,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'barrier-removed-perhaps',
     fault: '`remove` resolves although the answer was lost',
+    detectedBy: { seed: 1 },
     package: 'client',
     file: 'recipes/barriers/barrier.js',
     find: 'await untilAnswered(this.#zk, () => this.#zk.delete(this.path));',
@@ -149,6 +165,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'left-alone',
     fault: '`leave` of a double barrier does not wait for all processes',
+    detectedBy: { seed: 1 },
     package: 'client',
     file: 'recipes/barriers/double-barrier.js',
     find: 'while (await this.#waitForOthers(signal)) {',
@@ -158,6 +175,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'group-in-between',
     fault: 'members of a group are reported in the middle of a change',
+    detectedBy: { seed: 64 },
     package: 'client',
     file: 'recipes/membership/group-member.js',
     find: "type === 'inStep' && this.#cache.isInStep",
@@ -167,6 +185,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'kept-not-mended',
     fault: 'a persistent node keeps the data that another client wrote',
+    detectedBy: { seed: 2 },
     package: 'client',
     file: 'recipes/membership/persistent-node.js',
     find: 'if (!isEqual(data, this.#data)) {',
@@ -176,6 +195,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'update-untold',
     fault: 'an update of a service instance does not reach the server',
+    detectedBy: { seed: 1 },
     package: 'client',
     file: 'recipes/discovery/service-registration.js',
     find: 'this.#node?.setData(encodeInstance(this.#instance))',
@@ -185,6 +205,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'config-overwritten',
     fault: 'a configuration overwrites unknown versions',
+    detectedBy: { seed: 1 },
     package: 'client',
     file: 'recipes/config/config-history.js',
     find: 'data: json, version }',
@@ -194,6 +215,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'config-stored-twice',
     fault: 'a configuration is stored again if the answer was lost',
+    detectedBy: { seed: 2 },
     package: 'client',
     file: 'recipes/config/config-history.js',
     find: 'return record.id === id;',
@@ -203,6 +225,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'one-lease-more',
     fault: 'a semaphore grants one lease too many',
+    detectedBy: { seed: 1 },
     package: 'client',
     file: 'recipes/locks/semaphore.js',
     find: 'children.length <= this.#options.leasesMax ?',
@@ -212,6 +235,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'readers-pass-writers',
     fault: 'readers do not wait for writers',
+    detectedBy: { seed: 1 },
     package: 'client',
     file: 'recipes/locks/read-write-lock.js',
     find: 'return before.findLast((name) => name.includes(writeName)) ?? null;',
@@ -221,6 +245,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'unanswered-is-taken',
     fault: 'an item counts as taken although the answer was lost',
+    detectedBy: { seed: 2 },
     package: 'client',
     file: 'recipes/queues/queue-nodes.js',
     find: 'if (error instanceof NoNodeError || isUnanswered(error))\n                return null;',
@@ -231,6 +256,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'taken-by-both',
     fault: 'an item counts as taken although another client has taken it',
+    detectedBy: { seed: 1 },
     package: 'client',
     file: 'recipes/queues/queue-nodes.js',
     find: 'if (error instanceof NoNodeError || isUnanswered(error))\n                return null;',
@@ -241,6 +267,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'second-leads-too',
     fault: 'the second candidate leads, too',
+    detectedBy: { seed: 1 },
     package: 'client',
     file: 'recipes/locks/ordered-lock.js',
     find: 'queue[queue.indexOf(own) - 1] ?? null',
@@ -250,6 +277,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'second-runs-too',
     fault: 'the second candidate runs the job, too',
+    detectedBy: { seed: 1 },
     package: 'client',
     file: 'recipes/locks/ordered-lock.js',
     find: 'queue[queue.indexOf(own) - 1] ?? null',
@@ -259,6 +287,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'second-locks-too',
     fault: 'the second client in the queue acquires the lock, too',
+    detectedBy: { seed: 1 },
     package: 'client',
     file: 'recipes/locks/ordered-lock.js',
     find: 'queue[queue.indexOf(own) - 1] ?? null',
@@ -268,6 +297,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'done-perhaps',
     fault: '`done` resolves although the answer was lost',
+    detectedBy: { seed: 1 },
     package: 'client',
     file: 'recipes/queues/queue-nodes.js',
     find: 'await untilAnswered(this.#zk, () => this.#zk.delete(path));',

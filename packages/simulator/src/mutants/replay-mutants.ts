@@ -5,6 +5,7 @@ export const replayMutants: readonly Mutant[] = [
   {
     name: 'replay-starts-late',
     fault: 'a replay of watch events starts one transaction late',
+    detectedBy: { seed: 3 },
     package: 'engine',
     file: 'requests/reads/watch-replay.js',
     find: 'block.zxid(at) > afterZxid',
@@ -14,6 +15,7 @@ export const replayMutants: readonly Mutant[] = [
     name: 'watch-set-after-replay',
     fault:
       'persistent watches are set after the next turn with a transaction, not with their replay',
+    detectedBy: { seed: 3 },
     package: 'engine',
     file: 'requests/read-dispatcher.js',
     find: 'counters.watchReplays++;',
@@ -35,6 +37,7 @@ export const replayMutants: readonly Mutant[] = [
   {
     name: 'replay-stops-at-limit',
     fault: 'a replay that exceeds a limit sends its first events',
+    detectedBy: { seed: 18 },
     package: 'engine',
     file: 'requests/reads/watch-replay.js',
     find: 'this.#events.length = this.#start;',
@@ -43,6 +46,7 @@ export const replayMutants: readonly Mutant[] = [
   {
     name: 'replay-answered-with-zxid',
     fault: 'the reply after a replay has the zxid of the server',
+    detectedBy: { seed: 2 },
     package: 'engine',
     file: 'requests/read-dispatcher.js',
     find: 'isReplayed ? replayedWatchesZxid : zxid',
@@ -51,6 +55,7 @@ export const replayMutants: readonly Mutant[] = [
   {
     name: 'replay-ignores-acls',
     fault: 'a replay includes znodes that the client could not read',
+    detectedBy: { seed: 3 },
     package: 'engine',
     file: 'requests/reads/watch-replay.js',
     find: 'acl !== undefined &&',
@@ -59,6 +64,7 @@ export const replayMutants: readonly Mutant[] = [
   {
     name: 'replay-beyond-reach',
     fault: 'a replay starts with the oldest change that is left',
+    detectedBy: { seed: 3 },
     package: 'engine',
     file: 'requests/reads/watch-replay.js',
     find: 'afterZxid < completeAfterZxid',

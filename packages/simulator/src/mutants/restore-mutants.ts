@@ -5,6 +5,7 @@ export const restoreMutants: readonly Mutant[] = [
   {
     name: 'restore-from-later-snapshot',
     fault: 'a restore takes a snapshot that covers more than its target',
+    detectedBy: { seed: 2 },
     package: 'archive',
     file: 'restore/rebuild-tree.js',
     find: 'loadSnapshotFor(source, zxid, ',
@@ -14,6 +15,7 @@ export const restoreMutants: readonly Mutant[] = [
   {
     name: 'restore-keeps-sessions',
     fault: 'a restore keeps sessions and their ephemeral znodes',
+    detectedBy: { seed: 1 },
     package: 'archive',
     file: 'restore/plan-restore.js',
     find: 'database.removeSessions(zxid);',
@@ -22,6 +24,7 @@ export const restoreMutants: readonly Mutant[] = [
   {
     name: 'restore-keeps-epoch',
     fault: 'a restore stays in the epoch of its target',
+    detectedBy: { seed: 1 },
     package: 'archive',
     file: 'restore/plan-restore.js',
     find: 'epochAfter(future.epoch);\n    if (epoch <= future.epoch)',
@@ -30,6 +33,7 @@ export const restoreMutants: readonly Mutant[] = [
   {
     name: 'restore-ignores-old-disk',
     fault: 'a restore raises numbers only above those in the store',
+    detectedBy: { seed: 1 },
     package: 'archive',
     file: 'restore/plan-restore.js',
     find: 'new LaterHistory(targetZxid, numbers, stored.last)',
@@ -38,6 +42,7 @@ export const restoreMutants: readonly Mutant[] = [
   {
     name: 'restore-without-allowance',
     fault: 'a restore without old disks does not skip ahead',
+    detectedBy: { seed: 2 },
     package: 'archive',
     file: 'restore/plan-restore.js',
     find: 'const defaultSkipAhead = 1000;',

@@ -8,6 +8,7 @@ export const sessionMutants: readonly Mutant[] = [
   {
     name: 'multi-does-not-upgrade',
     fault: 'a multi that creates an ephemeral znode leaves a local session local',
+    detectedBy: { seed: 15 },
     package: 'engine',
     file: 'requests/writes/local-session-rules.js',
     find: 'if (isEphemeral(readFlags(reader)))\n                    return true;',
@@ -16,6 +17,7 @@ export const sessionMutants: readonly Mutant[] = [
   {
     name: 'moved-session-locked-out',
     fault: 'the leader does not note to which learner a session has moved',
+    detectedBy: { seed: 2 },
     package: 'engine',
     file: 'replication/leader/learner-requests.js',
     find: 'session.owner = link;\n            state',
@@ -24,6 +26,7 @@ export const sessionMutants: readonly Mutant[] = [
   {
     name: 'any-password-resumes',
     fault: 'a session is resumed with any password',
+    detectedBy: { seed: 1 },
     package: 'engine',
     file: 'requests/handshake.js',
     find: 'if (!isSessionPassword(sessionIdHi, sessionIdLo, request.passwd))',
@@ -32,6 +35,7 @@ export const sessionMutants: readonly Mutant[] = [
   {
     name: 'sync-of-followers-unconfirmed',
     fault: "a leader answers its followers' syncs without asking whether a quorum still follows",
+    detectedBy: { seed: 1 },
     package: 'engine',
     file: 'replication/leader/learner-requests.js',
     find: 'const round = this.#isQuorumWith(link) ? 0 : this.#rounds.request();',
@@ -40,6 +44,7 @@ export const sessionMutants: readonly Mutant[] = [
   {
     name: 'sync-confirmed-by-older-ping',
     fault: 'an answer to a PING that was sent before a sync confirms the sync',
+    detectedBy: { seed: 1 },
     package: 'engine',
     file: 'replication/leader/quorum-rounds.js',
     find: 'this.#requested = this.#sent + 1;',
@@ -49,6 +54,7 @@ export const sessionMutants: readonly Mutant[] = [
     name: 'no-room-for-watches-untold',
     fault:
       'a client that comes back with more watches than there is room for is told that all are set',
+    detectedBy: { script: 'totals.test.ts' },
     package: 'engine',
     file: 'requests/reads/watch-operations.js',
     find: 'isFull = true;\n        return false;',
@@ -57,6 +63,7 @@ export const sessionMutants: readonly Mutant[] = [
   {
     name: 'half-a-throttle-queue',
     fault: 'requests that wait because the server is busy lose one when their queue is compacted',
+    detectedBy: { script: 'faults.test.ts' },
     package: 'engine',
     file: 'requests/request-throttle.js',
     find: 'this.#queue = this.#queue.slice(this.#head);',
@@ -65,6 +72,7 @@ export const sessionMutants: readonly Mutant[] = [
   {
     name: 'snapshot-with-unagreed-sessions',
     fault: 'a snapshot holds sessions that are not committed yet',
+    detectedBy: { script: 'sessions.test.ts' },
     package: 'engine',
     file: 'database/database.js',
     find: 'if (!session.committed)\n                continue;',
@@ -73,6 +81,7 @@ export const sessionMutants: readonly Mutant[] = [
   {
     name: 'past-is-shown',
     fault: 'a server accepts clients that have seen more than it has',
+    detectedBy: { script: 'sessions.test.ts' },
     package: 'engine',
     file: 'requests/handshake.js',
     find: 'if (request.lastZxidSeen > state.lastProcessedZxid) {',
@@ -81,6 +90,7 @@ export const sessionMutants: readonly Mutant[] = [
   {
     name: 'client-forgets-what-it-saw',
     fault: 'the client library tells new servers that it has seen nothing',
+    detectedBy: { seed: 1 },
     package: 'client',
     file: 'session/session.js',
     find: 'const lastZxid = Math.max(this.#requests.lastZxid, this.watches.newestZxid);',
@@ -89,6 +99,7 @@ export const sessionMutants: readonly Mutant[] = [
   {
     name: 'heard-and-gone-forgotten',
     fault: 'a learner does not report an active client that disconnected before the next ping',
+    detectedBy: { seed: 8 },
     package: 'engine',
     file: 'requests/client-intake.js',
     find: 'this.connections.remove(connection);',

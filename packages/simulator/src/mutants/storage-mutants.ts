@@ -8,6 +8,7 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'snapshot-named-late',
     fault: 'a snapshot is named after the last transaction at its end, not at its beginning',
+    detectedBy: { seed: 2 },
     package: 'engine',
     file: 'storage/snapshot/snapshot-writer.js',
     find: '        this.ended = true;\n',
@@ -16,6 +17,7 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'cursor-stops-at-the-deleted',
     fault: 'a snapshot ends at a znode that was deleted while it was written',
+    detectedBy: { script: 'fuzzy-snapshots.test.ts' },
     package: 'engine',
     file: 'tree/walks/tree-cursor.js',
     find: 'if (node === this.#next)\n            this.#next = this.#walk.after(node);',
@@ -25,6 +27,7 @@ export const storageMutants: readonly Mutant[] = [
     name: 'deletion-of-the-absent',
     fault:
       'a deletion that is replayed over a snapshot without that znode does not reach its parent',
+    detectedBy: { script: 'fuzzy-snapshots.test.ts' },
     package: 'engine',
     file: 'tree/tree.js',
     find: 'if (zxid > this.znodes.pzxid(parent)) {',
@@ -34,6 +37,7 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'purge-forgets-log-folder',
     fault: 'a purge looks for logs where the snapshots are',
+    detectedBy: { seed: 2 },
     package: 'engine',
     file: 'storage/purge.js',
     find: 'const logs = listLogs(disk, logDirectory);',
@@ -42,6 +46,7 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'truncation-forgets-log-folder',
     fault: 'logs are truncated only in the snapshot directory',
+    detectedBy: { script: 'synchronisation.test.ts' },
     package: 'engine',
     file: 'database/replica-storage.js',
     find: 'truncateLog(disk, snapshots, logs, point)',
@@ -50,6 +55,7 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'hole-is-sent',
     fault: 'a DIFF is sent from logs with a hole before them',
+    detectedBy: { script: 'synchronisation.test.ts' },
     package: 'engine',
     file: 'replication/learner-master/learner-sync.js',
     find: 'if (peer < storage.unbrokenFrom)',
@@ -58,6 +64,7 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'snapshot-before-its-log',
     fault: 'a snapshot gets its name before the log that it needs is durable',
+    detectedBy: { script: 'fuzzy-snapshots.test.ts' },
     package: 'engine',
     file: 'storage/snapshot/snapshot-writer.js',
     find: 'this.#options.beforeNaming(this.#onLogDurable);',
@@ -66,6 +73,7 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'replayed-acl-lost',
     fault: 'a creation that is replayed over a snapshot takes the ACL away from the znode there',
+    detectedBy: { script: 'fuzzy-snapshots.test.ts' },
     package: 'engine',
     file: 'tree/tree.js',
     find: 'nodes.setAclId(existing, aclId);',

@@ -5,6 +5,7 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'plan-ignores-versions',
     fault: 'the writes of a plan expect any version',
+    detectedBy: { seed: 5 },
     package: 'archive',
     file: 'subtree/schedule.js',
     find: 'const version = this.#plan.present.get(path)?.version ?? 0;',
@@ -13,6 +14,7 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'plan-ignores-replacement',
     fault: 'a part is sent although one of its znodes was deleted and created again',
+    detectedBy: { seed: 59 },
     package: 'archive',
     file: 'subtree/write-parts.js',
     find: 'if (replaced !== undefined)',
@@ -21,6 +23,7 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'plan-deletes-siblings',
     fault: 'a restore takes the znodes beside its subtree for extra ones',
+    detectedBy: { seed: 1 },
     package: 'archive',
     file: 'subtree/plan-subtree.js',
     find: 'let paths = await present.readSubtree(path);',
@@ -29,6 +32,7 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'plan-leaves-counters',
     fault: 'a sequence counter that is one too low is not raised',
+    detectedBy: { seed: 2 },
     package: 'archive',
     file: 'subtree/counters.js',
     find: 'if (missing <= 0)',
@@ -37,6 +41,7 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'undo-overwrites',
     fault: 'an undo or a resume replaces data that has changed since',
+    detectedBy: { seed: 3 },
     package: 'archive',
     file: 'subtree/edit-plan.js',
     find: "? null : 'has changed since'",
@@ -45,6 +50,7 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'journal-after-part',
     fault: 'a part is recorded only after its reply',
+    detectedBy: { seed: 1 },
     package: 'archive',
     file: 'subtree/write-parts.js',
     find: 'journal.save({ ...before, sent, marks });',
@@ -53,6 +59,7 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'unanswered-part-repeated',
     fault: 'a part without a reply counts as not written',
+    detectedBy: { seed: 8 },
     package: 'archive',
     file: 'subtree/plan-rest.js',
     find: 'isUnwritten(edits, marks, present.znodes)',
@@ -61,6 +68,7 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'unanswered-part-dropped',
     fault: 'a part without a reply counts as written',
+    detectedBy: { seed: 5 },
     package: 'archive',
     file: 'subtree/plan-rest.js',
     find: 'isUnwritten(edits, marks, present.znodes)',
@@ -69,6 +77,7 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'skipped-forgotten',
     fault: 'a resume does not report what earlier runs have skipped',
+    detectedBy: { seed: 4 },
     package: 'archive',
     file: 'subtree/plan-rest.js',
     find: 'progress.skipped ?? []',
@@ -77,6 +86,7 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'last-session-stays',
     fault: 'a resume or roll-back does not end the session of the interrupted run',
+    detectedBy: { seed: 8 },
     package: 'archive',
     file: 'subtree/run-plan.js',
     find: 'if (progress.session === undefined)',
@@ -85,6 +95,7 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'curtain-stays',
     fault: 'a roll-back does not open the curtain',
+    detectedBy: { seed: 4 },
     package: 'archive',
     file: 'subtree/plan-rest.js',
     find: 'curtain: curtain?.isClosed ? curtain : null,',
@@ -93,6 +104,7 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'acl-versions-forgotten',
     fault: 'a resume does not raise the ACL versions of the znodes of earlier runs',
+    detectedBy: { seed: 9 },
     package: 'archive',
     file: 'subtree/schedule.js',
     find: 'plan.earlierEdits ?? []',

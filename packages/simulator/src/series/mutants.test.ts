@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { documentedFaults } from '../mutants/documented-faults.ts';
 import type { Mutant } from '../mutants/mutant.ts';
 import { runMutants } from '../mutants/mutant-series.ts';
 import { mutants } from '../mutants/mutants.ts';
@@ -32,13 +31,13 @@ test('a copy that cannot start counts as no finding', async () => {
   assert.equal(outcomes.get(broken.name)?.isCaught, false);
 });
 
-test(`the simulation notices ${wanted.length} deliberate faults about as soon as docs/proof.md says`, async (t) => {
+test(`the simulation notices ${wanted.length} deliberate faults at or soon after their recorded seeds`, async (t) => {
   assert.ok(wanted.length >= quick.length);
-  const documented = documentedFaults();
   const trials = wanted.map((mutant) => {
-    const { seed = 0, script = null } = documented.get(mutant.name) ?? {};
-    // The documented seed is usually the only one that has to run.
-    return { mutant, script, from: seed, seedsMax: seed === 0 ? 0 : seed * 2 + seedsMore };
+    const { detectedBy } = mutant;
+    if ('script' in detectedBy) return { mutant, script: detectedBy.script, seedsMax: 0 };
+    // The recorded seed is usually the only one that has to run.
+    return { mutant, from: detectedBy.seed, seedsMax: detectedBy.seed * 2 + seedsMore };
   });
   const missed: string[] = [];
   const outcomes = await runMutants({ trials });

@@ -18,7 +18,8 @@ interface StartOption {
 
 /** The facts of the commands, options and exit codes of `meerkat` and of its shell. */
 export async function commandFacts(root: string): Promise<string[]> {
-  const cli = <Value>(name: string): Promise<Value> => internalExport<Value>(root, 'cli', name);
+  const cli = <Value>(name: string): Promise<Value> =>
+    internalExport<Value>(root, ['cli', 'shell'], name);
   const shellCommands = [
     ...(await cli<Map<string, ShellCommand>>('shellCommands')).values(),
     ...(await cli<ShellCommand[]>('additionalCommands')),
@@ -37,12 +38,14 @@ export async function commandFacts(root: string): Promise<string[]> {
 }
 
 /** Builds the parser of `meerkat`, and does not run it. */
-async function programOf(root: string): Promise<Command> {
+export async function programOf(root: string): Promise<Command> {
   const require = createRequire(join(root, 'packages/cli/package.json'));
   const { prototype } = (require('commander') as { Command: typeof Command }).Command;
   const parse = mock.method(prototype, 'parseAsync', () => Promise.resolve());
   try {
-    await (await internalExport<(argv: string[]) => Promise<void>>(root, 'cli', 'runProgram'))([]);
+    await (await internalExport<(argv: string[]) => Promise<void>>(root, ['cli'], 'runProgram'))(
+      [],
+    );
     return parse.mock.calls[0]?.this as Command;
   } finally {
     parse.mock.restore();
@@ -85,10 +88,16 @@ function programFacts(command: Command, place: string): string[] {
   ];
 }
 
-function documentedStatuses(command: Command): string[] {
+/** The output of `--help`, whatever the terminal. */
+export function helpOf(command: Command): string {
   const help: string[] = [];
-  command.configureOutput({ writeOut: (text) => help.push(text) }).outputHelp();
-  return /Exit status:(.|\n.)*/.exec(help.join(''))?.[0].match(/(?<=[:,]\s)\d+(?=\s)/g) ?? [];
+  command.configureOutput({ writeOut: (text) => help.push(text), getOutHelpWidth: () => 100 });
+  command.outputHelp();
+  return help.join('');
+}
+
+function documentedStatuses(command: Command): string[] {
+  return /Exit status:(.|\n.)*/.exec(helpOf(command))?.[0].match(/(?<=[:,]\s)\d+(?=\s)/g) ?? [];
 }
 
 function shellFacts({ name, argsMin, options }: ShellCommand): string[] {

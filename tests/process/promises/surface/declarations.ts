@@ -7,8 +7,8 @@ import { type ExportedType, TypeFacts } from './type-facts.ts';
 /** The packages whose entry points programs import. */
 const packages = ['client', 'testing', 'server'];
 
-/** Entry points for other packages of this repository, which docs/versioning.md does not cover. */
-const internalEntries = ['@meerkat/server/offline'];
+/** Entry points for other packages of this repository, which docs/upgrading.md does not cover. */
+const internalEntries = ['members', 'offline', 'static'].map((name) => `@meerkat/server/${name}`);
 
 /** The simulator's entry point: it exposes the inside of the client, so only its names count. */
 const namesOnly = ['@meerkat/client/core'];

@@ -7,6 +7,14 @@ import { readFileSync, writeFileSync } from 'node:fs';
  * - `… requires members [a b]` holds if fewer are required.
  * - `… gives string or nothing` holds if the value is always there.
  * - `… takes "a"` holds if any string is taken.
+ *
+ * A new fact fails the test until `npm run surface` has recorded it, and that command refuses to
+ * drop a fact. Do not delete lines of a record by hand, unless no release has had them. Each member
+ * of a union is a fact, so a wider type or a new optional argument only adds facts. Types that are
+ * not exported are described where they are used, so their names and files can change.
+ *
+ * The records do not have the output of `--json`, the fields of the audit log, the znodes of
+ * recipes, or the interfaces of the image, the chart and the Debian package.
  */
 
 /** The command that adds new facts to the records. */
@@ -45,7 +53,7 @@ export function compare(recorded: ReadonlySet<string>, facts: Iterable<string>):
 
 /** The message for facts that no longer hold. */
 export function lostMessage(lost: readonly string[]): string {
-  const advice = 'Restore them, as deprecated aliases if necessary: see docs/versioning.md.';
+  const advice = 'Restore them, as deprecated aliases if necessary: see docs/upgrading.md.';
   return `Programs may rely on these facts, which no longer hold. ${advice}\n${lost.join('\n')}`;
 }
 

@@ -20,7 +20,9 @@ const linuxMetrics = /_fds|_file_descriptor_count/;
 /** The facts of the keys of zoo.cfg. */
 export async function keyFacts(root: string): Promise<string[]> {
   type Groups = readonly { keys: readonly { name: string; support: string }[] }[];
-  const keys = (await internalExport<Groups>(root, 'server', 'keyGroups')).flatMap((it) => it.keys);
+  const keys = (await internalExport<Groups>(root, ['server'], 'keyGroups')).flatMap(
+    (it) => it.keys,
+  );
   return keys.flatMap(({ name, support }) => [
     `key ${name}`,
     ...(support === 'supported' ? [`key ${name} has an effect`] : []),
@@ -52,7 +54,7 @@ export async function serverFacts(root: string, recorded: ReadonlySet<string>): 
 
 async function featuresWithMetrics(root: string): Promise<Config> {
   type Create = (name: string, expires: Date) => Promise<{ key: string; cert: string }>;
-  const createAuthority = await internalExport<Create>(root, 'cli', 'createAuthority');
+  const createAuthority = await internalExport<Create>(root, ['cli'], 'createAuthority');
   const { key, cert } = await createAuthority('surface', new Date('2099-01-01'));
   const folder = temporaryDirectory('surface');
   const [store, jaas] = [join(folder, 'store.pem'), join(folder, 'jaas.conf')];
@@ -135,7 +137,7 @@ async function adminFacts(root: string, member: ServerProcess, url: string): Pro
     if (response.status !== 404) facts.push(`route ${path} GET`);
   }
   type Table = readonly { name: string; aliases?: readonly string[]; method?: string }[];
-  const table = await internalExport<Table>(root, 'admin', 'commandTable');
+  const table = await internalExport<Table>(root, ['admin', 'server'], 'commandTable');
   for (const { name, aliases = [], method = 'GET' } of table) {
     for (const word of [name, ...aliases]) {
       facts.push(`route /commands/${word} ${method}`);

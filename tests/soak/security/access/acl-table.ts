@@ -153,7 +153,7 @@ async function recordReconfig(
   acl: readonly Acl[],
 ): Promise<void> {
   // A Java leader checks writes against the old ACL until it has applied the new one, and a
-  // follower can answer before that ("Writes after a `setACL`" in docs/compatibility.md).
+  // follower can answer before that.
   await rootOnLeader.succeed(op.setAcl('/zookeeper/config', acl));
   const request = op.reconfig({ joining: null, leaving: '9', newMembers: null, fromConfig: -1 });
   for (const { client, cells } of rows)

@@ -61,7 +61,10 @@ function stateOf(member: SurveyedMember, leader: SurveyedMember | undefined): Fi
     );
   }
   if (member.waitText) {
-    return critical(`${name} has no leader: ${member.waitText}`, 'See docs/disks.md.');
+    return critical(
+      `${name} has no leader: ${member.waitText}`,
+      'See docs/recovery.md#end-a-wait.',
+    );
   }
   if (zxid === null || state === 'read-only') {
     return warning(`${name} has no leader`, 'Its log has the reason.');

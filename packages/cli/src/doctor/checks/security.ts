@@ -19,7 +19,7 @@ export function checkSecurity(config: ServerConfig, rootAcl: readonly Acl[] | nu
     findings.push(
       warning(
         'every client can create znodes in /',
-        'Restrict it with setAcl: docs/access-control.md.',
+        'Restrict it with setAcl: docs/security.md#control-access-to-znodes.',
       ),
     );
   }
@@ -45,7 +45,11 @@ function* plainPorts({
       ? []
       : [warning(`${port} accepts connections without TLS on ${host ?? 'all addresses'}`, remedy)];
   if (listener.port !== null) {
-    yield* plain('clientPort', listener.host, 'Replace it with secureClientPort: docs/tls.md.');
+    yield* plain(
+      'clientPort',
+      listener.host,
+      'Replace it with secureClientPort: docs/security.md#use-tls-for-clients.',
+    );
   }
   if ((admin.enabled ?? admin.host !== null) && !admin.forceHttps) {
     yield* plain(
@@ -59,7 +63,7 @@ function* plainPorts({
     yield* plain(
       'the election port',
       ensemble.listenOnAllIps ? null : host,
-      'Set sslQuorum=true without portUnification: docs/securing-members.md.',
+      'Set sslQuorum=true without portUnification: docs/security.md#secure-the-members.',
     );
   }
 }

@@ -6,7 +6,8 @@ import { thresholds } from './thresholds.ts';
 
 /** Counts the expiries of the last hour by cause. Several members may report the same one. */
 export function checkSessions(expiries: readonly Expiry[] | string, nowMs: number): Finding[] {
-  if (typeof expiries === 'string') return [skipped(expiries, 'See docs/doctor.md#access.')];
+  if (typeof expiries === 'string')
+    return [skipped(expiries, 'See docs/troubleshooting.md#access.')];
   let rest = expiries.filter(({ endedAtMs }) => nowMs - endedAtMs <= thresholds.expiriesPeriodMs);
   const findings = causes.flatMap(({ matches, text, remedy }) => {
     const ids = new Set(rest.filter(matches).map(({ id }) => id));
@@ -15,7 +16,7 @@ export function checkSessions(expiries: readonly Expiry[] | string, nowMs: numbe
     if (example === undefined) return [];
     return warning(
       `${counted(ids.size, 'session')} expired in the last hour ${text}`,
-      `${remedy} See \`${commandName} sessions ${example}\` and docs/explanations.md.`,
+      `${remedy} See \`${commandName} sessions ${example}\` and docs/monitoring.md#find-out-why-a-session-ended.`,
     );
   });
   return orOk(findings, 'no known expiry in the last hour');

@@ -1,4 +1,7 @@
-/** The values beyond which the doctor reports a problem. docs/doctor.md lists them. */
+/**
+ * The values beyond which the doctor reports a problem. docs/troubleshooting.md#the-doctor has the
+ * main ones.
+ */
 export const thresholds = {
   syncMedianMs: 10,
   syncP99Ms: 100,

@@ -46,6 +46,7 @@ export interface CachedZnodesOptions {
  * Owns the copy and the list of reads. Relies on the order of one connection: an event arrives
  * before the answer of any read that shows the change, so a znode that was read after its last
  * event is up to date. Reads are pipelined.
+ * Every promise settles when the session ends.
  */
 export class CachedZnodes {
   readonly #zk: ZooKeeper;

@@ -68,7 +68,7 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener, Observe
     return this.#observers.all();
   }
 
-  /** Listens for observers. */
+  /** Listens for observers. If the port is in use, the follower continues; Java's restarts. */
   start(): void {
     const { clock, config, ensemble } = this.#context;
     this.#master.listen(ensemble.observerMasterPort);

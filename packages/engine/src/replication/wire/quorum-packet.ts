@@ -4,7 +4,7 @@
  */
 import { type Id, JuteReader, type JuteWriter, type Zxid } from '@meerkat/protocol';
 
-/** Packet types (ZB 8.4). */
+/** Packet types (the constants of `Leader.java`). */
 export const PacketType = {
   request: 1,
   proposal: 2,

@@ -5,7 +5,7 @@ import { getChildren, getData } from './read-operations.ts';
 
 /**
  * multiRead: runs several getData and getChildren. Each has its own result; the reply itself
- * succeeds (`FinalRequestProcessor`, case multiRead; encoding ZB 1.5).
+ * succeeds (`FinalRequestProcessor`, case multiRead).
  */
 export function multiRead(
   state: ReplicaState,

@@ -1,6 +1,6 @@
 /**
  * The requests about watches: addWatch, removeWatches, checkWatches, and the setWatches of a client
- * that reconnects (ZB 1.7 and section 3).
+ * that reconnects.
  */
 import {
   AddWatchMode,

@@ -12,8 +12,8 @@ import { exceedsQuota } from './quota-check.ts';
 
 /**
  * Prepares create, create2, createContainer and createTTL
- * (`PrepRequestProcessor.pRequest2TxnCreate`). The order of the errors is ZB section 2, "Create
- * errors".
+ * (`PrepRequestProcessor.pRequest2TxnCreate`). The checks are in ZooKeeper's order, which
+ * decides the error of a request with several faults.
  *
  * @param counterMin the minimum of a `raise` for the parent's create counter
  * @returns ok when the transaction is written, or the error

@@ -5,8 +5,8 @@ import { isNull, lastSlash, readNullablePath, readPath } from '../../transaction
 import { NodeKind, nodeKindOf, ttlMsOf } from '../../tree/znodes/ephemeral-type.ts';
 
 /**
- * Prepares delete (`PrepRequestProcessor.pRequest2Txn`). The order of the errors is ZB section 2,
- * "Delete errors".
+ * Prepares delete (`PrepRequestProcessor.pRequest2Txn`). The checks are in ZooKeeper's order,
+ * which decides the error of a request with several faults.
  *
  * @throws JuteError when the request does not decode; nothing has changed then
  */

@@ -18,7 +18,7 @@ import { prepareCheck, prepareSetAcl, prepareSetData } from './prepare-set.ts';
 
 /**
  * Prepares multi: several operations that take effect at one zxid, or not at all
- * (`PrepRequestProcessor`, case multi; encoding ZB 1.5).
+ * (`PrepRequestProcessor`, case multi).
  *
  * A failed multi is a transaction, too, of error codes only: ok before the operation that failed,
  * then its error, then RUNTIMEINCONSISTENCY, and applying it changes nothing. A malformed operation
@@ -93,7 +93,7 @@ export function prepareOperation(context: WriteContext, code: TransactionCode): 
 
 /**
  * Prepares a create or setData with a minimum for the number in its transaction. Only a superuser
- * may: one request could otherwise use up the sequence numbers of a parent.
+ * may: one request could otherwise use up the sequence numbers of a parent. No number is lowered.
  */
 function prepareRaise(context: WriteContext, code: TransactionCode, minimum: number): ErrorCode {
   if (!context.state.permissions.isUnrestricted(context.authIds)) return ErrorCode.noAuth;

@@ -64,7 +64,9 @@ export interface ProposalListener {
 /**
  * Turns writes into transactions. `prepare` checks a write against the pending ones, gives it a
  * zxid and writes it to the log. `commit` applies and answers it after the log is durable, in the
- * order of zxids (ZB section 6).
+ * order of zxids.
+ *
+ * Zxids are contiguous: every write that can be decoded gets one, also if it fails.
  *
  * Only the log's listener calls `commit`, so nothing is applied before it is durable.
  */

@@ -18,6 +18,8 @@ import { writeRecordChecksums } from './record-checksums.ts';
  * then the durable one is reported: the disk works while transactions are applied and answered. So
  * the load decides how many transactions share a sync, and none waits for others.
  *
+ * A new file begins only when the previous one is durable, so a crash can tear only the newest.
+ *
  * A file is extended like ZooKeeper's (`FilePadding.java`: one byte at the end of the next step),
  * and zeros are written a little ahead of the records, between two groups. A sync is a third faster
  * when its blocks are allocated already. Existing files are never appended to.

@@ -43,7 +43,7 @@ function rootOf(tree: Tree, path: string): string | undefined {
   return root === undefined ? undefined : Buffer.from(root.path).toString();
 }
 
-test('sums include the quota root and follow every change (ZB 2, Quota accounting)', () => {
+test('sums include the quota root and follow every change', () => {
   const tree = new Tree(defaultOptions);
   create(tree, '/app', '12345');
   create(tree, '/app/a', '67');
@@ -134,7 +134,7 @@ test('sums that a client has replaced by a long text are computed again with the
   assert.equal(StatsTrack.parse(utf8(`count=1${','.repeat(2000)}`)).count, -1);
 });
 
-test('limits and sums have the format of StatsTrack.java (ZB 2, Quota layout)', () => {
+test('limits and sums have the format of StatsTrack.java', () => {
   const track = StatsTrack.parse(utf8('count=4,bytes=5=;countHardLimit=10;byteHardLimit='));
   assert.deepEqual(
     [track.count, track.bytes, track.countHardLimit, track.byteHardLimit],

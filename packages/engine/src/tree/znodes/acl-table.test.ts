@@ -15,7 +15,7 @@ function toWire(acls: readonly Acl[]): Uint8Array {
   return writer.toBytes();
 }
 
-test('the open ACL and null have the number -1 and no entry (ZB 4, ACL cache)', () => {
+test('the open ACL and null have the number -1 and no entry', () => {
   const table = new AclTable();
   assert.equal(table.convertAcls(null), openAclId);
   assert.equal(

@@ -7,7 +7,8 @@ import { oldestChild } from '../memory/siblings.ts';
  * The order in which the children of a znode are listed. ZooKeeper stores their names in a hash set
  * (`DataNode.children`). For common short names, like the ids of brokers, its order is ascending,
  * and some programs depend on that. Lists of up to `shortListMax` names therefore have ZooKeeper's
- * order. Longer ones have the order of creation (decision 0017).
+ * order. Longer ones have the order of creation: sorting them would be most of the work of a read,
+ * and Java's order looks random there, so no program can depend on it.
  *
  * Caches the order of short lists.
  */

@@ -15,7 +15,7 @@ const plain = { extendedTypesEnabled: false, emulate353TtlNodes: false };
 const extended = { extendedTypesEnabled: true, emulate353TtlNodes: false };
 const emulated = { extendedTypesEnabled: true, emulate353TtlNodes: true };
 
-test('persistent znodes, sessions and containers are the same in all encodings (ZB 2, Containers)', () => {
+test('persistent znodes, sessions and containers are the same in all encodings', () => {
   for (const options of [plain, extended, emulated]) {
     assert.equal(nodeKindOf(0, 0, options), NodeKind.persistent);
     assert.equal(nodeKindOf(0x100000a, 5, options), NodeKind.ephemeral);
@@ -25,7 +25,7 @@ test('persistent znodes, sessions and containers are the same in all encodings (
   }
 });
 
-test('with extended types a top byte of 0xff is a TTL of 40 bits (ZB 2, TTL)', () => {
+test('with extended types a top byte of 0xff is a TTL of 40 bits', () => {
   const owner = ttlOwner(0xff, -1);
   assert.deepEqual(owner, { hi: 0xff0000ff | 0, lo: -1 });
   assert.equal(ttlMsOf(0xff0000ff | 0, -1), ttlMaxMs);
@@ -41,13 +41,13 @@ test('a TTL is positive and has at most 40 bits (EphemeralType.TTL.toEphemeralOw
   assert.deepEqual(ttlOwner(0, 1), { hi: 0xff000000 | 0, lo: 1 });
 });
 
-test('unknown feature bits are an error (ZB 2, Unknown feature bits)', () => {
+test('unknown feature bits are an error', () => {
   assert.throws(() => nodeKindOf(0xff000100 | 0, 0, extended), EphemeralOwnerError);
   assert.throws(() => nodeKindOf(-1, -1, extended), /0xffffffffffffffff/);
   assert.equal(nodeKindOf(-1, -1, plain), NodeKind.ephemeral);
 });
 
-test('in the format of 3.5.3 every negative owner but that of containers is a TTL (ZB 2, 3.5.3 emulation)', () => {
+test('in the format of 3.5.3 every negative owner but that of containers is a TTL', () => {
   assert.equal(nodeKindOf(-0x80000000, 100, emulated), NodeKind.ttl);
   assert.equal(nodeKindOf(-1, -1, emulated), NodeKind.ttl);
   assert.equal(nodeKindOf(-0x80000000, 100, extended), NodeKind.ephemeral);

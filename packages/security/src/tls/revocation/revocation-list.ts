@@ -12,7 +12,10 @@ import { isSignedBy } from '../x509/signature.ts';
 import { formatX500Name } from '../x509/x500-name.ts';
 import { isCurrent, type Period, RevocationError, type Status, unknown } from './status.ts';
 
-/** A certificate revocation list (RFC 5280, 5). Delta lists and indirect lists are rejected. */
+/**
+ * A certificate revocation list (RFC 5280, 5). Delta lists and indirect lists are rejected. It is
+ * not read with pkijs, which keeps an object for every value and refuses more than 10,000 of them.
+ */
 export class RevocationList implements Period {
   readonly thisUpdateMs: number;
   readonly nextUpdateMs: number;

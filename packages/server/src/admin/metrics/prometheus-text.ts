@@ -2,7 +2,10 @@ import type { Sample } from '../base/sample.ts';
 import { helpOf, isCounter } from './metric-names.ts';
 import type { RecentQuantiles } from './recent-quantiles.ts';
 
-/** Writes metrics in Prometheus's text format 0.0.4. */
+/**
+ * Writes metrics in Prometheus's text format 0.0.4. The library prom-client cannot publish
+ * summaries that another thread has counted.
+ */
 export function prometheusText(
   { numbers, summaries }: Pick<Sample, 'numbers' | 'summaries'>,
   quantiles: Pick<RecentQuantiles, 'of'>,

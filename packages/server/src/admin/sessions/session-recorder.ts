@@ -23,7 +23,8 @@ import {
 
 /**
  * Collects evidence about each session while it is open, and makes a record of it at its end. The
- * records go to the admin thread in batches.
+ * records go to the admin thread in batches. An operator acts on them, so they claim only what this
+ * member has seen.
  */
 export class SessionRecorder implements SessionObserver, TimerListener {
   /** The number of ended sessions by cause. */

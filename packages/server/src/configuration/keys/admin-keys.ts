@@ -80,7 +80,7 @@ export const adminKeys: readonly ConfigurationKey[] = [
     'enabled',
     flag,
     null,
-    'true opens the [admin server](admin-server.md) on all addresses, false disables it; if not set, it listens on 127.0.0.1',
+    'true opens the [admin server](http-api.md) on all addresses, false disables it; if not set, it listens on 127.0.0.1',
   ),
   admin('admin.serverAddress', 'host', listeningHost, null, 'address of the admin server'),
   admin(

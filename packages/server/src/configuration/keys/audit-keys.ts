@@ -17,7 +17,7 @@ export const auditKeys: readonly ConfigurationKey[] = [
     'audit.enable',
     lenientBoolean,
     'false',
-    'enables the [audit log](audit.md)',
+    'enables the [audit log](security.md#keep-an-audit-log)',
     (draft, value) => {
       draft.server.audit.enabled = value;
     },

@@ -87,7 +87,7 @@ export const ensembleKeys: readonly ConfigurationKey[] = [
     'repairJavaFollowers',
     strictBoolean,
     'true',
-    'a leader sends a snapshot to a Java follower whose log may have a [gap](compatibility.md#a-gap-in-the-log-of-a-java-follower); not needed from ZooKeeper 3.9.3 on; only in Meerkat',
+    'a leader sends a snapshot to a Java follower whose log may have a [gap](differences.md#a-gap-in-the-log-of-a-java-follower); not needed from ZooKeeper 3.9.3 on; only in Meerkat',
     (draft, value) => {
       draft.ensemble.repairJavaFollowers = value;
     },

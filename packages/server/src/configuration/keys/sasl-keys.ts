@@ -19,7 +19,7 @@ const nameRules: Reader<string> = {
       return value;
     } catch (error) {
       if (!(error instanceof SyntaxError)) throw error;
-      throw new ValueError(`is invalid: ${error.message}; see docs/sasl.md`);
+      throw new ValueError(`is invalid: ${error.message}; see docs/security.md#use-sasl`);
     }
   },
 };
@@ -30,7 +30,7 @@ export const saslKeys: readonly ConfigurationKey[] = [
     'java.security.auth.login.config',
     unlessEmpty(path),
     null,
-    'the JAAS file with the users or the Kerberos keytab; enables [SASL](sasl.md)',
+    'the JAAS file with the users or the Kerberos keytab; enables [SASL](security.md#use-sasl)',
     (draft, value) => {
       draft.server.sasl.jaasFile = value;
       draft.server.replica.access.saslEnabled = true;

@@ -75,7 +75,7 @@ export const securityKeys: readonly ConfigurationKey[] = [
     'authProvider.*',
     name,
     null,
-    "one of ZooKeeper's own classes, or the path of an [ES module](access-control.md#your-own-scheme)",
+    "one of ZooKeeper's own classes, or the path of an [ES module](security.md#add-your-own-scheme)",
     addProvider,
   ),
   ...ignored('used only by clients', {
@@ -100,7 +100,7 @@ function addProvider({ server }: ConfigurationDraft, value: string): void {
   else if (builtIn !== 'Digest' && builtIn !== 'IP') {
     throw invalidValue(
       value,
-      "the path of an ES module (.js or .mjs), or ZooKeeper's class for digest, ip, sasl, x509 or ensemble; see docs/access-control.md",
+      "the path of an ES module (.js or .mjs), or ZooKeeper's class for digest, ip, sasl, x509 or ensemble; see docs/security.md#add-your-own-scheme",
     );
   }
 }

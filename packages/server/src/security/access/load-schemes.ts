@@ -34,7 +34,7 @@ export async function loadSchemes(config: ServerConfig, log: Log): Promise<Schem
       const reason = error instanceof Error ? error.message : String(error);
       throw new ConfigurationError(
         place,
-        `Cannot load the authProvider ${file}: ${reason}; see docs/access-control.md`,
+        `Cannot load the authProvider ${file}: ${reason}; see docs/security.md#add-your-own-scheme`,
       );
     }
   }

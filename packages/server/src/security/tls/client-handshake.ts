@@ -11,7 +11,10 @@ import type { Handshaker } from './handshaker.ts';
 import { refusalFor, refusals } from './refusals.ts';
 import { TlsStream } from './tls-stream.ts';
 
-/** Takes a connection from its first byte to a verified peer, or closes it. */
+/**
+ * Takes a connection from its first byte to a verified peer, or closes it. No byte of a TLS client
+ * reaches the engine before its certificate is verified.
+ */
 export class ClientHandshake implements Negotiation, StreamReceiver, QueuedHandshake {
   readonly address: string;
   /** The plain socket, and TLS over it from the start of the handshake. */

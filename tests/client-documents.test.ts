@@ -1,0 +1,95 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import * as client from '@meerkat/client';
+import { compileExamples } from './examples/compile-examples.ts';
+import { blocksOfDocument } from './examples/example-blocks.ts';
+import { repositoryRoot } from './harness/paths.ts';
+
+/*
+ * Compiles the examples of the pages about the client, and checks the tables of docs/client.md.
+ * `process/examples.test.ts` runs those with the fence `ts run`.
+ */
+
+/** Declarations that the examples use. `old-programs.test.ts` reads them from each release. */
+const surroundings = `
+import type { ZooKeeper } from '@meerkat/client';
+import type { ConfigCenter, Lease, StandardSchema, Work } from '@meerkat/client/recipes';
+declare global {
+  const zk: ZooKeeper;
+  const lock: Lease;
+  const signal: AbortSignal;
+  const hostname: string;
+  const passphrase: string;
+  const password: string;
+  const body: string;
+  interface User { name: string; logins: number }
+  interface Pool { host: string; connectionsMax: number }
+  const poolSchema: StandardSchema<Pool>;
+  const config: ConfigCenter<{ pool: { schema: StandardSchema<Pool> } }>;
+  const z: { string(): StandardSchema<string> };
+  const ledger: {
+    reserve(id: string, payload: unknown): Promise<boolean>;
+    book(id: string): Promise<void>;
+    free(id: string): Promise<void>;
+  };
+  function load(): Promise<void>;
+  function rebuild(pool: Pool): Promise<void>;
+  function sql(text: TemplateStringsArray, ...values: unknown[]): Promise<void>;
+  function runReport(options: { signal: AbortSignal; token: bigint }): Promise<void>;
+  function clean(options: { signal: AbortSignal; token: bigint }): Promise<void>;
+  function schedule(options: { signal: AbortSignal; token: bigint }): Promise<void>;
+  function compute(): Promise<void>;
+  function resize(items: Work['items']): Promise<void>;
+  function apply(value: unknown): void;
+}
+`;
+
+const text = textOf('docs/client.md');
+
+test('the examples of the pages about the client compile', () => {
+  const countsMin = { 'docs/client.md': 7, 'docs/recipes.md': 11, 'docs/guarantees.md': 1 };
+  const blocks = Object.entries(countsMin).flatMap(([page, countMin]) => {
+    const found = blocksOfDocument(page);
+    assert.ok(found.length >= countMin, page);
+    assert.doesNotMatch(textOf(page), /^ +```ts/m, `an indented example of ${page} is not found`);
+    return found;
+  });
+  // OpenTelemetry is not installed in this repository.
+  const compilable = blocks.filter(({ code }) => !code.includes('@opentelemetry/api'));
+  assert.equal(compileExamples('examples-of-the-client', compilable, surroundings).problems, '');
+});
+
+for (const [file, name] of [
+  ['client/options.ts', 'ClientOptions'],
+  ['connect.ts', 'ConnectOptions'],
+  ['base/limits.ts', 'ClientLimits'],
+  ['node/tls-options.ts', 'TlsOptions'],
+] as const) {
+  test(`docs/client.md has every option of ${name}`, () => {
+    const source = readFileSync(join(repositoryRoot, 'packages/client/src', file), 'utf8');
+    const body = new RegExp(`^export interface ${name}\\b[^{]*\\{\\n([\\s\\S]*?)^\\}`, 'm').exec(
+      source,
+    );
+    const options = [...(body?.[1] ?? '').matchAll(/^ {2}readonly (\w+)\??:/gm)];
+    assert.ok(options.length >= 4, name);
+    for (const [, option] of options) {
+      const isInTable = new RegExp(`^\\|[^|]*\`${option}\``, 'm').test(text);
+      assert.ok(isInTable, `no word about ${option}`);
+    }
+  });
+}
+
+test('docs/client.md has every default of a bound', () => {
+  for (const [name, value] of Object.entries(client.defaultLimits)) {
+    const row = text.split('\n').find((line) => line.startsWith(`| \`${name}\``)) ?? '';
+    const said = /\| ([\d,]+)( [KM]iB)? \|/.exec(row);
+    const unit = { ' KiB': 1024, ' MiB': 1024 * 1024 }[said?.[2] ?? ''] ?? 1;
+    assert.equal(Number((said?.[1] ?? '').replaceAll(',', '')) * unit, value, name);
+  }
+});
+
+function textOf(page: string): string {
+  return readFileSync(join(repositoryRoot, page), 'utf8');
+}
