@@ -156,7 +156,7 @@ const layers = {
   shell: 'base commands',
   cli: `
     terminal base status test-server playground shell/friendly/base shell/friendly/commands
-    shell/friendly shell completion bench init ensemble connection source subtree restore backup
+    shell/friendly shell completion connection bench init ensemble source subtree restore backup
     files doctor/probes doctor/checks doctor history accept-loss`,
   simulator: `
     model members cluster election faults checkers clients deadlines ensemble

@@ -17,10 +17,8 @@ import {
 } from '@meerkat/engine';
 import { asZxid } from '@meerkat/protocol';
 import { NodeDisk, readConfigurationFile, type ServerConfig } from '@meerkat/server';
-import { parseMntr, parseSrvr } from '@meerkat/server/members';
-import { askWord } from '../bench/ask-word.ts';
-import { type HostAndPort, parseHosts } from '../bench/bench-options.ts';
-import { dialOf, dialPlain } from '../bench/load-socket.ts';
+import { askWord, parseMntr, parseSrvr } from '@meerkat/server/members';
+import { dialOf, dialPlain, type HostAndPort, parseHosts } from '../connection/dial.ts';
 import { dataFolders } from '../source/open-source.ts';
 import type { BackupIdentity } from './member-files.ts';
 
@@ -120,13 +118,13 @@ async function askProgress(
   try {
     // The certificates are read each time, since they may have been renewed.
     const dial = clientConfiguration === null ? dialPlain : await dialOf(clientConfiguration);
-    const { state, zxid, version } = parseSrvr(await askWord(dial, address, 'srvr'));
+    const { state, zxid, version } = parseSrvr(await askWord(dial(address), 'srvr'));
     if (state === 'looking' || state === 'read-only') throw new Error('it has no leader');
     if (zxid === null) throw new Error('it does not answer srvr');
     const isMeerkat = /meerkat/i.test(version ?? '');
     // Only Meerkat has this figure, and only if its whitelist has mntr.
     const hasFigure = state !== 'standalone' && isMeerkat;
-    const figures = parseMntr(hasFigure ? await askWord(dial, address, 'mntr') : '');
+    const figures = parseMntr(hasFigure ? await askWord(dial(address), 'mntr') : '');
     const unbrokenFrom = figures.get('log_unbroken_from') ?? null;
     const progress = { isLeader: state === 'leader', zxid: asZxid(zxid), unbrokenFrom };
     // Java does not maintain an id that is left in its files.

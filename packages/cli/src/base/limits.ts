@@ -35,6 +35,3 @@ export const archiverLimits = {
   /** Size of the buffers that an archiver keeps between two rounds. */
   idleBufferBytesMax: 12_000_000,
 } as const;
-
-/** The limits of an exchange of a four-letter word. */
-export const wordLimits = { timeoutMs: 5000, answerBytesMax: 1_048_576 } as const;

@@ -1,6 +1,7 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { asArgument, wholeNumber } from '../base/argument-parsers.ts';
-import { type BenchOptions, parseHosts, parseMix } from './bench-options.ts';
+import { parseHosts } from '../connection/dial.ts';
+import { type BenchOptions, parseMix } from './bench-options.ts';
 import { formatProgress, formatResult } from './report.ts';
 
 const examples = `
@@ -82,7 +83,7 @@ export function benchCommand(): Command {
 
 async function runBench(parsed: ParsedOptions): Promise<void> {
   const { runLoad } = await import('./load.ts');
-  const { dialOf, dialPlain } = await import('./load-socket.ts');
+  const { dialOf, dialPlain } = await import('../connection/dial.ts');
   const stop = new AbortController();
   // A second Ctrl-C terminates the process.
   process.once('SIGINT', () => stop.abort());

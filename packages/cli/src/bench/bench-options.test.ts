@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatMix, parseHosts, parseMix } from './bench-options.ts';
+import { parseHosts } from '../connection/dial.ts';
+import { formatMix, parseMix } from './bench-options.ts';
 
 test('parseHosts accepts addresses with and without a port, and IPv6', () => {
   assert.deepEqual(parseHosts('a,b:1, [::1]:2,[fe80::1]'), [

@@ -1,8 +1,4 @@
-/** The address of one server in a connect string. */
-export interface HostAndPort {
-  readonly host: string;
-  readonly port: number;
-}
+import type { HostAndPort } from '../connection/dial.ts';
 
 /** Operations that a workload can contain. */
 export const operationNames = ['get', 'exists', 'set', 'create', 'children', 'multi'] as const;
@@ -37,25 +33,6 @@ export interface BenchOptions {
   readonly sessionTimeoutMs: number;
   /** Does not delete the znodes after the run. */
   readonly keep: boolean;
-}
-
-const defaultPort = 2181;
-
-/**
- * Parses `host:port,host:port`. The default port is 2181; IPv6 addresses are in brackets.
- *
- * @throws Error when a part is not a valid address
- */
-export function parseHosts(text: string): HostAndPort[] {
-  return text.split(',').map((part) => {
-    const match = /^(?:\[([^\]]+)\]|([^:[\]/]+))(?::(\d{1,5}))?$/.exec(part.trim());
-    const host = match?.[1] ?? match?.[2];
-    const port = match?.[3] === undefined ? defaultPort : Number(match[3]);
-    if (host === undefined || port === 0 || port > 65535) {
-      throw new Error(`Cannot connect: --server is "${text}", expected host:port[,host:port...]`);
-    }
-    return { host, port };
-  });
 }
 
 /**

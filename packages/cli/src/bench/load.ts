@@ -1,6 +1,6 @@
-import { type BenchOptions, formatMix, type HostAndPort } from './bench-options.ts';
+import type { Dial, HostAndPort } from '../connection/dial.ts';
+import { type BenchOptions, formatMix } from './bench-options.ts';
 import { LoadConnection } from './load-connection.ts';
-import type { Dial } from './load-socket.ts';
 import { Recorder } from './recorder.ts';
 import { MixSource, type Names, SequenceSource } from './request-source.ts';
 import {

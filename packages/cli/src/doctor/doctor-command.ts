@@ -1,8 +1,8 @@
 import { Command } from 'commander';
 import { asArgument } from '../base/argument-parsers.ts';
 import { runOperation } from '../base/run-operation.ts';
-import { parseHosts } from '../bench/bench-options.ts';
 import { clientConfigurationOption, signInHelp } from '../connection/connection-options.ts';
+import { parseHosts } from '../connection/dial.ts';
 import type { DoctorOptions } from './run-doctor.ts';
 
 const help = `

@@ -1,6 +1,6 @@
 import { Command, Option } from 'commander';
 import { asArgument, wholeNumber } from '../base/argument-parsers.ts';
-import { parseHosts } from '../bench/bench-options.ts';
+import { parseHosts } from '../connection/dial.ts';
 import type { InitOptions } from './run-init.ts';
 
 const help = `

@@ -1,10 +1,10 @@
 import { X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
-import { addAbortSignal } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import { connect } from 'node:tls';
+import { askWord } from '@meerkat/server/members';
 import { parseProperties } from '@meerkat/shell';
-import { type HostAndPort, parseHosts } from '../bench/bench-options.ts';
+import { type HostAndPort, parseHosts } from '../connection/dial.ts';
 import { InitError, reasonOf } from './init-error.ts';
 import type { InitFolder } from './init-folder.ts';
 import { formatAddress, type Member } from './manifest.ts';
@@ -20,8 +20,6 @@ export interface WaitOptions {
 }
 
 const pollIntervalMs = 250;
-const answerTimeoutMs = 5000;
-const answerLengthMax = 1 << 20;
 
 /**
  * Waits until every member serves clients and has loaded the certificates and authorities that the
@@ -86,15 +84,10 @@ async function findProblem(
 async function askForSettings(folder: InitFolder, address: HostAndPort): Promise<string> {
   const files = folder.superuserTls;
   const own = await readFile(files.cert);
-  const socket = connect({ ...address, ca: await readFile(files.ca), cert: own, key: own });
-  addAbortSignal(AbortSignal.timeout(answerTimeoutMs), socket);
-  socket.write('conf');
-  let answer = '';
-  for await (const chunk of socket) {
-    answer += String(chunk);
-    if (answer.length > answerLengthMax) throw new Error('the answer is too long');
-  }
-  return answer;
+  return askWord(
+    connect({ ...address, ca: await readFile(files.ca), cert: own, key: own }),
+    'conf',
+  );
 }
 
 async function fingerprintsOf(path: string): Promise<string> {

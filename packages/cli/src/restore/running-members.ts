@@ -1,7 +1,7 @@
 import { bracketed, isWildcardHost } from '@meerkat/engine';
 import type { ServerConfig } from '@meerkat/server';
-import { dialPort } from '../base/dial-port.ts';
 import { cliLimits } from '../base/limits.ts';
+import { dialPort } from '../connection/dial-port.ts';
 
 /**
  * Looks for this member, since a Java server takes no lock, and for a leader. Only a leader listens

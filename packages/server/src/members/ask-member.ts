@@ -1,6 +1,6 @@
 import type { LookupAddress } from 'node:dns';
 import { lookup } from 'node:dns/promises';
-import { connect } from 'node:net';
+import { connect, type Socket } from 'node:net';
 import { callbackify } from 'node:util';
 import { adminLimits } from '../admin/base/limits.ts';
 import type { Endpoint } from './member-places.ts';
@@ -12,51 +12,61 @@ export interface MemberAnswer {
   readonly from: Endpoint;
 }
 
-/** Options of `askMember`. */
-export interface AskOptions {
-  /** Time for the whole exchange, ms. Default: one second. */
-  readonly timeoutMs?: number;
-  /** Default: one megabyte. */
-  readonly bytesMax?: number;
-}
-
 /**
- * Sends a request, usually a four-letter word, and reads until the member closes the connection.
+ * Sends a request, usually a four-letter word, for the admin server.
  *
  * @returns null if the member cannot be reached, or its answer is too late or too long
  */
 export function askMember(
   { host, port }: Endpoint,
   request: string,
-  options: AskOptions = {},
+  {
+    timeoutMs = adminLimits.memberTimeoutMs,
+    bytesMax = adminLimits.memberAnswerBytesMax,
+  }: Partial<AnswerLimits> = {},
 ): Promise<MemberAnswer | null> {
-  const { timeoutMs = adminLimits.memberTimeoutMs, bytesMax = adminLimits.memberAnswerBytesMax } =
-    options;
-  return new Promise((resolve) => {
-    const socket = connect({
-      host,
-      port,
-      lookup: callbackify(sharedLookup),
-      autoSelectFamily: true,
-    });
-    const finish = (answer: MemberAnswer | null): void => {
-      clearTimeout(timer);
-      socket.destroy();
-      resolve(answer);
-    };
-    const timer = setTimeout(finish, timeoutMs, null);
-    socket.on('error', () => finish(null));
-    socket.on('connect', () => {
-      const from = { host: socket.remoteAddress ?? host, port };
-      const chunks: Buffer[] = [];
-      socket.on('data', (chunk: Buffer) => {
-        chunks.push(chunk);
-        if (socket.bytesRead > bytesMax) finish(null);
-      });
-      socket.on('end', () => finish({ text: Buffer.concat(chunks).toString(), from }));
-      socket.write(request);
-    });
-  });
+  const socket = connect({ host, port, lookup: callbackify(sharedLookup), autoSelectFamily: true });
+  const from = { host, port };
+  socket.on('connect', () => (from.host = socket.remoteAddress ?? host));
+  return exchange(socket, request, { timeoutMs, bytesMax }).then(
+    (text) => ({ text, from }),
+    () => null,
+  );
+}
+
+/**
+ * Sends a four-letter word for a command, on a new socket with or without TLS.
+ *
+ * @throws Error when the connection fails, or the answer is too late or too long
+ */
+export function askWord(socket: Socket, word: string): Promise<string> {
+  const { commandWordTimeoutMs: timeoutMs, memberAnswerBytesMax: bytesMax } = adminLimits;
+  return exchange(socket, word, { timeoutMs, bytesMax });
+}
+
+interface AnswerLimits {
+  /** Time for the whole exchange, including the connection. */
+  readonly timeoutMs: number;
+  readonly bytesMax: number;
+}
+
+/** Sends a request, and reads until the member closes the connection. */
+async function exchange(socket: Socket, request: string, limits: AnswerLimits): Promise<string> {
+  const timer = setTimeout(() => socket.destroy(new Error('there is no answer')), limits.timeoutMs);
+  try {
+    socket.write(request);
+    const chunks: Buffer[] = [];
+    let bytes = 0;
+    // Every end of this loop destroys the socket.
+    for await (const chunk of socket as AsyncIterable<Buffer>) {
+      bytes += chunk.length;
+      if (bytes > limits.bytesMax) throw new Error('the answer is too long');
+      chunks.push(chunk);
+    }
+    return Buffer.concat(chunks).toString();
+  } finally {
+    clearTimeout(timer);
+  }
 }
 
 /** Whether a member has refused a word that is not in its `4lw.commands.whitelist`. */

@@ -1,2 +1,3 @@
+export { askWord } from './ask-member.ts';
 export { compareSettings } from './compare-settings.ts';
 export { parseMntr, parseSrvr } from './member-report.ts';

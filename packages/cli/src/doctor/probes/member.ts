@@ -6,10 +6,8 @@ import {
   type QuorumConfig,
   QuorumConfigError,
 } from '@meerkat/engine';
-import { parseMntr, parseSrvr } from '@meerkat/server/members';
-import { askWord } from '../../bench/ask-word.ts';
-import type { HostAndPort } from '../../bench/bench-options.ts';
-import type { Dial } from '../../bench/load-socket.ts';
+import { askWord, parseMntr, parseSrvr } from '@meerkat/server/members';
+import type { Dial, HostAndPort } from '../../connection/dial.ts';
 import { probeLimits } from './limits.ts';
 
 /** The answers of a server to four-letter words. Null means that it has not told. */
@@ -71,7 +69,7 @@ export async function askMember(
   const address = addressText(client);
   let failure = 'no valid answer to srvr';
   const ask = (word: string) =>
-    askWord(dial, client, word).catch((error: NodeJS.ErrnoException) => {
+    askWord(dial(client), word).catch((error: NodeJS.ErrnoException) => {
       failure = error.code ?? error.message;
       return '';
     });

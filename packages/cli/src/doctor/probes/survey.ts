@@ -1,8 +1,8 @@
 import { isWildcardHost, type QuorumConfig, type QuorumMember } from '@meerkat/engine';
 import type { ServerConfig } from '@meerkat/server';
-import { dialPort } from '../../base/dial-port.ts';
-import type { HostAndPort } from '../../bench/bench-options.ts';
-import { type Dial, dialPlain } from '../../bench/load-socket.ts';
+import type { HostAndPort } from '../../connection/dial.ts';
+import { type Dial, dialPlain } from '../../connection/dial.ts';
+import { dialPort } from '../../connection/dial-port.ts';
 import { probeLimits } from './limits.ts';
 import { addressText, askMember, type MemberAnswers, notAsked } from './member.ts';
 
