@@ -13,7 +13,7 @@ const adminQueries = '^packages/server/src/admin/queries[.]ts$';
 const mayImport = {
   protocol: [],
   api: ['protocol'],
-  console: ['api'],
+  console: ['protocol', 'api'],
   security: ['protocol'],
   engine: ['protocol'],
   world: ['protocol', 'engine'],

@@ -4,6 +4,7 @@
  *
  * @module @meerkat/client/opentelemetry
  */
+import { errorText } from '@meerkat/protocol';
 import type { ClientHooks } from './requests/hooks.ts';
 
 /** The used part of a span of `@opentelemetry/api`. */
@@ -103,7 +104,7 @@ const spanKindClient = 2;
 const statusError = 2;
 
 function recordError(span: TelemetrySpan, error: unknown, wasSent: boolean): void {
-  const message = error instanceof Error ? error.message : String(error);
+  const message = errorText(error);
   span.setAttribute('error.type', errorType(error));
   span.setAttribute('zookeeper.request.sent', wasSent);
   span.setStatus({ code: statusError, message });

@@ -1,5 +1,6 @@
 export * from './acl.ts';
 export { assert, assertNever, InvariantError } from './base/assert.ts';
+export { errorText } from './base/error-text.ts';
 export * from './base/ids.ts';
 export { Secret } from './base/secret.ts';
 export * from './connect.ts';
@@ -24,3 +25,4 @@ export { toHex } from './sasl/md5.ts';
 export * from './sasl/principal-mapping.ts';
 export * from './sasl/quorum-auth-packet.ts';
 export * from './sasl/steps.ts';
+export * from './string-paths.ts';

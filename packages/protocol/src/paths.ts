@@ -138,7 +138,8 @@ function isEqual(path: Uint8Array, bytes: Uint8Array, start: number): boolean {
   return true;
 }
 
-function faultAt(fault: PathFault, offset: number): number {
+/** Encodes a result of `checkPath`. */
+export function faultAt(fault: PathFault, offset: number): number {
   return offset * faultKinds + fault;
 }
 

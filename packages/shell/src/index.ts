@@ -21,7 +21,7 @@ export {
 } from './base/java-text.ts';
 export { shellLimits } from './base/limits.ts';
 export { parseProperties } from './base/properties.ts';
-export { checkPath, childPath } from './base/znode-path.ts';
+export { checkPath } from './base/znode-path.ts';
 export { commandNames, ownCommands, shellCommands } from './commands/command-table.ts';
 export { getCommand } from './commands/get.ts';
 export { Shell, type ShellPorts } from './shell.ts';

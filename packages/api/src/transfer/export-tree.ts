@@ -1,3 +1,4 @@
+import { joinPaths } from '@meerkat/protocol';
 import { apiLimits } from '../base/limits.ts';
 import {
   type ExportCounts,
@@ -6,8 +7,8 @@ import {
   formatHeader,
   formatZnode,
 } from './export-format.ts';
-import { isReserved, joinPaths } from './subtree-paths.ts';
 import type { SourceZnode, TreeSource, Unread } from './tree-access.ts';
+import { isReserved } from './tree-access.ts';
 
 /** Yields the lines of an export, with their line ends. See {@link readTree}. */
 export async function* exportTree(

@@ -1,9 +1,10 @@
+import { joinPaths, parentOf } from '@meerkat/protocol';
 import { apiLimits } from '../base/limits.ts';
 import type { ImportEntry, ImportReport } from '../schemas/transfer.ts';
 import { type ExportedZnode, openAclEntries } from './export-format.ts';
 import { readEach } from './export-tree.ts';
-import { isReserved, joinPaths, parentOf } from './subtree-paths.ts';
 import type { SourceZnode, TreeTarget, TreeWrite, Unread } from './tree-access.ts';
+import { isReserved } from './tree-access.ts';
 import { writeBatches } from './write-batches.ts';
 
 /**

@@ -5,6 +5,5 @@ export { decodeData, encodeData } from './data-encoding.ts';
 export * from './export-format.ts';
 export * from './export-tree.ts';
 export * from './import-tree.ts';
-export * from './subtree-paths.ts';
-export type * from './tree-access.ts';
+export * from './tree-access.ts';
 export { writeBatches } from './write-batches.ts';

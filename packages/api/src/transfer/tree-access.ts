@@ -1,3 +1,4 @@
+import { isInSubtree } from '@meerkat/protocol';
 import type { AclEntry } from '../schemas/znodes.ts';
 
 /** The tree that an export reads: a client, or the server itself. Paths are absolute. */
@@ -33,3 +34,8 @@ export type TreeWrite = { readonly path: string; readonly data: Uint8Array | nul
   | { readonly op: 'create'; readonly acl: readonly AclEntry[] }
   | { readonly op: 'set'; readonly version: number }
 );
+
+/** Whether a path belongs to the server: its quotas and its configuration. */
+export function isReserved(path: string): boolean {
+  return isInSubtree(path, '/zookeeper');
+}

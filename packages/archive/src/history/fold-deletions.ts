@@ -1,5 +1,5 @@
+import { isInSubtree } from '@meerkat/protocol';
 import { archiveLimits } from '../base/limits.ts';
-import { isInSubtree } from '../base/paths.ts';
 import type { Stamp } from '../base/point.ts';
 import { type Gap, isGap } from './log-search.ts';
 import type { Revision } from './revisions.ts';

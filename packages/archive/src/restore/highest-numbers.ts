@@ -1,5 +1,5 @@
 import { type NodeId, NodeKind, noNode, type Tree } from '@meerkat/engine';
-import { parentOf } from '../base/paths.ts';
+import { parentOf } from '@meerkat/protocol';
 import type { Change } from '../base/transaction.ts';
 import type { PastZnode } from '../base/znode.ts';
 import { applicationZnodes } from './application-znodes.ts';

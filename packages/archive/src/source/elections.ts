@@ -1,9 +1,9 @@
 /** Proves that no change of the tree is missing at the end of an epoch. */
+
 import { logsFrom } from '@meerkat/engine';
-import { asZxid, formatZxid, makeZxid, OpCode, type Zxid } from '@meerkat/protocol';
+import { asZxid, formatZxid, makeZxid, OpCode, parentOf, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import { type Election, linkBetween } from '../base/gaps.ts';
-import { parentOf } from '../base/paths.ts';
 import {
   type Change,
   decodeDigest,

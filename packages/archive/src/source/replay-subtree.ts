@@ -1,9 +1,9 @@
 import { type SnapshotTarget, transactionBytesMin, typeIn } from '@meerkat/engine';
-import { JuteReader, OpCode, type Zxid } from '@meerkat/protocol';
+import { depthOf, isInSubtree, JuteReader, OpCode, parentOf, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import type { Election } from '../base/gaps.ts';
 import { archiveLimits } from '../base/limits.ts';
-import { depthOf, encodeRoot, isEncodedInSubtree, isInSubtree, parentOf } from '../base/paths.ts';
+import { encodeRoot, isEncodedInSubtree } from '../base/paths.ts';
 import type { Stamp } from '../base/point.ts';
 import {
   type Change,

@@ -1,3 +1,4 @@
+import { errorText } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 
 /** A store did not answer, or has refused a request. Another attempt may succeed. */
@@ -32,5 +33,5 @@ export function returnDamage(error: unknown): DamagedObjectError {
 
 function reasonOf(cause: unknown): string {
   if (cause instanceof AggregateError) return reasonOf(cause.errors[0]);
-  return cause instanceof Error ? cause.message : String(cause);
+  return errorText(cause);
 }

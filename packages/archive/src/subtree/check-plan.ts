@@ -1,6 +1,6 @@
 import { StatsTrack } from '@meerkat/engine';
+import { isInSubtree, parentOf } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
-import { isInSubtree, parentOf } from '../base/paths.ts';
 import { type Edit, isMasked } from './edit.ts';
 import type { EditConflict, EditPlan } from './edit-plan.ts';
 import { type LiveTree, Present } from './live-tree.ts';

@@ -1,7 +1,6 @@
-import { Perms } from '@meerkat/protocol';
+import { childPath, Perms, parentOf } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import { archiveLimits } from '../base/limits.ts';
-import { childOf, parentOf } from '../base/paths.ts';
 import type { Content } from './edit.ts';
 import type { EditPlan } from './edit-plan.ts';
 import type { Write } from './live-tree.ts';
@@ -60,7 +59,7 @@ function addSteps({ pairs }: CounterWrites, path: string, count: number): void {
 }
 
 function temporaryChild(parent: string, raise: { raiseTo?: number }): Write[] {
-  const path = childOf(parent, '.meerkat-raise');
+  const path = childPath(parent, '.meerkat-raise');
   return [
     { op: 'create', path, ...temporaryContent, ...raise },
     { op: 'delete', path, version: 0 },

@@ -1,4 +1,4 @@
-import { parentOf } from '../base/paths.ts';
+import { parentOf } from '@meerkat/protocol';
 import type { KeyChange } from '../values/diff-values.ts';
 import type { Curtain } from './curtain.ts';
 import { compareEdits, type Edit, isSameAcl, isSameData, type Numbers } from './edit.ts';

@@ -1,6 +1,6 @@
 import type { Zxid } from '@meerkat/protocol';
+import { parentOf } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
-import { parentOf } from '../base/paths.ts';
 import { type Change, decodeTransaction } from '../base/transaction.ts';
 import type { PastZnode } from '../base/znode.ts';
 import { readRecords } from '../source/read-records.ts';

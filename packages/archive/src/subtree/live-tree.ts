@@ -1,7 +1,7 @@
 import type { Acl, ErrorCode, Zxid } from '@meerkat/protocol';
+import { childPath } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import { archiveLimits } from '../base/limits.ts';
-import { childOf } from '../base/paths.ts';
 import type { Content, Numbers } from './edit.ts';
 
 /** A session with a running ensemble. Its methods reject when the connection fails. */
@@ -89,7 +89,7 @@ export class Present {
       levels.push(level.filter((path) => this.znodes.has(path)));
       const parents = level.filter((path) => (this.znodes.get(path)?.childCount ?? 0) > 0);
       const children = await inBatches(parents, async (path) =>
-        (await this.#tree.children(path)).map((name) => childOf(path, name)),
+        (await this.#tree.children(path)).map((name) => childPath(path, name)),
       );
       level = children.flat().filter((path) => path !== '/zookeeper');
     }

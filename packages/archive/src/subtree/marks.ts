@@ -1,5 +1,5 @@
+import { parentOf } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
-import { parentOf } from '../base/paths.ts';
 import type { Edit } from './edit.ts';
 import { inBatches, type LiveTree, type LiveZnode, type Write } from './live-tree.ts';
 

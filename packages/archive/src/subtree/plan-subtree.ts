@@ -1,6 +1,5 @@
-import { formatZxid, type Zxid } from '@meerkat/protocol';
+import { formatZxid, isInSubtree, parentOf, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
-import { isInSubtree, parentOf } from '../base/paths.ts';
 import type { PastZnode } from '../base/znode.ts';
 import type { Source } from '../source/source.ts';
 import { subtreeAt } from '../source/subtree.ts';

@@ -1,7 +1,6 @@
-import { formatZxid, OpCode, type Zxid } from '@meerkat/protocol';
+import { formatZxid, isInSubtree, OpCode, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import { archiveLimits } from '../base/limits.ts';
-import { isInSubtree } from '../base/paths.ts';
 import { decodeTransaction, type Transaction } from '../base/transaction.ts';
 import type { PastZnode } from '../base/znode.ts';
 import { requireElections } from '../source/elections.ts';

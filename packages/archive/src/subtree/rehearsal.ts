@@ -2,8 +2,7 @@
  * Asks the servers whether they would accept writes, with requests that are certain to fail. Only
  * the servers know the identities of a session, their schemes, and their settings.
  */
-import { ErrorCode, Perms } from '@meerkat/protocol';
-import { parentOf } from '../base/paths.ts';
+import { ErrorCode, Perms, parentOf } from '@meerkat/protocol';
 import { temporaryContent } from './counters.ts';
 import type { EditConflict, EditPlan } from './edit-plan.ts';
 import { inBatches, type LiveTree, type Write } from './live-tree.ts';

@@ -1,3 +1,4 @@
+import { errorText } from '@meerkat/protocol';
 import { InvalidArgumentError } from 'commander';
 
 /** Makes commander report errors of `parse` as invalid arguments. */
@@ -6,7 +7,7 @@ export function asArgument<T>(parse: (text: string) => T): (text: string) => T {
     try {
       return parse(text);
     } catch (error) {
-      throw new InvalidArgumentError(error instanceof Error ? error.message : String(error));
+      throw new InvalidArgumentError(errorText(error));
     }
   };
 }

@@ -1,3 +1,4 @@
+import { errorText } from '@meerkat/protocol';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { asArgument, wholeNumber } from '../base/argument-parsers.ts';
 import { parseHosts } from '../connection/dial.ts';
@@ -105,7 +106,7 @@ async function runBench(parsed: ParsedOptions): Promise<void> {
     if (result.operations === 0) process.exitCode = 1;
   } catch (error) {
     if (isTerminal) process.stderr.write(eraseLine);
-    process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n`);
+    process.stderr.write(`${errorText(error)}\n`);
     process.exitCode = 1;
   }
 }

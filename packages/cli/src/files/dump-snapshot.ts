@@ -12,7 +12,7 @@ import { notingUnverified } from '../source/unverified.ts';
 import { znodeJson } from './file-json.ts';
 import { snapshotDate } from './java-dates.ts';
 import { singleFile } from './single-file.ts';
-import { nameOf, SnapshotTree } from './snapshot-tree.ts';
+import { SnapshotTree, shownName } from './snapshot-tree.ts';
 import { ToolTerminal } from './tool-terminal.ts';
 
 /** The options of `meerkat snapshot`. */
@@ -125,7 +125,7 @@ function* ncduExport(tree: SnapshotTree): Generator<string> {
   for (const [i, node] of nodes.entries()) {
     const { dataBytes, depth, children } = node;
     const entry = JSON.stringify({
-      name: nameOf(node),
+      name: shownName(node),
       asize: dataBytes,
       dsize: dataBytes,
       dev: 0,

@@ -1,11 +1,11 @@
 import {
   ArchiveError,
   type Change,
-  isInSubtree,
   type Point,
   type Stamp,
   type Transaction,
 } from '@meerkat/archive';
+import { isInSubtree } from '@meerkat/protocol';
 import { errorOf } from './file-json.ts';
 import { transactionNames } from './transaction-text.ts';
 

@@ -3,12 +3,12 @@ import {
   ArchiveError,
   loadSnapshot,
   type PastZnode,
-  parentOf,
   SnapshotDecoder,
   type SnapshotVisitor,
   type SourceFile,
 } from '@meerkat/archive';
 import { hashOfString, inBucketOrder } from '@meerkat/engine';
+import { parentOf } from '@meerkat/protocol';
 import { NodeDisk } from '@meerkat/server/offline';
 import { cliLimits } from '../base/limits.ts';
 import { openSource } from '../source/open-source.ts';
@@ -88,7 +88,7 @@ export class SnapshotTree implements SnapshotVisitor {
     const stack = [this.root];
     for (let node = stack.pop(); node !== undefined; node = stack.pop()) {
       yield node;
-      const children = inBucketOrder(node.children, (child) => hashOfString(nameOf(child)), 8);
+      const children = inBucketOrder(node.children, (child) => hashOfString(shownName(child)), 8);
       for (const child of children.reverse()) stack.push(child);
     }
   }
@@ -114,7 +114,7 @@ export class SnapshotTree implements SnapshotVisitor {
 }
 
 /** Returns the last part of a node's path; `/` for the root. */
-export function nameOf({ path }: TreeNode): string {
+export function shownName({ path }: TreeNode): string {
   return path.slice(path.lastIndexOf('/') + 1) || '/';
 }
 

@@ -1,3 +1,5 @@
+import { errorText } from '@meerkat/protocol';
+
 /** A failure of `meerkat init` whose message is complete without a stack trace. */
 export class InitError extends Error {
   override readonly name: string = 'InitError';
@@ -6,5 +8,5 @@ export class InitError extends Error {
 /** The message of something that was thrown. */
 export function reasonOf(error: unknown): string {
   if (error instanceof AggregateError) return reasonOf(error.errors[0]);
-  return error instanceof Error ? error.message : String(error);
+  return errorText(error);
 }

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { ConnectOptions, TlsOptions, TlsStore } from '@meerkat/client';
+import { errorText } from '@meerkat/protocol';
 import { CliError, invalidInvocation } from '@meerkat/shell';
 
 /**
@@ -55,7 +56,7 @@ function passphraseOf(properties: ReadonlyMap<string, string>, name: string): st
   try {
     return readFileSync(file, 'utf8').replace(/\r?\n$/, '');
   } catch (error) {
-    throw unusableProperty(key, file, error instanceof Error ? error.message : String(error));
+    throw unusableProperty(key, file, errorText(error));
   }
 }
 

@@ -1,6 +1,7 @@
 import { readdir } from 'node:fs/promises';
+import { childPath } from '@meerkat/protocol';
 import type { ShellClient, ShellCommand } from '@meerkat/shell';
-import { childPath, ownCommands, shellLimits } from '@meerkat/shell';
+import { ownCommands, shellLimits } from '@meerkat/shell';
 import { printable } from '../terminal/printable.ts';
 
 /**

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { ConnectOptions } from '@meerkat/client';
+import { errorText } from '@meerkat/protocol';
 import { CliError, invalidInvocation, parseProperties, parseWhole } from '@meerkat/shell';
 import { clientOptionsOf } from './client-properties.ts';
 import { rgbOf } from './friendly/base/badge.ts';
@@ -96,7 +97,7 @@ function propertiesOf(file: string): Map<string, string> {
   try {
     return parseProperties(readFileSync(file, 'utf8'));
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = errorText(error);
     throw usageError(`Cannot read the file of -client-configuration: ${reason}`);
   }
 }

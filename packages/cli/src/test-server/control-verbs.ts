@@ -1,3 +1,4 @@
+import { errorText } from '@meerkat/protocol';
 import type { PartitionGroup, TestEnsemble } from '@meerkat/testing';
 import { ControlError } from './control-error.ts';
 
@@ -98,7 +99,7 @@ export async function runVerb(
     await verb.run(ensemble, body);
   } catch (error) {
     if (error instanceof ControlError) throw error;
-    throw new ControlError(409, error instanceof Error ? error.message : String(error));
+    throw new ControlError(409, errorText(error));
   }
 }
 

@@ -1,3 +1,4 @@
+import { errorText } from '@meerkat/protocol';
 import { TestEnsemble, type TestEnsembleOptions } from '@meerkat/testing';
 import { ControlServer } from './control-server.ts';
 import { findNpxParent } from './npx-starter.ts';
@@ -68,5 +69,5 @@ function messageOf(error: unknown): string {
   const { code, port } = error as NodeJS.ErrnoException & { port?: number };
   if (code === 'EADDRINUSE')
     return `Cannot listen on port ${port}: it is in use. Use another --control-port`;
-  return error instanceof Error ? error.message : String(error);
+  return errorText(error);
 }

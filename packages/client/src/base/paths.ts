@@ -1,3 +1,10 @@
+import {
+  checkStringPath,
+  PathFault,
+  parentOf,
+  pathFaultOf,
+  pathFaultOffsetOf,
+} from '@meerkat/protocol';
 import { badArgument } from './arguments.ts';
 import type { BadArgumentsError } from './errors.ts';
 
@@ -29,23 +36,23 @@ export function validateSequentialPath(path: string, action: string): void {
  * valid.
  */
 export function pathProblem(path: string): string | null {
-  const length = path.length;
-  if (length === 0) return 'a path that is not empty';
-  if (path.charCodeAt(0) !== slash) return 'a path that starts with "/"';
-  if (length === 1) return null;
-  if (path.charCodeAt(length - 1) === slash) return 'a path that does not end with "/"';
-  let segmentStart = 1;
-  for (let i = 1; i <= length; i++) {
-    const unit = i === length ? slash : path.charCodeAt(i);
-    if (unit === slash) {
-      const rule = findSegmentProblem(path, segmentStart, i);
-      if (rule !== null) return rule;
-      segmentStart = i + 1;
-    } else if (unit < 0x20 || (unit >= 0x7f && isForbidden(unit))) {
-      return `a path without the character U+${unit.toString(16).padStart(4, '0')} (at ${i})`;
-    }
+  const result = checkStringPath(path);
+  if (result === 0) return null;
+  const at = pathFaultOffsetOf(result);
+  switch (pathFaultOf(result)) {
+    case PathFault.empty:
+      return 'a path that is not empty';
+    case PathFault.noLeadingSlash:
+      return 'a path that starts with "/"';
+    case PathFault.trailingSlash:
+      return 'a path that does not end with "/"';
+    case PathFault.emptyName:
+      return `a path without empty names (at ${at})`;
+    case PathFault.relativeName:
+      return `a path without the names "." and ".." (at ${path.lastIndexOf('/', at) + 1})`;
+    default:
+      return `a path without the character U+${path.charCodeAt(at).toString(16).padStart(4, '0')} (at ${at})`;
   }
-  return null;
 }
 
 /** Adds the chroot to a path. `chroot` is '' when there is none. */
@@ -75,38 +82,6 @@ export function explainNoNode(path: string, chroot: string, isCreate: boolean): 
     return `the chroot ${chroot} does not exist: create it, or use option createChroot and wait for connected()`;
   const text = isCreate ? `the parent ${missing} does not exist` : 'the znode does not exist';
   return chroot === '' ? text : `${text} (the chroot is ${chroot})`;
-}
-
-/** The path of the parent; '/' for znodes at the top level. */
-export function parentOf(path: string): string {
-  return path.slice(0, Math.max(path.lastIndexOf('/'), 1));
-}
-
-/** The last segment of a path. */
-export function nameOf(path: string): string {
-  return path.slice(path.lastIndexOf('/') + 1);
-}
-
-/** The path of a child. */
-export function childPath(parent: string, name: string): string {
-  return parent === '/' ? `/${name}` : `${parent}/${name}`;
-}
-
-const slash = 0x2f;
-const dot = 0x2e;
-
-function findSegmentProblem(path: string, start: number, end: number): string | null {
-  const length = end - start;
-  if (length === 0) return `a path without empty names (at ${start})`;
-  if (path.charCodeAt(start) !== dot || length > 2) return null;
-  if (length === 1 || path.charCodeAt(start + 1) === dot) {
-    return `a path without the names "." and ".." (at ${start})`;
-  }
-  return null;
-}
-
-function isForbidden(unit: number): boolean {
-  return unit <= 0x9f || (unit >= 0xd800 && unit <= 0xf8ff) || unit >= 0xfff0;
 }
 
 function invalidPath(path: unknown, action: string, rule: string): BadArgumentsError {

@@ -1,4 +1,4 @@
-import { childPath } from '../base/paths.ts';
+import { childPath } from '@meerkat/protocol';
 import { createBody, createOperation } from '../operations/create.ts';
 import { exists } from '../operations/data.ts';
 import { type Connection, untilAnswered } from '../requests/retry.ts';

@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { createSecureContext, type SecureContext } from 'node:tls';
+import { errorText } from '@meerkat/protocol';
 import { readKeyStore, readTrustStore, StoreError } from '@meerkat/security/tls/stores';
 import { BadArgumentsError } from '../base/errors.ts';
 
@@ -205,7 +206,7 @@ function badTls(option: string, value: string, expected: string): BadArgumentsEr
 
 /** @param file what the option contains, without secrets */
 function unusableFile(option: string, file: string, cause: unknown): BadArgumentsError {
-  const reason = cause instanceof Error ? cause.message : String(cause);
+  const reason = errorText(cause);
   const message = `Cannot connect: ${option} (${file}) cannot be used, ${reason}`;
   return new BadArgumentsError({ message, cause });
 }

@@ -1,3 +1,4 @@
+import { errorText } from '@meerkat/protocol';
 import { formatIssues, type StandardIssue, type StandardSchema } from '../base/standard-schema.ts';
 import type { Data } from '../operations/values.ts';
 
@@ -111,7 +112,7 @@ export class CodecError extends Error {
   constructor(details: CodecErrorDetails) {
     const { path, data, cause } = details;
     const action = details.action ?? details.doing ?? (data === undefined ? 'encode' : 'decode');
-    const reason = cause instanceof Error ? cause.message : String(cause);
+    const reason = errorText(cause);
     // The value itself may be a secret.
     const size = action === 'encode' ? '' : ` (${sizeOf(data)})`;
     super(`Cannot ${action} the data of ${path}${size}: ${reason}`, { cause });

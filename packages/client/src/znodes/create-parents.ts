@@ -1,6 +1,7 @@
+import { parentOf } from '@meerkat/protocol';
 import { type Acl, openAcl } from '../base/acl.ts';
 import { NoAuthError, NodeExistsError, NoNodeError, UnimplementedError } from '../base/errors.ts';
-import { explainNoNode, parentOf } from '../base/paths.ts';
+import { explainNoNode } from '../base/paths.ts';
 import type { Data } from '../operations/values.ts';
 import type { CreateOptions } from '../requests/call-options.ts';
 import { type Connection, untilAnswered } from '../requests/retry.ts';

@@ -1,5 +1,5 @@
+import { childPath } from '@meerkat/protocol';
 import { NoNodeError, NotEmptyError } from '../base/errors.ts';
-import { childPath } from '../base/paths.ts';
 import { type Connection, untilAnswered } from '../requests/retry.ts';
 
 /** The part of a client that `deleteTree` needs. */

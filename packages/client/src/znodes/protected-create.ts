@@ -1,6 +1,6 @@
+import { childPath, parentOf, znodeName } from '@meerkat/protocol';
 import { addAbortListener, removeAbortListener } from '../base/abort-listeners.ts';
 import { NoAuthError, NoNodeError, NotReadOnlyError, RequestTimeoutError } from '../base/errors.ts';
-import { childPath, nameOf, parentOf } from '../base/paths.ts';
 import type { ClientPorts } from '../base/ports.ts';
 import type { Data } from '../operations/values.ts';
 import type { CreateOptions } from '../requests/call-options.ts';
@@ -47,7 +47,7 @@ export function protectedCreate(
 ): Promise<string> {
   const { prefix = protectionPrefix(zk), protection: _, ...create } = options;
   const parent = parentOf(path);
-  const ownPath = childPath(parent, prefix + nameOf(path));
+  const ownPath = childPath(parent, prefix + znodeName(path));
   return withTimeLimit(zk, `create ${path}`, create, async (limited) => {
     const { signal } = limited;
     let mayExist = false;

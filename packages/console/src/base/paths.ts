@@ -1,14 +1,4 @@
-import { parentOf } from '@meerkat/api/transfer';
-
-/** The path of the child `name`. */
-export function childPath(parent: string, name: string): string {
-  return parent === '/' ? `/${name}` : `${parent}/${name}`;
-}
-
-/** The last name in `path`; empty for the root. */
-export function nameOf(path: string): string {
-  return path.slice(path.lastIndexOf('/') + 1);
-}
+import { parentOf } from '@meerkat/protocol';
 
 /** The paths from the root down to `path`, including both. */
 export function pathsDownTo(path: string): string[] {

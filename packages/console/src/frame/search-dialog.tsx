@@ -1,9 +1,9 @@
 import type { ChildrenPage } from '@meerkat/api';
-import { parentOf } from '@meerkat/api/transfer';
+import { childPath, parentOf, znodeName } from '@meerkat/protocol';
 import { useState } from 'preact/hooks';
 import { limits } from '../base/limits.ts';
 import { navigate } from '../base/navigation.ts';
-import { childPath, nameOf, normalisePath } from '../base/paths.ts';
+import { normalisePath } from '../base/paths.ts';
 import { linkTo, type Parameters, type Screen } from '../base/route.ts';
 import { znodeUrl } from '../data/request.ts';
 import { useQuery } from '../data/use-query.ts';
@@ -79,7 +79,11 @@ export function SearchDialog({ onClose }: { onClose: () => void }) {
 
 function useSuggestions(text: string): Suggestion[] {
   const parent = normalisePath(parentOf(`/${text}`));
-  const url = znodeUrl(parent, { children: true, prefix: nameOf(text), limit: limits.suggestions });
+  const url = znodeUrl(parent, {
+    children: true,
+    prefix: znodeName(text),
+    limit: limits.suggestions,
+  });
   const query = useQuery<ChildrenPage>(url);
   if (/^0x[\da-f]{1,16}$/i.test(text)) {
     return [
@@ -94,7 +98,7 @@ function useSuggestions(text: string): Suggestion[] {
   const names = (query.url === url && query.data?.children) || [];
   const paths = names.map((name) => childPath(parent, name));
   const isPath = text === '' || text.includes('/');
-  if (isPath && (paths.length === 0 || nameOf(text) === '')) paths.unshift(normalisePath(text));
+  if (isPath && (paths.length === 0 || znodeName(text) === '')) paths.unshift(normalisePath(text));
   const znodes = paths.map(
     (path): Suggestion => ({ screen: 'tree', text: path, parameters: { path } }),
   );

@@ -1,8 +1,8 @@
 import type { PastPoint, Znode } from '@meerkat/api';
-import { parentOf } from '@meerkat/api/transfer';
+import { parentOf, znodeName } from '@meerkat/protocol';
 import { Fragment } from 'preact';
 import { navigate, route } from '../base/navigation.ts';
-import { nameOf, normalisePath, pathsDownTo } from '../base/paths.ts';
+import { normalisePath, pathsDownTo } from '../base/paths.ts';
 import { linkTo, withQuery } from '../base/route.ts';
 import { useShortcuts } from '../base/shortcuts.ts';
 import { useStore } from '../base/store.ts';
@@ -79,11 +79,11 @@ function Breadcrumbs({ path }: { path: string }) {
           .slice(1, -1)
           .map((ancestor) => (
             <Fragment key={ancestor}>
-              <a href={linkTo('tree', { path: ancestor, at })}>{nameOf(ancestor)}</a>
+              <a href={linkTo('tree', { path: ancestor, at })}>{znodeName(ancestor)}</a>
               <span>/</span>
             </Fragment>
           ))}
-        <bdi>{nameOf(path)}</bdi>
+        <bdi>{znodeName(path)}</bdi>
       </h1>
       <CopyButton text={path} label={t('Copy the path')} />
     </div>

@@ -1,4 +1,4 @@
-import { ErrorCode, errorName, SaslError } from '@meerkat/protocol';
+import { ErrorCode, errorName, errorText, SaslError } from '@meerkat/protocol';
 
 /** A failed command: the message is printed to stderr, the code becomes the shell's exit status. */
 export class CliError extends Error {
@@ -40,7 +40,7 @@ export function isNoNode(error: unknown): boolean {
 
 /** Formats an error of the client as zkCli does (`CliWrapperException.java`). */
 export function describeError(error: unknown): string {
-  if (!isCodedError(error)) return error instanceof Error ? error.message : String(error);
+  if (!isCodedError(error)) return errorText(error);
   const withPath = phrases.get(error.code);
   // Errors of the client itself, such as an invalid connect string, have no path.
   if (withPath !== undefined) return error.path === null ? error.message : withPath + error.path;

@@ -1,8 +1,8 @@
 import type { WatchOptions } from '@meerkat/client/browser';
+import { childPath } from '@meerkat/protocol';
 import { isNoNode } from './cli-error.ts';
 import type { ShellClient } from './command.ts';
 import { shellLimits } from './limits.ts';
-import { childPath } from './znode-path.ts';
 
 /**
  * Lists `root` and its descendants in breadth-first order (`ZKUtil.listSubTreeBFS`). Not a

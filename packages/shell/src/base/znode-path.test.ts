@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { checkPath, checkSequentialPath, childPath } from './znode-path.ts';
+import { childPath } from '@meerkat/protocol';
+import { checkPath, checkSequentialPath } from './znode-path.ts';
 
 for (const path of ['/', '/a', '/a/b', '/a.b', '/...', '/.a', '/a..', '/é', '/a b']) {
   test(`${path} is a valid path`, () => checkPath(path));

@@ -1,3 +1,4 @@
+import { errorText } from '@meerkat/protocol';
 import { CliError } from '../base/cli-error.ts';
 import { type ShellCommand, type ShellPlatform, usageOf } from '../base/command.ts';
 import type { ParsedCommandLine } from '../base/command-line.ts';
@@ -84,7 +85,7 @@ function membersInFile(file: string, platform: ShellPlatform): string {
       .map(([key, value]) => `${key}=${value}`)
       .join(',');
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = errorText(error);
     throw new CliError(`Error processing ${file}${reason}`);
   }
 }

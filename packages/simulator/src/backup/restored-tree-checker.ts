@@ -1,13 +1,13 @@
 /** Compares restored snapshots with the model's history. */
+
 import {
   type Chunks,
-  isInSubtree,
   loadSnapshot,
   type PastZnode,
   type RestorePlan,
   SnapshotDecoder,
 } from '@meerkat/archive';
-import { asZxid, formatZxid, makeZxid } from '@meerkat/protocol';
+import { asZxid, formatZxid, isInSubtree, makeZxid } from '@meerkat/protocol';
 import { demand, isDeepEqual, textOf } from '@meerkat/world';
 import type { ModelHistory } from '../checkers/model-history.ts';
 import { withQuotas } from '../model/model-quotas.ts';

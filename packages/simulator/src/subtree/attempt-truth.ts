@@ -1,5 +1,4 @@
-import { isInSubtree } from '@meerkat/archive';
-import { formatZxid, OpCode, Perms } from '@meerkat/protocol';
+import { formatZxid, isInSubtree, OpCode, Perms } from '@meerkat/protocol';
 import { demand } from '@meerkat/world';
 import type { Attempt, Job, Run } from './job.ts';
 import type { Revision, Timeline, ZnodeState } from './timeline.ts';

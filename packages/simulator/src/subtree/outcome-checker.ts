@@ -1,4 +1,4 @@
-import { isInSubtree, parentOf } from '@meerkat/archive';
+import { isInSubtree, parentOf } from '@meerkat/protocol';
 import { type AttemptTruth, type Field, fields, lasting, withRead } from './attempt-truth.ts';
 import type { Run } from './job.ts';
 import type { ZnodeState } from './timeline.ts';

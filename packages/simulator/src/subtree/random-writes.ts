@@ -1,5 +1,5 @@
-import { parentOf } from '@meerkat/archive';
 import { type Acl, openAcl, Perms, type ZooKeeper, ZooKeeperError } from '@meerkat/client/browser';
+import { parentOf } from '@meerkat/protocol';
 import type { SeededRandom } from '@meerkat/world';
 import type { ServerTruth } from '../recipes/world/server-truth.ts';
 

@@ -1,4 +1,4 @@
-import { parentOf } from '@meerkat/archive';
+import { parentOf } from '@meerkat/protocol';
 import { demand, onUnhandledRejection, SeededRandom } from '@meerkat/world';
 import { FaultSchedule } from '../faults/fault-schedule.ts';
 import { faultsOfProcesses } from '../recipes/recipe-simulation.ts';

@@ -1,5 +1,6 @@
-import { type Change, parentOf, type Transaction } from '@meerkat/archive';
+import type { Change, Transaction } from '@meerkat/archive';
 import type { Acl } from '@meerkat/protocol';
+import { parentOf } from '@meerkat/protocol';
 import { textOf } from '@meerkat/world';
 
 /** A znode after a change. */

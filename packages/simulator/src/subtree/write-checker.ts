@@ -1,4 +1,4 @@
-import { isInSubtree } from '@meerkat/archive';
+import { isInSubtree } from '@meerkat/protocol';
 import { type AttemptTruth, type Field, fields } from './attempt-truth.ts';
 import type { Revision } from './timeline.ts';
 

@@ -69,7 +69,7 @@ export class IndexFolder {
   /** Removes the files of all other logs. The purge of a Java server leaves them behind. */
   keepOnly(logs: readonly SourceLog[]): void {
     if (!this.#isWritable) return;
-    const kept = new Set(logs.filter((log) => this.#isLocal(log)).map(nameOf));
+    const kept = new Set(logs.filter((log) => this.#isLocal(log)).map(indexFileName));
     unlessUnusable(() => {
       for (const name of this.#disk.list(this.#folder)) {
         const index = /^index\.[0-9a-f]+/.exec(name)?.[0];
@@ -85,7 +85,7 @@ export class IndexFolder {
   }
 
   #pathOf(log: SourceLog): string {
-    return `${this.#folder}/${nameOf(log)}`;
+    return `${this.#folder}/${indexFileName(log)}`;
   }
 }
 
@@ -103,7 +103,7 @@ export function unlessUnusable<Result>(action: () => Result): Result | undefined
   }
 }
 
-function nameOf(log: SourceLog): string {
+function indexFileName(log: SourceLog): string {
   return `index.${log.zxid.toString(16)}`;
 }
 

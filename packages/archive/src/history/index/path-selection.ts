@@ -1,4 +1,4 @@
-import { isInSubtree, parentOf } from '../../base/paths.ts';
+import { isInSubtree, parentOf } from '@meerkat/protocol';
 
 /** The paths that a query asks for. */
 export interface PathSelection {

@@ -1,4 +1,4 @@
-import { decodeTransaction, parentOf } from '@meerkat/archive';
+import { decodeTransaction } from '@meerkat/archive';
 import {
   type Disk,
   LogFileReader,
@@ -9,7 +9,7 @@ import {
   rootNode,
   type Tree,
 } from '@meerkat/engine';
-import { type Acl, epochOf } from '@meerkat/protocol';
+import { type Acl, epochOf, parentOf } from '@meerkat/protocol';
 import { probeLimits } from './limits.ts';
 
 /** The extremes of a tree. */

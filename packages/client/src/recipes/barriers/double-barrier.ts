@@ -1,7 +1,8 @@
+import { childPath } from '@meerkat/protocol';
 import { type Acl, openAcl } from '../../base/acl.ts';
 import { badArgument } from '../../base/arguments.ts';
 import { NoNodeError } from '../../base/errors.ts';
-import { childPath, validatePath } from '../../base/paths.ts';
+import { validatePath } from '../../base/paths.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { LeaseLostError } from '../primitives/errors.ts';
 import {

@@ -1,5 +1,5 @@
+import { childPath, parentOf, znodeName } from '@meerkat/protocol';
 import { NoAuthError, NoNodeError, SessionExpiredError } from '../../base/errors.ts';
-import { childPath, nameOf, parentOf } from '../../base/paths.ts';
 import type { Stat } from '../../base/stat.ts';
 import { type ConnectionState, isConnected, isFinal } from '../../base/states.ts';
 import type { WatchEvent, Watcher } from '../../base/watch-events.ts';
@@ -253,7 +253,7 @@ export class CachedZnodes {
     const { root, depthMax, method } = this.#options;
     // The path may have another znode now, whose children are not watched yet.
     const mustList = withChildren || (isNew && method === 'oneShot');
-    if (!mustList || depthOf(path, root) >= depthMax) {
+    if (!mustList || levelsBelow(path, root) >= depthMax) {
       this.#onRead(path, epoch);
     } else if (method === 'recursive' && read.stat.numChildren === 0) {
       // The recursive watch covers the children: no need to list them.
@@ -329,7 +329,7 @@ export class CachedZnodes {
     const before = this.#nodes.get(path);
     this.#nodes.set(path, node);
     if (before === undefined) {
-      if (path !== this.#options.root) this.#addChild(parentOf(path), nameOf(path));
+      if (path !== this.#options.root) this.#addChild(parentOf(path), znodeName(path));
       this.#options.onChange({ type: 'added', node });
     } else {
       this.#options.onChange({ type: 'changed', node, before });
@@ -364,7 +364,7 @@ export class CachedZnodes {
     const node = this.#nodes.get(path);
     if (node === undefined || (untilZxid !== null && node.stat.czxid > untilZxid)) return;
     this.#nodes.delete(path);
-    if (path !== this.#options.root) this.#removeChild(parentOf(path), nameOf(path));
+    if (path !== this.#options.root) this.#removeChild(parentOf(path), znodeName(path));
     this.#options.onChange({ type: 'removed', node });
   }
 
@@ -380,7 +380,7 @@ function createWatcher(handler: { onEvent: (event: WatchEvent) => void }): Watch
 }
 
 /** How many levels `path` is below `root`. */
-function depthOf(path: string, root: string): number {
+function levelsBelow(path: string, root: string): number {
   if (path === root) return 0;
   const below = root === '/' ? path : path.slice(root.length);
   let depth = 0;

@@ -1,4 +1,4 @@
-import { childPath } from '../../base/paths.ts';
+import { childPath } from '@meerkat/protocol';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { WaitOptions } from '../primitives/waiting.ts';
 import type { CachedNode } from './cached-znodes.ts';

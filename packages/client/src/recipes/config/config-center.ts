@@ -1,7 +1,7 @@
+import { childPath } from '@meerkat/protocol';
 import type { Acl } from '../../base/acl.ts';
 import { badArgument, validateTimeout } from '../../base/arguments.ts';
 import { Dispatcher } from '../../base/listeners.ts';
-import { childPath } from '../../base/paths.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { EventQueue } from '../primitives/event-queue.ts';
 import { type WaitOptions, withTimeout } from '../primitives/waiting.ts';

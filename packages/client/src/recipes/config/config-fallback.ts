@@ -1,4 +1,4 @@
-import { childPath } from '../../base/paths.ts';
+import { childPath } from '@meerkat/protocol';
 import { type ConfigKeys, type ValidConfig, validateConfig } from './config-keys.ts';
 
 /** Stores the last valid values of a configuration. `fileStore` creates one for a file. */

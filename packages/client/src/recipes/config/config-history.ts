@@ -1,3 +1,4 @@
+import { childPath } from '@meerkat/protocol';
 import { type Acl, openAcl } from '../../base/acl.ts';
 import {
   BadVersionError,
@@ -6,7 +7,6 @@ import {
   NotEmptyError,
   type ZooKeeperError,
 } from '../../base/errors.ts';
-import { childPath } from '../../base/paths.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { MultiOperation } from '../../operations/multi.ts';
 import { isUnanswered, untilAnswered } from '../primitives/waiting.ts';

@@ -1,7 +1,8 @@
+import { childPath } from '@meerkat/protocol';
 import { type Acl, openAcl } from '../../base/acl.ts';
 import { badArgument } from '../../base/arguments.ts';
 import { NodeExistsError, NoNodeError } from '../../base/errors.ts';
-import { childPath, pathProblem, validatePath } from '../../base/paths.ts';
+import { pathProblem, validatePath } from '../../base/paths.ts';
 import type { Stat } from '../../base/stat.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { NodeData } from '../../operations/data.ts';

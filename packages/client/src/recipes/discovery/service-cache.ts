@@ -1,5 +1,5 @@
+import { childPath } from '@meerkat/protocol';
 import { NoNodeError } from '../../base/errors.ts';
-import { childPath } from '../../base/paths.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { CachedNode } from '../caches/cached-znodes.ts';
 import { ChildrenCache } from '../caches/children-cache.ts';

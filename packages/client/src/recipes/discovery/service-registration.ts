@@ -1,6 +1,6 @@
+import { childPath } from '@meerkat/protocol';
 import { type Acl, openAcl } from '../../base/acl.ts';
 import { validateTimeout } from '../../base/arguments.ts';
-import { childPath } from '../../base/paths.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { PersistentNode } from '../membership/persistent-node.ts';
 import {

@@ -1,3 +1,4 @@
+import { childPath } from '@meerkat/protocol';
 import { type Acl, openAcl } from '../../base/acl.ts';
 import { badArgument } from '../../base/arguments.ts';
 import {
@@ -6,7 +7,6 @@ import {
   NodeExistsError,
   NoNodeError,
 } from '../../base/errors.ts';
-import { childPath } from '../../base/paths.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { LeaseLostError } from '../primitives/errors.ts';
 import {

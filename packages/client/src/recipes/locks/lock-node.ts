@@ -1,6 +1,6 @@
+import { childPath, parentOf, znodeName } from '@meerkat/protocol';
 import type { Acl } from '../../base/acl.ts';
 import { NoNodeError } from '../../base/errors.ts';
-import { childPath, nameOf, parentOf } from '../../base/paths.ts';
 import type { WatchEvent } from '../../base/watch-events.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { Data } from '../../operations/values.ts';
@@ -50,7 +50,7 @@ export class LockNode {
 
   private constructor(zk: ZooKeeper, path: string) {
     this.path = path;
-    this.name = nameOf(path);
+    this.name = znodeName(path);
     this.#zk = zk;
     this.#parent = parentOf(path);
   }

@@ -1,6 +1,7 @@
+import { childPath } from '@meerkat/protocol';
 import type { Acl } from '../../base/acl.ts';
 import { NoNodeError } from '../../base/errors.ts';
-import { childPath, validatePath } from '../../base/paths.ts';
+import { validatePath } from '../../base/paths.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { Data } from '../../operations/values.ts';
 import type { Acquirable, Lease } from '../primitives/lease.ts';

@@ -1,5 +1,5 @@
+import { childPath, znodeName } from '@meerkat/protocol';
 import { NodeExistsError } from '../../base/errors.ts';
-import { childPath, nameOf } from '../../base/paths.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { LeaseLostError } from '../primitives/errors.ts';
 import type { Lease } from '../primitives/lease.ts';
@@ -121,7 +121,7 @@ class WriteLockLease extends LockLease implements WriteLease {
    */
   async #replaceNode(): Promise<Lease> {
     const { data, acl, lostWhen } = this.#options;
-    const number = sequenceOf(nameOf(this.path), [writeName]) ?? '';
+    const number = sequenceOf(znodeName(this.path), [writeName]) ?? '';
     const path = childPath(this.#parent, `${protectionPrefix(this.#zk)}${readName}${number}`);
     const create = {
       op: 'create',

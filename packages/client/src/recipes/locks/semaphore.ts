@@ -1,5 +1,6 @@
+import { childPath } from '@meerkat/protocol';
 import { badArgument } from '../../base/arguments.ts';
-import { childPath, validatePath } from '../../base/paths.ts';
+import { validatePath } from '../../base/paths.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { Acquirable, Lease } from '../primitives/lease.ts';
 import {

@@ -1,5 +1,5 @@
+import { childPath, znodeName } from '@meerkat/protocol';
 import type { Acl } from '../../base/acl.ts';
-import { childPath, nameOf } from '../../base/paths.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { Data } from '../../operations/values.ts';
 import { ChildrenCache } from '../caches/children-cache.ts';
@@ -64,7 +64,7 @@ export class GroupMember implements AsyncDisposable {
 
   /** The data of all members by id, including this one. */
   get members(): Map<string, Uint8Array | null> {
-    return new Map(this.#cache.all().map(({ path, data }) => [nameOf(path), data]));
+    return new Map(this.#cache.all().map(({ path, data }) => [znodeName(path), data]));
   }
 
   /** Replaces the data of this member. */

@@ -1,6 +1,7 @@
+import { childPath } from '@meerkat/protocol';
 import { type Acl, openAcl } from '../../base/acl.ts';
 import { NodeExistsError, NoNodeError } from '../../base/errors.ts';
-import { childPath, validatePath } from '../../base/paths.ts';
+import { validatePath } from '../../base/paths.ts';
 import type { TimerHandle } from '../../base/ports.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { numbersUsedUp } from '../primitives/sequence-numbers.ts';

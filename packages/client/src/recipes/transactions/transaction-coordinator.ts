@@ -1,7 +1,8 @@
+import { childPath } from '@meerkat/protocol';
 import { type Acl, openAcl } from '../../base/acl.ts';
 import { validateTimeout } from '../../base/arguments.ts';
 import { BadArgumentsError, NodeExistsError, NoNodeError } from '../../base/errors.ts';
-import { childPath, pathProblem, validatePath } from '../../base/paths.ts';
+import { pathProblem, validatePath } from '../../base/paths.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { WaitTimeoutError } from '../primitives/errors.ts';
 import {

@@ -1,3 +1,4 @@
+import { childPath, znodeName } from '@meerkat/protocol';
 import type { Acl } from '../../base/acl.ts';
 import {
   BadVersionError,
@@ -6,7 +7,6 @@ import {
   NoNodeError,
   NotEmptyError,
 } from '../../base/errors.ts';
-import { childPath, nameOf } from '../../base/paths.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { MultiOperation } from '../../operations/multi.ts';
 import { isUnanswered, untilAnswered, waitForWatch } from '../primitives/waiting.ts';
@@ -237,7 +237,7 @@ function decode(
     Array.isArray(participants) && participants.every((name) => typeof name === 'string');
   if (!isNamed || typeof voteWithinMs !== 'number') throw undecodable(path);
   if (state !== 'voting' && state !== 'committed' && state !== 'aborted') throw undecodable(path);
-  const transaction = { id: nameOf(path), participants, payload, voteWithinMs, token };
+  const transaction = { id: znodeName(path), participants, payload, voteWithinMs, token };
   return { transaction, state, children };
 }
 

@@ -1,7 +1,7 @@
 import type { Written, Znode } from '@meerkat/api';
+import { childPath } from '@meerkat/protocol';
 import { useContext, useState } from 'preact/hooks';
 import { navigate } from '../../base/navigation.ts';
-import { childPath } from '../../base/paths.ts';
 import { linkTo } from '../../base/route.ts';
 import { Visit } from '../../data/access.ts';
 import { send, znodeUrl } from '../../data/request.ts';

@@ -1,5 +1,5 @@
 import type { DeletePreview, Znode } from '@meerkat/api';
-import { parentOf } from '@meerkat/api/transfer';
+import { parentOf } from '@meerkat/protocol';
 import { useContext, useEffect, useState } from 'preact/hooks';
 import { navigate } from '../../base/navigation.ts';
 import { linkTo } from '../../base/route.ts';

@@ -1,5 +1,6 @@
 import type { AclEntry, ImportReport, MultiOperation, Znode } from '@meerkat/api';
-import { type ExportCounts, joinPaths } from '@meerkat/api/transfer';
+import type { ExportCounts } from '@meerkat/api/transfer';
+import { joinPaths } from '@meerkat/protocol';
 import { limits } from '../../base/limits.ts';
 import { type Parameters, withQuery } from '../../base/route.ts';
 import { getJson, request, send, znodeUrl } from '../../data/request.ts';

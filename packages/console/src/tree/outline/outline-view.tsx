@@ -1,10 +1,9 @@
 // biome-ignore-all lint/a11y/useSemanticElements: the rows of a table element cannot be virtual
 // biome-ignore-all lint/a11y/useFocusableInteractive: the focus stays on the grid
 // biome-ignore-all lint/a11y/useKeyWithClickEvents: the grid handles the keys for its rows
-import { isWithin, parentOf } from '@meerkat/api/transfer';
+import { isInSubtree, parentOf, znodeName } from '@meerkat/protocol';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { navigate, route } from '../../base/navigation.ts';
-import { nameOf } from '../../base/paths.ts';
 import { linkTo } from '../../base/route.ts';
 import { formatNumber } from '../../language/format.ts';
 import { t } from '../../language/translate.ts';
@@ -125,7 +124,12 @@ function open({ path }: Row): void {
   if (path === undefined) return;
   const { tab, at, prefix, within = '/' } = route.value.parameters;
   navigate(
-    linkTo('tree', { path, tab, at, ...(prefix && isWithin(within, path) && { within, prefix }) }),
+    linkTo('tree', {
+      path,
+      tab,
+      at,
+      ...(prefix && isInSubtree(path, within) && { within, prefix }),
+    }),
   );
 }
 
@@ -161,7 +165,7 @@ function RowView({ row, index, isExpanded, isSelected, hasCursor, onToggle }: Ro
         {hasChildren && <Icon name="chevron" />}
       </span>
       <span role="gridcell" class="name" title={path}>
-        {path === undefined ? '…' : nameOf(path) || '/'}
+        {path === undefined ? '…' : znodeName(path) || '/'}
       </span>
       <span role="gridcell" class="remark">
         {remark(row)}

@@ -1,6 +1,6 @@
-import { isWithin, parentOf } from '@meerkat/api/transfer';
+import { childPath, isInSubtree, parentOf, znodeName } from '@meerkat/protocol';
 import { limits } from '../../base/limits.ts';
-import { childPath, nameOf, pathsDownTo } from '../../base/paths.ts';
+import { pathsDownTo } from '../../base/paths.ts';
 import { ChildList, type ChildStat, type ReadChildren } from './child-list.ts';
 
 /** A line of the outline. */
@@ -36,7 +36,7 @@ export class Outline {
   select(path: string): void {
     this.#selected = path;
     for (const [other, list] of this.#lists) {
-      if (list.total === 0 && !isWithin(other, path)) this.collapse(other);
+      if (list.total === 0 && !isInSubtree(path, other)) this.collapse(other);
     }
     for (const ancestor of pathsDownTo(path)) this.expand(ancestor);
   }
@@ -50,12 +50,12 @@ export class Outline {
     if (this.#lists.has(path)) return;
     this.#lists.set(path, new ChildList(path, this.#read));
     if (this.#lists.size <= limits.expandedZnodes) return;
-    const oldest = [...this.#lists.keys()].find((other) => !isWithin(other, path));
+    const oldest = [...this.#lists.keys()].find((other) => !isInSubtree(path, other));
     if (oldest !== undefined) this.collapse(oldest);
   }
 
   collapse(path: string): void {
-    for (const other of this.#lists.keys()) if (isWithin(path, other)) this.#lists.delete(other);
+    for (const other of this.#lists.keys()) if (isInSubtree(other, path)) this.#lists.delete(other);
   }
 
   isExpanded(path: string): boolean {
@@ -85,7 +85,8 @@ export class Outline {
     for (const [child, position] of this.#tracked(parent)) {
       if (rest < position) break;
       const count = this.rowCount(child);
-      if (rest < position + count) return this.rowAt(rest - position, row(position, nameOf(child)));
+      if (rest < position + count)
+        return this.rowAt(rest - position, row(position, znodeName(child)));
       rest -= count - 1;
     }
     return row(rest, list.nameAt(rest));
@@ -138,7 +139,7 @@ export class Outline {
   /** The children of `parent` that are expanded or selected. */
   #trackedNames(parent: string): string[] {
     const paths = [...this.#lists.keys(), this.#selected];
-    return paths.filter((path) => path !== '/' && parentOf(path) === parent).map(nameOf);
+    return paths.filter((path) => path !== '/' && parentOf(path) === parent).map(znodeName);
   }
 
   /** Their paths and positions, as far as these are known, in the order of the rows. */

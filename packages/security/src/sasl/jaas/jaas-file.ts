@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { homedir, tmpdir, userInfo } from 'node:os';
 import { sep } from 'node:path';
-import { Secret } from '@meerkat/protocol';
+import { errorText, Secret } from '@meerkat/protocol';
 import { jaasBytesMax } from '../base/limits.ts';
 import type { KerberosLogin } from '../gssapi/gss-context.ts';
 import { JaasError, type JaasModule, parseJaas } from './parse-jaas.ts';
@@ -43,7 +43,7 @@ export class JaasFile {
       const text = readFileSync(this.path, 'utf8');
       this.#sections = parseJaas(text, (name) => properties.get(name) ?? systemProperty(name));
     } catch (error) {
-      throw this.error(error instanceof Error ? error.message : String(error));
+      throw this.error(errorText(error));
     }
   }
 

@@ -1,4 +1,5 @@
 import type { X509Certificate } from 'node:crypto';
+import { errorText } from '@meerkat/protocol';
 import { readJks } from './jks.ts';
 import { readPem } from './pem.ts';
 import { readPkcs12 } from './pkcs12.ts';
@@ -55,7 +56,7 @@ async function readStore<Result>(
     return select(await readContent(bytes, password));
   } catch (cause) {
     if (cause instanceof StoreError) throw cause;
-    const reason = cause instanceof Error ? cause.message : String(cause);
+    const reason = errorText(cause);
     // The libraries have no error codes.
     if (/password|cannot recover key/i.test(reason))
       throw new StoreError('password', 'the password is wrong', { cause });

@@ -1,4 +1,3 @@
-import { parentOf } from '@meerkat/api/transfer';
 import {
   type NodeId,
   noNode,
@@ -7,7 +6,7 @@ import {
   rootNode,
   type TreeObserver,
 } from '@meerkat/engine';
-import { type Acl, Perms } from '@meerkat/protocol';
+import { type Acl, Perms, parentOf } from '@meerkat/protocol';
 import type { ServerConfig } from '../../configuration/settings/server-config.ts';
 import type { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';

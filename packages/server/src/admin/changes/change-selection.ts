@@ -1,7 +1,6 @@
 import { type ChangesQuery, isSet } from '@meerkat/api';
-import { isWithin } from '@meerkat/api/transfer';
 import type { Transaction } from '@meerkat/archive';
-import { formatZxid } from '@meerkat/protocol';
+import { formatZxid, isInSubtree } from '@meerkat/protocol';
 import { ApiError } from '../base/api-error.ts';
 import { hex } from '../znodes/stats.ts';
 import { type Entry, entriesOf } from './change-filter.ts';
@@ -49,7 +48,7 @@ export class ChangeSelection {
         (this.#session === null || session === this.#session),
     );
     const matches = (path: string): boolean =>
-      this.#isExact ? path === this.path : isWithin(this.path, path);
+      this.#isExact ? path === this.path : isInSubtree(path, this.path);
     return entriesOf(matching, matches)
       .filter(({ transaction, index }) => this.#isUnseen(transaction.zxid, index))
       .reverse();

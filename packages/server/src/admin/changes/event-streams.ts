@@ -1,4 +1,4 @@
-import { isWithin } from '@meerkat/api/transfer';
+import { isInSubtree } from '@meerkat/protocol';
 import type { FastifyReply } from 'fastify';
 import type { AdminLog } from '../base/admin-log.ts';
 import { ApiError } from '../base/api-error.ts';
@@ -73,7 +73,7 @@ export class EventStreams {
     for (let step = first; writer.isOpen; step = await this.#feed.next(writer.zxid)) {
       for (const block of step.blocks) {
         const transactions = await this.#feed.read(step, block);
-        const entries = entriesOf(transactions, (changed) => isWithin(path, changed));
+        const entries = entriesOf(transactions, (changed) => isInSubtree(changed, path));
         await writer.write(await this.#filter.visible(visitor, step.head, entries), block.lastZxid);
         if (!writer.isOpen) return;
       }

@@ -7,7 +7,7 @@ import {
   type LockNode,
   lockOrderKey,
 } from '@meerkat/api/locks';
-import { isWithin } from '@meerkat/api/transfer';
+import { isInSubtree } from '@meerkat/protocol';
 import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
 import { Sequence } from '../base/sequence.ts';
@@ -59,7 +59,7 @@ async function searchLocks(main: MainThread, visitor: Visitor, query: LocksQuery
   const path = validPath(query.path ?? '/');
   const id = query.session && canonicalId(query.session);
   const isWanted = (lock: FoundLock): boolean =>
-    isWithin(path, lock.path) &&
+    isInSubtree(lock.path, path) &&
     (id === undefined || [...lock.holders, ...lock.waiters].some(({ session }) => session === id));
   // The main thread leaves out the leases of kazoo that have no queue.
   const locks = findLocks(await readLockNodes(main, visitor, path), () => true).filter(isWanted);

@@ -1,8 +1,8 @@
 import type { FormerChildrenPage, FormerZnode, PastZnodeQuery } from '@meerkat/api';
 import { isSet } from '@meerkat/api';
-import { encodeData, joinPaths } from '@meerkat/api/transfer';
+import { encodeData } from '@meerkat/api/transfer';
 import { maskedEntry } from '@meerkat/engine';
-import { formatPerms, formatZxid } from '@meerkat/protocol';
+import { formatPerms, formatZxid, joinPaths } from '@meerkat/protocol';
 import { adminLimits } from '../base/limits.ts';
 import { Sequence } from '../base/sequence.ts';
 import type { Visitor } from '../base/visitor.ts';

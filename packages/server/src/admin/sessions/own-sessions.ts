@@ -1,7 +1,6 @@
 import { apiLimits } from '@meerkat/api/locks';
-import { isWithin } from '@meerkat/api/transfer';
 import { type NodeId, operationName, type Session } from '@meerkat/engine';
-import { formatLong } from '@meerkat/protocol';
+import { formatLong, isInSubtree } from '@meerkat/protocol';
 import type { AdminContext } from '../access/admin-context.ts';
 import { adminLimits } from '../base/limits.ts';
 import type { Sliced, SlicedParts } from '../base/query-types.ts';
@@ -35,7 +34,7 @@ export function* ephemeralOwners(
     for (const node of tree.ephemerals.of(hi, lo)) {
       yield;
       if (!tree.znodes.isEphemeralOf(node, hi, lo) || !isVisible(context, visitor, node)) continue;
-      if (!isWithin(path, tree.znodes.pathOf(node))) continue;
+      if (!isInSubtree(tree.znodes.pathOf(node), path)) continue;
       owners.add(formatLong(hi, lo));
       break;
     }

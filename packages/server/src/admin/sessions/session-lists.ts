@@ -9,7 +9,7 @@ import type {
 } from '@meerkat/api';
 import { parseLockName, splitPath } from '@meerkat/api/locks';
 import { apiWording, endpointText, explainSession, explainSessionEnd } from '@meerkat/api/text';
-import { isWithin } from '@meerkat/api/transfer';
+import { isInSubtree } from '@meerkat/protocol';
 import { adminLimits } from '../base/limits.ts';
 import type { Visitor } from '../base/visitor.ts';
 import type { MainThread } from '../channel/main-thread.ts';
@@ -53,7 +53,7 @@ export class SessionLists {
     );
     if (path !== undefined) {
       // A match in a hidden path would reveal that path.
-      const matches = ({ paths }: NumberedEnd) => paths.some((each) => isWithin(path, each));
+      const matches = ({ paths }: NumberedEnd) => paths.some((each) => isInSubtree(each, path));
       found = (await this.#hidePaths(visitor, found.filter(matches))).filter(matches);
     }
     const keyOf = ({ number }: NumberedEnd): string => descendingKey(number);

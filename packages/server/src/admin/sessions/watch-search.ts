@@ -1,7 +1,6 @@
 import type { Watch } from '@meerkat/api';
-import { parentOf } from '@meerkat/api/transfer';
 import { type ClientConnection, ConnectionPhase, type Replica } from '@meerkat/engine';
-import { formatLong, utf8, WatcherType } from '@meerkat/protocol';
+import { formatLong, parentOf, utf8, WatcherType } from '@meerkat/protocol';
 import type { AdminContext } from '../access/admin-context.ts';
 import { adminLimits } from '../base/limits.ts';
 import type { Sliced } from '../base/query-types.ts';

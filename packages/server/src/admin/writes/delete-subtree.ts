@@ -1,6 +1,7 @@
 import { apiLimits, type DeletePreview } from '@meerkat/api';
-import { isWithin, joinPaths, writeBatches } from '@meerkat/api/transfer';
+import { writeBatches } from '@meerkat/api/transfer';
 import type { ZooKeeper } from '@meerkat/client';
+import { isInSubtree, joinPaths } from '@meerkat/protocol';
 import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
 import type { VisitorTree } from '../znodes/tree-reader.ts';
@@ -42,7 +43,7 @@ export async function listSubtree(
   root: string,
   isRecursive: boolean,
 ): Promise<DeletePreview> {
-  if (systemPaths.some((path) => isWithin(root, path))) {
+  if (systemPaths.some((path) => isInSubtree(path, root))) {
     const message = `Cannot delete ${root}: the server needs it.`;
     throw new ApiError('BADARGUMENTS', message, 'Delete the znodes of applications one by one.');
   }

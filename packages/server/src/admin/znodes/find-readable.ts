@@ -1,6 +1,6 @@
-import { isWithin, type Unread } from '@meerkat/api/transfer';
+import type { Unread } from '@meerkat/api/transfer';
 import { type NodeId, noNode } from '@meerkat/engine';
-import { Perms } from '@meerkat/protocol';
+import { isInSubtree, Perms } from '@meerkat/protocol';
 import type { AdminContext } from '../access/admin-context.ts';
 import type { Visitor } from '../base/visitor.ts';
 
@@ -21,7 +21,7 @@ export function findReadable(
     commits.requireCommittedAcls();
     const nearest = access.nearestNode(path);
     // The sums of quotas change without a new zxid.
-    if (nearest === noNode || isWithin('/zookeeper/quota', path)) commits.requireCommittedTree();
+    if (nearest === noNode || isInSubtree(path, '/zookeeper/quota')) commits.requireCommittedTree();
     commits.requireCommitted(nearest);
   }
   const node = replica.state.tree.znodes.findString(path);

@@ -8,8 +8,8 @@ import {
   ZnodeParams,
   ZnodeQuery,
 } from '@meerkat/api';
-import { encodeData, exportTree, joinPaths } from '@meerkat/api/transfer';
-import { formatZxid } from '@meerkat/protocol';
+import { encodeData, exportTree } from '@meerkat/api/transfer';
+import { formatZxid, joinPaths } from '@meerkat/protocol';
 import type { FastifyReply } from 'fastify';
 import { Type } from 'typebox';
 import type { Visitor } from '../base/visitor.ts';

@@ -1,5 +1,5 @@
-import { parentOf } from '@meerkat/api/transfer';
 import { ErrorCode, ZooKeeperError } from '@meerkat/client';
+import { errorText, parentOf } from '@meerkat/protocol';
 import type { ShellCommand } from '@meerkat/shell';
 import { CliError, reasonOf, UsageError } from '@meerkat/shell';
 
@@ -8,8 +8,7 @@ export function plainError(error: unknown, command?: ShellCommand): string {
   if (error instanceof UsageError)
     return `${error.problem}. Usage: ${command?.name} ${command?.syntax}`;
   const cause = error instanceof CliError ? (error.cause ?? error) : error;
-  if (!(cause instanceof ZooKeeperError))
-    return cause instanceof Error ? cause.message : String(cause);
+  if (!(cause instanceof ZooKeeperError)) return errorText(cause);
   if (cause.mayHaveHappened) {
     return 'The server has not answered. A write may have happened: check before you repeat it.';
   }

@@ -1,8 +1,9 @@
 import { counted } from '@meerkat/api/text';
 import type { Unread } from '@meerkat/api/transfer';
 import type { ChildrenAndStat, Stat } from '@meerkat/client';
+import { childPath, znodeName } from '@meerkat/protocol';
 import type { CommandContext } from '@meerkat/shell';
-import { checkPath, childPath, shellLimits } from '@meerkat/shell';
+import { checkPath, shellLimits } from '@meerkat/shell';
 import { asUnread } from './client-tree.ts';
 
 /** The position of a znode in a walk. */
@@ -30,7 +31,7 @@ export async function* walkSubtree(
   depthMax: number = Number.POSITIVE_INFINITY,
 ): AsyncGenerator<WalkedZnode> {
   checkPath(root);
-  const name = root.slice(root.lastIndexOf('/') + 1);
+  const name = znodeName(root);
   const stack: (Place & { reply?: ChildrenAndStat | Unread })[] = [
     {
       path: root,

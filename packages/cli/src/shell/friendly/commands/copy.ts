@@ -1,6 +1,7 @@
 import { counted } from '@meerkat/api/text';
-import { isReserved, isWithin, type TreeSource, type TreeTarget } from '@meerkat/api/transfer';
+import { isReserved, type TreeSource, type TreeTarget } from '@meerkat/api/transfer';
 import { BadArgumentsError, ErrorCode, type MultiOperation, ZooKeeperError } from '@meerkat/client';
+import { isInSubtree } from '@meerkat/protocol';
 import { CliError, type CommandContext, checkPath, noOptions } from '@meerkat/shell';
 import { clientTree, operationOf } from '../base/client-tree.ts';
 import type { FriendlyCommand } from '../base/friendly-command.ts';
@@ -38,7 +39,7 @@ export const mvCommand: FriendlyCommand = {
   operands: ['path', 'path'],
   async run({ args: [, from = '', to = ''] }, context) {
     await checkPaths(from, to, context);
-    if (isWithin(from, to)) throw new CliError(`Cannot move ${from} into itself.`);
+    if (isInSubtree(to, from)) throw new CliError(`Cannot move ${from} into itself.`);
     if (isReserved(from)) throw new CliError(`Cannot move ${from}: it belongs to the server.`);
     const { source, target, operations } = recordMove(clientTree(context));
     const subtree = await loadSubtree(context, from, source);

@@ -1,5 +1,6 @@
 import { counted } from '@meerkat/api/text';
-import { type ExportedZnode, joinPaths } from '@meerkat/api/transfer';
+import type { ExportedZnode } from '@meerkat/api/transfer';
+import { joinPaths } from '@meerkat/protocol';
 import { CliError, UsageError } from '@meerkat/shell';
 import { printable } from '../../../terminal/printable.ts';
 import type { Style } from '../../../terminal/style.ts';
