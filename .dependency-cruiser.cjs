@@ -27,6 +27,12 @@ const mayImport = {
   testing: ['protocol', 'engine', 'server', 'client', 'world', 'simulator'],
 };
 
+/** Further packages for tests, which run a server in memory. */
+const testsMayImport = new Map([
+  ['client', ['world']],
+  ['shell', ['world']],
+]);
+
 const folderRules = Object.entries(folders).flatMap(([name, rows]) => {
   const source = `^packages/${name}/src/`;
   const above = new Set();
@@ -61,15 +67,30 @@ const folderRules = Object.entries(folders).flatMap(([name, rows]) => {
   ];
 });
 
-const directions = Object.entries(mayImport).map(([name, allowed]) => {
-  const reachable = [name, ...allowed].join('|');
+/**
+ * @param {string} name of the rule
+ * @param {{ path: string, pathNot?: string }} from
+ * @param {readonly string[]} packages that these files may import
+ */
+function importRule(name, from, packages) {
+  const reachable = `^(packages|@meerkat)/(${packages.join('|')})(/|$)`;
   return {
     name: `${name}-imports`,
-    comment: `${name} may import ${allowed.join(', ') || 'no other package'}`,
+    comment: `These files may import only ${packages.join(', ')}`,
     severity: 'error',
-    from: { path: `^packages/${name}/src/` },
-    to: { path: '^(packages|@meerkat)/', pathNot: `^(packages|@meerkat)/(${reachable})(/|$)` },
+    from,
+    to: { path: '^(packages|@meerkat)/', pathNot: reachable },
   };
+}
+
+const directions = Object.entries(mayImport).flatMap(([name, allowed]) => {
+  const path = `^packages/${name}/src/`;
+  const forTests = testsMayImport.get(name) ?? [];
+  // The second rule covers all files; the first is stricter for production code.
+  return [
+    importRule(name, { path, pathNot: testSource }, [name, ...allowed]),
+    importRule(`${name}-test`, { path }, [name, ...allowed, ...forTests]),
+  ];
 });
 
 // dependency-cruiser does not tell its parser which files have JSX.

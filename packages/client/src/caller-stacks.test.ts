@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ZooKeeper } from './client/zookeeper.ts';
 import { Mutex } from './recipes/locks/mutex.ts';
-import { ModelServer } from './testing/model-server.ts';
+import { MemoryServer } from './testing/memory-server.ts';
 import { json } from './znodes/codecs.ts';
 
 const soon = { timeoutMs: 10 };
@@ -18,7 +18,7 @@ const failures: Record<string, (zk: ZooKeeper) => Promise<unknown>> = {
 
 for (const [name, call] of Object.entries(failures)) {
   test(`with callerStacks, the error of ${name} shows the line of the caller`, async () => {
-    const server = new ModelServer();
+    const server = new MemoryServer();
     const zk = await server.client({ callerStacks: true });
     server.answerDelayMs = 100;
     async function application(): Promise<void> {
@@ -30,7 +30,7 @@ for (const [name, call] of Object.entries(failures)) {
 }
 
 test('callerStacks changes neither the reason of a signal nor the limit of stacks', async () => {
-  const zk = await new ModelServer().client({ callerStacks: true });
+  const zk = await new MemoryServer().client({ callerStacks: true });
   const controller = new AbortController();
   const { signal } = controller;
   const reason = new Error('stop');

@@ -8,11 +8,11 @@ import { SimpleQueue } from './recipes/queues/simple-queue.ts';
 import { type RunOptions, runWithSession, type SessionWork } from './run-with-session.ts';
 import { outcome } from './testing/fake-client.ts';
 import { FakePorts } from './testing/fake-ports.ts';
-import { ModelServer } from './testing/model-server.ts';
+import { MemoryServer } from './testing/memory-server.ts';
 
 /** Starts a run with a server in memory. */
 function run<T>(work: SessionWork<T>, options: RunOptions = {}) {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const reasons: unknown[] = [];
   const clients: ZooKeeper[] = [];
   const noted: SessionWork<T> = (zk, signal) => {
@@ -145,7 +145,7 @@ test('neither two runs nor their sessions overlap', async () => {
 });
 
 test('delays between restarts double up to a limit, and start again after a long run', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   // Each delay takes its maximum.
   const ports = { ...server.ports(), random: { below: (bound: number) => bound - 1 } };
   const startsMs: number[] = [];
@@ -229,7 +229,7 @@ test('ephemeral znodes that have survived an outage are deleted before the next 
   server.isDown = false;
   await server.pass(5000);
   assert.equal(clients.length, 2);
-  assert.equal(server.tree.nodes.get('/present')?.owner, clients[1]?.sessionId);
+  assert.equal(server.znode('/present').owner, clients[1]?.sessionId);
 });
 
 test('rejected credentials end the run even if the work returns without an error', async () => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as client from './index.ts';
 import * as recipes from './recipes/index.ts';
-import { ModelServer } from './testing/model-server.ts';
+import { MemoryServer } from './testing/memory-server.ts';
 import {
   type CallContext,
   classes,
@@ -97,7 +97,7 @@ test('the list of public calls is complete', () => {
 });
 
 test('the list of calls of returned objects is complete', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   const taking = takeAll(await server.client());
   await server.pass(0);
@@ -111,7 +111,7 @@ test('the list of calls of returned objects is complete', async () => {
 });
 
 /** The ways to end the session of a client. */
-type Ending = (server: ModelServer, clients: readonly client.ZooKeeper[]) => Promise<void>;
+type Ending = (server: MemoryServer, clients: readonly client.ZooKeeper[]) => Promise<void>;
 
 const expired: Ending = async (server, clients) => {
   for (const zk of clients) await server.expire(zk);
@@ -139,8 +139,8 @@ interface Running {
  * Creates a server where all locks and the like are taken, and a client with an object for each
  * call.
  */
-async function prepare(): Promise<{ server: ModelServer; all: Running[] }> {
-  const server = new ModelServer();
+async function prepare(): Promise<{ server: MemoryServer; all: Running[] }> {
+  const server = new MemoryServer();
   const taking = takeAll(await server.client());
   await server.pass(0);
   await taking;

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import type { ZooKeeper } from './client/zookeeper.ts';
 import { Mutex } from './recipes/locks/mutex.ts';
 import { outcome } from './testing/fake-client.ts';
-import { ModelServer } from './testing/model-server.ts';
+import { MemoryServer } from './testing/memory-server.ts';
 
 const calls: Record<string, (zk: ZooKeeper, signal: AbortSignal) => Promise<unknown>> = {
   getData: (zk, signal) => zk.getData('/', { signal }),
@@ -15,7 +15,7 @@ const calls: Record<string, (zk: ZooKeeper, signal: AbortSignal) => Promise<unkn
 
 for (const [name, call] of Object.entries(calls)) {
   test(`twenty calls of ${name} share one listener of their signal, which aborts them all`, async () => {
-    const server = new ModelServer();
+    const server = new MemoryServer();
     const zk = await server.client();
     server.answerDelayMs = 100;
     const controller = new AbortController();
@@ -29,7 +29,7 @@ for (const [name, call] of Object.entries(calls)) {
 }
 
 test('a signal keeps no listener after its last call, and still aborts a later one', async () => {
-  const zk = await new ModelServer().client();
+  const zk = await new MemoryServer().client();
   const controller = new AbortController();
   const { signal } = controller;
   await Promise.all([zk.exists('/a', { signal }), zk.exists('/b', { signal })]);

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { OpCode } from '@meerkat/protocol';
 import type { ZooKeeper } from '../client/zookeeper.ts';
 import { turn } from '../testing/fake-ports.ts';
-import { ModelServer } from '../testing/model-server.ts';
+import { MemoryServer } from '../testing/memory-server.ts';
 import { ConfigCenter } from './config/config-center.ts';
 import { IdSequence } from './ids/id-sequence.ts';
 import { SnowflakeIds } from './ids/snowflake-ids.ts';
@@ -32,7 +32,7 @@ const opcodes = [OpCode.multi, OpCode.create, OpCode.create2, OpCode.setData, Op
 
 /** Causes one fault of a client. */
 async function harm(
-  server: ModelServer,
+  server: MemoryServer,
   zk: ZooKeeper,
   draw: (n: number) => number,
 ): Promise<void> {
@@ -59,7 +59,7 @@ async function turns(count: number): Promise<void> {
 }
 
 /** The outcome of a promise; advances the time until it has one. */
-async function timeFor<T>(server: ModelServer, promise: Promise<T>): Promise<T> {
+async function timeFor<T>(server: MemoryServer, promise: Promise<T>): Promise<T> {
   let isSettled = false;
   const settled = promise.finally(() => {
     isSettled = true;
@@ -78,12 +78,12 @@ type Ledger = Map<string, string[]>;
 /** A participant that is started again whenever its session ends. */
 class Enduring {
   readonly ledger: Ledger = new Map();
-  readonly #server: ModelServer;
+  readonly #server: MemoryServer;
   readonly #name: string;
   zk: ZooKeeper | null = null;
   #participant: TransactionParticipant | null = null;
 
-  constructor(server: ModelServer, name: string) {
+  constructor(server: MemoryServer, name: string) {
     this.#server = server;
     this.#name = name;
   }
@@ -114,7 +114,7 @@ class Enduring {
 
 for (const seed of seeds) {
   test(`all participants get the same decision despite faults, seed ${seed}`, async () => {
-    const server = new ModelServer();
+    const server = new MemoryServer();
     const draw = drawsOf(seed);
     const participants = ['a', 'b', 'c'].map((name) => new Enduring(server, name));
     const results: Promise<unknown>[] = [];
@@ -151,7 +151,7 @@ for (const seed of seeds) {
   });
 
   test(`ids and configuration versions are unique despite faults, seed ${seed}`, async () => {
-    const server = new ModelServer();
+    const server = new MemoryServer();
     const draw = drawsOf(seed + 1000);
     const given: bigint[] = [];
     const keep = (promise: Promise<bigint>): Promise<unknown> =>
@@ -204,7 +204,7 @@ for (const seed of seeds) {
     const counted = given.filter((id) => id < 1_000_000n);
     assert.equal(new Set(given).size, given.length);
     assert.ok(given.length > 20 && counted.length > 5, `${given.length} ids`);
-    const { version } = server.tree.get('/config/limit');
+    const { version } = server.znode('/config/limit');
     assert.ok(version + 1 >= stored && version + 1 <= stored + unknown, `${version} ${stored}`);
   });
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ZooKeeper } from '../client/zookeeper.ts';
-import { ModelServer } from '../testing/model-server.ts';
+import { MemoryServer } from '../testing/memory-server.ts';
 import { TreeCache } from './caches/tree-cache.ts';
 import { WorkerId } from './ids/worker-id.ts';
 import { Mutex } from './locks/mutex.ts';
@@ -10,34 +10,29 @@ import { Mutex } from './locks/mutex.ts';
  * With `rearmWatches: false` a client has no watches after a reconnect: recipes set theirs again.
  */
 
-async function clients(server: ModelServer): Promise<[ZooKeeper, ZooKeeper]> {
+async function clients(server: MemoryServer): Promise<[ZooKeeper, ZooKeeper]> {
   const zk = await server.client({ rearmWatches: false, reconnectJitterMs: 0 });
   return [zk, await server.client()];
 }
 
-async function done<T>(server: ModelServer, call: Promise<T>): Promise<T> {
-  await server.pass(0);
-  return call;
-}
-
 test('a waiting client gets a lock that is released after a reconnect', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const [zk, other] = await clients(server);
-  const held = await done(server, new Mutex(other, '/lock').acquire());
+  const held = await server.run(new Mutex(other, '/lock').acquire());
   const waiting = new Mutex(zk, '/lock').acquire();
   await server.pass(0);
   await server.disconnect(zk);
   await server.pass(100);
-  await done(server, held.release());
-  assert.ok((await done(server, waiting)).isHeld);
+  await server.run(held.release());
+  assert.ok((await server.run(waiting)).isHeld);
 });
 
 test('a lease is lost if its znode was deleted during a reconnect', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const [zk] = await clients(server);
   const lostWhen = 'expired';
-  const lock = await done(server, new Mutex(zk, '/lock', { lostWhen }).acquire());
-  const worker = await done(server, WorkerId.claim(zk, '/workers', { lostWhen }));
+  const lock = await server.run(new Mutex(zk, '/lock', { lostWhen }).acquire());
+  const worker = await server.run(WorkerId.claim(zk, '/workers', { lostWhen }));
   await server.disconnect(zk);
   await server.pass(100);
   assert.ok(lock.isHeld && worker.isHeld);
@@ -49,14 +44,14 @@ test('a lease is lost if its znode was deleted during a reconnect', async () => 
 
 for (const watches of ['recursive', 'oneShot'] as const) {
   test(`a cache follows the server after a reconnect (${watches})`, async () => {
-    const server = new ModelServer();
+    const server = new MemoryServer();
     const [zk, other] = await clients(server);
-    for (const path of ['/t', '/t/a', '/t/a/b']) await done(server, other.create(path, 'old'));
-    const cache = await done(server, TreeCache.start(zk, '/t', { watches }));
+    for (const path of ['/t', '/t/a', '/t/a/b']) await server.run(other.create(path, 'old'));
+    const cache = await server.run(TreeCache.start(zk, '/t', { watches }));
     await server.disconnect(zk);
     await server.pass(100);
-    await done(server, other.setData('/t/a/b', 'new'));
-    await done(server, other.create('/t/a/c', 'new'));
+    await server.run(other.setData('/t/a/b', 'new'));
+    await server.run(other.create('/t/a/c', 'new'));
     assert.equal(Buffer.from(cache.get('/t/a/b')?.data ?? []).toString(), 'new');
     assert.equal(cache.size, 4);
   });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ZooKeeper } from '../client/zookeeper.ts';
 import { outcome } from '../testing/fake-client.ts';
-import { ModelServer } from '../testing/model-server.ts';
+import { MemoryServer } from '../testing/memory-server.ts';
 import { LeaderLatch } from './elections/leader-latch.ts';
 import { LeaderSelector } from './elections/leader-selector.ts';
 import { IdSequence } from './ids/id-sequence.ts';
@@ -35,13 +35,13 @@ const lines: Readonly<Record<string, (zk: ZooKeeper, path: string) => Promise<un
 };
 
 /** A server whose counter of the znode has this value. */
-async function serverWith(path: string, counter: number): Promise<ModelServer> {
-  const server = new ModelServer();
+async function serverWith(path: string, counter: number): Promise<MemoryServer> {
+  const server = new MemoryServer();
   const zk = await server.client();
   const created = zk.create(path, '', { parents: 'persistent' });
   await server.pass(0);
   await created;
-  server.tree.get(path).cversion = counter;
+  server.setNextSequenceNumber(path, counter);
   return server;
 }
 
@@ -53,7 +53,7 @@ for (const [name, join] of Object.entries(lines)) {
       const outcomes: Promise<unknown>[] = [];
       for (let count = 0; count < 3; count++) {
         outcomes.push(outcome(join(await server.client(), path)));
-        server.tree.get(path).cversion = counter;
+        server.setNextSequenceNumber(path, counter);
         await server.pass(0);
       }
       assert.deepEqual(await Promise.all(outcomes), Array(3).fill('NumbersUsedUpError'));
@@ -91,7 +91,7 @@ for (const [name, put] of Object.entries(puts)) {
     assert.deepEqual(server.children('/queue'), []);
     const results: unknown[] = [];
     for (let count = 0; count < 2; count++) {
-      server.tree.get('/queue').cversion = 2 ** 31 - 1;
+      server.setNextSequenceNumber('/queue', 2 ** 31 - 1);
       const last = outcome(put(zk));
       await server.pass(0);
       results.push(await last);
@@ -101,7 +101,7 @@ for (const [name, put] of Object.entries(puts)) {
 }
 
 test('IdSequence fails after its last id', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   const set = new AtomicLong(zk, '/ids').set(2n ** 63n - 2n);
   await server.pass(0);

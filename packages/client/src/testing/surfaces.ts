@@ -1,13 +1,13 @@
 import * as client from '../index.ts';
 import * as recipes from '../recipes/index.ts';
-import type { ModelServer } from './model-server.ts';
+import type { MemoryServer } from './memory-server.ts';
 
 /* Every public call of the library, with arguments that make it wait as long as possible. */
 
 /** The context in which the arguments of a call are created. */
 export interface CallContext {
   readonly zk: client.ZooKeeper;
-  readonly server: ModelServer;
+  readonly server: MemoryServer;
   /** A path that no other call of the test uses. */
   readonly own: string;
 }

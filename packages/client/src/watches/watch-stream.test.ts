@@ -4,7 +4,7 @@ import { ErrorCode, OpCode, WatcherType } from '@meerkat/protocol';
 import type { ZooKeeper } from '../client/zookeeper.ts';
 import { connectedClient, outcome } from '../testing/fake-client.ts';
 import { turn, writeTestStat } from '../testing/fake-ports.ts';
-import { ModelServer } from '../testing/model-server.ts';
+import { MemoryServer } from '../testing/memory-server.ts';
 import type { WatchStream, WatchStreamEvent, WatchStreamMode } from './watch-stream.ts';
 
 /** Reads the waiting events of a stream, each as a short text. */
@@ -21,28 +21,22 @@ function formatEvent(event: WatchStreamEvent): string {
   return event.type === 'gap' ? `gap: ${event.reason}` : `${event.type} ${event.path}`;
 }
 
-/** Awaits a promise while virtual time passes. */
-async function within<T>(server: ModelServer, promise: Promise<T>): Promise<T> {
-  await server.pass(0);
-  return promise;
-}
-
 async function watched(
   mode: WatchStreamMode,
   lagMax?: number,
-): Promise<{ server: ModelServer; zk: ZooKeeper; stream: WatchStream }> {
-  const server = new ModelServer();
+): Promise<{ server: MemoryServer; zk: ZooKeeper; stream: WatchStream }> {
+  const server = new MemoryServer();
   const zk = await server.client({ reconnectJitterMs: 0 });
-  await within(server, zk.create('/a'));
+  await server.run(zk.create('/a'));
   const options = lagMax === undefined ? { mode } : { mode, lagMax };
-  const stream = await within(server, zk.watch('/a', options));
+  const stream = await server.run(zk.watch('/a', options));
   return { server, zk, stream };
 }
 
 test('a recursive stream yields all events below its path in order', async () => {
   const { server, zk, stream } = await watched('persistentRecursive');
   const done = Promise.all([zk.create('/a/b'), zk.setData('/a/b', 'x'), zk.delete('/a/b')]);
-  await within(server, done);
+  await server.run(done);
   assert.deepEqual(await waiting(stream), [
     'nodeCreated /a/b',
     'nodeDataChanged /a/b',
@@ -52,12 +46,12 @@ test('a recursive stream yields all events below its path in order', async () =>
 
 test('for await yields later changes, and break removes the watch', async () => {
   const { server, zk, stream } = await watched('persistent');
-  assert.equal(server.watches, 1);
+  assert.equal(server.watches, 2);
   const next = (async () => {
     for await (const event of stream) return formatEvent(event);
     return 'nothing';
   })();
-  await within(server, zk.setData('/a', 'x'));
+  await server.run(zk.setData('/a', 'x'));
   await server.pass(0);
   assert.equal(await next, 'nodeDataChanged /a');
   assert.equal(server.watches, 0);
@@ -66,19 +60,19 @@ test('for await yields later changes, and break removes the watch', async () => 
 
 test('await using removes the watch at the end of its block', async () => {
   const { server, zk } = await watched('persistent');
-  const other = await within(server, zk.watch('/b'));
+  const other = await server.run(zk.watch('/b'));
   assert.equal(other.path, '/b');
-  assert.equal(server.watches, 2);
+  assert.equal(server.watches, 2 + 1);
   // `await using` calls this method.
-  await within(server, other[Symbol.asyncDispose]());
-  assert.equal(server.watches, 1);
+  await server.run(other[Symbol.asyncDispose]());
+  assert.equal(server.watches, 2);
 });
 
 test('return() ends a waiting reader', async () => {
   const { server, stream } = await watched('persistent');
   const first = stream.next();
   const second = stream.next();
-  await within(server, stream.return());
+  await server.run(stream.return());
   assert.deepEqual(await Promise.all([first, second]), [
     { done: true, value: undefined },
     { done: true, value: undefined },
@@ -88,11 +82,11 @@ test('return() ends a waiting reader', async () => {
 for (const mode of ['persistent', 'persistentRecursive'] as const) {
   test(`${mode}: a lost connection leaves a gap, ahead of what happens later`, async () => {
     const { server, zk, stream } = await watched(mode);
-    await within(server, zk.setData('/a', '1'));
+    await server.run(zk.setData('/a', '1'));
     await server.disconnect(zk);
     await server.disconnect(zk);
     await server.pass(100);
-    await within(server, zk.setData('/a', '2'));
+    await server.run(zk.setData('/a', '2'));
     assert.deepEqual(await waiting(stream), [
       'nodeDataChanged /a',
       'gap: reconnected',
@@ -102,20 +96,20 @@ for (const mode of ['persistent', 'persistentRecursive'] as const) {
 }
 
 test('with rearmWatches: false, the stream sets its watch again itself', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client({ reconnectJitterMs: 0, rearmWatches: false });
-  const stream = await within(server, zk.watch('/a', { mode: 'persistent' }));
+  const stream = await server.run(zk.watch('/a', { mode: 'persistent' }));
   await server.disconnect(zk);
   await server.pass(100);
-  await within(server, zk.create('/a'));
+  await server.run(zk.create('/a'));
   assert.deepEqual(await waiting(stream), ['gap: reconnected', 'nodeCreated /a']);
 });
 
 test('data: the one-shot watch is set again before each event is delivered', async () => {
   const { server, zk, stream } = await watched('data');
-  await within(server, zk.setData('/a', '1'));
-  await within(server, zk.delete('/a'));
-  await within(server, zk.create('/a'));
+  await server.run(zk.setData('/a', '1'));
+  await server.run(zk.delete('/a'));
+  await server.run(zk.create('/a'));
   assert.deepEqual(await waiting(stream), [
     'nodeDataChanged /a',
     'nodeDeleted /a',
@@ -124,28 +118,28 @@ test('data: the one-shot watch is set again before each event is delivered', asy
   await server.disconnect(zk);
   await server.pass(100);
   assert.deepEqual(await waiting(stream), [], 'the server sends the missed event');
-  await within(server, stream.close());
+  await server.run(stream.close());
   assert.equal(server.watches, 0);
 });
 
 test('data: a gap follows if the watch could not be set again at once', async () => {
   const { server, zk, stream } = await watched('data');
   server.loseNext(OpCode.exists, 'request');
-  await within(server, zk.setData('/a', '1'));
+  await server.run(zk.setData('/a', '1'));
   await server.pass(100);
   assert.deepEqual(await waiting(stream), ['nodeDataChanged /a', 'gap: reconnected']);
-  await within(server, zk.setData('/a', '2'));
+  await server.run(zk.setData('/a', '2'));
   assert.deepEqual(await waiting(stream), ['nodeDataChanged /a']);
 });
 
 test('children: the stream survives the deletion of the znode', async () => {
   const { server, zk, stream } = await watched('children');
-  await within(server, zk.create('/a/b'));
-  await within(server, zk.delete('/a/b'));
-  await within(server, zk.delete('/a'));
-  await within(server, zk.create('/a'));
-  await within(server, zk.setData('/a', 'not reported'));
-  await within(server, zk.create('/a/c'));
+  await server.run(zk.create('/a/b'));
+  await server.run(zk.delete('/a/b'));
+  await server.run(zk.delete('/a'));
+  await server.run(zk.create('/a'));
+  await server.run(zk.setData('/a', 'not reported'));
+  await server.run(zk.create('/a/c'));
   assert.deepEqual(await waiting(stream), [
     'nodeChildrenChanged /a',
     'nodeChildrenChanged /a',
@@ -157,16 +151,16 @@ test('children: the stream survives the deletion of the znode', async () => {
 
 test('a slow reader receives one gap for the dropped events', async () => {
   const { server, zk, stream } = await watched('persistent', 3);
-  for (let i = 0; i < 4; i++) await within(server, zk.setData('/a', String(i)));
+  for (let i = 0; i < 4; i++) await server.run(zk.setData('/a', String(i)));
   assert.deepEqual(await waiting(stream), ['gap: lagged']);
-  await within(server, zk.setData('/a', 'x'));
+  await server.run(zk.setData('/a', 'x'));
   assert.deepEqual(await waiting(stream), ['nodeDataChanged /a']);
 });
 
 test('a stream ends when the client is closed, and fails when the session expires', async () => {
   const { server, zk, stream } = await watched('persistent');
   const end = stream.next();
-  await within(server, zk.close());
+  await server.run(zk.close());
   assert.deepEqual(await end, { done: true, value: undefined });
   const other = await watched('persistent');
   await other.server.expire(other.zk);
@@ -176,11 +170,11 @@ test('a stream ends when the client is closed, and fails when the session expire
 });
 
 test('an aborted signal ends the stream and removes its watch', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   const controller = new AbortController();
   const { signal } = controller;
-  const stream = await within(server, zk.watch('/a', { mode: 'persistent', signal }));
+  const stream = await server.run(zk.watch('/a', { mode: 'persistent', signal }));
   const end = stream.next();
   controller.abort(new Error('enough'));
   await server.pass(0);
@@ -190,11 +184,11 @@ test('an aborted signal ends the stream and removes its watch', async () => {
 
 test('two streams of one path share a watch, which the last one removes', async () => {
   const { server, zk, stream } = await watched('persistent');
-  const other = await within(server, zk.watch('/a', { mode: 'persistent' }));
-  await within(server, stream.close());
-  await within(server, zk.setData('/a', 'x'));
+  const other = await server.run(zk.watch('/a', { mode: 'persistent' }));
+  await server.run(stream.close());
+  await server.run(zk.setData('/a', 'x'));
   assert.deepEqual(await waiting(other), ['nodeDataChanged /a']);
-  await within(server, other.close());
+  await server.run(other.close());
   assert.equal(server.watches, 0);
 });
 
@@ -202,9 +196,9 @@ test('closing a stream keeps the watch of another one that is starting', async (
   const { server, zk, stream } = await watched('persistent');
   const beginning = zk.watch('/a', { mode: 'persistent' });
   const closing = stream.close();
-  const other = await within(server, beginning);
+  const other = await server.run(beginning);
   await closing;
-  await within(server, zk.setData('/a', 'x'));
+  await server.run(zk.setData('/a', 'x'));
   assert.deepEqual(await waiting(other), ['nodeDataChanged /a']);
 });
 
@@ -217,7 +211,7 @@ test('a stream closes at once without a connection', async () => {
 
 test('removeWatches() ends the streams of the path', async () => {
   const { server, zk, stream } = await watched('persistent');
-  await within(server, zk.removeWatches('/a'));
+  await server.run(zk.removeWatches('/a'));
   assert.deepEqual(await stream.next(), { done: true, value: undefined });
 });
 

@@ -5,7 +5,7 @@ import { BadVersionError, NoNodeError } from '../base/errors.ts';
 import type { StandardSchema } from '../base/standard-schema.ts';
 import { connectedClient } from '../testing/fake-client.ts';
 import { turn } from '../testing/fake-ports.ts';
-import { ModelServer } from '../testing/model-server.ts';
+import { MemoryServer } from '../testing/memory-server.ts';
 import { bytes, type Codec, CodecError, json, utf8, ValidationError } from './codecs.ts';
 
 interface PortInput {
@@ -32,14 +32,6 @@ async function roundTrip<Value, Input>(codec: Codec<Value, Input>, value: Input)
   return codec.decode(typeof stored === 'string' ? Buffer.from(stored) : stored);
 }
 
-/** Awaits a promise while virtual time passes. */
-async function within<T>(server: ModelServer, promise: Promise<T>): Promise<T> {
-  // The caller handles a rejection after the time has passed.
-  promise.catch(() => {});
-  await server.pass(0);
-  return promise;
-}
-
 test('json() and utf8() return the original values', () =>
   fc.assert(
     fc.asyncProperty(fc.jsonValue(), fc.string({ unit: 'grapheme' }), async (value, text) => {
@@ -56,31 +48,30 @@ test('bytes() changes neither bytes nor null', async () => {
 });
 
 test('typed znodes are created, read, written and found with values', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   const ports = zk.typed(json(portSchema));
-  assert.equal(await within(server, ports.create('/p', { port: 80 })), '/p');
-  const { value, stat } = await within(server, ports.getData('/p'));
+  assert.equal(await server.run(ports.create('/p', { port: 80 })), '/p');
+  const { value, stat } = await server.run(ports.getData('/p'));
   assert.deepEqual(value, { port: 80, host: 'localhost' });
-  await within(server, ports.setData('/p', { port: 81, host: 'h' }, { version: stat.version }));
-  assert.deepEqual((await within(server, ports.find('/p')))?.value, { port: 81, host: 'h' });
-  assert.equal(await within(server, ports.find('/nothing')), null);
-  await assert.rejects(within(server, ports.getData('/nothing')), NoNodeError);
+  await server.run(ports.setData('/p', { port: 81, host: 'h' }, { version: stat.version }));
+  assert.deepEqual((await server.run(ports.find('/p')))?.value, { port: 81, host: 'h' });
+  assert.equal(await server.run(ports.find('/nothing')), null);
+  await assert.rejects(server.run(ports.getData('/nothing')), NoNodeError);
   const stale = ports.setData('/p', { port: 82 }, { version: stat.version });
-  await assert.rejects(within(server, stale), BadVersionError);
-  await within(
-    server,
+  await assert.rejects(server.run(stale), BadVersionError);
+  await server.run(
     zk.multi([{ op: 'setData', path: '/p', data: await ports.encode('/p', { port: 9 }) }]),
   );
-  const { data } = await within(server, zk.getData('/p'));
+  const { data } = await server.run(zk.getData('/p'));
   assert.deepEqual(await ports.decode('/p', data), { port: 9, host: 'localhost' });
 });
 
 test('update() loses no concurrent write', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const clients = [await server.client(), await server.client(), await server.client()];
   const counters = clients.map((zk) => zk.typed(json<number>()));
-  await within(server, (counters[0] as (typeof counters)[0]).create('/n', 0));
+  await server.run((counters[0] as (typeof counters)[0]).create('/n', 0));
   const updates = counters.flatMap((counter) =>
     Array.from({ length: 10 }, () => counter.update('/n', (n) => n + 1)),
   );
@@ -116,7 +107,7 @@ test('an invalid value is rejected before a request is sent', async () => {
 });
 
 test('invalid data is a CodecError with the path, the bytes and the issues', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   const secret = '{"password":"hunter2"';
   for (const [codec, data, issues] of [
@@ -125,8 +116,8 @@ test('invalid data is a CodecError with the path, the bytes and the issues', asy
     [json(), null, 0],
     [utf8(), Uint8Array.of(0xff), 0],
   ] as const) {
-    await within(server, zk.create('/x', data));
-    await assert.rejects(within(server, zk.typed<unknown>(codec).getData('/x')), (error) => {
+    await server.run(zk.create('/x', data));
+    await assert.rejects(server.run(zk.typed<unknown>(codec).getData('/x')), (error) => {
       assert.ok(error instanceof CodecError);
       assert.equal(error.path, '/x');
       assert.equal(error.action, 'decode');
@@ -140,6 +131,6 @@ test('invalid data is a CodecError with the path, the bytes and the issues', asy
       );
       return true;
     });
-    await within(server, zk.delete('/x'));
+    await server.run(zk.delete('/x'));
   }
 });

@@ -2,28 +2,16 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { OpCode } from '@meerkat/protocol';
 import { NoAuthError } from '../base/errors.ts';
-import type { ZooKeeper } from '../client/zookeeper.ts';
+import { ZooKeeper } from '../client/zookeeper.ts';
 import { outcome } from '../testing/fake-client.ts';
-import { ModelServer } from '../testing/model-server.ts';
+import { MemoryServer } from '../testing/memory-server.ts';
 import { createParents } from './create-parents.ts';
 
 /* Creation of missing parents, deletion of trees, and missing chroots. */
 
-/** Awaits a call while the server handles its requests. */
-async function done<T>(server: ModelServer, call: Promise<T>, ms = 0): Promise<T> {
-  let isSettled = false;
-  const onSettled = (): void => {
-    isSettled = true;
-  };
-  call.then(onSettled, onSettled);
-  await server.pass(ms);
-  for (let turns = 0; !isSettled && turns < 2000; turns++) await server.pass(0);
-  return call;
-}
-
-async function message(server: ModelServer, call: Promise<unknown>): Promise<string> {
+async function message(server: MemoryServer, call: Promise<unknown>): Promise<string> {
   try {
-    await done(server, call);
+    await server.run(call);
   } catch (error) {
     return (error as Error).message;
   }
@@ -31,22 +19,22 @@ async function message(server: ModelServer, call: Promise<unknown>): Promise<str
 }
 
 test('create() with parents creates missing parents, also for concurrent clients', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const [one, two] = [await server.client(), await server.client()];
   const both = [one, two].map((zk, index) =>
     zk.create(`/a/b/c-${index}`, 'x', { parents: 'persistent' }),
   );
-  assert.deepEqual(await done(server, Promise.all(both)), ['/a/b/c-0', '/a/b/c-1']);
+  assert.deepEqual(await server.run(Promise.all(both)), ['/a/b/c-0', '/a/b/c-1']);
   const path = '/d/e/f-';
   const options = { parents: 'container', mode: 'persistentSequential' } as const;
   assert.equal(
-    (await done(server, one.createWithStat(path, 'x', options))).path,
+    (await server.run(one.createWithStat(path, 'x', options))).path,
     `${path}0000000000`,
   );
 });
 
 test('the time limit of create() with parents includes all requests', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   server.answerDelayMs = 600;
   const call = outcome(zk.create('/a/b/c', 'x', { parents: 'persistent', timeoutMs: 1000 }));
@@ -55,7 +43,7 @@ test('the time limit of create() with parents includes all requests', async () =
 });
 
 test('the error for a missing parent names it', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   assert.equal(
     await message(server, zk.create('/a/b/c')),
@@ -72,83 +60,73 @@ async function makeTree(zk: ZooKeeper, path: string, widths: readonly number[]):
 }
 
 test('deleteTree() deletes a znode and all its descendants with a limited number of requests in flight', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
-  await done(server, makeTree(zk, '/t', [12, 5, 3]));
+  await server.run(makeTree(zk, '/t', [12, 5, 3]));
   let atOnce = 0;
   const remove = zk.delete.bind(zk);
   zk.delete = (...parameters) => {
     atOnce = Math.max(atOnce, zk.inFlight);
     return remove(...parameters);
   };
-  await done(server, zk.deleteTree('/t', { atOnceMax: 10 }), 1000);
+  await server.run(zk.deleteTree('/t', { atOnceMax: 10 }), 1000);
   assert.deepEqual(server.children('/'), []);
   assert.ok(atOnce > 5 && atOnce <= 10, `${atOnce} at once`);
 });
 
 test('deleteTree() lists 20,000 children only once', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
-  const znode = { data: null, owner: 0n, sequential: false };
-  server.tree.create({ path: '/t', ...znode }, []);
-  for (let index = 0; index < 20_000; index++) {
-    server.tree.create({ path: `/t/${index}`, ...znode }, []);
-  }
-  await done(server, zk.deleteTree('/t'));
+  await makeTree(zk, '/t', [20_000]);
+  await server.run(zk.deleteTree('/t'));
   assert.deepEqual(server.children('/'), []);
   assert.equal(server.handled.get(OpCode.getChildren), 1);
 });
 
 test('deleteTree() survives lost connections and concurrent changes', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const [zk, other] = [await server.client({ reconnectJitterMs: 0 }), await server.client()];
-  await done(server, makeTree(zk, '/t', [4, 4]));
+  await server.run(makeTree(zk, '/t', [4, 4]));
   server.loseNext(OpCode.delete, 'request');
   server.loseNext(OpCode.delete, 'reply');
   server.loseNext(OpCode.getChildren, 'reply');
   const deletion = zk.deleteTree('/t');
-  await done(
-    server,
-    other.create('/t/new').then(() => other.create('/t/new/child')),
-  );
-  await done(
-    server,
-    other.delete('/t/3/3').catch(() => {}),
-  );
-  await done(server, deletion, 5000);
+  await server.run(other.create('/t/new').then(() => other.create('/t/new/child')));
+  await server.run(other.delete('/t/3/3').catch(() => {}));
+  await server.run(deletion, 5000);
   assert.deepEqual(server.children('/'), []);
-  await done(server, zk.deleteTree('/t'));
+  await server.run(zk.deleteTree('/t'));
 });
 
 test('deleteTree() fails when other clients create znodes faster than it deletes them', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const [zk, other] = [await server.client(), await server.client()];
-  await done(server, zk.create('/t'));
+  await server.run(zk.create('/t'));
   const remove = zk.delete.bind(zk);
   zk.delete = async (path, options) => {
     if (path === '/t') await other.create('/t/new');
     return remove(path, options);
   };
-  assert.equal(await outcome(done(server, zk.deleteTree('/t'))), 'NotEmptyError');
+  assert.equal(await outcome(server.run(zk.deleteTree('/t'))), 'NotEmptyError');
 });
 
 test('deleteTree() stops when it is aborted, and rejects the root', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
-  await done(server, makeTree(zk, '/t', [4, 4]));
+  await server.run(makeTree(zk, '/t', [4, 4]));
   const signal = AbortSignal.abort(new RangeError('enough'));
-  assert.equal(await outcome(done(server, zk.deleteTree('/t', { signal }))), 'RangeError');
+  assert.equal(await outcome(server.run(zk.deleteTree('/t', { signal }))), 'RangeError');
   assert.equal(server.children('/t').length, 4);
-  assert.equal(await outcome(done(server, zk.deleteTree('/'))), 'BadArgumentsError');
+  assert.equal(await outcome(server.run(zk.deleteTree('/'))), 'BadArgumentsError');
 });
 
 /** Creates a client whose chroot does not exist. */
-function below(server: ModelServer, options: { createChroot?: boolean } = {}): ZooKeeper {
-  return server.open('one:1/apps/web', { sessionTimeoutMs: 9000, ...options });
+function below(server: MemoryServer, options: { createChroot?: boolean } = {}): ZooKeeper {
+  return new ZooKeeper('one:1/apps/web', { sessionTimeoutMs: 9000, ...options }, server.ports());
 }
 
 test('errors caused by a missing chroot name it', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = below(server);
   const missing =
     'NONODE, the chroot /apps/web does not exist: create it, or use option createChroot and wait for connected()';
@@ -165,15 +143,15 @@ test('errors caused by a missing chroot name it', async () => {
 });
 
 test('option createChroot creates the chroot before connected() resolves', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   server.loseNext(OpCode.create, 'reply');
   const zk = below(server, { createChroot: true });
-  await done(server, zk.connected(), 3000);
+  await server.run(zk.connected(), 3000);
   assert.deepEqual(server.children('/apps'), ['web']);
-  await done(server, zk.create('/a'));
+  await server.run(zk.create('/a'));
   assert.deepEqual(server.children('/apps/web'), ['a']);
   const writes = server.handled.get(OpCode.create);
-  await done(server, below(server, { createChroot: true }).connected());
+  await server.run(below(server, { createChroot: true }).connected());
   assert.equal(
     server.handled.get(OpCode.create),
     writes,
@@ -182,9 +160,9 @@ test('option createChroot creates the chroot before connected() resolves', async
 });
 
 test('createParents() needs no permission on the parents of an existing znode', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const client = await server.client();
-  await done(server, client.create('/team'));
+  await server.run(client.create('/team'));
   const zk = {
     chroot: '/',
     connected: () => client.connected(),
@@ -192,12 +170,12 @@ test('createParents() needs no permission on the parents of an existing znode', 
     exists: (path: string) => client.exists(path),
     create: () => Promise.reject(new NoAuthError({})),
   };
-  await done(server, createParents(zk, '/team/a'));
-  assert.equal(await outcome(done(server, createParents(zk, '/other/a'))), 'NoAuthError');
+  await server.run(createParents(zk, '/team/a'));
+  assert.equal(await outcome(server.run(createParents(zk, '/other/a'))), 'NoAuthError');
 });
 
 test('the error for an invalid option has its value and the rule', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   assert.equal(
     await message(server, zk.deleteTree('/t', { atOnceMax: 0 })),

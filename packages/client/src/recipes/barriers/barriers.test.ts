@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { outcome } from '../../testing/fake-client.ts';
-import { ModelServer } from '../../testing/model-server.ts';
+import { MemoryServer } from '../../testing/memory-server.ts';
 import { Barrier } from './barrier.ts';
 import { DoubleBarrier } from './double-barrier.ts';
 
 test('a barrier blocks all clients until it is removed', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const [one, two] = [await server.client(), await server.client()];
   const barrier = new Barrier(one, '/barriers/b');
   await barrier.wait();
@@ -30,7 +30,7 @@ test('a barrier blocks all clients until it is removed', async () => {
 });
 
 test('processes enter and leave a double barrier together', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const clients = await Promise.all([1, 2, 3].map(() => server.client()));
   const steps: string[] = [];
   const members = clients.map((zk) => new DoubleBarrier(zk, '/d', { membersMin: 3 }));
@@ -52,7 +52,7 @@ test('processes enter and leave a double barrier together', async () => {
 });
 
 test('a process whose session ends has left a double barrier, one that aborts has not entered', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const [one, two] = [await server.client(), await server.client()];
   const members = [one, two].map((zk) => new DoubleBarrier(zk, '/d', { membersMin: 2 }));
   const late = outcome(members[0]?.enter({ timeoutMs: 100 }) ?? Promise.resolve());
@@ -71,7 +71,7 @@ test('a process whose session ends has left a double barrier, one that aborts ha
 });
 
 test('remove() fails if the session ends before the server confirms it', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   const barrier = new Barrier(zk, '/barrier');
   await barrier.set();
@@ -82,7 +82,7 @@ test('remove() fails if the session ends before the server confirms it', async (
 });
 
 test('leave() waits for a process that enters while the last one leaves', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const [one, two] = await Promise.all([1, 2].map(() => server.client()));
   assert.ok(one && two);
   const [first, late] = [one, two].map((zk) => new DoubleBarrier(zk, '/round', { membersMin: 1 }));

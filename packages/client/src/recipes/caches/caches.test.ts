@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { OpCode } from '@meerkat/protocol';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { outcome, stateOf } from '../../testing/fake-client.ts';
-import { ModelServer } from '../../testing/model-server.ts';
+import { MemoryServer } from '../../testing/memory-server.ts';
 import type { CacheChange, WatchMethod } from './cached-znodes.ts';
 import { ChildrenCache } from './children-cache.ts';
 import { NodeCache } from './node-cache.ts';
@@ -33,7 +33,7 @@ const methods: WatchMethod[] = ['recursive', 'oneShot'];
 
 for (const watches of methods) {
   test(`a tree cache is filled and follows the server (${watches})`, async () => {
-    const server = new ModelServer();
+    const server = new MemoryServer();
     const [zk, other] = [await server.client(), await server.client()];
     await makeTree(other);
     const cache = await TreeCache.start(zk, '/t', { watches });
@@ -59,7 +59,7 @@ for (const watches of methods) {
   });
 
   test(`a cache finds changes made while it was disconnected (${watches})`, async () => {
-    const server = new ModelServer();
+    const server = new MemoryServer();
     const [zk, other] = [await server.client(), await server.client()];
     await makeTree(other);
     const cache = await TreeCache.start(zk, '/t', { watches });
@@ -78,7 +78,7 @@ for (const watches of methods) {
     assert.equal(stateOf(zk).status, 'connected');
     const { nodes, zxid } = await waiting;
     assert.deepEqual([...nodes.keys()].sort(), ['/t', '/t/a', '/t/a/y', '/t/b']);
-    assert.equal(zxid, BigInt(server.tree.zxid));
+    assert.equal(zxid, BigInt(server.zxid));
     if (watches === 'recursive') assert.equal(seen[0], 'missed');
     assert.equal(seen.at(-1), 'inStep');
     assert.ok(seen.includes('changed /t/b B'));
@@ -88,7 +88,7 @@ for (const watches of methods) {
   });
 
   test(`a cache follows a root that is created, deleted and created again (${watches})`, async () => {
-    const server = new ModelServer();
+    const server = new MemoryServer();
     const [zk, other] = [await server.client(), await server.client()];
     const cache = await TreeCache.start(zk, '/t', { watches });
     assert.equal(cache.size, 0);
@@ -104,13 +104,14 @@ for (const watches of methods) {
   });
 
   test(`a cache equals the server after random changes and lost connections (${watches})`, async () => {
-    const server = new ModelServer();
+    const server = new MemoryServer();
     const [zk, other] = [await server.client(), await server.client()];
     await other.create('/t');
     const cache = await TreeCache.start(zk, '/t', { watches });
     const { random } = server.ports();
+    const paths = ['/t', '/t/a', '/t/b', '/t/a/x', '/t/a/y', '/t/b/z'];
     for (let step = 0; step < 300; step++) {
-      const path = ['/t', '/t/a', '/t/b', '/t/a/x', '/t/a/y', '/t/b/z'][random.below(6)] as string;
+      const path = paths[random.below(paths.length)] as string;
       const change = [
         () => other.create(path, `${step}`),
         () => other.setData(path, `${step}`),
@@ -123,21 +124,19 @@ for (const watches of methods) {
     }
     await server.pass(3000);
     const { nodes } = await cache.snapshot();
-    const expected = [...server.tree.nodes].filter(([path]) => path.startsWith('/t'));
+    const expected = paths.filter((path) => server.exists(path));
     const text = (data: Uint8Array | null): string => Buffer.from(data ?? []).toString();
     assert.deepEqual(
       Object.fromEntries([...nodes.values()].map(({ path, data }) => [path, text(data)])),
-      Object.fromEntries(expected.map(([path, { data }]) => [path, text(data)])),
+      Object.fromEntries(expected.map((path) => [path, text(server.znode(path).data)])),
     );
-    for (const [path, { children }] of expected) {
-      assert.deepEqual(cache.children(path), [...children].sort());
-    }
+    for (const path of expected) assert.deepEqual(cache.children(path), server.children(path));
     await cache.close();
   });
 }
 
 test('a cache started on an ended session fails at once with SessionExpiredError', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   const closing = zk.close();
   await server.pass(0);
@@ -154,7 +153,7 @@ test('a cache started on an ended session fails at once with SessionExpiredError
 });
 
 test('a tree cache uses one-shot watches if the server has no addWatch', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   server.unknown.add(OpCode.addWatch);
   const zk = await server.client();
   await makeTree(zk);
@@ -170,7 +169,7 @@ test('a tree cache uses one-shot watches if the server has no addWatch', async (
 });
 
 test('a children cache ignores deeper znodes', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   await makeTree(zk);
   const cache = await ChildrenCache.start(zk, '/t');
@@ -190,7 +189,7 @@ test('a children cache ignores deeper znodes', async () => {
 });
 
 test('a node cache reports creation, change and deletion', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   const cache = await NodeCache.start(zk, '/n');
   assert.equal(cache.current, null);
@@ -212,7 +211,7 @@ test('a node cache reports creation, change and deletion', async () => {
 });
 
 test('a slow reader of changes gets a missed event', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   await zk.create('/n');
   const cache = await NodeCache.start(zk, '/n');
@@ -228,7 +227,7 @@ test('a slow reader of changes gets a missed event', async () => {
 });
 
 test('a cache ends when its session ends', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   const cache = await TreeCache.start(zk, '/');
   const { done } = follow(cache);
@@ -237,11 +236,11 @@ test('a cache ends when its session ends', async () => {
   await server.pass(3000);
   assert.equal(await ended, 'SessionExpiredError');
   assert.equal(await outcome(cache.snapshot()), 'SessionExpiredError');
-  assert.equal(cache.size, 1);
+  assert.equal(cache.size, 4); // the root, and /zookeeper with its two children
 });
 
 test('an aborted fill of a cache leaves no watch', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   const controller = new AbortController();
   const starting = outcome(TreeCache.start(zk, '/', { signal: controller.signal }));
@@ -250,7 +249,7 @@ test('an aborted fill of a cache leaves no watch', async () => {
 });
 
 test('the zxid of a snapshot covers all changes that it shows', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const [zk, other] = [await server.client(), await server.client()];
   await other.create('/tree');
   await other.create('/tree/a');
@@ -264,7 +263,7 @@ test('the zxid of a snapshot covers all changes that it shows', async () => {
 });
 
 test('a znode that is replaced during a read is watched with its children', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const [zk, other] = [await server.client(), await server.client()];
   for (const path of ['/t', '/t/a']) await other.create(path);
   const cache = await TreeCache.start(zk, '/t', { watches: 'oneShot' });
@@ -281,7 +280,7 @@ test('a znode that is replaced during a read is watched with its children', asyn
 });
 
 test('new children of a replaced znode are not reported as removed', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const [zk, other] = [await server.client(), await server.client()];
   for (const path of ['/t', '/t/a']) await other.create(path, 'old');
   const cache = await TreeCache.start(zk, '/t', { watches: 'oneShot' });

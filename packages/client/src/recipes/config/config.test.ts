@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { OpCode } from '@meerkat/protocol';
 import { ZooKeeper } from '../../client/zookeeper.ts';
 import { outcome } from '../../testing/fake-client.ts';
-import { ModelServer } from '../../testing/model-server.ts';
+import { MemoryServer } from '../../testing/memory-server.ts';
 import { ConfigCenter } from './config-center.ts';
 import type { FallbackStore } from './config-fallback.ts';
 import type { StandardResult, StandardSchema } from './validate-value.ts';
@@ -44,7 +44,7 @@ function store(text?: string): FallbackStore & { text: string | undefined; isBro
 }
 
 test('configuration values are typed, follow the server, and are published in order', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const [zk, other] = [await server.client(), await server.client()];
   await other.create('/config');
   await other.create('/config/greeting', '"hello"');
@@ -82,7 +82,7 @@ test('configuration values are typed, follow the server, and are published in or
 });
 
 test('a value that its schema rejects is neither used nor stored', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const [zk, other] = [await server.client(), await server.client()];
   await other.create('/c');
   assert.equal(await outcome(ConfigCenter.start(zk, '/c', { keys })), 'DataInconsistencyError');
@@ -113,7 +113,7 @@ test('a value that its schema rejects is neither used nor stored', async () => {
 });
 
 test('a bounded number of versions is kept for a rollback', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   const config = await ConfigCenter.start(zk, '/deep/c', {
     keys: { limit: keys.limit },
@@ -148,7 +148,7 @@ test('a bounded number of versions is kept for a rollback', async () => {
 
 for (const loss of ['request', 'reply'] as const) {
   test(`a configuration is stored once if the ${loss} is lost`, async () => {
-    const server = new ModelServer();
+    const server = new MemoryServer();
     const zk = await server.client();
     const config = await ConfigCenter.start(zk, '/c', { keys: { limit: keys.limit } });
     await config.set({ limit: 1 });
@@ -162,7 +162,7 @@ for (const loss of ['request', 'reply'] as const) {
 }
 
 test('concurrent writers each get a version', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const clients = await Promise.all([1, 2, 3].map(() => server.client()));
   const configs = await Promise.all(
     clients.map((zk) => ConfigCenter.start(zk, '/c', { keys: { limit: keys.limit } })),
@@ -174,7 +174,7 @@ test('concurrent writers each get a version', async () => {
 });
 
 test('the fallback provides the last valid values until the server is reachable', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const first = await server.client();
   const fallback = store();
   await first.create('/c');
@@ -207,7 +207,7 @@ test('the fallback provides the last valid values until the server is reachable'
 });
 
 test('an unusable fallback is ignored and reported', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   await zk.create('/c');
   await zk.create('/c/greeting', '"hello"');
@@ -231,7 +231,7 @@ test('an unusable fallback is ignored and reported', async () => {
 });
 
 test('a configuration keeps its values after the session has ended', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   const config = await ConfigCenter.start(zk, '/c', { keys: { limit: keys.limit } });
   const following = outcome(

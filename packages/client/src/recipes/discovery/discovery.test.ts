@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { outcome } from '../../testing/fake-client.ts';
-import { ModelServer } from '../../testing/model-server.ts';
+import { MemoryServer } from '../../testing/memory-server.ts';
 import {
   leastLoaded,
   type ProviderStrategy,
@@ -91,7 +91,7 @@ test('an invalid service description is rejected', () => {
 });
 
 test('a service cache follows registrations, updates and removals', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const [one, two, watching] = [
     await server.client(),
     await server.client(),
@@ -129,7 +129,7 @@ test('a service cache follows registrations, updates and removals', async () => 
 });
 
 test('an unhealthy instance is unregistered until it is healthy again', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   let answer: () => boolean | Promise<boolean> = () => false;
   const health = { check: () => answer(), intervalMs: 100, timeoutMs: 50, failuresMax: 2 };
@@ -151,7 +151,7 @@ test('an unhealthy instance is unregistered until it is healthy again', async ()
   await registration.update({ port: 81 });
   answer = () => true;
   await server.pass(100);
-  const { data } = server.tree.get('/s/web/a');
+  const { data } = server.znode('/s/web/a');
   assert.equal(decodeInstance(data, '/s/web/a').port, 81);
   await registration.close();
   await server.pass(1000);
@@ -160,7 +160,7 @@ test('an unhealthy instance is unregistered until it is healthy again', async ()
 
 for (const end of ['expired', 'closed']) {
   test(`a registration fails when the session ends, ${end}`, async () => {
-    const server = new ModelServer();
+    const server = new MemoryServer();
     const zk = await server.client();
     const health = { check: () => true };
     const registration = await ServiceRegistration.start(zk, '/s', { name: 'web' }, { health });
@@ -209,7 +209,7 @@ test('each provider strategy picks the expected instances', () => {
 });
 
 test('a provider prefers its zone and skips failing instances', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   const add = (id: string, zone: string): Promise<ServiceRegistration> =>
     ServiceRegistration.start(zk, '/s', { name: 'web', id, zone });
@@ -248,7 +248,7 @@ test('a provider prefers its zone and skips failing instances', async () => {
 });
 
 test('a service cache yields only lists that the server had at one moment', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const [zk, other] = await Promise.all([1, 2].map(() => server.client()));
   assert.ok(zk && other);
   const make = (id: string): Promise<unknown> => {

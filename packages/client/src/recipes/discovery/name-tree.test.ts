@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { OpCode } from '@meerkat/protocol';
 import { outcome } from '../../testing/fake-client.ts';
-import { ModelServer } from '../../testing/model-server.ts';
+import { MemoryServer } from '../../testing/memory-server.ts';
 import { NameTree } from './name-tree.ts';
 
 const text = (value: Uint8Array | undefined): string => Buffer.from(value ?? []).toString();
 
 test('a name is bound once, and can have names below it', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const [one, two] = [await server.client(), await server.client()];
   const [names, others] = [new NameTree(one, '/names'), new NameTree(two, '/names')];
   const city = await names.bind('eu/berlin', 'the city', { lasts: 'always' });
@@ -32,7 +32,7 @@ test('a name is bound once, and can have names below it', async () => {
 });
 
 test('a name is bound once if the answer is lost, and free when the session ends', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const [one, two] = [await server.client(), await server.client()];
   await new NameTree(one, '/names').bind('warm', '');
   server.loseNext(OpCode.create, 'reply');
@@ -50,7 +50,7 @@ test('a name is bound once if the answer is lost, and free when the session ends
 });
 
 test('an aborted binding frees the name, and a repeated unbind spares the next holder', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const [one, two] = await Promise.all([1, 2].map(() => server.client()));
   assert.ok(one && two);
   const [mine, theirs] = [new NameTree(one, '/names'), new NameTree(two, '/names')];

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { outcome } from '../../testing/fake-client.ts';
-import { ModelServer } from '../../testing/model-server.ts';
+import { MemoryServer } from '../../testing/memory-server.ts';
 import { LeaderLatch } from './leader-latch.ts';
 import { LeaderSelector } from './leader-selector.ts';
 
 test('candidates lead in the order of arrival', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const first = new LeaderLatch(await server.client(), '/e', { id: 'first' });
   const one = await first.whenLeader();
   const second = new LeaderLatch(await server.client(), '/e', { id: 'second' });
@@ -31,7 +31,7 @@ test('candidates lead in the order of arrival', async () => {
 });
 
 test('a leader that hands over rejoins at the end of the queue', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const first = new LeaderLatch(await server.client(), '/e');
   const leadership = await first.whenLeader();
   const second = new LeaderLatch(await server.client(), '/e');
@@ -47,7 +47,7 @@ test('a leader that hands over rejoins at the end of the queue', async () => {
 });
 
 test('a latch loses the leadership with the connection, and regains it with the same znode', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   const latch = new LeaderLatch(zk, '/e');
   const changes: boolean[] = [];
@@ -67,7 +67,7 @@ test('a latch loses the leadership with the connection, and regains it with the 
 });
 
 test('a latch rejoins the election if its znode is deleted', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const latch = new LeaderLatch(await server.client(), '/e');
   const before = await latch.whenLeader();
   await server.remove(before.path);
@@ -77,7 +77,7 @@ test('a latch rejoins the election if its znode is deleted', async () => {
 });
 
 test('a latch ends when its session ends', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   const latch = new LeaderLatch(zk, '/e');
   await latch.whenLeader();
@@ -89,7 +89,7 @@ test('a latch ends when its session ends', async () => {
 });
 
 test('selectors run their jobs in turn', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const [one, two] = [await server.client(), await server.client()];
   const ran: string[] = [];
   const controller = new AbortController();
@@ -110,7 +110,7 @@ test('selectors run their jobs in turn', async () => {
 });
 
 test('run() passes on the result or error of a job, and ends the leadership', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const selector = new LeaderSelector(await server.client(), '/e', { id: 'me' });
   const id = await selector.run(async () => (await selector.candidates())[0]?.id);
   assert.equal(id, 'me');
@@ -122,7 +122,7 @@ test('run() passes on the result or error of a job, and ends the leadership', as
 });
 
 test('a latch rejoins at the end of the queue if a lost leadership is released', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   const latch = new LeaderLatch(zk, '/e');
   const before = await latch.whenLeader();

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { OpCode } from '@meerkat/protocol';
 import { outcome } from '../../testing/fake-client.ts';
-import { ModelServer } from '../../testing/model-server.ts';
+import { MemoryServer } from '../../testing/memory-server.ts';
 import { IdSequence } from './id-sequence.ts';
 import { SnowflakeIds } from './snowflake-ids.ts';
 import { WorkerId } from './worker-id.ts';
 
 test('ids increase and are unique for any block size', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const clients = await Promise.all([1, 2].map(() => server.client()));
   const sequences = clients.map((zk, index) => {
     return new IdSequence(zk, '/ids/orders', { blockSize: index * 4 + 1 });
@@ -26,7 +26,7 @@ test('ids increase and are unique for any block size', async () => {
 });
 
 test('an id is skipped if its write may have happened', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   const ids = new IdSequence(zk, '/ids');
   assert.equal(await ids.next(), 1n);
@@ -41,7 +41,7 @@ test('an id is skipped if its write may have happened', async () => {
 });
 
 test('each worker gets the smallest free id', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const [one, two, three] = await Promise.all([1, 2, 3].map(() => server.client()));
   assert.ok(one && two && three);
   const options = { workersMax: 2 };
@@ -68,7 +68,7 @@ test('each worker gets the smallest free id', async () => {
 });
 
 test('a worker id is claimed once if the answer is lost, and lost if its znode is deleted', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   await (await WorkerId.claim(zk, '/w')).release();
   server.loseNext(OpCode.create, 'reply');
@@ -93,7 +93,7 @@ function partsOf(id: bigint): { timeMs: number; worker: number; count: number } 
 }
 
 test('snowflake ids increase when the clock stops or goes back', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   let clockMs = Date.UTC(2026);
   const ids = await SnowflakeIds.start(zk, '/f', { nowMs: () => clockMs, aheadMs: 10 });
@@ -117,7 +117,7 @@ test('snowflake ids increase when the clock stops or goes back', async () => {
 });
 
 test('a paused process never generates the ids of the next holder of its worker id', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const [one, two] = [await server.client(), await server.client()];
   let clockMs = Date.UTC(2026);
   const nowMs = (): number => clockMs;
@@ -136,20 +136,18 @@ test('a paused process never generates the ids of the next holder of its worker 
 });
 
 test('the server rejects a reservation of time by the previous holder of a worker id', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   let clockMs = Date.UTC(2026);
   const ids = await SnowflakeIds.start(zk, '/f', { nowMs: () => clockMs, aheadMs: 100 });
   const reserved = '/f/reserved/0000000000';
-  const handle = server.handle.bind(server);
-  server.handle = (opcode, ...rest) => {
+  server.onRequest = (opcode) => {
     // Between the check of `lost` and the arrival of the write, another process claims the worker
     // id and reserves time.
-    if (opcode === OpCode.setData && server.tree.nodes.has(ids.worker.path)) {
-      server.tree.delete(ids.worker.path, -1, []);
-      server.tree.setData(reserved, Buffer.from(`${clockMs + 5000}`), -1, []);
+    if (opcode === OpCode.setData && server.exists(ids.worker.path)) {
+      void server.remove(ids.worker.path);
+      server.setData(reserved, `${clockMs + 5000}`);
     }
-    return handle(opcode, ...rest);
   };
   clockMs += 1000;
   await assert.rejects(ids.next(), /another process has this worker id/);
@@ -158,7 +156,7 @@ test('the server rejects a reservation of time by the previous holder of a worke
 
 for (const loss of ['request', 'reply'] as const) {
   test(`time for snowflake ids is reserved if the ${loss} is lost`, async () => {
-    const server = new ModelServer();
+    const server = new MemoryServer();
     const zk = await server.client();
     let clockMs = Date.UTC(2026);
     server.loseNext(OpCode.setData, loss);
@@ -177,7 +175,7 @@ for (const loss of ['request', 'reply'] as const) {
 }
 
 test('an aborted claim frees the worker id', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   await zk.create('/w');
   server.loseNext(OpCode.create, 'reply');
@@ -188,7 +186,7 @@ test('an aborted claim frees the worker id', async () => {
 });
 
 test('a repeated release of a worker id spares the next holder', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const [one, two] = await Promise.all([1, 2].map(() => server.client()));
   assert.ok(one && two);
   const first = await WorkerId.claim(one, '/w', { workersMax: 1 });
@@ -203,7 +201,7 @@ test('a repeated release of a worker id spares the next holder', async () => {
 });
 
 test('snowflake ids support a clock with fractions of a millisecond', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const ids = await SnowflakeIds.start(await server.client(), '/ids', {
     nowMs: () => Date.UTC(2025) + 0.5,
   });

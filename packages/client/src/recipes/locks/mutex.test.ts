@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { OpCode } from '@meerkat/protocol';
 import { outcome } from '../../testing/fake-client.ts';
-import { type Loss, ModelServer } from '../../testing/model-server.ts';
+import { type Loss, MemoryServer } from '../../testing/memory-server.ts';
 import { Mutex } from './mutex.ts';
 
 test('a mutex has one holder at a time, in order, with increasing tokens', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const clients = [await server.client(), await server.client(), await server.client()];
   const order: number[] = [];
   const tokens: bigint[] = [];
@@ -32,7 +32,7 @@ test('a mutex has one holder at a time, in order, with increasing tokens', async
 });
 
 test('a release wakes one waiting client only', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const mutexes = await Promise.all(
     [1, 2, 3, 4].map(async () => new Mutex(await server.client(), '/m')),
   );
@@ -48,7 +48,7 @@ test('a release wakes one waiting client only', async () => {
 });
 
 test("the lock nodes are named like Curator's", async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   const lock = await new Mutex(zk, '/m', { data: 'me' }).acquire();
   assert.match(lock.path, /^\/m\/_c_[0-9a-f-]{36}-lock-0000000000$/);
@@ -57,7 +57,7 @@ test("the lock nodes are named like Curator's", async () => {
 });
 
 test('tryAcquire() does not wait for the holder', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const [one, two] = [await server.client(), await server.client()];
   const lock = await new Mutex(one, '/m').tryAcquire();
   assert.equal(lock?.isHeld, true);
@@ -69,7 +69,7 @@ test('tryAcquire() does not wait for the holder', async () => {
 });
 
 test('a timeout or an abort removes the lock node and its watch', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const [one, two] = [await server.client(), await server.client()];
   const lock = await new Mutex(one, '/m').acquire();
   const late = outcome(new Mutex(two, '/m').acquire({ timeoutMs: 500 }));
@@ -87,7 +87,7 @@ test('a timeout or an abort removes the lock node and its watch', async () => {
 });
 
 test('a lock is lost with the connection, and its node is deleted by release()', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const [one, two] = [await server.client(), await server.client()];
   const lock = await new Mutex(one, '/m').acquire();
   await server.disconnect(one);
@@ -103,7 +103,7 @@ test('a lock is lost with the connection, and its node is deleted by release()',
 });
 
 test('with lostWhen "expired" a lock survives a short disconnection but not a long one', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   const lock = await new Mutex(zk, '/m', { lostWhen: 'expired' }).acquire();
   await server.disconnect(zk);
@@ -120,7 +120,7 @@ test('with lostWhen "expired" a lock survives a short disconnection but not a lo
 });
 
 test('a lock is lost with the session, and release() succeeds then', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   const lock = await new Mutex(zk, '/m', { lostWhen: 'expired' }).acquire();
   await server.expire(zk);
@@ -131,7 +131,7 @@ test('a lock is lost with the session, and release() succeeds then', async () =>
 });
 
 test('a lock is lost when another client deletes its node', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const [one, two] = [await server.client(), await server.client()];
   const lock = await new Mutex(one, '/m').acquire();
   const waiting = new Mutex(two, '/m').acquire();
@@ -142,7 +142,7 @@ test('a lock is lost when another client deletes its node', async () => {
 });
 
 test('acquire() fails if another client deletes the lock node', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const [one, two] = [await server.client(), await server.client()];
   const lock = await new Mutex(one, '/m').acquire();
   const waiting = outcome(new Mutex(two, '/m').acquire());
@@ -154,7 +154,7 @@ test('acquire() fails if another client deletes the lock node', async () => {
 });
 
 test('a write with the check of a lease fails once the lock is lost', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   await zk.create('/data', '0');
   const lock = await new Mutex(zk, '/m').acquire();
@@ -174,7 +174,7 @@ for (const loss of ['request', 'reply'] satisfies Loss[]) {
     OpCode.delete,
   ]) {
     test(`a lock is acquired and released if the ${loss} of operation ${opcode} is lost`, async () => {
-      const server = new ModelServer();
+      const server = new MemoryServer();
       const [one, two] = [await server.client(), await server.client()];
       const first = await new Mutex(one, '/m').acquire();
       server.loseNext(opcode, loss);
@@ -193,7 +193,7 @@ for (const loss of ['request', 'reply'] satisfies Loss[]) {
 }
 
 test(`a mutex waits for kazoo's locks, and joins its queue with layout "kazoo"`, async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   const kazoo = await new Mutex(zk, '/m', { layout: 'kazoo' }).acquire();
   assert.match(kazoo.path, /^\/m\/[0-9a-f]{32}__lock__0000000000$/);
@@ -203,7 +203,7 @@ test(`a mutex waits for kazoo's locks, and joins its queue with layout "kazoo"`,
 });
 
 test('repeated locking leaves no watches or znodes', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   const mutex = new Mutex(zk, '/m');
   for (let round = 0; round < 200; round++) await (await mutex.acquire()).release();

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { OpCode } from '@meerkat/protocol';
-import { ModelServer } from '../../testing/model-server.ts';
+import { MemoryServer } from '../../testing/memory-server.ts';
 import { ReadWriteLock } from './read-write-lock.ts';
 
 test('readers share the lock, a writer excludes all, and both are served in order', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const locks = await Promise.all(
     [1, 2, 3, 4].map(async () => new ReadWriteLock(await server.client(), '/rw')),
   );
@@ -33,7 +33,7 @@ test('readers share the lock, a writer excludes all, and both are served in orde
 });
 
 test("the lock nodes are named like Curator's", async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const lock = new ReadWriteLock(await server.client(), '/rw');
   assert.match((await lock.read.acquire()).path, /^\/rw\/_c_[0-9a-f-]{36}-__READ__0000000000$/);
   assert.equal(await lock.write.tryAcquire(), null);
@@ -43,7 +43,7 @@ test("the lock nodes are named like Curator's", async () => {
 
 for (const loss of [null, 'request', 'reply'] as const) {
   test(`a downgrade admits no writer in between${loss === null ? '' : `, with a lost ${loss}`}`, async () => {
-    const server = new ModelServer();
+    const server = new MemoryServer();
     const [one, two] = [await server.client(), await server.client()];
     const options = { lostWhen: 'expired' } as const;
     const write = await new ReadWriteLock(one, '/rw', options).write.acquire();

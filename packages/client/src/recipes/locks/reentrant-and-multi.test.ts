@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { outcome } from '../../testing/fake-client.ts';
-import { ModelServer } from '../../testing/model-server.ts';
+import { MemoryServer } from '../../testing/memory-server.ts';
 import { MultiLock } from './multi-lock.ts';
 import { Mutex } from './mutex.ts';
 import { ReentrantMutex } from './reentrant-mutex.ts';
 
 test('an owner reenters at once, and another waits until all its leases are released', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const mutex = new ReentrantMutex(await server.client(), '/m');
   const [me, you] = [{}, {}];
   const outer = await mutex.acquire({ owner: me });
@@ -30,7 +30,7 @@ test('an owner reenters at once, and another waits until all its leases are rele
 });
 
 test('an aborted owner leaves the queue unless another of its calls still waits', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   const mutex = new ReentrantMutex(zk, '/m');
   const holder = await new Mutex(zk, '/m').acquire();
@@ -46,7 +46,7 @@ test('an aborted owner leaves the queue unless another of its calls still waits'
 });
 
 test('an owner that lost the lock joins the queue again', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const mutex = new ReentrantMutex(await server.client(), '/m');
   const owner = {};
   const first = await mutex.acquire({ owner });
@@ -59,7 +59,7 @@ test('an owner that lost the lock joins the queue again', async () => {
 });
 
 test('a multi lock holds all locks or none', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const [one, two] = [await server.client(), await server.client()];
   const both = new MultiLock(one, [new Mutex(one, '/a'), new Mutex(one, '/b')]);
   const held = await both.acquire();

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { outcome } from '../../testing/fake-client.ts';
-import { ModelServer } from '../../testing/model-server.ts';
+import { MemoryServer } from '../../testing/memory-server.ts';
 import { Semaphore } from './semaphore.ts';
 
 test('a semaphore grants at most leasesMax leases, in order', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const semaphores = await Promise.all(
     [1, 2, 3].map(async () => new Semaphore(await server.client(), '/s', { leasesMax: 2 })),
   );
@@ -31,7 +31,7 @@ test('a semaphore grants at most leasesMax leases, in order', async () => {
 });
 
 test('acquireMany() acquires all leases or none', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const [one, two] = [await server.client(), await server.client()];
   const first = new Semaphore(one, '/s', { leasesMax: 3 });
   const leases = await first.acquireMany(2);
@@ -47,7 +47,7 @@ test('acquireMany() acquires all leases or none', async () => {
 });
 
 test('the leases of an ended session are free again', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const [one, two] = [await server.client(), await server.client()];
   const lease = await new Semaphore(one, '/s', { leasesMax: 1 }).acquire();
   const waiting = new Semaphore(two, '/s', { leasesMax: 1 }).acquire();
@@ -58,7 +58,7 @@ test('the leases of an ended session are free again', async () => {
 });
 
 test('an invalid number of leases is rejected', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   assert.throws(() => new Semaphore(zk, '/s', { leasesMax: 0 }), /leasesMax is 0/);
 });

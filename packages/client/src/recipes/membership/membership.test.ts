@@ -2,24 +2,24 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { OpCode } from '@meerkat/protocol';
 import { outcome } from '../../testing/fake-client.ts';
-import { ModelServer } from '../../testing/model-server.ts';
+import { MemoryServer } from '../../testing/memory-server.ts';
 import { GroupMember } from './group-member.ts';
 import { PersistentNode } from './persistent-node.ts';
 
 test('a persistent node is created again with its data', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const [zk, other] = [await server.client(), await server.client()];
   const node = await PersistentNode.start(zk, '/here/me', 'one');
   await server.remove('/here/me');
   await server.pass(0);
-  assert.equal(server.tree.get('/here/me').owner, zk.sessionId);
+  assert.equal(server.znode('/here/me').owner, zk.sessionId);
   await other.setData('/here/me', 'spoiled');
   await server.pass(0);
-  assert.equal(Buffer.from(server.tree.get('/here/me').data ?? []).toString(), 'one');
+  assert.equal(Buffer.from(server.znode('/here/me').data ?? []).toString(), 'one');
   await node.setData('two');
   await server.remove('/here/me');
   await server.pass(0);
-  assert.equal(Buffer.from(server.tree.get('/here/me').data ?? []).toString(), 'two');
+  assert.equal(Buffer.from(server.znode('/here/me').data ?? []).toString(), 'two');
   await server.disconnect(zk);
   await server.remove('/here/me');
   await server.pass(3000);
@@ -30,7 +30,7 @@ test('a persistent node is created again with its data', async () => {
 });
 
 test("a persistent node waits until another session's znode is deleted", async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const [zk, other] = [await server.client(), await server.client()];
   await other.create('/me', 'theirs', { mode: 'ephemeral' });
   assert.equal(
@@ -44,7 +44,7 @@ test("a persistent node waits until another session's znode is deleted", async (
   await server.pass(0);
   await other.close();
   const node = await starting;
-  assert.equal(server.tree.get('/me').owner, zk.sessionId);
+  assert.equal(server.znode('/me').owner, zk.sessionId);
   await server.expire(zk);
   await server.pass(3000);
   assert.equal(node.failed.aborted, true);
@@ -52,7 +52,7 @@ test("a persistent node waits until another session's znode is deleted", async (
 });
 
 test('members of a group see each other join and leave', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const [one, two] = [await server.client(), await server.client()];
   const first = await GroupMember.join(one, '/g', 'first', { data: '1' });
   const seen: string[] = [];
@@ -75,7 +75,7 @@ test('members of a group see each other join and leave', async () => {
 });
 
 test("a repeated deletion of a persistent node spares another client's znode", async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const [one, two] = await Promise.all([1, 2].map(() => server.client()));
   assert.ok(one && two);
   const mine = await PersistentNode.start(one, '/here', 'mine');

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ConnectionState } from '../../base/states.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
-import { ModelServer } from '../../testing/model-server.ts';
+import { FakeClock } from '../../testing/fake-ports.ts';
 import { LeaseState, type LostWhen } from './lease-state.ts';
 
 const connected = { sessionId: 1n, sessionTimeoutMs: 9000, server: 'one:1', resumed: true };
@@ -12,7 +12,7 @@ const lost: ConnectionState = { status: 'disconnected', cause: new Error('reset'
 
 /** The lease of a client whose connection states are set by the test. */
 function leaseOf(lostWhen: LostWhen, first: ConnectionState = serving) {
-  const { clock } = new ModelServer();
+  const clock = new FakeClock();
   let setState: (state: ConnectionState) => void = () => {};
   const onState = (listener: typeof setState): (() => void) => {
     setState = listener;

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { OpCode } from '@meerkat/protocol';
 import { outcome } from '../../testing/fake-client.ts';
-import { type Loss, ModelServer } from '../../testing/model-server.ts';
+import { type Loss, MemoryServer } from '../../testing/memory-server.ts';
 import { createProtected, protectionPrefix, uuid } from './znodes.ts';
 
 const name = /^_c_[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}-job-\d{10}$/;
 
 test('createProtected() creates one znode with a unique name, and missing parents', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   const path = await createProtected(zk, '/a/b/job-', 'x');
   assert.match(path.slice('/a/b/'.length), name);
@@ -16,7 +16,7 @@ test('createProtected() creates one znode with a unique name, and missing parent
 });
 
 test('generated names are unique', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const [one, two] = [await server.client(), await server.client()];
   const made = [one, two, one, two].map((zk) => uuid(zk));
   assert.equal(new Set(made).size, 4);
@@ -25,7 +25,7 @@ test('generated names are unique', async () => {
 
 for (const loss of ['request', 'reply'] satisfies Loss[]) {
   test(`createProtected() creates exactly one znode if the ${loss} is lost`, async () => {
-    const server = new ModelServer();
+    const server = new MemoryServer();
     const zk = await server.client();
     await zk.create('/a');
     server.loseNext(OpCode.create, loss);
@@ -38,7 +38,7 @@ for (const loss of ['request', 'reply'] satisfies Loss[]) {
 }
 
 test('an aborted create leaves no znode, even if the server executes it later', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   await zk.create('/a');
   const controller = new AbortController();
@@ -51,14 +51,14 @@ test('an aborted create leaves no znode, even if the server executes it later', 
 });
 
 test('createProtected() does not retry an error of the server', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   await zk.create('/e', '', { mode: 'ephemeral' });
   assert.equal(await outcome(createProtected(zk, '/e/job-')), 'NoChildrenForEphemeralsError');
 });
 
 test('missing parents are persistent if the server has no containers', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   server.unknown.add(OpCode.createContainer);
   const zk = await server.client();
   await createProtected(zk, '/a/b/job-');

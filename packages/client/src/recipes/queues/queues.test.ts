@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { OpCode } from '@meerkat/protocol';
 import { outcome } from '../../testing/fake-client.ts';
-import { ModelServer } from '../../testing/model-server.ts';
+import { MemoryServer } from '../../testing/memory-server.ts';
 import { decodeItems, encodeItems } from './item-codec.ts';
 import { SimpleQueue } from './simple-queue.ts';
 import { DelayQueue, PriorityQueue, type Work, WorkQueue } from './work-queue.ts';
@@ -11,7 +11,7 @@ const texts = (work: Work | null): string =>
   (work?.items ?? []).map((item) => Buffer.from(item).toString()).join();
 
 test('a simple queue delivers each item once and in order', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const [one, two] = [await server.client(), await server.client()];
   const queue = new SimpleQueue(one, '/q/simple');
   assert.equal(await queue.tryTake(), null);
@@ -64,7 +64,7 @@ test('a znode can have several items, and other bytes are rejected', () => {
 });
 
 test('locked work stays in the queue until it is done, and is redelivered if its worker fails', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const [one, two] = [await server.client(), await server.client()];
   const options = { lockPath: '/locks' };
   const first = new WorkQueue(one, '/q', options);
@@ -92,7 +92,7 @@ test('locked work stays in the queue until it is done, and is redelivered if its
 
 for (const loss of ['request', 'reply'] as const) {
   test(`an item is locked once if the ${loss} is lost`, async () => {
-    const server = new ModelServer();
+    const server = new MemoryServer();
     const zk = await server.client();
     const queue = new WorkQueue(zk, '/q', { lockPath: '/locks' });
     await queue.put('a');
@@ -106,7 +106,7 @@ for (const loss of ['request', 'reply'] as const) {
 }
 
 test('done() fails if the session ends before the server confirms it', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   const locks = { lockPath: '/q/locks' };
   const queue = new WorkQueue(zk, '/q/work', locks);
@@ -122,7 +122,7 @@ test('done() fails if the session ends before the server confirms it', async () 
 });
 
 test('a repeated release of work spares the lock of the next worker', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const [one, two] = [await server.client(), await server.client()];
   const locks = { lockPath: '/q/locks' };
   await new WorkQueue(one, '/q/work', locks).put('once');
@@ -140,7 +140,7 @@ test('a repeated release of work spares the lock of the next worker', async () =
 });
 
 test('a loop over work releases what is not done', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   const queue = new WorkQueue(zk, '/q', { lockPath: '/locks' });
   await queue.put('a');
@@ -156,7 +156,7 @@ test('a loop over work releases what is not done', async () => {
 });
 
 test('a priority queue delivers the smallest priority first, also negative ones', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const queue = new PriorityQueue(await server.client(), '/q');
   for (const priority of [5, -1, 0, 2 ** 31 - 1, -(2 ** 31), 5])
     await queue.put(priority, `${priority}`);
@@ -168,7 +168,7 @@ test('a priority queue delivers the smallest priority first, also negative ones'
 });
 
 test('a delay queue delivers nothing before it is due', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   const nowMs = (): number => 1_700_000_000_000 + server.clock.nowMs();
   const queue = new DelayQueue(zk, '/q', { nowMs });

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { OpCode } from '@meerkat/protocol';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { outcome } from '../../testing/fake-client.ts';
-import { ModelServer } from '../../testing/model-server.ts';
+import { MemoryServer } from '../../testing/memory-server.ts';
 import { TransactionCoordinator } from './transaction-coordinator.ts';
 import { type TransactionHandlers, TransactionParticipant } from './transaction-participant.ts';
 
@@ -41,7 +41,7 @@ function take(zk: ZooKeeper, name: string, handlers: Ledger): Promise<Transactio
 const request = { participants: ['a', 'b'], payload: { amount: 7 }, voteWithinMs: 1000 };
 
 interface Cast {
-  readonly server: ModelServer;
+  readonly server: MemoryServer;
   readonly coordinator: TransactionCoordinator;
   readonly coordinatorClient: ZooKeeper;
   readonly clients: readonly [ZooKeeper, ZooKeeper];
@@ -49,7 +49,7 @@ interface Cast {
 }
 
 async function cast(): Promise<Cast> {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const coordinatorClient = await server.client();
   const clients = [await server.client(), await server.client()] as const;
   const ledgers = [ledger(), ledger()] as const;
@@ -255,12 +255,9 @@ for (const loss of ['request', 'reply'] as const) {
       for (const { calls } of ledgers) calls.length = 0;
       const before = server.handled.get(OpCode.multi) ?? 0;
       // The nth operation from now.
-      const handle = server.handle.bind(server);
-      server.handle = (opcode, ...rest) => {
-        const answer = handle(opcode, ...rest);
+      server.onRequest = (opcode) => {
         const count = (server.handled.get(OpCode.multi) ?? 0) - before;
         if (opcode === OpCode.multi && count === nth) server.loseNext(OpCode.multi, loss);
-        return answer;
       };
       if (nth === 0) server.loseNext(OpCode.multi, loss);
       const running = coordinator.run({ ...request, voteWithinMs: 60_000 });

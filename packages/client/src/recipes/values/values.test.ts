@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { OpCode } from '@meerkat/protocol';
 import { outcome } from '../../testing/fake-client.ts';
-import { ModelServer } from '../../testing/model-server.ts';
+import { MemoryServer } from '../../testing/memory-server.ts';
 import { AtomicInteger, AtomicLong } from './atomic-numbers.ts';
 import { AtomicValue, unchanged } from './atomic-value.ts';
 import { SharedCount } from './shared-count.ts';
 import { SharedValue } from './shared-value.ts';
 
 test('all clients see a shared count, and one at a time replaces it', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const [one, two] = [await server.client(), await server.client()];
   const first = await SharedCount.start(one, '/shared/count', 5);
   const second = await SharedCount.start(two, '/shared/count', 99);
@@ -33,7 +33,7 @@ test('all clients see a shared count, and one at a time replaces it', async () =
 });
 
 test('a shared value never returns to an older version', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   const shared = await SharedValue.start(zk, '/v', 'a');
   await Promise.all(['b', 'c', 'd'].map((value) => shared.set(value)));
@@ -44,7 +44,7 @@ test('a shared value never returns to an older version', async () => {
 });
 
 test('data that is not a number is rejected', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   await zk.create('/n', 'no number');
   assert.equal(await outcome(new AtomicLong(zk, '/n').add(1n)), 'DataInconsistencyError');
@@ -52,7 +52,7 @@ test('data that is not a number is rejected', async () => {
 });
 
 test('a counter applies each addition exactly once', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const clients = await Promise.all([1, 2, 3].map(() => server.client()));
   const adding = clients.flatMap((zk) => {
     const counter = new AtomicLong(zk, '/deep/counter');
@@ -70,7 +70,7 @@ test('a counter applies each addition exactly once', async () => {
 
 for (const opcode of [OpCode.create, OpCode.setData]) {
   test(`a write is repeated if the request is lost, operation ${opcode}`, async () => {
-    const server = new ModelServer();
+    const server = new MemoryServer();
     const zk = await server.client();
     const counter = new AtomicLong(zk, '/c');
     if (opcode === OpCode.setData) await counter.set(0n);
@@ -82,7 +82,7 @@ for (const opcode of [OpCode.create, OpCode.setData]) {
   });
 
   test(`a write is not repeated if the answer is lost, operation ${opcode}`, async () => {
-    const server = new ModelServer();
+    const server = new MemoryServer();
     const zk = await server.client();
     const counter = new AtomicLong(zk, '/c');
     if (opcode === OpCode.setData) await counter.set(0n);
@@ -95,7 +95,7 @@ for (const opcode of [OpCode.create, OpCode.setData]) {
 }
 
 test('compareAndSet() and an unchanged update keep a differing value', async () => {
-  const server = new ModelServer();
+  const server = new MemoryServer();
   const zk = await server.client();
   const value = new AtomicValue(zk, '/v');
   assert.equal(await value.get(), null);
