@@ -1,18 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ErrorCode } from '@meerkat/protocol';
-import { connectedState } from './testing/scripted-client.ts';
 import { ShellScript } from './testing/shell-script.ts';
 
 const script = (): Promise<ShellScript> => ShellScript.start();
 
 test('the prompt shows the server, the state and the command number', async () => {
-  const { shell, client } = await script();
+  const { shell, server } = await script();
   assert.equal(shell.prompt, '[zk: zoo:2181(CONNECTED) 0] ');
   await shell.executeLine('ls /');
   await shell.executeLine('   ');
   assert.equal(shell.prompt, '[zk: zoo:2181(CONNECTED) 1] ');
-  client.change({ status: 'disconnected', cause: new Error('gone') });
+  server.kill();
   assert.equal(shell.prompt, '[zk: zoo:2181(CONNECTING) 1] ');
 });
 
@@ -56,11 +55,17 @@ test('history shows the last ten commands and the current one', async () => {
 test('watch events and state changes are printed unless printwatches is off', async () => {
   const shell = await script();
   const { out } = await shell.run('create /a 1', 'get -w /a', 'set /a 2');
-  const event = 'WatchedEvent state:SyncConnected type:NodeDataChanged path:/a zxid: 7';
+  const event = 'WatchedEvent state:SyncConnected type:NodeDataChanged path:/a zxid: 3';
   assert.equal(out, `1\n\nWATCHER::\n\n${event}\n`);
-  shell.client.change({ status: 'expired', by: 'server' });
+  // The server expires the session, and tells the client when it reconnects.
+  const { replica } = shell.server;
+  for (const session of replica.state.sessions.all()) replica.intake.closeSession(session);
+  replica.onTurnEnd();
+  shell.server.advance(2000);
+  await assert.rejects(shell.client.connected());
   assert.match(shell.take().out, /state:Expired type:None path:null zxid: -1\n$/);
-  shell.client.change(connectedState);
+  await shell.run('connect');
+  await shell.client.connected();
   shell.take();
   assert.equal((await shell.run('printwatches')).out, 'printwatches is on\n');
   await shell.run('get -w /a', 'printwatches off');
@@ -82,11 +87,11 @@ test('connect opens a new session after close', async () => {
 
 test('errors without a path are printed without one', async () => {
   const shell = await script();
-  shell.client.nextFailure = ErrorCode.connectionLoss;
+  shell.failNext('getChildrenWithStat', ErrorCode.connectionLoss, '/a');
   assert.equal((await shell.run('ls /a')).err, 'KeeperErrorCode = ConnectionLoss for /a\n');
-  shell.client.nextFailure = ErrorCode.quotaExceeded;
+  shell.failNext('create', ErrorCode.quotaExceeded, '/q');
   assert.equal((await shell.run('create /q')).err, 'Quota has exceeded : /q\n');
-  shell.client.nextFailure = -777;
+  shell.failNext('create', -777, '/q');
   assert.equal((await shell.run('create /q')).err, 'KeeperErrorCode = Unknown error -777 for /q\n');
 });
 

@@ -68,7 +68,11 @@ const cases: readonly Case[] = [
   [['deleteall /nope'], '', 'Node does not exist: /nope\n'],
   [['deleteall'], '', 'deleteall path [-b batch size]\n'],
   [['getAcl /'], "'world,'anyone\n: cdrwa\n", ''],
-  [['create /t v digest:u:p=:cr,auth::w', 'getAcl /t'], "'digest,'u:p=\n: cr\n'auth,'\n: w\n", ''],
+  [
+    ['addauth digest me:pw', 'create /t v digest:u:p=:cr,auth::wa', 'getAcl /t'],
+    "'digest,'u:p=\n: cr\n'digest,'me:xlpJGzVhaayvpHfFn/RwowgwqI4=\n: wa\n",
+    '',
+  ],
   [
     ['setAcl / foo,world:anyone:rz'],
     '',
@@ -94,67 +98,76 @@ for (const [lines, out, err] of cases) {
 }
 
 test('stat prints all fields of a znode', async () => {
-  const { out } = await last('create -e /t v1', 'stat /t');
-  assert.match(out, /^cZxid = 0x1\nctime = \w{3} \w{3} \d\d .*\nmZxid = 0x2a\nmtime = /);
+  const { out } = await last('create -e /t', ...Array<string>(40).fill('set /t v1'), 'stat /t');
+  assert.match(out, /^cZxid = 0x2\nctime = \w{3} \w{3} \d\d .*\nmZxid = 0x2a\nmtime = /);
   assert.match(
     out,
-    /pZxid = 0x1\ncversion = 0\ndataVersion = 0\naclVersion = 0\nephemeralOwner = 0x10000000000\ndataLength = 2\nnumChildren = 0\n$/,
+    /pZxid = 0x2\ncversion = 0\ndataVersion = 40\naclVersion = 0\nephemeralOwner = 0x174876e80000000\ndataLength = 2\nnumChildren = 0\n$/,
   );
 });
 
-test('create passes the mode and the TTL to the client', async () => {
+test('create passes the mode and the TTL to the client', async (t) => {
   const script = await ShellScript.start();
+  const { mock } = t.mock.method(script.client, 'create');
   await script.run('create -t 5 /a', 'create -s -t 6 /b', 'create -c /c', 'create -e -s /d');
-  assert.deepEqual(script.client.calls, [
-    'create persistentWithTtl ttlMs=5',
-    'create persistentSequentialWithTtl ttlMs=6',
-    'create container ttlMs=undefined',
-    'create ephemeralSequential ttlMs=undefined',
-  ]);
+  assert.deepEqual(
+    mock.calls.map(({ arguments: [, , options] }) => [options?.mode, options?.ttlMs]),
+    [
+      ['persistentWithTtl', 5],
+      ['persistentSequentialWithTtl', 6],
+      ['container', undefined],
+      ['ephemeralSequential', undefined],
+    ],
+  );
 });
 
-test('deleteall deletes in batches and reports a failed one', async () => {
+test('deleteall deletes in batches and reports a failed one', async (t) => {
   const script = await ShellScript.start();
+  const { mock } = t.mock.method(script.client, 'multi');
   await script.run(...makeT, 'deleteall /t -b 2');
-  assert.deepEqual(script.client.calls.slice(-2), ['multi of 2', 'multi of 1']);
-  await script.run('create /x');
-  const { multi } = script.client;
-  script.client.multi = async (operations) => {
-    script.client.nextFailure = ErrorCode.noAuth;
-    return multi(operations);
-  };
-  script.take();
+  assert.deepEqual(
+    mock.calls.map(({ arguments: [operations] }) => operations.length),
+    [2, 1],
+  );
+  await script.run('create /x', 'setAcl / world:anyone:r');
   const { err } = await script.run('deleteall /x');
   assert.equal(err, 'Failed to delete some node(s) in the subtree!\n');
 });
 
-test('addWatch and removewatches pass their options to the client', async () => {
+test('addWatch and removewatches pass their options to the client', async (t) => {
   const script = await ShellScript.start();
+  const added = t.mock.method(script.client, 'addWatch').mock;
+  const removed = t.mock.method(script.client, 'removeWatches').mock;
   await script.run('addWatch /t', 'addWatch -m persistent /t', 'removewatches /t -d -l');
-  assert.deepEqual(script.client.calls, [
-    'addWatch /t persistentRecursive',
-    'addWatch /t persistent',
-    'removeWatches /t data local=true',
-  ]);
-  script.client.nextFailure = ErrorCode.noWatcher;
+  assert.deepEqual(
+    added.calls.map(({ arguments: [path, , options] }) => `${path} ${options?.mode}`),
+    ['/t persistentRecursive', '/t persistent'],
+  );
+  assert.deepEqual(
+    removed.calls.map((call) => call.arguments),
+    [['/t', { type: 'data', local: true }]],
+  );
+  await script.run('removewatches /t -a');
   const { err } = await script.run('removewatches /t');
   assert.equal(err, 'KeeperErrorCode = No such watcher for /t\n');
   assert.match((await script.run('addWatch -m x /t')).err, /^addWatch \[-m mode\] path # optional/);
 });
 
-test('config and reconfig read and change the configuration', async () => {
+test('config and reconfig read and change the configuration', async (t) => {
   const script = await ShellScript.start();
-  await script.client.setData(
-    '/zookeeper/config',
-    'server.1=a:1:2:participant;2181\nserver.2=b:1:2;c:2182\nserver.3=d:1:2\nversion=10',
-  );
+  const servers = 'server.1=a:1:2:participant;2181\nserver.2=b:1:2;c:2182\nserver.3=d:1:2';
+  script.server.replica.state.tree.setConfig(`${servers}\nversion=10`, 0x10, 0);
   assert.equal((await script.run('config -c')).out, '10 0.0.0.0:2181,c:2182\n');
+  // A standalone server refuses every reconfiguration.
+  await script.run('create /next version=5');
+  const { mock } = t.mock.method(script.client, 'reconfig', () => script.client.getData('/next'));
   const { out } = await script.run('reconfig -v a -add SERVER.4=x:1:2;3 -remove 1');
   assert.equal(out, 'Committed new configuration:\nversion=5\n');
-  assert.deepEqual(script.client.calls, [
-    'reconfig {"joining":"server.4=x:1:2;3","leaving":"1","fromConfig":"10"}',
-  ]);
-  script.client.nextFailure = ErrorCode.reconfigInProgress;
+  assert.deepEqual(
+    mock.calls.map((call) => call.arguments[0]),
+    [{ joining: 'server.4=x:1:2;3', leaving: '1', fromConfig: 10n }],
+  );
+  script.failNext('reconfig', ErrorCode.reconfigInProgress);
   assert.match(
     (await script.run('reconfig -remove 1')).err,
     /^Another reconfiguration is in progress/,
@@ -169,7 +182,7 @@ test('setquota, listquota and delquota maintain a quota', async () => {
   assert.deepEqual(await script.run('listquota /t'), {
     out:
       'Output quota for /t count=5,bytes=-1=;byteHardLimit=9;countHardLimit=-1\n' +
-      'Output stat for /t count=0,bytes=0\n',
+      'Output stat for /t count=3,bytes=4\n',
     err: 'absolute path is /zookeeper/quota/t/zookeeper_limits\n',
     exitCode: 0,
   });
@@ -180,7 +193,7 @@ test('setquota, listquota and delquota maintain a quota', async () => {
   assert.equal((await script.run('delquota -n /t')).exitCode, 0);
   assert.match((await script.run('listquota /t')).out, /count=-1,bytes=-1=;byteHardLimit=9/);
   await script.run('delquota /t');
-  assert.equal(script.client.paths.includes('/zookeeper/quota/t'), false);
+  assert.equal(await script.client.exists('/zookeeper/quota/t'), null);
   assert.equal((await script.run('delquota /t')).out, 'Quota does not exist for /t\n');
   assert.match((await script.run('listquota /t')).err, /quota for \/t does not exist\.\n$/);
   await script.run('setquota -b 1 /t/a');
