@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ZooKeeper } from './client/zookeeper.ts';
 import { Mutex } from './recipes/locks/mutex.ts';
-import { MemoryServer } from './testing/memory-server.ts';
+import { MemoryServer, serverAndClient } from './testing/memory-server.ts';
 import { json } from './znodes/codecs.ts';
 
 const soon = { timeoutMs: 10 };
@@ -18,8 +18,7 @@ const failures: Record<string, (zk: ZooKeeper) => Promise<unknown>> = {
 
 for (const [name, call] of Object.entries(failures)) {
   test(`with callerStacks, the error of ${name} shows the line of the caller`, async () => {
-    const server = new MemoryServer();
-    const zk = await server.client({ callerStacks: true });
+    const [server, zk] = await serverAndClient({ callerStacks: true });
     server.answerDelayMs = 100;
     async function application(): Promise<void> {
       await call(zk);

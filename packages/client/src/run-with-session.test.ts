@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ErrorCode } from '@meerkat/protocol';
+import { textOf } from '@meerkat/world';
 import type { ZooKeeper } from './client/zookeeper.ts';
 import { Mutex } from './recipes/locks/mutex.ts';
 import { LeaseLostError } from './recipes/primitives/errors.ts';
@@ -90,7 +91,7 @@ test('a loop that returns because its session has ended is restarted', async () 
     const queue = new SimpleQueue(zk, '/queue');
     while (!signal.aborted) {
       const item = await queue.take({ signal }).catch(() => null);
-      if (item !== null) taken.push(Buffer.from(item).toString());
+      if (item !== null) taken.push(textOf(item));
     }
   });
   await server.pass(0);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as client from './index.ts';
 import * as recipes from './recipes/index.ts';
-import { MemoryServer } from './testing/memory-server.ts';
+import { MemoryServer, serverAndClient } from './testing/memory-server.ts';
 import {
   type CallContext,
   classes,
@@ -97,8 +97,7 @@ test('the list of public calls is complete', () => {
 });
 
 test('the list of calls of returned objects is complete', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   const taking = takeAll(await server.client());
   await server.pass(0);
   await taking;

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import type { ZooKeeper } from './client/zookeeper.ts';
 import { Mutex } from './recipes/locks/mutex.ts';
 import { outcome } from './testing/fake-client.ts';
-import { MemoryServer } from './testing/memory-server.ts';
+import { MemoryServer, serverAndClient } from './testing/memory-server.ts';
 
 const calls: Record<string, (zk: ZooKeeper, signal: AbortSignal) => Promise<unknown>> = {
   getData: (zk, signal) => zk.getData('/', { signal }),
@@ -15,8 +15,7 @@ const calls: Record<string, (zk: ZooKeeper, signal: AbortSignal) => Promise<unkn
 
 for (const [name, call] of Object.entries(calls)) {
   test(`twenty calls of ${name} share one listener of their signal, which aborts them all`, async () => {
-    const server = new MemoryServer();
-    const zk = await server.client();
+    const [server, zk] = await serverAndClient();
     server.answerDelayMs = 100;
     const controller = new AbortController();
     const outcomes = Array.from({ length: 20 }, () => outcome(call(zk, controller.signal)));

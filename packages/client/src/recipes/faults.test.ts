@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { OpCode } from '@meerkat/protocol';
+import { SeededRandom } from '@meerkat/world';
 import type { ZooKeeper } from '../client/zookeeper.ts';
 import { turn } from '../testing/fake-ports.ts';
 import { MemoryServer } from '../testing/memory-server.ts';
@@ -19,25 +20,12 @@ const count = Number(process.env.RECIPE_SEEDS ?? 15);
 const first = Number(process.env.RECIPE_FIRST_SEED ?? 1);
 const seeds = Array.from({ length: count }, (_, index) => first + index);
 
-/** Small integers, the same for the same seed. */
-function drawsOf(seed: number): (bound: number) => number {
-  let state = seed * 0x9e3779b9;
-  return (bound) => {
-    state = (Math.imul(state ^ (state >>> 15), state | 1) + 0x6d2b79f5) >>> 0;
-    return (state >>> 8) % bound;
-  };
-}
-
 const opcodes = [OpCode.multi, OpCode.create, OpCode.create2, OpCode.setData, OpCode.getData];
 
 /** Causes one fault of a client. */
-async function harm(
-  server: MemoryServer,
-  zk: ZooKeeper,
-  draw: (n: number) => number,
-): Promise<void> {
-  const opcode = opcodes[draw(opcodes.length)] as number;
-  switch (draw(4)) {
+async function harm(server: MemoryServer, zk: ZooKeeper, random: SeededRandom): Promise<void> {
+  const opcode = opcodes[random.below(opcodes.length)] as number;
+  switch (random.below(4)) {
     case 0:
       await server.disconnect(zk);
       break;
@@ -50,7 +38,7 @@ async function harm(
     default:
       await server.expire(zk);
   }
-  await server.pass(draw(3000));
+  await server.pass(random.below(3000));
 }
 
 /** Waits for some turns of the event loop, to interrupt an operation in the middle. */
@@ -88,7 +76,7 @@ class Enduring {
     this.#name = name;
   }
 
-  async keepAlive(draw: (n: number) => number): Promise<void> {
+  async keepAlive(random: SeededRandom): Promise<void> {
     if (this.#participant !== null && !this.#participant.failed.aborted) return;
     await timeFor(this.#server, this.#participant?.close() ?? Promise.resolve());
     this.zk = await timeFor(this.#server, this.#server.client());
@@ -98,7 +86,7 @@ class Enduring {
     const starting = TransactionParticipant.start(this.zk, '/t', this.#name, {
       prepare: ({ id }) => {
         tell(id, 'prepare');
-        return draw(5) !== 0;
+        return random.below(5) !== 0;
       },
       commit: ({ id }) => tell(id, 'commit'),
       abort: ({ id }) => tell(id, 'abort'),
@@ -115,23 +103,23 @@ class Enduring {
 for (const seed of seeds) {
   test(`all participants get the same decision despite faults, seed ${seed}`, async () => {
     const server = new MemoryServer();
-    const draw = drawsOf(seed);
+    const random = new SeededRandom(seed);
     const participants = ['a', 'b', 'c'].map((name) => new Enduring(server, name));
     const results: Promise<unknown>[] = [];
     for (let round = 0; round < 6; round++) {
-      for (const one of participants) await one.keepAlive(draw);
+      for (const one of participants) await one.keepAlive(random);
       const coordinator = await timeFor(server, server.client());
-      const request = { participants: ['a', 'b', 'c'], voteWithinMs: 1 + draw(4000) };
+      const request = { participants: ['a', 'b', 'c'], voteWithinMs: 1 + random.below(4000) };
       results.push(
         new TransactionCoordinator(coordinator, '/t').run(request).catch(() => 'unknown'),
       );
       const victims = [coordinator, ...participants.flatMap(({ zk }) => zk ?? [])];
-      await turns(draw(40));
-      await harm(server, victims[draw(victims.length)] as ZooKeeper, draw);
+      await turns(random.below(40));
+      await harm(server, victims[random.below(victims.length)] as ZooKeeper, random);
     }
     for (let rest = 0; rest < 6; rest++) {
       await server.pass(10_000);
-      for (const one of participants) await one.keepAlive(draw);
+      for (const one of participants) await one.keepAlive(random);
     }
     await server.pass(10_000);
     const outcomes = await timeFor(server, Promise.all(results));
@@ -152,7 +140,7 @@ for (const seed of seeds) {
 
   test(`ids and configuration versions are unique despite faults, seed ${seed}`, async () => {
     const server = new MemoryServer();
-    const draw = drawsOf(seed + 1000);
+    const random = new SeededRandom(seed + 1000);
     const given: bigint[] = [];
     const keep = (promise: Promise<bigint>): Promise<unknown> =>
       promise.then(
@@ -178,11 +166,11 @@ for (const seed of seeds) {
       });
       const makers = clients.map((zk) =>
         SnowflakeIds.start(zk, '/ids/made', {
-          nowMs: () => Date.UTC(2026) + server.clock.nowMs() - draw(2000),
+          nowMs: () => Date.UTC(2026) + server.clock.nowMs() - random.below(2000),
           aheadMs: 500,
         }),
       );
-      const sequence = new IdSequence(two, '/ids/counted', { blockSize: 1 + draw(3) });
+      const sequence = new IdSequence(two, '/ids/counted', { blockSize: 1 + random.below(3) });
       const config = await timeFor(server, starting);
       for (let count = 0; count < 4; count++) {
         asked.push(
@@ -194,8 +182,8 @@ for (const seed of seeds) {
           ),
         );
       }
-      await turns(draw(20));
-      await harm(server, clients[draw(2)] as ZooKeeper, draw);
+      await turns(random.below(20));
+      await harm(server, clients[random.below(2)] as ZooKeeper, random);
       await server.pass(1000);
       const closing = [config.close(), ...clients.map((zk) => zk.close())];
       await timeFor(server, Promise.all(closing));

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ZooKeeper } from '../client/zookeeper.ts';
-import { MemoryServer } from '../testing/memory-server.ts';
+import { textOf } from '@meerkat/world';
+import { serverAndClient, serverAndTwoClients } from '../testing/memory-server.ts';
 import { TreeCache } from './caches/tree-cache.ts';
 import { WorkerId } from './ids/worker-id.ts';
 import { Mutex } from './locks/mutex.ts';
@@ -10,14 +10,10 @@ import { Mutex } from './locks/mutex.ts';
  * With `rearmWatches: false` a client has no watches after a reconnect: recipes set theirs again.
  */
 
-async function clients(server: MemoryServer): Promise<[ZooKeeper, ZooKeeper]> {
-  const zk = await server.client({ rearmWatches: false, reconnectJitterMs: 0 });
-  return [zk, await server.client()];
-}
+const options = { rearmWatches: false, reconnectJitterMs: 0 };
 
 test('a waiting client gets a lock that is released after a reconnect', async () => {
-  const server = new MemoryServer();
-  const [zk, other] = await clients(server);
+  const [server, zk, other] = await serverAndTwoClients(options);
   const held = await server.run(new Mutex(other, '/lock').acquire());
   const waiting = new Mutex(zk, '/lock').acquire();
   await server.pass(0);
@@ -28,8 +24,7 @@ test('a waiting client gets a lock that is released after a reconnect', async ()
 });
 
 test('a lease is lost if its znode was deleted during a reconnect', async () => {
-  const server = new MemoryServer();
-  const [zk] = await clients(server);
+  const [server, zk] = await serverAndClient(options);
   const lostWhen = 'expired';
   const lock = await server.run(new Mutex(zk, '/lock', { lostWhen }).acquire());
   const worker = await server.run(WorkerId.claim(zk, '/workers', { lostWhen }));
@@ -44,15 +39,14 @@ test('a lease is lost if its znode was deleted during a reconnect', async () => 
 
 for (const watches of ['recursive', 'oneShot'] as const) {
   test(`a cache follows the server after a reconnect (${watches})`, async () => {
-    const server = new MemoryServer();
-    const [zk, other] = await clients(server);
+    const [server, zk, other] = await serverAndTwoClients(options);
     for (const path of ['/t', '/t/a', '/t/a/b']) await server.run(other.create(path, 'old'));
     const cache = await server.run(TreeCache.start(zk, '/t', { watches }));
     await server.disconnect(zk);
     await server.pass(100);
     await server.run(other.setData('/t/a/b', 'new'));
     await server.run(other.create('/t/a/c', 'new'));
-    assert.equal(Buffer.from(cache.get('/t/a/b')?.data ?? []).toString(), 'new');
+    assert.equal(textOf(cache.get('/t/a/b')?.data), 'new');
     assert.equal(cache.size, 4);
   });
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ZooKeeper } from '../client/zookeeper.ts';
 import { outcome } from '../testing/fake-client.ts';
-import { MemoryServer } from '../testing/memory-server.ts';
+import { type MemoryServer, serverAndClient } from '../testing/memory-server.ts';
 import { LeaderLatch } from './elections/leader-latch.ts';
 import { LeaderSelector } from './elections/leader-selector.ts';
 import { IdSequence } from './ids/id-sequence.ts';
@@ -36,8 +36,7 @@ const lines: Readonly<Record<string, (zk: ZooKeeper, path: string) => Promise<un
 
 /** A server whose counter of the znode has this value. */
 async function serverWith(path: string, counter: number): Promise<MemoryServer> {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   const created = zk.create(path, '', { parents: 'persistent' });
   await server.pass(0);
   await created;
@@ -101,8 +100,7 @@ for (const [name, put] of Object.entries(puts)) {
 }
 
 test('IdSequence fails after its last id', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   const set = new AtomicLong(zk, '/ids').set(2n ** 63n - 2n);
   await server.pass(0);
   await set;

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { HostPort, Random } from '../base/ports.ts';
+import { SeededRandom } from '@meerkat/world';
+import type { HostPort } from '../base/ports.ts';
 import { HostList } from './host-list.ts';
 
 const servers = ['a', 'b', 'c'].map((host) => ({ host, port: 1 }));
@@ -28,18 +29,6 @@ test('a round is complete when every server has failed since the last success', 
 /** One server for each letter. */
 const named = (names: string): HostPort[] => names.split('').map((host) => ({ host, port: 1 }));
 
-/** Random numbers that are the same in every run. */
-function seeded(seed: number): Random {
-  let state = seed;
-  const below = (bound: number): number => {
-    state = (state + 0x6d2b79f5) | 0;
-    let mixed = Math.imul(state ^ (state >>> 15), 1 | state);
-    mixed = (mixed + Math.imul(mixed ^ (mixed >>> 7), 61 | mixed)) ^ mixed;
-    return ((mixed ^ (mixed >>> 14)) >>> 0) % bound;
-  };
-  return { below };
-}
-
 /** Applies the lists to 10,000 clients, and returns the number of clients of each server. */
 function spread(...lists: readonly string[]): Record<string, number>[] {
   const counts: Record<string, number>[] = lists.map(() => ({}));
@@ -47,7 +36,7 @@ function spread(...lists: readonly string[]): Record<string, number>[] {
     let server: HostPort | null = null;
     let hosts: HostList | null = null;
     for (const [i, list] of lists.entries()) {
-      hosts ??= new HostList(named(list), seeded(seed * 7919));
+      hosts ??= new HostList(named(list), new SeededRandom(seed * 7919));
       if (server === null || hosts.update(named(list), server)) {
         server = hosts.next();
         hosts.recordSuccess();
@@ -79,7 +68,7 @@ for (const lists of [
 }
 
 test('no client moves if its server is kept and none is added', () => {
-  const hosts = new HostList(named('abc'), seeded(1));
+  const hosts = new HostList(named('abc'), new SeededRandom(1));
   const server = hosts.next();
   hosts.recordSuccess();
   assert.equal(hosts.update(named('cba'), server), false);
@@ -88,7 +77,7 @@ test('no client moves if its server is kept and none is added', () => {
 });
 
 test('a moving client tries every server of the new list before a new round starts', () => {
-  const hosts = new HostList(named('abc'), seeded(2));
+  const hosts = new HostList(named('abc'), new SeededRandom(2));
   const server = hosts.next();
   hosts.recordSuccess();
   const others = named('abcxy').filter(({ host }) => host !== server.host);
@@ -100,7 +89,7 @@ test('a moving client tries every server of the new list before a new round star
 });
 
 test('a client without a previous connection starts with the first server of the new list', () => {
-  const hosts = new HostList([], seeded(3));
+  const hosts = new HostList([], new SeededRandom(3));
   assert.equal(hosts.update(named('ab'), null), false);
   assert.deepEqual([hosts.next().host, hosts.next().host].sort(), ['a', 'b']);
 });

@@ -146,7 +146,7 @@ export class MemoryServer implements Transport {
     return { data: znodes.copyData(node), version: znodes.version(node), owner };
   }
 
-  /** Returns the sorted names of a znode's children, without `/zookeeper`; none if it is missing. */
+  /** Returns the sorted names of a znode's children, if it exists, without `/zookeeper`. */
   children(path: string): string[] {
     if (!this.exists(path)) return [];
     const { znodes } = this.#state.tree;

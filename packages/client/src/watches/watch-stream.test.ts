@@ -4,7 +4,7 @@ import { ErrorCode, OpCode, WatcherType } from '@meerkat/protocol';
 import type { ZooKeeper } from '../client/zookeeper.ts';
 import { connectedClient, outcome } from '../testing/fake-client.ts';
 import { turn, writeTestStat } from '../testing/fake-ports.ts';
-import { MemoryServer } from '../testing/memory-server.ts';
+import { type MemoryServer, serverAndClient } from '../testing/memory-server.ts';
 import type { WatchStream, WatchStreamEvent, WatchStreamMode } from './watch-stream.ts';
 
 /** Reads the waiting events of a stream, each as a short text. */
@@ -25,8 +25,7 @@ async function watched(
   mode: WatchStreamMode,
   lagMax?: number,
 ): Promise<{ server: MemoryServer; zk: ZooKeeper; stream: WatchStream }> {
-  const server = new MemoryServer();
-  const zk = await server.client({ reconnectJitterMs: 0 });
+  const [server, zk] = await serverAndClient({ reconnectJitterMs: 0 });
   await server.run(zk.create('/a'));
   const options = lagMax === undefined ? { mode } : { mode, lagMax };
   const stream = await server.run(zk.watch('/a', options));
@@ -96,8 +95,7 @@ for (const mode of ['persistent', 'persistentRecursive'] as const) {
 }
 
 test('with rearmWatches: false, the stream sets its watch again itself', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client({ reconnectJitterMs: 0, rearmWatches: false });
+  const [server, zk] = await serverAndClient({ reconnectJitterMs: 0, rearmWatches: false });
   const stream = await server.run(zk.watch('/a', { mode: 'persistent' }));
   await server.disconnect(zk);
   await server.pass(100);
@@ -170,8 +168,7 @@ test('a stream ends when the client is closed, and fails when the session expire
 });
 
 test('an aborted signal ends the stream and removes its watch', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   const controller = new AbortController();
   const { signal } = controller;
   const stream = await server.run(zk.watch('/a', { mode: 'persistent', signal }));

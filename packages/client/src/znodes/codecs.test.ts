@@ -5,7 +5,7 @@ import { BadVersionError, NoNodeError } from '../base/errors.ts';
 import type { StandardSchema } from '../base/standard-schema.ts';
 import { connectedClient } from '../testing/fake-client.ts';
 import { turn } from '../testing/fake-ports.ts';
-import { MemoryServer } from '../testing/memory-server.ts';
+import { MemoryServer, serverAndClient } from '../testing/memory-server.ts';
 import { bytes, type Codec, CodecError, json, utf8, ValidationError } from './codecs.ts';
 
 interface PortInput {
@@ -48,8 +48,7 @@ test('bytes() changes neither bytes nor null', async () => {
 });
 
 test('typed znodes are created, read, written and found with values', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   const ports = zk.typed(json(portSchema));
   assert.equal(await server.run(ports.create('/p', { port: 80 })), '/p');
   const { value, stat } = await server.run(ports.getData('/p'));
@@ -107,8 +106,7 @@ test('an invalid value is rejected before a request is sent', async () => {
 });
 
 test('invalid data is a CodecError with the path, the bytes and the issues', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   const secret = '{"password":"hunter2"';
   for (const [codec, data, issues] of [
     [json(), secret, 0],

@@ -5,15 +5,14 @@ import type { ZooKeeper } from '../client/zookeeper.ts';
 import { createProtected } from '../recipes/primitives/znodes.ts';
 import { connectedClient, outcome } from '../testing/fake-client.ts';
 import { turn } from '../testing/fake-ports.ts';
-import { MemoryServer } from '../testing/memory-server.ts';
+import { serverAndClient } from '../testing/memory-server.ts';
 
 const own = /^_c_[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}-job-\d{10}$/;
 const options = { mode: 'ephemeralSequential', protection: true } as const;
 
 for (const loss of ['request', 'reply'] as const) {
   test(`create() with protection creates one znode even if its ${loss} is lost repeatedly`, async () => {
-    const server = new MemoryServer();
-    const zk = await server.client({ reconnectJitterMs: 0 });
+    const [server, zk] = await serverAndClient({ reconnectJitterMs: 0 });
     const parent = zk.create('/jobs');
     await server.pass(0);
     await parent;
@@ -41,8 +40,7 @@ const creates: Readonly<Record<string, Create>> = {
 
 for (const [name, create] of Object.entries(creates)) {
   test(`${name} finds its znode when the reply comes after the client's time limit`, async () => {
-    const server = new MemoryServer();
-    const zk = await server.client({ requestTimeoutMs: 1000 });
+    const [server, zk] = await serverAndClient({ requestTimeoutMs: 1000 });
     const parent = zk.create('/jobs');
     await server.pass(0);
     await parent;
@@ -55,8 +53,7 @@ for (const [name, create] of Object.entries(creates)) {
   });
 
   test(`${name} leaves no znode when it is aborted before the reply`, async () => {
-    const server = new MemoryServer();
-    const zk = await server.client();
+    const [server, zk] = await serverAndClient();
     const parent = zk.create('/jobs');
     await server.pass(0);
     await parent;
@@ -73,8 +70,7 @@ for (const [name, create] of Object.entries(creates)) {
 }
 
 test('a protected create that times out leaves no znode, even after a lost connection', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client({ reconnectJitterMs: 0 });
+  const [server, zk] = await serverAndClient({ reconnectJitterMs: 0 });
   server.answerDelayMs = 1500;
   const late = outcome(zk.create('/job-', 'x', { ...options, timeoutMs: 1000 }));
   await server.pass(1000);
@@ -86,8 +82,7 @@ test('a protected create that times out leaves no znode, even after a lost conne
 });
 
 test("a protected create ends with the server's answer, or after the time limit of all attempts", async () => {
-  const server = new MemoryServer();
-  const zk = await server.client({ reconnectJitterMs: 0 });
+  const [server, zk] = await serverAndClient({ reconnectJitterMs: 0 });
   const orphan = outcome(zk.create('/nowhere/job-', 'x', options));
   await server.pass(0);
   assert.equal(await orphan, 'NoNodeError');

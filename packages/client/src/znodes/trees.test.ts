@@ -4,7 +4,7 @@ import { OpCode } from '@meerkat/protocol';
 import { NoAuthError } from '../base/errors.ts';
 import { ZooKeeper } from '../client/zookeeper.ts';
 import { outcome } from '../testing/fake-client.ts';
-import { MemoryServer } from '../testing/memory-server.ts';
+import { MemoryServer, serverAndClient, serverAndTwoClients } from '../testing/memory-server.ts';
 import { createParents } from './create-parents.ts';
 
 /* Creation of missing parents, deletion of trees, and missing chroots. */
@@ -19,8 +19,7 @@ async function message(server: MemoryServer, call: Promise<unknown>): Promise<st
 }
 
 test('create() with parents creates missing parents, also for concurrent clients', async () => {
-  const server = new MemoryServer();
-  const [one, two] = [await server.client(), await server.client()];
+  const [server, one, two] = await serverAndTwoClients();
   const both = [one, two].map((zk, index) =>
     zk.create(`/a/b/c-${index}`, 'x', { parents: 'persistent' }),
   );
@@ -34,8 +33,7 @@ test('create() with parents creates missing parents, also for concurrent clients
 });
 
 test('the time limit of create() with parents includes all requests', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   server.answerDelayMs = 600;
   const call = outcome(zk.create('/a/b/c', 'x', { parents: 'persistent', timeoutMs: 1000 }));
   await server.pass(1000);
@@ -43,8 +41,7 @@ test('the time limit of create() with parents includes all requests', async () =
 });
 
 test('the error for a missing parent names it', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   assert.equal(
     await message(server, zk.create('/a/b/c')),
     'Cannot create /a/b/c: NONODE, the parent /a/b does not exist',
@@ -60,8 +57,7 @@ async function makeTree(zk: ZooKeeper, path: string, widths: readonly number[]):
 }
 
 test('deleteTree() deletes a znode and all its descendants with a limited number of requests in flight', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   await server.run(makeTree(zk, '/t', [12, 5, 3]));
   let atOnce = 0;
   const remove = zk.delete.bind(zk);
@@ -75,8 +71,7 @@ test('deleteTree() deletes a znode and all its descendants with a limited number
 });
 
 test('deleteTree() lists 20,000 children only once', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   await makeTree(zk, '/t', [20_000]);
   await server.run(zk.deleteTree('/t'));
   assert.deepEqual(server.children('/'), []);
@@ -84,8 +79,7 @@ test('deleteTree() lists 20,000 children only once', async () => {
 });
 
 test('deleteTree() survives lost connections and concurrent changes', async () => {
-  const server = new MemoryServer();
-  const [zk, other] = [await server.client({ reconnectJitterMs: 0 }), await server.client()];
+  const [server, zk, other] = await serverAndTwoClients({ reconnectJitterMs: 0 });
   await server.run(makeTree(zk, '/t', [4, 4]));
   server.loseNext(OpCode.delete, 'request');
   server.loseNext(OpCode.delete, 'reply');
@@ -99,8 +93,7 @@ test('deleteTree() survives lost connections and concurrent changes', async () =
 });
 
 test('deleteTree() fails when other clients create znodes faster than it deletes them', async () => {
-  const server = new MemoryServer();
-  const [zk, other] = [await server.client(), await server.client()];
+  const [server, zk, other] = await serverAndTwoClients();
   await server.run(zk.create('/t'));
   const remove = zk.delete.bind(zk);
   zk.delete = async (path, options) => {
@@ -111,8 +104,7 @@ test('deleteTree() fails when other clients create znodes faster than it deletes
 });
 
 test('deleteTree() stops when it is aborted, and rejects the root', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   await server.run(makeTree(zk, '/t', [4, 4]));
   const signal = AbortSignal.abort(new RangeError('enough'));
   assert.equal(await outcome(server.run(zk.deleteTree('/t', { signal }))), 'RangeError');
@@ -160,8 +152,7 @@ test('option createChroot creates the chroot before connected() resolves', async
 });
 
 test('createParents() needs no permission on the parents of an existing znode', async () => {
-  const server = new MemoryServer();
-  const client = await server.client();
+  const [server, client] = await serverAndClient();
   await server.run(client.create('/team'));
   const zk = {
     chroot: '/',
@@ -175,8 +166,7 @@ test('createParents() needs no permission on the parents of an existing znode', 
 });
 
 test('the error for an invalid option has its value and the rule', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   assert.equal(
     await message(server, zk.deleteTree('/t', { atOnceMax: 0 })),
     'Cannot delete /t: atOnceMax is 0, expected a whole number from 1',

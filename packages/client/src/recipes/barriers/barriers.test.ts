@@ -1,13 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { outcome } from '../../testing/fake-client.ts';
-import { MemoryServer } from '../../testing/memory-server.ts';
+import { MemoryServer, serverAndClient, serverAndTwoClients } from '../../testing/memory-server.ts';
 import { Barrier } from './barrier.ts';
 import { DoubleBarrier } from './double-barrier.ts';
 
 test('a barrier blocks all clients until it is removed', async () => {
-  const server = new MemoryServer();
-  const [one, two] = [await server.client(), await server.client()];
+  const [server, one, two] = await serverAndTwoClients();
   const barrier = new Barrier(one, '/barriers/b');
   await barrier.wait();
   await barrier.set();
@@ -52,8 +51,7 @@ test('processes enter and leave a double barrier together', async () => {
 });
 
 test('a process whose session ends has left a double barrier, one that aborts has not entered', async () => {
-  const server = new MemoryServer();
-  const [one, two] = [await server.client(), await server.client()];
+  const [server, one, two] = await serverAndTwoClients();
   const members = [one, two].map((zk) => new DoubleBarrier(zk, '/d', { membersMin: 2 }));
   const late = outcome(members[0]?.enter({ timeoutMs: 100 }) ?? Promise.resolve());
   await server.pass(100);
@@ -71,8 +69,7 @@ test('a process whose session ends has left a double barrier, one that aborts ha
 });
 
 test('remove() fails if the session ends before the server confirms it', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   const barrier = new Barrier(zk, '/barrier');
   await barrier.set();
   await server.expire(zk);
@@ -82,9 +79,7 @@ test('remove() fails if the session ends before the server confirms it', async (
 });
 
 test('leave() waits for a process that enters while the last one leaves', async () => {
-  const server = new MemoryServer();
-  const [one, two] = await Promise.all([1, 2].map(() => server.client()));
-  assert.ok(one && two);
+  const [server, one, two] = await serverAndTwoClients();
   const [first, late] = [one, two].map((zk) => new DoubleBarrier(zk, '/round', { membersMin: 1 }));
   assert.ok(first && late);
   await first.enter();

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { OpCode } from '@meerkat/protocol';
+import { textOf } from '@meerkat/world';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { outcome, stateOf } from '../../testing/fake-client.ts';
-import { MemoryServer } from '../../testing/memory-server.ts';
+import { MemoryServer, serverAndClient, serverAndTwoClients } from '../../testing/memory-server.ts';
 import type { CacheChange, WatchMethod } from './cached-znodes.ts';
 import { ChildrenCache } from './children-cache.ts';
 import { NodeCache } from './node-cache.ts';
@@ -21,7 +22,7 @@ function follow(cache: ZnodeCache): { readonly seen: string[]; readonly done: Pr
 
 function short(change: CacheChange): string {
   if (!('node' in change)) return change.type;
-  const data = Buffer.from(change.node.data ?? []).toString();
+  const data = textOf(change.node.data);
   return `${change.type} ${change.node.path}${data === '' ? '' : ` ${data}`}`;
 }
 
@@ -33,8 +34,7 @@ const methods: WatchMethod[] = ['recursive', 'oneShot'];
 
 for (const watches of methods) {
   test(`a tree cache is filled and follows the server (${watches})`, async () => {
-    const server = new MemoryServer();
-    const [zk, other] = [await server.client(), await server.client()];
+    const [server, zk, other] = await serverAndTwoClients();
     await makeTree(other);
     const cache = await TreeCache.start(zk, '/t', { watches });
     assert.equal(cache.size, 4);
@@ -59,8 +59,7 @@ for (const watches of methods) {
   });
 
   test(`a cache finds changes made while it was disconnected (${watches})`, async () => {
-    const server = new MemoryServer();
-    const [zk, other] = [await server.client(), await server.client()];
+    const [server, zk, other] = await serverAndTwoClients();
     await makeTree(other);
     const cache = await TreeCache.start(zk, '/t', { watches });
     const { seen } = follow(cache);
@@ -88,8 +87,7 @@ for (const watches of methods) {
   });
 
   test(`a cache follows a root that is created, deleted and created again (${watches})`, async () => {
-    const server = new MemoryServer();
-    const [zk, other] = [await server.client(), await server.client()];
+    const [server, zk, other] = await serverAndTwoClients();
     const cache = await TreeCache.start(zk, '/t', { watches });
     assert.equal(cache.size, 0);
     for (let round = 0; round < 2; round++) {
@@ -104,8 +102,7 @@ for (const watches of methods) {
   });
 
   test(`a cache equals the server after random changes and lost connections (${watches})`, async () => {
-    const server = new MemoryServer();
-    const [zk, other] = [await server.client(), await server.client()];
+    const [server, zk, other] = await serverAndTwoClients();
     await other.create('/t');
     const cache = await TreeCache.start(zk, '/t', { watches });
     const { random } = server.ports();
@@ -125,10 +122,9 @@ for (const watches of methods) {
     await server.pass(3000);
     const { nodes } = await cache.snapshot();
     const expected = paths.filter((path) => server.exists(path));
-    const text = (data: Uint8Array | null): string => Buffer.from(data ?? []).toString();
     assert.deepEqual(
-      Object.fromEntries([...nodes.values()].map(({ path, data }) => [path, text(data)])),
-      Object.fromEntries(expected.map((path) => [path, text(server.znode(path).data)])),
+      Object.fromEntries([...nodes.values()].map(({ path, data }) => [path, textOf(data)])),
+      Object.fromEntries(expected.map((path) => [path, textOf(server.znode(path).data)])),
     );
     for (const path of expected) assert.deepEqual(cache.children(path), server.children(path));
     await cache.close();
@@ -136,8 +132,7 @@ for (const watches of methods) {
 }
 
 test('a cache started on an ended session fails at once with SessionExpiredError', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   const closing = zk.close();
   await server.pass(0);
   await closing;
@@ -161,7 +156,7 @@ test('a tree cache uses one-shot watches if the server has no addWatch', async (
   assert.equal(cache.size, 4);
   await zk.setData('/t/a/x', 'set');
   await server.pass(0);
-  assert.equal(Buffer.from(cache.get('/t/a/x')?.data ?? []).toString(), 'set');
+  assert.equal(textOf(cache.get('/t/a/x')?.data), 'set');
   assert.equal(
     await outcome(TreeCache.start(zk, '/t', { watches: 'recursive' })),
     'UnimplementedError',
@@ -169,8 +164,7 @@ test('a tree cache uses one-shot watches if the server has no addWatch', async (
 });
 
 test('a children cache ignores deeper znodes', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   await makeTree(zk);
   const cache = await ChildrenCache.start(zk, '/t');
   assert.deepEqual(
@@ -189,8 +183,7 @@ test('a children cache ignores deeper znodes', async () => {
 });
 
 test('a node cache reports creation, change and deletion', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   const cache = await NodeCache.start(zk, '/n');
   assert.equal(cache.current, null);
   const { seen, done } = follow(cache);
@@ -211,8 +204,7 @@ test('a node cache reports creation, change and deletion', async () => {
 });
 
 test('a slow reader of changes gets a missed event', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   await zk.create('/n');
   const cache = await NodeCache.start(zk, '/n');
   const changes = cache.changes({ lagMax: 3, initial: false });
@@ -227,8 +219,7 @@ test('a slow reader of changes gets a missed event', async () => {
 });
 
 test('a cache ends when its session ends', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   const cache = await TreeCache.start(zk, '/');
   const { done } = follow(cache);
   const ended = outcome(done);
@@ -240,8 +231,7 @@ test('a cache ends when its session ends', async () => {
 });
 
 test('an aborted fill of a cache leaves no watch', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const zk = await new MemoryServer().client();
   const controller = new AbortController();
   const starting = outcome(TreeCache.start(zk, '/', { signal: controller.signal }));
   controller.abort(new RangeError('enough'));
@@ -249,8 +239,7 @@ test('an aborted fill of a cache leaves no watch', async () => {
 });
 
 test('the zxid of a snapshot covers all changes that it shows', async () => {
-  const server = new MemoryServer();
-  const [zk, other] = [await server.client(), await server.client()];
+  const [server, zk, other] = await serverAndTwoClients();
   await other.create('/tree');
   await other.create('/tree/a');
   const cache = await TreeCache.start(zk, '/tree');
@@ -263,8 +252,7 @@ test('the zxid of a snapshot covers all changes that it shows', async () => {
 });
 
 test('a znode that is replaced during a read is watched with its children', async () => {
-  const server = new MemoryServer();
-  const [zk, other] = [await server.client(), await server.client()];
+  const [server, zk, other] = await serverAndTwoClients();
   for (const path of ['/t', '/t/a']) await other.create(path);
   const cache = await TreeCache.start(zk, '/t', { watches: 'oneShot' });
   await Promise.all([
@@ -280,8 +268,7 @@ test('a znode that is replaced during a read is watched with its children', asyn
 });
 
 test('new children of a replaced znode are not reported as removed', async () => {
-  const server = new MemoryServer();
-  const [zk, other] = [await server.client(), await server.client()];
+  const [server, zk, other] = await serverAndTwoClients();
   for (const path of ['/t', '/t/a']) await other.create(path, 'old');
   const cache = await TreeCache.start(zk, '/t', { watches: 'oneShot' });
   const { seen } = follow(cache);

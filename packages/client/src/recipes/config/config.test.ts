@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { OpCode } from '@meerkat/protocol';
+import { textOf } from '@meerkat/world';
 import { ZooKeeper } from '../../client/zookeeper.ts';
 import { outcome } from '../../testing/fake-client.ts';
-import { MemoryServer } from '../../testing/memory-server.ts';
+import { MemoryServer, serverAndClient, serverAndTwoClients } from '../../testing/memory-server.ts';
 import { ConfigCenter } from './config-center.ts';
 import type { FallbackStore } from './config-fallback.ts';
 import type { StandardResult, StandardSchema } from './validate-value.ts';
@@ -37,15 +38,14 @@ function store(text?: string): FallbackStore & { text: string | undefined; isBro
     read: async () => (kept.text === undefined ? null : new TextEncoder().encode(kept.text)),
     write: async (bytes: Uint8Array) => {
       if (kept.isBroken) throw new Error('no space');
-      kept.text = new TextDecoder().decode(bytes);
+      kept.text = textOf(bytes);
     },
   };
   return kept;
 }
 
 test('configuration values are typed, follow the server, and are published in order', async () => {
-  const server = new MemoryServer();
-  const [zk, other] = [await server.client(), await server.client()];
+  const [server, zk, other] = await serverAndTwoClients();
   await other.create('/config');
   await other.create('/config/greeting', '"hello"');
   const config = await ConfigCenter.start(zk, '/config', { keys });
@@ -82,8 +82,7 @@ test('configuration values are typed, follow the server, and are published in or
 });
 
 test('a value that its schema rejects is neither used nor stored', async () => {
-  const server = new MemoryServer();
-  const [zk, other] = [await server.client(), await server.client()];
+  const [server, zk, other] = await serverAndTwoClients();
   await other.create('/c');
   assert.equal(await outcome(ConfigCenter.start(zk, '/c', { keys })), 'DataInconsistencyError');
   await other.create('/c/greeting', '"hello"');
@@ -113,8 +112,7 @@ test('a value that its schema rejects is neither used nor stored', async () => {
 });
 
 test('a bounded number of versions is kept for a rollback', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   const config = await ConfigCenter.start(zk, '/deep/c', {
     keys: { limit: keys.limit },
     historyMax: 3,
@@ -148,8 +146,7 @@ test('a bounded number of versions is kept for a rollback', async () => {
 
 for (const loss of ['request', 'reply'] as const) {
   test(`a configuration is stored once if the ${loss} is lost`, async () => {
-    const server = new MemoryServer();
-    const zk = await server.client();
+    const [server, zk] = await serverAndClient();
     const config = await ConfigCenter.start(zk, '/c', { keys: { limit: keys.limit } });
     await config.set({ limit: 1 });
     server.loseNext(OpCode.multi, loss);
@@ -174,8 +171,7 @@ test('concurrent writers each get a version', async () => {
 });
 
 test('the fallback provides the last valid values until the server is reachable', async () => {
-  const server = new MemoryServer();
-  const first = await server.client();
+  const [server, first] = await serverAndClient();
   const fallback = store();
   await first.create('/c');
   await first.create('/c/greeting', '"hello"');
@@ -207,8 +203,7 @@ test('the fallback provides the last valid values until the server is reachable'
 });
 
 test('an unusable fallback is ignored and reported', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   await zk.create('/c');
   await zk.create('/c/greeting', '"hello"');
   for (const text of ['no JSON', '{"path":"/other","values":{"greeting":{"value":"x"}}}', '{}']) {
@@ -231,8 +226,7 @@ test('an unusable fallback is ignored and reported', async () => {
 });
 
 test('a configuration keeps its values after the session has ended', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   const config = await ConfigCenter.start(zk, '/c', { keys: { limit: keys.limit } });
   const following = outcome(
     (async () => {

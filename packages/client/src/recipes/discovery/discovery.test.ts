@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { outcome } from '../../testing/fake-client.ts';
-import { MemoryServer } from '../../testing/memory-server.ts';
+import { MemoryServer, serverAndClient, serverAndTwoClients } from '../../testing/memory-server.ts';
 import {
   leastLoaded,
   type ProviderStrategy,
@@ -129,8 +129,7 @@ test('a service cache follows registrations, updates and removals', async () => 
 });
 
 test('an unhealthy instance is unregistered until it is healthy again', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   let answer: () => boolean | Promise<boolean> = () => false;
   const health = { check: () => answer(), intervalMs: 100, timeoutMs: 50, failuresMax: 2 };
   const description = { name: 'web', id: 'a' };
@@ -160,8 +159,7 @@ test('an unhealthy instance is unregistered until it is healthy again', async ()
 
 for (const end of ['expired', 'closed']) {
   test(`a registration fails when the session ends, ${end}`, async () => {
-    const server = new MemoryServer();
-    const zk = await server.client();
+    const [server, zk] = await serverAndClient();
     const health = { check: () => true };
     const registration = await ServiceRegistration.start(zk, '/s', { name: 'web' }, { health });
     assert.match(registration.instance.id, /^[0-9a-f]{8}-/);
@@ -209,8 +207,7 @@ test('each provider strategy picks the expected instances', () => {
 });
 
 test('a provider prefers its zone and skips failing instances', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   const add = (id: string, zone: string): Promise<ServiceRegistration> =>
     ServiceRegistration.start(zk, '/s', { name: 'web', id, zone });
   const near = await add('a', 'here');
@@ -248,9 +245,7 @@ test('a provider prefers its zone and skips failing instances', async () => {
 });
 
 test('a service cache yields only lists that the server had at one moment', async () => {
-  const server = new MemoryServer();
-  const [zk, other] = await Promise.all([1, 2].map(() => server.client()));
-  assert.ok(zk && other);
+  const [server, zk, other] = await serverAndTwoClients();
   const make = (id: string): Promise<unknown> => {
     return other.create(`/s/web/${id}`, JSON.stringify({ name: 'web', id }));
   };

@@ -1,15 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { OpCode } from '@meerkat/protocol';
+import { textOf } from '@meerkat/world';
 import { outcome } from '../../testing/fake-client.ts';
-import { MemoryServer } from '../../testing/memory-server.ts';
+import { serverAndTwoClients } from '../../testing/memory-server.ts';
 import { NameTree } from './name-tree.ts';
 
-const text = (value: Uint8Array | undefined): string => Buffer.from(value ?? []).toString();
-
 test('a name is bound once, and can have names below it', async () => {
-  const server = new MemoryServer();
-  const [one, two] = [await server.client(), await server.client()];
+  const [, one, two] = await serverAndTwoClients();
   const [names, others] = [new NameTree(one, '/names'), new NameTree(two, '/names')];
   const city = await names.bind('eu/berlin', 'the city', { lasts: 'always' });
   const racing = [names, others].map((tree, index) => tree.bind('eu/berlin/printer', `${index}`));
@@ -20,7 +18,7 @@ test('a name is bound once, and can have names below it', async () => {
   assert.deepEqual(await names.list(), ['eu']);
   assert.deepEqual(await names.list('eu/berlin'), ['printer']);
   assert.deepEqual(await names.list('no/where'), []);
-  assert.equal(text((await others.resolveNearest('eu/berlin/door/7'))?.value), 'the city');
+  assert.equal(textOf((await others.resolveNearest('eu/berlin/door/7'))?.value), 'the city');
   assert.equal(await others.resolveNearest('us/boston'), null);
   await city.unbind();
   await city.unbind();
@@ -32,13 +30,12 @@ test('a name is bound once, and can have names below it', async () => {
 });
 
 test('a name is bound once if the answer is lost, and free when the session ends', async () => {
-  const server = new MemoryServer();
-  const [one, two] = [await server.client(), await server.client()];
+  const [server, one, two] = await serverAndTwoClients();
   await new NameTree(one, '/names').bind('warm', '');
   server.loseNext(OpCode.create, 'reply');
   const binding = new NameTree(one, '/names').bind('a', 'mine');
   await server.pass(3000);
-  assert.equal(text((await binding).value), 'mine');
+  assert.equal(textOf((await binding).value), 'mine');
   const others = new NameTree(two, '/names');
   assert.equal(await outcome(others.bind('a', 'theirs')), 'NameTakenError');
   await server.expire(one);
@@ -46,13 +43,11 @@ test('a name is bound once if the answer is lost, and free when the session ends
   const next = await others.bind('a', 'theirs');
   assert.ok(next.token > (await binding).token);
   await (await binding).unbind();
-  assert.equal(text((await others.resolve('a'))?.value), 'theirs');
+  assert.equal(textOf((await others.resolve('a'))?.value), 'theirs');
 });
 
 test('an aborted binding frees the name, and a repeated unbind spares the next holder', async () => {
-  const server = new MemoryServer();
-  const [one, two] = await Promise.all([1, 2].map(() => server.client()));
-  assert.ok(one && two);
+  const [server, one, two] = await serverAndTwoClients();
   const [mine, theirs] = [new NameTree(one, '/names'), new NameTree(two, '/names')];
   await (await mine.bind('a', '0')).unbind();
   server.loseNext(OpCode.create, 'reply');
@@ -66,5 +61,5 @@ test('an aborted binding frees the name, and a repeated unbind spares the next h
   await theirs.bind('a', '2');
   await server.pass(3000);
   await unbound;
-  assert.equal(text((await mine.resolve('a'))?.value), '2');
+  assert.equal(textOf((await mine.resolve('a'))?.value), '2');
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { outcome } from '../../testing/fake-client.ts';
-import { MemoryServer } from '../../testing/memory-server.ts';
+import { MemoryServer, serverAndClient, serverAndTwoClients } from '../../testing/memory-server.ts';
 import { LeaderLatch } from './leader-latch.ts';
 import { LeaderSelector } from './leader-selector.ts';
 
@@ -47,8 +47,7 @@ test('a leader that hands over rejoins at the end of the queue', async () => {
 });
 
 test('a latch loses the leadership with the connection, and regains it with the same znode', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   const latch = new LeaderLatch(zk, '/e');
   const changes: boolean[] = [];
   const watching = (async () => {
@@ -77,8 +76,7 @@ test('a latch rejoins the election if its znode is deleted', async () => {
 });
 
 test('a latch ends when its session ends', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   const latch = new LeaderLatch(zk, '/e');
   await latch.whenLeader();
   await server.expire(zk);
@@ -89,8 +87,7 @@ test('a latch ends when its session ends', async () => {
 });
 
 test('selectors run their jobs in turn', async () => {
-  const server = new MemoryServer();
-  const [one, two] = [await server.client(), await server.client()];
+  const [server, one, two] = await serverAndTwoClients();
   const ran: string[] = [];
   const controller = new AbortController();
   const turns = [one, two].map((zk, index) =>
@@ -122,8 +119,7 @@ test('run() passes on the result or error of a job, and ends the leadership', as
 });
 
 test('a latch rejoins at the end of the queue if a lost leadership is released', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   const latch = new LeaderLatch(zk, '/e');
   const before = await latch.whenLeader();
   await server.disconnect(zk);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { OpCode } from '@meerkat/protocol';
 import { outcome } from '../../testing/fake-client.ts';
-import { MemoryServer } from '../../testing/memory-server.ts';
+import { MemoryServer, serverAndClient, serverAndTwoClients } from '../../testing/memory-server.ts';
 import { IdSequence } from './id-sequence.ts';
 import { SnowflakeIds } from './snowflake-ids.ts';
 import { WorkerId } from './worker-id.ts';
@@ -26,8 +26,7 @@ test('ids increase and are unique for any block size', async () => {
 });
 
 test('an id is skipped if its write may have happened', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   const ids = new IdSequence(zk, '/ids');
   assert.equal(await ids.next(), 1n);
   server.loseNext(OpCode.setData, 'reply');
@@ -68,8 +67,7 @@ test('each worker gets the smallest free id', async () => {
 });
 
 test('a worker id is claimed once if the answer is lost, and lost if its znode is deleted', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   await (await WorkerId.claim(zk, '/w')).release();
   server.loseNext(OpCode.create, 'reply');
   const claiming = WorkerId.claim(zk, '/w');
@@ -93,8 +91,7 @@ function partsOf(id: bigint): { timeMs: number; worker: number; count: number } 
 }
 
 test('snowflake ids increase when the clock stops or goes back', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   let clockMs = Date.UTC(2026);
   const ids = await SnowflakeIds.start(zk, '/f', { nowMs: () => clockMs, aheadMs: 10 });
   const writes = server.handled.get(OpCode.setData) ?? 0;
@@ -117,8 +114,7 @@ test('snowflake ids increase when the clock stops or goes back', async () => {
 });
 
 test('a paused process never generates the ids of the next holder of its worker id', async () => {
-  const server = new MemoryServer();
-  const [one, two] = [await server.client(), await server.client()];
+  const [server, one, two] = await serverAndTwoClients();
   let clockMs = Date.UTC(2026);
   const nowMs = (): number => clockMs;
   // This process never notices that it lost its worker id: only the server can tell.
@@ -136,8 +132,7 @@ test('a paused process never generates the ids of the next holder of its worker 
 });
 
 test('the server rejects a reservation of time by the previous holder of a worker id', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   let clockMs = Date.UTC(2026);
   const ids = await SnowflakeIds.start(zk, '/f', { nowMs: () => clockMs, aheadMs: 100 });
   const reserved = '/f/reserved/0000000000';
@@ -156,8 +151,7 @@ test('the server rejects a reservation of time by the previous holder of a worke
 
 for (const loss of ['request', 'reply'] as const) {
   test(`time for snowflake ids is reserved if the ${loss} is lost`, async () => {
-    const server = new MemoryServer();
-    const zk = await server.client();
+    const [server, zk] = await serverAndClient();
     let clockMs = Date.UTC(2026);
     server.loseNext(OpCode.setData, loss);
     const starting = SnowflakeIds.start(zk, '/f', { nowMs: () => clockMs, aheadMs: 100 });
@@ -175,8 +169,7 @@ for (const loss of ['request', 'reply'] as const) {
 }
 
 test('an aborted claim frees the worker id', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   await zk.create('/w');
   server.loseNext(OpCode.create, 'reply');
   const claimed = outcome(WorkerId.claim(zk, '/w', { timeoutMs: 10 }));
@@ -186,9 +179,7 @@ test('an aborted claim frees the worker id', async () => {
 });
 
 test('a repeated release of a worker id spares the next holder', async () => {
-  const server = new MemoryServer();
-  const [one, two] = await Promise.all([1, 2].map(() => server.client()));
-  assert.ok(one && two);
+  const [server, one, two] = await serverAndTwoClients();
   const first = await WorkerId.claim(one, '/w', { workersMax: 1 });
   const waiting = WorkerId.claim(two, '/w', { workersMax: 1 });
   server.loseNext(OpCode.delete, 'reply');

@@ -1,8 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { OpCode } from '@meerkat/protocol';
+import { textOf } from '@meerkat/world';
 import { outcome } from '../../testing/fake-client.ts';
-import { type Loss, MemoryServer } from '../../testing/memory-server.ts';
+import {
+  type Loss,
+  MemoryServer,
+  serverAndClient,
+  serverAndTwoClients,
+} from '../../testing/memory-server.ts';
 import { Mutex } from './mutex.ts';
 
 test('a mutex has one holder at a time, in order, with increasing tokens', async () => {
@@ -48,17 +54,15 @@ test('a release wakes one waiting client only', async () => {
 });
 
 test("the lock nodes are named like Curator's", async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const zk = await new MemoryServer().client();
   const lock = await new Mutex(zk, '/m', { data: 'me' }).acquire();
   assert.match(lock.path, /^\/m\/_c_[0-9a-f-]{36}-lock-0000000000$/);
   const [holder] = await new Mutex(zk, '/m').participants();
-  assert.deepEqual([holder?.path, Buffer.from(holder?.data ?? []).toString()], [lock.path, 'me']);
+  assert.deepEqual([holder?.path, textOf(holder?.data)], [lock.path, 'me']);
 });
 
 test('tryAcquire() does not wait for the holder', async () => {
-  const server = new MemoryServer();
-  const [one, two] = [await server.client(), await server.client()];
+  const [server, one, two] = await serverAndTwoClients();
   const lock = await new Mutex(one, '/m').tryAcquire();
   assert.equal(lock?.isHeld, true);
   assert.equal(await new Mutex(two, '/m').tryAcquire(), null);
@@ -69,8 +73,7 @@ test('tryAcquire() does not wait for the holder', async () => {
 });
 
 test('a timeout or an abort removes the lock node and its watch', async () => {
-  const server = new MemoryServer();
-  const [one, two] = [await server.client(), await server.client()];
+  const [server, one, two] = await serverAndTwoClients();
   const lock = await new Mutex(one, '/m').acquire();
   const late = outcome(new Mutex(two, '/m').acquire({ timeoutMs: 500 }));
   await server.pass(500);
@@ -87,8 +90,7 @@ test('a timeout or an abort removes the lock node and its watch', async () => {
 });
 
 test('a lock is lost with the connection, and its node is deleted by release()', async () => {
-  const server = new MemoryServer();
-  const [one, two] = [await server.client(), await server.client()];
+  const [server, one, two] = await serverAndTwoClients();
   const lock = await new Mutex(one, '/m').acquire();
   await server.disconnect(one);
   assert.equal(lock.isHeld, false);
@@ -103,8 +105,7 @@ test('a lock is lost with the connection, and its node is deleted by release()',
 });
 
 test('with lostWhen "expired" a lock survives a short disconnection but not a long one', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   const lock = await new Mutex(zk, '/m', { lostWhen: 'expired' }).acquire();
   await server.disconnect(zk);
   await server.pass(2000);
@@ -120,8 +121,7 @@ test('with lostWhen "expired" a lock survives a short disconnection but not a lo
 });
 
 test('a lock is lost with the session, and release() succeeds then', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   const lock = await new Mutex(zk, '/m', { lostWhen: 'expired' }).acquire();
   await server.expire(zk);
   await server.pass(2000);
@@ -131,8 +131,7 @@ test('a lock is lost with the session, and release() succeeds then', async () =>
 });
 
 test('a lock is lost when another client deletes its node', async () => {
-  const server = new MemoryServer();
-  const [one, two] = [await server.client(), await server.client()];
+  const [server, one, two] = await serverAndTwoClients();
   const lock = await new Mutex(one, '/m').acquire();
   const waiting = new Mutex(two, '/m').acquire();
   await server.pass(0);
@@ -142,8 +141,7 @@ test('a lock is lost when another client deletes its node', async () => {
 });
 
 test('acquire() fails if another client deletes the lock node', async () => {
-  const server = new MemoryServer();
-  const [one, two] = [await server.client(), await server.client()];
+  const [server, one, two] = await serverAndTwoClients();
   const lock = await new Mutex(one, '/m').acquire();
   const waiting = outcome(new Mutex(two, '/m').acquire());
   await server.pass(0);
@@ -154,15 +152,14 @@ test('acquire() fails if another client deletes the lock node', async () => {
 });
 
 test('a write with the check of a lease fails once the lock is lost', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const zk = await new MemoryServer().client();
   await zk.create('/data', '0');
   const lock = await new Mutex(zk, '/m').acquire();
   await zk.multi([lock.check, { op: 'setData', path: '/data', data: '1' }]);
   await lock.release();
   const late = zk.multi([lock.check, { op: 'setData', path: '/data', data: '2' }]);
   assert.equal(await outcome(late), 'NoNodeError');
-  assert.equal(Buffer.from((await zk.getData('/data')).data ?? []).toString(), '1');
+  assert.equal(textOf((await zk.getData('/data')).data), '1');
 });
 
 for (const loss of ['request', 'reply'] satisfies Loss[]) {
@@ -174,8 +171,7 @@ for (const loss of ['request', 'reply'] satisfies Loss[]) {
     OpCode.delete,
   ]) {
     test(`a lock is acquired and released if the ${loss} of operation ${opcode} is lost`, async () => {
-      const server = new MemoryServer();
-      const [one, two] = [await server.client(), await server.client()];
+      const [server, one, two] = await serverAndTwoClients();
       const first = await new Mutex(one, '/m').acquire();
       server.loseNext(opcode, loss);
       const second = new Mutex(two, '/m').acquire();
@@ -193,8 +189,7 @@ for (const loss of ['request', 'reply'] satisfies Loss[]) {
 }
 
 test(`a mutex waits for kazoo's locks, and joins its queue with layout "kazoo"`, async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const zk = await new MemoryServer().client();
   const kazoo = await new Mutex(zk, '/m', { layout: 'kazoo' }).acquire();
   assert.match(kazoo.path, /^\/m\/[0-9a-f]{32}__lock__0000000000$/);
   assert.equal(await new Mutex(zk, '/m').tryAcquire(), null);
@@ -203,8 +198,7 @@ test(`a mutex waits for kazoo's locks, and joins its queue with layout "kazoo"`,
 });
 
 test('repeated locking leaves no watches or znodes', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   const mutex = new Mutex(zk, '/m');
   for (let round = 0; round < 200; round++) await (await mutex.acquire()).release();
   const rounds = Array.from({ length: 20 }, async () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { OpCode } from '@meerkat/protocol';
-import { MemoryServer } from '../../testing/memory-server.ts';
+import { MemoryServer, serverAndTwoClients } from '../../testing/memory-server.ts';
 import { ReadWriteLock } from './read-write-lock.ts';
 
 test('readers share the lock, a writer excludes all, and both are served in order', async () => {
@@ -43,8 +43,7 @@ test("the lock nodes are named like Curator's", async () => {
 
 for (const loss of [null, 'request', 'reply'] as const) {
   test(`a downgrade admits no writer in between${loss === null ? '' : `, with a lost ${loss}`}`, async () => {
-    const server = new MemoryServer();
-    const [one, two] = [await server.client(), await server.client()];
+    const [server, one, two] = await serverAndTwoClients();
     const options = { lostWhen: 'expired' } as const;
     const write = await new ReadWriteLock(one, '/rw', options).write.acquire();
     const other = new ReadWriteLock(two, '/rw');

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { outcome } from '../../testing/fake-client.ts';
-import { MemoryServer } from '../../testing/memory-server.ts';
+import { MemoryServer, serverAndClient, serverAndTwoClients } from '../../testing/memory-server.ts';
 import { MultiLock } from './multi-lock.ts';
 import { Mutex } from './mutex.ts';
 import { ReentrantMutex } from './reentrant-mutex.ts';
@@ -30,8 +30,7 @@ test('an owner reenters at once, and another waits until all its leases are rele
 });
 
 test('an aborted owner leaves the queue unless another of its calls still waits', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   const mutex = new ReentrantMutex(zk, '/m');
   const holder = await new Mutex(zk, '/m').acquire();
   const owner = {};
@@ -59,8 +58,7 @@ test('an owner that lost the lock joins the queue again', async () => {
 });
 
 test('a multi lock holds all locks or none', async () => {
-  const server = new MemoryServer();
-  const [one, two] = [await server.client(), await server.client()];
+  const [server, one, two] = await serverAndTwoClients();
   const both = new MultiLock(one, [new Mutex(one, '/a'), new Mutex(one, '/b')]);
   const held = await both.acquire();
   assert.equal(held.tokens.length, 2);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { outcome } from '../../testing/fake-client.ts';
-import { MemoryServer } from '../../testing/memory-server.ts';
+import { MemoryServer, serverAndTwoClients } from '../../testing/memory-server.ts';
 import { Semaphore } from './semaphore.ts';
 
 test('a semaphore grants at most leasesMax leases, in order', async () => {
@@ -31,8 +31,7 @@ test('a semaphore grants at most leasesMax leases, in order', async () => {
 });
 
 test('acquireMany() acquires all leases or none', async () => {
-  const server = new MemoryServer();
-  const [one, two] = [await server.client(), await server.client()];
+  const [server, one, two] = await serverAndTwoClients();
   const first = new Semaphore(one, '/s', { leasesMax: 3 });
   const leases = await first.acquireMany(2);
   assert.equal(leases.length, 2);
@@ -47,8 +46,7 @@ test('acquireMany() acquires all leases or none', async () => {
 });
 
 test('the leases of an ended session are free again', async () => {
-  const server = new MemoryServer();
-  const [one, two] = [await server.client(), await server.client()];
+  const [server, one, two] = await serverAndTwoClients();
   const lease = await new Semaphore(one, '/s', { leasesMax: 1 }).acquire();
   const waiting = new Semaphore(two, '/s', { leasesMax: 1 }).acquire();
   await server.pass(0);
@@ -58,7 +56,6 @@ test('the leases of an ended session are free again', async () => {
 });
 
 test('an invalid number of leases is rejected', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const zk = await new MemoryServer().client();
   assert.throws(() => new Semaphore(zk, '/s', { leasesMax: 0 }), /leasesMax is 0/);
 });

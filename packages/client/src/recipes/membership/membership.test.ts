@@ -1,25 +1,25 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { OpCode } from '@meerkat/protocol';
+import { textOf } from '@meerkat/world';
 import { outcome } from '../../testing/fake-client.ts';
-import { MemoryServer } from '../../testing/memory-server.ts';
+import { serverAndTwoClients } from '../../testing/memory-server.ts';
 import { GroupMember } from './group-member.ts';
 import { PersistentNode } from './persistent-node.ts';
 
 test('a persistent node is created again with its data', async () => {
-  const server = new MemoryServer();
-  const [zk, other] = [await server.client(), await server.client()];
+  const [server, zk, other] = await serverAndTwoClients();
   const node = await PersistentNode.start(zk, '/here/me', 'one');
   await server.remove('/here/me');
   await server.pass(0);
   assert.equal(server.znode('/here/me').owner, zk.sessionId);
   await other.setData('/here/me', 'spoiled');
   await server.pass(0);
-  assert.equal(Buffer.from(server.znode('/here/me').data ?? []).toString(), 'one');
+  assert.equal(textOf(server.znode('/here/me').data), 'one');
   await node.setData('two');
   await server.remove('/here/me');
   await server.pass(0);
-  assert.equal(Buffer.from(server.znode('/here/me').data ?? []).toString(), 'two');
+  assert.equal(textOf(server.znode('/here/me').data), 'two');
   await server.disconnect(zk);
   await server.remove('/here/me');
   await server.pass(3000);
@@ -30,8 +30,7 @@ test('a persistent node is created again with its data', async () => {
 });
 
 test("a persistent node waits until another session's znode is deleted", async () => {
-  const server = new MemoryServer();
-  const [zk, other] = [await server.client(), await server.client()];
+  const [server, zk, other] = await serverAndTwoClients();
   await other.create('/me', 'theirs', { mode: 'ephemeral' });
   assert.equal(
     await Promise.race([
@@ -52,8 +51,7 @@ test("a persistent node waits until another session's znode is deleted", async (
 });
 
 test('members of a group see each other join and leave', async () => {
-  const server = new MemoryServer();
-  const [one, two] = [await server.client(), await server.client()];
+  const [server, one, two] = await serverAndTwoClients();
   const first = await GroupMember.join(one, '/g', 'first', { data: '1' });
   const seen: string[] = [];
   const following = (async () => {
@@ -61,10 +59,10 @@ test('members of a group see each other join and leave', async () => {
   })();
   const second = await GroupMember.join(two, '/g', 'second', { data: '2' });
   await server.pass(0);
-  assert.equal(Buffer.from(first.members.get('second') ?? []).toString(), '2');
+  assert.equal(textOf(first.members.get('second')), '2');
   await second.setData('22');
   await server.pass(0);
-  assert.equal(Buffer.from(first.members.get('second') ?? []).toString(), '22');
+  assert.equal(textOf(first.members.get('second')), '22');
   await second.close();
   await server.pass(0);
   await first.close();
@@ -75,9 +73,7 @@ test('members of a group see each other join and leave', async () => {
 });
 
 test("a repeated deletion of a persistent node spares another client's znode", async () => {
-  const server = new MemoryServer();
-  const [one, two] = await Promise.all([1, 2].map(() => server.client()));
-  assert.ok(one && two);
+  const [server, one, two] = await serverAndTwoClients();
   const mine = await PersistentNode.start(one, '/here', 'mine');
   const waiting = PersistentNode.start(two, '/here', 'theirs');
   server.loseNext(OpCode.delete, 'reply');

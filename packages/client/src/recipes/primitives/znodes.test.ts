@@ -2,22 +2,25 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { OpCode } from '@meerkat/protocol';
 import { outcome } from '../../testing/fake-client.ts';
-import { type Loss, MemoryServer } from '../../testing/memory-server.ts';
+import {
+  type Loss,
+  MemoryServer,
+  serverAndClient,
+  serverAndTwoClients,
+} from '../../testing/memory-server.ts';
 import { createProtected, protectionPrefix, uuid } from './znodes.ts';
 
 const name = /^_c_[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}-job-\d{10}$/;
 
 test('createProtected() creates one znode with a unique name, and missing parents', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   const path = await createProtected(zk, '/a/b/job-', 'x');
   assert.match(path.slice('/a/b/'.length), name);
   assert.deepEqual(server.children('/a/b'), [path.slice('/a/b/'.length)]);
 });
 
 test('generated names are unique', async () => {
-  const server = new MemoryServer();
-  const [one, two] = [await server.client(), await server.client()];
+  const [, one, two] = await serverAndTwoClients();
   const made = [one, two, one, two].map((zk) => uuid(zk));
   assert.equal(new Set(made).size, 4);
   assert.match(protectionPrefix(one), /^_c_[0-9a-f-]{36}-$/);
@@ -25,8 +28,7 @@ test('generated names are unique', async () => {
 
 for (const loss of ['request', 'reply'] satisfies Loss[]) {
   test(`createProtected() creates exactly one znode if the ${loss} is lost`, async () => {
-    const server = new MemoryServer();
-    const zk = await server.client();
+    const [server, zk] = await serverAndClient();
     await zk.create('/a');
     server.loseNext(OpCode.create, loss);
     server.loseNext(OpCode.create, loss);
@@ -38,8 +40,7 @@ for (const loss of ['request', 'reply'] satisfies Loss[]) {
 }
 
 test('an aborted create leaves no znode, even if the server executes it later', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   await zk.create('/a');
   const controller = new AbortController();
   const creating = createProtected(zk, '/a/job-', '', { signal: controller.signal });
@@ -51,8 +52,7 @@ test('an aborted create leaves no znode, even if the server executes it later', 
 });
 
 test('createProtected() does not retry an error of the server', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const zk = await new MemoryServer().client();
   await zk.create('/e', '', { mode: 'ephemeral' });
   assert.equal(await outcome(createProtected(zk, '/e/job-')), 'NoChildrenForEphemeralsError');
 });

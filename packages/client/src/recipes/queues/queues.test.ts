@@ -1,31 +1,30 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { OpCode } from '@meerkat/protocol';
+import { textOf } from '@meerkat/world';
 import { outcome } from '../../testing/fake-client.ts';
-import { MemoryServer } from '../../testing/memory-server.ts';
+import { MemoryServer, serverAndClient, serverAndTwoClients } from '../../testing/memory-server.ts';
 import { decodeItems, encodeItems } from './item-codec.ts';
 import { SimpleQueue } from './simple-queue.ts';
 import { DelayQueue, PriorityQueue, type Work, WorkQueue } from './work-queue.ts';
 
-const texts = (work: Work | null): string =>
-  (work?.items ?? []).map((item) => Buffer.from(item).toString()).join();
+const texts = (work: Work | null): string => (work?.items ?? []).map((item) => textOf(item)).join();
 
 test('a simple queue delivers each item once and in order', async () => {
-  const server = new MemoryServer();
-  const [one, two] = [await server.client(), await server.client()];
+  const [server, one, two] = await serverAndTwoClients();
   const queue = new SimpleQueue(one, '/q/simple');
   assert.equal(await queue.tryTake(), null);
   const waiting = new SimpleQueue(two, '/q/simple').take();
   await server.pass(0);
   await queue.put('0');
-  assert.equal(Buffer.from(await waiting).toString(), '0');
+  assert.equal(textOf(await waiting), '0');
   for (let index = 1; index <= 20; index++) await queue.put(`${index}`);
-  assert.equal(Buffer.from((await queue.peek()) ?? []).toString(), '1');
+  assert.equal(textOf(await queue.peek()), '1');
   const taking = [one, two].map(async (zk) => {
     const own = new SimpleQueue(zk, '/q/simple');
     const taken: number[] = [];
     for (let item = await own.tryTake(); item !== null; item = await own.tryTake()) {
-      taken.push(Number(Buffer.from(item).toString()));
+      taken.push(Number(textOf(item)));
     }
     return taken;
   });
@@ -64,8 +63,7 @@ test('a znode can have several items, and other bytes are rejected', () => {
 });
 
 test('locked work stays in the queue until it is done, and is redelivered if its worker fails', async () => {
-  const server = new MemoryServer();
-  const [one, two] = [await server.client(), await server.client()];
+  const [server, one, two] = await serverAndTwoClients();
   const options = { lockPath: '/locks' };
   const first = new WorkQueue(one, '/q', options);
   const second = new WorkQueue(two, '/q', options);
@@ -92,8 +90,7 @@ test('locked work stays in the queue until it is done, and is redelivered if its
 
 for (const loss of ['request', 'reply'] as const) {
   test(`an item is locked once if the ${loss} is lost`, async () => {
-    const server = new MemoryServer();
-    const zk = await server.client();
+    const [server, zk] = await serverAndClient();
     const queue = new WorkQueue(zk, '/q', { lockPath: '/locks' });
     await queue.put('a');
     await zk.create('/locks');
@@ -106,8 +103,7 @@ for (const loss of ['request', 'reply'] as const) {
 }
 
 test('done() fails if the session ends before the server confirms it', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   const locks = { lockPath: '/q/locks' };
   const queue = new WorkQueue(zk, '/q/work', locks);
   await queue.put('once');
@@ -122,8 +118,7 @@ test('done() fails if the session ends before the server confirms it', async () 
 });
 
 test('a repeated release of work spares the lock of the next worker', async () => {
-  const server = new MemoryServer();
-  const [one, two] = [await server.client(), await server.client()];
+  const [server, one, two] = await serverAndTwoClients();
   const locks = { lockPath: '/q/locks' };
   await new WorkQueue(one, '/q/work', locks).put('once');
   const work = await new WorkQueue(one, '/q/work', locks).take();
@@ -140,8 +135,7 @@ test('a repeated release of work spares the lock of the next worker', async () =
 });
 
 test('a loop over work releases what is not done', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   const queue = new WorkQueue(zk, '/q', { lockPath: '/locks' });
   await queue.put('a');
   const controller = new AbortController();
@@ -168,8 +162,7 @@ test('a priority queue delivers the smallest priority first, also negative ones'
 });
 
 test('a delay queue delivers nothing before it is due', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   const nowMs = (): number => 1_700_000_000_000 + server.clock.nowMs();
   const queue = new DelayQueue(zk, '/q', { nowMs });
   await queue.put({ delayMs: 500 }, 'later');

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { OpCode } from '@meerkat/protocol';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { outcome } from '../../testing/fake-client.ts';
-import { MemoryServer } from '../../testing/memory-server.ts';
+import { serverAndClient } from '../../testing/memory-server.ts';
 import { TransactionCoordinator } from './transaction-coordinator.ts';
 import { type TransactionHandlers, TransactionParticipant } from './transaction-participant.ts';
 
@@ -40,26 +40,12 @@ function take(zk: ZooKeeper, name: string, handlers: Ledger): Promise<Transactio
 
 const request = { participants: ['a', 'b'], payload: { amount: 7 }, voteWithinMs: 1000 };
 
-interface Cast {
-  readonly server: MemoryServer;
-  readonly coordinator: TransactionCoordinator;
-  readonly coordinatorClient: ZooKeeper;
-  readonly clients: readonly [ZooKeeper, ZooKeeper];
-  readonly ledgers: readonly [Ledger, Ledger];
-}
-
-async function cast(): Promise<Cast> {
-  const server = new MemoryServer();
-  const coordinatorClient = await server.client();
+async function cast() {
+  const [server, coordinatorClient] = await serverAndClient();
   const clients = [await server.client(), await server.client()] as const;
   const ledgers = [ledger(), ledger()] as const;
-  return {
-    server,
-    coordinatorClient,
-    coordinator: new TransactionCoordinator(coordinatorClient, '/t'),
-    clients,
-    ledgers,
-  };
+  const coordinator = new TransactionCoordinator(coordinatorClient, '/t');
+  return { server, coordinatorClient, coordinator, clients, ledgers };
 }
 
 test('a unanimous transaction is committed by all participants, and its znodes are deleted', async () => {

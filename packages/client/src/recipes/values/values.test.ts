@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { OpCode } from '@meerkat/protocol';
+import { textOf } from '@meerkat/world';
 import { outcome } from '../../testing/fake-client.ts';
-import { MemoryServer } from '../../testing/memory-server.ts';
+import { MemoryServer, serverAndClient, serverAndTwoClients } from '../../testing/memory-server.ts';
 import { AtomicInteger, AtomicLong } from './atomic-numbers.ts';
 import { AtomicValue, unchanged } from './atomic-value.ts';
 import { SharedCount } from './shared-count.ts';
 import { SharedValue } from './shared-value.ts';
 
 test('all clients see a shared count, and one at a time replaces it', async () => {
-  const server = new MemoryServer();
-  const [one, two] = [await server.client(), await server.client()];
+  const [server, one, two] = await serverAndTwoClients();
   const first = await SharedCount.start(one, '/shared/count', 5);
   const second = await SharedCount.start(two, '/shared/count', 99);
   assert.deepEqual(second.current, { value: 5, version: 0 });
@@ -33,19 +33,17 @@ test('all clients see a shared count, and one at a time replaces it', async () =
 });
 
 test('a shared value never returns to an older version', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   const shared = await SharedValue.start(zk, '/v', 'a');
   await Promise.all(['b', 'c', 'd'].map((value) => shared.set(value)));
-  assert.equal(new TextDecoder().decode(shared.current.value), 'd');
+  assert.equal(textOf(shared.current.value), 'd');
   await server.pass(0);
-  assert.equal(new TextDecoder().decode(shared.current.value), 'd');
+  assert.equal(textOf(shared.current.value), 'd');
   await shared.close();
 });
 
 test('data that is not a number is rejected', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const zk = await new MemoryServer().client();
   await zk.create('/n', 'no number');
   assert.equal(await outcome(new AtomicLong(zk, '/n').add(1n)), 'DataInconsistencyError');
   assert.equal(await outcome(new AtomicInteger(zk, '/n').get()), 'DataInconsistencyError');
@@ -70,8 +68,7 @@ test('a counter applies each addition exactly once', async () => {
 
 for (const opcode of [OpCode.create, OpCode.setData]) {
   test(`a write is repeated if the request is lost, operation ${opcode}`, async () => {
-    const server = new MemoryServer();
-    const zk = await server.client();
+    const [server, zk] = await serverAndClient();
     const counter = new AtomicLong(zk, '/c');
     if (opcode === OpCode.setData) await counter.set(0n);
     server.loseNext(opcode, 'request');
@@ -82,8 +79,7 @@ for (const opcode of [OpCode.create, OpCode.setData]) {
   });
 
   test(`a write is not repeated if the answer is lost, operation ${opcode}`, async () => {
-    const server = new MemoryServer();
-    const zk = await server.client();
+    const [server, zk] = await serverAndClient();
     const counter = new AtomicLong(zk, '/c');
     if (opcode === OpCode.setData) await counter.set(0n);
     server.loseNext(opcode, 'reply');
@@ -95,8 +91,7 @@ for (const opcode of [OpCode.create, OpCode.setData]) {
 }
 
 test('compareAndSet() and an unchanged update keep a differing value', async () => {
-  const server = new MemoryServer();
-  const zk = await server.client();
+  const [server, zk] = await serverAndClient();
   const value = new AtomicValue(zk, '/v');
   assert.equal(await value.get(), null);
   assert.equal(await value.compareAndSet('x', 'y'), false);
@@ -105,5 +100,5 @@ test('compareAndSet() and an unchanged update keep a differing value', async () 
   const writes = server.handled.get(OpCode.setData);
   await value.update(() => unchanged);
   assert.equal(server.handled.get(OpCode.setData), writes);
-  assert.equal(new TextDecoder().decode((await value.get()) ?? undefined), 'b');
+  assert.equal(textOf(await value.get()), 'b');
 });
