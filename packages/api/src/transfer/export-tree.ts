@@ -9,6 +9,7 @@ import {
 } from './export-format.ts';
 import type { SourceZnode, TreeSource, Unread } from './tree-access.ts';
 import { isReserved } from './tree-access.ts';
+import { type LevelReader, walkLevels } from './walk-levels.ts';
 
 /** Yields the lines of an export, with their line ends. See {@link readTree}. */
 export async function* exportTree(
@@ -31,46 +32,25 @@ export async function* readTree(
   root: string,
   counts: ExportCounts = { znodes: 0, ephemerals: 0, unreadable: 0 },
 ): AsyncGenerator<ExportedZnode> {
-  let level: AsyncIterable<Paths> | Paths[] = [[{ path: '/' }]];
-  for (;;) {
-    const parents: string[] = [];
-    for await (const siblings of level) {
-      for await (const [{ path }, znode] of readEach(source, root, siblings)) {
-        if (znode === 'missing') continue;
-        if (znode === 'unreadable') counts.unreadable++;
-        else if (znode.isEphemeral) counts.ephemerals++;
-        else {
-          counts.znodes++;
-          if (znode.numChildren > 0) parents.push(path);
-          yield { path, data: znode.data, acl: znode.acl };
-        }
-      }
-    }
-    if (parents.length === 0) return;
-    level = childrenOf(source, root, parents, counts);
-  }
-}
-
-type Paths = readonly { readonly path: string }[];
-
-/**
- * Yields the children in batches, since all their paths can take far more memory than the names.
- */
-async function* childrenOf(
-  source: TreeSource,
-  root: string,
-  parents: readonly string[],
-  counts: ExportCounts,
-): AsyncGenerator<Paths> {
-  for (const parent of parents) {
-    const children = await source.children(joinPaths(root, parent));
-    if (children === 'unreadable') counts.unreadable++;
-    const names = typeof children === 'string' ? [] : children.toSorted();
-    for (let at = 0; at < names.length; at += apiLimits.readBatchMax) {
-      yield names
-        .slice(at, at + apiLimits.readBatchMax)
-        .map((name) => ({ path: joinPaths(parent, `/${name}`) }))
-        .filter(({ path }) => root !== '/' || !isReserved(path));
+  const reader: LevelReader<SourceZnode | Unread> = {
+    batchMax: apiLimits.readBatchMax,
+    read: (paths) => source.read(paths.map((path) => joinPaths(root, path))),
+    isParent: (znode) => typeof znode !== 'string' && znode.numChildren > 0,
+    async children(path) {
+      const parent = joinPaths(root, path);
+      const names = await source.children(parent);
+      if (names === 'unreadable') counts.unreadable++;
+      if (typeof names === 'string') return [];
+      return names.filter((name) => parent !== '/' || !isReserved(`/${name}`)).sort();
+    },
+  };
+  for await (const [path, znode] of walkLevels(reader, '/')) {
+    if (znode === 'missing') continue;
+    if (znode === 'unreadable') counts.unreadable++;
+    else if (znode.isEphemeral) counts.ephemerals++;
+    else {
+      counts.znodes++;
+      yield { path, data: znode.data, acl: znode.acl };
     }
   }
 }

@@ -6,4 +6,5 @@ export * from './export-format.ts';
 export * from './export-tree.ts';
 export * from './import-tree.ts';
 export * from './tree-access.ts';
+export * from './walk-levels.ts';
 export { writeBatches } from './write-batches.ts';

@@ -1,7 +1,7 @@
 import { apiLimits, type DeletePreview } from '@meerkat/api';
-import { writeBatches } from '@meerkat/api/transfer';
+import { walkLevels, writeBatches } from '@meerkat/api/transfer';
 import type { ZooKeeper } from '@meerkat/client';
-import { isInSubtree, joinPaths } from '@meerkat/protocol';
+import { isInSubtree } from '@meerkat/protocol';
 import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
 import type { VisitorTree } from '../znodes/tree-reader.ts';
@@ -48,27 +48,33 @@ export async function listSubtree(
     throw new ApiError('BADARGUMENTS', message, 'Delete the znodes of applications one by one.');
   }
   const subtree: DeletePreview = { znodes: 0, ephemerals: 0, dataBytes: 0, paths: [] };
-  const unread = [root];
   let count = 1;
   let characters = 0;
-  while (unread.length > 0) {
-    const paths = unread.splice(0, apiLimits.statsPageMax);
-    for (const [index, result] of (await tree.stats(paths)).entries()) {
-      const path = paths[index] as string;
-      if (result === 'missing' && path !== root) continue;
-      const { ephemeralOwner, dataLength, numChildren } = found(path, result);
-      subtree.znodes = subtree.paths.push(path);
-      subtree.dataBytes += dataLength;
-      if (ephemeralOwner !== null) subtree.ephemerals++;
-      if (numChildren === 0) continue;
-      if (!isRecursive) throw new ApiError('NOTEMPTY', `${root} has children.`, 'Add ?recursive.');
-      const names = await tree.children(path);
-      for (const name of names === 'missing' ? [] : found(path, names)) {
-        characters += path.length + name.length;
-        checkSize(root, ++count, characters);
-        unread.push(joinPaths(path, `/${name}`));
-      }
-    }
+  const walk = walkLevels(
+    {
+      batchMax: apiLimits.statsPageMax,
+      read: (paths) => tree.stats(paths),
+      isParent: (stat) => typeof stat !== 'string' && stat.numChildren > 0,
+      async children(path) {
+        if (!isRecursive)
+          throw new ApiError('NOTEMPTY', `${root} has children.`, 'Add ?recursive.');
+        const result = await tree.children(path);
+        const names = result === 'missing' ? [] : found(path, result);
+        for (const name of names) {
+          characters += path.length + name.length;
+          checkSize(root, ++count, characters);
+        }
+        return names;
+      },
+    },
+    root,
+  );
+  for await (const [path, result] of walk) {
+    if (result === 'missing' && path !== root) continue;
+    const { ephemeralOwner, dataLength } = found(path, result);
+    subtree.znodes = subtree.paths.push(path);
+    subtree.dataBytes += dataLength;
+    if (ephemeralOwner !== null) subtree.ephemerals++;
   }
   return subtree;
 }
