@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { createPathTemplate, createTemplate, getTemplate, setTemplate } from '@meerkat/cli';
 import { build } from 'esbuild';
-import { raiseInliningBudget } from '../packages/server/dist/runtime/inlining.js';
+import { raiseInliningBudget } from '../packages/server/dist/runtime/v8-flags.js';
 import { keepConstants } from '../tools/keep-constants.mjs';
 import { connectRequest, withDirectory } from './servers.mjs';
 import { fixed, median, printTable } from './table.mjs';

@@ -19,8 +19,7 @@ import { type Log, silentLog } from './logging/log.ts';
 import { sourceTrace } from './logging/source-trace.ts';
 import { withDiskAdvice } from './messages/disk-advice.ts';
 import type { RunningServer } from './running-server.ts';
-import { raiseHeapGrowth } from './runtime/heap-growth.ts';
-import { raiseInliningBudget } from './runtime/inlining.ts';
+import { raiseHeapGrowth, raiseInliningBudget } from './runtime/v8-flags.ts';
 import { startServer } from './start-server.ts';
 
 /**

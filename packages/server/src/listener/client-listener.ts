@@ -10,6 +10,7 @@ import type {
 } from '../configuration/settings/server-config.ts';
 import type { Log } from '../logging/log.ts';
 import { logRefusal } from '../logging/security-events.ts';
+import { Fallbacks } from '../runtime/fallbacks.ts';
 import { adoptSocket } from '../runtime/static-buffer-socket.ts';
 import type { ClientConnection, ClientPeer } from './client-connection.ts';
 import { descriptorsMax } from './descriptors.ts';
@@ -42,6 +43,7 @@ export class ClientListener {
   readonly #config: ListenerConfig;
   readonly #network: NodeNetwork;
   readonly #log: Log;
+  readonly #fallbacks: Fallbacks;
   readonly #tls: TlsLayer | null;
   readonly #sockets: Readonly<Record<PortKind, ListeningSocket>>;
   readonly #countByAddress = new Map<string, number>();
@@ -70,6 +72,8 @@ export class ClientListener {
     this.#config = config;
     this.#network = network;
     this.#log = log;
+    this.#fallbacks = new Fallbacks(log);
+    if (tls !== null) this.#fallbacks.checkTls();
     const reserved = serverLimits.reservedDescriptors + (tls?.descriptors ?? 0);
     this.#connectionsMax = Math.max(1, descriptorsMax() - reserved);
     const socketFor = (kind: PortKind): ListeningSocket =>
@@ -193,11 +197,11 @@ export class ClientListener {
   #streamOf(accepted: Socket, address: string, portKind: PortKind): ClientStream {
     const allowsPlain = portKind === 'client';
     if (allowsPlain && !this.#config.portUnification)
-      return new SocketStream(adoptSocket(accepted));
+      return new SocketStream(this.#fallbacks.checkAccepted(adoptSocket(accepted)));
     const tls = this.#tls;
     assert(tls !== null, 'a port accepts TLS only with certificates');
     if (!allowsPlain) return tls.accept(accepted, address, noBytes);
-    const socket = adoptSocket(accepted);
+    const socket = this.#fallbacks.checkAccepted(adoptSocket(accepted));
     return new NegotiatingStream(
       new PortUnification(socket, (received) => tls.accept(socket, address, received)),
     );

@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import test, { type TestContext } from 'node:test';
+import { silentLog } from '../logging/log.ts';
+import { Fallbacks } from './fallbacks.ts';
 import { adoptSocket, startReading } from './static-buffer-socket.ts';
 
 /** Returns an accepted socket that has not been read from, and its peer. */
@@ -53,4 +55,24 @@ test('adoptSocket() returns the accepted socket if Node does not support user bu
   Object.defineProperty(handle, 'useUserBuffer', { value: undefined });
   assert.equal(adoptSocket(accepted), accepted);
   await readsAndEnds(accepted, peer);
+});
+
+test('this Node.js needs no fallback, and one that does is logged once for each', async (t) => {
+  const warnings: string[] = [];
+  const log = { ...silentLog, warn: (text: string) => warnings.push(text.split(':')[0] ?? '') };
+  const { accepted, peer } = await acceptOne(t);
+  const present = new Fallbacks(log);
+  present.checkAccepted(adoptSocket(accepted)).destroy();
+  present.checkTls();
+  assert.deepEqual(warnings, []);
+
+  const missing = new Fallbacks(log);
+  missing.checkAccepted(peer);
+  missing.checkAccepted(peer);
+  missing.checkTls({} as Socket);
+  assert.deepEqual(warnings, [
+    'Cannot read into a shared buffer',
+    'Cannot decrypt into a shared buffer',
+    'Cannot give each reply a TLS record',
+  ]);
 });

@@ -50,17 +50,22 @@ export function socketOver(handle: StreamHandle): Socket {
  */
 export function shareReadBuffer(socket: Socket): Socket {
   const handle = (socket as ReadingSocket)._handle;
+  const symbols = readBufferSymbols(socket);
+  if (symbols === null || handle?.useUserBuffer === undefined) return socket;
+  handle.useUserBuffer(readBuffer);
+  return Object.assign(socket, {
+    [symbols.buffer]: readBuffer,
+    [symbols.callback]: onBytes,
+    hasStaticBuffer: true,
+  });
+}
+
+/** The keys of the private properties behind `onread`; null if this Node has others. */
+export function readBufferSymbols(socket: Socket): { buffer: symbol; callback: symbol } | null {
   const symbols = Object.getOwnPropertySymbols(socket);
   const buffer = symbols.find(({ description }) => description === 'kBuffer');
   const callback = symbols.find(({ description }) => description === 'kBufferCb');
-  if (buffer === undefined || callback === undefined || handle?.useUserBuffer === undefined)
-    return socket;
-  handle.useUserBuffer(readBuffer);
-  return Object.assign(socket, {
-    [buffer]: readBuffer,
-    [callback]: onBytes,
-    hasStaticBuffer: true,
-  });
+  return buffer === undefined || callback === undefined ? null : { buffer, callback };
 }
 
 /** Whether a socket reads into the shared buffer. Others read ahead while they are paused. */

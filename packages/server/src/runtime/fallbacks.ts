@@ -1,0 +1,41 @@
+import { Socket } from 'node:net';
+import type { Log } from '../logging/log.ts';
+import { readBufferSymbols, usesStaticBuffer } from './static-buffer-socket.ts';
+
+/**
+ * Logs, once for each, the private parts of Node that this version lacks. All threads run the same
+ * version, so the main thread checks for them. `IoThreadPool` logs a failure of `SocketChannel`.
+ */
+export class Fallbacks {
+  readonly #log: Log;
+  #hasCheckedAccepted = false;
+
+  constructor(log: Log) {
+    this.#log = log;
+  }
+
+  /** Checks a result of `adoptSocket`, and returns it. */
+  checkAccepted(socket: Socket): Socket {
+    if (!this.#hasCheckedAccepted && !usesStaticBuffer(socket)) {
+      this.#warn('read into a shared buffer', 'Each read allocates memory, which is slower');
+    }
+    this.#hasCheckedAccepted = true;
+    return socket;
+  }
+
+  /** Checks the parts that `shareReadBuffer` and `RecordPerFrame` use. Call it once. */
+  checkTls(socket: Socket = new Socket()): void {
+    if (readBufferSymbols(socket) === null) {
+      this.#warn('decrypt into a shared buffer', 'Each read allocates memory, which is slower');
+    }
+    if (typeof Reflect.get(socket, '_writev') !== 'function') {
+      this.#warn('give each reply a TLS record', 'kazoo and the C client may get replies late');
+    }
+  }
+
+  #warn(what: string, consequence: string): void {
+    this.#log.warn(
+      `Cannot ${what}: Node.js ${process.version} lacks a private part that Meerkat uses. ${consequence}. Use an earlier Node.js, or the single executable`,
+    );
+  }
+}

@@ -1,0 +1,31 @@
+/*
+ * Flags affect the whole process, so only programs whose purpose is a server set them. V8 reports a
+ * flag that it does not know on the standard error, and the server runs without it.
+ */
+import { setFlagsFromString } from 'node:v8';
+
+/**
+ * Raises V8's inlining budget. A request runs through about fifty short functions; the default
+ * budget covers only half of them, and calling the others costs more than their bodies. Call
+ * this before the first request.
+ */
+export function raiseInliningBudget(): void {
+  for (const flag of inliningFlags) setFlagsFromString(flag);
+}
+
+/** Values in bytes of bytecode. */
+const inliningFlags: readonly string[] = [
+  // Total inlined into one function, 920 by default.
+  '--max-inlined-bytecode-size-cumulative=5000',
+  // Functions up to this size are always inlined, 27 by default.
+  '--max-inlined-bytecode-size-small=60',
+];
+
+/**
+ * Lets the heap grow to four times its live size between full collections, which is V8's own
+ * maximum. The tree is outside the heap, so V8 would choose its smallest step of 8 MB. It counts
+ * buffers towards that step, so snapshots and long replies would cause a collection each second.
+ */
+export function raiseHeapGrowth(): void {
+  setFlagsFromString('--heap-growing-percent=300');
+}
