@@ -1,5 +1,5 @@
 import { type NodeId, NodeKind, noNode, type Tree } from '@meerkat/engine';
-import { parentOf } from '@meerkat/protocol';
+import { assert, parentOf } from '@meerkat/protocol';
 import type { Change } from '../base/transaction.ts';
 import type { PastZnode } from '../base/znode.ts';
 import { applicationZnodes } from './application-znodes.ts';
@@ -92,6 +92,7 @@ export class HighestNumbers {
   }
 
   #raise(node: NodeId, field: Field, seen: Seen, step: number): void {
+    assert(step > 0, 'a raised number exceeds all earlier ones', step);
     const highest = Math.max(this.#tree.znodes[field](node), seen[field]);
     this.#tree.overwriteStat(node, field, Math.min(highest + step, intMax));
   }

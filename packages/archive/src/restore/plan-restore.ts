@@ -1,5 +1,5 @@
 import { formatQuorumConfig, snapshotChunks, type Tree } from '@meerkat/engine';
-import { asZxid, epochOf, makeZxid, type Zxid } from '@meerkat/protocol';
+import { assert, asZxid, epochOf, makeZxid, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import type { Point, Stamp } from '../base/point.ts';
 import type { Source } from '../source/source.ts';
@@ -38,6 +38,7 @@ export async function planRestore(
   if (epoch <= future.epoch) throw epochTooEarly(epoch, future.epoch);
 
   const zxid = makeZxid(epoch, 0);
+  assert(epoch > epochOf(target.zxid), 'a restore begins a later epoch', epoch, target.zxid);
   const { sessionCount } = database;
   const ephemerals = listEphemerals(tree);
   database.removeSessions(zxid);
@@ -47,6 +48,8 @@ export async function planRestore(
   const members =
     config.ensemble && formatQuorumConfig({ ...config.ensemble.members, version: zxid });
   tree.setConfig(members ?? '', zxid, target.lastIn?.timeMs ?? 0);
+  assert(database.sessionCount === 0, 'a restored tree has no sessions', database.sessionCount);
+  assert(listEphemerals(tree).length === 0, 'a restored tree has no ephemerals');
   return {
     target,
     epoch,

@@ -1,5 +1,5 @@
 import type { OfflineDatabase, Tree } from '@meerkat/engine';
-import { formatLong, formatZxid, type Zxid } from '@meerkat/protocol';
+import { assert, formatLong, formatZxid, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import { requireSoundSnapshot } from '../source/digests.ts';
 import { checkElection, requireElections } from '../source/elections.ts';
@@ -18,6 +18,7 @@ export async function rebuildTree(
   database: OfflineDatabase,
 ): Promise<RebuiltTree> {
   const base = await loadSnapshotFor(source, zxid, database.target);
+  assert(base.zxid <= zxid, 'a replay begins before its target', base.zxid, zxid);
   const check = new DigestCheck(database.tree, source.name);
   const { digest } = base;
   const hasDigests = database.source.digest() !== null;
@@ -29,8 +30,12 @@ export async function rebuildTree(
   }
   let transactionCount = 0;
   let provedZxid = 0;
+  let appliedZxid = base.zxid;
   const range = { afterZxid: base.zxid, throughZxid: zxid };
   const { elections } = await replayRecords(source, range, (record) => {
+    assert(appliedZxid < record.zxid, 'transactions are applied once, in order', record.zxid);
+    assert(record.zxid <= zxid, 'no transaction after the target is applied', record.zxid, zxid);
+    appliedZxid = record.zxid;
     const isEqual = database.apply(record.bytes, record.start, record.end);
     if (isEqual !== null && record.zxid >= base.coveredZxid) check.record(record.zxid, isEqual);
     if (isEqual) provedZxid = record.zxid;
@@ -75,7 +80,7 @@ export function digestOf({ digest }: Tree): string {
 class DigestCheck {
   readonly #tree: Tree;
   readonly #sourceName: string;
-  /** The last digest that was equal. */
+  /** The last digest that was equal. Once there is one, `#differingZxid` is null. */
   #hi: number | null = null;
   #lo = 0;
   #differingZxid: Zxid | null = null;

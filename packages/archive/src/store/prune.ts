@@ -1,4 +1,5 @@
 import { authorSpanOf } from '@meerkat/engine';
+import { assert } from '@meerkat/protocol';
 import type { FullBackup } from './documents.ts';
 import { zxidOfKey } from './layout.ts';
 import { type Line, manifestKey } from './line.ts';
@@ -49,10 +50,24 @@ export async function planPrune(repository: Repository, sinceMs: number): Promis
     for await (const key of repository.objects.store.list(prefix)) keys.push(key);
   }
   for await (const key of keysBefore(oldest.line, oldest.backup)) keys.push(key);
+  assertKept(
+    usable.slice(usable.indexOf(oldest)).map(({ backup }) => backup),
+    new Set(keys),
+  );
   const origins = oldLines.map(({ number }) => originKey(number));
   const manifests = keys.filter(isManifest);
   const others = keys.filter((key) => !isManifest(key) && !origins.includes(key));
   return { oldest, steps: [manifests, others, origins] };
+}
+
+/** Checks the plan from the side of the backups that stay, before anything is removed. */
+function assertKept(kept: readonly FullBackup[], removed: ReadonlySet<string>): void {
+  const drilledCount = kept.filter(({ drilled }) => drilled).length;
+  assert(drilledCount >= drilledBackupsMin, 'a prune keeps enough drilled backups', drilledCount);
+  for (const backup of kept) {
+    assert(!removed.has(backup.key), 'a kept backup keeps its snapshot', backup.zxid);
+    assert(!removed.has(manifestKey(backup)), 'a kept backup keeps its manifest', backup.zxid);
+  }
 }
 
 async function* keysBefore(line: Line, oldest: FullBackup): AsyncGenerator<string> {
