@@ -1,5 +1,5 @@
 export * from './acl.ts';
-export { assert, assertNever, InvariantError } from './base/assert.ts';
+export { assert, InvariantError } from './base/assert.ts';
 export { errorText } from './base/error-text.ts';
 export * from './base/ids.ts';
 export { Secret } from './base/secret.ts';

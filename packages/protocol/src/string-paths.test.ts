@@ -1,16 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { utf8 } from './jute/utf8.ts';
 import { checkPath, faultAt, pathFaultOf, pathFaultOffsetOf } from './paths.ts';
 import { checkStringPath, isInSubtree } from './string-paths.ts';
 
 test('a path has the same fault at the same character as a string and as bytes', () => {
-  const part = fc.constantFrom(...'///..aü\0\x1f\x7f\x9f\xa0\uf8ff\uf900\ufff0😀');
+  const part = fc.constantFrom('😀', ...'///..aü\0\x1f\x7f\x9f\xa0\uf8ff\uf900\ufff0'.split(''));
   fc.assert(
     fc.property(fc.constantFrom('', '/'), fc.array(part, { maxLength: 6 }), (start, parts) => {
       const path = start + parts.join('');
-      const bytes = utf8(path);
+      const bytes = new TextEncoder().encode(path);
       const result = checkPath(bytes, 0, bytes.length);
       const before = new TextDecoder().decode(bytes.subarray(0, pathFaultOffsetOf(result)));
       assert.equal(checkStringPath(path), faultAt(pathFaultOf(result), before.length));

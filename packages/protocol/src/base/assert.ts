@@ -23,11 +23,6 @@ export function assert(
   if (!condition) fail(message, a, b);
 }
 
-/** Marks an unreachable branch, checked by the compiler for closed unions. */
-export function assertNever(value: never): never {
-  throw new InvariantError(`a value outside its type: ${String(value)}`);
-}
-
 function fail(message: string, a: number | undefined, b: number | undefined): never {
   const numbers = [a, b].filter((n) => n !== undefined).join(', ');
   throw new InvariantError(numbers === '' ? message : `${message} (${numbers})`);

@@ -58,15 +58,6 @@ export class ObserverRequests {
     });
   }
 
-  /**
-   * Returns why another sync or revalidation is not forwarded when `questions` are pending; null
-   * when it is.
-   */
-  questionRefusal(questions: number): string | null {
-    if (questions < this.#limits.forwardedQuestionsMax) return null;
-    return `${questions} of its syncs and revalidations are pending`;
-  }
-
   /** Removes the write that a committed transaction belongs to. */
   onCommitted(sessionHi: number, sessionLo: number, xid: number): void {
     const oldest = this.#writes.first;

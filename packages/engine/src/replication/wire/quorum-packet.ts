@@ -88,12 +88,6 @@ export function readPacketIds(packet: ReceivedPacket): Id[] {
   return ids;
 }
 
-/** Removes the record from a REQUEST, so that it fails and its sender gets an answer. */
-export function cutRequest(packet: ReceivedPacket): void {
-  packet.dataEnd = packet.dataStart + requestHeadBytes;
-  packet.isCut = true;
-}
-
 /** Resets `reader` to the data of a packet; to no bytes when the data is null. */
 export function dataReader(packet: ReceivedPacket, reader: JuteReader): JuteReader {
   return packet.dataStart === -1

@@ -34,9 +34,6 @@ export const containerOwner: EphemeralOwner = { hi: -0x80000000, lo: 0 };
 /** The longest TTL: 40 bits of milliseconds, about 34 years. */
 export const ttlMaxMs = 0xff_ffff_ffff;
 
-/** The largest server id whose session ids do not look like extended types. */
-export const extendedServerIdMax = 0xfe;
-
 /** An owner with an unknown extended type: the data was written by a later version. */
 export class EphemeralOwnerError extends JuteError {
   override readonly name: string = 'EphemeralOwnerError';
