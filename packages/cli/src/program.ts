@@ -1,14 +1,20 @@
 import type { RunServerOptions } from '@meerkat/server';
 import { Command, InvalidArgumentError, Option } from 'commander';
+import { acceptLossCommand } from './accept-loss/accept-loss-command.ts';
+import { backupCommand } from './backup/backup-command.ts';
 import { commandName } from './base/invocation.ts';
 import { packageVersion } from './base/package-version.ts';
 import { benchCommand } from './bench/bench-command.ts';
 import { completionCommand } from './completion/completion-command.ts';
+import { doctorCommand } from './doctor/doctor-command.ts';
 import { ensembleCommand } from './ensemble/ensemble-command.ts';
+import { logCommand, snapshotCommand } from './files/file-commands.ts';
+import { historyCommands } from './history/history-commands.ts';
 import { initCommand } from './init/init-command.ts';
-import { operationCommands } from './operation-commands.ts';
 import { playgroundCommand } from './playground/playground-command.ts';
+import { drillCommand, restoreCommand } from './restore/restore-commands.ts';
 import { adminCommands } from './status/admin-commands.ts';
+import { undoCommand } from './subtree/subtree-commands.ts';
 import { testServerCommand } from './test-server/test-server-command.ts';
 
 const examples = `
@@ -29,7 +35,8 @@ The arguments are those of zkServer: a configuration file (zoo.cfg), or the clie
 the data directory, optionally followed by tickTime and maxClientCnxns.
 
 SIGTERM and SIGINT (Ctrl-C) stop the server. Exit status: 0 stopped by a signal, 1 unexpected
-error, 2 invalid arguments or configuration, 3 unusable data directory.
+error, 2 invalid arguments or configuration, 3 unusable data directory, 4 the admin server did
+not start, 14 the election port cannot be opened.
 
 Examples:
   meerkat server conf/standalone.cfg
@@ -76,7 +83,7 @@ function serverCommand(): Command {
     .addOption(
       new Option(
         '--log-level <level>',
-        'default: warn with the format pretty, otherwise info',
+        'default: warn for a standalone server with the format pretty, otherwise info',
       ).choices(['silent', 'fatal', 'error', 'warn', 'info', 'debug']),
     )
     .addHelpText('after', serverHelp)
@@ -107,4 +114,19 @@ function shellCommand(): Command {
       // Exits although stdin may be open, but only after the output has been written.
       process.stdout.write('', () => process.exit(exitCode));
     });
+}
+
+/** Returns the commands for backups, history and data files. Each loads its code when it runs. */
+function operationCommands(): Command[] {
+  return [
+    doctorCommand(),
+    ...historyCommands(),
+    backupCommand(),
+    restoreCommand(),
+    undoCommand(),
+    acceptLossCommand(),
+    drillCommand(),
+    logCommand(),
+    snapshotCommand(),
+  ];
 }

@@ -1,9 +1,21 @@
+import { existsSync, mkdirSync } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { bytesText } from '@meerkat/api/text';
-import { Archiver, type ArchiverStatus, ForkError, Repository, StoreError } from '@meerkat/archive';
-import { openStore, temporaryFile } from '@meerkat/archive/node';
+import {
+  Archiver,
+  type ArchiverStatus,
+  CheckedStore,
+  type Codec,
+  ForkError,
+  Repository,
+  Spool,
+  StoreError,
+} from '@meerkat/archive';
+import { FolderStore, openStore, temporaryFile } from '@meerkat/archive/node';
 import { formatZxid } from '@meerkat/protocol';
+import { NodeDisk } from '@meerkat/server';
 import { printJson, printLine } from '../base/run-operation.ts';
 import { utcText } from '../base/time-text.ts';
 import { openIndexer } from '../source/open-indexes.ts';
@@ -11,7 +23,6 @@ import { openCodec } from '../source/open-repository.ts';
 import { freeBuffers } from './free-buffers.ts';
 import { LocalMember, lowerPriority } from './local-member.ts';
 import { readStatus, requireIdentity, requireJoined, writeStatus } from './member-files.ts';
-import { openSpool } from './open-spool.ts';
 
 /** The options of `backup run`. */
 export interface RunOptions {
@@ -112,4 +123,28 @@ function statusText(status: ArchiverStatus): string {
     problem,
   ];
   return parts.filter(Boolean).join('  ');
+}
+
+/** Returns the spool in a folder, which it creates if necessary. */
+function openSpool(folder: string, codec: Codec, bytesMax: number): Spool {
+  const disk = new NodeDisk();
+  mkdirSync(folder, folderOptions);
+  return new Spool(new CheckedStore(new SpoolFolder(folder), codec), {
+    bytesMax,
+    usedBytes: () =>
+      disk
+        .list(folder)
+        .reduce((sum, name) => sum + Math.max(0, disk.sizeBytes(join(folder, name))), 0),
+    freeBytes: () => (existsSync(folder) ? disk.freeBytes(folder) : 0),
+  });
+}
+
+const folderOptions = { recursive: true, mode: 0o700 };
+
+/** Every round lists the spool first. A folder that was deleted must not stop the backup. */
+class SpoolFolder extends FolderStore {
+  override async *list(prefix: string, afterKey?: string): AsyncGenerator<string> {
+    await mkdir(this.address, folderOptions).catch(() => {});
+    if (existsSync(this.address)) yield* super.list(prefix, afterKey);
+  }
 }

@@ -1,4 +1,4 @@
-import { openBrowser } from './open-browser.ts';
+import { spawn } from 'node:child_process';
 import { startPlaygroundServer } from './playground-server.ts';
 
 /** The options of `meerkat playground`. */
@@ -46,4 +46,25 @@ export async function runPlayground(options: PlaygroundOptions): Promise<number>
 function reasonOf(error: unknown, port: number): string {
   const { code, message } = error as NodeJS.ErrnoException;
   return code === 'EADDRINUSE' ? `port ${port} is in use. Use another --port` : message;
+}
+
+/**
+ * Opens `url` with the program in the variable `BROWSER`, or in the default browser. No shell sees
+ * the address, and the browser outlives this process.
+ */
+function openBrowser(url: URL, onFailure: () => void): void {
+  const [program, ...args] = opener();
+  spawn(program, [...args, url.href], { stdio: 'ignore', detached: true })
+    .once('error', onFailure)
+    .once('exit', (code) => {
+      if (code !== 0) onFailure();
+    })
+    .unref();
+}
+
+function opener(): [string, ...string[]] {
+  const { BROWSER } = process.env;
+  if (BROWSER) return [BROWSER];
+  if (process.platform === 'win32') return ['rundll32', 'url.dll,FileProtocolHandler'];
+  return [process.platform === 'darwin' ? 'open' : 'xdg-open'];
 }

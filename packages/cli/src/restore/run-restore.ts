@@ -1,4 +1,5 @@
-import { existsSync } from 'node:fs';
+import { existsSync, renameSync } from 'node:fs';
+import { join } from 'node:path';
 import {
   ArchiveError,
   joinRestore,
@@ -10,7 +11,6 @@ import {
 import { temporaryFile } from '@meerkat/archive/node';
 import { readConfigurationFile } from '@meerkat/server';
 import { refusingUnverified } from '../source/unverified.ts';
-import { markClone, refuseClone } from './clone-marker.ts';
 import { localMember, withLock } from './local-member.ts';
 import type { RestoreOptions } from './restore-options.ts';
 import { type Outcome, printRestore } from './restore-output.ts';
@@ -165,3 +165,23 @@ class MemberRestore {
     );
   }
 }
+
+/** Keeps the archiver and the later restores of a member from writing to the original's store. */
+function markClone({ config: { dataDir }, ports }: StoppedMember): void {
+  const identity = join(dataDir, 'backup.id');
+  if (existsSync(identity)) renameSync(identity, `${identity}.before-clone`);
+  ports.disk.replaceSmallFile(join(dataDir, markerName), new Uint8Array());
+}
+
+/** @throws ArchiveError when the member is a clone */
+function refuseClone({ config: { dataDir } }: StoppedMember): void {
+  const path = join(dataDir, markerName);
+  if (!existsSync(path)) return;
+  throw new ArchiveError(
+    'Cannot restore: this member is a clone, and the backup would continue from it. ' +
+      `Pass --clone, or remove ${path} if the store now belongs to this ensemble.`,
+  );
+}
+
+/** An empty file in `dataDir`, which marks the result of `restore --clone`. */
+const markerName = 'cloned';

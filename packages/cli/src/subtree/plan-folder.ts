@@ -1,5 +1,14 @@
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import {
+  accessSync,
+  constants,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readFileSync,
+  rmSync,
+} from 'node:fs';
+import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import {
@@ -12,7 +21,6 @@ import {
 } from '@meerkat/archive';
 import { DataDirectoryLock, DirectoryLockedError, NodeDisk } from '@meerkat/server/offline';
 import type { ShownPlan } from './shown-plan.ts';
-import { stateFolder } from './state-folder.ts';
 import type { WritingOptions } from './subtree-options.ts';
 
 interface Files {
@@ -149,3 +157,32 @@ function checksum(...parts: (string | Uint8Array)[]): Buffer {
 /** Part of each checksum. Change it with the types in `Files`, except for new optional fields. */
 const format = 'meerkat plan 1';
 const checksumBytes = 32;
+
+/**
+ * Returns this user's folder for files that outlive a command. The user of a server often has no
+ * home, and gets a private folder among the temporary files.
+ *
+ * @throws ArchiveError when another user could change the files in that folder
+ */
+function stateFolder(): string {
+  const { XDG_STATE_HOME } = process.env;
+  if (XDG_STATE_HOME) return join(XDG_STATE_HOME, 'meerkat');
+  if (hasWritableHome()) return join(homedir(), '.local/state/meerkat');
+  const uid = process.getuid?.() ?? 0;
+  const folder = join(tmpdir(), `meerkat-${uid}`);
+  mkdirSync(folder, { recursive: true, mode: 0o700 });
+  const stats = lstatSync(folder);
+  if (stats.isDirectory() && stats.uid === uid && (stats.mode & 0o077) === 0) return folder;
+  throw new ArchiveError(
+    `Cannot keep plans in ${folder}: other users have access to it. Pass --journal with a private folder.`,
+  );
+}
+
+function hasWritableHome(): boolean {
+  try {
+    accessSync(homedir(), constants.W_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}
