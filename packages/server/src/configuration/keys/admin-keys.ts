@@ -1,9 +1,16 @@
 import { invalidValue, quoteValue } from '../settings/configuration-error.ts';
 import type { ConfigurationDraft } from '../settings/draft.ts';
 import { type ConfigurationKey, ignored, supported } from '../values/configuration-key.ts';
-import { integer, oneOf, type Reader, strictBoolean, text } from '../values/readers.ts';
+import {
+  integer,
+  oneOf,
+  type Reader,
+  strictBoolean,
+  text,
+  unlessEmpty,
+} from '../values/readers.ts';
 import { listeningHost, port } from './basic-keys.ts';
-import { tlsKeys, unlessEmpty } from './tls-keys.ts';
+import { tlsKeys } from './tls-keys.ts';
 
 const admin = keysOf((draft) => draft.server.admin);
 const option = keysOf((draft) => draft.server.admin.options);

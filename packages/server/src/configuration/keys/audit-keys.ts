@@ -18,9 +18,7 @@ export const auditKeys: readonly ConfigurationKey[] = [
     lenientBoolean,
     'false',
     'enables the [audit log](security.md#keep-an-audit-log)',
-    (draft, value) => {
-      draft.server.audit.enabled = value;
-    },
+    'server.audit.enabled',
   ),
   supported(
     'audit.impl.class',
@@ -40,36 +38,28 @@ export const auditKeys: readonly ConfigurationKey[] = [
     path,
     null,
     'the current file; `audit/zookeeper_audit.log` in `dataDir` if not set; only in Meerkat',
-    (draft, value) => {
-      draft.server.audit.file = value;
-    },
+    'server.audit.file',
   ),
   supported(
     'audit.format',
     oneOf({ zookeeper: 'zookeeper', json: 'json' } as const),
     'zookeeper',
     'format of the lines; only in Meerkat',
-    (draft, value) => {
-      draft.server.audit.format = value;
-    },
+    'server.audit.format',
   ),
   supported(
     'audit.events',
     eventKinds,
     null,
     "events to record; if not set, `writes` in ZooKeeper's format and all in JSON; only in Meerkat",
-    (draft, value) => {
-      draft.server.audit.events = value;
-    },
+    'server.audit.events',
   ),
   supported(
     'audit.overflow',
     oneOf({ drop: 'drop', pause: 'pause' } as const),
     'drop',
     'whether events are lost or clients wait when the file does not keep up; only in Meerkat',
-    (draft, value) => {
-      draft.server.audit.overflow = value;
-    },
+    'server.audit.overflow',
   ),
   supported(
     'audit.maxFileSizeInKb',
@@ -85,8 +75,6 @@ export const auditKeys: readonly ConfigurationKey[] = [
     integer({ min: 2 }),
     '30',
     'number of files that are kept, including the current one; only in Meerkat',
-    (draft, value) => {
-      draft.server.audit.filesMax = value;
-    },
+    'server.audit.filesMax',
   ),
 ];

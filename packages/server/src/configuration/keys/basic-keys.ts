@@ -1,6 +1,7 @@
 import { hostAsJavaPrintsIt } from '@meerkat/engine';
 import { type ConfigurationKey, supported } from '../values/configuration-key.ts';
 import {
+  atLeast,
   decodedInteger,
   integer,
   lenientBoolean,
@@ -25,35 +26,27 @@ export const port: Reader<number> = integer({ min: 0, max: 65_535, unit: 'port' 
 
 /** Directories, ports and the length of a tick. */
 export const basicKeys: readonly ConfigurationKey[] = [
-  supported('dataDir', path, null, 'directory for snapshots; required', (draft, value) => {
-    draft.dataDir = value;
-  }),
+  supported('dataDir', path, null, 'directory for snapshots; required', 'dataDir'),
   supported(
     'dataLogDir',
     path,
     null,
     'directory for transaction logs; the default is `dataDir`',
-    (draft, value) => {
-      draft.dataLogDir = value;
-    },
+    'dataLogDir',
   ),
   supported(
     'clientPort',
     port,
     null,
     'port for clients; required unless there is a `secureClientPort`',
-    (draft, value) => {
-      draft.clientPort = value;
-    },
+    'clientPort',
   ),
   supported(
     'clientPortAddress',
     listeningHost,
     null,
     'address on which the server listens for clients, IPv6 with or without brackets; the default is all addresses',
-    (draft, value) => {
-      draft.clientPortAddress = value;
-    },
+    'clientPortAddress',
   ),
   supported(
     'clientPortListenBacklog',
@@ -69,9 +62,7 @@ export const basicKeys: readonly ConfigurationKey[] = [
     integer({ min: 1, unit: 'ms' }),
     '3000',
     'basic unit of time',
-    (draft, value) => {
-      draft.server.replica.tickTimeMs = value;
-    },
+    'server.replica.tickTimeMs',
   ),
   supported(
     'minSessionTimeout',
@@ -87,54 +78,42 @@ export const basicKeys: readonly ConfigurationKey[] = [
     integer({ min: -1, unit: 'ms' }),
     '-1',
     'longest session timeout; -1 means 20 ticks',
-    (draft, value) => {
-      draft.maxSessionTimeoutMs = value;
-    },
+    'maxSessionTimeoutMs',
   ),
   supported(
     'maxClientCnxns',
-    integer({ unit: 'connections' }),
+    atLeast(0, integer({ unit: 'connections' })),
     '60',
     'maximum number of connections from one address; 0 means no limit, and is the default of `meerkat server <port> <dataDir>`',
-    (draft, value) => {
-      draft.server.listener.maxClientCnxns = Math.max(0, value);
-    },
+    'server.listener.maxClientCnxns',
   ),
   supported(
     'maxCnxns',
     orDefault(decodedInteger({ min: 0, unit: 'connections' })),
     '0',
     'maximum number of connections; 0 means that only the limit for open files applies',
-    (draft, value) => {
-      draft.server.listener.maxCnxns = value;
-    },
+    'server.listener.maxCnxns',
   ),
   supported(
     'nio.sessionlessCnxnTimeout',
     orDefault(decodedInteger({ min: 1, unit: 'ms' })),
     '10000',
     'a connection is closed if the handshake is not complete after this time',
-    (draft, value) => {
-      draft.server.listener.handshakeTimeoutMs = value;
-    },
+    'server.listener.handshakeTimeoutMs',
   ),
   supported(
     'clientTcpKeepAlive',
     lenientBoolean,
     'false',
     'enables TCP keep-alive for connections to clients',
-    (draft, value) => {
-      draft.server.listener.tcpKeepAlive = value;
-    },
+    'server.listener.tcpKeepAlive',
   ),
   supported(
     '4lw.commands.whitelist',
     text,
     'srvr',
     'comma-separated list of four-letter words that the server answers; `*` means all. `srvr` is always included',
-    (draft, value) => {
-      draft.server.words.whitelist = value;
-    },
+    'server.words.whitelist',
   ),
 ];
 

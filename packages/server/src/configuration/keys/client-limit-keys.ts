@@ -8,62 +8,48 @@ export const clientLimitKeys: readonly ConfigurationKey[] = [
     integer({ min: 0, unit: 'cost units' }),
     '256',
     'work per millisecond that a busy connection may cause while others send requests, counted in short reads; 0 for no limit. Only in Meerkat',
-    (draft, value) => {
-      draft.server.replica.limits.quotaUnits = value;
-    },
+    'server.replica.limits.quotaUnits',
   ),
   supported(
     'maxClientCnxnsPerId',
     integer({ min: 0, unit: 'connections' }),
     '0',
     'maximum number of connections with the same identity, except for superusers; 0 for no limit. Only in Meerkat',
-    (draft, value) => {
-      draft.server.replica.limits.identityConnectionsMax = value;
-    },
+    'server.replica.limits.identityConnectionsMax',
   ),
   supported(
     'maxSessionsPerAddress',
     integer({ min: 0, unit: 'sessions' }),
     '10000',
     'maximum number of live sessions that one address has created at this server; 0 for no limit. Only in Meerkat',
-    (draft, value) => {
-      draft.server.replica.limits.addressSessionsMax = value;
-    },
+    'server.replica.limits.addressSessionsMax',
   ),
   supported(
     'maxIdentitiesPerCnxn',
     integer({ min: 1, unit: 'identities' }),
     '64',
     'maximum number of identities per connection, besides its address; further ones fail with AUTHFAILED. Only in Meerkat',
-    (draft, value) => {
-      draft.server.replica.limits.authIdsMax = value;
-    },
+    'server.replica.limits.authIdsMax',
   ),
   supported(
     'maxWatches',
     integer({ min: 2, unit: 'watches' }),
     '50000000',
     'maximum number of watches; further ones fail with SYSTEMERROR. Only in Meerkat',
-    (draft, value) => {
-      draft.server.replica.limits.watchesMax = value;
-    },
+    'server.replica.limits.watchesMax',
   ),
   supported(
     'maxWatchesPerCnxn',
     integer({ min: 2, unit: 'watches' }),
     '1000000',
     'maximum number of watches per connection; further ones fail with SYSTEMERROR. Only in Meerkat',
-    (draft, value) => {
-      draft.server.replica.limits.connectionWatchesMax = value;
-    },
+    'server.replica.limits.connectionWatchesMax',
   ),
   supported(
     'watchReplay',
     oneOf({ on: true, off: false }),
     'on',
     'sends the persistent watches of a client that reconnects the events that they have missed. Only in Meerkat',
-    (draft, value) => {
-      draft.server.replica.watchReplay = value;
-    },
+    'server.replica.watchReplay',
   ),
 ];

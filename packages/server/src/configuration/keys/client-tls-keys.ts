@@ -6,32 +6,27 @@ import {
   orDefault,
   strictBoolean,
   text,
+  unlessEmpty,
 } from '../values/readers.ts';
 import { listeningHost, port } from './basic-keys.ts';
-import { tlsKeys, unlessEmpty } from './tls-keys.ts';
+import { tlsKeys } from './tls-keys.ts';
 
 /** TLS for clients. */
 export const clientTlsKeys: readonly ConfigurationKey[] = [
-  supported('secureClientPort', port, null, 'port for clients with TLS', (draft, value) => {
-    draft.secureClientPort = value;
-  }),
+  supported('secureClientPort', port, null, 'port for clients with TLS', 'secureClientPort'),
   supported(
     'secureClientPortAddress',
     listeningHost,
     null,
     'like `clientPortAddress`, for `secureClientPort`',
-    (draft, value) => {
-      draft.secureClientPortAddress = value;
-    },
+    'secureClientPortAddress',
   ),
   supported(
     'client.portUnification',
     unlessEmpty(strictBoolean),
     'false',
     'accepts both TLS and plain clients on `clientPort`',
-    (draft, value) => {
-      draft.server.listener.portUnification = value;
-    },
+    'server.listener.portUnification',
   ),
   ...tlsKeys('ssl.', (draft) => draft.server.clientTls),
   supported(
@@ -39,9 +34,7 @@ export const clientTlsKeys: readonly ConfigurationKey[] = [
     unlessEmpty(text),
     'x509',
     'scheme of an `authProvider.N` module that has to accept each client with a certificate',
-    (draft, value) => {
-      draft.server.replica.access.certificateScheme = value;
-    },
+    'server.replica.access.certificateScheme',
   ),
   supported(
     'com.sun.net.ssl.checkRevocation',
@@ -58,18 +51,14 @@ export const clientTlsKeys: readonly ConfigurationKey[] = [
     unlessEmpty(strictBoolean),
     'true',
     'uses changed stores without a restart (false in Java)',
-    (draft, value) => {
-      draft.server.clientTls.reload = value;
-    },
+    'server.clientTls.reload',
   ),
   supported(
     'security.reloadIntervalMs',
     integer({ min: 10, unit: 'ms' }),
     '10000',
     'time between two checks for changed stores, revocation lists and JAAS files; only in Meerkat',
-    (draft, value) => {
-      draft.server.reloadIntervalMs = value;
-    },
+    'server.reloadIntervalMs',
   ),
   supported(
     'netty.server.outstandingHandshake.limit',
@@ -85,8 +74,6 @@ export const clientTlsKeys: readonly ConfigurationKey[] = [
     lenientBoolean,
     'false',
     'closes connections to `secureClientPort` without a handshake while the server does not serve',
-    (draft, value) => {
-      draft.server.listener.dropsTlsWhenNotServing = value;
-    },
+    'server.listener.dropsTlsWhenNotServing',
   ),
 ];

@@ -11,98 +11,76 @@ export const connectionThrottleKeys: readonly ConfigurationKey[] = [
     tokens,
     '0',
     'size of the token bucket that limits new and resumed sessions; 0 disables the limit',
-    (draft, value) => {
-      draft.server.replica.connectionThrottle.tokens = value;
-    },
+    'server.replica.connectionThrottle.tokens',
   ),
   supported(
     'connection_throttle_fill_time',
     orDefault(decodedInteger({ min: 1, unit: 'ms' })),
     '1',
     'interval at which tokens are added',
-    (draft, value) => {
-      draft.server.replica.connectionThrottle.fillTimeMs = value;
-    },
+    'server.replica.connectionThrottle.fillTimeMs',
   ),
   supported(
     'connection_throttle_fill_count',
     tokens,
     '1',
     'number of tokens that are added each time',
-    (draft, value) => {
-      draft.server.replica.connectionThrottle.fillCount = value;
-    },
+    'server.replica.connectionThrottle.fillCount',
   ),
   supported(
     'connection_throttle_freeze_time',
     orDefault(decodedInteger({ min: -1, unit: 'ms' })),
     '-1',
     'interval at which the drop probability changes; -1 means never',
-    (draft, value) => {
-      draft.server.replica.connectionThrottle.freezeTimeMs = value;
-    },
+    'server.replica.connectionThrottle.freezeTimeMs',
   ),
   supported(
     'connection_throttle_drop_increase',
     fraction(),
     '0.02',
     'increase of the drop probability when the bucket is empty',
-    (draft, value) => {
-      draft.server.replica.connectionThrottle.dropIncrease = value;
-    },
+    'server.replica.connectionThrottle.dropIncrease',
   ),
   supported(
     'connection_throttle_drop_decrease',
     fraction(),
     '0.002',
     'decrease of the drop probability when the bucket is full enough',
-    (draft, value) => {
-      draft.server.replica.connectionThrottle.dropDecrease = value;
-    },
+    'server.replica.connectionThrottle.dropDecrease',
   ),
   supported(
     'connection_throttle_decrease_ratio',
     fraction(),
     '0',
     'fraction of the bucket that may be missing for a decrease',
-    (draft, value) => {
-      draft.server.replica.connectionThrottle.decreaseRatio = value;
-    },
+    'server.replica.connectionThrottle.decreaseRatio',
   ),
   supported(
     'connection_throttle_weight_enabled',
     lenientBoolean,
     'false',
     'sessions take different numbers of tokens',
-    (draft, value) => {
-      draft.server.replica.connectionThrottle.weightEnabled = value;
-    },
+    'server.replica.connectionThrottle.weightEnabled',
   ),
   supported(
     'connection_throttle_local_session_weight',
     weight,
     '1',
     'tokens for a local session',
-    (draft, value) => {
-      draft.server.replica.connectionThrottle.localSessionWeight = value;
-    },
+    'server.replica.connectionThrottle.localSessionWeight',
   ),
   supported(
     'connection_throttle_renew_session_weight',
     weight,
     '2',
     'tokens for a resumed session',
-    (draft, value) => {
-      draft.server.replica.connectionThrottle.renewSessionWeight = value;
-    },
+    'server.replica.connectionThrottle.renewSessionWeight',
   ),
   supported(
     'connection_throttle_global_session_weight',
     weight,
     '3',
     'tokens for a new global session',
-    (draft, value) => {
-      draft.server.replica.connectionThrottle.globalSessionWeight = value;
-    },
+    'server.replica.connectionThrottle.globalSessionWeight',
   ),
 ];

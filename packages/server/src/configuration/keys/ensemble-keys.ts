@@ -1,5 +1,6 @@
 import { type ConfigurationKey, ignored, supported } from '../values/configuration-key.ts';
 import {
+  atLeast,
   decodedInteger,
   integer,
   lenientBoolean,
@@ -42,12 +43,10 @@ export const ensembleKeys: readonly ConfigurationKey[] = [
   ),
   supported(
     'connectToLearnerMasterLimit',
-    integer({ unit: 'ticks' }),
+    atLeast(0, integer({ unit: 'ticks' })),
     '0',
     'time within which a learner must connect to the leader; 0 means `initLimit`',
-    (draft, value) => {
-      draft.ensemble.connectLimitTicks = Math.max(0, value);
-    },
+    'ensemble.connectLimitTicks',
   ),
   supported(
     'electionAlg',
@@ -61,9 +60,7 @@ export const ensembleKeys: readonly ConfigurationKey[] = [
     strictBoolean,
     'false',
     'listens for other members on all addresses, not only on that of the own `server.N` line',
-    (draft, value) => {
-      draft.ensemble.listenOnAllIps = value;
-    },
+    'ensemble.listenOnAllIps',
   ),
   supported(
     'oraclePath',
@@ -79,18 +76,14 @@ export const ensembleKeys: readonly ConfigurationKey[] = [
     yesUnlessNo,
     'yes',
     'the leader serves clients; only `no` disables this',
-    (draft, value) => {
-      draft.ensemble.leaderServes = value;
-    },
+    'ensemble.leaderServes',
   ),
   supported(
     'repairJavaFollowers',
     strictBoolean,
     'true',
     'a leader sends a snapshot to a Java follower whose log may have a [gap](differences.md#a-gap-in-the-log-of-a-java-follower); not needed from ZooKeeper 3.9.3 on; only in Meerkat',
-    (draft, value) => {
-      draft.ensemble.repairJavaFollowers = value;
-    },
+    'ensemble.repairJavaFollowers',
   ),
   supported(
     'cnxTimeout',
@@ -115,72 +108,56 @@ export const ensembleKeys: readonly ConfigurationKey[] = [
     orDefault(decodedInteger({ min: 0, unit: 'attempts' })),
     '3',
     'number of attempts to open the election port; 0 means unlimited',
-    (draft, value) => {
-      draft.ensemble.election.listenAttemptsMax = value;
-    },
+    'ensemble.election.listenAttemptsMax',
   ),
   supported(
     'tcpKeepAlive',
     lenientBoolean,
     'false',
     'enables TCP keep-alive for connections between members',
-    (draft, value) => {
-      draft.server.peers.keepAlive = value;
-    },
+    'server.peers.keepAlive',
   ),
   supported(
     'fastleader.minNotificationInterval',
     orDefault(decodedInteger({ min: 1, unit: 'ms' })),
     '200',
     'time without a message after which a vote is sent again',
-    (draft, value) => {
-      draft.ensemble.election.notificationIntervalMinMs = value;
-    },
+    'ensemble.election.notificationIntervalMinMs',
   ),
   supported(
     'fastleader.maxNotificationInterval',
     orDefault(decodedInteger({ min: 1, unit: 'ms' })),
     '60000',
     'maximum of this time, which doubles with each repetition',
-    (draft, value) => {
-      draft.ensemble.election.notificationIntervalMaxMs = value;
-    },
+    'ensemble.election.notificationIntervalMaxMs',
   ),
   supported(
     'leader.maxTimeToWaitForEpoch',
-    orDefault(decodedInteger({ unit: 'ms' })),
+    atLeast(-1, orDefault(decodedInteger({ unit: 'ms' }))),
     '-1',
     'a leader that has no quorum for its epoch gives up after this time if a voter looks for a leader again; -1 means never',
-    (draft, value) => {
-      draft.ensemble.epochWaitMs = Math.max(-1, value);
-    },
+    'ensemble.epochWaitMs',
   ),
   supported(
     'leaderConnectDelayDuringRetryMs',
     orDefault(decodedInteger({ min: 0, unit: 'ms' })),
     '100',
     'delay between attempts to connect to the leader',
-    (draft, value) => {
-      draft.ensemble.redialDelayMs = value;
-    },
+    'ensemble.redialDelayMs',
   ),
   supported(
     'leader.maxConcurrentSnapSyncs',
     learners,
     '10',
     'maximum number of observers that receive a snapshot at the same time',
-    (draft, value) => {
-      draft.ensemble.snapSyncsMax = value;
-    },
+    'ensemble.snapSyncsMax',
   ),
   supported(
     'leader.maxConcurrentDiffSyncs',
     learners,
     '100',
     'maximum number of observers that receive a difference at the same time',
-    (draft, value) => {
-      draft.ensemble.diffSyncsMax = value;
-    },
+    'ensemble.diffSyncsMax',
   ),
   supported(
     'observer.reconnectDelayMs',
@@ -205,63 +182,49 @@ export const ensembleKeys: readonly ConfigurationKey[] = [
     strictBoolean,
     'false',
     'members may have several addresses',
-    (draft, value) => {
-      draft.ensemble.election.multiAddressEnabled = value;
-    },
+    'ensemble.election.multiAddressEnabled',
   ),
   supported(
     'localSessionsEnabled',
     strictBoolean,
     'false',
     'new sessions are known only to the member that created them',
-    (draft, value) => {
-      draft.ensemble.localSessionsEnabled = value;
-    },
+    'ensemble.localSessionsEnabled',
   ),
   supported(
     'localSessionsUpgradingEnabled',
     strictBoolean,
     'false',
     'a local session that creates an ephemeral znode becomes a global session',
-    (draft, value) => {
-      draft.ensemble.localSessionsUpgradingEnabled = value;
-    },
+    'ensemble.localSessionsUpgradingEnabled',
   ),
   supported(
     'syncEnabled',
     strictBoolean,
     'true',
     'observers write logs and snapshots. If disabled, each synchronisation starts from the last one that is on disk',
-    (draft, value) => {
-      draft.ensemble.observerLogs = value;
-    },
+    'ensemble.observerLogs',
   ),
   supported(
     'observer.syncEnabled',
     lenientBoolean,
     null,
     'same as `syncEnabled`, and takes precedence',
-    (draft, value) => {
-      draft.observerLogs = value;
-    },
+    'observerLogs',
   ),
   supported(
     'observerMasterPort',
-    integer({ max: 65_535, unit: 'port' }),
+    atLeast(0, integer({ max: 65_535, unit: 'port' })),
     '0',
     'port on which followers accept observers, and to which observers connect; 0 disables this',
-    (draft, value) => {
-      draft.ensemble.observerMasterPort = Math.max(0, value);
-    },
+    'ensemble.observerMasterPort',
   ),
   supported(
     'observerMaster.sizeLimit',
     orDefault(decodedInteger({ min: 0, unit: 'bytes' })),
     '33554432',
     'maximum amount of data that waits for one observer; beyond it, the observer is disconnected and synchronises again',
-    (draft, value) => {
-      draft.ensemble.observerMasterBytesMax = value;
-    },
+    'ensemble.observerMasterBytesMax',
   ),
   ...ignored('the server connects to addresses without probing them', {
     'multiAddress.reachabilityCheckEnabled': 'true',

@@ -38,9 +38,7 @@ export const memberSecurityKeys: readonly ConfigurationKey[] = [
     strictBoolean,
     'true',
     'uses changed stores without a restart; false by default in ZooKeeper',
-    (draft, value) => {
-      draft.server.memberSecurity.tls.reload = value;
-    },
+    'server.memberSecurity.tls.reload',
   ),
   ...tlsKeys('ssl.quorum.', (draft) => draft.server.memberSecurity.tls),
   key(

@@ -23,36 +23,28 @@ export const membershipKeys: readonly ConfigurationKey[] = [
     text,
     null,
     'file with the members; this file must then not contain any',
-    (draft, value) => {
-      draft.dynamicConfigFile = value;
-    },
+    'dynamicConfigFile',
   ),
   supported(
     'standaloneEnabled',
     strictBoolean,
     'true',
     'if `false`, a single member also runs as an ensemble',
-    (draft, value) => {
-      draft.standaloneEnabled = value;
-    },
+    'standaloneEnabled',
   ),
   supported(
     'reconfigEnabled',
     strictBoolean,
     'false',
     'allows reconfigurations; for a standalone server, only the error code changes',
-    (draft, value) => {
-      draft.server.replica.reconfigEnabled = value;
-    },
+    'server.replica.reconfigEnabled',
   ),
   supported(
     'peerType',
     oneOf({ participant: 'participant', observer: 'observer' } as const),
     null,
     'role of this member. The `server.N` line takes precedence; a difference causes a warning',
-    (draft, value) => {
-      draft.peerType = value;
-    },
+    'peerType',
   ),
 ];
 

@@ -20,9 +20,7 @@ export const otherKeys: readonly ConfigurationKey[] = [
     threadCount,
     'auto',
     'number of [I/O threads](sizing.md#cores-and-threads) for TLS, and their maximum for plain connections under load: `auto` follows the cores; 0 keeps all connections on the main thread; only in Meerkat',
-    (draft, value) => {
-      draft.server.listener.ioThreads = value;
-    },
+    'server.listener.ioThreads',
   ),
   ...ignored('`ioThreads` sets the threads for client connections', {
     serverCnxnFactory: 'org.apache.zookeeper.server.NIOServerCnxnFactory',

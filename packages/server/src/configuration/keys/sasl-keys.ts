@@ -1,7 +1,14 @@
 import { parseNameRules, Secret } from '@meerkat/protocol';
 import { ValueError } from '../settings/configuration-error.ts';
 import { type ConfigurationKey, ignored, supported } from '../values/configuration-key.ts';
-import { lenientBoolean, path, type Reader, strictBoolean, text } from '../values/readers.ts';
+import {
+  lenientBoolean,
+  path,
+  type Reader,
+  strictBoolean,
+  text,
+  unlessEmpty,
+} from '../values/readers.ts';
 
 /** Java reads a misspelt `true` as false, which would leave the server open. */
 const protection = unlessEmpty(strictBoolean);
@@ -41,9 +48,7 @@ export const saslKeys: readonly ConfigurationKey[] = [
     text,
     'Server',
     'the section of the JAAS file for the client port',
-    (draft, value) => {
-      draft.server.sasl.section = value;
-    },
+    'server.sasl.section',
   ),
   supported(
     'SASLAuthenticationProvider.superPassword',
@@ -59,81 +64,63 @@ export const saslKeys: readonly ConfigurationKey[] = [
     lenientBoolean,
     'false',
     'a client whose SASL fails stays connected without the identity, unless SASL is required',
-    (draft, value) => {
-      draft.server.replica.access.allowSaslFailedClients = value;
-    },
+    'server.replica.access.allowSaslFailedClients',
   ),
   supported(
     'fips-mode',
     protection,
     'false',
     'refuses a JAAS file that needs DIGEST-MD5',
-    (draft, value) => {
-      draft.server.sasl.fipsMode = value;
-    },
+    'server.sasl.fipsMode',
   ),
   supported(
     'java.security.krb5.conf',
     unlessEmpty(path),
     null,
     'the Kerberos configuration, instead of `KRB5_CONFIG` or /etc/krb5.conf',
-    (draft, value) => {
-      draft.server.sasl.kerberosConfig = value;
-    },
+    'server.sasl.kerberosConfig',
   ),
   supported(
     'security.auth_to_local',
     nameRules,
     'DEFAULT',
     'turns Kerberos principals into short names; a principal without a rule is refused',
-    (draft, value) => {
-      draft.server.sasl.nameRules = value;
-    },
+    'server.sasl.nameRules',
   ),
   supported(
     'kerberos.removeHostFromPrincipal',
     lenientBoolean,
     'false',
     'the id of a principal has no host',
-    (draft, value) => {
-      draft.server.sasl.removeHost = value;
-    },
+    'server.sasl.removeHost',
   ),
   supported(
     'kerberos.removeRealmFromPrincipal',
     lenientBoolean,
     'false',
     'the id of a principal has no realm',
-    (draft, value) => {
-      draft.server.sasl.removeRealm = value;
-    },
+    'server.sasl.removeRealm',
   ),
   supported(
     'enforce.auth.enabled',
     protection,
     'false',
     'clients must sign in with one of `enforce.auth.schemes`',
-    (draft, value) => {
-      draft.enforcement.isEnabled = value;
-    },
+    'enforcement.isEnabled',
   ),
   supported(
     'enforce.auth.schemes',
     schemeList,
     null,
     'the schemes for `enforce.auth.enabled`, such as `sasl,x509`',
-    (draft, value) => {
-      draft.enforcement.schemes = value;
-    },
+    'enforcement.schemes',
   ),
   supported(
     'sessionRequireClientSASLAuth',
     protection,
     'false',
     'clients must sign in with SASL; overrides `enforce.auth.*`',
-    (draft, value) => {
-      draft.enforcement.requiresSasl = value;
-    },
+    'enforcement.requiresSasl',
   ),
   supported(
     'requireClientAuthScheme',
@@ -153,11 +140,3 @@ export const saslKeys: readonly ConfigurationKey[] = [
   }),
   ...ignored('the Kerberos setup is always checked at the start', { requireKerberosConfig: null }),
 ];
-
-/** Treats an empty value like a key that is not set. */
-function unlessEmpty<Value>(reader: Reader<Value>): Reader<Value> {
-  return {
-    type: reader.type,
-    read: (value, warn) => (value === '' ? undefined : reader.read(value, warn)),
-  };
-}

@@ -15,18 +15,14 @@ export const securityKeys: readonly ConfigurationKey[] = [
     lenientBoolean,
     'true',
     'enables the digest scheme',
-    (draft, value) => {
-      draft.server.replica.digestAuth.enabled = value;
-    },
+    'server.replica.digestAuth.enabled',
   ),
   supported(
     'DigestAuthenticationProvider.digestAlg',
     text,
     'SHA1',
     'hash function, by its name in Java',
-    (draft, value) => {
-      draft.server.replica.digestAuth.algorithm = value;
-    },
+    'server.replica.digestAuth.algorithm',
   ),
   supported(
     'DigestAuthenticationProvider.superDigest',
@@ -58,9 +54,7 @@ export const securityKeys: readonly ConfigurationKey[] = [
     name,
     null,
     'the id in `sasl` entries of ACLs that stands for every SASL user',
-    (draft, value) => {
-      draft.server.replica.access.anySaslUserId = value;
-    },
+    'server.replica.access.anySaslUserId',
   ),
   supported(
     'ensembleAuthName',

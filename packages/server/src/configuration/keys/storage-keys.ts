@@ -1,5 +1,6 @@
 import { type ConfigurationKey, ignored, supported } from '../values/configuration-key.ts';
 import {
+  atLeast,
   decodedInteger,
   fraction,
   hoursOrDuration,
@@ -22,30 +23,24 @@ const long = { max: Number.MAX_SAFE_INTEGER, min: Number.MIN_SAFE_INTEGER };
 export const storageKeys: readonly ConfigurationKey[] = [
   supported(
     'snapCount',
-    orDefault(decodedInteger({ unit: 'transactions' })),
+    atLeast(snapCountMin, orDefault(decodedInteger({ unit: 'transactions' }))),
     '100000',
     'maximum number of transactions between two snapshots; the actual number is random, at least half of this',
-    (draft, value) => {
-      draft.server.replica.txnLog.snapCount = Math.max(snapCountMin, value);
-    },
+    'server.replica.txnLog.snapCount',
   ),
   supported(
     'snapSizeLimitInKb',
     orDefault(decodedInteger({ ...long, unit: 'KB' })),
     '4194304',
     'maximum size of the logs between two snapshots, also randomised; 0 or less means no limit',
-    (draft, value) => {
-      draft.server.replica.txnLog.snapSizeLimitKb = value;
-    },
+    'server.replica.txnLog.snapSizeLimitKb',
   ),
   supported(
     'preAllocSize',
-    orDefault(integer({ ...long, unit: 'KB' })),
+    atLeast(0, orDefault(integer({ ...long, unit: 'KB' }))),
     '65536',
     'step in which log files are extended',
-    (draft, value) => {
-      draft.server.replica.txnLog.preAllocSizeKb = Math.max(0, value);
-    },
+    'server.replica.txnLog.preAllocSizeKb',
   ),
   supported(
     'txnLogSizeLimitInKb',
@@ -70,18 +65,14 @@ export const storageKeys: readonly ConfigurationKey[] = [
     yesUnlessNo,
     'yes',
     'a write must be on disk before it is acknowledged; only `no` disables this',
-    (draft, value) => {
-      draft.server.replica.txnLog.forceSync = value;
-    },
+    'server.replica.txnLog.forceSync',
   ),
   supported(
     'fsync.warningthresholdms',
-    orDefault(decodedInteger({ ...long, unit: 'ms' })),
+    atLeast(0, orDefault(decodedInteger({ ...long, unit: 'ms' }))),
     '1000',
     'a slower sync of the log causes a warning',
-    (draft, value) => {
-      draft.server.replica.txnLog.fsyncWarningThresholdMs = Math.max(0, value);
-    },
+    'server.replica.txnLog.fsyncWarningThresholdMs',
   ),
   ...ignored('the load decides how many transactions share a sync', {
     maxBatchSize: '1000',
@@ -92,89 +83,69 @@ export const storageKeys: readonly ConfigurationKey[] = [
     orDefault(oneOf({ '': 'none', gz: 'gzip', snappy: 'snappy' } as const)),
     '',
     'compression of new snapshots. All formats can be read',
-    (draft, value) => {
-      draft.server.replica.snapshot.compression = value;
-    },
+    'server.replica.snapshot.compression',
   ),
   supported(
     'snapshot.trust.empty',
     lenientBoolean,
     'false',
     'allows a start from logs without a snapshot',
-    (draft, value) => {
-      draft.server.replica.snapshot.trustEmpty = value;
-    },
+    'server.replica.snapshot.trustEmpty',
   ),
   supported(
     'serializeLastProcessedZxid.enabled',
     lenientBoolean,
     'true',
     'writes the zxid section of snapshots, which 3.9 introduced',
-    (draft, value) => {
-      draft.server.replica.snapshot.serializeLastProcessedZxid = value;
-    },
+    'server.replica.snapshot.serializeLastProcessedZxid',
   ),
   supported(
     'datadir.autocreate',
     lenientBoolean,
     'true',
     'creates missing data directories',
-    (draft, value) => {
-      draft.server.replica.snapshot.datadirAutocreate = value;
-    },
+    'server.replica.snapshot.datadirAutocreate',
   ),
   supported(
     'db.autocreate',
     lenientBoolean,
     'true',
     'creates an empty database without requiring an `initialize` file',
-    (draft, value) => {
-      draft.server.replica.snapshot.dbAutocreate = value;
-    },
+    'server.replica.snapshot.dbAutocreate',
   ),
   supported(
     'autopurge.snapRetainCount',
-    integer({ unit: 'snapshots' }),
+    atLeast(snapRetainCountMin, integer({ unit: 'snapshots' })),
     '3',
     'number of snapshots that a purge keeps, at least 3',
-    (draft, value) => {
-      draft.server.replica.snapshot.retainCount = Math.max(snapRetainCountMin, value);
-    },
+    'server.replica.snapshot.retainCount',
   ),
   supported(
     'autopurge.purgeInterval',
-    hoursOrDuration,
+    atLeast(0, hoursOrDuration),
     '0',
     'interval at which old snapshots and logs are deleted; 0 or less means never',
-    (draft, value) => {
-      draft.server.replica.snapshot.purgeIntervalMs = Math.max(0, value);
-    },
+    'server.replica.snapshot.purgeIntervalMs',
   ),
   supported(
     'history.authors',
     oneOf({ on: true, off: false }),
     'on',
     'records the address and the identities of sessions that write, in `<dataLogDir>/history`, until their logs are purged. Only in Meerkat',
-    (draft, value) => {
-      draft.server.recordsAuthors = value;
-    },
+    'server.recordsAuthors',
   ),
   supported(
     'commitLogCount',
-    orDefault(integer({ unit: 'transactions' })),
+    atLeast(commitLogCountMin, orDefault(integer({ unit: 'transactions' }))),
     '500',
     'number of committed transactions that are kept in memory for learners that reconnect, at least 500',
-    (draft, value) => {
-      draft.ensemble.commitLogCount = Math.max(commitLogCountMin, value);
-    },
+    'ensemble.commitLogCount',
   ),
   supported(
     'snapshotSizeFactor',
     orDefault(fraction({ max: 1 })),
     '0.33',
     'a learner that reconnects receives logs instead of a snapshot if their size is at most this fraction of the snapshot; negative means never',
-    (draft, value) => {
-      draft.ensemble.snapshotSizeFactor = value;
-    },
+    'ensemble.snapshotSizeFactor',
   ),
 ];

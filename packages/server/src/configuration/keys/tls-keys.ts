@@ -12,6 +12,7 @@ import {
   type Reader,
   strictBoolean,
   text,
+  unlessEmpty,
 } from '../values/readers.ts';
 
 /**
@@ -102,14 +103,6 @@ export function fixedKey(name: string, allowed: string | null, reason: string): 
       if (value === '' || value.toLowerCase() === allowed?.toLowerCase()) return;
       throw new ValueError(`is ${quoteValue(value)}, but ${reason}; remove the key`);
     },
-  };
-}
-
-/** Makes a reader use the default for an empty value. */
-export function unlessEmpty<Value>(reader: Reader<Value>): Reader<Value> {
-  return {
-    type: reader.type,
-    read: (value, warn) => (value === '' ? undefined : reader.read(value, warn)),
   };
 }
 

@@ -12,11 +12,11 @@ import { defaultSaslSettings, type EnforcementKeys } from './sasl-settings.ts';
 import type { ServerConfig } from './server-config.ts';
 import { defaultTlsSettings } from './tls-defaults.ts';
 
-/** A mutable copy of a configuration type. Maps, secrets and functions stay as they are. */
-export type Draft<Config> = Config extends
-  | Secret
-  | ReadonlyMap<unknown, unknown>
-  | ((...args: never[]) => unknown)
+/** Objects that are set only as a whole. */
+type Whole = Secret | ReadonlyMap<unknown, unknown> | ((...args: never[]) => unknown);
+
+/** A mutable copy of a configuration type. */
+export type Draft<Config> = Config extends Whole
   ? Config
   : Config extends object
     ? { -readonly [Key in keyof Config]: Draft<Config[Key]> }
@@ -57,6 +57,32 @@ export interface ConfigurationDraft {
   readonly enforcement: EnforcementKeys;
   /** `observer.syncEnabled`, which overrides `syncEnabled`. */
   observerLogs: boolean | null;
+}
+
+/** The paths, like `server.listener.port`, of the fields of a draft that can hold a `Value`. */
+export type FieldPath<Value> = PathIn<ConfigurationDraft, Value> & string;
+
+type PathIn<Part, Value> = {
+  [Name in keyof Part & string]: [Value] extends [Part[Name]]
+    ? Name
+    : [Part[Name]] extends [Whole | readonly unknown[]]
+      ? never
+      : [Part[Name]] extends [object]
+        ? `${Name}.${PathIn<Part[Name], Value>}`
+        : never;
+}[keyof Part & string];
+
+/** Sets the field at a path. */
+export function setField<Value>(
+  draft: ConfigurationDraft,
+  path: FieldPath<Value>,
+  value: Value,
+): void {
+  const names = path.split('.');
+  const field = names.pop() as string;
+  let part: object = draft;
+  for (const name of names) part = Reflect.get(part, name) as object;
+  Reflect.set(part, field, value);
 }
 
 /** Creates a configuration with all defaults. */

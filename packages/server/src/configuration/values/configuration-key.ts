@@ -1,4 +1,4 @@
-import type { ConfigurationDraft } from '../settings/draft.ts';
+import { type ConfigurationDraft, type FieldPath, setField } from '../settings/draft.ts';
 import type { Reader, Warn } from './readers.ts';
 
 /** How Meerkat treats a key of ZooKeeper. */
@@ -32,13 +32,17 @@ export interface ConfigurationKey {
   apply(draft: ConfigurationDraft, value: string, warn: Warn): void;
 }
 
-/** Declares a key that works as in ZooKeeper. */
+/**
+ * Declares a key that works as in ZooKeeper.
+ *
+ * @param target the field of the draft that gets the value, or a function that changes the draft
+ */
 export function supported<Value>(
   name: string,
   reader: Reader<Value>,
   defaultText: string | null,
   description: string,
-  set: (draft: ConfigurationDraft, value: Value, warn: Warn) => void,
+  target: FieldPath<Value> | ((draft: ConfigurationDraft, value: Value, warn: Warn) => void),
 ): ConfigurationKey {
   return {
     name,
@@ -48,7 +52,9 @@ export function supported<Value>(
     description,
     apply(draft, text, warn) {
       const value = reader.read(text, warn);
-      if (value !== undefined) set(draft, value, warn);
+      if (value === undefined) return;
+      if (typeof target === 'function') target(draft, value, warn);
+      else setField(draft, target, value);
     },
   };
 }

@@ -107,6 +107,25 @@ export function orDefault<Value>(reader: Reader<Value>): Reader<Value> {
   };
 }
 
+/** Makes a reader use the default for an empty value. */
+export function unlessEmpty<Value>(reader: Reader<Value>): Reader<Value> {
+  return {
+    type: reader.type,
+    read: (value, warn) => (value === '' ? undefined : reader.read(value, warn)),
+  };
+}
+
+/** Makes a reader raise a smaller number to `min`, without a warning. */
+export function atLeast(min: number, reader: Reader<number>): Reader<number> {
+  return {
+    type: reader.type,
+    read(text, warn) {
+      const value = reader.read(text, warn);
+      return value === undefined ? undefined : Math.max(min, value);
+    },
+  };
+}
+
 /** Reads `true` or `false`. */
 export const strictBoolean: Reader<boolean> = {
   type: 'true/false',
