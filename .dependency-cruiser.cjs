@@ -6,8 +6,8 @@ const { folders } = require('./tools/checks/folder-imports.cjs');
 const productionSource = '^packages/[^/]+/src/';
 const testSource = '[.]test[.]ts$|/src/.*testing/';
 
-/** Has only types: the queries of all features, which the channel between the threads carries. */
-const adminQueries = '^packages/server/src/admin/queries[.]ts$';
+/** The channel between the threads takes the types of all queries from here. */
+const adminQueries = '^packages/server/src/admin/answers[.]ts$';
 
 /** @type {Record<string, readonly string[]>} */
 const mayImport = {

@@ -1,14 +1,13 @@
 import { Worker } from 'node:worker_threads';
 import type { Log } from '../logging/log.ts';
 import { sourceTrace } from '../logging/source-trace.ts';
-import type { RouteAnswers } from './answers.ts';
+import type { Queries, RouteAnswers } from './answers.ts';
 import type { AdminSettings } from './base/admin-settings.ts';
 import { adminLimits } from './base/limits.ts';
-import type { Answers } from './base/query-types.ts';
 import type { ToAdmin, ToMain } from './channel/messages.ts';
+import type { Notices } from './channel/notices.ts';
 import { QueryRunner } from './channel/query-runner.ts';
 import type { ListenResult } from './channel/server-queries.ts';
-import type { Notices, Queries } from './queries.ts';
 
 /** One admin thread, from its start to its end. None of its errors reach the main thread. */
 export class AdminThread {
@@ -74,7 +73,7 @@ export class AdminThread {
     clearTimeout(deadline);
   }
 
-  #answerQueries(answers: Answers<Queries>, log: Log): void {
+  #answerQueries(answers: Queries, log: Log): void {
     const runner = new QueryRunner<Queries>(answers, {
       send: (message) => this.#worker.postMessage(message),
       nowMs: () => performance.now(),

@@ -1,31 +1,54 @@
 import type { AdminContext } from './access/admin-context.ts';
-import { backupAnswers } from './backup/backups.ts';
-import type { Answers } from './base/query-types.ts';
-import { changeAnswers } from './changes/answers.ts';
+import { BackupAnswers } from './backup/answers.ts';
+import { ChangeAnswers } from './changes/answers.ts';
 import type { ServerQueries } from './channel/server-queries.ts';
-import { clusterAnswers } from './cluster/answers.ts';
-import { commandAnswers } from './commands/answers.ts';
-import { identityAnswers } from './identity/answers.ts';
-import { pastAnswers } from './past/answers.ts';
-import type { Queries } from './queries.ts';
-import { sessionAnswers } from './sessions/answers.ts';
-import { connectionAnswers } from './writes/answers.ts';
-import { znodeAnswers } from './znodes/answers.ts';
+import { ClusterAnswers } from './cluster/answers.ts';
+import { CommandAnswers } from './commands/answers.ts';
+import { IdentityAnswers } from './identity/answers.ts';
+import { LockAnswers } from './locks/answers.ts';
+import { SessionAnswers } from './sessions/answers.ts';
+import { ConnectionAnswers } from './writes/answers.ts';
+import { ZnodeAnswers } from './znodes/answers.ts';
+
+/**
+ * All queries of the admin thread to the main thread. Each public method of a class of answers is
+ * one. Arguments and results are copied, and an `ApiError` reaches the caller.
+ */
+export interface Queries extends ServerQueries, RouteAnswers {}
+
+/** All answers except those of `AdminThread` itself. */
+export interface RouteAnswers
+  extends Methods<BackupAnswers>,
+    Methods<CommandAnswers>,
+    Methods<ClusterAnswers>,
+    Methods<ChangeAnswers>,
+    Methods<ConnectionAnswers>,
+    Methods<IdentityAnswers>,
+    Methods<LockAnswers>,
+    Methods<SessionAnswers>,
+    Methods<ZnodeAnswers> {}
 
 /** Creates the answers to the queries of all routes. Called once, before the recovery. */
 export function createAnswers(context: AdminContext): RouteAnswers {
   return {
-    ...backupAnswers(context),
-    ...commandAnswers(context),
-    ...clusterAnswers(context),
-    ...changeAnswers(context),
-    ...connectionAnswers(context),
-    ...identityAnswers(context),
-    ...pastAnswers(context),
-    ...sessionAnswers(context),
-    ...znodeAnswers(context),
+    ...boundMethods(new BackupAnswers(context)),
+    ...boundMethods(new CommandAnswers(context)),
+    ...boundMethods(new ClusterAnswers(context)),
+    ...boundMethods(new ChangeAnswers(context)),
+    ...boundMethods(new ConnectionAnswers(context)),
+    ...boundMethods(new IdentityAnswers(context)),
+    ...boundMethods(new LockAnswers(context)),
+    ...boundMethods(new SessionAnswers(context)),
+    ...boundMethods(new ZnodeAnswers(context)),
   };
 }
 
-/** All answers except those of `AdminThread` itself. */
-export type RouteAnswers = Omit<Answers<Queries>, keyof ServerQueries>;
+type Methods<Answers> = Pick<Answers, keyof Answers>;
+
+function boundMethods<Answers extends object>(answers: Answers): Methods<Answers> {
+  const methods = answers as Record<string, (...args: unknown[]) => unknown>;
+  const entries = Object.getOwnPropertyNames(Object.getPrototypeOf(answers))
+    .filter((name) => name !== 'constructor')
+    .map((name) => [name, methods[name]?.bind(answers)]);
+  return Object.fromEntries(entries) as Methods<Answers>;
+}

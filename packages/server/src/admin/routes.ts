@@ -12,6 +12,7 @@ import { Identities } from './identity/identities.ts';
 import { signInRoutes } from './identity/routes.ts';
 import { lockRoutes } from './locks/routes.ts';
 import { historyRoute, metricsRoute } from './metrics/routes.ts';
+import { PastThread } from './past/past-thread.ts';
 import { pastRoutes } from './past/routes.ts';
 import type { Services } from './services.ts';
 import { OpenSessions } from './sessions/open-sessions.ts';
@@ -27,6 +28,7 @@ export async function createRoutes(services: Services): Promise<Api> {
   const identities = new Identities(admin);
   const tree = new TreeReader(admin.main);
   const log = new CommittedLog(admin.settings, () => admin.main.ask('logHead'));
+  const past = new PastThread(admin);
   const open = new OpenSessions(
     admin.main,
     services.sessions,
@@ -46,8 +48,8 @@ export async function createRoutes(services: Services): Promise<Api> {
     wordRoutes(api, admin);
     readRoutes(api, admin, tree);
     writeRoutes(api, admin, identities, tree);
-    changeRoutes(api, admin, log, services.sessions);
-    pastRoutes(api, admin, log);
+    changeRoutes(api, admin, log, services.sessions, (...args) => past.ask('pastData', ...args));
+    pastRoutes(api, admin, log, past);
     sessionRoutes(api, admin, new SessionLists(admin.main, open, services.sessions));
     lockRoutes(api, admin.main, open, log);
   };

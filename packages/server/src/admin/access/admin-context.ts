@@ -5,7 +5,7 @@ import type { WordContext } from '../../four-letter-words/word-context.ts';
 import type { ClientListener } from '../../listener/client-listener.ts';
 import type { NodeNetwork } from '../../listener/node-network.ts';
 import type { Log } from '../../logging/log.ts';
-import type { Notices } from '../queries.ts';
+import type { Notices } from '../channel/notices.ts';
 import type { LastEvents } from '../sampling/last-events.ts';
 import type { Monitor } from '../sampling/monitor.ts';
 import type { CommitPoint } from './commit-point.ts';

@@ -1,42 +1,69 @@
 import type { AdminContext } from '../access/admin-context.ts';
 import { ApiError } from '../base/api-error.ts';
-import type { Answers } from '../base/query-types.ts';
-import type { Visibility } from '../base/visitor.ts';
-import type { ChangeQueries } from './queries.ts';
+import type { Sliced } from '../base/query-types.ts';
+import type { Visibility, Visitor } from '../base/visitor.ts';
 
 /** Tells the admin thread how far it may read the transaction log, and for which visitor. */
-export function changeAnswers({ access, commits, replica }: AdminContext): Answers<ChangeQueries> {
-  return {
-    logHead() {
-      if (replica.member?.context.storage.areFilesBehind === true) {
-        throw new ApiError(
-          'NOTSERVING',
-          'This observer has no changes to show: it writes no transaction log.',
-          'Ask another member, or remove syncEnabled=false.',
-        );
-      }
-      return {
-        zxid: commits.durableZxid,
-        committedZxid: commits.zxid,
-        generation: commits.generation,
-        isLive: commits.isLive,
-        publicSinceZxid: access.publicSinceZxid,
-      };
-    },
-    mayReadPath(visitor, path) {
-      access.requireAdmitted(visitor);
+export class ChangeAnswers {
+  readonly #context: AdminContext;
+
+  constructor(context: AdminContext) {
+    this.#context = context;
+  }
+
+  /** Throws NOTSERVING if the member cannot tell which transactions are committed. */
+  logHead(): LogHead {
+    const { access, commits, replica } = this.#context;
+    if (replica.member?.context.storage.areFilesBehind === true) {
+      throw new ApiError(
+        'NOTSERVING',
+        'This observer has no changes to show: it writes no transaction log.',
+        'Ask another member, or remove syncEnabled=false.',
+      );
+    }
+    return {
+      zxid: commits.durableZxid,
+      committedZxid: commits.zxid,
+      generation: commits.generation,
+      isLive: commits.isLive,
+      publicSinceZxid: access.publicSinceZxid,
+    };
+  }
+
+  /** For a missing path, its nearest ancestor decides. Throws if the visitor is not admitted. */
+  mayReadPath(visitor: Visitor, path: string): boolean {
+    const { access, commits } = this.#context;
+    access.requireAdmitted(visitor);
+    commits.requireCommittedAcls();
+    return access.mayRead(visitor, path);
+  }
+
+  *visibilities(visitor: Visitor, znodes: readonly PastZnode[]): Sliced<Visibility[]> {
+    const { access, commits } = this.#context;
+    access.requireAdmitted(visitor);
+    const results: Visibility[] = [];
+    for (const [path, zxid] of znodes) {
       commits.requireCommittedAcls();
-      return access.mayRead(visitor, path);
-    },
-    *visibilities(visitor, znodes) {
-      access.requireAdmitted(visitor);
-      const results: Visibility[] = [];
-      for (const [path, zxid] of znodes) {
-        commits.requireCommittedAcls();
-        results.push(access.visibility(visitor, path, zxid));
-        yield;
-      }
-      return results;
-    },
-  };
+      results.push(access.visibility(visitor, path, zxid));
+      yield;
+    }
+    return results;
+  }
 }
+
+/** The end of the committed part of the log. */
+export interface LogHead {
+  /** All transactions up to this zxid are committed, and in the files. */
+  readonly zxid: number;
+  /** Later than `zxid` while a follower writes transactions that others have committed. */
+  readonly committedZxid: number;
+  /** Changes when the history is cut or replaced. */
+  readonly generation: number;
+  /** Whether further transactions can be committed. */
+  readonly isLive: boolean;
+  /** Every client could read every znode from this zxid on; Infinity if that is not known. */
+  readonly publicSinceZxid: number;
+}
+
+/** The znode that had a path after the transaction `zxid`. */
+export type PastZnode = readonly [path: string, zxid: number];

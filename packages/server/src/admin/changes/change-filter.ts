@@ -3,7 +3,7 @@ import { adminLimits } from '../base/limits.ts';
 import { Sequence } from '../base/sequence.ts';
 import type { Visibility, Visitor } from '../base/visitor.ts';
 import type { MainThread } from '../channel/main-thread.ts';
-import type { LogHead, PastZnode } from './queries.ts';
+import type { LogHead, PastZnode } from './answers.ts';
 
 /** Asks the main thread which changes a visitor may see. */
 export class ChangeFilter {

@@ -1,25 +1,30 @@
 import type { Change, ChangeDetail, ChangesPage, ChangesQuery, PastData } from '@meerkat/api';
 import { encodeData } from '@meerkat/api/transfer';
+import type { Value } from '@meerkat/archive';
 import { formatZxid, OpCode } from '@meerkat/protocol';
 import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
 import type { Visitor } from '../base/visitor.ts';
-import type { MainThread } from '../channel/main-thread.ts';
+import type { LogHead } from './answers.ts';
 import type { Author, ChangeAuthors } from './change-authors.ts';
 import { type ChangeFilter, type Entry, entriesOf } from './change-filter.ts';
 import { ChangeSelection, cursorAt } from './change-selection.ts';
 import type { CommittedLog } from './committed-log.ts';
-import type { LogHead } from './queries.ts';
 
 /** Finds past changes for admitted visitors. A request reads at most `logSearchBytesMax`. */
 export class ChangeSearch {
-  readonly #main: MainThread;
+  readonly #pastData: PastDataReader;
   readonly #log: CommittedLog;
   readonly #filter: ChangeFilter;
   readonly #authors: ChangeAuthors;
 
-  constructor(main: MainThread, log: CommittedLog, filter: ChangeFilter, authors: ChangeAuthors) {
-    this.#main = main;
+  constructor(
+    pastData: PastDataReader,
+    log: CommittedLog,
+    filter: ChangeFilter,
+    authors: ChangeAuthors,
+  ) {
+    this.#pastData = pastData;
     this.#log = log;
     this.#filter = filter;
     this.#authors = authors;
@@ -92,10 +97,13 @@ export class ChangeSearch {
       const write = entries.find((entry) => entry.change.type !== 'setAcl');
       if (write !== undefined) return dataAfter(write);
     }
-    const data = await this.#main.ask('pastData', change.path, transaction.zxid);
+    const data = await this.#pastData(change.path, transaction.zxid);
     return data === undefined ? noData('unknown') : { state: 'known', ...encodeData(data) };
   }
 }
+
+/** Returns the data of a znode before a transaction, if the snapshots and logs prove it. */
+export type PastDataReader = (path: string, zxid: number) => Promise<Value | undefined>;
 
 const defaultLimit = 100;
 

@@ -2,9 +2,9 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { type Change, decodeTransaction, type Transaction } from '@meerkat/archive';
 import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
+import type { LogHead } from './answers.ts';
 import { type Link, LogChain, type LogPlace } from './log-chain.ts';
 import { type Block, readRange, recordReader } from './log-file-index.ts';
-import type { LogHead } from './queries.ts';
 
 /**
  * Reads the committed transactions in this server's log files. It checks no permissions. All

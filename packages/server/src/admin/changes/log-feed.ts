@@ -3,9 +3,9 @@ import type { Transaction } from '@meerkat/archive';
 import { formatZxid } from '@meerkat/protocol';
 import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
+import type { LogHead } from './answers.ts';
 import type { CommittedLog } from './committed-log.ts';
 import type { Block } from './log-file-index.ts';
-import type { LogHead } from './queries.ts';
 
 /**
  * Follows the end of the log for event streams. Streams that keep up have the same position, and

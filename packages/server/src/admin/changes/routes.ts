@@ -15,7 +15,7 @@ import type { Api } from '../http/api.ts';
 import { unreadable, validPath } from '../znodes/znode-errors.ts';
 import { ChangeAuthors, type SessionClients } from './change-authors.ts';
 import { ChangeFilter } from './change-filter.ts';
-import { ChangeSearch } from './change-search.ts';
+import { ChangeSearch, type PastDataReader } from './change-search.ts';
 import type { CommittedLog } from './committed-log.ts';
 import { EventStreams } from './event-streams.ts';
 import { LogFeed } from './log-feed.ts';
@@ -26,11 +26,12 @@ export function changeRoutes(
   admin: Admin,
   log: CommittedLog,
   clients: SessionClients,
+  pastData: PastDataReader,
 ): void {
   const filter = new ChangeFilter(admin.main);
   const streams = new EventStreams(new LogFeed(log), filter, admin.log);
   const authors = new ChangeAuthors(admin.settings.dataLogDir, clients);
-  const search = new ChangeSearch(admin.main, log, filter, authors);
+  const search = new ChangeSearch(pastData, log, filter, authors);
   const searches = new Slots(adminLimits.logSearchesMax, 'searches in the transaction log');
   // Refuses visitors that are not admitted. Each change has its own check, so `/` needs no READ.
   const requireReader = async (visitor: Visitor, path: string): Promise<void> => {

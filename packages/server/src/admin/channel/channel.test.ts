@@ -1,24 +1,24 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ApiError } from '../base/api-error.ts';
-import type { Answers, Parts } from '../base/query-types.ts';
+import type { Sliced, SlicedParts } from '../base/query-types.ts';
 import type { HealthState } from '../base/shared-health.ts';
 import { MainThread } from './main-thread.ts';
 import { QueryRunner } from './query-runner.ts';
 
 interface TestQueries {
   /** Each step takes 1 ms. */
-  work(steps: number): number;
+  work(steps: number): Sliced<number>;
   block(ms: number): number;
-  count(): Parts<number>;
-  fail(isExpected: boolean): void;
+  count(): SlicedParts<number>;
+  fail(isExpected: boolean): Promise<void>;
 }
 
 /** Both ends in one thread, with a virtual clock. */
 function connect(state: HealthState = 'leader') {
   const trace: string[] = [];
   let nowMs = 0;
-  const answers: Answers<TestQueries> = {
+  const answers: TestQueries = {
     *work(steps) {
       for (let step = 0; step < steps; step++) {
         nowMs++;

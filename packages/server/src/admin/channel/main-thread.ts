@@ -1,9 +1,10 @@
+import type { Queries } from '../answers.ts';
 import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
-import type { Parts } from '../base/query-types.ts';
+import type { PartOf, ResultOf } from '../base/query-types.ts';
 import type { SharedHealth } from '../base/shared-health.ts';
-import type { Notices, Queries } from '../queries.ts';
 import type { QueryReply, ToAdmin, ToMain } from './messages.ts';
+import type { Notices } from './notices.ts';
 
 /** The main thread, as seen from the admin thread. `QueryRunner` is the other end. */
 export class MainThread<Set = Queries> {
@@ -28,10 +29,10 @@ export class MainThread<Set = Queries> {
   async ask<Name extends keyof Set & string>(
     name: Name,
     ...args: ArgumentsOf<Set[Name]>
-  ): Promise<ResultOf<Set[Name]>> {
+  ): Promise<ResultOf<AnswerOf<Set[Name]>>> {
     this.#admit();
     const reply = await this.#request({ kind: 'ask', id: ++this.#lastId, name, args });
-    return reply.value as ResultOf<Set[Name]>;
+    return reply.value as ResultOf<AnswerOf<Set[Name]>>;
   }
 
   /**
@@ -42,7 +43,7 @@ export class MainThread<Set = Queries> {
   async *parts<Name extends keyof Set & string>(
     name: Name,
     ...args: ArgumentsOf<Set[Name]>
-  ): AsyncGenerator<PartOf<Set[Name]>, void> {
+  ): AsyncGenerator<PartOf<AnswerOf<Set[Name]>>, void> {
     this.#admit();
     const id = ++this.#lastId;
     try {
@@ -52,7 +53,7 @@ export class MainThread<Set = Queries> {
         if (count === 2 && this.#longAnswers.add(id).size > adminLimits.longAnswersMax) {
           throw tooManyQueries();
         }
-        yield reply.value as PartOf<Set[Name]>;
+        yield reply.value as PartOf<AnswerOf<Set[Name]>>;
         reply = await this.#request({ kind: 'next', id });
       }
     } finally {
@@ -122,8 +123,7 @@ interface Request {
 }
 
 type ArgumentsOf<Query> = Query extends (...args: infer Args) => unknown ? Args : never;
-type ResultOf<Query> = Query extends (...args: never) => infer Result ? Result : never;
-type PartOf<Query> = ResultOf<Query> extends Parts<infer Part> ? Part : never;
+type AnswerOf<Query> = Query extends (...args: never) => infer Answer ? Answer : never;
 
 function tooManyQueries(): ApiError {
   return new ApiError(

@@ -1,6 +1,5 @@
 import { ApiError, internalError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
-import type { Answers } from '../base/query-types.ts';
 import type { ToAdmin, ToMain } from './messages.ts';
 
 /**
@@ -8,7 +7,7 @@ import type { ToAdmin, ToMain } from './messages.ts';
  * `sliceMs`, taking turns step by step, and then rest, so that clients are served in between.
  */
 export class QueryRunner<Set> {
-  readonly #answers: Answers<Set>;
+  readonly #answers: Set;
   readonly #host: QueryRunnerHost;
   /** The unfinished queries. `MainThread` limits their number. */
   readonly #queries = new Map<number, Steps>();
@@ -18,7 +17,7 @@ export class QueryRunner<Set> {
   /** Time spent on queries since the last rest, ms. */
   #spentMs = 0;
 
-  constructor(answers: Answers<Set>, host: QueryRunnerHost) {
+  constructor(answers: Set, host: QueryRunnerHost) {
     this.#answers = answers;
     this.#host = host;
   }

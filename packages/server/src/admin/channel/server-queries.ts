@@ -9,17 +9,5 @@ export interface ServerQueries {
   pong(): void;
 }
 
-/** The notices that the admin thread needs for itself. */
-export interface ServerNotices {
-  /** Checks that the thread reads its notices. */
-  ping: null;
-  /** The host names in the current configuration of the ensemble. */
-  memberHosts: readonly string[];
-  /** The files of the TLS keys with a prefix have changed, and are valid. */
-  tlsReloaded: { readonly prefix: string; readonly files: 'certificates' | 'revocation lists' };
-  /** The server stops. */
-  close: null;
-}
-
 /** The port in use, or the system's code for the failure, like `EADDRINUSE`. */
 export type ListenResult = { readonly port: number } | { readonly errorCode: string };

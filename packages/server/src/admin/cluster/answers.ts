@@ -2,29 +2,44 @@ import { conf } from '../../four-letter-words/machine-words.ts';
 import { srvr } from '../../four-letter-words/status-words.ts';
 import type { Word } from '../../four-letter-words/word-context.ts';
 import type { AdminContext } from '../access/admin-context.ts';
-import type { Answers } from '../base/query-types.ts';
-import type { ClusterQueries } from './queries.ts';
+import type { MemberFacts } from '../base/sample.ts';
+import type { Visitor } from '../base/visitor.ts';
 
 /** Answers the queries about this member of the cluster. */
-export function clusterAnswers(context: AdminContext): Answers<ClusterQueries> {
-  const { monitor, replica, words } = context;
-  const textOf = (word: Word): string => {
-    const answer = word(words, 'client');
-    return typeof answer === 'string' ? answer : [...answer].join('');
-  };
-  return {
-    ownReport: () => ({
+export class ClusterAnswers {
+  readonly #context: AdminContext;
+
+  constructor(context: AdminContext) {
+    this.#context = context;
+  }
+
+  /** The current facts, the answer to `srvr`, and the figures that `mntr` has for members. */
+  ownReport(): { facts: MemberFacts; srvr: string; figures: ReadonlyMap<string, number> } {
+    const { monitor } = this.#context;
+    return {
       facts: monitor.facts(),
-      srvr: textOf(srvr),
+      srvr: this.#textOf(srvr),
       figures: new Map(monitor.figures()),
-    }),
-    ownSettings: () => textOf(conf),
-    largestParent(visitor) {
-      const { znodes } = replica.state.tree;
-      const list = znodes.largestChildList();
-      return list !== null && context.access.mayReadNode(visitor, list.node)
-        ? znodes.pathOf(list.node)
-        : null;
-    },
-  };
+    };
+  }
+
+  /** The answer to `conf`. */
+  ownSettings(): string {
+    return this.#textOf(conf);
+  }
+
+  /** The znode with the largest child list; null if there is none or the visitor cannot read it. */
+  largestParent(visitor: Visitor): string | null {
+    const { access, replica } = this.#context;
+    const { znodes } = replica.state.tree;
+    const list = znodes.largestChildList();
+    return list !== null && access.mayReadNode(visitor, list.node)
+      ? znodes.pathOf(list.node)
+      : null;
+  }
+
+  #textOf(word: Word): string {
+    const answer = word(this.#context.words, 'client');
+    return typeof answer === 'string' ? answer : [...answer].join('');
+  }
 }

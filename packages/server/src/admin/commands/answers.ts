@@ -6,43 +6,57 @@ import type { AdminContext } from '../access/admin-context.ts';
 import { auditCommand, requireOperator, requireServing } from '../access/operator-actions.ts';
 import { commandResponse } from '../base/jackson.ts';
 import { adminLimits } from '../base/limits.ts';
-import type { Answers, SlicedParts } from '../base/query-types.ts';
+import type { Sliced, SlicedParts } from '../base/query-types.ts';
+import type { Visitor } from '../base/visitor.ts';
 import * as clients from './client-commands.ts';
-import type { Command } from './command.ts';
+import type { Command, CommandInput, WordName } from './command.ts';
+import type { CommandName } from './command-table.ts';
 import * as ensemble from './ensemble-commands.ts';
-import type { CommandName, CommandQueries } from './queries.ts';
 import * as server from './server-commands.ts';
 
 /** Answers the commands of ZooKeeper's AdminServer, except `snapshot` and `restore`. */
-export function commandAnswers(context: AdminContext): Answers<CommandQueries> {
-  const words = { srvr, stat, mntr, conf, envi, cons, wchs, dirs };
-  return {
-    command(name, input) {
-      if (!alwaysAnswered.includes(name)) requireServing(context);
-      const payload = commands[name](context, input);
-      if (name.endsWith('_reset') || name === 'set_trace_mask') {
-        auditCommand(context, input.visitor, name, 'error' in payload ? 'failure' : 'success');
-      }
-      return inParts(commandResponse(name, payload));
-    },
-    word(name) {
-      const port = context.words.portOf('client') === null ? 'secureClient' : 'client';
-      const answer = words[name](context.words, port);
-      return inParts(typeof answer === 'string' ? [answer] : answer);
-    },
-    resetStatistics(visitor) {
-      context.view.resetStatistics();
-      context.view.resetConnectionStatistics();
-      auditCommand(context, visitor, 'stat_reset', 'success');
-    },
-    shedConnections(visitor, percentage) {
-      requireServing(context);
-      requireOperator(context, visitor, 'shed_connections');
-      auditCommand(context, visitor, 'shed_connections', 'success');
-      return clients.shedConnections(context, percentage);
-    },
-  };
+export class CommandAnswers {
+  readonly #context: AdminContext;
+
+  constructor(context: AdminContext) {
+    this.#context = context;
+  }
+
+  /** The text of the whole response. */
+  command(name: CommandName, input: CommandInput): SlicedParts<string> {
+    const context = this.#context;
+    if (!alwaysAnswered.includes(name)) requireServing(context);
+    const payload = commands[name](context, input);
+    if (name.endsWith('_reset') || name === 'set_trace_mask') {
+      auditCommand(context, input.visitor, name, 'error' in payload ? 'failure' : 'success');
+    }
+    return inParts(commandResponse(name, payload));
+  }
+
+  /** The answer to a four-letter word. */
+  word(name: WordName): SlicedParts<string> {
+    const context = this.#context;
+    const port = context.words.portOf('client') === null ? 'secureClient' : 'client';
+    const answer = words[name](context.words, port);
+    return inParts(typeof answer === 'string' ? [answer] : answer);
+  }
+
+  resetStatistics(visitor: Visitor): void {
+    this.#context.view.resetStatistics();
+    this.#context.view.resetConnectionStatistics();
+    auditCommand(this.#context, visitor, 'stat_reset', 'success');
+  }
+
+  /** Closes a share of the connections of clients, and returns their number. */
+  shedConnections(visitor: Visitor, percentage: number): Sliced<number> {
+    requireServing(this.#context);
+    requireOperator(this.#context, visitor, 'shed_connections');
+    auditCommand(this.#context, visitor, 'shed_connections', 'success');
+    return clients.shedConnections(this.#context, percentage);
+  }
 }
+
+const words = { srvr, stat, mntr, conf, envi, cons, wchs, dirs };
 
 /** The commands that a member without a leader answers. */
 const alwaysAnswered: readonly CommandName[] = [

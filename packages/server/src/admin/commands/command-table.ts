@@ -1,7 +1,4 @@
-import type { CommandName } from './queries.ts';
-
-/** All commands of ZooKeeper's AdminServer (`Commands.java`), in the order of its index. */
-export const commandTable: readonly Command[] = [
+const rows = [
   { name: 'configuration', aliases: ['conf', 'config'] },
   { name: 'connection_stat_reset', aliases: ['crst'], hasEffect: true },
   { name: 'connections', aliases: ['cons'] },
@@ -31,11 +28,14 @@ export const commandTable: readonly Command[] = [
   { name: 'watches', aliases: ['wchc'], showsPaths: true },
   { name: 'watches_by_path', aliases: ['wchp'], showsPaths: true },
   { name: 'zabstate' },
-];
+] as const;
+
+/** All commands of ZooKeeper's AdminServer (`Commands.java`), in the order of its index. */
+export const commandTable: readonly Command[] = rows;
 
 /** A row of `commandTable`. */
 export interface Command {
-  readonly name: CommandName | OperatorCommandName;
+  readonly name: (typeof rows)[number]['name'];
   readonly aliases?: readonly string[];
   /** Default: GET. */
   readonly method?: 'POST';
@@ -49,3 +49,6 @@ export interface Command {
 
 /** The commands that need all permissions on `/`. */
 export type OperatorCommandName = 'snapshot' | 'restore' | 'shed_connections';
+
+/** The commands that need no rights. */
+export type CommandName = Exclude<Command['name'], OperatorCommandName>;

@@ -2,7 +2,7 @@ import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { versionDirectory } from '@meerkat/engine';
 import type { AdminSettings } from '../base/admin-settings.ts';
-import type { FileFigures } from './queries.ts';
+import type { FileFigures } from './command.ts';
 
 /**
  * Reads the sizes of the data directories, and finds the newest snapshot. The calls are synchronous

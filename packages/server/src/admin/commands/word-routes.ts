@@ -3,7 +3,7 @@ import { Type } from 'typebox';
 import type { Admin } from '../channel/admin.ts';
 import type { Api } from '../http/api.ts';
 import { requireWriter } from '../identity/require-writer.ts';
-import { wordNames } from './queries.ts';
+import { wordNames } from './command.ts';
 
 /** Adds the four-letter words to the API. */
 export function wordRoutes(api: Api, admin: Admin): void {

@@ -1,59 +1,73 @@
 import type { SignInState } from '@meerkat/api';
 import { builtInSchemes, identify, userName } from '@meerkat/engine';
+import type { Id } from '@meerkat/protocol';
 import type { AdminContext } from '../access/admin-context.ts';
 import { isSuperuser } from '../access/visitor-access.ts';
 import { ApiError } from '../base/api-error.ts';
-import type { Answers, Sliced } from '../base/query-types.ts';
+import type { Sliced } from '../base/query-types.ts';
 import type { Visitor } from '../base/visitor.ts';
-import type { IdentityQueries } from './queries.ts';
 
 /** Signs visitors in by the rules of the client ports, and applies `admin.writes`. */
-export function identityAnswers(context: AdminContext): Answers<IdentityQueries> {
-  return {
-    identify(visitor, credential) {
-      const { address, port, secure, ids } = visitor;
-      // A visitor that cannot reach a client port must not get to try passwords.
-      if (context.access.connectionRefusalOf(visitor) !== null) return ids.slice(0, 1);
-      const client = { address, port, secure, authIds: ids.slice(0, 1) };
-      const result = identify(context.replica.state, client, ids.slice(1), credential);
-      if (!('reason' in result)) return result;
-      const hint = 'Check the scheme and the credentials.';
-      throw new ApiError('AUTHFAILED', `Cannot sign in: ${result.reason}.`, hint);
-    },
-    rights: (visitor) => rightsOf(context, visitor),
-    *admitWriter(visitor, action) {
-      const proved =
-        context.config.admin.options.writes === 'proved' && (yield* isProved(context, visitor));
-      const refusal = writeRefusal(context, visitor, proved);
-      const { address, port, secure, ids: authIds } = visitor;
-      context.log.audit?.record('admin', {
-        operation: 'httpWrite',
-        result: refusal === null ? 'invoked' : 'failure',
-        client: { address, port, secure, authIds, session: null },
-        isLimited: refusal !== null,
-        details: { action },
-      });
-      if (refusal !== null) throw refusal;
-    },
-  };
+export class IdentityAnswers {
+  readonly #context: AdminContext;
+
+  constructor(context: AdminContext) {
+    this.#context = context;
+  }
+
+  /** Returns the identities that a client with this certificate and credential would have. */
+  identify(visitor: Visitor, credential: Credential | null): readonly Id[] {
+    const { address, port, secure, ids } = visitor;
+    // A visitor that cannot reach a client port must not get to try passwords.
+    if (this.#context.access.connectionRefusalOf(visitor) !== null) return ids.slice(0, 1);
+    const client = { address, port, secure, authIds: ids.slice(0, 1) };
+    const result = identify(this.#context.replica.state, client, ids.slice(1), credential);
+    if (!('reason' in result)) return result;
+    const hint = 'Check the scheme and the credentials.';
+    throw new ApiError('AUTHFAILED', `Cannot sign in: ${result.reason}.`, hint);
+  }
+
+  *rights(visitor: Visitor): Sliced<SignInState> {
+    const context = this.#context;
+    const proved = yield* isProved(context, visitor);
+    const refusal = writeRefusal(context, visitor, proved);
+    return {
+      identity: identityOf(visitor),
+      address: visitor.address,
+      superuser: proved && isSuperuser(visitor),
+      proved,
+      writes: context.config.admin.options.writes,
+      mayRead: context.access.refusalOf(visitor) === null,
+      mayWrite: refusal === null,
+      schemes: [...context.replica.state.schemes.keys()].filter(
+        (scheme) => scheme === 'digest' || !builtInSchemes.includes(scheme),
+      ),
+      notice: refusal === null ? null : `${refusal.message} ${refusal.hint}`,
+    };
+  }
+
+  /** Throws unless the visitor may write. Records the result in the audit log. */
+  *admitWriter(visitor: Visitor, action: string): Sliced<void> {
+    const context = this.#context;
+    const proved =
+      context.config.admin.options.writes === 'proved' && (yield* isProved(context, visitor));
+    const refusal = writeRefusal(context, visitor, proved);
+    const { address, port, secure, ids: authIds } = visitor;
+    context.log.audit?.record('admin', {
+      operation: 'httpWrite',
+      result: refusal === null ? 'invoked' : 'failure',
+      client: { address, port, secure, authIds, session: null },
+      isLimited: refusal !== null,
+      details: { action },
+    });
+    if (refusal !== null) throw refusal;
+  }
 }
 
-function* rightsOf(context: AdminContext, visitor: Visitor): Sliced<SignInState> {
-  const proved = yield* isProved(context, visitor);
-  const refusal = writeRefusal(context, visitor, proved);
-  return {
-    identity: identityOf(visitor),
-    address: visitor.address,
-    superuser: proved && isSuperuser(visitor),
-    proved,
-    writes: context.config.admin.options.writes,
-    mayRead: context.access.refusalOf(visitor) === null,
-    mayWrite: refusal === null,
-    schemes: [...context.replica.state.schemes.keys()].filter(
-      (scheme) => scheme === 'digest' || !builtInSchemes.includes(scheme),
-    ),
-    notice: refusal === null ? null : `${refusal.message} ${refusal.hint}`,
-  };
+/** The arguments of an auth request. */
+export interface Credential {
+  readonly scheme: string;
+  readonly auth: Uint8Array;
 }
 
 /** The scheme digest accepts every password. Only an ACL can tell that it was the right one. */

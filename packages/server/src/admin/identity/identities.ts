@@ -3,7 +3,7 @@ import { ApiError } from '../base/api-error.ts';
 import type { Visitor } from '../base/visitor.ts';
 import type { Admin } from '../channel/admin.ts';
 import { visitorOf } from '../listener/visitors.ts';
-import type { Credential } from './queries.ts';
+import type { Credential } from './answers.ts';
 import { SignIns } from './sign-ins.ts';
 
 /** Finds the identities of a request: from its certificate, and its header or else its cookie. */

@@ -3,7 +3,7 @@ import type { Id } from '@meerkat/protocol';
 import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
 import type { Visitor } from '../base/visitor.ts';
-import type { Credential } from './queries.ts';
+import type { Credential } from './answers.ts';
 
 /** The visitors that have signed in, by the random token of their cookie. In memory only. */
 export class SignIns {

@@ -1,10 +1,10 @@
 import type { Point } from '@meerkat/archive';
 import { formatZxid } from '@meerkat/protocol';
 import { ApiError } from '../base/api-error.ts';
+import type { LogHead } from '../changes/answers.ts';
 import type { CommittedLog } from '../changes/committed-log.ts';
-import type { LogHead } from '../changes/queries.ts';
-import type { MainThread } from '../channel/main-thread.ts';
-import type { Verification } from './queries.ts';
+import type { PastThread } from './past-thread.ts';
+import type { Verification } from './past-worker.ts';
 
 /**
  * Finds the state at a zxid or time. Only an unbroken log from there up to the head proves that the
@@ -13,13 +13,13 @@ import type { Verification } from './queries.ts';
  * @throws ApiError TOOOLD without that proof; NOTFOUND for a zxid after the head
  */
 export async function committedPoint(
-  main: MainThread,
+  past: PastThread,
   log: CommittedLog,
   point: Point,
 ): Promise<CommittedPoint> {
   const head = await log.settledHead();
   const wanted =
-    point.kind === 'zxid' ? { ...point, unverifiedZxid: null } : await main.ask('pastPoint', point);
+    point.kind === 'zxid' ? { ...point, unverifiedZxid: null } : await past.ask('pastPoint', point);
   if (point.kind === 'zxid' && point.zxid > head.zxid) {
     const message = `The committed transactions of this member end at ${formatZxid(head.zxid)}.`;
     throw new ApiError('NOTFOUND', message, 'Choose an earlier zxid.');

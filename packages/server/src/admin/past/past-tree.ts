@@ -7,15 +7,15 @@ import { adminLimits } from '../base/limits.ts';
 import { Sequence } from '../base/sequence.ts';
 import type { Visitor } from '../base/visitor.ts';
 import type { ChangeFilter } from '../changes/change-filter.ts';
-import type { MainThread } from '../channel/main-thread.ts';
 import { pageOf } from '../znodes/children-page.ts';
 import { found, unreadable } from '../znodes/znode-errors.ts';
 import { type CommittedPoint, unverifiedField } from './committed-point.ts';
-import type { PastLevel } from './queries.ts';
+import type { PastThread } from './past-thread.ts';
+import type { PastLevel } from './past-worker.ts';
 
 /** Reads znodes as they were. An admitted visitor needs the same rights as for their changes. */
 export class PastTree {
-  readonly #main: MainThread;
+  readonly #past: PastThread;
   readonly #filter: ChangeFilter;
   /** The last used one comes last. */
   readonly #kept = new Map<string, { level: PastLevel | null; bytes: number }>();
@@ -23,8 +23,8 @@ export class PastTree {
   readonly #loads = new Sequence();
   #keptBytes = 0;
 
-  constructor(main: MainThread, filter: ChangeFilter) {
-    this.#main = main;
+  constructor(past: PastThread, filter: ChangeFilter) {
+    this.#past = past;
     this.#filter = filter;
   }
 
@@ -79,7 +79,7 @@ export class PastTree {
   async #load(path: string, { head, zxid }: CommittedPoint): Promise<PastLevel | null> {
     const key = `${head.generation} ${zxid} ${path}`;
     const kept = this.#kept.get(key);
-    const level = kept ? kept.level : await this.#main.ask('pastLevel', path, zxid);
+    const level = kept ? kept.level : await this.#past.ask('pastLevel', path, zxid);
     const bytes = key.length + estimatedBytes(level);
     if (!this.#kept.delete(key)) this.#keptBytes += bytes;
     for (const [oldKey, old] of this.#kept) {

@@ -1,4 +1,4 @@
-/** The program of the thread that answers `PastQueries`. It gets one request at a time. */
+/** The program of the thread that reads whole snapshots and logs, for one request at a time. */
 import { resolve } from 'node:path';
 import { parentPort, workerData } from 'node:worker_threads';
 import {
@@ -7,20 +7,25 @@ import {
   folderSource,
   IndexFolder,
   LogSearch,
+  type PastZnode,
+  type Point,
+  type ResolvedPoint,
   resolvePoint,
   type Source,
   SubtreeTooLargeError,
   subtreeAt,
+  type Value,
 } from '@meerkat/archive';
 import { DiskError, type ReplicaConfig, versionDirectory } from '@meerkat/engine';
 import { asZxid } from '@meerkat/protocol';
 import { NodeDisk } from '../../ports/node-disk.ts';
 import { adminLimits } from '../base/limits.ts';
-import type { Answers } from '../base/query-types.ts';
-import type { PastLevel, PastQueries } from './queries.ts';
 
 /** The data that the thread starts with. */
 export type PastFolders = Pick<ReplicaConfig, 'dataDir' | 'dataLogDir'>;
+
+/** The queries that it answers. */
+export type PastQueries = typeof answers;
 
 /** A message to the thread. */
 export interface PastRequest {
@@ -32,6 +37,23 @@ export interface PastRequest {
 export type PastReply =
   | { readonly value: unknown }
   | { readonly failure: 'missing' | 'tooLarge' | 'disk' };
+
+/** The state of the elections on which an answer depends. */
+export interface Verification {
+  /** The first zxid after an election that no digest could verify; null if there is none. */
+  readonly unverifiedZxid: number | null;
+}
+
+/** A znode and its children, in a form that is copied quickly. */
+export interface PastLevel extends Verification {
+  readonly znode: PastZnode;
+  /** The sorted names, each followed by a slash. */
+  readonly names: string;
+  /** 1 for each child that is ephemeral, else 0. */
+  readonly ephemerals: Uint8Array;
+  /** 1 for each child that has had children, else 0. */
+  readonly parents: Uint8Array;
+}
 
 const { dataDir, dataLogDir } = workerData as PastFolders;
 const disk = new NodeDisk();
@@ -49,10 +71,31 @@ const source: Source = {
 };
 const indexes = new IndexFolder(disk, resolve(dataLogDir), 'read');
 
-const answers: Answers<PastQueries> = {
-  pastPoint: async (point) => ({ ...(await resolvePoint(source, point)), unverifiedZxid }),
-  pastLevel,
-  async pastData(path, zxid) {
+const answers = {
+  async pastPoint(point: Point): Promise<ResolvedPoint & Verification> {
+    return { ...(await resolvePoint(source, point)), unverifiedZxid };
+  },
+
+  /** Null if the znode did not exist. Fails with `tooLarge` beyond `pastLevelBytesMax`. */
+  async pastLevel(path: string, zxid: number): Promise<PastLevel | null> {
+    const options = { depth: 1, bytesMax: adminLimits.pastLevelBytesMax };
+    const [znode, ...children] = (await subtreeAt(source, path, asZxid(zxid), options)).list();
+    if (znode?.path !== path) return null;
+    const nameStart = path === '/' ? 1 : path.length + 1;
+    return {
+      znode,
+      unverifiedZxid,
+      names: children.map((child) => `${child.path.slice(nameStart)}/`).join(''),
+      ephemerals: Uint8Array.from(children, ({ kind }) => Number(kind === 'ephemeral')),
+      // The server makes the children of /zookeeper without counting them.
+      parents: Uint8Array.from(children, (child) =>
+        Number(child.createCounter !== 0 || child.path === '/zookeeper'),
+      ),
+    };
+  },
+
+  /** The data of a znode before a transaction; undefined if the files do not prove it. */
+  async pastData(path: string, zxid: number): Promise<Value | undefined> {
     const found = await dataBefore(await LogSearch.open(source, indexes), [path], zxid);
     return unverifiedZxid === null ? found.get(path) : undefined;
   },
@@ -72,21 +115,4 @@ async function answer({ name, args }: PastRequest): Promise<PastReply> {
     if (error instanceof DiskError) return { failure: 'disk' };
     throw error;
   }
-}
-
-async function pastLevel(path: string, zxid: number): Promise<PastLevel | null> {
-  const options = { depth: 1, bytesMax: adminLimits.pastLevelBytesMax };
-  const [znode, ...children] = (await subtreeAt(source, path, asZxid(zxid), options)).list();
-  if (znode?.path !== path) return null;
-  const nameStart = path === '/' ? 1 : path.length + 1;
-  return {
-    znode,
-    unverifiedZxid,
-    names: children.map((child) => `${child.path.slice(nameStart)}/`).join(''),
-    ephemerals: Uint8Array.from(children, ({ kind }) => Number(kind === 'ephemeral')),
-    // The server makes the children of /zookeeper without counting them.
-    parents: Uint8Array.from(children, (child) =>
-      Number(child.createCounter !== 0 || child.path === '/zookeeper'),
-    ),
-  };
 }

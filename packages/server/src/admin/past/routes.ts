@@ -24,11 +24,17 @@ import type { Admin } from '../channel/admin.ts';
 import type { Api } from '../http/api.ts';
 import { validPath } from '../znodes/znode-errors.ts';
 import { committedPoint, unverifiedField } from './committed-point.ts';
+import type { PastThread } from './past-thread.ts';
 import { PastTree } from './past-tree.ts';
 
 /** Adds `/past`, `/past/point` and `/past/znodes/{path}`. */
-export function pastRoutes(api: Api, { main, settings }: Admin, log: CommittedLog): void {
-  const tree = new PastTree(main, new ChangeFilter(main));
+export function pastRoutes(
+  api: Api,
+  { main, settings }: Admin,
+  log: CommittedLog,
+  past: PastThread,
+): void {
+  const tree = new PastTree(past, new ChangeFilter(main));
   const reads = new Slots(adminLimits.logSearchesMax, 'reads of past states');
   const admitted = async <Result>(visitor: Visitor, read: () => Promise<Result>) => {
     // Throws unless the visitor is admitted. Each znode has its own check, so `/` needs no READ.
@@ -40,7 +46,7 @@ export function pastRoutes(api: Api, { main, settings }: Admin, log: CommittedLo
   );
   api.get('/past/point', { schema: schemas.point }, ({ visitor, query }) =>
     admitted(visitor, async () => {
-      const point = await committedPoint(main, log, pointOf(query.at));
+      const point = await committedPoint(past, log, pointOf(query.at));
       const time = (await log.find(point.head, point.zxid))?.timeMs ?? null;
       return { zxid: formatZxid(point.zxid), time, ...unverifiedField(point) };
     }),
@@ -48,7 +54,7 @@ export function pastRoutes(api: Api, { main, settings }: Admin, log: CommittedLo
   api.get('/past/znodes/*', { schema: schemas.znode }, ({ visitor, query, params }) =>
     admitted(visitor, async () => {
       const path = validPath(`/${params['*']}`);
-      const point = await committedPoint(main, log, pointOf(query.at));
+      const point = await committedPoint(past, log, pointOf(query.at));
       if (isSet(query.children)) return tree.children(visitor, path, point, query);
       return tree.znode(visitor, path, point);
     }),

@@ -1,56 +1,186 @@
-import { noNode } from '@meerkat/engine';
+import type { Session as ApiSession, Watch } from '@meerkat/api';
+import { apiLimits } from '@meerkat/api/locks';
+import { type NodeId, operationName, type Session } from '@meerkat/engine';
+import { formatLong, isInSubtree } from '@meerkat/protocol';
 import type { AdminContext } from '../access/admin-context.ts';
-import type { Answers } from '../base/query-types.ts';
+import { adminLimits } from '../base/limits.ts';
+import type { Sliced, SlicedParts } from '../base/query-types.ts';
+import type { Visitor } from '../base/visitor.ts';
 import { closeSession } from './close-session.ts';
-import { LockNodes } from './lock-nodes.ts';
-import { ephemeralOwners, ephemeralPaths, openSessions } from './own-sessions.ts';
-import type { SessionQueries } from './queries.ts';
+import { findSession, learnerIdOf, ownMemberId, silentMsOf } from './session-facts.ts';
 import { SessionRecorder } from './session-recorder.ts';
-import { searchWatches } from './watch-search.ts';
+import { searchWatches, type WatchSearch } from './watch-search.ts';
 
-/** Answers the queries about sessions, locks and watches. */
-export function sessionAnswers(context: AdminContext): Answers<SessionQueries> {
-  const { access, replica } = context;
-  const lockNodes = new LockNodes(context);
-  const recorder = new SessionRecorder(context);
-  context.monitor.addNumbers(() =>
-    Object.fromEntries(
-      Object.entries(recorder.endedCounts).map(([by, count]) => [
-        `meerkat_sessions_ended_total{by="${by}"}`,
-        count,
-      ]),
-    ),
-  );
-  recorder.onEnded(({ id, endedBy }) => {
-    if (endedBy === 'timeout') context.events.add('sessionExpired', { session: id });
-  });
-  context.onClose(() => recorder.flush());
-  return {
-    admitToSessions: (visitor) => access.requireAdmitted(visitor),
-    flushSessionEvents: () => recorder.flush(),
-    sessionSettings: () => ({
-      hasSecurePort: context.words.portOf('secureClient') !== null,
+/** Answers the queries about sessions and their watches. Ids are in the form of `formatLong`. */
+export class SessionAnswers {
+  readonly #context: AdminContext;
+  readonly #recorder: SessionRecorder;
+
+  constructor(context: AdminContext) {
+    const recorder = new SessionRecorder(context);
+    this.#context = context;
+    this.#recorder = recorder;
+    context.monitor.addNumbers(() =>
+      Object.fromEntries(
+        Object.entries(recorder.endedCounts).map(([by, count]) => [
+          `meerkat_sessions_ended_total{by="${by}"}`,
+          count,
+        ]),
+      ),
+    );
+    recorder.onEnded(({ id, endedBy }) => {
+      if (endedBy === 'timeout') context.events.add('sessionExpired', { session: id });
+    });
+    context.onClose(() => recorder.flush());
+  }
+
+  /** Fails unless the client ports would admit the visitor. */
+  admitToSessions(visitor: Visitor): void {
+    this.#context.access.requireAdmitted(visitor);
+  }
+
+  /** Sends the notice `sessionEvents` now. */
+  flushSessionEvents(): void {
+    this.#recorder.flush();
+  }
+
+  sessionSettings(): SessionSettings {
+    const { replica, words } = this.#context;
+    return {
+      hasSecurePort: words.portOf('secureClient') !== null,
       hasLocalSessions: replica.config.ensemble?.localSessionsEnabled === true,
       logsClosedPaths: replica.config.closeSessionTxnEnabled,
-    }),
-    openSessions: () => openSessions(context, recorder),
-    ephemeralOwners: (visitor, path) => ephemeralOwners(context, visitor, path),
-    ephemeralPaths: (visitor, id) => ephemeralPaths(context, visitor, id),
-    *readableDeletions(visitor, closings) {
-      const readable: string[][] = [];
-      for (const { zxid, paths } of closings) {
-        readable.push(paths.filter((path) => access.mayReadPast(visitor, path, zxid - 1)));
+    };
+  }
+
+  /** All sessions. Those without a connection to this member have the state `unknown`. */
+  *openSessions(): SlicedParts<SampledSession[]> {
+    const part: SampledSession[] = [];
+    for (const session of this.#context.replica.state.sessions.all()) {
+      if (session.committed || session.isLocal)
+        part.push(sample(this.#context, this.#recorder, session));
+      if (part.length === adminLimits.sessionPartMax) yield part.splice(0);
+    }
+    yield part;
+  }
+
+  /** The sessions that own a readable ephemeral in a subtree. */
+  *ephemeralOwners(visitor: Visitor, path: string): Sliced<ReadonlySet<string>> {
+    const { tree } = this.#context.replica.state;
+    const owners = new Set<string>();
+    for (const { hi, lo } of tree.ephemerals.sessions()) {
+      for (const node of tree.ephemerals.of(hi, lo)) {
         yield;
+        if (!tree.znodes.isEphemeralOf(node, hi, lo) || !this.#isVisible(visitor, node)) continue;
+        if (!isInSubtree(tree.znodes.pathOf(node), path)) continue;
+        owners.add(formatLong(hi, lo));
+        break;
       }
-      return readable;
-    },
-    closeSession: (visitor, id) => closeSession(context, recorder, visitor, id),
-    lockNodes: (visitor, prefix) => lockNodes.read(visitor, prefix),
-    childListZxids(paths) {
-      const { tree, lastProcessedZxid } = replica.state;
-      const nodes = paths.map((path) => tree.znodes.findString(path));
-      return nodes.map((node) => (node === noNode ? lastProcessedZxid : tree.znodes.pzxid(node)));
-    },
-    watches: (visitor, search) => searchWatches(context, visitor, search),
+    }
+    return owners;
+  }
+
+  /** The first readable ephemerals of a session. */
+  *ephemeralPaths(visitor: Visitor, id: string): Sliced<string[]> {
+    const { tree } = this.#context.replica.state;
+    const session = findSession(this.#context.replica, id);
+    if (session === undefined) return [];
+    const { idHi, idLo } = session;
+    const paths: string[] = [];
+    let bytesLeft: number = adminLimits.listedPathBytesMax;
+    for (const node of tree.ephemerals.of(idHi, idLo)) {
+      yield;
+      if (!tree.znodes.isEphemeralOf(node, idHi, idLo) || !this.#isVisible(visitor, node)) continue;
+      paths.push(tree.znodes.pathOf(node));
+      bytesLeft -= tree.znodes.pathLength(node);
+      if (paths.length === apiLimits.listedPathsMax || bytesLeft <= 0) break;
+    }
+    return paths;
+  }
+
+  /** For each closeSession, those of its paths that the visitor may see. */
+  *readableDeletions(
+    visitor: Visitor,
+    closings: readonly { zxid: number; paths: readonly string[] }[],
+  ): Sliced<string[][]> {
+    const { access } = this.#context;
+    const readable: string[][] = [];
+    for (const { zxid, paths } of closings) {
+      readable.push(paths.filter((path) => access.mayReadPast(visitor, path, zxid - 1)));
+      yield;
+    }
+    return readable;
+  }
+
+  /** Returns when the end is applied here; false if there is no such session. */
+  closeSession(visitor: Visitor, id: string): Promise<boolean> {
+    return closeSession(this.#context, this.#recorder, visitor, id);
+  }
+
+  watches(visitor: Visitor, search: WatchSearch): Sliced<{ total: number; watches: Watch[] }> {
+    return searchWatches(this.#context, visitor, search);
+  }
+
+  /** A client learns the name of a znode from its parent, so both have to be readable. */
+  #isVisible(visitor: Visitor, node: NodeId): boolean {
+    const { access, replica } = this.#context;
+    const parent = replica.state.tree.znodes.parentOf(node);
+    return (
+      access.commits.isTreeCommitted &&
+      access.mayReadNode(visitor, node) &&
+      access.mayReadNode(visitor, parent)
+    );
+  }
+}
+
+/** The settings that decide which conclusions are valid. All members should have the same. */
+export interface SessionSettings {
+  /** `cons` on the plain port does not list the clients of the secure port. */
+  readonly hasSecurePort: boolean;
+  readonly hasLocalSessions: boolean;
+  /** Whether the log names the znodes that the end of a session deletes. */
+  readonly logsClosedPaths: boolean;
+}
+
+/** An open session, with a counter in place of its rate. */
+export interface SampledSession extends Omit<ApiSession, 'requestsPerSecond'> {
+  /** Requests and pings of its connection. */
+  readonly received: number | null;
+}
+
+function sample(
+  { replica, clock }: AdminContext,
+  recorder: SessionRecorder,
+  session: Session,
+): SampledSession {
+  const nowMs = clock.monotonicMs();
+  const unconnected: SampledSession = {
+    id: formatLong(session.idHi, session.idLo),
+    ...recorder.clientOf(session),
+    state: 'unknown',
+    memberId: learnerIdOf(session),
+    timeoutMs: session.timeoutMs,
+    connectedAtMs: null,
+    silentMs: silentMsOf(replica, session, nowMs),
+    lastOperation: null,
+    received: null,
+    latencyMs: null,
+    outstandingRequests: null,
+    ephemerals: replica.state.tree.ephemerals.countOf(session.idHi, session.idLo),
+    watches: null,
+  };
+  const connection = replica.intake.connections.bySession(session);
+  if (connection === undefined) return unconnected;
+  const { stats } = connection;
+  return {
+    ...unconnected,
+    state: 'connected',
+    memberId: ownMemberId(replica),
+    connectedAtMs: Math.round(clock.wallMs() - (nowMs - connection.openedMs)),
+    lastOperation: stats.lastType === null ? null : operationName(stats.lastType),
+    received: stats.received,
+    latencyMs: stats.answered === 0 ? null : stats.totalLatencyMs / stats.answered,
+    outstandingRequests: connection.pendingWrites + connection.deferredCount,
+    watches: replica.state.watches.watchCountOf(connection.slot),
   };
 }

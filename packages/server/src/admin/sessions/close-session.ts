@@ -7,7 +7,7 @@ import type { Visitor } from '../base/visitor.ts';
 import { clientOf, findSession } from './session-facts.ts';
 import type { SessionRecorder } from './session-recorder.ts';
 
-/** Closes a session for an operator, wherever it is connected. See `SessionQueries`. */
+/** Closes a session for an operator, wherever it is connected. */
 export async function closeSession(
   { access, replica, clock, log, endTurn }: AdminContext,
   recorder: SessionRecorder,

@@ -6,8 +6,8 @@ import { adminLimits } from '../base/limits.ts';
 import type { MemberFacts } from '../base/sample.ts';
 import { SharedRuns } from '../base/shared-runs.ts';
 import type { MainThread } from '../channel/main-thread.ts';
+import type { SampledSession } from './answers.ts';
 import { type ListedSession, parseCons } from './cons-answer.ts';
-import type { SampledSession } from './queries.ts';
 import { RequestRates } from './request-rates.ts';
 import type { SessionDirectory } from './session-directory.ts';
 

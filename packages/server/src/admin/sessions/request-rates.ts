@@ -1,5 +1,5 @@
 import type { Session } from '@meerkat/api';
-import type { SampledSession } from './queries.ts';
+import type { SampledSession } from './answers.ts';
 
 /** Derives requests per second from the counters in consecutive lists of sessions. */
 export class RequestRates {

@@ -3,7 +3,7 @@ import type { Client } from '@meerkat/api';
 import { adminLimits } from '../base/limits.ts';
 import { RecentMap } from '../base/recent-map.ts';
 import type { Admin } from '../channel/admin.ts';
-import type { SessionEnd } from './queries.ts';
+import type { SessionEnd } from '../channel/notices.ts';
 import { SessionLog } from './session-log.ts';
 
 /** The record of a session's end, with its position among all records. */

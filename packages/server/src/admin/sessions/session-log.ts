@@ -4,7 +4,7 @@ import type { Client } from '@meerkat/api';
 import type { AdminLog } from '../base/admin-log.ts';
 import { adminLimits } from '../base/limits.ts';
 import { Sequence } from '../base/sequence.ts';
-import type { SessionClient } from './queries.ts';
+import type { SessionClient } from '../channel/notices.ts';
 
 /**
  * A file with a line of JSON for each connection of a session, because the transaction log has only

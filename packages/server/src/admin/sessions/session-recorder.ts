@@ -11,7 +11,7 @@ import {
 import { formatLong } from '@meerkat/protocol';
 import type { AdminContext } from '../access/admin-context.ts';
 import { adminLimits } from '../base/limits.ts';
-import type { SessionClient, SessionEnd } from './queries.ts';
+import type { SessionClient, SessionEnd } from '../channel/notices.ts';
 import {
   clientOf,
   decidesExpiry,

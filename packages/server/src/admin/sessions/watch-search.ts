@@ -5,7 +5,6 @@ import type { AdminContext } from '../access/admin-context.ts';
 import { adminLimits } from '../base/limits.ts';
 import type { Sliced } from '../base/query-types.ts';
 import type { Visitor } from '../base/visitor.ts';
-import type { WatchSearch } from './queries.ts';
 import { findSession } from './session-facts.ts';
 
 /** Returns a page of the watches of this member's clients, on paths that the visitor can read. */
@@ -34,6 +33,14 @@ export function* searchWatches(
     yield;
   }
   return { total, watches };
+}
+
+/** The watches of a session, those that a change of a path fires, or those that are both. */
+export interface WatchSearch {
+  readonly path: string | undefined;
+  readonly session: string | undefined;
+  readonly offset: number;
+  readonly limit: number;
 }
 
 /** An entry of a watch table, and the kinds of watches that are of interest in it. */

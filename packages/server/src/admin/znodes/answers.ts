@@ -1,4 +1,5 @@
-import type { AclEntry, Quota } from '@meerkat/api';
+import type { AclEntry, Quota, ServerLabel, Znode } from '@meerkat/api';
+import type { Unread } from '@meerkat/api/transfer';
 import { maskedEntry, type NodeId, nodeKindNames, type Tree } from '@meerkat/engine';
 import {
   type Acl,
@@ -11,74 +12,100 @@ import {
 } from '@meerkat/protocol';
 import type { AdminContext } from '../access/admin-context.ts';
 import { adminLimits } from '../base/limits.ts';
-import type { Answers, Sliced } from '../base/query-types.ts';
+import type { Sliced } from '../base/query-types.ts';
 import type { Visitor } from '../base/visitor.ts';
-import { childNames } from './child-names.ts';
+import { type ChildNames, childNames } from './child-names.ts';
 import { findReadable } from './find-readable.ts';
-import type { EncodedStat, ZnodeFacts, ZnodeQueries } from './queries.ts';
 
-/** Reads the tree for visitors, without a session. */
-export function znodeAnswers(context: AdminContext): Answers<ZnodeQueries> {
-  const { tree } = context.replica.state;
-  return {
-    serverLabel() {
-      const { member, config } = context.replica;
-      if (member === null) return { memberId: null, hosts: [] };
-      const members = [...member.view.current.config.members.values()];
-      const hosts = members.flatMap(({ addresses }) => addresses[0]?.host ?? []);
-      return { memberId: String(config.serverId), hosts };
-    },
-    znode(visitor, path) {
-      const node = findReadable(context, visitor, path);
-      if (typeof node === 'string') return node;
-      const content = { data: tree.znodes.copyData(node), stat: statOf(tree, node) };
-      return { ...content, ...factsOf(context, visitor, node, path) };
-    },
-    acl(visitor, path) {
-      const node = findReadable(context, visitor, path, Perms.read | Perms.admin);
-      if (typeof node === 'string') return node;
-      const acl = context.access.aclOf(node).map(maskedEntry).map(entryOf);
-      return { acl, stat: statOf(tree, node) };
-    },
-    *stats(visitor, paths) {
-      const stats: ReturnType<ZnodeQueries['stats']> = [];
-      for (const path of paths) {
-        const node = findReadable(context, visitor, path);
-        stats.push(typeof node === 'string' ? node : statOf(tree, node));
-        yield;
-      }
-      return stats;
-    },
-    contents: (visitor, paths) => contentsOf(context, visitor, paths),
-    children: (visitor, path, knownTag) => childNames(context, visitor, path, knownTag),
-  };
-}
+/**
+ * Reads the tree for visitors, without a session. The answers throw if the server admits no client
+ * like the visitor, or if they would show a transaction that may not be committed.
+ */
+export class ZnodeAnswers {
+  readonly #context: AdminContext;
+  readonly #tree: Tree;
 
-function* contentsOf(
-  context: AdminContext,
-  visitor: Visitor,
-  paths: readonly string[],
-): Sliced<ReturnType<ZnodeQueries['contents']>> {
-  const { access } = context;
-  const { tree } = context.replica.state;
-  const contents: ReturnType<ZnodeQueries['contents']> = [];
-  let bytes = 0;
-  for (const path of paths) {
-    if (bytes > adminLimits.contentsBytesMax) break;
-    yield;
-    const node = findReadable(context, visitor, path);
-    if (typeof node === 'string') {
-      contents.push(node);
-      continue;
-    }
-    const stored = access.aclOf(node);
-    const acl = access.isPermitted(visitor, node, Perms.admin) ? stored : stored.map(maskedEntry);
-    const data = tree.znodes.copyData(node);
-    contents.push({ data, stat: statOf(tree, node), acl: acl.map(entryOf) });
-    bytes += acl.reduce((sum, { id }) => sum + id.id.length, data?.length ?? 0);
+  constructor(context: AdminContext) {
+    this.#context = context;
+    this.#tree = context.replica.state.tree;
   }
-  return contents;
+
+  serverLabel(): Pick<ServerLabel, 'memberId' | 'hosts'> {
+    const { member, config } = this.#context.replica;
+    if (member === null) return { memberId: null, hosts: [] };
+    const members = [...member.view.current.config.members.values()];
+    const hosts = members.flatMap(({ addresses }) => addresses[0]?.host ?? []);
+    return { memberId: String(config.serverId), hosts };
+  }
+
+  znode(visitor: Visitor, path: string): (ZnodeContent & ZnodeFacts) | Unread {
+    const node = findReadable(this.#context, visitor, path);
+    if (typeof node === 'string') return node;
+    const content = { data: this.#tree.znodes.copyData(node), stat: statOf(this.#tree, node) };
+    return { ...content, ...factsOf(this.#context, visitor, node, path) };
+  }
+
+  /** Needs READ or ADMIN. Hashes are always masked. */
+  acl(visitor: Visitor, path: string): { acl: AclEntry[]; stat: EncodedStat } | Unread {
+    const node = findReadable(this.#context, visitor, path, Perms.read | Perms.admin);
+    if (typeof node === 'string') return node;
+    const acl = this.#context.access.aclOf(node).map(maskedEntry).map(entryOf);
+    return { acl, stat: statOf(this.#tree, node) };
+  }
+
+  *stats(visitor: Visitor, paths: readonly string[]): Sliced<(EncodedStat | Unread)[]> {
+    const stats: (EncodedStat | Unread)[] = [];
+    for (const path of paths) {
+      const node = findReadable(this.#context, visitor, path);
+      stats.push(typeof node === 'string' ? node : statOf(this.#tree, node));
+      yield;
+    }
+    return stats;
+  }
+
+  /** Reads the first paths, until the answer is large. Hashes are masked as by getACL. */
+  *contents(visitor: Visitor, paths: readonly string[]): Sliced<(ContentWithAcl | Unread)[]> {
+    const { access } = this.#context;
+    const contents: (ContentWithAcl | Unread)[] = [];
+    let bytes = 0;
+    for (const path of paths) {
+      if (bytes > adminLimits.contentsBytesMax) break;
+      yield;
+      const node = findReadable(this.#context, visitor, path);
+      if (typeof node === 'string') {
+        contents.push(node);
+        continue;
+      }
+      const stored = access.aclOf(node);
+      const acl = access.isPermitted(visitor, node, Perms.admin) ? stored : stored.map(maskedEntry);
+      const data = this.#tree.znodes.copyData(node);
+      contents.push({ data, stat: statOf(this.#tree, node), acl: acl.map(entryOf) });
+      bytes += acl.reduce((sum, { id }) => sum + id.id.length, data?.length ?? 0);
+    }
+    return contents;
+  }
+
+  /** @param knownTag the tag of a list that the caller has already */
+  children(visitor: Visitor, path: string, knownTag: string | null): Sliced<ChildNames | Unread> {
+    return childNames(this.#context, visitor, path, knownTag);
+  }
 }
+
+/** A stat as the client port sends it. */
+export type EncodedStat = Uint8Array;
+
+/** The result of getData. */
+interface ZnodeContent {
+  readonly data: Uint8Array | null;
+  readonly stat: EncodedStat;
+}
+
+interface ContentWithAcl extends ZnodeContent {
+  readonly acl: AclEntry[];
+}
+
+/** The fields of a znode that are not part of its stat. */
+type ZnodeFacts = Pick<Znode, 'kind' | 'permissions' | 'quota' | 'zxid'>;
 
 function factsOf(context: AdminContext, visitor: Visitor, node: NodeId, path: string): ZnodeFacts {
   const perms = [Perms.create, Perms.delete, Perms.read, Perms.write, Perms.admin];

@@ -6,7 +6,6 @@ import { adminLimits } from '../base/limits.ts';
 import type { Sliced } from '../base/query-types.ts';
 import type { Visitor } from '../base/visitor.ts';
 import { findReadable } from './find-readable.ts';
-import type { ChildNames } from './queries.ts';
 
 /** Collects the names of the children in steps. The result is the list at the last step. */
 export function* childNames(
@@ -41,6 +40,16 @@ export function* childNames(
   } finally {
     walks.closeLongList(list);
   }
+}
+
+/** The children of a znode. */
+export interface ChildNames {
+  /** Differs for each state of the list. */
+  readonly tag: string;
+  /** A jute vector of strings, in any order; null if the tag is the known one. */
+  readonly names: Uint8Array | null;
+  readonly pzxid: number;
+  readonly zxid: number;
 }
 
 function tooManyChildren(path: string): ApiError {

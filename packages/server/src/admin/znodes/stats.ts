@@ -1,6 +1,6 @@
 import type { ZnodeStat } from '@meerkat/api';
 import { Stat } from '@meerkat/client';
-import type { EncodedStat } from './queries.ts';
+import type { EncodedStat } from './answers.ts';
 
 /** Converts a stat of the main thread or of the client to that of the API. */
 export function statOf(source: EncodedStat | Stat): ZnodeStat {

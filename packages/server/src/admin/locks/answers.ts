@@ -18,7 +18,7 @@ import type { Visitor } from '../base/visitor.ts';
  * The tree changes during a search. Znodes that are younger than the search are left out: one of
  * them could be found without its predecessor, and would then seem to hold the lock.
  */
-export class LockNodes {
+export class LockAnswers {
   readonly #context: AdminContext;
   #last: Search | null = null;
 
@@ -26,8 +26,8 @@ export class LockNodes {
     this.#context = context;
   }
 
-  /** See `SessionQueries.lockNodes`. */
-  *read(visitor: Visitor, prefix: string): SlicedParts<LockNode[]> {
+  /** The lock nodes whose paths start with `prefix`, and whose parents the visitor can read. */
+  *lockNodes(visitor: Visitor, prefix: string): SlicedParts<LockNode[]> {
     const { access } = this.#context;
     access.requireAdmitted(visitor);
     access.commits.requireCommittedTree();
@@ -47,6 +47,13 @@ export class LockNodes {
     }
     access.commits.requireCommittedTree();
     yield part;
+  }
+
+  /** For each path, a zxid after which its list of children has not changed. */
+  childListZxids(paths: readonly string[]): number[] {
+    const { tree, lastProcessedZxid } = this.#context.replica.state;
+    const nodes = paths.map((path) => tree.znodes.findString(path));
+    return nodes.map((node) => (node === noNode ? lastProcessedZxid : tree.znodes.pzxid(node)));
   }
 
   *#search(): Sliced<Search> {

@@ -1,64 +1,54 @@
-import { once } from 'node:events';
-import { Worker } from 'node:worker_threads';
-import type { AdminContext } from '../access/admin-context.ts';
 import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
-import type { Answers } from '../base/query-types.ts';
 import { Sequence } from '../base/sequence.ts';
-import { Slots } from '../base/slots.ts';
-import type { PastFolders, PastReply, PastRequest } from './past-worker.ts';
-import type { PastQueries } from './queries.ts';
+import { TaskThread } from '../base/task-thread.ts';
+import type { Admin } from '../channel/admin.ts';
+import type { PastFolders, PastQueries, PastReply, PastRequest } from './past-worker.ts';
 
-/** Reads past states in a thread of their own: a snapshot would block clients or probes. */
-export function pastAnswers(context: AdminContext): Answers<PastQueries> {
-  const { dataDir, dataLogDir } = context.config.replica;
-  const thread = new PastThread({ dataDir, dataLogDir });
-  context.onClose(() => thread.close());
-  return {
-    pastPoint: (...args) => thread.ask('pastPoint', args),
-    pastLevel: (...args) => thread.ask('pastLevel', args),
-    pastData: (...args) => thread.ask('pastData', args),
-  };
-}
-
-/** A worker that starts for a query, and ends when it is idle, fails, or takes too long. */
-class PastThread {
+/**
+ * Reads past states in a thread of their own: a snapshot would block probes. The thread starts for
+ * a query, and ends when it is idle, fails, or takes too long.
+ */
+export class PastThread {
   readonly #folders: PastFolders;
-  readonly #waiting = new Slots(adminLimits.logSearchesMax, 'reads of past states');
   readonly #requests = new Sequence();
-  #worker: Worker | undefined;
+  #thread: TaskThread | undefined;
+  /** Aborts when `#thread` is stopped. Each thread has its own. */
   #stopped = new AbortController();
   #timer: NodeJS.Timeout | undefined;
   #isClosed = false;
 
-  constructor(folders: PastFolders) {
-    this.#folders = folders;
+  constructor({ main, settings: { dataDir, dataLogDir } }: Admin) {
+    this.#folders = { dataDir, dataLogDir };
+    main.on('close', () => {
+      this.#isClosed = true;
+      this.#stop();
+    });
   }
 
+  /**
+   * Returns the answer to a query, after those of earlier ones. The callers check the permissions,
+   * and limit the number of queries.
+   *
+   * @throws ApiError TOOOLD if the files lack the state, or another one of `failures`
+   */
   async ask<Name extends keyof PastQueries>(
     name: Name,
-    args: Parameters<PastQueries[Name]>,
-  ): Promise<ReturnType<PastQueries[Name]>> {
-    const reply = await this.#waiting.run(() =>
-      this.#requests.run(() => this.#send({ name, args })),
-    );
+    ...args: Parameters<PastQueries[Name]>
+  ): Promise<Awaited<ReturnType<PastQueries[Name]>>> {
+    const reply = await this.#requests.run(() => this.#send({ name, args }));
     if ('failure' in reply) throw errorOf(reply.failure);
-    return reply.value as ReturnType<PastQueries[Name]>;
-  }
-
-  close(): void {
-    this.#isClosed = true;
-    this.#stop();
+    return reply.value as Awaited<ReturnType<PastQueries[Name]>>;
   }
 
   async #send(request: PastRequest): Promise<PastReply> {
     if (this.#isClosed) throw errorOf('stopped');
-    this.#worker ??= this.#start();
-    this.#worker.postMessage(request);
+    this.#thread ??= this.#start();
+    this.#thread.send(request);
     this.#stopAfter(adminLimits.pastQueryMsMax);
     const { signal } = this.#stopped;
     try {
-      const [reply] = (await once(this.#worker, 'message', { signal })) as [PastReply];
+      const reply = await this.#thread.receive<PastReply>(signal);
       this.#stopAfter(adminLimits.pastThreadIdleMs);
       return reply;
     } catch (error) {
@@ -68,16 +58,15 @@ class PastThread {
     }
   }
 
-  #start(): Worker {
+  #start(): TaskThread {
     this.#stopped = new AbortController();
-    return new Worker(new URL(import.meta.resolve('#past-worker')), {
+    return new TaskThread('#past-worker', {
       workerData: this.#folders,
-      execArgv: [],
       resourceLimits: {
         maxOldGenerationSizeMb: adminLimits.heapMegabytesMax,
         maxYoungGenerationSizeMb: adminLimits.youngHeapMegabytesMax,
       },
-    }).on('error', () => {});
+    });
   }
 
   #stopAfter(delayMs: number): void {
@@ -88,8 +77,8 @@ class PastThread {
   #stop(): void {
     clearTimeout(this.#timer);
     this.#stopped.abort();
-    void this.#worker?.terminate();
-    this.#worker = undefined;
+    this.#thread?.stop();
+    this.#thread = undefined;
   }
 }
 

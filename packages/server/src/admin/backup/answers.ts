@@ -1,9 +1,7 @@
-import { once } from 'node:events';
 import { rmSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { Worker } from 'node:worker_threads';
 import { compressionOf, type DataFile, listSnapshots, versionDirectory } from '@meerkat/engine';
 import { assert, formatZxid } from '@meerkat/protocol';
 import { systemErrorText } from '../../base/system-error-text.ts';
@@ -11,24 +9,10 @@ import { NodeDisk } from '../../ports/node-disk.ts';
 import type { AdminContext } from '../access/admin-context.ts';
 import { auditCommand, requireOperator, requireServing } from '../access/operator-actions.ts';
 import { ApiError } from '../base/api-error.ts';
-import type { Answers } from '../base/query-types.ts';
+import { TaskThread } from '../base/task-thread.ts';
 import type { Visitor } from '../base/visitor.ts';
-import type { BackupQueries } from '../commands/queries.ts';
 import type { CopyJob, CopySource } from './copy-worker.ts';
 import { installSnapshot, lastRestoreMs } from './install-snapshot.ts';
-
-/** Answers the commands `snapshot` and `restore`. */
-export function backupAnswers(context: AdminContext): Answers<BackupQueries> {
-  const backups = new Backups(context);
-  context.onThreadExit(() => backups.end());
-  context.onClose(() => backups.end());
-  return {
-    beginBackup: (visitor, command) => backups.begin(visitor, command),
-    takeSnapshot: (isDownload) => backups.takeSnapshot(isDownload),
-    restore: () => backups.restore(),
-    endBackup: () => backups.end(),
-  };
-}
 
 /** A running command. */
 interface Run {
@@ -42,7 +26,8 @@ interface Run {
   restartsServer: boolean;
 }
 
-class Backups {
+/** Answers the commands `snapshot` and `restore`. Only one of them runs at a time. */
+export class BackupAnswers {
   readonly #context: AdminContext;
   readonly #disk = new NodeDisk();
   readonly #dataDir: string;
@@ -55,9 +40,15 @@ class Backups {
     this.#dataDir = context.config.replica.dataDir;
     // The remains of a crash.
     rmSync(join(this.#dataDir, temporaryName), { recursive: true, force: true });
+    context.onThreadExit(() => this.endBackup());
+    context.onClose(() => this.endBackup());
   }
 
-  begin(visitor: Visitor, command: Run['command']): ReturnType<BackupQueries['beginBackup']> {
+  /** Checks rights and limits. After a success, `endBackup` has to follow. */
+  beginBackup(
+    visitor: Visitor,
+    command: Run['command'],
+  ): { uploadPath: string; uploadBytesMax: number } {
     // An ensemble that needs a restore may have no leader.
     if (command === 'snapshot' || !this.#context.view.isUp) requireServing(this.#context);
     requireOperator(this.#context, visitor, command);
@@ -71,6 +62,7 @@ class Backups {
     return { uploadPath: join(directory, uploadName), uploadBytesMax };
   }
 
+  /** Writes a snapshot. One for a download is uncompressed, and complete without a log. */
   async takeSnapshot(isDownload: boolean): Promise<DataFile> {
     const run = this.#current();
     const { replica, clock } = this.#context;
@@ -90,7 +82,8 @@ class Backups {
     }
   }
 
-  async restore(): Promise<ReturnType<BackupQueries['restore']>> {
+  /** Stops serving, and replaces the database by the file at `uploadPath`. */
+  async restore(): Promise<{ zxid: number; needsRestart: boolean }> {
     const run = this.#current();
     const { config, clock, log, replica } = this.#context;
     const path = join(run.directory, uploadName);
@@ -120,7 +113,8 @@ class Backups {
     return { zxid: file.zxid, needsRestart };
   }
 
-  end(): void {
+  /** Removes the temporary files. A restored standalone server starts again. */
+  endBackup(): void {
     const run = this.#run;
     if (run === null) return;
     this.#run = null;
@@ -176,14 +170,8 @@ class Backups {
   async #copy({ directory, ended: { signal } }: Run, source: CopySource): Promise<DataFile> {
     const config = { ...this.#context.config.replica, ensemble: null };
     const workerData: CopyJob = { config, source, directory };
-    const program = new URL(import.meta.resolve('#copy-worker'));
-    const worker = new Worker(program, { workerData, execArgv: [] }).on('error', () => {});
-    try {
-      const [file] = (await once(worker, 'message', { signal })) as [DataFile];
-      return file;
-    } finally {
-      void worker.terminate();
-    }
+    const thread = new TaskThread('#copy-worker', { workerData });
+    return await thread.receive<DataFile>(signal).finally(() => thread.stop());
   }
 }
 
