@@ -38,6 +38,17 @@ const split = {
 /** Classes that the bundler renames keep their names in errors. */
 const named = { ...split, keepNames: true };
 
+/**
+ * The code that a thread must not contain, by its entry point. The main thread serves clients
+ * without the libraries of the admin server, and only the main thread has the state of the engine.
+ * @type {Readonly<Record<string, RegExp>>}
+ */
+const forbiddenModules = {
+  'run-server':
+    /^node_modules\/(fastify|typebox)\/|^packages\/client\/|^packages\/server\/dist\/admin\/.*routes\.js$/,
+  'admin/admin-worker': /^packages\/server\/dist\/admin\/(.*\/)?answers\.js$/,
+};
+
 const files = await Promise.all([
   bundle('cli', ['main'], {
     ...named,
@@ -74,7 +85,7 @@ replaceFiles(commandModules, [
  * @param {BuildOptions} options
  */
 async function bundle(name, entries, options) {
-  const { outputFiles } = await build({
+  const { outputFiles, metafile } = await build({
     ...common,
     entryPoints: entries.map((entry) => join(sourceOf(name), 'dist', `${entry}.js`)),
     outbase: sourceOf(name),
@@ -87,8 +98,25 @@ async function bundle(name, entries, options) {
       js: "const require = process.getBuiltinModule('module').createRequire(import.meta.url);",
     },
     ...options,
+    metafile: true,
   });
+  for (const entry of entries) checkModules(entry, metafile);
   return outputFiles ?? [];
+}
+
+/**
+ * Throws if a bundle imports one of its `forbiddenModules`, and names the import.
+ * @param {string} entry
+ * @param {import('esbuild').Metafile} metafile
+ */
+function checkModules(entry, { inputs }) {
+  const forbidden = forbiddenModules[entry];
+  if (forbidden === undefined) return;
+  for (const [importer, { imports }] of Object.entries(inputs)) {
+    const found = imports.find(({ path }) => forbidden.test(path));
+    if (found === undefined || forbidden.test(importer)) continue;
+    throw new Error(`${entry} must not contain ${found.path}, which ${importer} imports`);
+  }
 }
 
 /**
