@@ -126,11 +126,11 @@ module.exports = {
     },
     {
       name: 'no-node-modules-of-the-platform',
-      comment: 'protocol, api, engine and archive (but for node/) run anywhere: no module of Node',
+      comment: 'protocol, api, engine and archive (but for log/ and node/) use no module of Node',
       severity: 'error',
       from: {
         path: '^packages/(protocol|api|engine|archive)/src/',
-        pathNot: `${testSource}|^packages/archive/src/node/`,
+        pathNot: `${testSource}|^packages/archive/src/(log|node)/`,
       },
       to: { dependencyTypes: ['core'] },
     },

@@ -1,10 +1,10 @@
 import { type ChangesQuery, isSet } from '@meerkat/api';
 import type { Transaction } from '@meerkat/archive';
+import type { Block } from '@meerkat/archive/log';
 import { formatZxid, isInSubtree } from '@meerkat/protocol';
 import { ApiError } from '../base/api-error.ts';
 import { hex } from '../znodes/stats.ts';
 import { type Entry, entriesOf } from './change-filter.ts';
-import type { Block } from './log-file-index.ts';
 
 /** The filters of `GET /changes` that need only the log. */
 export class ChangeSelection {

@@ -1,10 +1,16 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Change, decodeTransaction, type Transaction } from '@meerkat/archive';
+import {
+  type Block,
+  type ChainSettings,
+  type Link,
+  LogChain,
+  readRange,
+  recordReader,
+} from '@meerkat/archive/log';
 import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
 import type { LogHead } from './answers.ts';
-import { type Link, LogChain, type LogPlace } from './log-chain.ts';
-import { type Block, readRange, recordReader } from './log-file-index.ts';
 
 /**
  * Reads the committed transactions in this server's log files. It checks no permissions. All
@@ -13,14 +19,18 @@ import { type Block, readRange, recordReader } from './log-file-index.ts';
 export class CommittedLog {
   /** Returns the current end of the log. */
   readonly head: () => Promise<LogHead>;
-  readonly #place: LogPlace;
+  readonly #settings: ChainSettings;
   #chain: LogChain;
   #generation = -1;
 
-  constructor(place: LogPlace, head: () => Promise<LogHead>) {
+  constructor(
+    place: Omit<ChainSettings, 'blockBytes' | 'blocksMax'>,
+    head: () => Promise<LogHead>,
+  ) {
     this.head = head;
-    this.#place = place;
-    this.#chain = new LogChain(place);
+    const { logBlockBytes: blockBytes, logBlocksMax: blocksMax } = adminLimits;
+    this.#settings = { ...place, blockBytes, blocksMax };
+    this.#chain = new LogChain(this.#settings);
   }
 
   /** Like `head`, but gives the log some time to reach the transactions that the tree has now. */
@@ -41,7 +51,7 @@ export class CommittedLog {
 
   /** Yields the blocks from the head back to `afterZxid`, as far as the log has them. */
   async *backwards(head: LogHead, afterZxid: number): AsyncGenerator<Link> {
-    if (head.generation !== this.#generation) this.#chain = new LogChain(this.#place);
+    if (head.generation !== this.#generation) this.#chain = new LogChain(this.#settings);
     this.#generation = head.generation;
     try {
       yield* this.#chain.backwards(afterZxid, head.zxid);

@@ -1,11 +1,11 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Transaction } from '@meerkat/archive';
+import type { Block } from '@meerkat/archive/log';
 import { formatZxid } from '@meerkat/protocol';
 import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
 import type { LogHead } from './answers.ts';
 import type { CommittedLog } from './committed-log.ts';
-import type { Block } from './log-file-index.ts';
 
 /**
  * Follows the end of the log for event streams. Streams that keep up have the same position, and

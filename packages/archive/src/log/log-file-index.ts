@@ -1,20 +1,21 @@
 import { open } from 'node:fs/promises';
 import { fileHeaderBytes, LogFileReader, type LogSource, recordHeadBytes } from '@meerkat/engine';
-import { adminLimits } from '../base/limits.ts';
-import { Sequence } from '../base/sequence.ts';
 
 /** Divides a log file into blocks, so that it can be read backwards and from any zxid. */
 export class LogFileIndex {
   readonly #path: string;
-  readonly #recordBytesMax: number;
+  readonly #limits: IndexLimits;
+  /** Each block begins where its predecessor ends, and the last one ends at `#offset`. */
   readonly #blocks: { -readonly [Field in keyof Block]: Block[Field] }[] = [];
-  readonly #scans = new Sequence();
+  /** The end of the last scan, with success or not. One runs at a time. */
+  #lastScan: Promise<void> = Promise.resolve();
   #offset = fileHeaderBytes;
+  /** The highest zxid for which a scan is complete. */
   #throughZxid = 0;
 
-  constructor(path: string, recordBytesMax: number) {
+  constructor(path: string, limits: IndexLimits) {
     this.#path = path;
-    this.#recordBytesMax = recordBytesMax;
+    this.#limits = limits;
   }
 
   /**
@@ -23,11 +24,13 @@ export class LogFileIndex {
    * since they can be incomplete, and can still be replaced.
    */
   async blocksThrough(zxid: number): Promise<readonly Block[]> {
-    await this.#scans.run(async () => {
+    const scan = this.#lastScan.then(async () => {
       while (this.#throughZxid < zxid) {
         if (!(await this.#scanWindow(zxid))) this.#throughZxid = zxid;
       }
     });
+    this.#lastScan = scan.catch(() => {});
+    await scan;
     return this.#blocks;
   }
 
@@ -48,11 +51,11 @@ export class LogFileIndex {
 
   /** Reads a block's worth of bytes, or the first record if that is longer. */
   async #readWindow(start: number): Promise<Buffer> {
-    const window = await readRange(this.#path, start, start + adminLimits.logBlockBytes);
+    const window = await readRange(this.#path, start, start + this.#limits.blockBytes);
     if (window.length < recordHeadBytes) return window;
     const bodyBytes = window.readInt32BE(recordHeadBytes - 4);
     const recordBytes = recordHeadBytes + bodyBytes + 1;
-    if (recordBytes <= window.length || bodyBytes > this.#recordBytesMax) return window;
+    if (recordBytes <= window.length || bodyBytes > this.#limits.recordBytesMax) return window;
     return readRange(this.#path, start, start + recordBytes);
   }
 
@@ -60,7 +63,7 @@ export class LogFileIndex {
     const start = this.#offset;
     this.#offset = end;
     const last = this.#blocks.at(-1);
-    if (last?.lastZxid === zxid - 1 && end - last.start <= adminLimits.logBlockBytes) {
+    if (last?.lastZxid === zxid - 1 && end - last.start <= this.#limits.blockBytes) {
       last.end = end;
       last.lastZxid = zxid;
       last.earliestMs = Math.min(last.earliestMs, timeMs);
@@ -70,6 +73,14 @@ export class LogFileIndex {
     const range = { firstZxid: zxid, lastZxid: zxid, earliestMs: timeMs, latestMs: timeMs };
     this.#blocks.push({ path: this.#path, start, end, ...range });
   }
+}
+
+/** The sizes in which a file is read. */
+export interface IndexLimits {
+  /** Only a block with a single record is larger. */
+  readonly blockBytes: number;
+  /** A record that claims to be longer is damaged. */
+  readonly recordBytesMax: number;
 }
 
 /** Records with consecutive zxids, at the offsets `[start, end)` of a file. */

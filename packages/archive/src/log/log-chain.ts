@@ -1,10 +1,8 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { linkBetween } from '@meerkat/archive';
 import { listLogs, listSnapshots, versionDirectory } from '@meerkat/engine';
-import type { AdminSettings } from '../base/admin-settings.ts';
-import { adminLimits } from '../base/limits.ts';
-import { type Block, LogFileIndex } from './log-file-index.ts';
+import { linkBetween } from '../base/gaps.ts';
+import { type Block, type IndexLimits, LogFileIndex } from './log-file-index.ts';
 
 /**
  * Follows the log files backwards from a committed zxid, as long as no transaction is missing.
@@ -14,10 +12,10 @@ import { type Block, LogFileIndex } from './log-file-index.ts';
  * snapshot, so it has committed transactions only.
  */
 export class LogChain {
-  readonly #settings: LogPlace;
+  readonly #settings: ChainSettings;
   #indexes = new Map<string, LogFileIndex>();
 
-  constructor(settings: LogPlace) {
+  constructor(settings: ChainSettings) {
     this.#settings = settings;
   }
 
@@ -33,7 +31,7 @@ export class LogChain {
       if (block.firstZxid >= nextZxid) continue;
       const lastZxid = Math.min(block.lastZxid, nextZxid - 1);
       if (linkBetween(lastZxid, nextZxid, { snapshots }) === 'gap') break;
-      if (++count > adminLimits.logBlocksMax) return;
+      if (++count > this.#settings.blocksMax) return;
       nextZxid = block.firstZxid;
       yield { block: { ...block, lastZxid }, baseZxid: nextZxid - 1 };
       if (nextZxid - 1 <= afterZxid) return;
@@ -44,10 +42,9 @@ export class LogChain {
   }
 
   async *#allBackwards(headZxid: number): AsyncGenerator<Block> {
-    const { dataLogDir, recordBytesMax } = this.#settings;
-    const directory = join(dataLogDir, versionDirectory);
+    const directory = join(this.#settings.dataLogDir, versionDirectory);
     const files = listLogs(await listing(directory), directory).map(({ path, zxid }) => {
-      const index = this.#indexes.get(path) ?? new LogFileIndex(path, recordBytesMax);
+      const index = this.#indexes.get(path) ?? new LogFileIndex(path, this.#settings);
       return { path, zxid, index };
     });
     this.#indexes = new Map(files.map(({ path, index }) => [path, index]));
@@ -62,7 +59,12 @@ export class LogChain {
 }
 
 /** The settings that a chain needs. */
-export type LogPlace = Pick<AdminSettings, 'dataDir' | 'dataLogDir' | 'recordBytesMax'>;
+export interface ChainSettings extends IndexLimits {
+  readonly dataDir: string;
+  readonly dataLogDir: string;
+  /** Number of the newest blocks after which the chain ends. */
+  readonly blocksMax: number;
+}
 
 /** A step of the way back. */
 export interface Link {
