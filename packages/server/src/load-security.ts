@@ -1,17 +1,14 @@
 import type { SchemeHost } from '@meerkat/engine';
-import type { ServerConfig } from './configuration/settings/server-config.ts';
+import type { ClientPortConfig, ServerConfig } from './configuration/settings/server-config.ts';
 import type { Log } from './logging/log.ts';
 import { NodeClock } from './ports/node-clock.ts';
 import { loadSchemes } from './security/access/load-schemes.ts';
 import { FilePoller } from './security/file-poller.ts';
 import { loadMemberSecurity } from './security/members/load-member-security.ts';
 import type { MemberSecurity } from './security/members/member-security.ts';
-import { warnOfOpenPort } from './security/open-port-warning.ts';
 import { ClientSasl } from './security/sasl/client-sasl.ts';
-
 import type { SecurityEnvironment } from './security/security-environment.ts';
-import { loadClientTls } from './security/tls/load-client-tls.ts';
-import type { TlsEndpoint } from './security/tls/tls-endpoint.ts';
+import { TlsEndpoint } from './security/tls/tls-endpoint.ts';
 
 /** The security features of a server. Those that are not configured are null. */
 export interface Security {
@@ -65,4 +62,32 @@ export async function loadSecurity(config: ServerConfig, log: Log): Promise<Secu
     close();
     throw error;
   }
+}
+
+/** Warns of a client port without TLS on all interfaces, which is ZooKeeper's default. */
+function warnOfOpenPort({ host, port }: ClientPortConfig, log: Log): void {
+  if (port === null || host !== null) return;
+  log.warn(
+    'clientPort accepts connections without TLS on all interfaces: restrict it with clientPortAddress, or replace it by secureClientPort; see docs/security.md',
+  );
+}
+
+/**
+ * Loads the certificates for clients; null if no port can use them.
+ *
+ * @throws ConfigurationError
+ */
+async function loadClientTls(
+  { clientTls, listener, replica }: ServerConfig,
+  environment: SecurityEnvironment,
+): Promise<TlsEndpoint | null> {
+  if (listener.secure === null && !listener.portUnification) {
+    if (clientTls.keyStore.location === null) return null;
+    environment.log.warn(
+      'ssl.keyStore.location is set, but no client port uses TLS; set secureClientPort or client.portUnification',
+    );
+    // A reconfiguration can add a secure port.
+    if (!replica.reconfigEnabled) return null;
+  }
+  return await TlsEndpoint.load(clientTls, environment);
 }

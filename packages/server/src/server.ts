@@ -27,8 +27,8 @@ import { NodeRandom } from './ports/node-random.ts';
 import { PurgeTask } from './purge-task.ts';
 import { Reconfiguration } from './reconfiguration.ts';
 import type { RunningServer } from './running-server.ts';
-import { memberMetrics } from './security/members/member-metrics.ts';
-import { loadedCertificates } from './security/tls/loaded-certificates.ts';
+import type { MemberSecurity } from './security/members/member-security.ts';
+import { loadedCertificates } from './security/tls/tls-endpoint.ts';
 import { createPlacement } from './threads/placement/create-placement.ts';
 import type { Placement } from './threads/placement/placement.ts';
 import { ClientTls } from './threads/tls/client-tls.ts';
@@ -324,3 +324,15 @@ export class Server implements RunningServer {
 
 /** `ZooTrace.java`: client requests, sessions and warnings. It is only reported, never used. */
 const defaultTraceMask = 306n;
+
+/** The lines of `mntr` about the connections between members; none for a standalone server. */
+function* memberMetrics(
+  config: ServerConfig,
+  network: NodePeerNetwork,
+  security: MemberSecurity | null,
+): Generator<[string, number]> {
+  if (config.replica.ensemble === null) return;
+  yield ['meerkat_plain_peer_links', network.plainLinkCount];
+  const sasl = security?.sasl ?? null;
+  if (sasl !== null) yield ['meerkat_quorum_sasl_reload_failed', Number(sasl.hasReloadFailed())];
+}

@@ -1,12 +1,10 @@
 import { CommittedLog } from './changes/committed-log.ts';
 import { changeRoutes } from './changes/routes.ts';
 import { ClusterRoutes } from './cluster/routes.ts';
-import { commandRoutes } from './commands/routes.ts';
-import { wordRoutes } from './commands/word-routes.ts';
+import { commandRoutes, wordRoutes } from './commands/routes.ts';
 import type { Api } from './http/api.ts';
 import { consoleRoutes } from './http/console-routes.ts';
 import { createApp } from './http/create-app.ts';
-import { endWithVisitor } from './http/end-with-visitor.ts';
 import { openApiRoute } from './http/open-api.ts';
 import { Identities } from './identity/identities.ts';
 import { signInRoutes } from './identity/routes.ts';
@@ -57,4 +55,18 @@ export async function createRoutes(services: Services): Promise<Api> {
   await root.register(async (scope: Api) => commandRoutes(scope, admin, identities));
   await root.ready();
   return root;
+}
+
+/**
+ * Ends a request when its visitor closes its side of the connection. Otherwise a quiet event stream
+ * or a long search would keep its slot, since only a write shows that the visitor has left.
+ */
+function endWithVisitor(api: Api): void {
+  api.addHook('onRequest', ({ socket }, reply, done) => {
+    const end = (): void => void socket.end();
+    if (socket.readableEnded) end();
+    socket.once('end', end);
+    reply.raw.once('close', () => socket.off('end', end));
+    done();
+  });
 }

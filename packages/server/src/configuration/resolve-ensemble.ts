@@ -1,9 +1,8 @@
-import { existsSync } from 'node:fs';
-import type { EnsembleConfig, Property, QuorumConfig, QuorumMember } from '@meerkat/engine';
+import { existsSync, readFileSync } from 'node:fs';
+import type { EnsembleConfig, Oracle, Property, QuorumConfig, QuorumMember } from '@meerkat/engine';
 import { applyOwnClientAddress, applyStandaloneClientAddress } from './client-addresses.ts';
 import { type Membership, toQuorumConfig } from './membership.ts';
 import { readMyId } from './my-id.ts';
-import { OracleFile } from './oracle-file.ts';
 import { ConfigurationError } from './settings/configuration-error.ts';
 import type { ConfigurationDraft } from './settings/draft.ts';
 import { javaTrim } from './values/java-trim.ts';
@@ -92,4 +91,27 @@ function proposedMembers(
   const values = new Map<string, string>();
   for (const { key, value } of readFile(path)) values.set(javaTrim(key), javaTrim(value));
   return toQuorumConfig(values, { file: path, line: 0 });
+}
+
+/** Reads the file of `oraclePath` for each question (`QuorumOracleMaj.askOracle`). */
+class OracleFile implements Oracle {
+  readonly #path: string;
+
+  constructor(path: string) {
+    this.#path = path;
+  }
+
+  /** Whether the first character of the file is `1`; false when it cannot be read. */
+  isChosen(): boolean {
+    try {
+      return readFileSync(this.#path, 'latin1').startsWith('1');
+    } catch {
+      return false;
+    }
+  }
+
+  /** @deprecated Use `isChosen`. */
+  isGranted(): boolean {
+    return this.isChosen();
+  }
 }

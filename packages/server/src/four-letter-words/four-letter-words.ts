@@ -6,7 +6,6 @@ import { conf, dirs, envi, gtmk, hash, isro, ruok } from './machine-words.ts';
 import { mntr } from './monitor-word.ts';
 import { cons, crst, peerText, srst, srvr, stat } from './status-words.ts';
 import { dump, wchc, wchp, wchs } from './watch-words.ts';
-import { readWhitelist } from './whitelist.ts';
 import type { Word, WordContext } from './word-context.ts';
 
 const wordsByName: Readonly<Record<string, Word>> = {
@@ -109,4 +108,24 @@ export class FourLetterWords implements WordListener {
 /** Returns the four bytes of a word as an int. */
 export function codeOf(word: string): number {
   return Buffer.from(word, 'latin1').readInt32BE(0);
+}
+
+/**
+ * Returns a function that checks whether a word is enabled (`FourLetterCommands.isEnabled`). `*`
+ * enables all words. `srvr` is always enabled because zkServer.sh needs it, `isro` in read-only
+ * mode.
+ *
+ * @param configured words separated by commas
+ */
+function readWhitelist(
+  configured: string,
+  readOnlyModeEnabled: boolean,
+): (word: string) => boolean {
+  const words = new Set(['srvr']);
+  if (readOnlyModeEnabled) words.add('isro');
+  for (const word of configured.split(',')) {
+    if (word.trim() === '*') return () => true;
+    words.add(word.trim());
+  }
+  return (word) => words.has(word);
 }

@@ -24,7 +24,7 @@ export class AuthorLog implements AuthorSink, TimerListener {
   readonly #directory: string;
   readonly #clock: Clock;
   readonly #log: Log;
-  readonly #nameOf: (id: Id) => string;
+  readonly #publicNameOf: (id: Id) => string;
   /** The lines of the next batch, by file name. */
   readonly #batch = new Map<string, string>();
   #unwrittenCharacters = 0;
@@ -33,9 +33,9 @@ export class AuthorLog implements AuthorSink, TimerListener {
   /** Whether a crash or a failed write may have left half a line. */
   #mayBeTorn = true;
 
-  /** @param nameOf returns the name of an identity without its secrets */
-  constructor(dataLogDir: string, clock: Clock, log: Log, nameOf: (id: Id) => string) {
-    this.#nameOf = nameOf;
+  /** @param publicNameOf returns the name of an identity without its secrets */
+  constructor(dataLogDir: string, clock: Clock, log: Log, publicNameOf: (id: Id) => string) {
+    this.#publicNameOf = publicNameOf;
     this.#directory = join(dataLogDir, historyDirectory);
     this.#clock = clock;
     this.#log = log;
@@ -47,7 +47,7 @@ export class AuthorLog implements AuthorSink, TimerListener {
       return this.#warn('the disk does not keep up');
     }
     const name = authorsFileName(zxid);
-    const line = formatLine(author, zxid, this.#nameOf);
+    const line = formatLine(author, zxid, this.#publicNameOf);
     this.#batch.set(name, (this.#batch.get(name) ?? '') + line);
     this.#unwrittenCharacters += line.length;
     if (!this.#isCollecting) this.onTimer();
@@ -108,13 +108,15 @@ const fileOptions = { mode: fileModes.file };
 function formatLine(
   { sessionHi, sessionLo, authIds }: SessionAuthor,
   zxid: Zxid,
-  nameOf: (id: Id) => string,
+  publicNameOf: (id: Id) => string,
 ): string {
   const note = {
     zxid: formatZxid(zxid),
     session: formatLong(sessionHi, sessionLo),
     address: authIds.find(({ scheme }) => scheme === 'ip')?.id ?? null,
-    ids: authIds.filter(({ scheme }) => scheme !== 'ip').map((id) => `${id.scheme}:${nameOf(id)}`),
+    ids: authIds
+      .filter(({ scheme }) => scheme !== 'ip')
+      .map((id) => `${id.scheme}:${publicNameOf(id)}`),
   };
   return `${JSON.stringify(note)}\n`;
 }

@@ -34,7 +34,7 @@ export class HostNames {
 
   /** The option `lookup` of `net.connect`. */
   readonly lookup: LookupFunction = (host, options, callback) => {
-    const name = this.#nameOf(host);
+    const name = this.#cacheEntry(host);
     let isAnswered = false;
     const answer = (error: NodeJS.ErrnoException | null): void => {
       if (isAnswered) return;
@@ -58,7 +58,7 @@ export class HostNames {
     });
   }
 
-  #nameOf(host: string): CachedName {
+  #cacheEntry(host: string): CachedName {
     const known = this.#names.get(host);
     if (known !== undefined) return known;
     if (this.#names.size >= serverLimits.hostNamesMax) {

@@ -1,7 +1,6 @@
 import type { Unread } from '@meerkat/api/transfer';
 import { JuteReader } from '@meerkat/protocol';
 import { adminLimits } from '../base/limits.ts';
-import { bufferOf, readText } from '../base/read-text.ts';
 import { Sequence } from '../base/sequence.ts';
 import { Slots } from '../base/slots.ts';
 import type { Visitor } from '../base/visitor.ts';
@@ -77,3 +76,19 @@ function sorted(path: string, tag: string, vector: Uint8Array): KeptList {
 
 const listBytes = 1024;
 const nameBytes = 24;
+
+/**
+ * Reads a name or a path that is kept with many others. `readString` builds short texts character
+ * by character, and they take up to thirty times their length until their first use.
+ */
+function readText(reader: JuteReader): string {
+  const length = Math.max(0, reader.skipBuffer());
+  const { bytes, position } = reader;
+  const buffer = Buffer.isBuffer(bytes) ? bytes : bufferOf(bytes);
+  return buffer.toString('utf8', position - length, position);
+}
+
+/** Returns a view of the same bytes. A reader of it makes `readText` faster. */
+function bufferOf(bytes: Uint8Array): Buffer {
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+}

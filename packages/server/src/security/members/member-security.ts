@@ -110,7 +110,7 @@ export class MemberSecurity implements PeerSecurity {
         const member = claim.hosts.length > 0 ? claim.id : 'others';
         this.#log.warnRateLimited(
           `peer not connected ${member} ${link.stage}`,
-          `cannot connect to ${nameOf(claim)} at ${bracketed(host)}:${port}: ${message}`,
+          `cannot connect to ${describeClaim(claim)} at ${bracketed(host)}:${port}: ${message}`,
         );
       },
     );
@@ -222,7 +222,9 @@ export class MemberSecurity implements PeerSecurity {
     const checkClaim = (claim: ServerClaim): string | null => {
       const refusal = this.#refusalOf(link, claim);
       if (refusal !== null) {
-        recordRefusal(this.#log, `refused ${nameOf(claim)}: ${refusal}`, { address: link.address });
+        recordRefusal(this.#log, `refused ${describeClaim(claim)}: ${refusal}`, {
+          address: link.address,
+        });
         return refusal;
       }
       if (link.certificate !== null || link.hasSasl) this.#pending.addKnown(link.address);
@@ -245,7 +247,7 @@ export class MemberSecurity implements PeerSecurity {
   #logLink(link: Link, claim: ServerClaim): void {
     const { address, direction, certificate, principal } = link;
     const kind = `${link.isTls ? 'TLS' : 'plain'}${link.hasSasl ? ' with SASL' : ''}`;
-    this.#log.info(`${link.protocol} link with ${nameOf(claim)}: ${kind}`, {
+    this.#log.info(`${link.protocol} link with ${describeClaim(claim)}: ${kind}`, {
       direction,
       address,
       certificate: certificate?.subject,
@@ -287,7 +289,7 @@ async function readHello(handshake: PeerHandshake): Promise<Uint8Array> {
   return Buffer.concat(parts);
 }
 
-function nameOf({ id }: ServerClaim): string {
+function describeClaim({ id }: ServerClaim): string {
   return id === null ? 'a server without an id' : `server ${id}`;
 }
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { emptyDraft } from '../configuration/settings/draft.ts';
-import { loadSecurity } from '../load-security.ts';
-import { silentLog } from '../logging/log.ts';
+import { emptyDraft } from './configuration/settings/draft.ts';
+import { loadSecurity } from './load-security.ts';
+import { silentLog } from './logging/log.ts';
 
 async function warningsOf(host: string | null, port: number | null): Promise<string> {
   const { server } = emptyDraft();
