@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { parseQuorumConfig, type QuorumMember } from '@meerkat/engine';
+import { errorText } from '@meerkat/protocol';
 import { hostToListenOn } from './configuration/client-addresses.ts';
 import {
   type PortKind,
@@ -48,7 +49,7 @@ export class Reconfiguration {
         {
           file,
           line: `dynamicConfigFile=${path}`,
-          error: error instanceof Error ? error.message : String(error),
+          error: errorText(error),
         },
       );
     }

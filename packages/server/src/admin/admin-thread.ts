@@ -34,7 +34,7 @@ export class AdminThread {
     });
     this.ended = new Promise((resolve) => {
       let reason = 'the thread has exited';
-      this.#worker.on('error', (error) => (reason = errorText(error)));
+      this.#worker.on('error', (error) => (reason = errorTrace(error)));
       this.#worker.once('exit', () =>
         resolve(this.#isStuck ? 'the thread did not answer' : reason),
       );
@@ -82,7 +82,7 @@ export class AdminThread {
         log.warnRateLimited(
           'admin-query',
           'a query of the admin server failed because of an internal error: please report it',
-          { error: errorText(error) },
+          { error: errorTrace(error) },
         );
       },
     });
@@ -98,6 +98,6 @@ function logAnswer(log: Log): Queries['log'] {
   };
 }
 
-function errorText(error: unknown): string {
+function errorTrace(error: unknown): string {
   return error instanceof Error ? sourceTrace(error) : String(error);
 }

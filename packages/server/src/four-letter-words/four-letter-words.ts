@@ -1,3 +1,4 @@
+import { errorText } from '@meerkat/protocol';
 import type { ClientConnection } from '../listener/client-connection.ts';
 import type { WordAnswer } from '../listener/long-answers.ts';
 import type { WordListener } from '../listener/node-network.ts';
@@ -100,7 +101,7 @@ export class FourLetterWords implements WordListener {
   #logFailure(name: string, error: unknown): void {
     this.#log.warnRateLimited('word-failed', 'a four-letter word failed', {
       word: name,
-      error: error instanceof Error ? error.message : String(error),
+      error: errorText(error),
     });
   }
 }

@@ -1,6 +1,7 @@
 import { dirname, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type AuthProvider, builtInSchemes, type SchemeHost } from '@meerkat/engine';
+import { errorText } from '@meerkat/protocol';
 import { ConfigurationError } from '../../configuration/settings/configuration-error.ts';
 import type { ServerConfig } from '../../configuration/settings/server-config.ts';
 import type { Log } from '../../logging/log.ts';
@@ -31,7 +32,7 @@ export async function loadSchemes(config: ServerConfig, log: Log): Promise<Schem
       authProviders.push(guardProvider(provider, log));
       log.info('authentication provider loaded', { scheme: provider.scheme, file });
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = errorText(error);
       throw new ConfigurationError(
         place,
         `Cannot load the authProvider ${file}: ${reason}; see docs/security.md#add-your-own-scheme`,

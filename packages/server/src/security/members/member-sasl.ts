@@ -1,4 +1,5 @@
 import type { DigestService } from '@meerkat/protocol';
+import { errorText } from '@meerkat/protocol';
 import type * as Sasl from '@meerkat/security/sasl';
 import { ConfigurationError } from '../../configuration/settings/configuration-error.ts';
 import type { ServerConfig } from '../../configuration/settings/server-config.ts';
@@ -45,7 +46,7 @@ export async function loadMemberSasl(
     } catch (error) {
       hasReloadFailed = true;
       recordReload(log, [jaasFile], 'failure');
-      log.error(`the former credentials of members stay in use: ${(error as Error).message}`);
+      log.error(`the former credentials of members stay in use: ${errorText(error)}`);
     }
   });
   try {
@@ -53,7 +54,7 @@ export async function loadMemberSasl(
   } catch (error) {
     throw new ConfigurationError(
       place,
-      `Cannot start with quorum.auth.enableSasl: ${(error as Error).message}`,
+      `Cannot start with quorum.auth.enableSasl: ${errorText(error)}`,
     );
   }
   return {

@@ -1,7 +1,9 @@
 /** The two sides of SASL between members (`SaslQuorumAuthServer`, `SaslQuorumAuthLearner`). */
+
 import {
   decodeQuorumAuthHeader,
   encodeQuorumAuth,
+  errorText,
   QuorumAuthStatus,
   quorumAuthHeaderBytes,
   type SaslClientStep,
@@ -84,7 +86,7 @@ async function readPacket(
 }
 
 function saslFailure(cause: unknown): Error {
-  return new Error(`SASL failed: ${cause instanceof Error ? cause.message : String(cause)}`);
+  return new Error(`SASL failed: ${errorText(cause)}`);
 }
 
 const noToken = new Uint8Array(0);

@@ -1,4 +1,5 @@
 import type { X509Certificate } from 'node:crypto';
+import { errorText } from '@meerkat/protocol';
 import type { Revocation, TlsContext, TlsSettings } from '@meerkat/security/tls';
 import { ConfigurationError } from '../../configuration/settings/configuration-error.ts';
 import { recordReload } from '../../logging/security-events.ts';
@@ -86,10 +87,9 @@ export class TlsEndpoint extends Handshaker {
     } catch (error) {
       this.#failed.add(group);
       recordReload(log, files, 'failure');
-      log.error(
-        `Cannot reload the ${group}, the previous ones stay in use: ${(error as Error).message}`,
-        { files },
-      );
+      log.error(`Cannot reload the ${group}, the previous ones stay in use: ${errorText(error)}`, {
+        files,
+      });
       const { UnreadableFileError } = await import('@meerkat/security/tls');
       return !(error instanceof NotYetValidError || error instanceof UnreadableFileError);
     }
