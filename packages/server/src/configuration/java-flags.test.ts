@@ -1,15 +1,11 @@
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { temporaryDirectory } from '../testing/temporary-directory.ts';
-import { readConfigurationArguments, readConfigurationFile } from './read-configuration.ts';
+import { readZooCfg } from '../testing/configuration-files.ts';
+import { readConfigurationArguments } from './read-configuration.ts';
 
 function warnings(t: TestContext, environment: NodeJS.ProcessEnv, lines = '', script = ''): string {
-  const directory = temporaryDirectory(t);
-  writeFileSync(join(directory, 'zoo.cfg'), `dataDir=data\nclientPort=2181\n${lines}`);
-  writeFileSync(join(directory, 'java.env'), script);
-  const { notices } = readConfigurationFile(join(directory, 'zoo.cfg'), environment);
+  const text = `dataDir=data\nclientPort=2181\n${lines}`;
+  const { notices } = readZooCfg(t, text, { 'java.env': script }, environment);
   return notices.flatMap(({ level, message }) => (level === 'warn' ? message : [])).join('\n');
 }
 

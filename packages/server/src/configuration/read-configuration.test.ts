@@ -1,31 +1,12 @@
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { defaultReplicaConfig } from '@meerkat/engine';
-import { temporaryDirectory } from '../testing/temporary-directory.ts';
+import { readZooCfg as read } from '../testing/configuration-files.ts';
 import { findKey, keyGroups } from './key-table.ts';
-import {
-  type LoadedConfiguration,
-  readConfigurationArguments,
-  readConfigurationFile,
-} from './read-configuration.ts';
+import { readConfigurationArguments, readConfigurationFile } from './read-configuration.ts';
 import { emptyDraft } from './settings/draft.ts';
 
 const required = 'dataDir=/var/lib/zookeeper\nclientPort=2181\n';
-
-function read(
-  t: TestContext,
-  text: string,
-  files: Record<string, string> = {},
-): LoadedConfiguration {
-  const directory = temporaryDirectory(t);
-  for (const [name, content] of Object.entries(files))
-    writeFileSync(join(directory, name), content);
-  const path = join(directory, 'zoo.cfg');
-  writeFileSync(path, text.replaceAll('$DIR', directory));
-  return readConfigurationFile(path);
-}
 
 function errorOf(t: TestContext, text: string): string {
   try {

@@ -1,28 +1,11 @@
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { defaultEnsembleConfig, type EnsembleConfig, votersOf } from '@meerkat/engine';
-import { temporaryDirectory } from '../testing/temporary-directory.ts';
-import { type LoadedConfiguration, readConfigurationFile } from './read-configuration.ts';
+import { readZooCfg as read } from '../testing/configuration-files.ts';
 
 const basics = 'dataDir=$DIR\nclientPort=2181\ninitLimit=7\nsyncLimit=3\n';
 const three = 'server.1=a:2888:3888\nserver.2=b:2888:3888\nserver.3=[::1]:2888:3888\n';
 const myid = { myid: '2\n' };
-
-function read(
-  t: TestContext,
-  text: string,
-  files: Record<string, string> = {},
-): LoadedConfiguration {
-  const directory = temporaryDirectory(t);
-  for (const [name, content] of Object.entries(files)) {
-    writeFileSync(join(directory, name), content.replaceAll('$DIR', directory));
-  }
-  const path = join(directory, 'zoo.cfg');
-  writeFileSync(path, text.replaceAll('$DIR', directory));
-  return readConfigurationFile(path);
-}
 
 function readEnsemble(
   t: TestContext,

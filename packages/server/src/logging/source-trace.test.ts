@@ -1,14 +1,13 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { realpathSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
+import { temporaryDirectory } from '../testing/temporary-directory.ts';
 import { sourceTrace } from './source-trace.ts';
 
 test('a stack trace names the sources of a bundle that has a map', async (t) => {
-  const folder = realpathSync(mkdtempSync(join(tmpdir(), 'source-trace-')));
-  t.after(() => rmSync(folder, { recursive: true, force: true }));
+  const folder = realpathSync(temporaryDirectory(t));
   const traceOf = async (name: string): Promise<string> => {
     const bundle = pathToFileURL(join(folder, name));
     writeFileSync(bundle, "export const fail = () =>\nnew RangeError('too far');");

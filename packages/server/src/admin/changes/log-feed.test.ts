@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { deflateSync } from 'node:zlib';
 import { JuteWriter, OpCode } from '@meerkat/protocol';
+import { temporaryDirectory } from '../../testing/temporary-directory.ts';
 import { CommittedLog } from './committed-log.ts';
 import { LogFeed } from './log-feed.ts';
 
@@ -65,8 +65,7 @@ class Files {
   #heads: number[] = [];
 
   constructor(t: TestContext, snapshots: readonly number[], logs: readonly number[][]) {
-    const dataDir = mkdtempSync(join(tmpdir(), 'meerkat-feed-'));
-    t.after(() => rmSync(dataDir, { recursive: true }));
+    const dataDir = temporaryDirectory(t);
     this.directory = join(dataDir, 'version-2');
     mkdirSync(this.directory);
     const pathOf = (kind: string, zxid = 0) => join(this.directory, `${kind}.${zxid.toString(16)}`);

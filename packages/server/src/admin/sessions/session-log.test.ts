@@ -1,13 +1,12 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { temporaryDirectory } from '../../testing/temporary-directory.ts';
 import { SessionLog } from './session-log.ts';
 
 function setUp(t: TestContext, fileBytesMax?: number) {
-  const directory = mkdtempSync(join(tmpdir(), 'session-log-'));
-  t.after(() => rmSync(directory, { recursive: true }));
+  const directory = temporaryDirectory(t);
   const path = join(directory, 'sessions.log');
   const warnings: string[] = [];
   const log = new SessionLog(

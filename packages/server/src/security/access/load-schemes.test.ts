@@ -1,23 +1,18 @@
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { readConfigurationFile } from '../../configuration/read-configuration.ts';
 import { createLog } from '../../logging/create-log.ts';
-import { temporaryDirectory } from '../../testing/temporary-directory.ts';
+import { readZooCfg } from '../../testing/configuration-files.ts';
 import { loadSchemes } from './load-schemes.ts';
 
 /** Loads a provider that accepts everything, with `members` in place of its own. */
 async function load(t: TestContext, members: string, value = 'own.mjs') {
-  const directory = temporaryDirectory(t);
   const usual =
     "scheme: 'own', authenticate: () => ['id'], matches: () => true, isValid: () => true";
-  writeFileSync(join(directory, 'own.mjs'), `export default { ${usual}, ${members} };`);
-  const file = join(directory, 'zoo.cfg');
-  writeFileSync(file, `dataDir=data\nclientPort=2181\nauthProvider.1=${value}`);
+  const files = { 'own.mjs': `export default { ${usual}, ${members} };` };
+  const { config } = readZooCfg(t, `dataDir=data\nclientPort=2181\nauthProvider.1=${value}`, files);
   const lines: string[] = [];
   const log = createLog({ format: 'json', level: 'warn', write: (line) => lines.push(line) });
-  const { authProviders } = await loadSchemes(readConfigurationFile(file).config, log);
+  const { authProviders } = await loadSchemes(config, log);
   return { provider: authProviders?.[0] ?? assert.fail('no provider'), lines };
 }
 
