@@ -8,7 +8,7 @@ export class TaskThread {
   /** @param program one of the `imports` of package.json */
   constructor(program: '#copy-worker' | '#past-worker', options: WorkerOptions) {
     this.#worker = new Worker(new URL(import.meta.resolve(program)), { ...options, execArgv: [] });
-    // Without a listener, an error that nobody waits for would end the owner's thread.
+    // Without a listener, an error outside of `receive` would end the owner's thread.
     this.#worker.on('error', () => {});
   }
 
