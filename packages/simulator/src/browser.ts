@@ -7,9 +7,6 @@ export { purgeFiles } from './faults/purge.ts';
 export { type AsyncClientHost, AsyncClientPorts } from './members/async-client-ports.ts';
 export { SimulatedClientPorts } from './members/client-ports.ts';
 export { describeReason } from './members/describe-reason.ts';
-export { plainLimits } from './members/drawn-limits.ts';
-export { plainRoles } from './members/drawn-roles.ts';
-export { plainStorage } from './members/drawn-storage.ts';
 export {
   clientPort,
   EnsembleMember,
@@ -18,7 +15,12 @@ export {
   observerMasterPort,
   quorumPort,
 } from './members/ensemble-member.ts';
-export { type EnsembleSettings, memberConfig, memberLine } from './members/ensemble-settings.ts';
+export {
+  type EnsembleSettings,
+  memberConfig,
+  memberLine,
+  quietSettings,
+} from './members/ensemble-settings.ts';
 export { MemberWorld } from './members/member-world.ts';
 export { superCredentials } from './model/model-reconfig.ts';
 export { factoryOf } from './recipes/recipe-scenarios.ts';

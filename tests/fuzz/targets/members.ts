@@ -2,27 +2,29 @@
  * A whole member in virtual time, new for each input. It is member 2 of three, and the input comes
  * from member 3. The member may refuse anything, but must neither throw nor stop.
  */
+
 import assert from 'node:assert/strict';
 import {
   encodeInitialMessage,
   encodeNotification,
   formatQuorumConfig,
+  PacketType,
   PeerState,
 } from '@meerkat/engine';
 import { OpCode } from '@meerkat/protocol';
-import { PacketType } from '#packages/engine/dist/replication/wire/quorum-packet.js';
+import type { ScriptedCluster } from '#packages/simulator/dist/cluster/scripted-cluster.js';
 import { electionPort } from '#packages/simulator/dist/members/ensemble-member.js';
 import {
   ackEpoch,
   createTxn,
-  HostileEnsemble,
-  type HostilePeer,
+  HostilePeer,
   hello,
   leaderInfo,
   membersOf,
   packet,
   zxidOf,
-} from '#packages/simulator/dist/testing/hostile-ensemble.js';
+} from '#packages/simulator/dist/testing/hostile-peer.js';
+import { exposedCluster } from '#packages/simulator/dist/testing/hostile-scripts.js';
 import { framed, joinParts, separator, splitParts } from '../inputs.ts';
 import type { Target } from '../target.ts';
 import { type RecordedPacket, recordedPackets } from './recorded-packets.ts';
@@ -33,10 +35,10 @@ export function elector(): Target {
     seeds: [2, 3].map((id) => joinParts([electionHello, voteFor(id).subarray(4)])),
     words: [separator, ':observer', ';2181', '\ngroup.1=1:2:3', '\nweight.1=0'],
     run: (input) =>
-      withMember((ensemble, peer) => {
+      withMember((cluster, peer) => {
         const [first, ...notifications] = splitParts(input);
         peer.dialPort(electionAddress, first, ...notifications.map(framed));
-        ensemble.run(electionMs);
+        cluster.advance(electionMs);
         return !peer.isClosed && peer.stream.heard.length > 0;
       }),
   };
@@ -56,10 +58,10 @@ export function leader(): Target {
     seeds: [joinParts(joining), joinParts([...joining, ...serving])],
     words: [separator],
     run: (input) =>
-      withMember((ensemble, peer) => {
-        elect(2, ensemble, peer);
+      withMember((cluster, peer) => {
+        elect(2, cluster, peer);
         peer.dial('host2');
-        return sendParts(input, ensemble, peer);
+        return sendParts(input, cluster, peer);
       }),
   };
 }
@@ -83,10 +85,10 @@ export function learner(): Target {
     seeds: [joinParts(bySnap), joinParts(byDiff)],
     words: [separator],
     run: (input) =>
-      withMember((ensemble, peer) => {
+      withMember((cluster, peer) => {
         peer.listen();
-        elect(3, ensemble, peer);
-        return sendParts(input, ensemble, peer);
+        elect(3, cluster, peer);
+        return sendParts(input, cluster, peer);
       }),
   };
 }
@@ -97,17 +99,17 @@ const electionHello = encodeInitialMessage(3, [{ host: 'host3', port: electionPo
 const electionMs = 500;
 const requestTypeOffset = 28;
 
-function withMember(talk: (ensemble: HostileEnsemble, peer: HostilePeer) => boolean): boolean {
-  const ensemble = new HostileEnsemble({ real: [2] });
-  const isAccepted = talk(ensemble, ensemble.peer('host3'));
-  ensemble.ticks(1);
-  assert.deepEqual(ensemble.ended, []);
+function withMember(talk: (cluster: ScriptedCluster, peer: HostilePeer) => boolean): boolean {
+  const cluster = exposedCluster([2]);
+  const isAccepted = talk(cluster, new HostilePeer(cluster, 'host3'));
+  cluster.advanceTicks(1);
+  assert.deepEqual(cluster.ended, []);
   return isAccepted;
 }
 
-function elect(id: number, ensemble: HostileEnsemble, peer: HostilePeer): void {
+function elect(id: number, cluster: ScriptedCluster, peer: HostilePeer): void {
   peer.dialPort(electionAddress, electionHello, voteFor(id));
-  ensemble.run(electionMs);
+  cluster.advance(electionMs);
 }
 
 function voteFor(id: number): Uint8Array {
@@ -116,10 +118,10 @@ function voteFor(id: number): Uint8Array {
 }
 
 /** Returns whether the member serves afterwards. */
-function sendParts(input: Buffer, ensemble: HostileEnsemble, peer: HostilePeer): boolean {
+function sendParts(input: Buffer, cluster: ScriptedCluster, peer: HostilePeer): boolean {
   const { stream } = peer;
   for (const part of splitParts(input)) if (!stream.isClosed) peer.send(part);
-  return !stream.isClosed && ensemble.member(2).isServing;
+  return !stream.isClosed && cluster.member(2).isServing;
 }
 
 function sentBy(side: RecordedPacket['from'], ...names: readonly string[]): RecordedPacket[] {

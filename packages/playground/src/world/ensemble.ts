@@ -1,10 +1,9 @@
 import {
   type AsyncClientHost,
   describeReason,
-  EnsembleMember,
+  type EnsembleMember,
   type EnsembleMemberEvents,
   MemberWorld,
-  memberConfig,
   purgeFiles,
 } from '@meerkat/simulator/browser';
 import { type ProcessClock, SeededRandom, settlePromises } from '@meerkat/world';
@@ -63,19 +62,7 @@ export class Ensemble extends MemberWorld implements AsyncClientHost {
 
   /** Adds a member with an empty disk. It is down. */
   newMember(id: number): EnsembleMember {
-    const { clock, fabric, settings } = this;
-    const options = {
-      clock,
-      fabric,
-      seed: this.drawSeed(),
-      disk: { latencyMs: settings.diskLatencyMs },
-    };
-    const member = new EnsembleMember(
-      id,
-      memberConfig(settings, id),
-      options,
-      this.#memberEvents(),
-    );
+    const member = this.createMember(id, this.drawSeed(), this.#memberEvents());
     this.members.push(member);
     return member;
   }

@@ -9,7 +9,7 @@ import {
   Spool,
 } from '@meerkat/archive';
 import { asZxid, epochOf } from '@meerkat/protocol';
-import { ScriptedClient, SeededRandom } from '@meerkat/world';
+import { SeededRandom } from '@meerkat/world';
 import { ScriptedCluster } from '../cluster/scripted-cluster.ts';
 import { filesOf } from '../ensemble/data-files.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
@@ -30,7 +30,7 @@ async function setUp(operations: readonly Operation[], storedIn: 'log' | 'snapsh
   const cluster = new ScriptedCluster({}).start();
   const { line, network, openRepository } = await scriptedBackup();
   const write = (...writes: Operation[]) => {
-    const client = ScriptedClient.open(cluster.server(cluster.leader));
+    const client = cluster.open(cluster.leader);
     for (const each of writes) assert.equal(client.call(...each).err, 0);
     cluster.advance(20);
   };

@@ -8,7 +8,6 @@ import {
 } from '@meerkat/archive';
 import { listLogs } from '@meerkat/engine';
 import { makeZxid } from '@meerkat/protocol';
-import { ScriptedClient } from '@meerkat/world';
 import { ScriptedCluster } from '../cluster/scripted-cluster.ts';
 import { create } from '../model/operations.ts';
 import { boundsOf, ScriptedMember, scriptedBackup } from '../testing/scripted-backup.ts';
@@ -91,7 +90,7 @@ function ensemble(startMs: number, history: MemberHistory = noId) {
   const cluster = new ScriptedCluster().start();
   cluster.advance(startMs);
   const { leader } = cluster;
-  const client = ScriptedClient.open(cluster.server(leader));
+  const client = cluster.open(leader);
   const files = archivedMember(leader, false);
   const ask = async () => ({ ...(await files.ask()), history });
   return {

@@ -14,7 +14,7 @@ import {
 } from '@meerkat/archive';
 import { type ReplicaConfig, snapshotChunks } from '@meerkat/engine';
 import { asZxid, CreateFlag, OpCode, openAclUnsafe } from '@meerkat/protocol';
-import { ScriptedClient, SeededRandom } from '@meerkat/world';
+import { SeededRandom } from '@meerkat/world';
 import { ScriptedCluster } from '../cluster/scripted-cluster.ts';
 import { filesOf, replaceFiles } from '../ensemble/data-files.ts';
 import { statOf } from '../model/model-tree.ts';
@@ -27,7 +27,7 @@ import { restoredTree } from './restored-tree-checker.ts';
 /** Three members with a store. `plan` restores the end of the backup on member 1. */
 async function setUp(operations: Operation[], config: Partial<ReplicaConfig> = {}) {
   const cluster = new ScriptedCluster({ config }).start();
-  const client = ScriptedClient.open(cluster.server(cluster.leader));
+  const client = cluster.open(cluster.leader);
   const store = new MemoryStore();
   const repository = await Repository.create(store, simulatedCodec(new SeededRandom(1)), {
     packing: 'none',
@@ -213,10 +213,7 @@ test('a restored member stops voting as soon as it meets a living ensemble', asy
     member.start();
   }
   cluster.until(() => cluster.member(2).isServing);
-  assert.equal(
-    ScriptedClient.open(cluster.server(cluster.member(2))).call(...remove('/kept')).err,
-    0,
-  );
+  assert.equal(cluster.open(cluster.member(2)).call(...remove('/kept')).err, 0);
 });
 
 test('a drill starts from the result of the one before it', async () => {

@@ -1,7 +1,7 @@
 import { formatZxid, toHex } from '@meerkat/protocol';
 import { ByteArena, demand, isSameBytes } from '@meerkat/world';
 
-/** A transaction, the same forevery member that has it. */
+/** A transaction, the same for every member that has it. */
 export interface KnownTransaction {
   readonly zxid: number;
   /** Header, record and digest. */

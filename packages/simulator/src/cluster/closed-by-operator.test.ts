@@ -23,13 +23,13 @@ function closeAt({ replica }: EnsembleMember, client: Client, xid: number): void
 for (const xid of Object.values(CloseXid)) {
   test(`a closeSession with the xid ${xid} does not answer a write with the same xid`, () => {
     const cluster = new ScriptedCluster().start();
-    const client = ScriptedClient.open(cluster.server(cluster.first('following')));
+    const client = cluster.open(cluster.first('following'));
     client.take();
     client.send(...create('/lost'), xid);
     closeAt(cluster.leader, client, xid);
     cluster.advance(100);
     assert.deepEqual([client.takeSummary(), client.isClosed], [[], true]);
-    const other = ScriptedClient.open(cluster.server(cluster.first('following')));
+    const other = cluster.open(cluster.first('following'));
     assert.equal(other.call(...create('/lost')).err, ErrorCode.ok);
   });
 }

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Acl, ErrorCode, openAclUnsafe, Perms } from '@meerkat/protocol';
-import { ScriptedClient } from '@meerkat/world';
 import { create, multi, type Operation, remove, setAcl, setData } from '../model/operations.ts';
 import { ScriptedCluster } from './scripted-cluster.ts';
 
@@ -22,7 +21,7 @@ const refused: readonly (readonly [name: string, operation: Operation, error: nu
 function running(eagerAclCheck: boolean): ScriptedCluster {
   const cluster = new ScriptedCluster({ observers: 1, ensemble: () => ({ eagerAclCheck }) });
   cluster.start();
-  const client = ScriptedClient.open(cluster.server(cluster.first('leading')));
+  const client = cluster.open(cluster.first('leading'));
   assert.equal(client.call(...create('/closed')).err, ErrorCode.ok);
   assert.equal(client.call(...create('/closed/a')).err, ErrorCode.ok);
   assert.equal(client.call(...setAcl('/closed', readOnly)).err, ErrorCode.ok);
@@ -34,7 +33,7 @@ for (const role of ['leading', 'following', 'observing'] as const) {
   test(`with eager checks a refused write costs no zxid on a member that is ${role}`, () => {
     const cluster = running(true);
     const member = cluster.first(role);
-    const client = ScriptedClient.open(cluster.server(member));
+    const client = cluster.open(member);
     const before = cluster.first('leading').lastProcessedZxid;
     for (const [name, operation, error] of refused) {
       const reply = client.call(...operation);
@@ -52,7 +51,7 @@ for (const role of ['leading', 'following', 'observing'] as const) {
 
 test('without eager checks a refused write is a transaction', () => {
   const cluster = running(false);
-  const client = ScriptedClient.open(cluster.server(cluster.first('following')));
+  const client = cluster.open(cluster.first('following'));
   const before = cluster.first('leading').lastProcessedZxid;
   for (const [name, operation, error] of refused) {
     assert.equal(client.call(...operation).err, error, name);
@@ -62,7 +61,7 @@ test('without eager checks a refused write is a transaction', () => {
 
 test('an eager check skips a write behind one that gives the permission', () => {
   const cluster = running(true);
-  const client = ScriptedClient.open(cluster.server(cluster.first('following')));
+  const client = cluster.open(cluster.first('following'));
   assert.equal(client.call(...create('/own')).err, ErrorCode.ok);
   const adminOnly = [{ perms: Perms.admin, id: { scheme: 'world', id: 'anyone' } }];
   assert.equal(client.call(...setAcl('/own', adminOnly)).err, ErrorCode.ok);

@@ -24,7 +24,7 @@ for (const role of roles) {
     const cluster = running();
     const member = cluster.first(role);
     const before = transactionsOf(member);
-    const client = ScriptedClient.open(cluster.server(member));
+    const client = cluster.open(member);
     assert.ok((client.session?.timeOut ?? 0) > 0);
     cluster.advance(100);
     assert.equal(transactionsOf(member), before);
@@ -46,7 +46,7 @@ for (const role of roles) {
   test(`a local session of a member that is ${role} becomes global with its first ephemeral`, () => {
     const cluster = running();
     const member = cluster.first(role);
-    const client = ScriptedClient.open(cluster.server(member));
+    const client = cluster.open(member);
     const before = transactionsOf(member);
     assert.equal(client.call(...ephemeral('/e')).err, ErrorCode.ok);
     assert.equal(transactionsOf(member), before + 2);
@@ -59,18 +59,18 @@ for (const role of roles) {
     // It moves like any other.
     const other = cluster.members.find((each) => each !== member);
     assert.ok(other !== undefined);
-    const moved = ScriptedClient.open(cluster.server(other), { session: client.session });
+    const moved = cluster.open(other, { session: client.session });
     assert.equal(moved.session?.sessionIdLo, client.session?.sessionIdLo);
     assert.equal(moved.call(...exists('/e')).err, ErrorCode.ok);
     assert.equal(moved.call(OpCode.closeSession).err, ErrorCode.ok);
     cluster.advance(50);
-    const reader = ScriptedClient.open(cluster.server(member));
+    const reader = cluster.open(member);
     assert.equal(reader.call(...exists('/e')).err, ErrorCode.noNode);
   });
 
   test(`a multi or pipelined requests upgrade a local session on a member that is ${role}`, () => {
     const cluster = running();
-    const client = ScriptedClient.open(cluster.server(cluster.first(role)));
+    const client = cluster.open(cluster.first(role));
     const xids = [
       client.send(...create('/a')),
       client.send(...exists('/a')),
@@ -89,7 +89,7 @@ for (const role of roles) {
   test(`without upgrades a local session of a member that is ${role} has no ephemerals`, () => {
     const cluster = running(false);
     const member = cluster.first(role);
-    const client = ScriptedClient.open(cluster.server(member));
+    const client = cluster.open(member);
     assert.equal(client.call(...ephemeral('/e')).err, ErrorCode.ephemeralOnLocalSession);
     const several = client.call(...multi([create('/b'), ephemeral('/e')]));
     assert.notEqual(several.body.remaining, 0);
@@ -119,20 +119,20 @@ test('a member decides about its own local sessions, and about no others', () =>
   const cluster = running();
   const [one, other] = cluster.members.filter(({ role }) => role === 'following');
   assert.ok(one !== undefined && other !== undefined);
-  const client = ScriptedClient.open(cluster.server(one));
+  const client = cluster.open(one);
   client.disconnect();
   cluster.advance(10);
-  const back = ScriptedClient.open(cluster.server(one), { session: client.session });
+  const back = cluster.open(one, { session: client.session });
   assert.equal(back.session?.sessionIdLo, client.session?.sessionIdLo);
   assert.equal(back.call(...create('/a')).err, ErrorCode.ok);
   for (const member of [other, cluster.leader]) {
-    const intruder = ScriptedClient.open(cluster.server(member), { session: client.session });
+    const intruder = cluster.open(member, { session: client.session });
     assert.equal(intruder.session?.timeOut, 0);
     assert.ok(intruder.isClosed);
   }
   // Nor does a follower track the leader's local sessions.
-  const ofLeader = ScriptedClient.open(cluster.server(cluster.leader));
-  const intruder = ScriptedClient.open(cluster.server(one), { session: ofLeader.session });
+  const ofLeader = cluster.open(cluster.leader);
+  const intruder = cluster.open(one, { session: ofLeader.session });
   assert.equal(intruder.session?.timeOut, 0);
   assert.ok(!ofLeader.isClosed);
 });
@@ -141,16 +141,16 @@ test('a request sent before its session ended is not treated as one of a local s
   const cluster = running();
   const follower = cluster.first('following');
   const { leader, fabric } = cluster;
-  const client = ScriptedClient.open(cluster.server(follower));
+  const client = cluster.open(follower);
   assert.equal(client.call(...ephemeral('/e')).err, ErrorCode.ok);
   fabric.setBlocked(follower.host, leader.host, true);
   client.send(...create('/late'));
   cluster.advance(10);
-  const moved = ScriptedClient.open(cluster.server(leader), { session: client.session });
+  const moved = cluster.open(leader, { session: client.session });
   assert.equal(moved.call(OpCode.closeSession).err, ErrorCode.ok);
   fabric.setBlocked(follower.host, leader.host, false);
   cluster.advance(100);
-  const reader = ScriptedClient.open(cluster.server(leader));
+  const reader = cluster.open(leader);
   assert.equal(reader.call(...exists('/e')).err, ErrorCode.noNode);
   assert.equal(reader.call(...exists('/late')).err, ErrorCode.noNode);
 });
@@ -158,8 +158,8 @@ test('a request sent before its session ended is not treated as one of a local s
 test('local sessions end with the role of their member, upgraded ones stay', () => {
   const cluster = running();
   const member = cluster.first('following');
-  const local = ScriptedClient.open(cluster.server(member));
-  const upgraded = ScriptedClient.open(cluster.server(member));
+  const local = cluster.open(member);
+  const upgraded = cluster.open(member);
   assert.equal(upgraded.call(...ephemeral('/e')).err, ErrorCode.ok);
   cluster.leader.crash('kill');
   cluster.until(() => member.role === 'looking');

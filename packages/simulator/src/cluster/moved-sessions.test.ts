@@ -9,7 +9,7 @@ test('a request on an older connection is not executed after a revalidation of i
   const cluster = new ScriptedCluster({}).start();
   const follower = cluster.first('following');
   const { leader, fabric } = cluster;
-  const old = ScriptedClient.open(cluster.server(follower));
+  const old = cluster.open(follower);
   assert.equal(old.call(...create('/a')).err, ErrorCode.ok);
   // A write is delayed on its way to the follower. The client reconnects there, then moves to the
   // leader.
@@ -17,20 +17,20 @@ test('a request on an older connection is not executed after a revalidation of i
   old.send(...create('/late'));
   fabric.setSlow('clients', follower.host, 0);
   fabric.setBlocked(follower.host, leader.host, true);
-  ScriptedClient.open(cluster.server(follower), { session: old.session }).disconnect();
-  const moved = ScriptedClient.open(cluster.server(leader), { session: old.session });
+  cluster.open(follower, { session: old.session }).disconnect();
+  const moved = cluster.open(leader, { session: old.session });
   assert.equal(moved.call(...create('/moved')).err, ErrorCode.ok);
   cluster.advance(4000);
   fabric.setBlocked(follower.host, leader.host, false);
   cluster.advance(100);
-  const back = ScriptedClient.open(cluster.server(leader), { session: old.session });
+  const back = cluster.open(leader, { session: old.session });
   assert.equal(back.call(...exists('/moved')).err, ErrorCode.ok);
   assert.equal(back.call(...exists('/late')).err, ErrorCode.noNode);
 });
 
 test('a read waits for a write if both arrive before their session is revalidated', () => {
   const cluster = new ScriptedCluster({ observers: 1 }).start();
-  const { session } = ScriptedClient.open(cluster.server(cluster.leader));
+  const { session } = cluster.open(cluster.leader);
   for (const member of cluster.members) {
     const client = new ScriptedClient(cluster.server(member));
     client.sendHandshake({ session });

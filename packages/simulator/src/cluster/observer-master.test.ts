@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ErrorCode, OpCode } from '@meerkat/protocol';
-import { ScriptedClient } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import {
   create,
@@ -35,8 +34,8 @@ test('an observer receives committed transactions from a follower', () => {
   const master = cluster.member(masterOf(cluster, observer.id));
   assert.equal(master.role, 'following');
   assert.equal(cluster.leader.replica?.member?.learners.length, 2);
-  const writer = ScriptedClient.open(cluster.server(cluster.leader));
-  const reader = ScriptedClient.open(cluster.server(observer));
+  const writer = cluster.open(cluster.leader);
+  const reader = cluster.open(observer);
   assert.equal(writer.call(...create('/a')).err, ErrorCode.ok);
   assert.equal(reader.call(...sync).err, ErrorCode.ok);
   assert.equal(reader.call(...exists('/a', true)).err, ErrorCode.ok);
@@ -49,9 +48,9 @@ test('requests to an observer reach the leader and are answered in order', () =>
   const cluster = running();
   const observer = cluster.first('observing');
   const master = cluster.member(masterOf(cluster, observer.id));
-  const client = ScriptedClient.open(cluster.server(observer));
+  const client = cluster.open(observer);
   // The follower has requests too, so that replies could be mixed up.
-  const other = ScriptedClient.open(cluster.server(master));
+  const other = cluster.open(master);
   const xids: string[] = [];
   const others: string[] = [];
   for (let i = 0; i < 10; i++) {
@@ -74,8 +73,8 @@ test('sessions on an observer stay alive while they are active, and can move', (
   const cluster = running(2);
   const [one, two] = cluster.members.filter(({ role }) => role === 'observing');
   assert.ok(one !== undefined && two !== undefined);
-  const client = ScriptedClient.open(cluster.server(one), { timeOut: 4000 });
-  const silent = ScriptedClient.open(cluster.server(two), { timeOut: 4000 });
+  const client = cluster.open(one, { timeOut: 4000 });
+  const silent = cluster.open(two, { timeOut: 4000 });
   for (let i = 0; i < 8; i++) {
     cluster.advance(1500);
     client.call(OpCode.ping, () => {}, -2);
@@ -84,13 +83,13 @@ test('sessions on an observer stay alive while they are active, and can move', (
   const sessionOf = (member: typeof one): number => member.replica?.state.sessions.count ?? -1;
   for (const member of cluster.members) assert.equal(sessionOf(member), 1);
   for (const member of [two, cluster.leader, cluster.first('following'), one]) {
-    const moved = ScriptedClient.open(cluster.server(member), { session: client.session });
+    const moved = cluster.open(member, { session: client.session });
     assert.equal(moved.session?.sessionIdLo, client.session?.sessionIdLo);
     assert.equal(moved.call(...create(`/by${member.id}`)).err, ErrorCode.ok);
     moved.disconnect();
     cluster.advance(5);
   }
-  const expired = ScriptedClient.open(cluster.server(one), { session: silent.session });
+  const expired = cluster.open(one, { session: silent.session });
   assert.equal(expired.session?.timeOut, 0);
 });
 
@@ -98,17 +97,17 @@ test('an observer switches to another follower when its own fails', () => {
   const cluster = running();
   const observer = cluster.first('observing');
   const master = cluster.member(masterOf(cluster, observer.id));
-  const client = ScriptedClient.open(cluster.server(observer));
+  const client = cluster.open(observer);
   assert.equal(client.call(...create('/a')).err, ErrorCode.ok);
   master.crash('kill');
   cluster.until(() => observer.role === 'looking');
   cluster.advance(2);
   assert.ok(client.isClosed);
-  const writer = ScriptedClient.open(cluster.server(cluster.leader));
+  const writer = cluster.open(cluster.leader);
   assert.equal(writer.call(...setData('/a', 'new')).err, ErrorCode.ok);
   cluster.until(() => observer.role === 'observing');
   assert.notEqual(masterOf(cluster, observer.id), master.id);
-  const back = ScriptedClient.open(cluster.server(observer), { session: client.session });
+  const back = cluster.open(observer, { session: client.session });
   assert.equal(back.call(...sync).err, ErrorCode.ok);
   assert.equal(readText(back.call(...getData('/a')).body), 'new');
 });
@@ -117,7 +116,7 @@ test('an observer that lags far behind or has lost its data is synchronised', ()
   const cluster = running();
   const observer = cluster.first('observing');
   observer.crash('kill');
-  const writer = ScriptedClient.open(cluster.server(cluster.leader));
+  const writer = cluster.open(cluster.leader);
   for (let i = 0; i < 600; i++) writer.send(...create(`/n${i}`, { data: 'x'.repeat(100) }));
   cluster.advance(2000);
   observer.start();
@@ -139,7 +138,7 @@ test('an observer that is ahead of its new follower waits and loses nothing', ()
   const master = cluster.member(masterOf(cluster, observer.id));
   const late = cluster.members.find(({ id, role }) => role === 'following' && id !== master.id);
   assert.ok(late !== undefined);
-  const writer = ScriptedClient.open(cluster.server(cluster.leader));
+  const writer = cluster.open(cluster.leader);
   cluster.fabric.setSlow(cluster.leader.host, late.host, 3000);
   assert.equal(writer.call(...create('/a')).err, ErrorCode.ok);
   cluster.advance(20);
@@ -160,12 +159,12 @@ test('a request sent to a follower is not executed after its session has moved t
   const cluster = running();
   const observer = cluster.first('observing');
   const master = cluster.member(masterOf(cluster, observer.id));
-  const old = ScriptedClient.open(cluster.server(master));
+  const old = cluster.open(master);
   assert.equal(old.call(...create('/a')).err, ErrorCode.ok);
   cluster.fabric.setBlocked('clients', master.host, true);
   old.send(...create('/late'));
   cluster.advance(10);
-  const moved = ScriptedClient.open(cluster.server(observer), { session: old.session });
+  const moved = cluster.open(observer, { session: old.session });
   assert.equal(moved.call(...create('/moved')).err, ErrorCode.ok);
   cluster.fabric.setBlocked('clients', master.host, false);
   cluster.advance(100);
@@ -191,34 +190,34 @@ function observersOfOneFollower(): {
 
 test('a request sent to an observer is not executed after its session has moved to another one', () => {
   const { cluster, one, two } = observersOfOneFollower();
-  const old = ScriptedClient.open(cluster.server(one));
+  const old = cluster.open(one);
   assert.equal(old.call(...create('/a')).err, ErrorCode.ok);
   cluster.fabric.setBlocked('clients', one.host, true);
   old.send(...create('/late'));
   cluster.advance(10);
-  const moved = ScriptedClient.open(cluster.server(two), { session: old.session });
+  const moved = cluster.open(two, { session: old.session });
   assert.equal(moved.call(...create('/moved')).err, ErrorCode.ok);
   cluster.fabric.setBlocked('clients', one.host, false);
   cluster.advance(100);
   assert.ok(old.isClosed);
   assert.equal(moved.call(...exists('/late')).err, ErrorCode.noNode);
-  const back = ScriptedClient.open(cluster.server(one), { session: moved.session });
+  const back = cluster.open(one, { session: moved.session });
   assert.equal(back.call(...create('/back')).err, ErrorCode.ok);
 });
 
 test('a client whose session was moved by its own delayed attempt to connect elsewhere can write again', () => {
   const { cluster, one, two } = observersOfOneFollower();
-  const client = ScriptedClient.open(cluster.server(one));
-  const neighbour = ScriptedClient.open(cluster.server(one));
+  const client = cluster.open(one);
+  const neighbour = cluster.open(one);
   assert.equal(client.call(...create('/a')).err, ErrorCode.ok);
-  ScriptedClient.open(cluster.server(two), { session: client.session }).disconnect();
+  cluster.open(two, { session: client.session }).disconnect();
   const xid = client.send(...create('/b'));
   cluster.advance(100);
   assert.ok(client.isClosed);
   // An error would be taken for the outcome of the write, and every later write would fail in the
   // same way.
   assert.ok(!client.takeSummary().some((reply) => reply.startsWith(`#${xid}`)));
-  const back = ScriptedClient.open(cluster.server(one), { session: client.session });
+  const back = cluster.open(one, { session: client.session });
   assert.equal(back.call(...create('/b')).err, ErrorCode.ok);
   assert.equal(neighbour.call(...exists('/b')).err, ErrorCode.ok);
 });
@@ -230,7 +229,7 @@ test('an observer learns of a new configuration and keeps serving', () => {
     ensemble: () => ({ observerMasterPort }),
   }).start();
   const observer = cluster.first('observing');
-  const client = ScriptedClient.open(cluster.server(observer));
+  const client = cluster.open(observer);
   const { version } = observer.replica?.member?.view.current.config ?? { version: -1 };
   const reply = client.call(OpCode.reconfig, (writer) => {
     writer.writeString(null);

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ErrorCode } from '@meerkat/protocol';
-import { ScriptedClient } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
-import { create, exists, reconfig } from '../model/operations.ts';
+import { create, reconfig } from '../model/operations.ts';
+import { has } from '../testing/wrong-disks.ts';
 import { ScriptedCluster } from './scripted-cluster.ts';
 
 /** Three voters and an observer that writes no log, `syncEnabled=false`. */
@@ -17,16 +17,11 @@ function running(): ScriptedCluster {
 
 /** Creates `/<name>0` to `/<name>9` through a member. */
 function write(cluster: ScriptedCluster, member: EnsembleMember, name: string): void {
-  const client = ScriptedClient.open(cluster.server(member));
+  const client = cluster.open(member);
   for (let i = 0; i < 10; i++) {
     assert.equal(client.call(...create(`/${name}${i}`)).err, ErrorCode.ok);
   }
   cluster.advance(100);
-}
-
-function has(cluster: ScriptedCluster, member: EnsembleMember, path: string): boolean {
-  const client = ScriptedClient.open(cluster.server(member));
-  return client.call(...exists(path)).err === ErrorCode.ok;
 }
 
 test('an observer without a log serves committed data and restarts from its last synchronisation', () => {
@@ -66,7 +61,7 @@ test('an observer without a log that becomes a voter has the history of its vote
   const cluster = running();
   const observer = cluster.first('observing');
   write(cluster, observer, 'a');
-  const client = ScriptedClient.open(cluster.server(cluster.leader));
+  const client = cluster.open(cluster.leader);
   const line = `server.${observer.id}=${observer.host}:2888:3888:participant;2181`;
   const change = reconfig({ joining: line, leaving: null, newMembers: null, fromConfig: -1 });
   assert.equal(client.call(...change).err, ErrorCode.ok);

@@ -15,7 +15,7 @@ function lonely(localSessionsEnabled = true, options = { readOnlyModeEnabled: tr
     config: options,
     ensemble: () => ({ localSessionsEnabled }),
   }).start();
-  const client = ScriptedClient.open(cluster.server(cluster.leader));
+  const client = cluster.open(cluster.leader);
   assert.equal(client.call(...create('/a')).err, ErrorCode.ok);
   cluster.advance(100);
   const last = cluster.first('following');

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { OpCode } from '@meerkat/protocol';
-import { ScriptedClient } from '@meerkat/world';
 import { ScriptedCluster } from './scripted-cluster.ts';
 
 /** Five voters with reconfiguration enabled. */
@@ -21,7 +20,7 @@ test('a change that is only proposed is not in force for a member that joins mea
   assert.ok(late !== undefined && gone !== undefined);
   late.crash('kill');
   gone.crash('kill');
-  const client = ScriptedClient.open(cluster.server(leader));
+  const client = cluster.open(leader);
   cluster.advance(50);
   const before = versionAt(cluster, leader.id);
   // The proposal is on its way to the others: only the leader has it, and soon a member that joins.

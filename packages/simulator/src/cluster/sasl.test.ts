@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { defaultReplicaConfig } from '@meerkat/engine';
 import { Perms } from '@meerkat/protocol';
-import { ScriptedClient, saslStepMs } from '@meerkat/world';
+import { saslStepMs } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { create, exists, getData, type Operation, sasl, setData } from '../model/operations.ts';
 import { ScriptedCluster } from './scripted-cluster.ts';
@@ -16,7 +16,7 @@ function setUp(localSessionsEnabled: boolean) {
     ensemble: () => ({ localSessionsEnabled }),
   }).start();
   const run = (member: EnsembleMember, ...operations: Operation[]): string => {
-    const client = ScriptedClient.open(cluster.server(member), { readOnly: true });
+    const client = cluster.open(member, { readOnly: true });
     client.take();
     for (const operation of operations) client.send(...operation);
     cluster.advance(2 * saslStepMs);
@@ -41,7 +41,7 @@ test('a write behind a token reaches the leader with the new identity from every
 test('a follower that loses its leader during a step drops the requests behind it', () => {
   const { cluster, run } = setUp(false);
   const follower = cluster.first('following');
-  const client = ScriptedClient.open(cluster.server(follower));
+  const client = cluster.open(follower);
   client.take();
   client.send(...sasl('user=bob'));
   client.send(...create('/b'));

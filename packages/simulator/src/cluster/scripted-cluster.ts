@@ -6,29 +6,28 @@ import type {
   ReplicaConfig,
 } from '@meerkat/engine';
 import { assert } from '@meerkat/protocol';
-import type { ScriptedConnection, ScriptedServer } from '@meerkat/world';
 import {
+  type HandshakeOptions,
   ManualClock,
   PeerFabric,
   ProcessClock,
+  ScriptedClient,
+  type ScriptedConnection,
+  type ScriptedServer,
   SeededRandom,
   type SimulatedPeerNetwork,
 } from '@meerkat/world';
 import { describeReason } from '../members/describe-reason.ts';
-import { plainLimits } from '../members/drawn-limits.ts';
-import { plainRoles } from '../members/drawn-roles.ts';
-import { plainStorage } from '../members/drawn-storage.ts';
 import { clientPort, EnsembleMember } from '../members/ensemble-member.ts';
-import { memberConfig } from '../members/ensemble-settings.ts';
+import {
+  type EnsembleSettings,
+  memberConfig,
+  quietSettings,
+} from '../members/ensemble-settings.ts';
 
-/** Options of a cluster. All have defaults. */
-export interface ScriptedClusterOptions {
-  /** Members that vote: ids from 1 on. */
-  readonly voters?: number;
-  /** Number of observers. Their ids follow those of the voters. */
-  readonly observers?: number;
-  readonly tickTimeMs?: number;
-  /** Overrides the simulation's settings forevery member. */
+/** Options of a cluster. The settings default to `quietSettings`, with large socket buffers. */
+export interface ScriptedClusterOptions extends Partial<EnsembleSettings> {
+  /** Overrides the configuration of every member. */
   readonly config?: Partial<ReplicaConfig>;
   /** Overrides the settings that are specific to ensemble members. */
   readonly ensemble?: (id: number) => Partial<EnsembleConfig>;
@@ -37,7 +36,8 @@ export interface ScriptedClusterOptions {
 
 /**
  * An in-process ensemble that is driven by a test: production replicas on simulated networks and
- * disks. Time passes only in `advance`; every packet takes one millisecond.
+ * disks. Time passes only in `advance`; by default, every packet takes one millisecond. It has no
+ * checkers, so a script may send any bytes and plant any files. See also `ScriptedEnsemble`.
  */
 export class ScriptedCluster {
   readonly clock: ManualClock = new ManualClock();
@@ -46,18 +46,22 @@ export class ScriptedCluster {
   readonly tickTimeMs: number;
   /** The notices of all members, as `id: text`. */
   readonly notices: string[] = [];
+  /** The roles that members have taken, as `id role`. */
+  readonly roles: string[] = [];
+  /** The members that have stopped themselves, as `id: reason`. */
+  readonly ended: string[] = [];
   /** The clock of hosts that are not members. */
   readonly clientClock: ProcessClock;
   readonly #clients: SimulatedPeerNetwork;
 
   constructor(options: ScriptedClusterOptions = {}) {
-    const { voters = 3, observers = 0, tickTimeMs = 2000, seed = 1 } = options;
-    this.tickTimeMs = tickTimeMs;
-    const random = new SeededRandom(seed);
-    this.fabric = new PeerFabric(this.clock, random, { latencyMs: [1, 1], systemBytesMax: 1e6 });
+    const settings = { ...quietSettings, systemBytesMax: 1e6, ...options };
+    const { voters, observers, latencyMs, systemBytesMax } = settings;
+    this.tickTimeMs = settings.tickTimeMs;
+    const random = new SeededRandom(options.seed ?? 1);
+    this.fabric = new PeerFabric(this.clock, random, { latencyMs, systemBytesMax });
     this.clientClock = new ProcessClock(this.clock);
     this.#clients = this.fabric.networkOf('clients', this.clientClock);
-    const settings = { ...quietSettings, voters, observers, spares: 0, tickTimeMs };
     const ids = Array.from({ length: voters + observers }, (_, i) => i + 1);
     this.members = ids.map((id) => {
       const base = memberConfig(settings, id);
@@ -106,8 +110,22 @@ export class ScriptedCluster {
     };
   }
 
+  /** Opens a session at a member. */
+  open(member: EnsembleMember, options?: HandshakeOptions): ScriptedClient<ScriptedConnection> {
+    return ScriptedClient.open(this.server(member), options);
+  }
+
   advance(ms: number): void {
     this.clock.advance(ms);
+  }
+
+  advanceTicks(count: number): void {
+    this.advance(count * this.tickTimeMs);
+  }
+
+  /** Returns the notices and forgets them. */
+  takeNotices(): string[] {
+    return this.notices.splice(0);
   }
 
   /** Advances the clock until a condition is true. */
@@ -135,11 +153,16 @@ export class ScriptedCluster {
       { clock, fabric, seed, disk: {} },
       {
         onApplied: () => {},
-        onRole: (member, role, detail) =>
-          this.#note(member, `${role} ${describeReason(detail.reason)}`),
+        onRole: (member, role, { reason }) => {
+          this.roles.push(`${id} ${role}`);
+          this.#note(member, reason === null ? role : `${role} ${describeReason(reason)}`);
+        },
         onSessionExpired: (member, session) => this.#note(member, `${session} expires`),
         onNotice: (member, text) => this.#note(member, text),
-        onEnded: (member, why) => this.#note(member, `ends: ${why}`),
+        onEnded: (member, why) => {
+          this.ended.push(`${id}: ${why}`);
+          this.#note(member, `ends: ${why}`);
+        },
       },
     );
   }
@@ -188,29 +211,6 @@ export class ClusterConnection implements ScriptedConnection, PeerStreamEvents {
   }
 }
 
-const quietSettings = {
-  ...plainRoles,
-  ...plainStorage,
-  ...plainLimits,
-  containerCheckMs: 1e9,
-  maxNeverUsedMs: 0,
-  firstId: 1,
-  evenSendSnapshots: false,
-  clients: 0,
-  latencyMs: [1, 1],
-  systemBytesMax: 1e6,
-  diskLatencyMs: 0,
-  snapCount: 100_000,
-  logGroupBytesMax: 64 * 1024,
-  epochTransactionsMax: 0xffff0000,
-  commitLogCount: 500,
-  snapshotSizeFactor: 0.33,
-  preAllocSizeKb: 4,
-  closeSessionTxnEnabled: true,
-  stormMs: 0,
-  faultGapMs: 0,
-  thinkMs: 0,
-} as const;
 /** Enough for an answer of the whole ensemble. */
 const settlingMs = 20;
 const dialTimeoutMs = 5000;

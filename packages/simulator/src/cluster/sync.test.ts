@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ErrorCode, OpCode } from '@meerkat/protocol';
-import { ScriptedClient } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { create, exists, getData, onPath, readText, setData } from '../model/operations.ts';
 import { ScriptedCluster } from './scripted-cluster.ts';
@@ -18,7 +17,7 @@ function timeOf(cluster: ScriptedCluster, action: () => void): number {
 test('a leader that is cut off and does not know it never answers a sync', () => {
   const cluster = new ScriptedCluster().start();
   const old = cluster.leader;
-  const stale = ScriptedClient.open(cluster.server(old));
+  const stale = cluster.open(old);
   assert.equal(stale.call(...create('/a', { data: 'old' })).err, ErrorCode.ok);
   assert.equal(stale.call(...sync).err, ErrorCode.ok);
   cluster.isolate(old);
@@ -29,9 +28,9 @@ test('a leader that is cut off and does not know it never answers a sync', () =>
   cluster.until(() => cluster.members.some((each) => each !== old && each.role === 'leading'));
   const current = cluster.leader;
   assert.notEqual(current, old);
-  const writer = ScriptedClient.open(cluster.server(current));
+  const writer = cluster.open(current);
   assert.equal(writer.call(...setData('/a', 'new')).err, ErrorCode.ok);
-  const another = ScriptedClient.open(cluster.server(old));
+  const another = cluster.open(old);
   for (let i = 0; i < 20 && old.role === 'leading'; i++) {
     stale.send(...sync);
     cluster.advance(500);
@@ -50,7 +49,7 @@ test('a follower that is isolated together with its leader never answers a sync'
   const old = cluster.leader;
   const [beside] = cluster.members.filter(({ role }) => role === 'following');
   assert.ok(beside !== undefined);
-  const stale = ScriptedClient.open(cluster.server(beside));
+  const stale = cluster.open(beside);
   assert.equal(stale.call(...sync).err, ErrorCode.ok);
   for (const one of [old, beside]) {
     for (const other of cluster.members) {
@@ -62,7 +61,7 @@ test('a follower that is isolated together with its leader never answers a sync'
   stale.send(...sync);
   const isNew = (each: EnsembleMember): boolean => each !== old && each.role === 'leading';
   cluster.until(() => cluster.members.some(isNew));
-  const writer = ScriptedClient.open(cluster.server(cluster.leader));
+  const writer = cluster.open(cluster.leader);
   assert.equal(writer.call(...create('/a')).err, ErrorCode.ok);
   stale.send(...sync);
   cluster.until(() => stale.isClosed);
@@ -80,7 +79,7 @@ test('a sync takes one round trip to a quorum, and no extra one on a follower of
   ] as const) {
     const cluster = new ScriptedCluster({ voters }).start();
     cluster.advance(100);
-    const client = ScriptedClient.open(cluster.server(cluster.first(role)));
+    const client = cluster.open(cluster.first(role));
     const tookMs = timeOf(cluster, () => {
       assert.equal(client.call(...sync).err, ErrorCode.ok);
     });
@@ -92,7 +91,7 @@ test('a sync takes one round trip to a quorum, and no extra one on a follower of
 test('syncs are answered in order, however they are mixed with writes and reads', () => {
   for (const voters of [3, 5]) {
     const cluster = new ScriptedCluster({ voters, observers: 1 }).start();
-    const clients = cluster.members.map((member) => ScriptedClient.open(cluster.server(member)));
+    const clients = cluster.members.map((member) => cluster.open(member));
     const expected = clients.map((): string[] => []);
     for (let i = 0; i < 30; i++) {
       clients.forEach((client, k) => {
@@ -113,7 +112,7 @@ test('syncs are answered in order, however they are mixed with writes and reads'
 
 test('a read after a sync sees the writes that another member has acknowledged', () => {
   const cluster = new ScriptedCluster({ voters: 5, observers: 1 }).start();
-  const clients = cluster.members.map((member) => ScriptedClient.open(cluster.server(member)));
+  const clients = cluster.members.map((member) => cluster.open(member));
   assert.equal(clients[0]?.call(...create('/a')).err, ErrorCode.ok);
   for (let i = 0; i < 30; i++) {
     const writer = clients[i % clients.length];

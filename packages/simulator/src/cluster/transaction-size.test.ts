@@ -46,7 +46,7 @@ test('a multi that would be too long for a packet fails alone, on every member',
   for (const role of ['leading', 'following', 'observing'] as const) {
     const cluster = new ScriptedCluster({ observers: 1 }).start();
     const { roles } = stateOf(cluster);
-    const client = ScriptedClient.open(cluster.server(cluster.first(role)));
+    const client = cluster.open(cluster.first(role));
     for (let i = 0; i < 30; i++) client.send(...auth('digest', `user${i}:secret`), -4);
     const creates = Array.from({ length: 3000 }, (_, i) => create(`/n-${i}`, { acl: authAcl }));
     assert.equal(client.call(...multi(creates)).err, ErrorCode.marshallingError);
@@ -60,7 +60,7 @@ test('a multi that would be too long for a packet fails alone, on every member',
 test('every kind of write whose transaction would be too long fails alone, and the next ones succeed', () => {
   const cluster = new ScriptedCluster({ config: small }).start();
   const { roles } = stateOf(cluster);
-  const client = ScriptedClient.open(cluster.server(cluster.first('following')));
+  const client = cluster.open(cluster.first('following'));
   for (let i = 0; i < 30; i++) client.send(...auth('digest', `user${i}:secret`), -4);
   const longAcl = Array.from({ length: 10 }, (_, i) => ({ ...authAcl[0], perms: i + 1 }));
   const acl = longAcl as typeof authAcl;
@@ -89,7 +89,7 @@ test('every kind of write whose transaction would be too long fails alone, and t
 test('a session with more ephemerals than a closeSession can name ends, and all of them are deleted', () => {
   const cluster = new ScriptedCluster({ observers: 1 }).start();
   const { roles } = stateOf(cluster);
-  const client = ScriptedClient.open(cluster.server(cluster.first('following')));
+  const client = cluster.open(cluster.first('following'));
   client.call(...create('/e'));
   const name = 'x'.repeat(200);
   for (let start = 0; start < 12_000; start += 1000) {
@@ -102,7 +102,7 @@ test('a session with more ephemerals than a closeSession can name ends, and all 
   // It is one transaction, so no client can see a part of the znodes deleted.
   assert.equal(cluster.leader.replica?.state.lastProcessedZxid, before + 1);
   for (const member of cluster.members) {
-    const reader = ScriptedClient.open(cluster.server(member));
+    const reader = cluster.open(member);
     assert.equal(reader.call(...getChildren('/e')).body.readInt(), 0);
   }
   assertUndisturbed(cluster, roles);
@@ -111,7 +111,7 @@ test('a session with more ephemerals than a closeSession can name ends, and all 
 test('every parent of an ephemeral learns of the end of its session, however many there are', () => {
   const cluster = new ScriptedCluster({ config: small }).start();
   const { roles } = stateOf(cluster);
-  const client = ScriptedClient.open(cluster.server(cluster.first('following')));
+  const client = cluster.open(cluster.first('following'));
   for (let i = 0; i < 100; i++) {
     const parent = `/${'p'.repeat(100)}-${i}`;
     client.call(...create(parent));
@@ -119,12 +119,12 @@ test('every parent of an ephemeral learns of the end of its session, however man
   }
   assert.equal(client.call(OpCode.closeSession).err, ErrorCode.ok);
   assertUndisturbed(cluster, roles);
-  const reader = ScriptedClient.open(cluster.server(cluster.leader));
+  const reader = cluster.open(cluster.leader);
   assert.equal(reader.call(...exists(`/${'p'.repeat(100)}-99/b`)).err, ErrorCode.noNode);
   // Their logs say the same.
   for (const member of cluster.members) member.crash('power');
   cluster.start().advance(1000);
-  ScriptedClient.open(cluster.server(cluster.leader)).call(...create('/after'));
+  cluster.open(cluster.leader).call(...create('/after'));
   cluster.advance(100);
   assert.equal(stateOf(cluster).digests.size, 1);
 });
@@ -134,7 +134,7 @@ test('a learner is sent a snapshot when the log has a transaction too long for i
   for (const commitLogCount of [500, 2]) {
     const cluster = new ScriptedCluster({ ensemble: () => ({ commitLogCount }) }).start();
     const late = cluster.first('following');
-    const client = ScriptedClient.open(cluster.server(cluster.leader));
+    const client = cluster.open(cluster.leader);
     client.call(...create('/a'));
     cluster.advance(100);
     late.crash('power');
@@ -151,7 +151,7 @@ test('a learner is sent a snapshot when the log has a transaction too long for i
     late.start();
     cluster.until(() => late.role === 'following');
     cluster.notices.length = 0;
-    ScriptedClient.open(cluster.server(cluster.leader)).call(...create('/after'));
+    cluster.open(cluster.leader).call(...create('/after'));
     cluster.advance(1000);
     assert.equal(stateOf(cluster).digests.size, 1);
   }
@@ -186,7 +186,7 @@ test('writes that come faster than a quorum takes them wait or fail, and no memb
     }),
   }).start();
   const { roles } = stateOf(cluster);
-  const clients = cluster.members.map((member) => ScriptedClient.open(cluster.server(member)));
+  const clients = cluster.members.map((member) => cluster.open(member));
   const data = new Uint8Array(1000);
   for (let i = 0; i < 100; i++) {
     for (const [k, client] of clients.entries()) client.send(...create(`/${k}-${i}`, { data }));

@@ -6,8 +6,7 @@
 import type { HostPort } from '@meerkat/client/browser';
 import { type RoleDetail, zxidIn } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
-import type { Arrival } from '@meerkat/world';
-import { demand, SeededRandom } from '@meerkat/world';
+import { type Arrival, demand, SeededRandom } from '@meerkat/world';
 import { AgreedHistory } from '../checkers/agreed-history.ts';
 import { Configurations } from '../checkers/configurations.ts';
 import type { CheckerHost, ConnectionChecker } from '../checkers/connection-checker.ts';
@@ -28,8 +27,8 @@ import { Deadlines } from '../deadlines/deadlines.ts';
 import { checkLinkLoss } from '../deadlines/link-losses.ts';
 import { SteadinessChecker } from '../deadlines/steadiness-checker.ts';
 import { describeReason } from '../members/describe-reason.ts';
-import { clientPort, EnsembleMember } from '../members/ensemble-member.ts';
-import { type EnsembleSettings, memberConfig, membersText } from '../members/ensemble-settings.ts';
+import { clientPort, type EnsembleMember } from '../members/ensemble-member.ts';
+import { type EnsembleSettings, membersText } from '../members/ensemble-settings.ts';
 import { MemberWorld } from '../members/member-world.ts';
 import { isKnownToAll } from './data-files.ts';
 import { RecoveryChecker } from './recovery-checker.ts';
@@ -277,46 +276,35 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
   }
 
   #newMember(id: number): EnsembleMember {
-    const { diskLatencyMs, snapshotDelayMs, onlyLogsGetSlow } = this.settings;
-    return new EnsembleMember(
-      id,
-      memberConfig(this.settings, id),
-      {
-        clock: this.clock,
-        fabric: this.fabric,
-        seed: this.#random.below(2 ** 32),
-        disk: { latencyMs: diskLatencyMs, snapshotDelayMs, onlyLogsGetSlow },
+    return this.createMember(id, this.#random.below(2 ** 32), {
+      onApplied: (member, bytes, start, end, before) =>
+        this.#applied(member, bytes.subarray(start, end), before),
+      onRole: (member, role, detail) => this.#roleChanged(member, role, detail),
+      onSessionExpired: (member, session) => {
+        this.logEvent(`${member.id} lets ${session} expire`);
+        this.sessions.onExpired(member, session);
       },
-      {
-        onApplied: (member, bytes, start, end, before) =>
-          this.#applied(member, bytes.subarray(start, end), before),
-        onRole: (member, role, detail) => this.#roleChanged(member, role, detail),
-        onSessionExpired: (member, session) => {
-          this.logEvent(`${member.id} lets ${session} expire`);
-          this.sessions.onExpired(member, session);
-        },
-        onSnapshotWritten: (member, elapsedMs) => {
-          this.#recovery.onSnapshotWritten(member, this.nowMs() - elapsedMs);
-          if (!member.isServing) this.onMoment(member, 'adopted snapshot');
-        },
-        onSmallFile: (member) => this.onMoment(member, 'small file'),
-        onDistrusted: (member, why) => {
-          checkDistrust(member, why);
-          this.#wire.files.onDistrusted(member);
-          this.#reread = this.#reread.filter((each) => each.member !== member);
-        },
-        onMembersChanged: (member, text) => {
-          this.#membership.onTold(member, text);
-          this.#wire.syncs.onMembersChanged(this.nowMs());
-        },
-        onLinkLost: ({ id }, why) => {
-          checkLinkLoss(`${id}: ${why}`);
-          if (this.configurations.has(id)) this.steadiness.onLost(`${id}: ${why}`, this.nowMs());
-        },
-        onNotice: (member, text) => this.logEvent(`${member.id}: ${text}`),
-        onEnded: (member, why, isDataLost) => this.#endedItself(member, why, isDataLost),
+      onSnapshotWritten: (member, elapsedMs) => {
+        this.#recovery.onSnapshotWritten(member, this.nowMs() - elapsedMs);
+        if (!member.isServing) this.onMoment(member, 'adopted snapshot');
       },
-    );
+      onSmallFile: (member) => this.onMoment(member, 'small file'),
+      onDistrusted: (member, why) => {
+        checkDistrust(member, why);
+        this.#wire.files.onDistrusted(member);
+        this.#reread = this.#reread.filter((each) => each.member !== member);
+      },
+      onMembersChanged: (member, text) => {
+        this.#membership.onTold(member, text);
+        this.#wire.syncs.onMembersChanged(this.nowMs());
+      },
+      onLinkLost: ({ id }, why) => {
+        checkLinkLoss(`${id}: ${why}`);
+        if (this.configurations.has(id)) this.steadiness.onLost(`${id}: ${why}`, this.nowMs());
+      },
+      onNotice: (member, text) => this.logEvent(`${member.id}: ${text}`),
+      onEnded: (member, why, isDataLost) => this.#endedItself(member, why, isDataLost),
+    });
   }
 
   #newClient(number: number): SimulatedClient {

@@ -1,51 +1,30 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { defaultEnsembleLimits } from '@meerkat/engine';
+import { defaultEnsembleLimits, PacketType } from '@meerkat/engine';
 import { JuteWriter } from '@meerkat/protocol';
-import {
-  createTxn,
-  HostileEnsemble,
-  HostilePeer,
-  leaderInfo,
-  packet,
-  tickTimeMs,
-  zxidOf,
-} from '../testing/hostile-ensemble.ts';
-
-const Type = {
-  proposal: 2,
-  commit: 4,
-  ping: 5,
-  revalidate: 6,
-  sync: 7,
-  inform: 8,
-  commitAndActivate: 9,
-  newLeader: 10,
-  upToDate: 12,
-  diff: 13,
-  trunc: 14,
-  snap: 15,
-} as const;
+import type { ScriptedCluster } from '../cluster/scripted-cluster.ts';
+import { createTxn, HostilePeer, leaderInfo, packet, zxidOf } from '../testing/hostile-peer.ts';
+import { commit, exposedCluster, untilServing } from '../testing/hostile-scripts.ts';
 
 /**
  * Three members, of which 3 is elected, but a hostile peer has taken its port for learners. Members
  * 1 and 2 follow that peer and receive `greeting` and the packets after it.
  */
 function replacedLeader(...greeting: readonly Uint8Array[]): {
-  ensemble: HostileEnsemble;
+  cluster: ScriptedCluster;
   peer: HostilePeer;
   listener: number;
 } {
-  const ensemble = new HostileEnsemble({ real: [] });
-  const peer = new HostilePeer(ensemble, 'host3');
+  const cluster = exposedCluster([]);
+  const peer = new HostilePeer(cluster, 'host3');
   peer.greeting = Buffer.concat(greeting);
   const listener = peer.listen();
-  ensemble.run(10);
-  for (const id of [1, 2, 3]) ensemble.member(id).start();
-  for (let i = 0; i < 100 && peer.streams.length === 0; i++) ensemble.run(50);
-  ensemble.run(100);
-  assert.ok(peer.streams.length > 0, ensemble.lines.join('\n'));
-  return { ensemble, peer, listener };
+  cluster.advance(10);
+  for (const id of [1, 2, 3]) cluster.member(id).start();
+  for (let i = 0; i < 100 && peer.streams.length === 0; i++) cluster.advance(50);
+  cluster.advance(100);
+  assert.ok(peer.streams.length > 0, cluster.notices.join('\n'));
+  return { cluster, peer, listener };
 }
 
 /**
@@ -53,32 +32,32 @@ function replacedLeader(...greeting: readonly Uint8Array[]): {
  * and that they follow a real leader afterwards.
  */
 function assertLeft(
-  { ensemble, peer, listener }: ReturnType<typeof replacedLeader>,
+  { cluster, peer, listener }: ReturnType<typeof replacedLeader>,
   why: RegExp,
 ): void {
-  const logged = ensemble.takeLines().filter((line) => /^[12]: looking/.test(line));
+  const logged = cluster.takeNotices().filter((line) => /^[12]: looking/.test(line));
   assert.ok(logged.length > 0, 'no member has logged anything');
   for (const line of logged) assert.match(line, why);
   const first = peer.streams[0];
   assert.equal(first?.isClosed, true);
-  assert.deepEqual(ensemble.ended, []);
+  assert.deepEqual(cluster.ended, []);
   peer.network.stopListening(listener);
-  ensemble.untilServing(3);
-  ensemble.write('still');
-  ensemble.ticks(12);
-  const roles = ensemble.members.map(({ role }) => role).sort();
+  untilServing(cluster, 3);
+  commit(cluster, 'still');
+  cluster.advanceTicks(12);
+  const roles = cluster.members.map(({ role }) => role).sort();
   assert.deepEqual(roles, ['following', 'following', 'leading']);
-  const zxids = new Set(ensemble.members.map(({ lastProcessedZxid }) => lastProcessedZxid));
+  const zxids = new Set(cluster.members.map(({ lastProcessedZxid }) => lastProcessedZxid));
   assert.equal(zxids.size, 1);
 }
 
 /** The packets of a leader of epoch 1 until its learner has to acknowledge NEWLEADER. */
-const begun = [leaderInfo(1), packet(Type.diff, 0)];
-const newLeader = packet(Type.newLeader, zxidOf(1, 0), Buffer.from('version=0'));
-const serving = [...begun, newLeader, packet(Type.upToDate, -1)];
+const begun = [leaderInfo(1), packet(PacketType.diff, 0)];
+const newLeader = packet(PacketType.newLeader, zxidOf(1, 0), Buffer.from('version=0'));
+const serving = [...begun, newLeader, packet(PacketType.upToDate, -1)];
 
 function proposal(zxid: number, inside = zxid, path = `/n${zxid}`): Uint8Array {
-  return packet(Type.proposal, zxid, createTxn(inside, path));
+  return packet(PacketType.proposal, zxid, createTxn(inside, path));
 }
 
 test('a learner disconnects from a leader that sends garbage', () => {
@@ -86,8 +65,8 @@ test('a learner disconnects from a leader that sends garbage', () => {
     [Buffer.from('SSH-2.0-OpenSSH_9.2p1 Debian\r\n\r\n'), /packetUnexpected|packetMalformed/],
     [Buffer.alloc(64, 0xff), /packetMalformed|packetUnexpected -1/],
     [Buffer.alloc(64), /packetUnexpected 0 registering$/],
-    [packet(Type.ping, 0), /packetUnexpected 5 registering$/],
-    [packet(Type.upToDate, -1), /packetUnexpected 12 registering$/],
+    [packet(PacketType.ping, 0), /packetUnexpected 5 registering$/],
+    [packet(PacketType.upToDate, -1), /packetUnexpected 12 registering$/],
   ];
   for (const [bytes, why] of cases) assertLeft(replacedLeader(bytes), why);
 });
@@ -95,31 +74,31 @@ test('a learner disconnects from a leader that sends garbage', () => {
 test('a learner disconnects in time from a leader that sends nothing or half a packet', () => {
   for (const greeting of [new Uint8Array(0), leaderInfo(1).subarray(0, 13), leaderInfo(1)]) {
     const world = replacedLeader(greeting);
-    world.ensemble.ticks(11);
+    world.cluster.advanceTicks(11);
     assertLeft(world, /leaderSilent 3 10$/);
   }
 });
 
 test('a learner refuses an epoch that is older than its accepted one or out of range', () => {
-  const world = replacedLeader(leaderInfo(7), packet(Type.ping, 0));
-  world.ensemble.takeLines();
+  const world = replacedLeader(leaderInfo(7), packet(PacketType.ping, 0));
+  world.cluster.takeNotices();
   // Both have accepted epoch 7. They reconnect and are offered an older one.
   world.peer.greeting = leaderInfo(6);
-  world.ensemble.run(3 * tickTimeMs);
+  world.cluster.advanceTicks(3);
   assertLeft(world, /epochOutdated 6 7$|packetUnexpected 5 /);
   const beyond = replacedLeader(leaderInfo(defaultEnsembleLimits.epochMax));
-  beyond.ensemble.run(1000);
+  beyond.cluster.advance(1000);
   assertLeft(beyond, /epochInvalid 2097150$/);
 });
 
 test('an epoch that was promised once is not promised to the next leader of it', () => {
   const world = replacedLeader(leaderInfo(7));
-  const { ensemble, peer } = world;
+  const { cluster, peer } = world;
   const [first] = peer.streams;
   assert.ok(first !== undefined);
   assert.deepEqual(peer.packets(first), ['11 0x0', '18 0x0']);
   peer.network.close(first.id);
-  ensemble.run(2 * tickTimeMs);
+  cluster.advanceTicks(2);
   const again = peer.streams.findLast((each) => each !== first && each.heard.length > 0);
   assert.ok(again !== undefined);
   assert.deepEqual(peer.packets(again), ['11 0x700000000', '18 0x0']);
@@ -128,17 +107,17 @@ test('an epoch that was promised once is not promised to the next leader of it',
   // It is followed by the digest of its tree, twelve bytes, and no ids.
   assert.equal(heard.readInt32BE(heard.length - 8 - 12), -1);
   for (const { id } of peer.streams) peer.network.close(id);
-  ensemble.run(100);
+  cluster.advance(100);
   assertLeft(world, /closed by the peer/);
 });
 
 test('a learner refuses packets that violate the protocol, in every phase', () => {
   const cases: readonly (readonly [readonly Uint8Array[], RegExp])[] = [
     // COMMIT of an unknown proposal, before it serves and after.
-    [[...begun, packet(Type.commit, zxidOf(1, 1))], /commitUnexpected 4294967297 -1$/],
-    [[...serving, packet(Type.commit, zxidOf(1, 1))], /commitUnexpected 4294967297 -1$/],
+    [[...begun, packet(PacketType.commit, zxidOf(1, 1))], /commitUnexpected 4294967297 -1$/],
+    [[...serving, packet(PacketType.commit, zxidOf(1, 1))], /commitUnexpected 4294967297 -1$/],
     [
-      [...serving, proposal(zxidOf(1, 1)), packet(Type.commit, zxidOf(1, 2))],
+      [...serving, proposal(zxidOf(1, 1)), packet(PacketType.commit, zxidOf(1, 2))],
       /commitUnexpected 4294967298 4294967297$/,
     ],
     // Gaps, decreasing zxids, and two transactions with one zxid.
@@ -152,35 +131,35 @@ test('a learner refuses packets that violate the protocol, in every phase', () =
       /proposalsMissing 4294967297 4294967297$/,
     ],
     [
-      [...serving, packet(Type.inform, zxidOf(1, 5), createTxn(zxidOf(1, 5), '/a'))],
+      [...serving, packet(PacketType.inform, zxidOf(1, 5), createTxn(zxidOf(1, 5), '/a'))],
       /proposalsMissing/,
     ],
     // A transaction whose zxid differs from its packet's, and a malformed one.
     [[...begun, proposal(zxidOf(1, 1), zxidOf(1, 2))], /packetUnexpected 2 syncing$/],
     [[...serving, proposal(zxidOf(1, 1), zxidOf(1, 2))], /packetUnexpected 2 serving$/],
-    [[...serving, packet(Type.proposal, zxidOf(1, 1))], /packetUnexpected 2 serving$/],
-    [[...serving, packet(Type.proposal, 0, new Uint8Array(31))], /packetUnexpected 2 /],
+    [[...serving, packet(PacketType.proposal, zxidOf(1, 1))], /packetUnexpected 2 serving$/],
+    [[...serving, packet(PacketType.proposal, 0, new Uint8Array(31))], /packetUnexpected 2 /],
     // Packets in the wrong phase.
     [[leaderInfo(1), newLeader], /packetUnexpected 10 promised$/],
     [[leaderInfo(1), leaderInfo(2)], /packetUnexpected 17 promised$/],
-    [[...begun, packet(Type.upToDate, -1)], /packetUnexpected 12 syncing$/],
-    [[...serving, packet(Type.upToDate, -1)], /packetUnexpected 12 serving$/],
+    [[...begun, packet(PacketType.upToDate, -1)], /packetUnexpected 12 syncing$/],
+    [[...serving, packet(PacketType.upToDate, -1)], /packetUnexpected 12 serving$/],
     [[...serving, newLeader], /packetUnexpected 10 serving$/],
-    [[...begun, packet(Type.newLeader, zxidOf(2, 0))], /packetUnexpected 10 syncing$/],
-    [[...serving, packet(Type.snap, 0)], /packetUnexpected 15 serving$/],
-    [[...serving, packet(Type.trunc, 0)], /packetUnexpected 14 serving$/],
-    [[...serving, packet(Type.sync, 0)], /packetUnexpected 7 serving$/],
-    [[...serving, packet(Type.commitAndActivate, zxidOf(1, 1))], /packetUnexpected 9 /],
-    [[...serving, packet(Type.revalidate, -1, new Uint8Array(8))], /packetUnexpected 6 /],
+    [[...begun, packet(PacketType.newLeader, zxidOf(2, 0))], /packetUnexpected 10 syncing$/],
+    [[...serving, packet(PacketType.snap, 0)], /packetUnexpected 15 serving$/],
+    [[...serving, packet(PacketType.trunc, 0)], /packetUnexpected 14 serving$/],
+    [[...serving, packet(PacketType.sync, 0)], /packetUnexpected 7 serving$/],
+    [[...serving, packet(PacketType.commitAndActivate, zxidOf(1, 1))], /packetUnexpected 9 /],
+    [[...serving, packet(PacketType.revalidate, -1, new Uint8Array(8))], /packetUnexpected 6 /],
     [[...serving, packet(77, 0)], /packetUnexpected 77 /],
     // Impossible truncations and snapshots.
-    [[leaderInfo(1), packet(Type.trunc, zxidOf(1, 9))], /syncInvalid TRUNC 4294967305$/],
-    [[leaderInfo(1), packet(Type.trunc, -5)], /syncInvalid TRUNC -5$/],
-    [[leaderInfo(1), packet(Type.snap, -2)], /syncInvalid SNAP -2$/],
+    [[leaderInfo(1), packet(PacketType.trunc, zxidOf(1, 9))], /syncInvalid TRUNC 4294967305$/],
+    [[leaderInfo(1), packet(PacketType.trunc, -5)], /syncInvalid TRUNC -5$/],
+    [[leaderInfo(1), packet(PacketType.snap, -2)], /syncInvalid SNAP -2$/],
   ];
   for (const [greeting, why] of cases) {
     const world = replacedLeader(...greeting);
-    world.ensemble.run(1000);
+    world.cluster.advance(1000);
     assertLeft(world, why);
   }
 });
@@ -191,46 +170,50 @@ test('a transaction that cannot be read disconnects the learner before it is in 
     const zxid = zxidOf(1, 1);
     const world = replacedLeader(
       ...serving,
-      packet(Type.proposal, zxid, txn.subarray(0, length)),
-      packet(Type.commit, zxid),
+      packet(PacketType.proposal, zxid, txn.subarray(0, length)),
+      packet(PacketType.commit, zxid),
     );
-    world.ensemble.run(1000);
+    world.cluster.advance(1000);
     // It was not logged, so it is not recovered.
     for (const id of [1, 2]) {
-      world.ensemble.member(id).crash('kill');
-      world.ensemble.member(id).start();
+      world.cluster.member(id).crash('kill');
+      world.cluster.member(id).start();
     }
     assertLeft(world, /packetMalformed/);
   }
 });
 
 test('a member that cannot listen for learners reports the address and the system error code', () => {
-  const { ensemble } = replacedLeader(leaderInfo(1));
-  const logged = ensemble.takeLines().filter((line) => line.startsWith('3: looking, '));
+  const { cluster } = replacedLeader(leaderInfo(1));
+  const logged = cluster.takeNotices().filter((line) => line.startsWith('3: looking '));
   assert.match(logged[0] ?? '', /listenFailed learners host3 2888 EADDRINUSE$/);
 });
 
 test('an invalid snapshot leaves the member with its previous state', () => {
   const snapshots = [Buffer.alloc(100, 0xff), Buffer.alloc(1000), Buffer.from('x'.repeat(500))];
   for (const bytes of snapshots) {
-    const world = replacedLeader(leaderInfo(1), packet(Type.snap, zxidOf(1, 0)), bytes);
-    world.ensemble.ticks(12);
+    const world = replacedLeader(leaderInfo(1), packet(PacketType.snap, zxidOf(1, 0)), bytes);
+    world.cluster.advanceTicks(12);
     assertLeft(world, /packetMalformed|leaderSilent/);
   }
 });
 
 test('an endless snapshot times out', () => {
-  const world = replacedLeader(leaderInfo(1), packet(Type.snap, zxidOf(1, 0)), snapshotHead());
-  const { ensemble, peer } = world;
+  const world = replacedLeader(
+    leaderInfo(1),
+    packet(PacketType.snap, zxidOf(1, 0)),
+    snapshotHead(),
+  );
+  const { cluster, peer } = world;
   const first = peer.streams[0];
   assert.ok(first !== undefined);
   for (let i = 0; !first.isClosed; i++) {
     assert.ok(i < 1000, 'it continues forever');
     const node = snapshotNode(`/n${i}`);
     peer.network.send(first.id, node, 0, node.length);
-    ensemble.run(10_000);
+    cluster.advance(10_000);
   }
-  const logged = ensemble.takeLines().filter((line) => /^[12]: looking/.test(line));
+  const logged = cluster.takeNotices().filter((line) => /^[12]: looking/.test(line));
   assert.ok(
     logged.some((line) => line.includes('snapshotTooLarge')),
     logged.join('\n'),
@@ -239,13 +222,13 @@ test('an endless snapshot times out', () => {
 
 test('learners keep waiting for a leader that proposes without committing, or only pings', () => {
   const world = replacedLeader(...serving);
-  const { ensemble, peer } = world;
+  const { cluster, peer } = world;
   const first = peer.streams[0];
   assert.ok(first !== undefined);
   for (let i = 1; i <= 100; i++) {
-    const bytes = Buffer.concat([proposal(zxidOf(1, i)), packet(Type.ping, zxidOf(1, i))]);
+    const bytes = Buffer.concat([proposal(zxidOf(1, i)), packet(PacketType.ping, zxidOf(1, i))]);
     peer.network.send(first.id, bytes, 0, bytes.length);
-    ensemble.run(100);
+    cluster.advance(100);
   }
   assert.equal(first.isClosed, false);
   // Each proposal is acknowledged, each ping answered with a buffer.

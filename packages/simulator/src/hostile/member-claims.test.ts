@@ -7,26 +7,22 @@ import {
   quorumVerifierOf,
   type ServerClaim,
 } from '@meerkat/engine';
+import type { ScriptedCluster } from '../cluster/scripted-cluster.ts';
 import { electionPort, quorumPort } from '../members/ensemble-member.ts';
-import { HostileEnsemble, hello } from '../testing/hostile-ensemble.ts';
-import { assertDisconnected } from '../testing/hostile-peers.ts';
+import { HostilePeer, hello } from '../testing/hostile-peer.ts';
+import { assertDisconnected, exposedCluster, untilServing } from '../testing/hostile-scripts.ts';
 
 const observerMasterPort = 2191;
 
 /** An ensemble in which each process can prove its own host only, and `joiner` may join. */
-function ensembleOf(real: readonly number[] = [1, 2, 3]): HostileEnsemble {
-  const ensemble = new HostileEnsemble({
-    real,
-    change: (_id, config) => ({
-      ...config,
-      ensemble: config.ensemble && { ...config.ensemble, observerMasterPort },
-    }),
-  });
-  ensemble.fabric.canProve = (host, { hosts }) =>
+function provingCluster(real: readonly number[] = [1, 2, 3]): ScriptedCluster {
+  const cluster = exposedCluster(real);
+  cluster.fabric.canProve = (host, { hosts }) =>
     hosts.length === 0 ? host === 'joiner' : hosts.includes(host);
-  ensemble.untilServing(real.length).takeLines();
-  ensemble.roles.length = 0;
-  return ensemble;
+  untilServing(cluster, real.length);
+  cluster.takeNotices();
+  cluster.roles.length = 0;
+  return cluster;
 }
 
 function electionHello(sid: number, host: string): Uint8Array {
@@ -34,7 +30,7 @@ function electionHello(sid: number, host: string): Uint8Array {
 }
 
 test('a peer that cannot prove its claim gets no byte from any port and replaces no link', () => {
-  const ensemble = ensembleOf();
+  const cluster = provingCluster();
   const attempts = [
     ['host1', electionPort, electionHello(2, 'host2')],
     ['host1', electionPort, electionHello(2, 'intruder')],
@@ -46,50 +42,51 @@ test('a peer that cannot prove its claim gets no byte from any port and replaces
     ['host1', observerMasterPort, hello(-1, { isObserver: true })],
   ] as const;
   for (const [host, port, bytes] of attempts) {
-    const peer = ensemble.peer('intruder');
+    const peer = new HostilePeer(cluster, 'intruder');
     assert.deepEqual(peer.dialPort({ host, port }, bytes).heard, []);
-    assertDisconnected(ensemble, peer, /has not proved its name/);
+    assertDisconnected(cluster, peer, /has not proved its name/);
   }
 });
 
 test('a joiner is admitted with a new id, but not with the id of an absent member', () => {
-  const ensemble = ensembleOf([2, 3]);
-  const joiner = ensemble.peer('joiner');
+  const cluster = provingCluster([2, 3]);
+  const joiner = new HostilePeer(cluster, 'joiner');
   joiner.dial('host3', hello(1));
-  assertDisconnected(ensemble, joiner, /has not proved its name/);
+  assertDisconnected(cluster, joiner, /has not proved its name/);
   joiner.dial('host3', hello(9));
   assert.deepEqual(joiner.packets(), ['17 0x100000000']);
 });
 
 test('a peer at an announced address has to prove the configured host', () => {
-  const ensemble = ensembleOf([2, 3]);
-  const intruder = ensemble.peer('intruder');
+  const cluster = provingCluster([2, 3]);
+  const intruder = new HostilePeer(cluster, 'intruder');
   intruder.listen(electionPort);
   const asked: ServerClaim['hosts'][] = [];
-  const { canProve } = ensemble.fabric;
-  ensemble.fabric.canProve = (host, claim) => {
+  const { canProve } = cluster.fabric;
+  cluster.fabric.canProve = (host, claim) => {
     if (host === 'intruder') asked.push(claim.hosts);
     return canProve(host, claim);
   };
-  ensemble
-    .peer('host1')
-    .dialPort({ host: 'host3', port: electionPort }, electionHello(1, 'intruder'));
+  new HostilePeer(cluster, 'host1').dialPort(
+    { host: 'host3', port: electionPort },
+    electionHello(1, 'intruder'),
+  );
   assert.deepEqual(asked, [['host1']]);
   assert.deepEqual(intruder.streams, []);
 });
 
 test('a member whose links are refused dials less and less often, and joins once it is admitted', () => {
-  const ensemble = ensembleOf([1, 2]);
+  const cluster = provingCluster([1, 2]);
   let refusals = 0;
-  ensemble.fabric.canProve = (host) => {
+  cluster.fabric.canProve = (host) => {
     if (host === 'host3') refusals++;
     return host !== 'host3';
   };
-  ensemble.member(3).start();
-  ensemble.run(60_000);
+  cluster.member(3).start();
+  cluster.advance(60_000);
   assert.ok(refusals > 0 && refusals < 100, `${refusals} refusals`);
-  ensemble.fabric.canProve = () => true;
-  ensemble.untilServing(3);
+  cluster.fabric.canProve = () => true;
+  untilServing(cluster, 3);
 });
 
 test('a claim has all hosts of the current and the proposed configuration, but no former one', () => {

@@ -9,15 +9,17 @@ import {
   StorageError,
 } from '@meerkat/engine';
 import { assert, formatLong, formatZxid } from '@meerkat/protocol';
-import type { ManualClock, PeerFabric, SimulatedPeerNetwork } from '@meerkat/world';
 import {
   type DiskOperation,
+  type ManualClock,
+  type PeerFabric,
   ProcessClock,
   type ProcessClockOptions,
   SeededRandom,
   SimulatedAuthenticator,
   SimulatedDisk,
   type SimulatedDiskOptions,
+  type SimulatedPeerNetwork,
   sha1,
 } from '@meerkat/world';
 import { ClientPort } from './client-port.ts';
@@ -68,7 +70,7 @@ export interface EnsembleMemberEvents {
   onSnapshotWritten?(member: EnsembleMember, elapsedMs: number): void;
   /** It is replacing a small file, such as an epoch. */
   onSmallFile?(member: EnsembleMember): void;
-  /** It does not trust its disk, or cannot cut its log, and asks its leader foreverything. */
+  /** It does not trust its disk, or cannot cut its log, and asks its leader for everything. */
   onDistrusted?(member: EnsembleMember, why: string): void;
   /** The member reports a new active configuration. */
   onMembersChanged?(member: EnsembleMember, text: string): void;

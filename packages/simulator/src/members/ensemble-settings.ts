@@ -10,9 +10,9 @@ import { Secret } from '@meerkat/protocol';
 import { SeededRandom } from '@meerkat/world';
 import { superDigest } from '../model/model-reconfig.ts';
 import { ConfigurationFiles } from './configuration-files.ts';
-import type { DrawnLimits } from './drawn-limits.ts';
-import { type DrawnRoles, drawRoles } from './drawn-roles.ts';
-import type { DrawnStorage } from './drawn-storage.ts';
+import { type DrawnLimits, plainLimits } from './drawn-limits.ts';
+import { type DrawnRoles, drawRoles, plainRoles } from './drawn-roles.ts';
+import { type DrawnStorage, plainStorage } from './drawn-storage.ts';
 import { clientPort, electionPort, observerMasterPort, quorumPort } from './ensemble-member.ts';
 
 /** The settings that are drawn from a seed before the simulation starts. */
@@ -54,6 +54,34 @@ export interface EnsembleSettings extends DrawnRoles, DrawnStorage, DrawnLimits 
   /** `repairJavaFollowers`. Default: true. */
   readonly repairJavaFollowers?: boolean;
 }
+
+/** Three voters on a fast network, with no clients and no faults. */
+export const quietSettings: EnsembleSettings = {
+  ...plainRoles,
+  ...plainStorage,
+  ...plainLimits,
+  voters: 3,
+  spares: 0,
+  firstId: 1,
+  clients: 0,
+  tickTimeMs: 2000,
+  latencyMs: [1, 1],
+  systemBytesMax: 100_000,
+  diskLatencyMs: 0,
+  snapCount: 100_000,
+  commitLogCount: 500,
+  snapshotSizeFactor: 0.33,
+  evenSendSnapshots: false,
+  preAllocSizeKb: 4,
+  epochTransactionsMax: 0xffff0000,
+  logGroupBytesMax: 64 * 1024,
+  closeSessionTxnEnabled: true,
+  containerCheckMs: 1e9,
+  maxNeverUsedMs: 0,
+  stormMs: 0,
+  faultGapMs: 0,
+  thinkMs: 0,
+};
 
 /** Draws the reconfiguration settings separately, so that they do not affect the other draws. */
 export function drawSpares(random: SeededRandom, voters: number): number {

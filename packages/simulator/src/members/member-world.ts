@@ -1,8 +1,18 @@
 import { DiskError } from '@meerkat/engine';
-import type { PeerFabricOptions } from '@meerkat/world';
-import { ManualClock, PeerFabric, SeededRandom, Trace } from '@meerkat/world';
-import { type EndOfLife, type EnsembleMember, ProcessDied } from './ensemble-member.ts';
-import { dataDirOf, type EnsembleSettings } from './ensemble-settings.ts';
+import {
+  ManualClock,
+  PeerFabric,
+  type PeerFabricOptions,
+  SeededRandom,
+  Trace,
+} from '@meerkat/world';
+import {
+  type EndOfLife,
+  EnsembleMember,
+  type EnsembleMemberEvents,
+  ProcessDied,
+} from './ensemble-member.ts';
+import { dataDirOf, type EnsembleSettings, memberConfig } from './ensemble-settings.ts';
 
 /**
  * The clock, network and members of an ensemble. The simulations of ensembles and of recipes add
@@ -56,6 +66,19 @@ export abstract class MemberWorld {
     this.logEvent(`${member.id} crashes by ${how}`);
     member.crash(how);
     this.onDown(member);
+  }
+
+  /** Returns a member with an empty disk. It is down. */
+  protected createMember(id: number, seed: number, events: EnsembleMemberEvents): EnsembleMember {
+    const { clock, fabric, settings } = this;
+    const { diskLatencyMs: latencyMs, snapshotDelayMs, onlyLogsGetSlow } = settings;
+    const disk = { latencyMs, snapshotDelayMs, onlyLogsGetSlow };
+    return new EnsembleMember(
+      id,
+      memberConfig(settings, id),
+      { clock, fabric, seed, disk },
+      events,
+    );
   }
 
   /** Runs the next event of the clock. */

@@ -18,7 +18,6 @@ import {
 } from '@meerkat/archive';
 import type { ReplicaConfig } from '@meerkat/engine';
 import { asZxid, CreateFlag, makeZxid, OpCode, openAclUnsafe } from '@meerkat/protocol';
-import { ScriptedClient } from '@meerkat/world';
 import { archivedMember } from '../backup/archived-member.ts';
 import { stageInMemory, stoppedMember } from '../backup/restore-operator.ts';
 import { ScriptedCluster } from '../cluster/scripted-cluster.ts';
@@ -43,7 +42,7 @@ const firstZxid = makeZxid(2, 1);
 async function setUp(lost: Operation, first: Operation, config: Partial<ReplicaConfig> = {}) {
   const cluster = new ScriptedCluster({ config }).start();
   const backup = await scriptedBackup();
-  let client = ScriptedClient.open(cluster.server(cluster.leader));
+  let client = cluster.open(cluster.leader);
   const write = (...writes: Operation[]) => {
     for (const each of writes) client.call(...each);
     cluster.advance(20);
@@ -57,7 +56,7 @@ async function setUp(lost: Operation, first: Operation, config: Partial<ReplicaC
   write(lost);
   for (const member of cluster.members) member.crash('kill');
   const { leader } = cluster.start();
-  client = ScriptedClient.open(cluster.server(leader), { session: client.session ?? null });
+  client = cluster.open(leader, { session: client.session ?? null });
   assert.equal(write(first), firstZxid);
   const withoutEndAfter = (zxid: number) =>
     archivedMember(leader, false, {

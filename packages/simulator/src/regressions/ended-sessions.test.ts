@@ -17,19 +17,19 @@ function nextLeader(cluster: ScriptedCluster, old: EnsembleMember): EnsembleMemb
 test('a leader that is cut off tells no client that its session has expired', () => {
   const cluster = new ScriptedCluster().start();
   const old = cluster.leader;
-  const holder = ScriptedClient.open(cluster.server(old), { timeOut: 4000 });
+  const holder = cluster.open(old, { timeOut: 4000 });
   assert.equal(holder.call(...ephemeral('/lock')).err, ErrorCode.ok);
   cluster.isolate(old);
   cluster.advance(7000);
   assert.ok(cluster.notices.some((text) => text.endsWith('expires')));
   assert.equal(old.role, 'leading');
-  const back = ScriptedClient.open(cluster.server(old), { session: holder.session });
+  const back = cluster.open(old, { session: holder.session });
   const next = nextLeader(cluster, old);
   cluster.until(() => old.role !== 'leading');
   cluster.advance(10);
   assert.equal(back.session, null);
   assert.ok(back.isClosed);
-  const other = ScriptedClient.open(cluster.server(next), { session: holder.session });
+  const other = cluster.open(next, { session: holder.session });
   assert.notEqual(other.session?.timeOut, 0);
   assert.equal(other.call(...exists('/lock')).err, ErrorCode.ok);
 });
@@ -38,7 +38,7 @@ test('a follower of an isolated leader tells no client that its session has expi
   const cluster = new ScriptedCluster({ voters: 5 }).start();
   const old = cluster.leader;
   const beside = cluster.first('following');
-  const holder = ScriptedClient.open(cluster.server(beside), { timeOut: 4000 });
+  const holder = cluster.open(beside, { timeOut: 4000 });
   assert.equal(holder.call(...ephemeral('/lock')).err, ErrorCode.ok);
   for (const other of cluster.members) {
     if (other === old || other === beside) continue;
@@ -48,7 +48,7 @@ test('a follower of an isolated leader tells no client that its session has expi
     }
   }
   cluster.advance(7000);
-  const back = ScriptedClient.open(cluster.server(beside), { session: holder.session });
+  const back = cluster.open(beside, { session: holder.session });
   cluster.until(() => beside.role === 'looking');
   cluster.advance(10);
   assert.equal(back.session, null);
@@ -61,13 +61,13 @@ test('a leader that is cut off does not deny a session that began under the next
   cluster.isolate(old);
   cluster.until(() => cluster.members.some(({ role }) => role === 'looking'));
   const next = nextLeader(cluster, old);
-  const client = ScriptedClient.open(cluster.server(next));
+  const client = cluster.open(next);
   assert.equal(old.role, 'leading', 'it does not know yet');
-  const lost = ScriptedClient.open(cluster.server(old), { session: client.session });
+  const lost = cluster.open(old, { session: client.session });
   cluster.until(() => old.role !== 'leading');
   cluster.advance(10);
   assert.equal(lost.session, null);
-  const back = ScriptedClient.open(cluster.server(next), { session: client.session });
+  const back = cluster.open(next, { session: client.session });
   assert.equal(back.call(...create('/a')).err, ErrorCode.ok);
 });
 
@@ -76,7 +76,7 @@ test('a client that reconnects while its session ends learns of the end only aft
   const { leader } = cluster;
   const followers = cluster.members.filter(({ role }) => role === 'following');
   const [one, two] = [leader, followers[0] as EnsembleMember].map((member) =>
-    ScriptedClient.open(cluster.server(member), { timeOut: 4000 }),
+    cluster.open(member, { timeOut: 4000 }),
   );
   assert.ok(one !== undefined && two !== undefined);
   cluster.advance(4000);

@@ -1,26 +1,21 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ErrorCode } from '@meerkat/protocol';
-import { ScriptedClient } from '@meerkat/world';
 import { ScriptedCluster, type ScriptedClusterOptions } from '../cluster/scripted-cluster.ts';
 import { replaceFiles } from '../ensemble/data-files.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
-import { create, exists } from '../model/operations.ts';
+import { create } from '../model/operations.ts';
 import { foreignFiles } from '../testing/foreign-disk.ts';
+import { has } from '../testing/wrong-disks.ts';
 
 const later = foreignFiles(99);
 
 /** Members 2 and 3 serve and have acknowledged `/kept`. Member 1 is down. */
 function living(options: ScriptedClusterOptions = {}): ScriptedCluster {
   const cluster = new ScriptedCluster(options).start(2, 3);
-  const client = ScriptedClient.open(cluster.server(cluster.leader));
+  const client = cluster.open(cluster.leader);
   assert.equal(client.call(...create('/kept')).err, ErrorCode.ok);
   return cluster;
-}
-
-function has(cluster: ScriptedCluster, member: EnsembleMember, path: string): boolean {
-  const client = ScriptedClient.open(cluster.server(member));
-  return client.call(...exists(path)).err === ErrorCode.ok;
 }
 
 function assertKept(cluster: ScriptedCluster, ...ids: readonly number[]): void {
@@ -36,7 +31,7 @@ test('a member with a later epoch of another ensemble cannot depose a leader tha
   const { epoch } = leader;
   replaceFiles(cluster.member(1), later);
   cluster.member(1).start();
-  cluster.advance(60 * cluster.tickTimeMs);
+  cluster.advanceTicks(60);
   assert.equal(cluster.leader, leader);
   assert.equal(leader.epoch, epoch);
   assert.equal(cluster.member(1).role, 'looking');
@@ -60,7 +55,7 @@ test('a foreign member cannot depose a leader whose follower answers late', () =
     cluster.fabric.setSlow(follower.host, leader.host, answerMs);
     replaceFiles(cluster.member(1), later);
     cluster.member(1).start();
-    cluster.advance(20 * cluster.tickTimeMs);
+    cluster.advanceTicks(20);
     assert.equal(cluster.leader, leader);
     cluster.fabric.heal();
     cluster.advance(answerMs);
@@ -77,7 +72,7 @@ test('a foreign member wins no election when the leader fails or returns, or all
       cluster.advance(afterMs);
       const old = cluster.leader;
       old.crash(how);
-      cluster.advance(30 * cluster.tickTimeMs);
+      cluster.advanceTicks(30);
       // One of the two that are left has lost its quorum, and the other one may not help it.
       for (const id of [1, 2, 3]) assert.equal(cluster.member(id).role, 'looking');
       old.start();
@@ -97,7 +92,7 @@ test('the member joins with the state of the ensemble once its foreign files are
   const member = cluster.member(1);
   replaceFiles(member, later);
   member.start();
-  cluster.advance(30 * cluster.tickTimeMs);
+  cluster.advanceTicks(30);
   member.crash('kill');
   member.wipe();
   member.start();
@@ -116,7 +111,7 @@ test('a foreign observer does not join, at the leader or at a follower, and says
     const observer = cluster.member(4);
     replaceFiles(observer, later);
     observer.start();
-    cluster.advance(60 * cluster.tickTimeMs);
+    cluster.advanceTicks(60);
     assert.equal(observer.role, 'looking');
     assert.match(
       cluster.notices.join('\n'),
@@ -145,7 +140,7 @@ test('a voter that is legitimately ahead of a follower cut off from its ensemble
   cluster.until(() => rest.every(({ isServing }) => isServing));
   const next = cluster.leader;
   assert.notEqual(next, old);
-  const client = ScriptedClient.open(cluster.server(next));
+  const client = cluster.open(next);
   assert.equal(client.call(...create('/kept')).err, ErrorCode.ok);
   // One of them looks for a leader, and the stale follower receives its vote.
   next.crash('kill');
@@ -162,7 +157,7 @@ test('a voter that is legitimately ahead of a follower cut off from its ensemble
 
 test('of five members, one without a memory of the foreign disk cannot make it the leader', () => {
   const cluster = new ScriptedCluster({ voters: 5 }).start(2, 3, 4, 5);
-  const client = ScriptedClient.open(cluster.server(cluster.leader));
+  const client = cluster.open(cluster.leader);
   assert.equal(client.call(...create('/kept')).err, ErrorCode.ok);
   const absent = cluster.members.find(({ role }) => role === 'following');
   assert.ok(absent !== undefined);
@@ -182,7 +177,7 @@ test('a disk of another ensemble is replaced where zxids and epochs do not tell 
   for (const commitLogCount of [500, 2]) {
     for (let writes = 1; writes <= 12; writes++) {
       const cluster = living({ ensemble: () => ({ commitLogCount, snapshotSizeFactor: 1000 }) });
-      const client = ScriptedClient.open(cluster.server(cluster.leader));
+      const client = cluster.open(cluster.leader);
       for (let i = 0; i < 5; i++) client.call(...create(`/more${i}`));
       const member = cluster.member(1);
       replaceFiles(member, foreignFiles(0, writes));
@@ -211,7 +206,7 @@ test('a disk of another ensemble is replaced where it ends among transactions th
   for (const commitLogCount of [500, 8, 2]) {
     for (let writes = 1; writes <= 12; writes += 2) {
       const cluster = living({ ensemble: () => ({ commitLogCount, snapshotSizeFactor: 1000 }) });
-      const client = ScriptedClient.open(cluster.server(cluster.leader));
+      const client = cluster.open(cluster.leader);
       for (let i = 0; i < 12; i++) {
         assert.equal(client.call(...create('/kept')).err, ErrorCode.nodeExists);
       }

@@ -2,11 +2,18 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { listLogs, listSetAside, listSnapshots, typeIn } from '@meerkat/engine';
 import { OpCode } from '@meerkat/protocol';
-import { ScriptedClient } from '@meerkat/world';
 import { ScriptedCluster, type ScriptedClusterOptions } from '../cluster/scripted-cluster.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { create } from '../model/operations.ts';
-import { autocreate, decide, hasBytes, served, waitText, write } from '../testing/wrong-disks.ts';
+import {
+  autocreate,
+  decide,
+  hasBytes,
+  served,
+  start,
+  waitText,
+  write,
+} from '../testing/wrong-disks.ts';
 
 /**
  * Three members with one log for `/first` and, in the next epoch, one for `later`. All are down.
@@ -29,11 +36,6 @@ function removeOldestLog({ disk, logDirectory }: EnsembleMember): void {
 /** Leaves only what ZooKeeper writes, so that nothing but a digest shows a gap. */
 function removeIds({ members }: ScriptedCluster): void {
   for (const { disk, snapshotDirectory } of members) disk.remove(`${snapshotDirectory}/historyId`);
-}
-
-function start(cluster: ScriptedCluster, ...ids: number[]): void {
-  for (const id of ids) cluster.member(id).start();
-  cluster.advance(30 * cluster.tickTimeMs);
 }
 
 test('a member whose tree contradicts its log does not vote, and takes the state of the leader', () => {
@@ -70,7 +72,7 @@ test('the newest log is missed after an orderly stop', () => {
   cluster.member(1).crash('kill');
   write(cluster, '/acknowledged');
   for (const id of [2, 3]) cluster.member(id).stop(() => {});
-  cluster.advance(5 * cluster.tickTimeMs);
+  cluster.advanceTicks(5);
   removeOldestLog(cluster.member(2));
   start(cluster, 1, 2);
   assert.deepEqual(served(cluster, '/'), []);
@@ -159,7 +161,7 @@ test('a leader whose tree contradicts its own log steps down', () => {
   const cluster = new ScriptedCluster().start();
   const { leader } = cluster;
   spoilTree(leader);
-  ScriptedClient.open(cluster.server(leader)).send(...create('/a'));
+  cluster.open(leader).send(...create('/a'));
   cluster.advance(100);
   assert.match(cluster.notices.join('\n'), new RegExp(`^${leader.id}: looking treeDifferent`, 'm'));
   write(cluster, '/next');
@@ -176,7 +178,7 @@ test('a follower logs its first different digest, and votes with its files inste
   assert.equal(logged.length, 1);
   assert.match(logged[0] ?? '', /since transaction 0x100000002/);
   cluster.leader.crash('kill');
-  cluster.advance(10 * cluster.tickTimeMs);
+  cluster.advanceTicks(10);
   write(cluster, '/c');
   assert.equal(follower.replica?.applier.isContradicted, false);
 });

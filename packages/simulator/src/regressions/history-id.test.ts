@@ -5,7 +5,15 @@ import { ScriptedCluster } from '../cluster/scripted-cluster.ts';
 import { filesOf, recordOf, replaceFiles } from '../ensemble/data-files.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { foreignFiles } from '../testing/foreign-disk.ts';
-import { autocreate, decide, hasBytes, served, waitText, write } from '../testing/wrong-disks.ts';
+import {
+  autocreate,
+  decide,
+  hasBytes,
+  served,
+  start,
+  waitText,
+  write,
+} from '../testing/wrong-disks.ts';
 
 /** Three members that have acknowledged `/kept`, and are down. */
 function stopped(options = {}): ScriptedCluster {
@@ -13,11 +21,6 @@ function stopped(options = {}): ScriptedCluster {
   write(cluster, '/kept');
   for (const member of cluster.members) member.crash('kill');
   return cluster;
-}
-
-function start(cluster: ScriptedCluster, ...ids: number[]): void {
-  for (const id of ids) cluster.member(id).start();
-  cluster.advance(30 * cluster.tickTimeMs);
 }
 
 /** Member 1 has missed `/acknowledged`. Member 2 had it, and is empty. All are down. */
@@ -141,7 +144,7 @@ test('a voter that comes back empty does not count until it is synchronised', ()
   start(cluster, 3);
   assert.deepEqual(served(cluster, '/acknowledged'), [1, 2, 3]);
   cluster.member(3).crash('kill');
-  cluster.advance(5 * cluster.tickTimeMs);
+  cluster.advanceTicks(5);
   assert.deepEqual(served(cluster, '/acknowledged'), [1, 2]);
 });
 

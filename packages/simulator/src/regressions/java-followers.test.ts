@@ -5,7 +5,8 @@ import { textOf, Violation } from '@meerkat/world';
 import type { SimulatedClient } from '../clients/simulated-client.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import type { EnsembleSettings } from '../members/ensemble-settings.ts';
-import { ackEpoch, HostileEnsemble, hello, packet, zxidOf } from '../testing/hostile-ensemble.ts';
+import { ackEpoch, HostilePeer, hello, packet, zxidOf } from '../testing/hostile-peer.ts';
+import { commit, servingCluster } from '../testing/hostile-scripts.ts';
 import { create, type ScriptedEnsemble } from './scripted-ensemble.ts';
 import { joining, leaving, ScriptedMembership } from './scripted-membership.ts';
 
@@ -166,15 +167,15 @@ test('a Java follower with proposals of this leader cuts them, and serves at onc
 });
 
 test('a Java follower that is ahead of a new leader gets its snapshot when the epoch has begun', () => {
-  const ensemble = new HostileEnsemble({ real: [2, 3] }).untilServing(2);
-  ensemble.write('last');
-  const [other, leader] = [ensemble.member(2), ensemble.member(3)];
+  const cluster = servingCluster([2, 3]);
+  commit(cluster, 'last');
+  const [other, leader] = [cluster.member(2), cluster.member(3)];
   for (const member of [other, leader]) member.crash('kill');
   // Member 2 accepts the next epoch, but does not get to acknowledge NEWLEADER.
   for (const member of [other, leader]) member.start();
-  while (leader.replica?.member?.phase !== 'synchronization') ensemble.run(1);
+  while (leader.replica?.member?.phase !== 'synchronization') cluster.advance(1);
   other.pause(5000);
-  const peer = ensemble.peer('host1');
+  const peer = new HostilePeer(cluster, 'host1');
   peer.dial('host3', hello(1, { acceptedEpoch: 1 }));
   peer.send(ackEpoch(zxidOf(1, 5), 1));
   peer.send(packet(PacketType.ack, zxidOf(2, 0)));

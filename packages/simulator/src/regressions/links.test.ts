@@ -38,8 +38,8 @@ function assertNoLinkLost(cluster: ScriptedCluster): void {
 test('a client that moves from an observer to its follower disconnects no other client', () => {
   const { cluster, observer, follower } = observed();
   cluster.notices.length = 0;
-  const others = Array.from({ length: 5 }, () => ScriptedClient.open(cluster.server(observer)));
-  const client = ScriptedClient.open(cluster.server(observer));
+  const others = Array.from({ length: 5 }, () => cluster.open(observer));
+  const client = cluster.open(observer);
   assert.equal(client.call(...create('/a')).err, ErrorCode.ok);
   // All kinds of requests are in flight when it moves.
   cluster.fabric.setSlow(observer.host, follower.host, 300);
@@ -50,7 +50,7 @@ test('a client that moves from an observer to its follower disconnects no other 
   for (const other of others) other.send(...create('/others/none'));
   cluster.advance(5);
   client.disconnect();
-  const moved = ScriptedClient.open(cluster.server(follower), { session: client.session });
+  const moved = cluster.open(follower, { session: client.session });
   assert.equal(moved.call(...create('/moved')).err, ErrorCode.ok);
   cluster.advance(1000);
   cluster.fabric.setSlow(observer.host, follower.host, 0);
@@ -68,8 +68,8 @@ test('a client that moves from an observer to its follower disconnects no other 
 test('an observer stays connected when syncs, writes and reconnecting clients exceed its limits', () => {
   const { cluster, observer } = observed({ forwardedQuestionsMax: 5, forwardedBytesMax: 1000 });
   cluster.notices.length = 0;
-  const other = ScriptedClient.open(cluster.server(observer));
-  const clients = Array.from({ length: 20 }, () => ScriptedClient.open(cluster.server(observer)));
+  const other = cluster.open(observer);
+  const clients = Array.from({ length: 20 }, () => cluster.open(observer));
   for (const client of clients) {
     for (let i = 0; i < 20; i++) client.send(...(i % 2 === 0 ? sync : create(`/n${i}`)));
   }
@@ -133,7 +133,7 @@ test('no client request or session move makes a member lose its link', () => {
     cluster.advance(1000);
     assertNoLinkLost(cluster);
     for (const member of members) {
-      const client = ScriptedClient.open(cluster.server(member));
+      const client = cluster.open(member);
       // The result does not matter: a client may have changed the ACL of the root.
       client.call(...create(`/by${member.id}`));
       assert.equal(client.call(...sync).err, ErrorCode.ok);

@@ -2,14 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { defaultEnsembleLimits } from '@meerkat/engine';
 import { ErrorCode } from '@meerkat/protocol';
-import { ScriptedClient } from '@meerkat/world';
 import { ScriptedCluster } from '../cluster/scripted-cluster.ts';
 import { create, exists } from '../model/operations.ts';
 
 test('a leader answers its clients while it looks for a returning follower in a long log', () => {
   const limits = { ...defaultEnsembleLimits, searchSliceBytes: 2000 };
   const cluster = new ScriptedCluster({ ensemble: () => ({ limits }) }).start();
-  const client = ScriptedClient.open(cluster.server(cluster.leader), { timeOut: 40_000 });
+  const client = cluster.open(cluster.leader, { timeOut: 40_000 });
   const write = (name: string, count: number): void => {
     for (let i = 0; i < count; i++) client.send(...create(`/${name}${i}`));
     cluster.advance(1000);
@@ -30,6 +29,6 @@ test('a leader answers its clients while it looks for a returning follower in a 
   cluster.advance(100);
   assert.ok(cluster.notices.some((text) => text.includes(`gets a DIFF`)));
   assert.equal(follower.lastProcessedZxid, cluster.leader.lastProcessedZxid);
-  const reader = ScriptedClient.open(cluster.server(follower));
+  const reader = cluster.open(follower);
   assert.equal(reader.call(...exists('/b999')).err, ErrorCode.ok);
 });

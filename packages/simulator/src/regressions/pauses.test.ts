@@ -23,9 +23,7 @@ test('an ensemble whose members all pause at once continues with the same leader
   const cluster = new ScriptedCluster({ observers: 1 }).start();
   const { leader } = cluster;
   const { epoch } = leader;
-  const clients = cluster.members.map((member) =>
-    ScriptedClient.open(cluster.server(member), { timeOut: 4000 }),
-  );
+  const clients = cluster.members.map((member) => cluster.open(member, { timeOut: 4000 }));
   // As long as a laptop sleeps.
   for (const member of cluster.members) member.pause(3_600_000);
   cluster.advance(3_600_000);

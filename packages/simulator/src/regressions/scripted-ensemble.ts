@@ -2,40 +2,17 @@ import { openAclUnsafe } from '@meerkat/protocol';
 import { demand, SeededRandom } from '@meerkat/world';
 import type { SimulatedClient } from '../clients/simulated-client.ts';
 import { EnsembleWorld } from '../ensemble/ensemble-world.ts';
-import { plainLimits } from '../members/drawn-limits.ts';
-import { plainRoles } from '../members/drawn-roles.ts';
-import { plainStorage } from '../members/drawn-storage.ts';
 import { clientPort, type EndOfLife, type EnsembleMember } from '../members/ensemble-member.ts';
-import type { EnsembleSettings } from '../members/ensemble-settings.ts';
+import { type EnsembleSettings, quietSettings } from '../members/ensemble-settings.ts';
 import type { ModelRead } from '../model/model-reads.ts';
 import type { ModelWrite } from '../model/model-tree.ts';
 
-/** Settings of a quiet ensemble of three, with optional overrides. */
 const quiet: EnsembleSettings = {
-  voters: 3,
-  ...plainRoles,
-  ...plainStorage,
-  ...plainLimits,
-  containerCheckMs: 1e9,
-  maxNeverUsedMs: 0,
-  spares: 0,
-  firstId: 1,
+  ...quietSettings,
   clients: 3,
-  tickTimeMs: 2000,
   latencyMs: [1, 3],
-  systemBytesMax: 100_000,
   diskLatencyMs: 0.1,
-  snapCount: 100_000,
-  commitLogCount: 500,
-  snapshotSizeFactor: 0.33,
-  evenSendSnapshots: false,
   preAllocSizeKb: 0,
-  logGroupBytesMax: 64 * 1024,
-  epochTransactionsMax: 0xffff0000,
-  closeSessionTxnEnabled: true,
-  stormMs: 0,
-  faultGapMs: 0,
-  thinkMs: 0,
 };
 
 /**

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { ReplicaConfig } from '@meerkat/engine';
-import { ackEpoch, HostileEnsemble, hello, zxidOf } from '../testing/hostile-ensemble.ts';
+import { ackEpoch, HostilePeer, hello, zxidOf } from '../testing/hostile-peer.ts';
+import { servingCluster } from '../testing/hostile-scripts.ts';
 import { create, ScriptedEnsemble } from './scripted-ensemble.ts';
 
 /** Crash points: a member's first disk and network operations, and some later ones. */
@@ -352,34 +352,27 @@ test('a leader may fail while a learner closes its log for a truncation or a sna
 });
 
 test('a learner that accepted the epoch late stays connected while the logs are searched for it', () => {
-  const ensemble = new HostileEnsemble({
-    real: [2, 3],
+  const cluster = servingCluster([2, 3], {
     commitLogCount: 10,
-    change: (_, config) => slowSearch(config),
-  }).untilServing(2);
-  const { replica } = ensemble.leader;
+    // A search in the logs reads one record in each turn.
+    ensembleLimits: { searchSliceBytes: 1 },
+    // The scripted learner looks like Java.
+    repairJavaFollowers: false,
+    ensemble: () => ({ initLimitTicks: 4 }),
+  });
+  const { replica } = cluster.leader;
   for (let i = 0; i < 2000; i++) replica?.intake.deleteContainer(`/${i}`);
   replica?.onTurnEnd();
-  ensemble.run(1000);
-  ensemble.takeLines();
-  const peer = ensemble.peer('host1');
+  cluster.advance(1000);
+  cluster.takeNotices();
+  const peer = new HostilePeer(cluster, 'host1');
   peer.dial('host3', hello(1));
   // The leader waits initLimit for the learner. The search begins shortly before that time is over,
   // and takes nearly a tick.
-  ensemble.ticks(4);
+  cluster.advanceTicks(4);
   peer.send(ackEpoch(zxidOf(1, 1900), 1));
-  ensemble.ticks(1);
-  assert.deepEqual(ensemble.takeLines(), [
+  cluster.advanceTicks(1);
+  assert.deepEqual(cluster.takeNotices(), [
     '3: syncing of 1: follower 1 at 0x10000076c gets a DIFF',
   ]);
 });
-
-/** Limits with which a search in the logs reads one record in each turn. */
-function slowSearch(config: ReplicaConfig): ReplicaConfig {
-  const { ensemble } = config;
-  if (ensemble === null) return config;
-  const limits = { ...ensemble.limits, searchSliceBytes: 1 };
-  // The scripted learner looks like Java.
-  const repairJavaFollowers = false;
-  return { ...config, ensemble: { ...ensemble, initLimitTicks: 4, repairJavaFollowers, limits } };
-}

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { CreateFlag, ErrorCode, OpCode } from '@meerkat/protocol';
-import { ScriptedClient } from '@meerkat/world';
 import { ScriptedCluster } from '../cluster/scripted-cluster.ts';
 import { create, exists, remove, setData } from '../model/operations.ts';
 
@@ -16,7 +15,7 @@ function running() {
       container: { checkIntervalMs: 1000, maxPerMinute: 10_000, maxNeverUsedIntervalMs: 0 },
     },
   }).start();
-  return { cluster, client: ScriptedClient.open(cluster.server(cluster.leader)) };
+  return { cluster, client: cluster.open(cluster.leader) };
 }
 
 /**

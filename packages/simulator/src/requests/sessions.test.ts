@@ -186,8 +186,8 @@ test('a closeSession keeps a znode that another client has created in its place'
 
 test('a closeSession deletes an ephemeral whose create is applied and whose change is not', () => {
   const cluster = new ScriptedCluster({}).start();
-  const client = ScriptedClient.open(cluster.server(cluster.leader));
-  const other = ScriptedClient.open(cluster.server(cluster.leader));
+  const client = cluster.open(cluster.leader);
+  const other = cluster.open(cluster.leader);
   other.take();
   client.send(...ephemeral('/e'));
   cluster.advance(1);

@@ -1,4 +1,3 @@
-import { ScriptedClient } from '@meerkat/world';
 import { ScriptedCluster } from '../cluster/scripted-cluster.ts';
 import { type DataFiles, filesOf } from '../ensemble/data-files.ts';
 import { create } from '../model/operations.ts';
@@ -15,7 +14,7 @@ export function foreignFiles(afterEpoch: number, writes = 1, hasId = false): Dat
     disk.place(`${config.dataDir}/version-2/acceptedEpoch`, Buffer.from(String(afterEpoch)));
   }
   cluster.start();
-  const client = ScriptedClient.open(cluster.server(cluster.leader));
+  const client = cluster.open(cluster.leader);
   client.call(...create('/foreign'));
   for (let i = 1; i < writes; i++) client.call(...create(`/foreign${i}`));
   const [member] = cluster.members;

@@ -6,7 +6,6 @@ import {
   type ReplicaConfig,
 } from '@meerkat/engine';
 import { assert, ErrorCode } from '@meerkat/protocol';
-import { ScriptedClient } from '@meerkat/world';
 import type { ScriptedCluster } from '../cluster/scripted-cluster.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { create, exists } from '../model/operations.ts';
@@ -18,24 +17,35 @@ export const autocreate: Partial<ReplicaConfig> = { snapshot: defaultReplicaConf
 export function write(cluster: ScriptedCluster, ...paths: readonly string[]): void {
   cluster.advance(100);
   cluster.until(() => cluster.members.every(({ isUp, isServing }) => !isUp || isServing));
-  const client = ScriptedClient.open(cluster.server(cluster.leader));
+  const client = cluster.open(cluster.leader);
   for (const path of paths) {
     assert(client.call(...create(path)).err === ErrorCode.ok, 'a write of a script succeeds');
   }
 }
 
+/** Starts members, and gives them time to join or to be refused. */
+export function start(cluster: ScriptedCluster, ...ids: readonly number[]): void {
+  for (const id of ids) cluster.member(id).start();
+  cluster.advanceTicks(30);
+}
+
+/** Whether a member serves a tree with this znode. */
+export function has(cluster: ScriptedCluster, member: EnsembleMember, path: string): boolean {
+  return cluster.open(member).call(...exists(path)).err === ErrorCode.ok;
+}
+
 /** Returns the members that serve a tree with this znode. */
 export function served(cluster: ScriptedCluster, path: string): number[] {
-  const has = (member: EnsembleMember): boolean =>
-    ScriptedClient.open(cluster.server(member)).call(...exists(path)).err === ErrorCode.ok;
-  return cluster.members.filter((member) => member.isServing && has(member)).map(({ id }) => id);
+  return cluster.members
+    .filter((member) => member.isServing && has(cluster, member, path))
+    .map(({ id }) => id);
 }
 
 /** Does what `meerkat accept-loss` does, and waits for its effect. */
 export function decide(cluster: ScriptedCluster, id: number, decision: LossDecision): void {
   const { disk, config } = cluster.member(id);
   disk.place(lossMarkerPath(config.dataDir, decision), new Uint8Array(0));
-  cluster.advance(5 * cluster.tickTimeMs);
+  cluster.advanceTicks(5);
 }
 
 /** Returns what a member says that it waits for. */

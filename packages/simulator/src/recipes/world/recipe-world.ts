@@ -4,11 +4,10 @@
  * repeatable.
  */
 
-import type { ProcessClock } from '@meerkat/world';
-import { SeededRandom, settlePromises, Violation } from '@meerkat/world';
+import { type ProcessClock, SeededRandom, settlePromises, Violation } from '@meerkat/world';
 import type { FaultHost } from '../../faults/fault.ts';
-import { clientPort, EnsembleMember } from '../../members/ensemble-member.ts';
-import { type EnsembleSettings, memberConfig } from '../../members/ensemble-settings.ts';
+import { clientPort, type EnsembleMember } from '../../members/ensemble-member.ts';
+import type { EnsembleSettings } from '../../members/ensemble-settings.ts';
 import { MemberWorld } from '../../members/member-world.ts';
 import { type Life, RecipeProcess, type RecipeProcessHost } from './recipe-process.ts';
 import { ServerTruth } from './server-truth.ts';
@@ -113,33 +112,23 @@ export class RecipeWorld extends MemberWorld implements FaultHost, RecipeProcess
   }
 
   #newMember(id: number): EnsembleMember {
-    return new EnsembleMember(
-      id,
-      memberConfig(this.settings, id),
-      {
-        clock: this.clock,
-        fabric: this.fabric,
-        seed: this.#random.below(2 ** 32),
-        disk: { latencyMs: this.settings.diskLatencyMs },
+    return this.createMember(id, this.#random.below(2 ** 32), {
+      onApplied: (member, bytes, start, end) => {
+        this.onApplied?.(bytes.subarray(start, end));
+        this.truth.onApplied(member);
       },
-      {
-        onApplied: (member, bytes, start, end) => {
-          this.onApplied?.(bytes.subarray(start, end));
-          this.truth.onApplied(member);
-        },
-        onRole: (member, role, { epoch }) => {
-          this.logEvent(`${member.id} is ${role} in epoch ${epoch}`);
-          this.truth.onApplied(member);
-        },
-        onSessionExpired: (member, session) => this.logEvent(`${member.id} expires ${session}`),
-        onNotice: () => {},
-        onEnded: (member, why, isDataLost) => {
-          this.logEvent(`${member.id} stops itself: ${why}`);
-          if (isDataLost) throw new Violation('a disk that lost nothing is trusted', why);
-          this.crash(member, 'power');
-        },
+      onRole: (member, role, { epoch }) => {
+        this.logEvent(`${member.id} is ${role} in epoch ${epoch}`);
+        this.truth.onApplied(member);
       },
-    );
+      onSessionExpired: (member, session) => this.logEvent(`${member.id} expires ${session}`),
+      onNotice: () => {},
+      onEnded: (member, why, isDataLost) => {
+        this.logEvent(`${member.id} stops itself: ${why}`);
+        if (isDataLost) throw new Violation('a disk that lost nothing is trusted', why);
+        this.crash(member, 'power');
+      },
+    });
   }
 
   #newProcess(number: number, life: Life): RecipeProcess {

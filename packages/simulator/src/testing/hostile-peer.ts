@@ -1,152 +1,14 @@
 import {
   type NetworkAddress,
+  PacketType,
   type PeerListenerEvents,
   type PeerStreamEvents,
   parseQuorumConfig,
-  type ReplicaConfig,
 } from '@meerkat/engine';
 import { formatZxid, JuteReader, JuteWriter, utf8 } from '@meerkat/protocol';
-import {
-  ManualClock,
-  PeerFabric,
-  ProcessClock,
-  SeededRandom,
-  type SimulatedPeerNetwork,
-} from '@meerkat/world';
-import { describeReason } from '../members/describe-reason.ts';
-import { plainLimits } from '../members/drawn-limits.ts';
-import { plainStorage } from '../members/drawn-storage.ts';
-import { EnsembleMember, electionPort, quorumPort } from '../members/ensemble-member.ts';
-import { drawSettings, memberConfig } from '../members/ensemble-settings.ts';
-
-/** Options of an ensemble for these tests. */
-export interface HostileOptions {
-  /** The members that run; the others in the configuration are absent. */
-  readonly real?: readonly number[];
-  readonly voters?: number;
-  readonly observers?: number;
-  readonly systemBytesMax?: number;
-  readonly commitLogCount?: number;
-  /** Changes the configuration of single members. */
-  readonly change?: (id: number, config: ReplicaConfig) => ReplicaConfig;
-}
-
-/**
- * An ensemble of production replicas to which hostile peers can send arbitrary bytes. Records the
- * members' log lines.
- */
-export class HostileEnsemble {
-  readonly clock = new ManualClock();
-  readonly fabric: PeerFabric;
-  readonly members: readonly EnsembleMember[];
-  /** `id: line`, oldest first. */
-  readonly lines: string[] = [];
-  /** Members that have stopped themselves, and why. */
-  readonly ended: string[] = [];
-  /** Roles that members took, `id role`. */
-  readonly roles: string[] = [];
-
-  constructor(options: HostileOptions = {}) {
-    const { systemBytesMax = 100_000, voters = 3, observers = 0 } = options;
-    this.fabric = new PeerFabric(this.clock, new SeededRandom(1), {
-      latencyMs: [1, 5],
-      systemBytesMax,
-    });
-    const settings = {
-      ...drawSettings(new SeededRandom(1)),
-      ...plainStorage,
-      ...plainLimits,
-      voters,
-      observers,
-      tickTimeMs,
-      systemBytesMax,
-      diskLatencyMs: 0,
-      snapCount: 100_000,
-      commitLogCount: options.commitLogCount ?? 500,
-      preAllocSizeKb: 4,
-      epochTransactionsMax: 0xffff0000,
-      logGroupBytesMax: 64 * 1024,
-    };
-    const ids = Array.from({ length: voters + observers }, (_, i) => i + 1);
-    this.members = ids.map((id) => {
-      const config = memberConfig(settings, id);
-      return new EnsembleMember(
-        id,
-        options.change?.(id, config) ?? config,
-        { clock: this.clock, fabric: this.fabric, seed: id, disk: {} },
-        {
-          onApplied: () => {},
-          onRole: ({ id: who }, role, { reason }) => {
-            this.roles.push(`${who} ${role}`);
-            this.lines.push(
-              `${who}: ${role}${reason === null ? '' : `, ${describeReason(reason)}`}`,
-            );
-          },
-          onSessionExpired: () => {},
-          onNotice: ({ id: who }, text) => this.lines.push(`${who}: ${text}`),
-          onEnded: (member, why) => {
-            this.ended.push(`${member.id}: ${why}`);
-            member.crash('kill');
-          },
-        },
-      );
-    });
-    for (const id of options.real ?? ids) this.member(id).start();
-  }
-
-  member(id: number): EnsembleMember {
-    const member = this.members[id - 1];
-    if (member === undefined) throw new Error(`there is no member ${id}`);
-    return member;
-  }
-
-  /** The one that leads. */
-  get leader(): EnsembleMember {
-    const leader = this.members.find(({ role }) => role === 'leading');
-    if (leader === undefined) throw new Error(`no member leads:\n${this.lines.join('\n')}`);
-    return leader;
-  }
-
-  /** Runs until this many members serve, and one of them leads. */
-  untilServing(count: number): this {
-    for (let waitedMs = 0; waitedMs < 60_000; waitedMs += 50) {
-      const serving = this.members.filter(({ isServing }) => isServing);
-      if (serving.length >= count && serving.some(({ role }) => role === 'leading')) {
-        this.run(500);
-        return this;
-      }
-      this.run(50);
-    }
-    throw new Error(`fewer than ${count} serve:\n${this.lines.join('\n')}`);
-  }
-
-  run(ms: number): void {
-    this.clock.advance(ms);
-  }
-
-  ticks(count: number): void {
-    this.run(count * tickTimeMs);
-  }
-
-  /** Takes the lines that were written, of one member or of all. */
-  takeLines(of?: EnsembleMember): string[] {
-    return this.lines.splice(0).filter((line) => of === undefined || line.startsWith(`${of.id}: `));
-  }
-
-  /** Commits a transaction: a failed one, for there is no such container. */
-  write(name: string): void {
-    const { replica } = this.leader;
-    if (replica === null) throw new Error('the leader is down');
-    replica.intake.deleteContainer(`/${name}`);
-    replica.onTurnEnd();
-    this.run(100);
-  }
-
-  /** A peer on a host of this name. */
-  peer(host: string): HostilePeer {
-    return new HostilePeer(this, host);
-  }
-}
+import { ProcessClock, type SimulatedPeerNetwork } from '@meerkat/world';
+import type { ScriptedCluster } from '../cluster/scripted-cluster.ts';
+import { electionPort, quorumPort } from '../members/ensemble-member.ts';
 
 /** One stream of a hostile peer. */
 export interface HostileStream {
@@ -162,11 +24,11 @@ export class HostilePeer implements PeerStreamEvents, PeerListenerEvents {
   readonly streams: HostileStream[] = [];
   /** The bytes that are sent on each new stream. */
   greeting: Uint8Array | null = null;
-  readonly #ensemble: HostileEnsemble;
+  readonly #cluster: ScriptedCluster;
 
-  constructor(ensemble: HostileEnsemble, host: string) {
-    this.#ensemble = ensemble;
-    this.network = ensemble.fabric.networkOf(host, new ProcessClock(ensemble.clock));
+  constructor(cluster: ScriptedCluster, host: string) {
+    this.#cluster = cluster;
+    this.network = cluster.fabric.networkOf(host, new ProcessClock(cluster.clock));
   }
 
   /** The last stream. */
@@ -188,7 +50,7 @@ export class HostilePeer implements PeerStreamEvents, PeerListenerEvents {
   /** Opens a stream to any port, and sends bytes. */
   dialPort(address: NetworkAddress, ...messages: readonly Uint8Array[]): HostileStream {
     this.dialLater(address);
-    this.#ensemble.run(20);
+    this.#cluster.advance(20);
     this.send(...messages);
     return this.stream;
   }
@@ -203,7 +65,7 @@ export class HostilePeer implements PeerStreamEvents, PeerListenerEvents {
     for (const bytes of messages) {
       if (bytes.length > 0) this.network.send(this.stream.id, bytes, 0, bytes.length);
     }
-    this.#ensemble.run(50);
+    this.#cluster.advance(50);
   }
 
   /** Listens for learners in place of a leader. */
@@ -222,7 +84,7 @@ export class HostilePeer implements PeerStreamEvents, PeerListenerEvents {
 
   onPeerAccepted(_listener: number, id: number): PeerStreamEvents {
     this.streams.push({ id, heard: [], isClosed: false, isOpen: true });
-    this.#ensemble.clock.after(1, () => {
+    this.#cluster.clock.after(1, () => {
       const { greeting } = this;
       if (greeting === null || greeting.length === 0) return;
       this.network.send(id, greeting, 0, greeting.length);
@@ -282,7 +144,7 @@ export function hello(
 ): Uint8Array {
   const data = longs(sid, null, options.configVersion ?? 0);
   new DataView(data.buffer).setInt32(8, options.version ?? 0x10000);
-  const type = options.isObserver === true ? 16 : 11;
+  const type = options.isObserver === true ? PacketType.observerInfo : PacketType.followerInfo;
   return packet(type, zxidOf(options.acceptedEpoch ?? 0, 0), data);
 }
 
@@ -290,14 +152,14 @@ export function hello(
 export function ackEpoch(lastZxid: number, currentEpoch: number): Uint8Array {
   const writer = new JuteWriter(4);
   writer.writeInt(currentEpoch);
-  return packet(18, lastZxid, writer.toBytes());
+  return packet(PacketType.ackEpoch, lastZxid, writer.toBytes());
 }
 
 /** LEADERINFO. */
 export function leaderInfo(epoch: number, version = 0x10000): Uint8Array {
   const writer = new JuteWriter(4);
   writer.writeInt(version);
-  return packet(17, zxidOf(epoch, 0), writer.toBytes());
+  return packet(PacketType.leaderInfo, zxidOf(epoch, 0), writer.toBytes());
 }
 
 /** A transaction that creates a znode: header, record, no digest. */
@@ -334,7 +196,7 @@ export function zxidOf(epoch: number, counter: number): number {
 }
 
 /** Decodes the complete packets in the received bytes, up to the first other data. */
-export function packetsIn(bytes: Uint8Array): string[] {
+function packetsIn(bytes: Uint8Array): string[] {
   const names: string[] = [];
   const reader = new JuteReader(bytes);
   while (reader.remaining >= 20) {
@@ -356,5 +218,3 @@ export function membersOf(count: number): ReturnType<typeof parseQuorumConfig> {
     ids.map((id) => `server.${id}=host${id}:${quorumPort}:${electionPort}`).join('\n'),
   );
 }
-
-export const tickTimeMs = 2000;
