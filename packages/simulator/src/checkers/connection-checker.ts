@@ -1,7 +1,6 @@
 import {
   ErrorCode,
   FrameDecoder,
-  type FrameReceiver,
   formatLong,
   formatZxid,
   JuteReader,
@@ -14,8 +13,7 @@ import {
   readWatcherEvent,
   SpecialXid,
 } from '@meerkat/protocol';
-import type { Reply } from '@meerkat/world';
-import { demand, isDeepEqual, Violation } from '@meerkat/world';
+import { demand, isDeepEqual, type Reply, Violation } from '@meerkat/world';
 import type { ConnectionTap } from '../members/client-ports.ts';
 import { describeReply } from '../model/describe-reply.ts';
 import { isSameMembersText } from '../model/model-members.ts';
@@ -40,6 +38,11 @@ export interface CheckerHost {
   readonly history: ModelHistory;
   /** Whether members create local sessions. */
   readonly hasLocalSessions: boolean;
+  /**
+   * Whether there is one server, whose transactions are predicted. Then no outcome is unknown,
+   * every read is current, and no events are replayed.
+   */
+  readonly isPredicted?: boolean;
   /** The zxid of the newest write that was acknowledged to any client. */
   acknowledgedZxid: number;
   /** Whether a member is an observer that follows a follower. */
@@ -141,21 +144,11 @@ export class ConnectionChecker implements ConnectionTap {
   }
 
   onSent(bytes: Uint8Array): void {
-    this.#toServer.push(
-      bytes,
-      0,
-      bytes.length,
-      receiver((reader) => this.#sent(reader)),
-    );
+    forEachFrame(this.name, this.#toServer, bytes, (frame) => this.onFrameSent(frame));
   }
 
   onReceived(bytes: Uint8Array): void {
-    this.#toClient.push(
-      bytes,
-      0,
-      bytes.length,
-      receiver((reader) => this.#received(reader)),
-    );
+    forEachFrame(this.name, this.#toClient, bytes, (frame) => this.onFrameReceived(frame));
   }
 
   onEnded(): void {
@@ -182,7 +175,9 @@ export class ConnectionChecker implements ConnectionTap {
     if (this.#due.zxid <= zxid) this.#demandNoneDue('in time');
   }
 
-  #sent(reader: JuteReader): void {
+  /** Like `onSent`, for a whole frame without its length. */
+  onFrameSent(frame: Uint8Array): void {
+    const reader = new JuteReader(frame);
     if (!this.#isGreeted) {
       this.#isGreeted = true;
       this.askedMs = this.#host.nowMs();
@@ -226,7 +221,7 @@ export class ConnectionChecker implements ConnectionTap {
       this.#host.history.noteSent(name, xid, sent);
     } else if ('end' in request) {
       this.session.isClosing = true;
-    } else if (request.read.kind === 'setWatches') {
+    } else if (request.read.kind === 'setWatches' && !this.#host.isPredicted) {
       const reach = this.#isReadOnly ? undefined : this.#host.replayReach?.(this.serverHost);
       if (type === OpCode.setWatches2) {
         this.#replay = new ReplayChecker(request.read, this.#handshakeZxid, reach);
@@ -238,7 +233,9 @@ export class ConnectionChecker implements ConnectionTap {
     }
   }
 
-  #received(reader: JuteReader): void {
+  /** Like `onReceived`, for a whole frame without its length. */
+  onFrameReceived(frame: Uint8Array): void {
+    const reader = new JuteReader(frame);
     if (!this.isEstablished) {
       this.#onWelcome(reader);
       return;
@@ -340,7 +337,7 @@ export class ConnectionChecker implements ConnectionTap {
       this.#beginReplay(replay);
       return this.checkEventsUpTo(replay.throughZxid);
     }
-    if (lateErrors.has(err) && !('end' in expected.request)) return;
+    if (lateErrors.has(err) && !('end' in expected.request) && !this.#host.isPredicted) return;
     this.#fireUpTo(zxid);
     this.#demandNoneDue(`at #${xid} of ${formatZxid(zxid)}`);
     demand(zxid >= session.seenZxid, 'a session never sees the past', () => {
@@ -354,11 +351,12 @@ export class ConnectionChecker implements ConnectionTap {
   }
 
   #checkRead({ xid, sentMs, acknowledgedZxid }: Expected, read: ModelRead, reply: Reply): void {
-    const { history } = this.#host;
+    const { history, isPredicted = false } = this.#host;
     const { zxid, err } = reply;
     const what = (): string =>
       `${this.name} #${xid} ${JSON.stringify(read)} at ${formatZxid(zxid)}`;
     if (this.#isReadOnly && read.kind === 'sync') return this.#checkRefused(what, err);
+    if (isPredicted) this.#syncedZxid = acknowledgedZxid;
     demand(zxid >= this.#syncedZxid, 'a read after sync is current', () => {
       return `${what()}, synced up to ${formatZxid(this.#syncedZxid)}`;
     });
@@ -373,7 +371,7 @@ export class ConnectionChecker implements ConnectionTap {
     }
     if (this.session.isGreedy && boundErrors.has(err)) return;
     const { caller } = this.session;
-    const isOfMembers = read.kind === 'getData' && read.path === configPath;
+    const isOfMembers = read.kind === 'getData' && read.path === configPath && !isPredicted;
     const body = isOfMembers && err === 0 ? describeMembers(read, reply) : null;
     const fits = shown.find(({ tree }) => this.#mayShow(read, body, tree)) ?? version;
     const answer = answerRead(fits.tree, read, caller, this.watches);
@@ -451,7 +449,6 @@ export class ConnectionChecker implements ConnectionTap {
     demand(!version.isOfMovedSession, 'a write of a session that has moved is not answered', what);
     this.#host.acknowledgedZxid = Math.max(this.#host.acknowledgedZxid, zxid);
     this.#demandAnswer(what, reply, version.err, () => describeReply(write, reply), version.body);
-    void err;
   }
 
   #demandAnswer(
@@ -502,17 +499,22 @@ export class ConnectionChecker implements ConnectionTap {
   }
 }
 
-/** Passes each frame as a reader that is valid only during the call. */
-function receiver(onFrame: (reader: JuteReader) => void): FrameReceiver {
-  return {
-    onFrame(bytes, start, end) {
-      onFrame(new JuteReader(bytes, start, end));
+/** Passes on each frame that `bytes` complete. A frame is valid only during the call. */
+export function forEachFrame(
+  connection: string,
+  decoder: FrameDecoder,
+  bytes: Uint8Array,
+  take: (frame: Uint8Array) => void,
+): void {
+  decoder.push(bytes, 0, bytes.length, {
+    onFrame(within, start, end) {
+      take(within.subarray(start, end));
       return true;
     },
     onBadLength(length) {
-      throw new Violation('frames are whole', `invalid frame length ${length}`);
+      throw new Violation('frames are whole', `${connection}: invalid frame length ${length}`);
     },
-  };
+  });
 }
 
 /** Without a transaction, members may activate a configuration at different times. */

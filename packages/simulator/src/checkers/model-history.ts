@@ -1,4 +1,5 @@
 import {
+  asZxid,
   ErrorCode,
   formatLong,
   formatZxid,
@@ -227,6 +228,20 @@ export class ModelHistory {
     if (tree !== version.tree) version = { ...version, tree };
     this.#versions.push(version);
     this.#byZxid.set(zxid, version);
+  }
+
+  /** Appends the transaction that a standalone server is going to commit next. */
+  predict(session: string, cxid: number, effects: Partial<ModelVersion>): void {
+    const header = { ...this.last.header, zxid: asZxid(this.last.zxid + 1), cxid };
+    const version = { ...unchanged(this.last, header, session), ...effects };
+    this.#versions.push(version);
+    this.#byZxid.set(version.zxid, version);
+  }
+
+  /** Forgets the predicted transactions after `zxid`, which a crash has lost. */
+  truncate(zxid: number): void {
+    for (const lost of this.#versions.splice(this.indexAt(zxid) + 1))
+      this.#byZxid.delete(lost.zxid);
   }
 
   #createSession(before: ModelVersion, header: TxnHeader, session: string): ModelVersion {

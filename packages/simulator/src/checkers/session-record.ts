@@ -11,6 +11,7 @@ export class SessionRecord {
   digestId: string;
   /** Further identities of the client, in this order. */
   otherIds: readonly string[] = [];
+  isSuperuser = false;
   /** The newest zxid that a reply has shown. */
   seenZxid = 0;
   /** The send times of answered packets, ms. A server received each at that time or later. */
@@ -33,7 +34,8 @@ export class SessionRecord {
   }
 
   get caller(): ModelCaller {
-    return { session: this.name, digestId: this.digestId, otherIds: this.otherIds };
+    const { name, digestId, otherIds, isSuperuser } = this;
+    return { session: name, digestId, otherIds, isSuperuser };
   }
 
   /** Records the reply to a packet sent at `sentMs`. */

@@ -11,6 +11,7 @@ import { Violation } from '@meerkat/world';
 import {
   type CheckerHost,
   ConnectionChecker,
+  forEachFrame,
   type SentRequest,
 } from '../checkers/connection-checker.ts';
 import type { SessionRecord } from '../checkers/session-record.ts';
@@ -50,11 +51,11 @@ export class RecordedConnection {
   }
 
   onSent(bytes: Uint8Array): void {
-    this.#eachFrame(this.#toServer, bytes, (frame) => this.#sent(frame));
+    forEachFrame(this.name, this.#toServer, bytes, (frame) => this.#sent(frame.slice()));
   }
 
   onReceived(bytes: Uint8Array): void {
-    this.#eachFrame(this.#toClient, bytes, (frame) => this.#received(frame));
+    forEachFrame(this.name, this.#toClient, bytes, (frame) => this.#received(frame));
   }
 
   onEnded(): void {
@@ -87,7 +88,7 @@ export class RecordedConnection {
       if (xid === SpecialXid.auth) checker.session.digestId = readDigestId(reader);
       else this.#request = xid < 0 ? undefined : readSentRequest(type, reader);
     }
-    checker.onSent(framed(frame));
+    checker.onFrameSent(frame);
   }
 
   #received(frame: Uint8Array): void {
@@ -98,32 +99,12 @@ export class RecordedConnection {
     if (checker.isEstablished) {
       const { zxid } = readReplyHeader(new JuteReader(frame));
       if (zxid > 0) this.#host.showZxid(zxid);
-      checker.onReceived(framed(frame));
+      checker.onFrameReceived(frame);
       return;
     }
     const { sessionIdHi, sessionIdLo, timeOut } = readConnectResponse(new JuteReader(frame));
     const name = formatLong(sessionIdHi, sessionIdLo);
     if (timeOut > 0) this.#host.showSession(name, checker.session);
-    checker.onReceived(framed(frame));
+    checker.onFrameReceived(frame);
   }
-
-  #eachFrame(decoder: FrameDecoder, bytes: Uint8Array, take: (frame: Uint8Array) => void): void {
-    decoder.push(bytes, 0, bytes.length, {
-      onFrame(within, start, end) {
-        take(within.slice(start, end));
-        return true;
-      },
-      onBadLength: (length) => {
-        throw new Violation('frames are whole', `${this.name}: invalid frame length ${length}`);
-      },
-    });
-  }
-}
-
-/** A frame with its length before it, as it was on the wire. */
-function framed(frame: Uint8Array): Uint8Array {
-  const bytes = new Uint8Array(4 + frame.length);
-  new DataView(bytes.buffer).setInt32(0, frame.length);
-  bytes.set(frame, 4);
-  return bytes;
 }

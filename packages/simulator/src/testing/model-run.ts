@@ -2,17 +2,16 @@ import assert from 'node:assert/strict';
 import { type Acl, JuteReader, JuteWriter, readStat, Secret } from '@meerkat/protocol';
 import { ScriptedClient, SeededRandom } from '@meerkat/world';
 import { InProcessServer } from '@meerkat/world/node';
+import {
+  type CheckerHost,
+  ConnectionChecker,
+  type SentRequest,
+} from '../checkers/connection-checker.ts';
+import { ModelHistory } from '../checkers/model-history.ts';
+import { SessionRecord } from '../checkers/session-record.ts';
 import { sessionName } from '../model/describe-reply.ts';
 import type { ModelRead } from '../model/model-reads.ts';
-import {
-  applyWrite,
-  type ModelCaller,
-  type ModelChange,
-  type ModelTree,
-  type ModelWrite,
-  newTree,
-  statOf,
-} from '../model/model-tree.ts';
+import { applyWrite, type ModelCaller, type ModelWrite, statOf } from '../model/model-tree.ts';
 import { auth } from '../model/operations.ts';
 import {
   credentials,
@@ -21,35 +20,27 @@ import {
   drawRequest,
   encodeRequest,
 } from '../model/random-requests.ts';
-import { ModelClient, type ModelHistory } from './model-client.ts';
-
-/** One transaction of the model. */
-interface Version {
-  readonly tree: ModelTree;
-  readonly changes: readonly ModelChange[];
-  readonly isUnordered: boolean;
-  /** Sessions alive after it. */
-  readonly sessions: ReadonlySet<string>;
-}
 
 /**
  * Runs random clients against a server and its model, across crashes. The model numbers
  * transactions as they are sent, and all replies must match it. After a crash the server must be at
  * one of these transactions, and not before any that a client has seen.
  */
-export class ModelRun implements ModelHistory {
+export class ModelRun implements CheckerHost {
   readonly server: InProcessServer;
-  /** Requests sent. */
-  sent = 0;
+  /** Includes the transactions that the server has not applied yet. */
+  readonly history = new ModelHistory();
+  readonly isPredicted = true;
+  readonly hasLocalSessions = false;
+  readonly counts = { replies: 0, writes: 0, events: 0, readOnlyReplies: 0 };
+  /** The newest transaction that any client has seen. Invariant: acknowledgedZxid <= lastZxid. */
+  acknowledgedZxid = 0;
   readonly #random: SeededRandom;
   /** Whether clients that authenticate are superusers, and all clients try `raise`. */
   readonly #hasSuperuser: boolean;
-  #versions: Version[];
-  #clients: ModelClient[] = [];
+  #clients: CheckedClient[] = [];
   /** Clients whose session has expired, until they are told. */
-  #leaving: ModelClient[] = [];
-  /** The newest transaction that any client has seen. */
-  #toldZxid = 0;
+  #leaving: CheckedClient[] = [];
 
   constructor(seed: number) {
     this.#random = new SeededRandom(seed);
@@ -75,26 +66,22 @@ export class ModelRun implements ModelHistory {
       },
       limits: { logGroupBytesMax: random.percent(30) ? 500 : 1 << 20 },
     });
-    const tree = newTree();
-    this.#versions = [{ tree, changes: [], isUnordered: false, sessions: new Set() }];
     this.server.start();
   }
 
   get lastZxid(): number {
-    return this.#versions.length - 1;
+    return this.history.last.zxid;
   }
 
-  treeAt(zxid: number): ModelTree {
-    return this.#at(zxid).tree;
+  nowMs(): number {
+    return this.server.clock.monotonicMs();
   }
 
-  changesOf(zxid: number): readonly ModelChange[] {
-    return this.#at(zxid).changes;
+  isBehindFollower(): boolean {
+    return false;
   }
 
-  isUnordered(zxid: number): boolean {
-    return this.#at(zxid).isUnordered;
-  }
+  logEvent(): void {}
 
   /** Runs `steps` random actions. */
   run(steps: number): void {
@@ -111,7 +98,7 @@ export class ModelRun implements ModelHistory {
       for (const client of [...this.#clients, ...this.#leaving]) this.#checkClient(client);
     }
     this.#settle();
-    this.#compareTrees(this.lastZxid);
+    this.#compareTrees();
     this.#crash();
   }
 
@@ -126,62 +113,50 @@ export class ModelRun implements ModelHistory {
   }
 
   #expire(session: string): void {
-    const before = this.#at(this.lastZxid);
-    const caller = { session, digestId: '' };
-    const end = { kind: 'closeSession' } as const;
-    const { tree, changes } = applyWrite(before.tree, end, caller, this.lastZxid + 1, 0);
-    const sessions = new Set(before.sessions);
-    assert.ok(sessions.delete(session), 'a session that expires was there');
-    this.#append({ tree, changes, isUnordered: true, sessions });
-    const client = this.#clients.find((each) => each.caller.session === session);
+    assert.ok(this.history.last.sessions.has(session), 'a session that expires was there');
+    this.#predict({ session, digestId: '' }, 0, { kind: 'closeSession' });
+    const client = this.#clients.find((each) => each.record.name === session);
     if (client === undefined) return;
-    assert.ok(this.server.clock.monotonicMs() - client.heardMs >= 6000, 'it was silent for long');
+    assert.ok(this.nowMs() - client.heardMs >= 6000, 'it was silent for long');
     // The server ignores its further requests, so it only has to see the connection close.
     this.#leaving.push(client);
     this.#clients = this.#clients.filter((each) => each !== client);
   }
 
-  #checkClient(client: ModelClient): void {
+  #checkClient(client: CheckedClient): void {
     client.check();
-    this.#toldZxid = Math.max(this.#toldZxid, client.seenZxid);
+    this.acknowledgedZxid = Math.max(this.acknowledgedZxid, client.record.seenZxid);
   }
 
-  #connect(former: ModelClient | null): void {
-    const client = new ScriptedClient(this.server);
-    const heardMs = this.server.clock.monotonicMs();
-    const isNew = former === null;
+  #connect(former: CheckedClient | null): void {
+    const { history } = this;
+    const checked = new CheckedClient(this);
+    const { client, record } = checked;
     client.sendHandshake({
       timeOut: this.#random.below(2) === 0 ? 6000 : 60_000,
       session: former?.client.session ?? null,
-      lastZxidSeen: former?.seenZxid ?? 0,
+      lastZxidSeen: former?.record.seenZxid ?? 0,
     });
     this.server.settle();
-    if (isNew) this.#append({ ...this.#at(this.lastZxid), changes: [], isUnordered: false });
+    if (former === null) history.predict('', 0, { sessions: new Set(history.last.sessions) });
     const zxid = this.lastZxid;
     this.#advance(1000);
     const { session } = client;
     assert.ok(session !== null && session.timeOut > 0, 'a session');
+    // Only the reply tells the id of a new session.
     const name = sessionName(session.sessionIdHi, session.sessionIdLo);
-    if (isNew) {
-      for (let at = zxid; at <= this.lastZxid; at++) {
-        const sessions = new Set(this.#at(at).sessions).add(name);
-        this.#versions[at] = { ...this.#at(at), sessions };
-      }
+    for (let at = zxid; former === null && at <= this.lastZxid; at++) {
+      (history.at(at).sessions as Set<string>).add(name);
     }
-    const isKnown = former === null ? this.#random.percent(40) : former.caller.digestId !== '';
+    const isKnown = former === null ? this.#random.percent(40) : former.record.digestId !== '';
     if (isKnown) client.send(...auth('digest', credentials), -4);
     this.server.settle();
-    const caller: ModelCaller = {
-      session: name,
-      digestId: isKnown ? digestId : '',
-      isSuperuser: isKnown && this.#hasSuperuser,
-    };
+    record.digestId = isKnown ? digestId : '';
+    record.isSuperuser = isKnown && this.#hasSuperuser;
     for (const each of this.#clients) this.#checkClient(each);
-    // A new connection has no watches, so earlier changes do not concern it.
-    const applied = this.server.replica.state.lastProcessedZxid;
-    const model = new ModelClient(client, caller, this, applied);
-    model.heardMs = heardMs;
-    this.#clients.push(model);
+    record.seenZxid = this.server.replica.state.lastProcessedZxid;
+    checked.check();
+    this.#clients.push(checked);
   }
 
   #reconnect(): void {
@@ -198,7 +173,7 @@ export class ModelRun implements ModelHistory {
     const index = random.below(Math.max(1, this.#clients.length));
     const client = this.#clients[index];
     if (client === undefined) return;
-    client.heardMs = this.server.clock.monotonicMs();
+    client.heardMs = this.nowMs();
     for (let count = 1 + random.below(6); count > 0; count--) {
       if (random.below(200) === 0) {
         this.#send(client, { kind: 'closeSession' });
@@ -211,39 +186,26 @@ export class ModelRun implements ModelHistory {
     this.server.settle();
   }
 
-  #leave(client: ModelClient): void {
+  #leave(client: CheckedClient): void {
     this.#advance(1000);
     this.#checkClient(client);
-    assert.deepEqual(client.expected, [], 'all is answered before the end');
+    assert.equal(client.checker.unanswered, 0, 'all is answered before the end');
     assert.ok(client.client.isClosed);
     this.#clients = this.#clients.filter((each) => each !== client);
   }
 
-  #send(client: ModelClient, request: ModelRead | ModelWrite): void {
-    const xid = client.client.send(...encodeRequest(request));
-    this.sent++;
-    if (isRead(request)) {
-      const own = client.expected.findLast((each) => 'write' in each) as
-        | { zxid: number }
-        | undefined;
-      const zxidMin = Math.max(this.#toldZxid, own?.zxid ?? 0);
-      client.expected.push({ xid, read: request, zxidMin });
-      return;
-    }
-    const zxid = this.lastZxid + 1;
-    const before = this.#at(zxid - 1);
-    const timeMs = this.server.clock.wallMs();
-    const outcome = applyWrite(before.tree, request, client.caller, zxid, timeMs);
-    const isEnd = request.kind === 'closeSession';
-    const sessions = new Set(before.sessions);
-    if (isEnd) sessions.delete(client.caller.session);
-    const { tree, changes } = outcome;
-    this.#append({ tree, changes, isUnordered: isEnd, sessions });
-    client.expected.push({ xid, write: request, zxid, err: outcome.err, body: outcome.body });
+  #send(client: CheckedClient, request: ModelRead | ModelWrite): void {
+    const xid = client.send(request);
+    if (!isRead(request)) this.#predict(client.record.caller, xid, request);
   }
 
-  #append(version: Version): void {
-    this.#versions.push(version);
+  #predict(caller: ModelCaller, cxid: number, write: ModelWrite): void {
+    const { last } = this.history;
+    const outcome = applyWrite(last.tree, write, caller, last.zxid + 1, this.server.clock.wallMs());
+    const isEnd = write.kind === 'closeSession';
+    const sessions = new Set(last.sessions);
+    if (isEnd) sessions.delete(caller.session);
+    this.history.predict(caller.session, cxid, { ...outcome, isUnordered: isEnd, sessions });
   }
 
   #settle(): void {
@@ -252,12 +214,12 @@ export class ModelRun implements ModelHistory {
     while (this.server.replica.state.lastProcessedZxid < this.lastZxid) this.#advance(50);
     for (const client of this.#clients) {
       this.#checkClient(client);
-      assert.deepEqual(client.expected, [], 'all is answered');
-      client.checkAllEvents();
+      assert.equal(client.checker.unanswered, 0, 'all is answered');
+      client.checker.checkAllEvents();
     }
     for (const client of this.#leaving) {
       this.#checkClient(client);
-      assert.deepEqual(client.expected, [], 'all is answered');
+      assert.equal(client.checker.unanswered, 0, 'all is answered');
       assert.ok(client.client.isClosed, 'a client whose session has expired is closed');
     }
     this.#leaving = [];
@@ -277,13 +239,16 @@ export class ModelRun implements ModelHistory {
     this.#advance(random.below(1000));
     this.server.start();
     const zxid = this.server.replica.state.lastProcessedZxid;
-    assert.ok(zxid >= this.#toldZxid, `lost: at ${zxid}, ${this.#toldZxid} was acknowledged`);
+    assert.ok(
+      zxid >= this.acknowledgedZxid,
+      `lost: at ${zxid}, ${this.acknowledgedZxid} was acknowledged`,
+    );
     assert.ok(
       zxid <= this.lastZxid,
       `invented: at ${zxid}, the last one sent was ${this.lastZxid}`,
     );
-    this.#versions.length = zxid + 1;
-    this.#compareTrees(zxid);
+    this.history.truncate(zxid);
+    this.#compareTrees();
     const formers = this.#clients;
     this.#clients = [];
     this.#leaving = [];
@@ -292,10 +257,10 @@ export class ModelRun implements ModelHistory {
     }
   }
 
-  #compareTrees(zxid: number): void {
+  #compareTrees(): void {
     const { state, applier } = this.server.replica;
     assert.equal(applier.digestMismatches, 0, 'digests');
-    const { tree, sessions } = this.#at(zxid);
+    const { tree, sessions } = this.history.last;
     const alive = [...state.sessions.all()].map(({ idHi, idLo }) => sessionName(idHi, idLo));
     assert.deepEqual(new Set(alive), sessions, 'sessions');
     assert.equal(state.tree.znodes.count, tree.size + 1);
@@ -316,14 +281,48 @@ export class ModelRun implements ModelHistory {
     }
   }
 
-  #isAlive(client: ModelClient): boolean {
-    return this.#at(this.lastZxid).sessions.has(client.caller.session);
+  #isAlive(client: CheckedClient): boolean {
+    return this.history.last.sessions.has(client.record.name);
+  }
+}
+
+/** A scripted client whose traffic goes to a checker. */
+class CheckedClient {
+  readonly client: ScriptedClient;
+  readonly record = new SessionRecord('');
+  readonly checker: ConnectionChecker;
+  /** When the server last heard from it, monotonic ms. */
+  heardMs: number;
+  /** The model learns of an expiry after its events have arrived, so they wait for `check`. */
+  readonly #unchecked: Uint8Array[] = [];
+  #request: SentRequest | undefined;
+
+  constructor(run: ModelRun) {
+    this.client = new ScriptedClient(run.server);
+    this.checker = new ConnectionChecker('a client', this.record, run, () => this.#request);
+    this.heardMs = run.nowMs();
+    const { connection } = this.client;
+    const { onBytes } = connection;
+    const send = connection.send.bind(connection);
+    connection.send = (bytes) => {
+      this.checker.onSent(bytes);
+      send(bytes);
+    };
+    connection.onBytes = (bytes) => {
+      this.#unchecked.push(bytes.slice());
+      onBytes(bytes);
+    };
   }
 
-  #at(zxid: number): Version {
-    const version = this.#versions[zxid];
-    assert.ok(version !== undefined, `transaction ${zxid} of ${this.lastZxid}`);
-    return version;
+  /** Sends a request and returns its xid. */
+  send(request: ModelRead | ModelWrite): number {
+    this.#request = isRead(request) ? { read: request } : { write: request };
+    return this.client.send(...encodeRequest(request));
+  }
+
+  /** Checks the received packets. */
+  check(): void {
+    for (const bytes of this.#unchecked.splice(0)) this.checker.onReceived(bytes);
   }
 }
 
