@@ -53,9 +53,10 @@ export class MutationRun {
       const dist = join(packages, name, 'dist');
       cpSync(dist, join(target, 'dist'), { recursive: true, filter: isNeeded });
     }
-    // The library that the archive imports.
-    const library = 'node_modules/diff';
-    symlinkSync(join(packages, '..', library), join(this.#folder, library), 'junction');
+    // The libraries that the archive and the world import.
+    for (const library of ['node_modules/diff', 'node_modules/@noble']) {
+      symlinkSync(join(packages, '..', library), join(this.#folder, library), 'junction');
+    }
     // The scripts replay recordings of real clients.
     const captures = 'protocol/src/testdata';
     cpSync(join(packages, captures), this.#packageFolder(captures), { recursive: true });
