@@ -3,6 +3,7 @@ import { parseArgs } from 'node:util';
 import { simulateBackups } from './backup/simulate-backups.ts';
 import { chosenSettings } from './ensemble/chosen-settings.ts';
 import { EnsembleSimulation } from './ensemble/ensemble-simulation.ts';
+import type { SeedRuns } from './ensemble/seed-runs.ts';
 import { runSeries, type SeedOutcome } from './ensemble/seed-series.ts';
 import { summarize } from './ensemble/series-summary.ts';
 import { isOfSubtrees } from './mutants/mutant.ts';
@@ -31,14 +32,18 @@ npm run simulate -- --seeds 1000 --from K  runs many, with a line for each that 
   --fault NAME                             with a deliberate fault of packages/simulator/src/mutants/`;
 
 const overrides = chosenSettings(values);
+const isTraced = values.seed !== undefined;
+const runs: SeedRuns = {
+  from: Number(values.seed ?? values.from),
+  count: isTraced ? 1 : Number(values.seeds),
+  untilFailure: values['until-failure'],
+  isTraced,
+  print: console.log,
+};
 
 if (values.help) console.log(usage);
 else if (values.fault !== undefined) process.exitCode = runWithFault(values.fault);
-else if (values.subtree) await runSubtrees();
-else if (values.backup) await runBackups();
-else if (values.recipes || values.recipe !== undefined) await runRecipes();
-else if (values.seed !== undefined) runOne(Number(values.seed));
-else await runMany(Number(values.from), Number(values.seeds));
+else if (!(await simulate())) process.exitCode = 1;
 
 function runWithFault(name: string): number {
   const mutant = mutants.find((each) => each.name === name);
@@ -58,37 +63,21 @@ function runWithFault(name: string): number {
   return MutationRun.simulate(mutant, args);
 }
 
-async function runBackups(): Promise<void> {
-  const isTraced = values.seed !== undefined;
-  const [from, count] = [Number(values.seed ?? values.from), isTraced ? 1 : Number(values.seeds)];
-  const runs = { from, count, overrides, isTraced, untilFailure: values['until-failure'] };
-  if ((await simulateBackups({ ...runs, print: console.log })) > 0) process.exitCode = 1;
-}
-
-async function runSubtrees(): Promise<void> {
-  const isTraced = values.seed !== undefined;
-  const [from, count] = [Number(values.seed ?? values.from), isTraced ? 1 : Number(values.seeds)];
-  const runs = { from, count, isTraced, untilFailure: values['until-failure'] };
-  if ((await simulateSubtrees({ ...runs, print: console.log })).failed > 0) process.exitCode = 1;
-}
-
-async function runRecipes(): Promise<void> {
-  const { seed, recipe } = values;
-  const print = (line: string): void => console.log(line);
-  if (seed !== undefined) {
-    if (!(await simulateRecipe(Number(seed), recipe, print))) process.exitCode = 1;
-    return;
+/** Returns whether all seeds have passed. */
+async function simulate(): Promise<boolean> {
+  const { recipe } = values;
+  if (values.subtree) return (await simulateSubtrees(runs)).failed === 0;
+  if (values.backup) return (await simulateBackups(runs, overrides)) === 0;
+  if (values.recipes || recipe !== undefined) {
+    if (isTraced) return simulateRecipe(runs.from, recipe, runs.print);
+    return (await simulateRecipes(runs, recipe)) === 0;
   }
-  const [from, count] = [Number(values.from), Number(values.seeds)];
-  const untilFailure = values['until-failure'];
-  if ((await simulateRecipes({ from, count, recipe, untilFailure, print })) > 0)
-    process.exitCode = 1;
+  return isTraced ? runOne(runs.from) : runMany(runs.from, runs.count);
 }
 
-function runOne(seed: number): void {
+function runOne(seed: number): boolean {
   const simulation = new EnsembleSimulation(seed, overrides);
-  for (const line of simulation.trace.lines) console.log(line);
-  simulation.trace.onLine = (line) => console.log(line);
+  simulation.trace.follow(console.log);
   try {
     const report = simulation.run();
     const faults = [...report.faults].map(([kind, count]) => `${count} ${kind}`).join(', ');
@@ -97,14 +86,15 @@ function runOne(seed: number): void {
         `${report.events} watch events, ${report.epochs} epochs, healed after ${report.healedAfterMs} ms; ` +
         `faults: ${faults}; hash ${report.hash}`,
     );
+    return true;
   } catch (error) {
     console.log(`seed ${seed} fails: ${error instanceof Error ? error.stack : String(error)}`);
     console.log(`hash ${simulation.trace.hash}`);
-    process.exitCode = 1;
+    return false;
   }
 }
 
-async function runMany(from: number, count: number): Promise<void> {
+async function runMany(from: number, count: number): Promise<boolean> {
   const beganMs = performance.now();
   const secondsPassed = (): number => (performance.now() - beganMs) / 1000;
   const jobs = Number(values.jobs ?? availableParallelism());
@@ -123,7 +113,7 @@ async function runMany(from: number, count: number): Promise<void> {
   const seconds = secondsPassed();
   const ratio = (simulatedMs / 1000 / seconds).toFixed(0);
   console.log(`${ratio} x real time: ${seconds.toFixed(0)} s, jobs: ${jobs}`);
-  if (failed > 0) process.exitCode = 1;
+  return failed === 0;
 }
 
 function progress(done: number, count: number, failed: number, seconds: number): void {

@@ -34,7 +34,7 @@ export interface CompletedChange {
 }
 
 /** The versions of the two configurations. */
-export const versionBefore = 0x1_0000_0000;
+const versionBefore = 0x1_0000_0000;
 export const versionAfter = 0x1_0000_0005;
 
 /**

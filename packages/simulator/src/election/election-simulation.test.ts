@@ -1,11 +1,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { seedRange } from '../testing/seed-range.ts';
 import { type ElectionReport, ElectionSimulation } from './election-simulation.ts';
 
-/** `ELECTION_SEEDS=first..last` runs others: `ELECTION_SEEDS=17..17` one that failed. */
-const range = (process.env.ELECTION_SEEDS ?? '1..500').split('..').map(Number);
-const [first = 1, last = first] = range;
-const seeds = last - first + 1;
+const { first, last, count: seeds } = seedRange('ELECTION_SEEDS', 500);
 
 function run(seed: number): ElectionReport {
   const simulation = new ElectionSimulation(seed);

@@ -23,7 +23,7 @@ export function summarize(outcomes: readonly SeedOutcome[]): string[] {
 }
 
 /** Groups failed seeds by the violated rule, which is the message up to its first colon. */
-export function failuresByRule(outcomes: readonly SeedOutcome[]): Map<string, number[]> {
+function failuresByRule(outcomes: readonly SeedOutcome[]): Map<string, number[]> {
   const failures = new Map<string, number[]>();
   for (const { seed, failure } of outcomes) {
     if (failure === undefined) continue;

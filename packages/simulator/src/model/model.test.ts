@@ -1,11 +1,11 @@
 import { test } from 'node:test';
 import { ModelRun } from '../testing/model-run.ts';
+import { seedRange } from '../testing/seed-range.ts';
 
-/** `MODEL_SEEDS=first..last` runs others: `MODEL_SEEDS=17..17` one that failed. */
-const range = (process.env.MODEL_SEEDS ?? '1..25').split('..').map(Number);
+const { first, last } = seedRange('MODEL_SEEDS', 25);
 
 test('the server answers as the model does, through pipelining, reconnects and crashes', () => {
-  for (let seed = range[0] ?? 1; seed <= (range[1] ?? 1); seed++) {
+  for (let seed = first; seed <= last; seed++) {
     try {
       new ModelRun(seed).run(300);
     } catch (error) {

@@ -1,15 +1,6 @@
+import type { SeedRuns } from '../ensemble/seed-runs.ts';
 import { factoryOf, scenarioOf } from './recipe-scenarios.ts';
 import { type RecipeReport, RecipeSimulation } from './recipe-simulation.ts';
-
-/** The seeds to run, and the output. */
-export interface RecipeRuns {
-  readonly from: number;
-  readonly count: number;
-  /** The scenario of all seeds. Default: each seed selects one. */
-  readonly recipe: string | undefined;
-  readonly untilFailure: boolean;
-  readonly print: (line: string) => void;
-}
 
 /** Runs one seed and prints its trace. Returns whether all guarantees were kept. */
 export async function simulateRecipe(
@@ -20,8 +11,7 @@ export async function simulateRecipe(
   const name = recipe ?? scenarioOf(seed);
   const simulation = new RecipeSimulation(seed, factoryOf(name));
   print(`recipe ${name}`);
-  for (const line of simulation.trace.lines) print(line);
-  simulation.trace.onLine = print;
+  simulation.trace.follow(print);
   try {
     const report = await simulation.run();
     print(`seed ${seed} passes: ${describe(report)}; hash ${report.hash}`);
@@ -33,9 +23,13 @@ export async function simulateRecipe(
   }
 }
 
-/** Runs many seeds. Prints a line per failed seed and a summary. Returns the number of failures. */
-export async function simulateRecipes(runs: RecipeRuns): Promise<number> {
-  const { from, count, recipe, untilFailure, print } = runs;
+/**
+ * Runs many seeds. Prints a line per failed seed and a summary. Returns the number of failures.
+ *
+ * @param recipe the scenario of all seeds. Default: each seed selects one
+ */
+export async function simulateRecipes(runs: SeedRuns, recipe?: string): Promise<number> {
+  const { from, count, untilFailure, print } = runs;
   const beganMs = performance.now();
   const totals = new Map<string, number>();
   const failures = new Map<string, string[]>();

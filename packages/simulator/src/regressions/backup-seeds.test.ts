@@ -5,8 +5,11 @@ import { simulateBackups } from '../backup/simulate-backups.ts';
 for (const seed of [468_407_821, 468_407_864]) {
   test(`every listed point of the backup of seed ${seed} can be restored`, async () => {
     const lines: string[] = [];
-    const runs = { from: seed, count: 1, overrides: {}, untilFailure: true, isTraced: false };
-    const failedCount = await simulateBackups({ ...runs, print: (line) => lines.push(line) });
+    const failedCount = await simulateBackups({
+      from: seed,
+      count: 1,
+      print: (line) => lines.push(line),
+    });
     assert.equal(failedCount, 0, lines.join('\n'));
   });
 }

@@ -12,9 +12,9 @@ import {
   readText,
   setData,
 } from '../model/operations.ts';
+import { seedRange } from '../testing/seed-range.ts';
 
-/** `ORDER_SEEDS=first..last` runs others: `ORDER_SEEDS=17..17` one that failed. */
-const range = (process.env.ORDER_SEEDS ?? '1..150').split('..').map(Number);
+const { first, last } = seedRange('ORDER_SEEDS', 150);
 
 const malformed: Operation = [OpCode.setData, (writer) => writer.writeInt(12_345)];
 
@@ -152,7 +152,7 @@ function run(seed: number): number {
 }
 
 test('each client is answered in the order of its requests, even when they have to wait', () => {
-  for (let seed = range[0] ?? 1; seed <= (range[1] ?? 1); seed++) {
+  for (let seed = first; seed <= last; seed++) {
     try {
       assert.ok(run(seed) > 0);
     } catch (error) {

@@ -4,21 +4,15 @@ import { BackupSimulation } from '../backup/backup-simulation.ts';
 import { simulateBackups } from '../backup/simulate-backups.ts';
 import { chosenSettings } from '../ensemble/chosen-settings.ts';
 import { EnsembleSimulation } from '../ensemble/ensemble-simulation.ts';
+import { seedRange } from '../testing/seed-range.ts';
 
-const [from = 1, last = from] = (process.env.BACKUP_SEEDS ?? '1..20').split('..').map(Number);
+const { first: from, last, count } = seedRange('BACKUP_SEEDS', 20);
 const plain = chosenSettings({ plain: true });
 
 test(`backups keep their guarantees under the faults of seeds ${from} to ${last}`, async () => {
   const lines: string[] = [];
   const print = (line: string) => lines.push(line);
-  const runs = {
-    from,
-    count: last - from + 1,
-    overrides: {},
-    untilFailure: false,
-    isTraced: false,
-  };
-  assert.equal(await simulateBackups({ ...runs, print }), 0, lines.join('\n'));
+  assert.equal(await simulateBackups({ from, count, print }), 0, lines.join('\n'));
 });
 
 test('a seed gives the same backup each time', async () => {

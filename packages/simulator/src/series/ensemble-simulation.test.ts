@@ -3,10 +3,9 @@ import test from 'node:test';
 import { EnsembleSimulation } from '../ensemble/ensemble-simulation.ts';
 import { runSeries, type SeedOutcome } from '../ensemble/seed-series.ts';
 import { summarize } from '../ensemble/series-summary.ts';
+import { seedRange } from '../testing/seed-range.ts';
 
-/** `ENSEMBLE_SEEDS=first..last` runs others: `ENSEMBLE_SEEDS=17..17` one that failed. */
-const range = (process.env.ENSEMBLE_SEEDS ?? '1..100').split('..').map(Number);
-const [first = 1, last = first] = range;
+const { first, last } = seedRange('ENSEMBLE_SEEDS', 100);
 
 test(`ensembles keep every guarantee under faults, and serve after them: seeds ${first} to ${last}`, async (t) => {
   const outcomes = await runSeries({ from: first, count: last - first + 1 });

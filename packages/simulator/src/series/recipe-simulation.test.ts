@@ -8,10 +8,9 @@ import { type Lease, Mutex } from '@meerkat/client/recipes';
 import { recipeScenarios } from '../recipes/recipe-scenarios.ts';
 import { RecipeSimulation, type ScenarioFactory } from '../recipes/recipe-simulation.ts';
 import { type Acquire, MutexScenario } from '../recipes/scenarios/lock-scenarios.ts';
+import { seedRange } from '../testing/seed-range.ts';
 
-/** `RECIPE_SIMULATION_SEEDS=first..last` selects other seeds; `17..17` runs a single one. */
-const range = (process.env.RECIPE_SIMULATION_SEEDS ?? '1..100').split('..').map(Number);
-const [first = 1, last = first] = range;
+const { first, last } = seedRange('RECIPE_SIMULATION_SEEDS', 100);
 
 // In separate processes: the test runner's tracking of promises takes longer than the simulation.
 test(`recipes keep their guarantees under faults, seeds ${first} to ${last}`, async (t) => {

@@ -2,15 +2,14 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { simulateSubtrees } from '../subtree/simulate-subtrees.ts';
 import { SubtreeSimulation } from '../subtree/subtree-simulation.ts';
+import { seedRange } from '../testing/seed-range.ts';
 
-const [from = 1, last = from] = (process.env.SUBTREE_SEEDS ?? '1..10').split('..').map(Number);
+const { first: from, last, count } = seedRange('SUBTREE_SEEDS', 10);
 
 test(`restore --path and undo keep their guarantees in seeds ${from} to ${last}`, async () => {
   const lines: string[] = [];
   const print = (line: string) => lines.push(line);
-  const count = last - from + 1;
-  const runs = { from, count, untilFailure: false, isTraced: false, print };
-  const { failed, endings } = await simulateSubtrees(runs);
+  const { failed, endings } = await simulateSubtrees({ from, count, print });
   assert.equal(failed, 0, lines.join('\n'));
   if (count < 10) return;
   for (const ending of ['written at once', 'written in parts', 'resumed', 'rolled back'])

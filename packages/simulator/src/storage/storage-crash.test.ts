@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SeededRandom } from '@meerkat/world';
 import { CrashingStore, type StoreOptions } from '../testing/crashing-store.ts';
+import { seedRange } from '../testing/seed-range.ts';
 
-/** `STORAGE_SEEDS=first..last` runs others: `STORAGE_SEEDS=17..17` one that failed. */
-const range = (process.env.STORAGE_SEEDS ?? '1..100').split('..').map(Number);
+const { first, last } = seedRange('STORAGE_SEEDS', 100);
 
 function forEachSeed(run: (random: SeededRandom, seed: number) => void): void {
-  for (let seed = range[0] ?? 1; seed <= (range[1] ?? 1); seed++) {
+  for (let seed = first; seed <= last; seed++) {
     try {
       run(new SeededRandom(seed), seed);
     } catch (error) {

@@ -1,15 +1,6 @@
+import { runSeeds, type SeedRuns } from '../ensemble/seed-runs.ts';
 import type { Attempt, Run } from './job.ts';
 import { SubtreeSimulation } from './subtree-simulation.ts';
-
-/** The seeds to run, and the output. */
-export interface SubtreeRuns {
-  readonly from: number;
-  readonly count: number;
-  readonly untilFailure: boolean;
-  /** Whether every event is printed. */
-  readonly isTraced: boolean;
-  readonly print: (line: string) => void;
-}
 
 /**
  * Runs seeds. Prints a line per failed seed and a summary.
@@ -17,31 +8,23 @@ export interface SubtreeRuns {
  * @returns the number of failed seeds, and how often attempts have ended in each way
  */
 export async function simulateSubtrees(
-  runs: SubtreeRuns,
+  runs: SeedRuns,
 ): Promise<{ failed: number; endings: ReadonlyMap<string, number> }> {
-  const { from, count, untilFailure, isTraced, print } = runs;
   const endings = new Map<string, number>();
-  let [seeds, failed] = [0, 0];
-  while (seeds < count && !(untilFailure && failed > 0)) {
-    const seed = from + seeds++;
+  const create = (seed: number) => {
     const simulation = new SubtreeSimulation(seed);
-    const { trace, attempts } = simulation.world;
-    if (isTraced) {
-      for (const text of trace.lines) print(text);
-      trace.onLine = print;
-    }
+    return { simulation, trace: simulation.world.trace };
+  };
+  const { seeds, failed } = await runSeeds(runs, create, async ({ simulation }) => {
     try {
       await simulation.run();
-    } catch (error) {
-      failed++;
-      const { stack, message } = error as Error;
-      print(`seed ${seed} fails: ${isTraced ? stack : message}`);
+    } finally {
+      for (const ending of simulation.world.attempts.map(endingOf))
+        endings.set(ending, (endings.get(ending) ?? 0) + 1);
     }
-    for (const ending of attempts.map(endingOf))
-      endings.set(ending, (endings.get(ending) ?? 0) + 1);
-  }
+  });
   const counts = [...endings.keys()].sort().map((name) => `${endings.get(name)} ${name}`);
-  print(`${seeds} seeds, ${failed} failed; plans: ${counts.join(', ')}`);
+  runs.print(`${seeds} seeds, ${failed} failed; plans: ${counts.join(', ')}`);
   return { failed, endings };
 }
 

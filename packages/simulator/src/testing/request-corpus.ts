@@ -74,7 +74,7 @@ export function requestFrame(
 export type MultiPart = readonly [type: number, write: (writer: JuteWriter) => void];
 
 /** A frame with a multi of these operations. */
-export function multiFrame(type: number, parts: readonly MultiPart[]): Uint8Array {
+function multiFrame(type: number, parts: readonly MultiPart[]): Uint8Array {
   return requestFrame(1, type, (writer) => {
     for (const [partType, write] of parts) {
       writeMultiHeader(writer, { type: partType, done: false, err: -1 });

@@ -27,6 +27,12 @@ export class Trace {
     return this.#events.map(lineOf);
   }
 
+  /** Passes on the latest lines, and then every new one. */
+  follow(onLine: (line: string) => void): void {
+    for (const line of this.lines) onLine(line);
+    this.onLine = onLine;
+  }
+
   logEvent(text: string): void {
     const event = { timeMs: this.#clock.monotonicMs(), text };
     let hash = Math.imul(this.#hash ^ event.timeMs, fnvPrime);
