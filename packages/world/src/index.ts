@@ -9,7 +9,7 @@ export { ManualClock } from './ports/manual-clock.ts';
 export type { Arrival, Route } from './ports/peer-pipe.ts';
 export type { Departure } from './ports/peer-stream.ts';
 export { ProcessClock, type ProcessClockOptions } from './ports/process-clock.ts';
-export { SeededRandom } from './ports/seeded-random.ts';
+export { pick, SeededRandom } from './ports/seeded-random.ts';
 export { SimulatedAuthenticator, saslStepMs } from './ports/simulated-authenticator.ts';
 export {
   type DiskOperation,

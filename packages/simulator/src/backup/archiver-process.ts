@@ -7,8 +7,7 @@ import {
   Spool,
 } from '@meerkat/archive';
 import { asZxid, epochOf, formatZxid } from '@meerkat/protocol';
-import type { ManualClock, SeededRandom } from '@meerkat/world';
-import { demand } from '@meerkat/world';
+import { demand, type ManualClock, type SeededRandom } from '@meerkat/world';
 import type { EnsembleWorld } from '../ensemble/ensemble-world.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { archivedMember } from './archived-member.ts';

@@ -1,8 +1,7 @@
 import { decodeDigest, decodeTransaction, segmentReader } from '@meerkat/archive';
 import { listLogs, recordHeadBytes } from '@meerkat/engine';
 import { epochOf, OpCode, type Zxid } from '@meerkat/protocol';
-import type { SeededRandom } from '@meerkat/world';
-import { isSameBytes } from '@meerkat/world';
+import { isSameBytes, type SeededRandom } from '@meerkat/world';
 import type { EnsembleWorld } from '../ensemble/ensemble-world.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 

@@ -7,8 +7,7 @@ import {
   type ReceivedPacket,
 } from '@meerkat/engine';
 import { FrameDecoder, type FrameReceiver } from '@meerkat/protocol';
-import type { Departure } from '@meerkat/world';
-import { Violation } from '@meerkat/world';
+import { type Departure, Violation } from '@meerkat/world';
 import {
   type EnsembleMember,
   electionPort,

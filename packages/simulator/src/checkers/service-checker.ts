@@ -1,5 +1,4 @@
-import type { PeerFabric } from '@meerkat/world';
-import { demand } from '@meerkat/world';
+import { demand, type PeerFabric } from '@meerkat/world';
 import { fullDisk } from '../faults/disk-faults.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import type { Configurations } from './configurations.ts';

@@ -1,5 +1,4 @@
-import type { Route } from '@meerkat/world';
-import { demand } from '@meerkat/world';
+import { demand, type Route } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import type { Configurations } from './configurations.ts';
 import { isQuorumPort } from './member-wire.ts';

@@ -8,8 +8,7 @@ import {
 } from '@meerkat/client/core';
 import type { PeerStreamId } from '@meerkat/engine';
 import { type JuteReader, type JuteWriter, OpCode } from '@meerkat/protocol';
-import type { ManualClock, PeerFabric } from '@meerkat/world';
-import { digestIdOf } from '@meerkat/world';
+import { digestIdOf, type ManualClock, type PeerFabric } from '@meerkat/world';
 import {
   type CheckerHost,
   ConnectionChecker,

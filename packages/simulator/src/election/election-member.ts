@@ -9,8 +9,12 @@ import {
   QuorumView,
   quorumVerifierOf,
 } from '@meerkat/engine';
-import type { ManualClock, PeerFabric, SimulatedPeerNetwork } from '@meerkat/world';
-import { ProcessClock } from '@meerkat/world';
+import {
+  type ManualClock,
+  type PeerFabric,
+  ProcessClock,
+  type SimulatedPeerNetwork,
+} from '@meerkat/world';
 
 /** Receives the events of members. */
 export interface ElectionMemberEvents {

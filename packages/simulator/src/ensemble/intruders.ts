@@ -1,5 +1,10 @@
-import type { SeededRandom } from '@meerkat/world';
-import { demand, ProcessClock, ScriptedClient, type ScriptedConnection } from '@meerkat/world';
+import {
+  demand,
+  ProcessClock,
+  ScriptedClient,
+  type ScriptedConnection,
+  type SeededRandom,
+} from '@meerkat/world';
 import { ClusterConnection } from '../cluster/scripted-cluster.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import type { EnsembleWorld } from './ensemble-world.ts';

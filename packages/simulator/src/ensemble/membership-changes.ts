@@ -1,4 +1,4 @@
-import type { SeededRandom } from '@meerkat/world';
+import { pick, type SeededRandom } from '@meerkat/world';
 import type { OpenOptions, SimulatedClient } from '../clients/simulated-client.ts';
 import { clientPort, clientPortCount, type EnsembleMember } from '../members/ensemble-member.ts';
 import { memberLine } from '../members/ensemble-settings.ts';
@@ -373,8 +373,4 @@ function drawShift(random: SeededRandom): number {
 function reconfig(parts: Partial<ModelReconfig>): ModelReconfig {
   const nothing = { joining: null, leaving: null, newMembers: null, fromConfig: -1 };
   return { kind: 'reconfig', ...nothing, ...parts };
-}
-
-function pick<T>(random: SeededRandom, items: readonly T[]): T {
-  return items[random.below(items.length)] as T;
 }

@@ -1,8 +1,8 @@
 import { defaultLimits, type Random, Replica } from '@meerkat/engine';
-import type { ScriptedServer } from '@meerkat/world';
 import {
   ManualClock,
   ProcessClock,
+  type ScriptedServer,
   type SimulatedConnection,
   SimulatedDisk,
   SimulatedNetwork,

@@ -15,8 +15,7 @@ import {
   writeHistoryRecord,
 } from '@meerkat/engine';
 import { asZxid, makeZxid, utf8 } from '@meerkat/protocol';
-import type { SeededRandom } from '@meerkat/world';
-import { demand } from '@meerkat/world';
+import { demand, type SeededRandom } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import {
   type DataFiles,

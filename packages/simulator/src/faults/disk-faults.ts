@@ -1,4 +1,4 @@
-import type { DiskOperation, SeededRandom } from '@meerkat/world';
+import type { DiskOperation, SeededRandom, SimulatedDisk } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { anyUp, type Fault, healLater } from './fault.ts';
 import { misdirectWrite, newestOf, usedBytes } from './misdirected-writes.ts';
@@ -43,9 +43,7 @@ export const diskFaults: Readonly<Record<string, Fault>> = {
     if (member === undefined) return false;
     return host.loseDisk(member, ({ disk, config }) => {
       const directory = anyDirectory(member, random);
-      const files = disk
-        .list(directory)
-        .filter((name) => disk.sizeBytes(`${directory}/${name}`) > 0);
+      const files = filesWithBytes(disk, directory);
       const any = files[random.below(Math.max(1, files.length))];
       // Recovery starts with these files, so damage to them matters most.
       const name = random.percent(50) ? (newest(files, 'snapshot.') ?? any) : any;
@@ -70,9 +68,7 @@ export const diskFaults: Readonly<Record<string, Fault>> = {
     if (member === undefined) return false;
     return host.loseDisk(member, ({ disk, config }) => {
       const directory = anyDirectory(member, random);
-      const files = disk
-        .list(directory)
-        .filter((name) => disk.sizeBytes(`${directory}/${name}`) > 0);
+      const files = filesWithBytes(disk, directory);
       const tearBytes = config.limits.logGroupBytesMax + 1024;
       const what = misdirectWrite(disk, directory, files, tearBytes, random);
       if (what !== null) host.logEvent(`on the disk of ${member.id} ${what}`);
@@ -107,4 +103,8 @@ function anyDirectory(
 
 function newest(files: readonly string[], kind: 'log.' | 'snapshot.'): string | undefined {
   return newestOf(files.filter((name) => name.startsWith(kind)));
+}
+
+function filesWithBytes(disk: SimulatedDisk, directory: string): string[] {
+  return disk.list(directory).filter((name) => disk.sizeBytes(`${directory}/${name}`) > 0);
 }

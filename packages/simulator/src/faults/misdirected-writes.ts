@@ -1,6 +1,5 @@
 import { fileHeaderBytes, recordHeadBytes } from '@meerkat/engine';
-import type { SeededRandom, SimulatedDisk } from '@meerkat/world';
-import { isSameBytes, textOf } from '@meerkat/world';
+import { isSameBytes, type SeededRandom, type SimulatedDisk, textOf } from '@meerkat/world';
 
 /** Bytes of a file. */
 interface Place {

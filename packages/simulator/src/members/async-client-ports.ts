@@ -1,6 +1,5 @@
 import type { HostPort, Random } from '@meerkat/client/browser';
-import type { ManualClock, PeerFabric } from '@meerkat/world';
-import { ProcessClock } from '@meerkat/world';
+import { type ManualClock, type PeerFabric, ProcessClock } from '@meerkat/world';
 import { SimulatedClientPorts } from './client-ports.ts';
 
 /** The ports of a client that uses promises: a turn ends after they have settled. */

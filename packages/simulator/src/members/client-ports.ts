@@ -9,8 +9,12 @@ import type {
   Transport,
 } from '@meerkat/client/browser';
 import type { PeerStreamEvents, PeerStreamId } from '@meerkat/engine';
-import type { ManualClock, PeerFabric, SimulatedPeerNetwork } from '@meerkat/world';
-import { ProcessClock } from '@meerkat/world';
+import {
+  type ManualClock,
+  type PeerFabric,
+  ProcessClock,
+  type SimulatedPeerNetwork,
+} from '@meerkat/world';
 
 /** Observes the traffic of a client connection in both directions, before the client does. */
 export interface ConnectionTap {

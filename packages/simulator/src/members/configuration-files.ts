@@ -1,7 +1,6 @@
 import { parseQuorumConfig, type QuorumConfig } from '@meerkat/engine';
 import { utf8 } from '@meerkat/protocol';
-import type { SimulatedDisk } from '@meerkat/world';
-import { textOf } from '@meerkat/world';
+import { type SimulatedDisk, textOf } from '@meerkat/world';
 
 /** The configurations that a member starts with. */
 export interface StoredMembers {

@@ -17,8 +17,7 @@ import {
   writeRaiseHeader,
   writeSetWatches2,
 } from '@meerkat/protocol';
-import type { Reply } from '@meerkat/world';
-import { textOf } from '@meerkat/world';
+import { type Reply, textOf } from '@meerkat/world';
 
 /**
  * Requests as `ScriptedClient.send` and `call` take them, and as parts of a multi: the operation's

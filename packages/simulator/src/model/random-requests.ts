@@ -1,5 +1,5 @@
 import { type Acl, type JuteWriter, OpCode } from '@meerkat/protocol';
-import type { SeededRandom } from '@meerkat/world';
+import { pick, type SeededRandom } from '@meerkat/world';
 import type { ModelRead } from './model-reads.ts';
 import { defaultTtlMs, type ModelWrite } from './model-tree.ts';
 import * as operations from './operations.ts';
@@ -184,10 +184,6 @@ function drawVersion(random: SeededRandom): number {
 function drawData(random: SeededRandom): string | null {
   if (random.percent(10)) return null;
   return random.percent(5) ? 'long '.repeat(random.below(400)) : 'd'.repeat(random.below(30));
-}
-
-function pick<T>(random: SeededRandom, from: readonly T[]): T {
-  return from[random.below(from.length)] as T;
 }
 
 /** The credentials of clients that authenticate. */

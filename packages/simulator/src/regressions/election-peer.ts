@@ -1,6 +1,5 @@
 import type { PeerListenerEvents, PeerStreamEvents } from '@meerkat/engine';
-import type { SimulatedPeerNetwork } from '@meerkat/world';
-import { ProcessClock } from '@meerkat/world';
+import { ProcessClock, type SimulatedPeerNetwork } from '@meerkat/world';
 import { electionPort } from '../members/ensemble-member.ts';
 import type { ScriptedEnsemble } from './scripted-ensemble.ts';
 

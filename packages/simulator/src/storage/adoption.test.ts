@@ -11,7 +11,7 @@ import {
 } from '@meerkat/engine';
 import { asZxid } from '@meerkat/protocol';
 import { ManualClock, SeededRandom, SimulatedDisk } from '@meerkat/world';
-import { ModelState } from '../testing/model-state.ts';
+import { logOptions, ModelState, recoveryOptions } from '../testing/model-state.ts';
 
 const directories = {
   dataDir: '/data',
@@ -34,7 +34,7 @@ test('a snapshot from the leader replaces the history atomically, at every crash
       const after = disk.crash(random);
       finishAdoption(after, '/data', '/logs');
       const state = new ModelState();
-      const { lastZxid } = recover(after, recoveryOptions, state);
+      const { lastZxid } = recover(after, withLogDirectory, state);
       const isNew = state.nodes.has('/n39');
       assert.equal(lastZxid, isNew ? 10 : lastZxid, `a mixture after operation ${at}`);
       if (!isNew) assert.ok(lastZxid >= 10, `neither after operation ${at}`);
@@ -56,7 +56,7 @@ test('a program that does not know the marker recovers no mixture either', () =>
       const isOver = adoptUntil(clock, disk, at);
       const after = disk.crash(new SeededRandom(at));
       const state = new ModelState();
-      const { lastZxid } = recover(after, recoveryOptions, state);
+      const { lastZxid } = recover(after, withLogDirectory, state);
       const isNew = state.nodes.has('/n39');
       if (isNew)
         assert.equal(lastZxid, 10, `a mixture of ${snapshots.join()} after operation ${at}`);
@@ -74,10 +74,10 @@ test('a marker without its snapshot keeps the old history up to the zxid from th
   const { disk } = oldHistory([3]);
   announceAdoption(disk, directories, asZxid(12), false);
   finishAdoption(disk, '/data', '/logs');
-  assert.equal(recover(disk, recoveryOptions, new ModelState()).lastZxid, 12);
+  assert.equal(recover(disk, withLogDirectory, new ModelState()).lastZxid, 12);
   disk.place('/data/version-2/adopting', new TextEncoder().encode('0x3 and more'));
   finishAdoption(disk, '/data', '/logs');
-  assert.equal(recover(disk, recoveryOptions, new ModelState()).lastZxid, 12);
+  assert.equal(recover(disk, withLogDirectory, new ModelState()).lastZxid, 12);
 });
 
 test('a later snapshot stays until it is replaced if the logs do not lead to the new one', () => {
@@ -86,7 +86,7 @@ test('a later snapshot stays until it is replaced if the logs do not lead to the
   announceAdoption(disk, directories, asZxid(30), false);
   const after = disk.crash(new SeededRandom(1));
   finishAdoption(after, '/data', '/logs');
-  assert.equal(recover(after, recoveryOptions, new ModelState()).lastZxid, 40);
+  assert.equal(recover(after, withLogDirectory, new ModelState()).lastZxid, 40);
   announceAdoption(after, directories, asZxid(30), false);
   place(clock, after, 30);
   finishAdoption(after, '/data', '/logs');
@@ -101,27 +101,17 @@ test('a history that ends before the snapshot of a leader stays beside it', () =
   place(clock, disk, 30);
   finishAdoption(disk, '/data', '/logs');
   assert.deepEqual(disk.list(directories.logs), before);
-  assert.equal(recover(disk, recoveryOptions, new ModelState()).lastZxid, 30);
+  assert.equal(recover(disk, withLogDirectory, new ModelState()).lastZxid, 30);
 });
 
 test('a history that begins with a snapshot can be truncated right after it', () => {
   const { disk } = oldHistory([3]);
   const { removed } = truncateLog(disk, directories.snapshots, directories.logs, asZxid(3));
   assert.equal(removed.length, 3);
-  assert.equal(recover(disk, recoveryOptions, new ModelState()).lastZxid, 3);
+  assert.equal(recover(disk, withLogDirectory, new ModelState()).lastZxid, 3);
 });
 
-const recoveryOptions = {
-  dataDir: '/data',
-  dataLogDir: '/logs',
-  datadirAutocreate: true,
-  dbAutocreate: true,
-  trustEmpty: false,
-  withLastZxid: true,
-  itemBytesMax: 0x1ffffe,
-  groupBytesMax: 65536,
-  sync: true,
-};
+const withLogDirectory = { ...recoveryOptions, dataLogDir: '/logs' };
 
 function oldHistory(snapshots: readonly number[]): { clock: ManualClock; disk: SimulatedDisk } {
   const clock = new ManualClock();
@@ -146,15 +136,7 @@ function oldHistory(snapshots: readonly number[]): { clock: ManualClock; disk: S
 function writeLog(clock: ManualClock, disk: SimulatedDisk, from: number, to: number): void {
   const log = new TransactionLog(
     disk,
-    {
-      directory: directories.logs,
-      lastZxid: asZxid(from - 1),
-      preAllocBytes: 0,
-      sync: true,
-      sizeLimitBytes: -1,
-      groupBytesMax: 65536,
-      fsyncWarningMs: 1000,
-    },
+    { ...logOptions, directory: directories.logs, lastZxid: asZxid(from - 1) },
     {
       onGroupDurable: () => {},
       onLogFailed: (error) => assert.fail(error),

@@ -4,7 +4,7 @@ import { type DiskError, filesToPurge, Purge, recover, truncateLog } from '@meer
 import { asZxid } from '@meerkat/protocol';
 import { ManualClock, SeededRandom, SimulatedDisk } from '@meerkat/world';
 import { CrashingStore } from '../testing/crashing-store.ts';
-import { ModelState } from '../testing/model-state.ts';
+import { ModelState, recoveryOptions } from '../testing/model-state.ts';
 
 const whole = new Uint8Array([0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0x2f]);
 const partial = new Uint8Array(20);
@@ -94,21 +94,7 @@ test('the log is cut after any of its transactions, and recovers to it', () => {
     if (!disk.list(directory).includes('snapshot.0')) continue;
     const result = truncateLog(disk, directory, directory, wanted);
     assert.equal(result.lastZxid, wanted);
-    const report = recover(
-      disk,
-      {
-        dataDir: '/data',
-        dataLogDir: '/data',
-        datadirAutocreate: true,
-        dbAutocreate: true,
-        trustEmpty: false,
-        withLastZxid: true,
-        itemBytesMax: 0x1ffffe,
-        groupBytesMax: 16384,
-        sync: true,
-      },
-      new ModelState(),
-    );
+    const report = recover(disk, { ...recoveryOptions, groupBytesMax: 16384 }, new ModelState());
     assert.equal(report.lastZxid, wanted, `seed ${seed}`);
     assert.throws(() => truncateLog(disk, directory, directory, asZxid(wanted + 1)), {
       kind: 'truncateImpossible',

@@ -14,20 +14,9 @@ import {
 } from '@meerkat/engine';
 import { asZxid, JuteWriter, type Zxid } from '@meerkat/protocol';
 import { ManualClock, SimulatedDisk } from '@meerkat/world';
-import { expectedNodes, ModelState } from '../testing/model-state.ts';
+import { expectedNodes, logOptions, ModelState, recoveryOptions } from '../testing/model-state.ts';
 
 const directory = '/data/version-2';
-const defaults: RecoveryOptions = {
-  dataDir: '/data',
-  dataLogDir: '/data',
-  datadirAutocreate: true,
-  dbAutocreate: true,
-  trustEmpty: false,
-  withLastZxid: true,
-  itemBytesMax: 0x1ffffe,
-  groupBytesMax: 65536,
-  sync: true,
-};
 
 /** A data directory that is put together by hand. */
 class Directory {
@@ -39,15 +28,7 @@ class Directory {
     this.disk.makeDirectory(into);
     const log = new TransactionLog(
       this.disk,
-      {
-        directory: into,
-        lastZxid: asZxid((zxids[0] as number) - 1),
-        preAllocBytes: 0,
-        sync: true,
-        sizeLimitBytes: -1,
-        groupBytesMax: 65536,
-        fsyncWarningMs: 1000,
-      },
+      { ...logOptions, directory: into, lastZxid: asZxid((zxids[0] as number) - 1) },
       {
         onGroupDurable: () => undefined,
         onLogFailed: (error) => assert.fail(error),
@@ -77,7 +58,7 @@ class Directory {
 
   recover(options: Partial<RecoveryOptions> = {}): RecoveryReport & { nodes: Map<string, string> } {
     const state = new ModelState();
-    const report = recover(this.disk, { ...defaults, ...options }, state);
+    const report = recover(this.disk, { ...recoveryOptions, ...options }, state);
     return { ...report, nodes: state.nodes };
   }
 

@@ -5,7 +5,7 @@ import { recover, StorageError } from '@meerkat/engine';
 import { formatLong, formatZxid, JuteReader, readTxnHeader } from '@meerkat/protocol';
 import { ManualClock, SimulatedDisk } from '@meerkat/world';
 import { nodeGzip } from '@meerkat/world/node';
-import { ModelState } from '../testing/model-state.ts';
+import { ModelState, recoveryOptions } from '../testing/model-state.ts';
 
 const golden = new URL('../../../engine/src/storage/testdata/java-3.8.0/', import.meta.url);
 
@@ -35,17 +35,7 @@ function load(name: string): SimulatedDisk {
   return disk;
 }
 
-const options = {
-  dataDir: '/data',
-  dataLogDir: '/data',
-  datadirAutocreate: true,
-  dbAutocreate: true,
-  trustEmpty: false,
-  withLastZxid: true,
-  itemBytesMax: 0x1ffffe,
-  groupBytesMax: 4 * 1024 * 1024,
-  sync: true,
-};
+const options = { ...recoveryOptions, groupBytesMax: 4 * 1024 * 1024 };
 
 for (const name of readdirSync(golden)) {
   // Decompressing snappy needs a library that the server has; its tests read that directory.

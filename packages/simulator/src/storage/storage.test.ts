@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
   type DiskError,
-  type RecoveryOptions,
   recover,
   SnapshotWriter,
   TransactionLog,
@@ -12,19 +11,7 @@ import {
 import { asZxid, type Zxid } from '@meerkat/protocol';
 import { ManualClock, SimulatedDisk } from '@meerkat/world';
 import { nodeGzip } from '@meerkat/world/node';
-import { expectedNodes, ModelState } from '../testing/model-state.ts';
-
-const options: RecoveryOptions = {
-  dataDir: '/data',
-  dataLogDir: '/data',
-  datadirAutocreate: true,
-  dbAutocreate: true,
-  trustEmpty: false,
-  withLastZxid: true,
-  itemBytesMax: 0x1ffffe,
-  groupBytesMax: 65536,
-  sync: true,
-};
+import { expectedNodes, logOptions, ModelState, recoveryOptions } from '../testing/model-state.ts';
 
 class Events implements TransactionLogListener {
   durable = 0;
@@ -49,31 +36,18 @@ class Events implements TransactionLogListener {
 }
 
 function newLog(disk: SimulatedDisk, clock: ManualClock, events: Events, lastZxid: Zxid) {
-  return new TransactionLog(
-    disk,
-    {
-      directory: '/data/version-2',
-      lastZxid,
-      preAllocBytes: 16384,
-      sync: true,
-      sizeLimitBytes: -1,
-      groupBytesMax: 65536,
-      fsyncWarningMs: 1000,
-    },
-    events,
-    clock,
-  );
+  return new TransactionLog(disk, { ...logOptions, lastZxid, preAllocBytes: 16384 }, events, clock);
 }
 
 const dataBytes = () => 50;
 
 test('a new database has its first snapshot before its first transaction', () => {
   const disk = new SimulatedDisk(new ManualClock());
-  const report = recover(disk, options, new ModelState());
+  const report = recover(disk, recoveryOptions, new ModelState());
   assert.equal(report.fresh, true);
   assert.equal(report.lastZxid, 0);
   assert.deepEqual(disk.list('/data/version-2'), ['snapshot.0']);
-  const again = recover(disk, options, new ModelState());
+  const again = recover(disk, recoveryOptions, new ModelState());
   assert.equal(again.fresh, false);
   assert.equal(again.lastZxid, 0);
 });
@@ -82,7 +56,7 @@ test('logged transactions are recovered, with or without snapshots', () => {
   const clock = new ManualClock();
   const disk = new SimulatedDisk(clock, { gzip: nodeGzip });
   const state = new ModelState();
-  recover(disk, options, state);
+  recover(disk, recoveryOptions, state);
   const events = new Events();
   const log = newLog(disk, clock, events, asZxid(0));
   for (let zxid = 1; zxid <= 100; zxid++) {
@@ -97,7 +71,7 @@ test('logged transactions are recovered, with or without snapshots', () => {
   assert.equal(disk.sizeBytes('/data/version-2/log.1'), 16384 + 16);
 
   const loaded = new ModelState();
-  const report = recover(disk, options, loaded);
+  const report = recover(disk, recoveryOptions, loaded);
   assert.equal(report.lastZxid, 100);
   assert.deepEqual(loaded.nodes, expectedNodes(100, dataBytes));
   assert.deepEqual(report.repairs, []);
@@ -126,7 +100,7 @@ test('logged transactions are recovered, with or without snapshots', () => {
     clock.runToEnd();
     assert.equal(written[0]?.zxid, 100);
     const third = new ModelState();
-    const fromSnapshot = recover(disk, options, third);
+    const fromSnapshot = recover(disk, recoveryOptions, third);
     assert.equal(fromSnapshot.snapshot?.zxid, 100);
     assert.equal(fromSnapshot.snapshot.nodeCount, 41);
     assert.equal(fromSnapshot.replay?.recordCount, 0);

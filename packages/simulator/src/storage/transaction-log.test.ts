@@ -10,7 +10,7 @@ import {
 } from '@meerkat/engine';
 import { asZxid, type Zxid } from '@meerkat/protocol';
 import { ManualClock, SimulatedDisk } from '@meerkat/world';
-import { ModelState } from '../testing/model-state.ts';
+import { logOptions, ModelState } from '../testing/model-state.ts';
 
 const directory = '/data/version-2';
 
@@ -50,16 +50,7 @@ function setUp(options: Partial<TransactionLogOptions> = {}, latencyMs = 1) {
   const groups = new Groups();
   const log = new TransactionLog(
     disk,
-    {
-      directory,
-      lastZxid: asZxid(0),
-      preAllocBytes: 0,
-      sync: true,
-      sizeLimitBytes: -1,
-      groupBytesMax: 4096,
-      fsyncWarningMs: 1000,
-      ...options,
-    },
+    { ...logOptions, directory, groupBytesMax: 4096, ...options },
     groups,
     clock,
   );

@@ -1,7 +1,6 @@
 import type { Source } from '@meerkat/archive';
 import { formatZxid } from '@meerkat/protocol';
-import type { SeededRandom } from '@meerkat/world';
-import { demand } from '@meerkat/world';
+import { demand, type SeededRandom } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { drawRecipeSettings } from '../recipes/recipe-simulation.ts';
 import type { Life, RecipeProcess } from '../recipes/world/recipe-process.ts';

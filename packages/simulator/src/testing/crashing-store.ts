@@ -9,10 +9,9 @@ import {
   type TransactionLogListener,
 } from '@meerkat/engine';
 import { asZxid, formatZxid, type Zxid } from '@meerkat/protocol';
-import type { SeededRandom } from '@meerkat/world';
-import { ManualClock, SimulatedDisk } from '@meerkat/world';
+import { ManualClock, type SeededRandom, SimulatedDisk } from '@meerkat/world';
 import { nodeGzip } from '@meerkat/world/node';
-import { expectedNodes, ModelState } from './model-state.ts';
+import { expectedNodes, logOptions, ModelState, recoveryOptions } from './model-state.ts';
 
 const directory = '/data/version-2';
 
@@ -65,21 +64,7 @@ export class CrashingStore implements TransactionLogListener {
     const random = this.#random;
     const { sync, preAllocBytes, groupBytesMax, sizeLimitBytes } = this.#options;
     this.#state = new ModelState();
-    const report = recover(
-      this.disk,
-      {
-        dataDir: '/data',
-        dataLogDir: '/data',
-        datadirAutocreate: true,
-        dbAutocreate: true,
-        trustEmpty: false,
-        withLastZxid: true,
-        itemBytesMax: 0x1ffffe,
-        groupBytesMax,
-        sync,
-      },
-      this.#state,
-    );
+    const report = recover(this.disk, { ...recoveryOptions, groupBytesMax, sync }, this.#state);
     this.lastReport = report;
     this.#check(report.lastZxid);
     this.#next = report.lastZxid + 1;
@@ -87,13 +72,13 @@ export class CrashingStore implements TransactionLogListener {
     this.#log = new TransactionLog(
       this.disk,
       {
+        ...logOptions,
         directory,
         lastZxid: report.lastZxid,
         preAllocBytes,
         sync,
         sizeLimitBytes,
         groupBytesMax,
-        fsyncWarningMs: 1000,
       },
       this,
       this.clock,

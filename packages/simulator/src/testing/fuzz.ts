@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type Limits, Purge } from '@meerkat/engine';
 import { OpCode } from '@meerkat/protocol';
-import { ScriptedClient, SeededRandom } from '@meerkat/world';
+import { pick, ScriptedClient, SeededRandom } from '@meerkat/world';
 import { InProcessServer } from '@meerkat/world/node';
 import { getChildren, readStrings, remove } from '../model/operations.ts';
 import { HostileFrames } from './hostile-frames.ts';
@@ -204,8 +204,4 @@ function memoryInUseBytes(): number {
 
 function mean(values: readonly number[]): number {
   return values.reduce((sum, value) => sum + value, 0) / Math.max(1, values.length);
-}
-
-function pick<T>(random: SeededRandom, from: readonly T[]): T {
-  return from[random.below(from.length)] as T;
 }

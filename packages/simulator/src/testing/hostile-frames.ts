@@ -1,5 +1,6 @@
 import type { Random } from '@meerkat/engine';
 import { OpCode } from '@meerkat/protocol';
+import { pick } from '@meerkat/world';
 import { type RequestCorpus, requestCorpus } from './request-corpus.ts';
 
 /**
@@ -258,8 +259,4 @@ function join(first: Uint8Array, second: Uint8Array): Uint8Array<ArrayBuffer> {
   joined.set(first);
   joined.set(second, first.length);
   return joined;
-}
-
-function pick<T>(random: Random, from: readonly T[]): T {
-  return from[random.below(from.length)] as T;
 }

@@ -1,11 +1,37 @@
 import type {
+  RecoveryOptions,
   RecoveryState,
   SnapshotCursor,
   SnapshotDigest,
   SnapshotSource,
   TransactionLog,
+  TransactionLogOptions,
 } from '@meerkat/engine';
 import { asZxid, JuteReader, type JuteWriter, writeTxnHeader, type Zxid } from '@meerkat/protocol';
+
+/** Recovers from `/data`, which may be empty. */
+export const recoveryOptions: RecoveryOptions = {
+  dataDir: '/data',
+  dataLogDir: '/data',
+  datadirAutocreate: true,
+  dbAutocreate: true,
+  trustEmpty: false,
+  withLastZxid: true,
+  itemBytesMax: 0x1ffffe,
+  groupBytesMax: 65536,
+  sync: true,
+};
+
+/** A new log in `/data` without preallocation. */
+export const logOptions: TransactionLogOptions = {
+  directory: '/data/version-2',
+  lastZxid: asZxid(0),
+  preAllocBytes: 0,
+  sync: true,
+  sizeLimitBytes: -1,
+  groupBytesMax: 65536,
+  fsyncWarningMs: 1000,
+};
 
 /** Paths that the model's transactions write to, so that later ones overwrite earlier ones. */
 const pathCount = 40;

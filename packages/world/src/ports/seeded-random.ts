@@ -34,3 +34,8 @@ export class SeededRandom implements Random {
     return sum >>> 0;
   }
 }
+
+/** Draws one of the items, which must not be empty. */
+export function pick<T>(random: Random, items: readonly T[]): T {
+  return items[random.below(items.length)] as T;
+}

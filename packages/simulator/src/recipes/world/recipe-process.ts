@@ -5,8 +5,7 @@ import {
   ZooKeeper,
   ZooKeeperError,
 } from '@meerkat/client/browser';
-import type { SeededRandom } from '@meerkat/world';
-import { Violation } from '@meerkat/world';
+import { type SeededRandom, Violation } from '@meerkat/world';
 import type { FaultyClient } from '../../faults/fault.ts';
 import { type AsyncClientHost, AsyncClientPorts } from '../../members/async-client-ports.ts';
 

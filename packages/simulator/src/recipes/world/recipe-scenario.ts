@@ -1,5 +1,4 @@
-import type { SeededRandom } from '@meerkat/world';
-import { demand } from '@meerkat/world';
+import { demand, type SeededRandom } from '@meerkat/world';
 import type { RecipeProcess } from './recipe-process.ts';
 import type { ServerTruth } from './server-truth.ts';
 
