@@ -1,11 +1,20 @@
-import { Archiver, type Codec, ForkError, type Line, Repository } from '@meerkat/archive';
+import {
+  type ArchivedMember,
+  Archiver,
+  type Codec,
+  ForkError,
+  type Line,
+  memoryFile,
+  Repository,
+  segmentReader,
+} from '@meerkat/archive';
+import { adler32, recordHeadBytes } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
 import { demand, SeededRandom, settlePromises } from '@meerkat/world';
 import { EnsembleSimulation } from '../ensemble/ensemble-simulation.ts';
 import type { EnsembleSettings } from '../members/ensemble-settings.ts';
 import { archivedMember } from './archived-member.ts';
 import { type ArchiverHost, ArchiverProcess } from './archiver-process.ts';
-import { forkedMember } from './forked-member.ts';
 import { beginFirstLine, MemoryStore, simulatedCodec } from './memory-store.ts';
 import { StoreChecker } from './store-checker.ts';
 import { StoreKeeper } from './store-keeper.ts';
@@ -149,3 +158,29 @@ const archiveSeed = 19_000_003;
 
 /** Enough for the longest pause of an archiver, its spool, and the wait before a full backup. */
 const catchUpIntervalsMax = 30;
+
+/** Returns a copy of a member that has used the zxids from `fromZxid` on for other requests. */
+function forkedMember(member: ArchivedMember, fromZxid: number): ArchivedMember {
+  const { disk } = member;
+  function file(path: string) {
+    const bytes = disk.readRange(path, 0, disk.sizeBytes(path)).slice();
+    const view = new DataView(bytes.buffer);
+    for (const reader = segmentReader(bytes); reader.next(); ) {
+      if (reader.zxid < fromZxid) continue;
+      const start = reader.offset + recordHeadBytes;
+      view.setInt32(start + cxidOffset, ~view.getInt32(start + cxidOffset));
+      view.setUint32(reader.offset + 4, adler32(bytes, start, start + reader.end - reader.start));
+    }
+    return memoryFile(bytes);
+  }
+  return {
+    ...member,
+    disk: {
+      ...disk,
+      readRange: (path, position, length) => file(path).readRange(path, position, length),
+      openForReading: (path, compression) => file(path).openForReading(path, compression),
+    },
+  };
+}
+
+const cxidOffset = 8;

@@ -1,4 +1,4 @@
-import { noNode, type Replica } from '@meerkat/engine';
+import { noNode, type Replica, rootNode } from '@meerkat/engine';
 import { formatZxid, JuteReader, JuteWriter, readStat } from '@meerkat/protocol';
 import { demand, isDeepEqual, textOf } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
@@ -6,7 +6,6 @@ import { describeStat, sessionName } from '../model/describe-reply.ts';
 import { isSameMembersText } from '../model/model-members.ts';
 import { configPath } from '../model/model-reconfig.ts';
 import { type ModelTree, statOf } from '../model/model-tree.ts';
-import { checkFigures } from './kept-figures.ts';
 import type { ModelHistory, ModelVersion } from './model-history.ts';
 import { checkOrders } from './tree-orders.ts';
 
@@ -94,5 +93,38 @@ export function compareTrees(at: string, tree: EngineTree, model: ModelTree): vo
   // The root counts twice: '' and '/' are one znode to clients.
   demand(tree.znodes.count === model.size + 1, 'trees agree', () => {
     return `${at}: ${tree.znodes.count - 1} znodes, the model has ${model.size}`;
+  });
+}
+
+/**
+ * Checks the figures and lists that a replica keeps for its operators against a count: those of
+ * `mntr`, `wchc` and `wchp`.
+ *
+ * @param at the replica's name in messages
+ * @throws Violation when one has drifted
+ */
+function checkFigures(at: string, { tree, watches, limits }: Replica['state']): void {
+  const { znodes } = tree;
+  const largeParents = new Map<number, number>();
+  for (let node = rootNode; node !== noNode; node = znodes.nextInSubtree(node, rootNode)) {
+    const count = znodes.childCount(node);
+    if (count >= limits.largeParentChildrenMin) largeParents.set(node, count);
+  }
+  const largest = znodes.largestChildList();
+  const isRight =
+    largest === null
+      ? largeParents.size === 0
+      : largeParents.get(largest.node) === largest.children;
+  demand(isRight, 'the longest list is that of a large parent', () => {
+    return `${at}: ${JSON.stringify(largest)}, with ${largeParents.size} large parents`;
+  });
+  const byWatcher = [...watches.watchers()].flatMap((watcher) =>
+    [...watches.pathsOf(watcher)].map((path) => `${watcher} ${path}`),
+  );
+  const byPath = [...watches.pathsWatched()].flatMap(({ path, watchers }) =>
+    watchers.map((watcher) => `${watcher} ${path}`),
+  );
+  demand(isDeepEqual(byWatcher.sort(), byPath.sort()), 'the lists of watches agree', () => {
+    return `${at}: by watcher ${byWatcher.join()}; by path ${byPath.join()}`;
   });
 }

@@ -83,7 +83,7 @@ export class GreedyWorkload {
     const from = this.#random.below(namesMax);
     const parts: ModelWrite[] = [];
     for (let i = this.#random.below(this.#partsMax); i >= 0; i--) {
-      parts.push({ kind: 'create', type: 1, path: nameOf(from + i), data: null, acl, flags });
+      parts.push({ kind: 'create', type: 1, path: longPath(from + i), data: null, acl, flags });
     }
     return { kind: 'multi', parts };
   }
@@ -115,7 +115,7 @@ export class GreedyWorkload {
 
   /** Deletes some of its znodes to keep the tree small. */
   #tidying(): ModelWrite {
-    return { kind: 'delete', path: nameOf(this.#random.below(namesMax)), version: -1 };
+    return { kind: 'delete', path: longPath(this.#random.below(namesMax)), version: -1 };
   }
 }
 
@@ -127,7 +127,7 @@ export const smallWrite: ModelWrite = {
   version: -1,
 };
 
-function nameOf(number: number): string {
+function longPath(number: number): string {
   return `${folder}/${'name'.repeat(10)}${number % namesMax}`;
 }
 

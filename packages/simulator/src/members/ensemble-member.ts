@@ -1,4 +1,5 @@
 import {
+  type AuditSink,
   DiskError,
   type MemberRole,
   parseQuorumConfig,
@@ -8,7 +9,7 @@ import {
   type RoleDetail,
   StorageError,
 } from '@meerkat/engine';
-import { assert, formatLong, formatZxid } from '@meerkat/protocol';
+import { assert, formatLong, formatZxid, JuteWriter } from '@meerkat/protocol';
 import {
   type DiskOperation,
   type ManualClock,
@@ -25,7 +26,6 @@ import {
 import { ClientPort } from './client-port.ts';
 import { ConfigurationFiles } from './configuration-files.ts';
 import { describeReason } from './describe-reason.ts';
-import { discardedAudit } from './discarded-audit.ts';
 import { behaveLikeJava } from './java-member.ts';
 
 /** How a member crashes: a power failure, which loses unsynced data, or only its process. */
@@ -524,3 +524,15 @@ export const quorumPort = 2888;
 export const electionPort = 3888;
 /** The port on which followers accept observers, if enabled. */
 export const observerMasterPort = 2191;
+
+/**
+ * Makes a member record its writes, so that all faults test the assertion that each result meets
+ * the record of its request.
+ */
+const discardedAudit: AuditSink = {
+  records: new JuteWriter(),
+  isBlocking: false,
+  onRecorded() {
+    this.records.clear();
+  },
+};

@@ -121,7 +121,7 @@ function oldHistory(snapshots: readonly number[]): { clock: ManualClock; disk: S
   for (const zxid of snapshots) {
     const state = new ModelState();
     state.last = asZxid(zxid);
-    disk.place(`${directories.snapshots}/${nameOf(zxid)}`, snapshotBytes(state.source, true));
+    disk.place(`${directories.snapshots}/${snapshotName(zxid)}`, snapshotBytes(state.source, true));
   }
   for (const [from, to] of [
     [4, 9],
@@ -172,13 +172,13 @@ function place(clock: ManualClock, disk: SimulatedDisk, zxid: number): void {
   const state = new ModelState();
   state.last = asZxid(zxid);
   state.nodes.set('/n39', 'new');
-  const temporary = `${directories.snapshots}/${nameOf(zxid)}.tmp`;
+  const temporary = `${directories.snapshots}/${snapshotName(zxid)}.tmp`;
   disk.replaceSmallFile(temporary, snapshotBytes(state.source, true));
-  disk.renameLater(temporary, `${directories.snapshots}/${nameOf(zxid)}`, () => {});
+  disk.renameLater(temporary, `${directories.snapshots}/${snapshotName(zxid)}`, () => {});
   clock.advance(10);
 }
 
-function nameOf(zxid: number): string {
+function snapshotName(zxid: number): string {
   return snapshotFileName(asZxid(zxid), 'none');
 }
 

@@ -1,10 +1,8 @@
-import { parentOf } from '@meerkat/protocol';
+import { asZxid, parentOf } from '@meerkat/protocol';
 import { demand, onUnhandledRejection, SeededRandom } from '@meerkat/world';
 import { FaultSchedule } from '../faults/fault-schedule.ts';
 import { faultsOfProcesses } from '../recipes/recipe-simulation.ts';
 import { isSessionEnd, type RecipeProcess } from '../recipes/world/recipe-process.ts';
-import { aimedFaults } from './aimed-faults.ts';
-import { drawJob } from './draw-job.ts';
 import type { Attempt, Job, Run } from './job.ts';
 import { MemoryFolder } from './memory-folder.ts';
 import { RandomWrites } from './random-writes.ts';
@@ -193,5 +191,69 @@ const jobCount = 6;
 const attemptsMax = 3;
 /** The longest time for all jobs without faults. */
 const endingTicksMax = 200;
+
+/** Builds a subtree below a new znode `base`, has an accident in it, and draws a command line. */
+async function drawJob(
+  base: string,
+  world: SubtreeWorld,
+  random: SeededRandom,
+  writes: RandomWrites,
+): Promise<Job> {
+  const { zk } = world.operator;
+  const [parent, root] = [`${base}/p`, `${base}/p/app`];
+  for (const path of [base, parent, root, `${root}2`]) await zk.create(path, writes.data());
+  for (let left = 3 + random.below(30); left > 0; left--) await writes.send(zk, root, 70);
+  await zk.setData(base, writes.data());
+  const goodZxid = asZxid(Number(zk.lastZxid));
+  const isDeleted = random.percent(45);
+  for (let left = isDeleted ? random.below(6) : 1 + random.below(25); left > 0; left--)
+    await writes.send(zk, root, 30);
+  const command = random.percent(65) ? 'restore' : 'undo';
+  if (isDeleted) await zk.deleteTree(command === 'restore' && random.percent(30) ? parent : root);
+  await zk.setData(base, writes.data());
+  const isRestore = command === 'restore';
+  return {
+    command,
+    path: root,
+    goodZxid,
+    badZxid: asZxid(Number(zk.lastZxid)),
+    source: await world.leaderFiles(),
+    acl: isRestore && random.percent(50),
+    deleteExtra: isRestore && random.percent(60),
+    curtain: isRestore && random.percent(50),
+    raise: random.percent(90),
+    isSuperuser: random.percent(50),
+    // The lowest value of --max-buffer, and its default.
+    maxBuffer: random.percent(75) ? 1024 : 1_048_575,
+  };
+}
+
+/**
+ * Faults for the moments at which a command writes. Random times would seldom meet them. `server`
+ * is the host that the command is connected to.
+ */
+const aimedFaults: Readonly<
+  Record<string, (world: SubtreeWorld, random: SeededRandom, server: string) => void>
+> = {
+  'is killed': (world) => world.operator.crash(),
+  'is killed soon': (world, random) => world.after(random.below(30), () => world.operator.crash()),
+  'loses its connection soon': (world, random) => cutSoon(world, random),
+  'is paused soon': (world, random) => {
+    const ms = random.below(20 * world.tickTimeMs);
+    world.after(random.below(30), () => world.operator.pause(ms));
+  },
+  'loses its connection while its follower holds requests back': (world, random, server) => {
+    const leader = world.members.find(({ role }) => role === 'leading');
+    if (leader === undefined) return;
+    world.fabric.setSlow(server, leader.host, (1 + random.below(3)) * world.tickTimeMs);
+    world.after(100, () => world.fabric.setSlow(server, leader.host, 0));
+    cutSoon(world, random);
+  },
+};
+
+function cutSoon(world: SubtreeWorld, random: SeededRandom): void {
+  world.after(random.below(30), () => world.fabric.cutAllOf(world.operator.host));
+}
+
 /** The aimed faults, and one of the ensemble at the same moment. */
 const aimedKinds = Object.keys(aimedFaults).length + 1;

@@ -1,5 +1,11 @@
-import type { Source } from '@meerkat/archive';
-import { formatZxid } from '@meerkat/protocol';
+import {
+  decodeTransaction,
+  folderSource,
+  memoryFile,
+  type Source,
+  type Transaction,
+} from '@meerkat/archive';
+import { asZxid, epochOf, formatZxid } from '@meerkat/protocol';
 import { demand, type SeededRandom } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { drawRecipeSettings } from '../recipes/recipe-simulation.ts';
@@ -7,8 +13,6 @@ import type { Life, RecipeProcess } from '../recipes/world/recipe-process.ts';
 import { RecipeWorld } from '../recipes/world/recipe-world.ts';
 import { subtreeOf } from '../recipes/world/true-znode.ts';
 import { AttemptTruth } from './attempt-truth.ts';
-import { CommittedHistory } from './committed-history.ts';
-import { copiedSource } from './copied-source.ts';
 import type { Attempt, Job } from './job.ts';
 import { checkOutcome } from './outcome-checker.ts';
 import { aclText, Timeline } from './timeline.ts';
@@ -95,4 +99,57 @@ export class SubtreeWorld extends RecipeWorld {
       }
     }
   }
+}
+
+/** The transactions that members have served. Of each epoch, these are the first ones. */
+class CommittedHistory {
+  /** The newest committed zxid. */
+  lastZxid = 0;
+  readonly #applied = new Map<number, Transaction>();
+  /** The last committed zxid of each epoch. */
+  readonly #ends = new Map<number, number>();
+
+  /** A member has applied a transaction, which may not be committed. */
+  onApplied(bytes: Uint8Array): void {
+    const transaction = decodeTransaction(new Uint8Array(bytes), 0, bytes.length);
+    this.#applied.set(transaction.zxid, transaction);
+  }
+
+  /** Call this after each event. */
+  observe(members: readonly EnsembleMember[]): void {
+    for (const { isServing, historyZxid } of members) {
+      if (!isServing || historyZxid <= this.lastZxid) continue;
+      this.lastZxid = historyZxid;
+      this.#ends.set(epochOf(asZxid(historyZxid)), historyZxid);
+    }
+  }
+
+  /** Returns the committed transactions in order. */
+  transactions(): Transaction[] {
+    return [...this.#applied.values()]
+      .filter(({ zxid }) => zxid <= (this.#ends.get(epochOf(zxid)) ?? 0))
+      .sort((a, b) => a.zxid - b.zxid);
+  }
+}
+
+/** Returns a copy of the present files of a member, like a backup that has stopped. */
+function copiedSource(member: EnsembleMember): Source {
+  const { disk, snapshotDirectory: snapshots, logDirectory: logs } = member;
+  const names = new Map([snapshots, logs].map((folder) => [folder, disk.list(folder)]));
+  const files = new Map<string, Uint8Array>();
+  for (const [folder, list] of names) {
+    for (const name of list)
+      files.set(`${folder}/${name}`, new Uint8Array(disk.contentOf(`${folder}/${name}`)));
+  }
+  const file = (path: string) => memoryFile(files.get(path) as Uint8Array);
+  return folderSource(
+    {
+      list: (folder) => names.get(folder) ?? [],
+      modifiedMs: () => 0,
+      sizeBytes: (path) => file(path).sizeBytes(path),
+      readRange: (path, position, length) => file(path).readRange(path, position, length),
+      openForReading: (path, compression) => file(path).openForReading(path, compression),
+    },
+    { snapshots, logs },
+  );
 }

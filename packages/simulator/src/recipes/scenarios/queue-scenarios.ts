@@ -117,7 +117,7 @@ export class WorkQueueScenario extends QueueScenario {
 
   async #process(process: RecipeProcess, work: Work): Promise<void> {
     const { random, alias } = process;
-    const name = nameOf(work);
+    const name = firstItemText(work);
     const item = this.onTaken(process, name);
     // A process that was paused may get work that it took long ago.
     const isOver = this.host.truth.isSessionOver(process.zk.sessionId);
@@ -239,7 +239,7 @@ export class PriorityQueueScenario extends TakeOnceScenario {
     const queue = new PriorityQueue(process.zk, this.path);
     for (;;) {
       const work = await takeWork(process, queue);
-      if (work !== null) this.onTaken(process, nameOf(work));
+      if (work !== null) this.onTaken(process, firstItemText(work));
       await process.sleep(process.random.below(100));
     }
   }
@@ -259,6 +259,6 @@ async function nullOnTimeout<T>(taking: Promise<T>): Promise<T | null> {
   }
 }
 
-function nameOf(work: Work): string {
+function firstItemText(work: Work): string {
   return textOf(work.items[0]);
 }
