@@ -1,9 +1,10 @@
-import type { ChangeDetail } from '@meerkat/api';
+import type { ChangeDetail, ZnodeData } from '@meerkat/api';
+import { useEffect, useState } from 'preact/hooks';
 import { linkTo } from '../base/route.ts';
 import { zxidBefore } from '../base/zxids.ts';
+import { decode, gunzip, isGzip } from '../content/bytes.ts';
 import { Code } from '../content/code.tsx';
 import { comparable, Difference } from '../content/difference.tsx';
-import { useUnpacked } from '../content/use-unpacked.ts';
 import { useQuery } from '../data/use-query.ts';
 import { t } from '../language/translate.ts';
 import { Loaded } from '../widgets/loaded.tsx';
@@ -53,4 +54,15 @@ function DataDifference({ change, before, after }: ChangeDetail) {
   }
   if (from === '' && to === '') return <p class="muted">{t('This znode has no data.')}</p>;
   return <Difference label={t('Old and new data')} from={from} to={to} />;
+}
+
+/** Returns the text in gzip data once it is unpacked, and any other data as it is. */
+function useUnpacked(packed: ZnodeData): ZnodeData {
+  const [result, setResult] = useState<{ of: string | null; text: string | undefined }>();
+  useEffect(() => {
+    const bytes = decode(packed);
+    if (isGzip(bytes)) void gunzip(bytes).then((text) => setResult({ of: packed.data, text }));
+  }, [packed.data]);
+  const text = result?.of === packed.data ? result.text : undefined;
+  return text === undefined ? packed : { data: text, encoding: 'utf8' };
 }

@@ -1,5 +1,13 @@
 import type { EndedSession, LockList, SessionDetail } from '@meerkat/api';
-import { elapsedText, endpointText, explainSession } from '@meerkat/api/text';
+import {
+  elapsedText,
+  endpointText,
+  explainSession,
+  localWording,
+  paragraph,
+  sessionEndSentences,
+} from '@meerkat/api/text';
+import { useServerNow } from '../base/clock.ts';
 import { limits } from '../base/limits.ts';
 import { linkWith, navigate } from '../base/navigation.ts';
 import { linkTo, withQuery } from '../base/route.ts';
@@ -13,7 +21,6 @@ import { ConfirmedButton } from '../widgets/dialog.tsx';
 import { Empty, Facts, ScreenHeading, Section } from '../widgets/layout.tsx';
 import { Loaded } from '../widgets/loaded.tsx';
 import { PathLink, Time } from '../widgets/values.tsx';
-import { SessionEnd } from './session-end.tsx';
 import { lastRequest, SessionState } from './session-tables.tsx';
 import { useWatches, Watches } from './watches.tsx';
 
@@ -142,4 +149,42 @@ function clientFacts(session: SessionDetail | EndedSession) {
     Member: session.memberId ?? unknown,
     Timeout: elapsedText(session.timeoutMs, language.value),
   };
+}
+
+/** Explains the end of a session. An expiry also has a timeline of the silence before it. */
+function SessionEnd({ session }: { session: EndedSession }) {
+  const [cause, ...evidence] = sessionEndSentences(
+    session,
+    localWording(language.value, useServerNow()),
+  );
+
+  return (
+    <div class={`session-end ${session.endedBy === 'timeout' ? 'warning' : 'neutral'}`}>
+      <h2>{cause}</h2>
+      <p>{paragraph(evidence, language.value)}</p>
+      {session.endedBy === 'timeout' && <Timeline {...session} />}
+    </div>
+  );
+}
+
+/** Without a measured silence, the timeout is its lower bound. */
+function Timeline({ silentMs, timeoutMs, endedAtMs }: EndedSession) {
+  const span = elapsedText(silentMs ?? timeoutMs, language.value);
+  return (
+    <ol class="timeline">
+      <li>
+        <strong>{silentMs === null ? t('Last heard before') : t('Last heard')}</strong>
+        <Time ms={endedAtMs - (silentMs ?? timeoutMs)} />
+      </li>
+      <li class="silence">
+        {silentMs === null
+          ? t('silent for at least {span}', { span })
+          : t('silent for {span}', { span })}
+      </li>
+      <li>
+        <strong>{t('Expired')}</strong>
+        <Time ms={endedAtMs} />
+      </li>
+    </ol>
+  );
 }

@@ -1,8 +1,9 @@
 import type { Cluster } from '@meerkat/api';
 import { healthText } from '@meerkat/api/text';
-import { useContext } from 'preact/hooks';
+import { useContext, useEffect } from 'preact/hooks';
 import { useNow } from '../base/clock.ts';
 import { limits } from '../base/limits.ts';
+import { defaultColour, logoUrl } from '../base/logo.ts';
 import { route } from '../base/navigation.ts';
 import { linkToLessons } from '../base/playground-link.ts';
 import { themePreference } from '../base/preferences.ts';
@@ -10,6 +11,7 @@ import { linkTo, screens } from '../base/route.ts';
 import { theme } from '../base/theme.ts';
 import {
   changesAllowedUntilMs,
+  clusterName,
   openDialog,
   readOnlyReason,
   useChangesLeftMs,
@@ -22,7 +24,6 @@ import { Button } from '../widgets/buttons.tsx';
 import { Icon } from '../widgets/icon.tsx';
 import { Tabs } from '../widgets/layout.tsx';
 import { Badge, Status } from '../widgets/status.tsx';
-import { Brand } from './brand.tsx';
 import { screenLabels } from './screens.ts';
 
 /**
@@ -109,5 +110,28 @@ function Access() {
         {user && visitor?.superuser ? t('{user} (superuser)', { user }) : (user ?? t('Sign in'))}
       </Button>
     </div>
+  );
+}
+
+/** The logo and the name of the cluster in its colour. Also sets the title and icon of the page. */
+function Brand() {
+  const { server } = useContext(Visit);
+  const name = server ? clusterName(server) : '';
+  const wanted = server?.clusterColor ?? '';
+  const colour = CSS.supports('color', wanted) ? wanted : defaultColour;
+  const title = [name, t(screenLabels[route.value.screen].title), 'Meerkat']
+    .filter(Boolean)
+    .join(' · ');
+  useEffect(() => {
+    document.title = title;
+    document.documentElement.style.setProperty('--cluster', colour);
+    document.querySelector('link[rel=icon]')?.setAttribute('href', logoUrl(colour));
+  }, [title, colour]);
+  return (
+    <a class="brand" href={linkTo('overview')}>
+      <img src={logoUrl(colour)} width={28} height={28} alt="" />
+      <span class="product">Meerkat</span>
+      <strong>{name}</strong>
+    </a>
   );
 }

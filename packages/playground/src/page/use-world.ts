@@ -3,9 +3,10 @@ import type { Lesson } from '../lessons/lesson.ts';
 import { Player } from '../playback/player.ts';
 import type { SharedLink } from '../playback/share-link.ts';
 import { WorkerRunner } from '../playback/worker-runner.ts';
+import type { Scenario } from '../recording/actions.ts';
+import { leaderOf } from '../recording/world-state.ts';
 import { Playback } from './base/playback.ts';
 import { resetView } from './base/view.ts';
-import { freeScenario, playOpening } from './free-mode/free-scenario.ts';
 
 /**
  * Runs the world of a link in a worker while the component is shown. Lessons and shared moments
@@ -36,4 +37,29 @@ export function useWorld(link: SharedLink, lesson: Lesson | undefined): Playback
     };
   }, [link, lesson]);
   return world;
+}
+
+/** An ensemble with one shell, which starts after the first election. */
+function freeScenario(voters: number, observers: number): Scenario {
+  const startMs = 200;
+  const action = {
+    type: 'addClient',
+    node: 'zkCli',
+    program: 'shell',
+    member: 1,
+    sessionTimeoutMs: 10_000,
+  } as const;
+  return { seed: 1, voters, observers, setUp: [{ timeMs: startMs, action }], startMs };
+}
+
+/** Plays the first election in about a second, then continues at the automatic speed. */
+function playOpening(playback: Playback): void {
+  const openingSpeed = 1 / 10;
+  playback.speed.set(openingSpeed);
+  playback.play();
+  const unsubscribe = playback.frame.subscribe(() => {
+    if (leaderOf(playback.frame.value.moment) === undefined) return;
+    unsubscribe();
+    if (playback.speed.value === openingSpeed) playback.speed.set('auto');
+  });
 }

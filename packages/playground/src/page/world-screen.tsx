@@ -9,7 +9,9 @@ import { EditableStage } from './controls/editable-stage.tsx';
 import { Workbench } from './frame/workbench.tsx';
 import { FreeGuide } from './free-mode/free-guide.tsx';
 import { LessonPanel } from './lesson/lesson-panel.tsx';
-import { Panels } from './panels/panels.tsx';
+import { MemberPanel } from './panels/member-panel.tsx';
+import { MessagePanel } from './panels/message-panel.tsx';
+import { ShellPanel } from './panels/shell-panel.tsx';
 import { Futures } from './timeline/futures.tsx';
 import { Timeline } from './timeline/timeline.tsx';
 import { useWorld } from './use-world.ts';
@@ -109,4 +111,15 @@ function Ended({ reason, onRestart }: { reason: string; onRestart: () => void })
 
 function failureText(message: string): string {
   return t(message, `模拟已停止，请重新开始。（${message}）`);
+}
+
+/** The text beside the stage: the messages, the data of one member, and the shell of one client. */
+function Panels({ playback }: { playback: Playback }) {
+  return (
+    <>
+      <MessagePanel playback={playback} />
+      <MemberPanel playback={playback} />
+      <ShellPanel playback={playback} />
+    </>
+  );
 }

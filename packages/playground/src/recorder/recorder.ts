@@ -7,7 +7,6 @@ import type { LinkState, SessionState, Watch } from '../recording/states.ts';
 import { MemberRecorder } from './member-recorder.ts';
 import { summarise, Traffic } from './traffic.ts';
 import { Transactions } from './transactions.ts';
-import { watchesAfter } from './watches.ts';
 
 /**
  * Records the messages, transactions, members, trees, links and sessions of a simulated ensemble.
@@ -19,7 +18,7 @@ export class Recorder {
   onEvent: (event: RecordedEvent) => void = () => {};
   readonly #world: RecordedWorld;
   readonly #originMs: number;
-  readonly #nameOf: (host: string) => NodeName | null;
+  readonly #nodeOfHost: (host: string) => NodeName | null;
   readonly #events: RecordedEvent[] = [];
   /** By host. */
   readonly #members = new Map<string, MemberRecorder>();
@@ -32,10 +31,10 @@ export class Recorder {
   #sessions: readonly SessionState[] = [];
   #count = 0;
 
-  constructor(world: RecordedWorld, { originMs = 0, nameOf = nodeOn }: RecorderOptions = {}) {
+  constructor(world: RecordedWorld, { originMs = 0, nodeOfHost = nodeOn }: RecorderOptions = {}) {
     this.#world = world;
     this.#originMs = originMs;
-    this.#nameOf = nameOf;
+    this.#nodeOfHost = nodeOfHost;
     world.fabric.onSent = (departure, bytes) => this.#onSent(departure, bytes);
   }
 
@@ -75,8 +74,8 @@ export class Recorder {
   }
 
   #onSent(departure: Departure, bytes: Uint8Array): void {
-    const from = this.#nameOf(departure.from);
-    const to = this.#nameOf(departure.to);
+    const from = this.#nodeOfHost(departure.from);
+    const to = this.#nodeOfHost(departure.to);
     if (from === null || to === null) return;
     const messages = this.#traffic.decode(departure, bytes);
     // A step that shows a message also shows the state that has caused it.
@@ -130,7 +129,7 @@ export class Recorder {
     const { fabric } = this.#world;
     return [...fabric.impaired].flatMap((direction) => {
       const [sender = '', receiver = ''] = direction.split('>');
-      const [from, to] = [this.#nameOf(sender), this.#nameOf(receiver)];
+      const [from, to] = [this.#nodeOfHost(sender), this.#nodeOfHost(receiver)];
       if (from === null || to === null) return [];
       const isCut = !fabric.reaches(sender, receiver);
       return { from, to, isCut, delayMs: isCut ? 0 : fabric.delayMs(sender, receiver) };
@@ -158,7 +157,7 @@ export interface RecorderOptions {
   /** The time of the clock that is recorded as 0. Default: 0. */
   readonly originMs?: number;
   /** The node on a host; null hides its messages. Default: `nodeOn`. */
-  readonly nameOf?: (host: string) => NodeName | null;
+  readonly nodeOfHost?: (host: string) => NodeName | null;
 }
 
 /** The name of the node on a host: `zk1` runs on `host1`, and a client has its host's name. */
@@ -175,3 +174,19 @@ export function hostOf(node: NodeName): string {
 export function leaderAmong(members: readonly EnsembleMember[]): EnsembleMember | undefined {
   return members.filter(({ role }) => role === 'leading').sort((a, b) => b.epoch - a.epoch)[0];
 }
+
+/** The watches of a session after a member has sent it a message. */
+function watchesAfter(watches: readonly Watch[], message: MessageContent): readonly Watch[] {
+  const { path, watch: kind } = message;
+  const ended = kind === undefined ? (message.removedWatches ?? firedBy[message.type]) : [kind];
+  if (path === undefined || ended === undefined) return watches;
+  const kept = watches.filter((watch) => watch.path !== path || !ended.includes(watch.kind));
+  return kind === undefined ? kept : [...kept, { path, kind }];
+}
+
+const firedBy: Readonly<Record<string, readonly Watch['kind'][]>> = {
+  NodeCreated: ['data', 'exist'],
+  NodeDataChanged: ['data', 'exist'],
+  NodeChildrenChanged: ['child'],
+  NodeDeleted: ['data', 'exist', 'child'],
+};

@@ -32,8 +32,8 @@ export class Ensemble extends MemberWorld implements AsyncClientHost {
     // The end of a process and the repair of a link are noticed soon: effects follow causes.
     super(settings, random, { resetMs: settings.latencyMs[1], redialMs: 100 });
     this.#random = random;
-    const nameOf = (host: string) => (host === operatorHost ? null : nodeOn(host));
-    this.recorder = new Recorder(this, { originMs: this.originMs, nameOf });
+    const nodeOfHost = (host: string) => (host === operatorHost ? null : nodeOn(host));
+    this.recorder = new Recorder(this, { originMs: this.originMs, nodeOfHost });
     for (let id = 1; id <= settings.voters + settings.observers; id++) {
       const member = this.newMember(id);
       if (!scenario.down?.includes(id)) this.start(member);

@@ -3,14 +3,17 @@ import {
   Icon,
   languagePreference,
   logoUrl,
+  Switch,
+  shortcutsPreference,
   theme,
   themePreference,
+  useStore,
 } from '@meerkat/console/shared';
 import { type ComponentChildren, createContext } from 'preact';
 import { useContext, useEffect, useState } from 'preact/hooks';
 import { Dialog } from '../base/dialog.tsx';
 import { language, t } from '../base/language.ts';
-import { HelpDialog } from './help-dialog.tsx';
+import { Legend } from './legend.tsx';
 import { ShareDialog } from './share-dialog.tsx';
 
 /** The parts of the top bar that differ between screens. */
@@ -85,4 +88,33 @@ export const Contents = createContext<ComponentChildren>(null);
 function switchLanguage(): void {
   language.set(language.value === 'en' ? 'zh' : 'en');
   languagePreference.set(language.value);
+}
+
+/** Explains the picture, and lists the keys. */
+function HelpDialog({ onClose }: { onClose: () => void }) {
+  const keys = {
+    k: t('Play or pause', '播放或暂停'),
+    ',': t('Previous event', '上一事件'),
+    '.': t('Next event', '下一事件'),
+  };
+  return (
+    <Dialog title={t('Help', '帮助')} onClose={onClose}>
+      <Legend />
+      <Switch
+        label={t('Keyboard shortcuts', '键盘快捷键')}
+        isOn={useStore(shortcutsPreference) === 'on'}
+        onChange={(isOn) => shortcutsPreference.set(isOn ? 'on' : 'off')}
+      />
+      <dl class="legend">
+        {Object.entries(keys).map(([key, text]) => (
+          <div key={key}>
+            <dt>
+              <kbd>{key}</kbd>
+            </dt>
+            <dd>{text}</dd>
+          </div>
+        ))}
+      </dl>
+    </Dialog>
+  );
 }

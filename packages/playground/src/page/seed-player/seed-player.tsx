@@ -1,8 +1,10 @@
-import { Button } from '@meerkat/console/shared';
+import { Button, Notice, Status } from '@meerkat/console/shared';
 import { useLayoutEffect, useState } from 'preact/hooks';
+import { seedLimits } from '../../seeds/limits.ts';
 import { writeSeedFile } from '../../seeds/seed-file.ts';
 import { encodeSeedLink, type SeedLink } from '../../seeds/seed-link.ts';
 import type { SeedRun } from '../../seeds/seed-run.ts';
+import { formatTime } from '../base/format.ts';
 import { language, say, t } from '../base/language.ts';
 import { version } from '../base/version.ts';
 import { Workbench } from '../frame/workbench.tsx';
@@ -13,7 +15,6 @@ import { Timeline } from '../timeline/timeline.tsx';
 import { Inspection } from './inspection.ts';
 import { Jumps } from './jumps.tsx';
 import { Origin, OtherBuildWarning } from './origin.tsx';
-import { RunResult } from './run-result.tsx';
 import { SubjectHistory } from './subject-history.tsx';
 import { TracePanel } from './trace-panel.tsx';
 
@@ -83,4 +84,34 @@ async function save(run: SeedRun): Promise<void> {
   const download = `seed-${run.options.seed}-${run.hash}.json.gz`;
   Object.assign(document.createElement('a'), { href, download }).click();
   URL.revokeObjectURL(href);
+}
+
+/** The result of the checkers. */
+function RunResult({ inspection }: { inspection: Inspection }) {
+  const { run, experiment } = inspection;
+  if (run.violation === null) {
+    return <Notice tone="ok">{t('All promises were kept.', '所有承诺都得到了遵守。')}</Notice>;
+  }
+  const title = t('Broken promise', '被打破的承诺');
+  const time = formatTime(run.endMs);
+  const isShort = run.violation.detail.length <= seedLimits.openReportLengthMax;
+  return (
+    <section class="run-result critical" aria-label={title}>
+      <div class="controls apart">
+        <Status tone="critical">{title}</Status>
+        <Button
+          label={t(`Go to ${time}`, `跳到 ${time}`)}
+          onClick={() => inspection.goTo(run.events.at(-1))}
+        >
+          {time}
+        </Button>
+      </div>
+      <h2>{experiment ? say(experiment.promise) : <span lang="en">{run.violation.rule}</span>}</h2>
+      {experiment && <p>{say(experiment.harm)}</p>}
+      <details open={experiment === undefined && isShort}>
+        <summary>{t('Report of the checker', '检查器的报告')}</summary>
+        <code lang="en">{run.violation.detail}</code>
+      </details>
+    </section>
+  );
 }

@@ -20,7 +20,7 @@ export function SubjectHistory({ inspection }: { inspection: Inspection }) {
     [subject],
   );
   if (subject === undefined) return null;
-  const title = t(`History of ${nameOf(subject)}`, `${nameOf(subject)} 的历史`);
+  const title = t(`History of ${subjectLabel(subject)}`, `${subjectLabel(subject)} 的历史`);
   return (
     <section aria-label={title}>
       <h2>{title}</h2>
@@ -28,7 +28,7 @@ export function SubjectHistory({ inspection }: { inspection: Inspection }) {
         <Choice
           label={t('Subject', '对象')}
           value={choice}
-          options={subjects.map((one, index) => [String(index), nameOf(one)] as const)}
+          options={subjects.map((one, index) => [String(index), subjectLabel(one)] as const)}
           onChange={setChoice}
         />
       )}
@@ -56,7 +56,7 @@ export function SubjectHistory({ inspection }: { inspection: Inspection }) {
   );
 }
 
-function nameOf(subject: Subject): string {
+function subjectLabel(subject: Subject): string {
   if (typeof subject === 'number') return `zxid ${zxidText(subject)}`;
   return subject.startsWith('/') ? subject : `${t('session', '会话')} …${subject.slice(-6)}`;
 }

@@ -1,15 +1,19 @@
 import { useStore } from '@meerkat/console/shared';
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import type { Moment } from '../../recording/recording.ts';
+import { leaderOf } from '../../recording/world-state.ts';
+import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import type { Playback } from '../base/playback.ts';
+import { stateOf, stateText } from '../base/state-texts.ts';
 import { Caption } from './caption.tsx';
 import { Cards } from './cards.tsx';
 import { Flights } from './flights.tsx';
-import { Headline } from './headline.tsx';
 import { layOut, leastSize } from './layout.ts';
 import type { OnMenu } from './menu-target.ts';
 import { Network } from './network.tsx';
+import { sidesOf } from './partition.ts';
 
 interface StageProps {
   playback: Playback;
@@ -79,4 +83,38 @@ function useSpace() {
     return () => observer.disconnect();
   }, []);
   return { ref, space };
+}
+
+/**
+ * Names the leader and the majority. Screen readers announce changes of roles, and nothing else.
+ */
+function Headline({ moment }: { moment: Moment }) {
+  const { members } = moment;
+  const leader = leaderOf(moment);
+  const voters = leader?.voters.length ?? members.filter(({ isObserver }) => !isObserver).length;
+  const majority = Math.floor(voters / 2) + 1;
+  const sides = sidesOf(moment);
+  return (
+    <div class="headline">
+      <h2>
+        {leader
+          ? t(
+              `${leader.name} leads in epoch ${leader.epoch}`,
+              `${leader.name} 是 epoch ${leader.epoch} 的 Leader`,
+            )
+          : t('No leader', '没有 Leader')}
+      </h2>
+      <small title={sides.map(formatList).join(' | ')}>
+        {voters > 0 &&
+          t(`Majority: ${majority} of ${voters}`, `过半：${voters} 票中的 ${majority} 票`)}
+        {sides.length > 1 &&
+          t(' · split ', ' · 分区 ') + sides.map(({ length }) => length).join(' | ')}
+      </small>
+      <div class="spoken" aria-live="polite">
+        {members.map((member) => (
+          <p key={member.id}>{`${member.name}: ${stateText(stateOf(member))}`}</p>
+        ))}
+      </div>
+    </div>
+  );
 }

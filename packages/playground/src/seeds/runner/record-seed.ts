@@ -14,7 +14,9 @@ export async function recordSeed(
   { onProgress, messagesMax = seedLimits.messagesMax }: RecordOptions = {},
 ): Promise<Omit<SeedRun, 'options'>> {
   const names = new Map(simulation.clients.map(({ host, name }) => [host, name]));
-  const recorder = new Recorder(simulation, { nameOf: (host) => names.get(host) ?? nodeOn(host) });
+  const recorder = new Recorder(simulation, {
+    nodeOfHost: (host) => names.get(host) ?? nodeOn(host),
+  });
   const clients = simulation.clients.map((client) => new ClientRecorder(client, recorder));
   const kept = new KeptEvents(messagesMax);
   const sample = (): void => {
