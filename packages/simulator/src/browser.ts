@@ -5,7 +5,6 @@ export { EnsembleSimulation } from './ensemble/ensemble-simulation.ts';
 export { fullDisk } from './faults/disk-faults.ts';
 export { purgeFiles } from './faults/purge.ts';
 export { type AsyncClientHost, AsyncClientPorts } from './members/async-client-ports.ts';
-export { SimulatedClientPorts } from './members/client-ports.ts';
 export { describeReason } from './members/describe-reason.ts';
 export {
   clientPort,
@@ -13,11 +12,9 @@ export {
   type EnsembleMemberEvents,
   electionPort,
   observerMasterPort,
-  quorumPort,
 } from './members/ensemble-member.ts';
 export {
   type EnsembleSettings,
-  memberConfig,
   memberLine,
   quietSettings,
 } from './members/ensemble-settings.ts';

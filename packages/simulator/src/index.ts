@@ -1,5 +1,4 @@
 export { Workload } from './clients/workload.ts';
-export { type ElectionReport, ElectionSimulation } from './election/election-simulation.ts';
 export type { ModelRead } from './model/model-reads.ts';
 export type { ModelWrite } from './model/model-tree.ts';
 export * as operations from './model/operations.ts';

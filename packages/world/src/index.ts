@@ -1,5 +1,5 @@
 // These parts also run in a browser, so this file must not lead to a module of Node.
-export { byteLength, concatBytes, isSameBytes, textOf } from './base/bytes.ts';
+export { byteLength, isSameBytes, textOf } from './base/bytes.ts';
 export { isDeepEqual } from './base/deep-equal.ts';
 export { onUnhandledRejection, settlePromises } from './base/event-loop.ts';
 export { digestIdOf, sha1 } from './base/sha1.ts';

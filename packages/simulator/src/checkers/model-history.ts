@@ -85,8 +85,6 @@ export class ModelHistory {
   readonly #maxNeverUsedMs: number;
   /** Whether a leader may refuse any write while too many are uncommitted. */
   mayThrottle = false;
-  /** Znodes that a leader deleted by itself. */
-  useless = 0;
   readonly #sequences = new Map<string, number>();
 
   /** @param maxNeverUsedMs how long containers wait for their first child; 0 for no limit */
@@ -284,7 +282,6 @@ export class ModelHistory {
       const node = JSON.stringify(before.tree.get(path));
       return `${formatZxid(zxid)} deletes ${path} at ${time}, which was ${node}`;
     });
-    this.useless += 1;
     return {
       ...unchanged(before, header, noSession),
       tree: outcome.tree,

@@ -32,8 +32,6 @@ export class ElectionMember {
   /** The history that it stands for elections with. */
   lastZxid: number;
   currentEpoch: number;
-  /** How often it was started. */
-  incarnation = 0;
   /** When it lost its leader or its followers; null while it has them. */
   aloneSinceMs: number | null = null;
   readonly #config: QuorumConfig;
@@ -82,7 +80,6 @@ export class ElectionMember {
   }
 
   start(clock: ManualClock): void {
-    this.incarnation += 1;
     this.aloneSinceMs = null;
     const process = new ProcessClock(clock);
     const network = this.#fabric.networkOf(this.host, process);

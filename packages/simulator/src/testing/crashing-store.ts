@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import {
   type DiskError,
   Purge,
-  type RecoveryReport,
   recover,
   SnapshotWriter,
   TransactionLog,
@@ -35,10 +34,8 @@ export class CrashingStore implements TransactionLogListener {
   acknowledged = 0;
   /** Data bytes of each transaction that may exist. */
   readonly history = new Map<number, number>();
-  lastReport: RecoveryReport | null = null;
   failed: DiskError | null = null;
   snapshotFailures = 0;
-  snapshotsWritten = 0;
 
   readonly #random: SeededRandom;
   readonly #options: StoreOptions;
@@ -65,7 +62,6 @@ export class CrashingStore implements TransactionLogListener {
     const { sync, preAllocBytes, groupBytesMax, sizeLimitBytes } = this.#options;
     this.#state = new ModelState();
     const report = recover(this.disk, { ...recoveryOptions, groupBytesMax, sync }, this.#state);
-    this.lastReport = report;
     this.#check(report.lastZxid);
     this.#next = report.lastZxid + 1;
     this.failed = null;
@@ -96,7 +92,7 @@ export class CrashingStore implements TransactionLogListener {
         beforeNaming: (done) => log.barrier(done),
       },
       {
-        onSnapshotWritten: () => this.snapshotsWritten++,
+        onSnapshotWritten: () => {},
         onSnapshotFailed: () => this.snapshotFailures++,
       },
     );

@@ -49,7 +49,6 @@ export class ModelState implements RecoveryState, SnapshotSource {
   last: Zxid = asZxid(0);
   withDigest = true;
   finished = false;
-  loadedAclBytes = 0;
   readonly source: SnapshotSource = this;
 
   readonly #reader = new JuteReader();
@@ -84,13 +83,9 @@ export class ModelState implements RecoveryState, SnapshotSource {
     this.sessions.set(`${idHi}:${idLo}`, timeoutMs);
   }
 
-  beginAcls(): void {
-    this.loadedAclBytes = 4;
-  }
+  beginAcls(): void {}
 
-  loadAcl(reader: JuteReader): void {
-    this.loadedAclBytes += reader.remaining;
-  }
+  loadAcl(): void {}
 
   loadNode(bytes: Uint8Array, start: number, end: number): void {
     const reader = this.#reader.reset(bytes, start, end);
