@@ -10,7 +10,7 @@ import {
   defaultOptions,
   digestOf,
   loadSnapshot,
-  snapshotOf,
+  reloaded,
 } from './testing/tree-testing.ts';
 import { rootNode, Tree } from './tree.ts';
 
@@ -93,9 +93,7 @@ test('any changes, including replays, have the same effect as on the model', () 
           assert.equal(applyTo(tree, step, zxid, time), expected, JSON.stringify(step));
         }
         assertSame(tree, model);
-        const { acls, nodes } = snapshotOf(tree);
-        const loaded = new Tree(defaultOptions);
-        loadSnapshot(loaded, acls, nodes);
+        const loaded = reloaded(tree);
         // As in ZooKeeper, a load counts the root's data under both its names, a change only once.
         const rootBytes = tree.znodes.copyData(rootNode)?.length ?? 0;
         assert.equal(loaded.approximateDataBytes, tree.approximateDataBytes + rootBytes);

@@ -1,20 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { utf8 } from '@meerkat/protocol';
-import {
-  contentOf,
-  defaultOptions,
-  digestOf,
-  loadSnapshot,
-  snapshotOf,
-} from '../testing/tree-testing.ts';
+import { contentOf, defaultOptions, digestOf, reloaded } from '../testing/tree-testing.ts';
 import { Tree, ZnodeChange } from '../tree.ts';
 import { OwnerColumn, OwnerTable } from './owner-table.ts';
 
 function assertSurvivesSnapshot(tree: Tree): void {
-  const loaded = new Tree(defaultOptions);
-  const { acls, nodes } = snapshotOf(tree);
-  loadSnapshot(loaded, acls, nodes);
+  const loaded = reloaded(tree);
   assert.deepEqual(contentOf(loaded), contentOf(tree));
   assert.equal(digestOf(loaded), digestOf(tree));
 }

@@ -1,7 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ErrorCode, utf8 } from '@meerkat/protocol';
-import { defaultOptions, digestOf, loadSnapshot, snapshotOf } from '../testing/tree-testing.ts';
+import {
+  defaultOptions,
+  digestOf,
+  loadSnapshot,
+  reloaded,
+  snapshotOf,
+} from '../testing/tree-testing.ts';
 import { noNode, Tree, ZnodeChange } from '../tree.ts';
 import { StatsTrack } from './stats-track.ts';
 
@@ -98,9 +104,7 @@ test('a load finds all quotas and sums them up without changing the digest (Data
   const digest = digestOf(tree);
   setData(tree, '/zookeeper/quota/app/zookeeper_stats', 'count=77,bytes=77');
   assert.equal(digestOf(tree), digest);
-  const { acls, nodes } = snapshotOf(tree);
-  const loaded = new Tree(defaultOptions);
-  loadSnapshot(loaded, acls, nodes);
+  const loaded = reloaded(tree);
   assert.equal(textOf(loaded, '/zookeeper/quota/app/zookeeper_stats'), 'count=1,bytes=5');
   assert.equal(rootOf(loaded, '/app/x'), '/app');
   assert.equal(digestOf(loaded), digest);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type Acl, ErrorCode, JuteReader, JuteWriter, readStat, utf8 } from '@meerkat/protocol';
-import { noNode, rootNode, type Tree, type TreeOptions, ZnodeChange } from '../tree.ts';
+import { noNode, rootNode, Tree, type TreeOptions, ZnodeChange } from '../tree.ts';
 import { NodeKind } from '../znodes/ephemeral-type.ts';
 import type { Change, ModelNode, ModelTree } from './model-tree.ts';
 
@@ -84,6 +84,14 @@ export function assertSame(tree: Tree, model: ModelTree): void {
     assert.deepEqual(paths.sort(), model.ephemeralsOf(hi, lo).sort());
   }
   assertAcls(tree);
+}
+
+/** Returns a new tree that has loaded a snapshot of `tree`. */
+export function reloaded(tree: Tree): Tree {
+  const loaded = new Tree(defaultOptions);
+  const { acls, nodes } = snapshotOf(tree);
+  loadSnapshot(loaded, acls, nodes);
+  return loaded;
 }
 
 /** Loads the output of `snapshotOf`. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ErrorCode, JuteReader, JuteWriter, utf8 } from '@meerkat/protocol';
-import { defaultOptions, loadSnapshot, snapshotOf } from '../testing/tree-testing.ts';
+import { defaultOptions, reloaded } from '../testing/tree-testing.ts';
 import { Tree, ZnodeChange } from '../tree.ts';
 import { hashCode, shortListMax } from './child-order.ts';
 
@@ -84,9 +84,7 @@ test('long lists are in order of creation, also after deletions and snapshots', 
   create(tree, '/a/n0');
   paths.push('/a/n0');
   assert.deepEqual(childrenOf(tree, '/a'), namesOf(paths));
-  const loaded = new Tree(defaultOptions);
-  const { acls, nodes } = snapshotOf(tree);
-  loadSnapshot(loaded, acls, nodes);
+  const loaded = reloaded(tree);
   assert.deepEqual(childrenOf(loaded, '/a'), namesOf(paths));
   create(loaded, '/a/last');
   assert.deepEqual(childrenOf(loaded, '/a'), [...namesOf(paths), 'last']);
