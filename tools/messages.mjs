@@ -114,7 +114,7 @@ function textOf(node) {
   if (node.type === 'BinaryExpression' && node.operator === '+') {
     const operands = [node.left, node.right].map((each) => /** @type {Node} */ (each));
     if (operands.every((each) => textOf(each) === undefined)) return undefined;
-    return operands.map((each) => textOf(each) ?? `<${nameOf(each)}>`).join('');
+    return operands.map((each) => textOf(each) ?? `<${placeholderFor(each)}>`).join('');
   }
   if (node.type !== 'TemplateLiteral') return undefined;
   const quasis = /** @type {{ cooked: string }[]} */ (node.quasis);
@@ -122,7 +122,7 @@ function textOf(node) {
   return quasis
     .map(({ cooked }, index) => {
       const expression = expressions[index];
-      return expression === undefined ? cooked : `${cooked}<${nameOf(expression)}>`;
+      return expression === undefined ? cooked : `${cooked}<${placeholderFor(expression)}>`;
     })
     .join('');
 }
@@ -131,8 +131,8 @@ function textOf(node) {
  * @param {Node} expression
  * @returns {string} a name for its value
  */
-function nameOf(expression) {
-  const of = (/** @type {unknown} */ node) => nameOf(/** @type {Node} */ (node));
+function placeholderFor(expression) {
+  const of = (/** @type {unknown} */ node) => placeholderFor(/** @type {Node} */ (node));
   const { type, value, property, object, callee, left, test, consequent, alternate } = expression;
   const args = /** @type {{ expression: Node }[] | undefined} */ (expression.arguments);
   switch (type) {
@@ -143,7 +143,7 @@ function nameOf(expression) {
       return /** @type {Node} */ (property).type === 'Computed' ? of(object) : of(property);
     case 'CallExpression':
       if (/** @type {Node} */ (callee).type !== 'MemberExpression') {
-        return args?.[0] === undefined ? of(callee) : nameOf(args[0].expression);
+        return args?.[0] === undefined ? of(callee) : placeholderFor(args[0].expression);
       }
       return of(/** @type {Node} */ (callee).object);
     case 'BinaryExpression':
