@@ -2,7 +2,7 @@ import { cpSync, mkdirSync, readFileSync, rmSync, truncateSync, writeFileSync } 
 import { join } from 'node:path';
 import { temporaryDirectory } from '../harness/paths.ts';
 import { ServerProcess } from '../harness/server-process.ts';
-import { logFiles, newestLog } from '../support/log-files.ts';
+import { endOfRecords, logFiles, newestLog } from '../support/log-files.ts';
 import { makeTreeAndKill } from '../support/make-tree.ts';
 import { dumpTree } from '../support/tree-dump.ts';
 
@@ -125,17 +125,9 @@ async function captureDirectory(capture: Capture, target: string): Promise<void>
   );
 }
 
-/**
- * Cuts the zeros off every log. A record ends with 0x42, so the last nonzero byte is the end of the
- * last record.
- */
+/** Cuts the zeros off every log. */
 function trimLogs(version2: string): void {
-  for (const path of logFiles(version2)) {
-    const bytes = readFileSync(path);
-    let end = bytes.length;
-    while (end > 16 && bytes[end - 1] === 0) end--;
-    truncateSync(path, end);
-  }
+  for (const path of logFiles(version2)) truncateSync(path, endOfRecords(path));
 }
 
 function cutNewestLog(version2: string, byteCount: number): void {

@@ -1,5 +1,5 @@
 import { connect } from 'node:net';
-import type { GoldenFrame } from '../support/golden-frame.ts';
+import type { GoldenFrame } from '#packages/protocol/dist/testing/golden.js';
 
 /** A frame in hexadecimal digits without the length; spaces are allowed. */
 interface HandMade {

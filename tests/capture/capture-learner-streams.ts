@@ -7,21 +7,16 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { connect, type ZooKeeper } from '@meerkat/client';
-import { logFileName } from '@meerkat/engine';
-import {
-  asZxid,
-  JuteWriter,
-  OpCode,
-  writeRequestHeader,
-  writeSetDataTxn,
-  writeTxnHeader,
-} from '@meerkat/protocol';
+import { adler32, logFileName } from '@meerkat/engine';
+import { asZxid, JuteWriter, OpCode, writeSetDataTxn, writeTxnHeader } from '@meerkat/protocol';
 import { repositoryRoot } from '../harness/paths.ts';
 import { javaZooKeeperVersion } from '../harness/peers.ts';
 import { freePort } from '../harness/ports.ts';
 import { parseConfig, ServerProcess } from '../harness/server-process.ts';
+import { until } from '../harness/until.ts';
 import { LearnerRecorder, type RecordedPacket } from '../support/learner-recorder.ts';
 import { RecordingProxy } from '../support/recording-proxy.ts';
+import { encodeRequest } from '../support/requests.ts';
 import { RawConnection } from '../support/wire.ts';
 
 const target = join(repositoryRoot, 'packages/engine/src/replication/testdata/java-3.8.0');
@@ -85,7 +80,7 @@ async function captureFollower(zk: ZooKeeper): Promise<void> {
 
 /** All packets while clients are served. */
 async function serve(zk: ZooKeeper): Promise<void> {
-  const proxy = await RecordingProxy.start(portOf(follower));
+  const proxy = await RecordingProxy.start(follower.port);
   recorder.step = 'a client opens a session';
   const client = await connect(`127.0.0.1:${proxy.port}`, { sessionTimeoutMs: 20_000 });
   recorder.step = 'it writes';
@@ -101,18 +96,18 @@ async function serve(zk: ZooKeeper): Promise<void> {
   recorder.step = 'a client of another member writes';
   await zk.setData('/f', 'from elsewhere');
   recorder.step = 'pings with sessions';
-  await until(() => recorder.has('learner', 'PING'));
+  await until('the packet has passed', () => recorder.has('learner', 'PING'));
   recorder.step = 'it comes back on a new connection';
   proxy.cut();
-  await until(() => recorder.has('leader', 'REVALIDATE'));
+  await until('the packet has passed', () => recorder.has('leader', 'REVALIDATE'));
   await client.getData('/f');
   recorder.step = 'a client opens and closes a session';
-  const closed = await RawConnection.connect(portOf(follower));
+  const closed = await RawConnection.connect(follower.port);
   const session = closed.credentials;
-  closed.send(closeSessionRequest());
+  closed.send(encodeRequest(1, OpCode.closeSession));
   await closed.nextBytes();
   recorder.step = 'it asks for the session again';
-  await (await RawConnection.open(portOf(follower))).handshake({ session }).catch(() => {});
+  await (await RawConnection.open(follower.port)).handshake({ session }).catch(() => {});
   recorder.step = 'it closes its session';
   await client.close();
   recorder.step = 'nothing';
@@ -125,7 +120,7 @@ async function captureObserver(zk: ZooKeeper): Promise<void> {
   await startObserver();
   observing.step = 'a client of another member writes';
   await zk.setData('/a', 'for the observer');
-  await until(() => observing.has('leader', 'INFORM'));
+  await until('the packet has passed', () => observing.has('leader', 'INFORM'));
   observing.step = 'a client of the observer writes';
   const client = await connect(observer.connectString, { sessionTimeoutMs: 20_000 });
   await client.setData('/a', 'by the observer');
@@ -146,8 +141,8 @@ async function captureReconfiguration(zk: ZooKeeper): Promise<void> {
   recorder.step = 'a reconfiguration';
   observing.step = recorder.step;
   await zk.reconfig({ joining: 'server.5=10.0.0.5:2888:3888:observer;2181' });
-  await until(() => recorder.has('leader', 'COMMITANDACTIVATE'));
-  await until(() => observing.has('leader', 'INFORMANDACTIVATE'));
+  await until('the packet has passed', () => recorder.has('leader', 'COMMITANDACTIVATE'));
+  await until('the packet has passed', () => observing.has('leader', 'INFORMANDACTIVATE'));
   write('reconfiguration', 'A follower when a member is added', recorder.take());
   write('observer-reconfiguration', 'An observer when a member is added', observing.take());
 }
@@ -170,24 +165,14 @@ async function member(id: number, portOfLeader: number): Promise<ServerProcess> 
 async function startFollower(): Promise<void> {
   follower.start();
   await follower.untilMode('follower');
-  await until(() => recorder.has('leader', 'UPTODATE'));
-  await until(() => recorder.has('learner', 'PING'));
+  await until('the packet has passed', () => recorder.has('leader', 'UPTODATE'));
+  await until('the packet has passed', () => recorder.has('learner', 'PING'));
 }
 
 async function startObserver(): Promise<void> {
   observer.start();
   await observer.untilMode('observer');
-  await until(() => observing.has('learner', 'PING'));
-}
-
-function portOf({ connectString }: ServerProcess): number {
-  return Number(connectString.slice(connectString.indexOf(':') + 1));
-}
-
-function closeSessionRequest(): Uint8Array {
-  const writer = new JuteWriter();
-  writeRequestHeader(writer, { xid: 1, type: OpCode.closeSession });
-  return writer.toBytes();
+  await until('the packet has passed', () => observing.has('learner', 'PING'));
 }
 
 /** A log file with one transaction, like that of a leader that failed before replicating it. */
@@ -201,23 +186,13 @@ function addTransaction(zxid: number): void {
   file.writeInt(2);
   file.writeLong(0, 0);
   file.writeInt(0);
-  file.writeInt(adler32(body.written()));
+  file.writeInt(adler32(body.written()) | 0);
   file.writeBuffer(body.written());
   file.writeByte(0x42);
   writeFileSync(
     join(follower.dataDirectory, 'version-2', logFileName(asZxid(zxid))),
     file.written(),
   );
-}
-
-function adler32(bytes: Uint8Array): number {
-  let a = 1;
-  let b = 0;
-  for (const byte of bytes) {
-    a = (a + byte) % 65_521;
-    b = (b + a) % 65_521;
-  }
-  return (b << 16) | a;
 }
 
 function write(name: string, description: string, packets: readonly RecordedPacket[]): void {
@@ -244,12 +219,4 @@ function withoutRepeatedPings(packets: readonly RecordedPacket[]): readonly Reco
     seen.add(key);
     return isNew;
   });
-}
-
-async function until(isTrue: () => boolean): Promise<void> {
-  const deadlineMs = performance.now() + 30_000;
-  while (!isTrue()) {
-    if (performance.now() > deadlineMs) throw new Error('What should be recorded never passed');
-    await delay(20);
-  }
 }

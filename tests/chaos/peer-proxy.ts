@@ -1,4 +1,5 @@
 import { connect, createServer, type Server, type Socket } from 'node:net';
+import { listenOnLoopback } from '../harness/ports.ts';
 import type { WayState } from './members-network.ts';
 
 /**
@@ -22,12 +23,7 @@ export class PeerProxy {
   /** Opens a proxy to a port of this machine. */
   static async open(targetPort: number): Promise<PeerProxy> {
     const proxy = new PeerProxy(targetPort);
-    await new Promise<void>((resolve, reject) => {
-      proxy.#server.once('error', reject);
-      proxy.#server.listen(0, '127.0.0.1', () => resolve());
-    });
-    const address = proxy.#server.address();
-    proxy.port = typeof address === 'object' && address !== null ? address.port : 0;
+    proxy.port = await listenOnLoopback(proxy.#server);
     return proxy;
   }
 

@@ -1,6 +1,6 @@
-import { cpSync, lstatSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, lstatSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { basename, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 /** The root of the repository. This file runs as tests/dist/harness/paths.js. */
@@ -41,6 +41,13 @@ export function temporaryDirectory(prefix: string): string {
   const directory = mkdtempSync(join(tmpdir(), `meerkat-${prefix}-`));
   temporaryDirectories.add(directory);
   return directory;
+}
+
+/** The paths of all files below a folder, relative to it. */
+export function filesIn(folder: string): string[] {
+  return readdirSync(folder, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map((entry) => relative(folder, join(entry.parentPath, entry.name)));
 }
 
 /** Creates a file for the output of a program, if the files of failed tests are kept. */

@@ -1,4 +1,5 @@
-import { createServer, type Server } from 'node:net';
+import { once } from 'node:events';
+import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 
 /*
  * Each process takes its ports from blocks of its own. It holds a block by listening on the block's
@@ -19,6 +20,23 @@ export function freePort(host = '127.0.0.1'): Promise<number> {
   const choice = lastChoice.then(() => choosePort(host));
   lastChoice = choice.catch(() => {});
   return choice;
+}
+
+/** Makes a server listen on a port of 127.0.0.1 that the system chooses, and returns the port. */
+export async function listenOnLoopback(server: Server): Promise<number> {
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  return (server.address() as AddressInfo).port;
+}
+
+/** Whether a port of 127.0.0.1 accepts connections. */
+export function isListening(port: number): Promise<boolean> {
+  const socket = connect(port, '127.0.0.1');
+  return once(socket, 'connect')
+    .then(
+      () => true,
+      () => false,
+    )
+    .finally(() => socket.destroy());
 }
 
 async function choosePort(host: string): Promise<number> {

@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fourLetterWord, pollTimeoutMs } from './four-letter-words.ts';
 import { temporaryDirectory } from './paths.ts';
-import { javaServerArguments } from './peers.ts';
+import { javaServerArguments, type PeerName } from './peers.ts';
 import { freePort } from './ports.ts';
 import { type Command, meerkatCommand, RunningProgram } from './running-program.ts';
 import { until } from './until.ts';
@@ -12,6 +12,14 @@ export type Target = 'java' | 'meerkat';
 
 /** `PEER_TARGET=java` runs the tests with the Java server, to verify the tests themselves. */
 export const defaultTarget: Target = process.env.PEER_TARGET === 'java' ? 'java' : 'meerkat';
+
+/** The peers that a server of `defaultTarget` needs. */
+export const serverPeers: readonly PeerName[] = peersOf([defaultTarget]);
+
+/** Returns the peers that servers of these kinds need. */
+export function peersOf(targets: readonly Target[]): readonly PeerName[] {
+  return targets.includes('java') ? ['java', 'zookeeper.jar'] : [];
+}
 
 /** The mode in the reply to `srvr`; `none` while the server does not serve. */
 export type Mode = 'standalone' | 'leader' | 'follower' | 'observer' | 'read-only' | 'none';

@@ -7,8 +7,8 @@ import {
   type WatchStreamMode,
   type ZooKeeper,
 } from '@meerkat/client';
-import { type PeerName, peerTest } from '../harness/peers.ts';
-import { defaultTarget, withServer } from '../harness/server-process.ts';
+import { peerTest } from '../harness/peers.ts';
+import { serverPeers as peers, withServer } from '../harness/server-process.ts';
 import { withClients } from '../support/clients.ts';
 
 /*
@@ -17,7 +17,6 @@ import { withClients } from '../support/clients.ts';
  */
 
 const modes: readonly WatchStreamMode[] = ['persistentRecursive', 'persistent', 'data', 'children'];
-const peers: PeerName[] = defaultTarget === 'java' ? ['java', 'zookeeper.jar'] : [];
 
 peerTest('streams of every mode receive events, and remove their watches', peers, () =>
   withServer({}, (server) =>

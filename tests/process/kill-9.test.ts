@@ -1,6 +1,6 @@
 import type { TestContext } from 'node:test';
-import { type PeerName, peerTest } from '../harness/peers.ts';
-import { defaultTarget, withServer } from '../harness/server-process.ts';
+import { peerTest } from '../harness/peers.ts';
+import { serverPeers as peers, withServer } from '../harness/server-process.ts';
 import { SeededRandom } from '../support/seeded-random.ts';
 import { Writer } from './kill-9/writer.ts';
 
@@ -12,7 +12,6 @@ import { Writer } from './kill-9/writer.ts';
 const killCount = Number(process.env.KILL_9_COUNT ?? 15);
 const seed = Number(process.env.KILL_9_SEED ?? 9);
 const writerCount = 6;
-const peers: readonly PeerName[] = defaultTarget === 'java' ? ['java', 'zookeeper.jar'] : [];
 
 peerTest(
   `no acknowledged write is lost when the server is killed ${killCount} times under load`,

@@ -21,13 +21,11 @@ import {
   WorkQueue,
   type ZnodeCache,
 } from '@meerkat/client/recipes';
-import { type PeerName, peerTest } from '../harness/peers.ts';
-import { defaultTarget, withServer } from '../harness/server-process.ts';
+import { peerTest } from '../harness/peers.ts';
+import { serverPeers as peers, withServer } from '../harness/server-process.ts';
 import { withClients } from '../support/clients.ts';
 
 /* Tests the recipes of our client with several clients on one server. */
-
-const peers: PeerName[] = defaultTarget === 'java' ? ['java', 'zookeeper.jar'] : [];
 
 peerTest('locks have one holder at a time, in order, with increasing tokens', peers, () =>
   withServer({}, (server) =>

@@ -5,16 +5,14 @@ import {
   TransactionCoordinator,
   TransactionParticipant,
 } from '@meerkat/client/recipes';
-import { type PeerName, peerTest } from '../harness/peers.ts';
-import { defaultTarget, withServer } from '../harness/server-process.ts';
+import { peerTest } from '../harness/peers.ts';
+import { serverPeers as peers, withServer } from '../harness/server-process.ts';
 import { withClients } from '../support/clients.ts';
 
 /*
  * Tests two-phase transactions with both servers: transfers between accounts must not change the
  * total.
  */
-
-const peers: PeerName[] = defaultTarget === 'java' ? ['java', 'zookeeper.jar'] : [];
 
 interface Transfer {
   readonly from: string;

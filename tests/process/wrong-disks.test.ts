@@ -3,11 +3,12 @@ import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } fro
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { connect } from '@meerkat/client';
-import { runProgram } from '../harness/child-processes.ts';
 import { Ensemble } from '../harness/ensemble.ts';
-import { meerkatPath, temporaryDirectory } from '../harness/paths.ts';
+import { runMeerkat } from '../harness/meerkat.ts';
+import { temporaryDirectory } from '../harness/paths.ts';
 import { freePort } from '../harness/ports.ts';
 import { ServerProcess } from '../harness/server-process.ts';
+import { withClient } from '../support/clients.ts';
 import { logFiles } from '../support/log-files.ts';
 
 /* The rules are tested in the simulator. These tests follow an operator through the messages. */
@@ -28,9 +29,7 @@ async function threeMembers(t: TestContext) {
 
 async function create(server: ServerProcess, path: string): Promise<void> {
   await server.untilServing();
-  const zk = await connect(server.connectString);
-  await zk.create(path, 'data');
-  await zk.close();
+  await withClient(server, (zk) => zk.create(path, 'data'));
 }
 
 async function childrenOn(server: ServerProcess): Promise<string[]> {
@@ -48,10 +47,6 @@ function untilAdvice(server: ServerProcess, pattern: RegExp): Promise<string[]> 
     const line = server.log.split('\n').findLast((each) => pattern.test(each));
     return /`meerkat (accept-loss [^`]+)`/.exec(line ?? '')?.[1]?.split(' ');
   });
-}
-
-function runMeerkat(args: readonly string[]) {
-  return runProgram(process.execPath, [meerkatPath, ...args]);
 }
 
 function version2({ dataDirectory }: ServerProcess): string {
@@ -157,8 +152,8 @@ test('a decision goes to the data beside its zoo.cfg, from any working directory
     writeFileSync(join(folder, id, 'data/myid'), id);
     writeFileSync(join(folder, id, 'zoo.cfg'), `${lines}server.1=a:1:2\nserver.2=b:1:2\n`);
   }
-  const args = [meerkatPath, 'accept-loss', '../2/zoo.cfg', '--discard'];
-  const { stdout } = await runProgram(process.execPath, args, { cwd: join(folder, '1') });
+  const args = ['accept-loss', '../2/zoo.cfg', '--discard'];
+  const { stdout } = await runMeerkat(args, { cwd: join(folder, '1') });
   assert.match(stdout, /^At its next start, server 2 sets its files aside/);
   const isDecided = (id: string) => existsSync(join(folder, id, 'data/discard-data'));
   assert.deepEqual(['1', '2'].map(isDecided), [false, true]);

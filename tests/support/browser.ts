@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, type TestContext } from 'node:test';
-import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core';
+import type { BrowserContextOptions, Locator, Page } from 'playwright-core';
+import { type Browser, chromium } from 'playwright-core';
+import { temporaryDirectory } from '../harness/paths.ts';
+import { chromiumPath } from '../harness/peers.ts';
 import { patienceMs } from '../harness/until.ts';
-import { launchChromium } from './chromium.ts';
 
 let browser: Promise<Browser> | undefined;
 after(async () => (await browser)?.close());
@@ -60,4 +62,20 @@ export function button(scope: Page | Locator, name: string): Locator {
 /** The rows that contain `text`. */
 export function row(page: Page, text: string): Locator {
   return page.getByRole('row').filter({ hasText: text });
+}
+
+/** Starts a headless Chromium that can reach only this machine. */
+function launchChromium(): Promise<Browser> {
+  return chromium.launch({
+    executablePath: chromiumPath,
+    // Chromium needs a writable home, and must not depend on the user's settings and fonts.
+    env: { ...process.env, HOME: temporaryDirectory('browser') },
+    // Resolves no names, so that the browser's own services cannot reach the network.
+    args: [
+      '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.*',
+      '--no-proxy-server',
+      '--disable-gpu',
+      '--font-render-hinting=none',
+    ],
+  });
 }

@@ -1,5 +1,20 @@
-import { connect, type ZooKeeper } from '@meerkat/client';
+import { createHash } from 'node:crypto';
+import { type ConnectOptions, connect, type ZooKeeper } from '@meerkat/client';
 import type { ServerProcess } from '../harness/server-process.ts';
+
+/** Runs `use` with a new session, and closes it afterwards. */
+export async function withClient<T>(
+  { connectString }: { readonly connectString: string },
+  use: (zk: ZooKeeper) => Promise<T>,
+  options: ConnectOptions = {},
+): Promise<T> {
+  const zk = await connect(connectString, options);
+  try {
+    return await use(zk);
+  } finally {
+    await zk.close();
+  }
+}
 
 /**
  * Runs `use` with `count` connected clients and closes them afterwards. Their session timeout is
@@ -20,4 +35,9 @@ export async function withClients<T>(
   } finally {
     await Promise.all(clients.map((zk) => zk.close()));
   }
+}
+
+/** Returns the id that `user:password` proves. */
+export function digestId(credential: string, hash = 'sha1'): string {
+  return `${credential.split(':')[0]}:${createHash(hash).update(credential).digest('base64')}`;
 }

@@ -1,5 +1,4 @@
-import { runProgram } from '../harness/child-processes.ts';
-import { meerkatPath } from '../harness/paths.ts';
+import { runMeerkat } from '../harness/meerkat.ts';
 import type { ServerProcess } from '../harness/server-process.ts';
 
 interface Finding {
@@ -10,8 +9,8 @@ interface Finding {
 
 /** Runs `meerkat doctor` for a server, and returns the texts of critical findings in its files. */
 export async function damageOf({ configPath }: ServerProcess): Promise<string[]> {
-  const args = [meerkatPath, 'doctor', configPath, '--json'];
-  const { stdout, stderr } = await runProgram(process.execPath, args);
+  const args = ['doctor', configPath, '--json'];
+  const { stdout, stderr } = await runMeerkat(args);
   const lines = stdout.split('\n').filter((line) => line !== '');
   const findings = lines.map((line) => JSON.parse(line) as Finding);
   const ofFiles = findings.filter(({ check }) => check === 'data files');

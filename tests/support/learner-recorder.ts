@@ -1,5 +1,6 @@
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { JuteError, JuteReader, readQuorumPacket } from '@meerkat/protocol';
+import { listenOnLoopback } from '../harness/ports.ts';
 
 /** A packet between a learner and its leader, or the stream of a snapshot. */
 export interface RecordedPacket {
@@ -17,6 +18,7 @@ export interface RecordedPacket {
 export class LearnerRecorder {
   /** The current step, recorded with each packet. */
   step = '';
+  port = 0;
   readonly #server: Server;
   #packets: RecordedPacket[] = [];
 
@@ -24,17 +26,10 @@ export class LearnerRecorder {
     this.#server = createServer((learner) => this.#serve(learner, leaderPort));
   }
 
-  static start(leaderPort: number): Promise<LearnerRecorder> {
+  static async start(leaderPort: number): Promise<LearnerRecorder> {
     const recorder = new LearnerRecorder(leaderPort);
-    return new Promise((resolve) => {
-      recorder.#server.listen(0, '127.0.0.1', () => resolve(recorder));
-    });
-  }
-
-  get port(): number {
-    const address = this.#server.address();
-    if (typeof address !== 'object' || address === null) throw new Error('The recorder is closed');
-    return address.port;
+    recorder.port = await listenOnLoopback(recorder.#server);
+    return recorder;
   }
 
   /** Returns the packets since the last call. */

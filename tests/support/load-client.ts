@@ -84,10 +84,6 @@ export class LoadClient {
     return this.#counter;
   }
 
-  get counterPath(): string {
-    return this.#path('counter');
-  }
-
   /** Number of lost replies. */
   get losses(): number {
     return this.#losses;

@@ -1,4 +1,5 @@
 import { connect, createServer, type Server, type Socket } from 'node:net';
+import { listenOnLoopback } from '../harness/ports.ts';
 
 /** A recorded frame. */
 export interface RecordedFrame {
@@ -18,6 +19,7 @@ export class RecordingProxy {
   readonly frames: RecordedFrame[] = [];
   /** The current step, recorded with each frame. */
   step = '';
+  port = 0;
   #server: Server;
   #connections = new Set<Socket>();
   #connectionCount = 0;
@@ -26,17 +28,10 @@ export class RecordingProxy {
     this.#server = createServer((client) => this.#serve(client, targetPort));
   }
 
-  static start(targetPort: number): Promise<RecordingProxy> {
+  static async start(targetPort: number): Promise<RecordingProxy> {
     const proxy = new RecordingProxy(targetPort);
-    return new Promise((resolve) => {
-      proxy.#server.listen(0, '127.0.0.1', () => resolve(proxy));
-    });
-  }
-
-  get port(): number {
-    const address = this.#server.address();
-    if (typeof address !== 'object' || address === null) throw new Error('The proxy is closed');
-    return address.port;
+    proxy.port = await listenOnLoopback(proxy.#server);
+    return proxy;
   }
 
   /** Closes all connections, but not the port. */

@@ -1,9 +1,4 @@
-import { type Acl, JuteWriter, OpCode, Perms } from '@meerkat/protocol';
-
-/** The ACL with all permissions for all clients. */
-export const openAcl: readonly Acl[] = [
-  { perms: Perms.all, id: { scheme: 'world', id: 'anyone' } },
-];
+import { JuteWriter, OpCode } from '@meerkat/protocol';
 
 /** Encodes a request without its length: the header and the record written by `write`. */
 export function encodeRequest(

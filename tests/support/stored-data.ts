@@ -1,15 +1,15 @@
 /** The common part of the capture of a release's files and of the test that opens them. */
 
-import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { basename, dirname, join, relative } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import type { ConnectOptions, StandardSchema, ZooKeeper } from '@meerkat/client';
 import { runProgramOk } from '../harness/child-processes.ts';
-import { temporaryDirectory } from '../harness/paths.ts';
+import { filesIn, temporaryDirectory } from '../harness/paths.ts';
 import { freePort } from '../harness/ports.ts';
 import type { Command } from '../harness/running-program.ts';
 import type { Config } from '../harness/server-process.ts';
+import { digestId } from './clients.ts';
 
 /** A znode as a client reads it. The data is in Latin-1, which has a character for each byte. */
 export interface Znode {
@@ -63,7 +63,7 @@ export const serverConfig: Config = {
   extendedTypesEnabled: 'true',
   enforceQuota: 'true',
   'znode.container.checkIntervalMs': 100,
-  'DigestAuthenticationProvider.superDigest': `super:${createHash('sha1').update(superuser).digest('base64')}`,
+  'DigestAuthenticationProvider.superDigest': digestId(superuser),
 };
 
 const anyValue: StandardSchema<unknown, unknown> = {
@@ -119,13 +119,6 @@ export async function outputOf(folder: string, command: Command, line: string): 
 /** Creates a temporary directory, and returns its path without symbolic links. */
 export function workFolder(): string {
   return realpathSync(temporaryDirectory('stored'));
-}
-
-/** The paths of all files below a folder, relative to it. */
-export function filesIn(folder: string): string[] {
-  return readdirSync(folder, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile())
-    .map((entry) => relative(folder, join(entry.parentPath, entry.name)));
 }
 
 /** The files that name their machine. In test data, they have placeholders instead. */

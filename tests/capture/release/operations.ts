@@ -6,12 +6,13 @@ import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createConnection, createServer } from 'node:net';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream';
+import { filesIn } from '../../harness/paths.ts';
 import { freePort } from '../../harness/ports.ts';
 import { RunningProgram } from '../../harness/running-program.ts';
 import { until } from '../../harness/until.ts';
+import { adminKeys } from '../../support/admin/admin-servers.ts';
 import {
   type Expected,
-  filesIn,
   outputOf,
   readTree,
   runIn,
@@ -68,11 +69,7 @@ export async function backup(
 /** A data directory with authors, the index of a closed log, and `sessions.log`. */
 export async function history(release: Release, folder: string): Promise<Expected> {
   const port = await freePort();
-  const server = await release.start(folder, {
-    'admin.enableServer': 'true',
-    'admin.serverAddress': '127.0.0.1',
-    'admin.serverPort': port,
-  });
+  const server = await release.start(folder, adminKeys(port));
   for (const root of ['/indexed', '/newest']) {
     const zk = await release.connect(server);
     await writeChanges(zk, root);

@@ -21,8 +21,9 @@ import {
 } from '@meerkat/client';
 import { until } from '../../harness/until.ts';
 import { type AdminServer, startAdminServer } from '../../support/admin/admin-servers.ts';
-import { ApiUser, accepted, aclFor, digestId, refused } from '../../support/admin/api-user.ts';
+import { ApiUser, accepted, aclFor, refused } from '../../support/admin/api-user.ts';
 import { EventReader } from '../../support/admin/event-reader.ts';
+import { digestId } from '../../support/clients.ts';
 
 const [ann, bob, root] = ['ann:sécret word', 'bob:bobs-password', 'root:roots-password'];
 

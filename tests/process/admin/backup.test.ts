@@ -5,7 +5,6 @@ import { type TestContext, test } from 'node:test';
 import { connect, parsePerms, type ZooKeeper } from '@meerkat/client';
 import { repositoryRoot } from '../../harness/paths.ts';
 import { until } from '../../harness/until.ts';
-import { digestOf } from '../../soak/security/access/wire-client.ts';
 import {
   type AdminServer,
   startAdminEnsemble,
@@ -13,7 +12,7 @@ import {
 } from '../../support/admin/admin-servers.ts';
 import { request } from '../../support/admin/http.ts';
 import { asSuperuser, superuserKey } from '../../support/admin/superuser.ts';
-import { withClients } from '../../support/clients.ts';
+import { digestId, withClients } from '../../support/clients.ts';
 
 async function start(t: TestContext, config = {}): Promise<AdminServer> {
   const started = await startAdminServer({ ...superuserKey, forceSync: 'no', ...config });
@@ -114,8 +113,8 @@ test('a backup needs all permissions on the root by name, and has a rate limit',
   await withClients(server, 1, (zk) =>
     zk.setAcl('/', [
       { scheme: 'world', id: 'anyone', perms: parsePerms('cdrwa') },
-      { scheme: 'digest', id: digestOf('ann:pw'), perms: parsePerms('cdrwa') },
-      { scheme: 'digest', id: digestOf('bob:pw'), perms: parsePerms('cdra') },
+      { scheme: 'digest', id: digestId('ann:pw'), perms: parsePerms('cdrwa') },
+      { scheme: 'digest', id: digestId('bob:pw'), perms: parsePerms('cdra') },
     ]),
   );
   const statuses = [];

@@ -4,7 +4,8 @@ import { basename, join } from 'node:path';
 import { peerTest } from '../../harness/peers.ts';
 import { withServer } from '../../harness/server-process.ts';
 import { ArchiverProcess } from '../../support/archive/backup-commands.ts';
-import { meerkat, refusal, visit } from '../../support/archive/restore-commands.ts';
+import { meerkat, refusal } from '../../support/archive/restore-commands.ts';
+import { withClient } from '../../support/clients.ts';
 
 peerTest(
   'the commands cope with missing and damaged files',
@@ -12,7 +13,8 @@ peerTest(
   (t) =>
     withServer({ target: 'meerkat' }, async (server) => {
       const file = join(server.directory, 'zoo.cfg');
-      const write = () => visit(server, async (zk) => Number((await zk.setData('/', 'x')).mzxid));
+      const write = () =>
+        withClient(server, async (zk) => Number((await zk.setData('/', 'x')).mzxid));
       await write();
 
       await t.test('a backup of a data directory without its logs fails', async () => {

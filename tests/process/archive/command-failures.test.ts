@@ -4,7 +4,8 @@ import { once } from 'node:events';
 import { closeSync, existsSync, openSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { runProgram, track } from '../../harness/child-processes.ts';
+import { track } from '../../harness/child-processes.ts';
+import { runMeerkat } from '../../harness/meerkat.ts';
 import { meerkatPath, temporaryDirectory } from '../../harness/paths.ts';
 import { until } from '../../harness/until.ts';
 import { meerkat, refusal } from '../../support/archive/restore-commands.ts';
@@ -77,8 +78,8 @@ test('a command that fails says why in one line', async (t) => {
 
   await t.test('a folder that cannot be written is named, with a remedy', async () => {
     const folder = join(file, 'folder');
-    const drill = [meerkatPath, 'drill', '--source', store];
-    const { stderr } = await runProgram(process.execPath, drill, { env: { TMPDIR: folder } });
+    const drill = ['drill', '--source', store];
+    const { stderr } = await runMeerkat(drill, { env: { TMPDIR: folder } });
     assert.match(stderr, /^Cannot write a temporary file in .*folder: .*set TMPDIR/);
     const message = await refusal('backup', 'get', folder, '--store', store);
     assert.match(message, /^Cannot write to .*folder: .*another folder/);

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { formatZxid } from '@meerkat/protocol';
-import { runProgram } from '../../harness/child-processes.ts';
-import { meerkatPath, temporaryDirectory } from '../../harness/paths.ts';
+import { runMeerkat } from '../../harness/meerkat.ts';
+import { temporaryDirectory } from '../../harness/paths.ts';
 import { ServerProcess } from '../../harness/server-process.ts';
 import { until } from '../../harness/until.ts';
 import { aclFor } from '../../support/admin/api-user.ts';
@@ -37,7 +37,7 @@ test('the history commands explain the files of a running server', async (suite)
   await until('the archiver has built an index', () => existsSync(join(folder, 'index.1')));
 
   const run = (line: string, source = zooCfg) =>
-    runProgram(process.execPath, [meerkatPath, ...line.split(' '), '--source', source], {
+    runMeerkat([...line.split(' '), '--source', source], {
       env: { TZ: 'UTC', MEERKAT_STORE: '' },
     });
   const output = async (line: string, source?: string) => {

@@ -3,11 +3,12 @@ import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { formatZxid } from '@meerkat/protocol';
-import { runProgram } from '../../harness/child-processes.ts';
-import { meerkatPath, temporaryDirectory } from '../../harness/paths.ts';
+import { runMeerkat } from '../../harness/meerkat.ts';
+import { temporaryDirectory } from '../../harness/paths.ts';
 import { withServer } from '../../harness/server-process.ts';
-import { meerkat, refusal, visit } from '../../support/archive/restore-commands.ts';
+import { meerkat, refusal } from '../../support/archive/restore-commands.ts';
 import { createZnodes } from '../../support/archive/stored-backup.ts';
+import { withClient } from '../../support/clients.ts';
 
 /** Returns the zoo.cfg of a server that has no files. */
 function newMachine(): string {
@@ -23,7 +24,7 @@ function restoreOn(file: string, source: string, ...options: string[]): string[]
 test('a page of zeros in the log of a member is not taken for its end', () =>
   withServer({ target: 'meerkat' }, async (server) => {
     const file = join(server.directory, 'zoo.cfg');
-    await visit(server, (zk) => createZnodes(zk, 60, 'x'.repeat(100_000)));
+    await withClient(server, (zk) => createZnodes(zk, 60, 'x'.repeat(100_000)));
     await server.stop();
     const log = join(server.dataDirectory, 'version-2/log.1');
     const bytes = readFileSync(log);
@@ -39,7 +40,7 @@ test('a page of zeros in the log of a member is not taken for its end', () =>
 test('the plan of a restore names a log whose last transaction has lost a page', () =>
   withServer({ target: 'meerkat' }, async (server) => {
     const file = join(server.directory, 'zoo.cfg');
-    await visit(server, (zk) => createZnodes(zk, 3, 'x'.repeat(100_000)));
+    await withClient(server, (zk) => createZnodes(zk, 3, 'x'.repeat(100_000)));
     await server.stop();
     const plan = () => meerkat(...restoreOn(file, file, '--at', 'latest'));
     assert.doesNotMatch(await plan(), /unreadable/);
@@ -53,7 +54,7 @@ test('the commands do not take an earlier state of a store for the latest one', 
   withServer({ target: 'meerkat' }, async (server) => {
     const [file, store] = [join(server.directory, 'zoo.cfg'), join(server.directory, 'store')];
     const create = async (path: string) => {
-      const { stat } = await visit(server, (zk) =>
+      const { stat } = await withClient(server, (zk) =>
         zk.create(path, '').then(() => zk.getData(path)),
       );
       await meerkat('backup', 'now', file, '--store', store);
@@ -77,9 +78,9 @@ test('the commands do not take an earlier state of a store for the latest one', 
 
     await t.test('commands about the time before a restore name the earlier line', async () => {
       const target = ['--source', store, '--server', server.connectString];
-      const history = [meerkatPath, 'history', '/late', '--source', store];
+      const history = ['history', '/late', '--source', store];
       for (const message of [
-        (await runProgram(process.execPath, history)).stderr,
+        (await runMeerkat(history)).stderr,
         await refusal('undo', early, ...target),
         await refusal('restore', '--path', '/early', '--at', early, ...target),
       ]) {

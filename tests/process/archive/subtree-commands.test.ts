@@ -9,7 +9,8 @@ import { after, test } from 'node:test';
 import { creatorAllAcl, type MultiOperation, openAcl } from '@meerkat/client';
 import { formatZxid } from '@meerkat/protocol';
 import { PlanFolder } from '#packages/cli/dist/subtree/plan-folder.js';
-import { runProgram, track } from '../../harness/child-processes.ts';
+import { track } from '../../harness/child-processes.ts';
+import { runMeerkat } from '../../harness/meerkat.ts';
 import { meerkatPath, temporaryDirectory } from '../../harness/paths.ts';
 import { ServerProcess } from '../../harness/server-process.ts';
 import { superuserKey } from '../../support/admin/superuser.ts';
@@ -30,11 +31,9 @@ after(async () => {
 
 /** Runs a command, checks its exit status, and returns its output. */
 async function meerkat(line: string, status = 0, variables = {}): Promise<string> {
-  const { code, stdout, stderr } = await runProgram(
-    process.execPath,
-    [meerkatPath, ...line.split(' ')],
-    { env: { ...env, ...variables } },
-  );
+  const { code, stdout, stderr } = await runMeerkat(line.split(' '), {
+    env: { ...env, ...variables },
+  });
   assert.equal(code, status, stdout + stderr);
   return stdout + stderr;
 }

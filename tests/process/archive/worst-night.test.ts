@@ -7,9 +7,9 @@ import { runProgramOk } from '../../harness/child-processes.ts';
 import { Ensemble } from '../../harness/ensemble.ts';
 import { meerkatPath, repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
 import { ServerProcess } from '../../harness/server-process.ts';
-import { digestOf } from '../../soak/security/access/wire-client.ts';
-import { backup, configurationOf } from '../../support/archive/backup-commands.ts';
+import { backup } from '../../support/archive/backup-commands.ts';
 import { EditedTree, untilLogged } from '../../support/archive/edited-tree.ts';
+import { digestId } from '../../support/clients.ts';
 
 /** Follows one part of docs/recovery.md, as a user without a home directory. */
 class Reader {
@@ -84,7 +84,7 @@ test('one command backs up a server, and one restores it on an empty disk', asyn
 
 test('the commands for the worst night bring back a subtree, a value, and the ensemble', async (t) => {
   const config = {
-    'DigestAuthenticationProvider.superDigest': digestOf('super:secret'),
+    'DigestAuthenticationProvider.superDigest': digestId('super:secret'),
     syncLimit: 60,
     initLimit: 60,
   };
@@ -120,7 +120,7 @@ test('the commands for the worst night bring back a subtree, a value, and the en
   assert.equal((await zk.getData('/app/config')).text, '{"max":40,"log":"debug"}');
 
   for (const member of ensemble.members) {
-    const history = [meerkatPath, 'history', '-r', '/', '--source', configurationOf(member)];
+    const history = [meerkatPath, 'history', '-r', '/', '--source', member.configPath];
     await untilLogged(member.dataDirectory, app.zxid);
     const { stderr } = await runProgramOk(process.execPath, history);
     assert.doesNotMatch(stderr, /has no transactions before/);
@@ -128,7 +128,7 @@ test('the commands for the worst night bring back a subtree, a value, and the en
 
   const store = temporaryDirectory('store');
   await zk.close();
-  await backup(['now', configurationOf(first), '--store', store]);
+  await backup(['now', first.configPath, '--store', store]);
   await ensemble.kill();
   for (const member of ensemble.members) {
     member.wipe();

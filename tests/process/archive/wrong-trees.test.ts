@@ -6,17 +6,18 @@ import { parseSegment, segmentReader } from '@meerkat/archive';
 import { connect } from '@meerkat/client';
 import { fileHeaderBytes } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
-import { runProgram } from '../../harness/child-processes.ts';
 import { Ensemble } from '../../harness/ensemble.ts';
-import { meerkatPath, temporaryDirectory } from '../../harness/paths.ts';
+import { runMeerkat } from '../../harness/meerkat.ts';
+import { temporaryDirectory } from '../../harness/paths.ts';
 import { freePort } from '../../harness/ports.ts';
 import { type Config, ServerProcess } from '../../harness/server-process.ts';
 import { ApiUser, refused } from '../../support/admin/api-user.ts';
 import { ArchiverProcess } from '../../support/archive/backup-commands.ts';
-import { meerkat, refusal, visit } from '../../support/archive/restore-commands.ts';
+import { meerkat, refusal } from '../../support/archive/restore-commands.ts';
 import { connectedServer, createZnodes } from '../../support/archive/stored-backup.ts';
+import { withClient } from '../../support/clients.ts';
 
-const run = (...args: string[]) => runProgram(process.execPath, [meerkatPath, ...args]);
+const run = (...args: string[]) => runMeerkat(args);
 
 function segmentsOf(store: string): string[] {
   const names = readdirSync(store, { recursive: true, encoding: 'utf8' });
@@ -50,7 +51,7 @@ async function hideChange(t: TestContext, config: Config) {
   await backUp();
   await server.stop();
   await server.restart();
-  const later = await visit(server, (other) => other.setData('/value', 'later'));
+  const later = await withClient(server, (other) => other.setData('/value', 'later'));
   await backUp();
 
   const [kept = '', lost = '', next = ''] = segmentsOf(store);
@@ -77,7 +78,7 @@ async function hideChange(t: TestContext, config: Config) {
     ['undo', change, '--source', source, ...target, '--apply'],
     ['restore', server.configPath, '--at', point, '--source', source],
   ];
-  const value = () => visit(server, async (other) => (await other.getData('/value')).text);
+  const value = () => withClient(server, async (other) => (await other.getData('/value')).text);
   return { server, store, point, writers, value, api: new ApiUser(`http://127.0.0.1:${port}`) };
 }
 
@@ -175,7 +176,7 @@ test('a store refuses another server, and notices the loss of its last segment',
       assert.ok(!existsSync(join(directory, 'data/version-2/historyId')));
       const copy = await ServerProcess.start({ target: server.target, directory });
       t.after(() => copy.kill());
-      assert.ok(await visit(copy, (other) => other.exists('/production')));
+      assert.ok(await withClient(copy, (other) => other.exists('/production')));
       await meerkat('backup', 'join', copy.configPath, '--store', store, '--new-line');
       assert.match(await meerkat('backup', 'now', copy.configPath), /000002: fork.*\n +restorable/);
     },

@@ -1,16 +1,13 @@
 import assert from 'node:assert/strict';
 import {
-  CreateFlag,
   JuteReader,
-  type JuteWriter,
-  OpCode,
   readExistsResponse,
   readGetChildrenResponse,
   readGetDataResponse,
   type Stat,
-  writeAcl,
 } from '@meerkat/protocol';
-import { encodeRequest, openAcl } from '../../support/requests.ts';
+import { operations as op } from '@meerkat/simulator';
+import { encodeRequest } from '../../support/requests.ts';
 import {
   ConnectionClosedError,
   RawConnection,
@@ -61,9 +58,9 @@ export class Writer {
     this.#connection = await RawConnection.connect(port, { timeoutMs: sessionTimeoutMs });
     this.#session = this.#connection.credentials;
     for (const path of ['', '/counter', '/log', '/left', '/right']) {
-      await this.#call(OpCode.create, createOf(`${this.#root}${path}`, '0', CreateFlag.persistent));
+      await this.#call(op.create(`${this.#root}${path}`, { data: '0' }));
     }
-    await this.#call(OpCode.create, createOf(this.#ephemeral, 'here', CreateFlag.ephemeral));
+    await this.#call(op.ephemeral(this.#ephemeral, { data: 'here' }));
     this.#ephemeralCzxid = this.#zxid;
   }
 
@@ -74,7 +71,7 @@ export class Writer {
       for (;;) {
         const requests: Uint8Array[] = [];
         while (this.#sent - this.#acknowledged < windowMax)
-          requests.push(this.#write(this.#sent++));
+          requests.push(encodeRequest(++this.#xid, ...this.#operation(this.#sent++)));
         connection.send(...requests);
         const reply = await this.#reply();
         assert.equal(reply.err, 0, `write ${this.#acknowledged} of writer ${this.#index} failed`);
@@ -106,7 +103,7 @@ export class Writer {
     const left = await this.#getData('/left');
     const right = await this.#getData('/right');
     const { children } = readGetChildrenResponse(
-      new JuteReader((await this.#call(OpCode.getChildren, readOf(`${this.#root}/log`))).body),
+      new JuteReader((await this.#call(op.getChildren(`${this.#root}/log`))).body),
     );
     assert.deepEqual(right.text, left.text, 'a multi was applied by half');
     assert.equal(right.stat.mzxid, left.stat.mzxid, 'the parts of a multi have one zxid');
@@ -127,7 +124,7 @@ export class Writer {
   }
 
   async #checkEphemeral(): Promise<void> {
-    const reply = await this.#call(OpCode.exists, readOf(this.#ephemeral));
+    const reply = await this.#call(op.exists(this.#ephemeral));
     const { stat } = readExistsResponse(new JuteReader(reply.body));
     assert.equal(stat.czxid, this.#ephemeralCzxid, 'the ephemeral is not the one that was made');
     assert.equal(stat.ephemeralOwnerHi, this.#session?.sessionIdHi);
@@ -135,35 +132,25 @@ export class Writer {
   }
 
   async #getData(path: string): Promise<{ readonly text: string; readonly stat: Stat }> {
-    const reply = await this.#call(OpCode.getData, readOf(`${this.#root}${path}`));
+    const reply = await this.#call(op.getData(`${this.#root}${path}`));
     const { data, stat } = readGetDataResponse(new JuteReader(reply.body));
     return { text: Buffer.from(data ?? []).toString('latin1'), stat };
   }
 
-  /** The bytes of write number `n`. */
-  #write(n: number): Uint8Array {
-    const xid = ++this.#xid;
+  /** Write number `n`. */
+  #operation(n: number): op.Operation {
+    const data = String(n);
     switch (kindOf(n)) {
       case 'counter':
-        return encodeRequest(xid, OpCode.setData, setDataOf(`${this.#root}/counter`, String(n)));
+        return op.setData(`${this.#root}/counter`, data);
       case 'create':
-        return encodeRequest(
-          xid,
-          OpCode.create,
-          createOf(`${this.#root}/log/${childName(n)}`, String(n), CreateFlag.persistent),
-        );
+        return op.create(`${this.#root}/log/${childName(n)}`, { data });
       case 'pair':
-        return encodeRequest(xid, OpCode.multi, (writer) => {
-          for (const side of ['left', 'right']) {
-            writeMultiHeader(writer, OpCode.setData, false);
-            setDataOf(`${this.#root}/${side}`, String(n))(writer);
-          }
-          writeMultiHeader(writer, -1, true);
-        });
+        return op.multi(['left', 'right'].map((side) => op.setData(`${this.#root}/${side}`, data)));
     }
   }
 
-  async #call(type: number, write: (writer: JuteWriter) => void): Promise<ReplyFrame> {
+  async #call([type, write]: op.Operation): Promise<ReplyFrame> {
     this.#open.send(encodeRequest(++this.#xid, type, write));
     const reply = await this.#reply();
     assert.equal(reply.err, 0, `request of type ${type} failed`);
@@ -224,35 +211,4 @@ function stateAfter(count: number): {
     }
   }
   return { counter, counterVersion, pair, pairVersion, children };
-}
-
-function createOf(path: string, data: string, flags: number): (writer: JuteWriter) => void {
-  return (writer) => {
-    writer.writeString(path);
-    writer.writeBuffer(Buffer.from(data));
-    writer.writeInt(openAcl.length);
-    for (const entry of openAcl) writeAcl(writer, entry);
-    writer.writeInt(flags);
-  };
-}
-
-function setDataOf(path: string, data: string): (writer: JuteWriter) => void {
-  return (writer) => {
-    writer.writeString(path);
-    writer.writeBuffer(Buffer.from(data));
-    writer.writeInt(-1);
-  };
-}
-
-function readOf(path: string): (writer: JuteWriter) => void {
-  return (writer) => {
-    writer.writeString(path);
-    writer.writeBoolean(false);
-  };
-}
-
-function writeMultiHeader(writer: JuteWriter, type: number, done: boolean): void {
-  writer.writeInt(type);
-  writer.writeBoolean(done);
-  writer.writeInt(-1);
 }

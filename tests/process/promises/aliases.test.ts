@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { createConnection } from 'node:net';
@@ -20,6 +19,7 @@ import * as server from '@meerkat/server';
 import { TestEnsemble, type TestEnsembleOptions } from '@meerkat/testing';
 import { temporaryDirectory } from '../../harness/paths.ts';
 import { until } from '../../harness/until.ts';
+import { digestId } from '../../support/clients.ts';
 
 /* The behaviour of the deprecated names of ab41ec9. The records of the surface have their types. */
 
@@ -90,7 +90,7 @@ test('a client connects to a host name with a resolver that knows only SRV recor
 });
 
 test('the test kit takes superDigest as a string, and authIdCharactersMax', async (t) => {
-  const superDigest = `super:${createHash('sha1').update('super:secret').digest('base64')}`;
+  const superDigest = digestId('super:secret');
   const digestAuth = { enabled: true, algorithm: 'SHA1', superDigest };
   const ensemble = await start(t, { config: { digestAuth, limits: { authIdCharactersMax: 100 } } });
   const zk = await ensemble.client();

@@ -22,6 +22,7 @@ import { freePort } from '../../harness/ports.ts';
 import { meerkatCommand, RunningProgram } from '../../harness/running-program.ts';
 import { type Config, ServerProcess } from '../../harness/server-process.ts';
 import { patienceMs, until } from '../../harness/until.ts';
+import { adminKeys } from '../../support/admin/admin-servers.ts';
 import { ArchiverProcess } from '../../support/archive/backup-commands.ts';
 import { releases, storedDataPath } from '../../support/releases.ts';
 import {
@@ -189,11 +190,7 @@ async function history(t: TestContext, folder: string, expected: Expected): Prom
   // Without the authors, only sessions.log has the addresses.
   rmSync(join(folder, 'data/history'), { recursive: true });
   const port = await freePort();
-  await serve(t, folder, {
-    'admin.enableServer': 'true',
-    'admin.serverAddress': '127.0.0.1',
-    'admin.serverPort': port,
-  });
+  await serve(t, folder, adminKeys(port));
   const response = await fetch(`http://127.0.0.1:${port}/api/v1/changes?path=/newest`);
   assertHas(await response.json(), { changes: expected.facts });
 }

@@ -7,7 +7,8 @@ import { temporaryDirectory } from '../../harness/paths.ts';
 import { peerTest } from '../../harness/peers.ts';
 import { freePort } from '../../harness/ports.ts';
 import { adminKeys, startAdminServer } from '../../support/admin/admin-servers.ts';
-import { ApiUser, accepted, digestId, refused } from '../../support/admin/api-user.ts';
+import { ApiUser, accepted, refused } from '../../support/admin/api-user.ts';
+import { digestId } from '../../support/clients.ts';
 import { pki, TlsServer } from '../../support/security/tls-server.ts';
 
 test('enforce.auth admits only visitors with an identity of the required provider', async (t) => {

@@ -2,8 +2,7 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import type { Cluster, ErrorBody, LockList, SessionList } from '@meerkat/api';
 import { Mutex } from '@meerkat/client/recipes';
-import { runProgram } from '../../harness/child-processes.ts';
-import { meerkatPath } from '../../harness/paths.ts';
+import { runMeerkat } from '../../harness/meerkat.ts';
 import { peerTest } from '../../harness/peers.ts';
 import { freePort } from '../../harness/ports.ts';
 import { until } from '../../harness/until.ts';
@@ -23,8 +22,8 @@ const { server, url } = await startAdminServer(sessionKeys);
 after(() => server.stop());
 
 function meerkat(line: string, env: Record<string, string> = {}) {
-  const args = [meerkatPath, ...line.split(' '), '--timeout', '60'];
-  return runProgram(process.execPath, args, { env: { MEERKAT_ADMIN_URL: url, TZ: 'UTC', ...env } });
+  const args = [...line.split(' '), '--timeout', '60'];
+  return runMeerkat(args, { env: { MEERKAT_ADMIN_URL: url, TZ: 'UTC', ...env } });
 }
 
 test('meerkat locks prints a table, a queue, or nothing with the status 1', async (t) => {

@@ -1,12 +1,10 @@
 import assert from 'node:assert/strict';
 import { appendFileSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { runProgram } from '../../harness/child-processes.ts';
 import { Ensemble } from '../../harness/ensemble.ts';
-import { meerkatPath } from '../../harness/paths.ts';
+import { runMeerkat } from '../../harness/meerkat.ts';
 import { peerTest } from '../../harness/peers.ts';
 import { until } from '../../harness/until.ts';
-import { configurationOf } from '../../support/archive/backup-commands.ts';
 import { connectFrom } from '../../support/console/sample-data.ts';
 
 peerTest(
@@ -19,7 +17,7 @@ peerTest(
       config: { syncLimit: 60 },
     });
     const withoutAuthors = ensemble.member(4);
-    appendFileSync(configurationOf(withoutAuthors), 'history.authors=off\n');
+    appendFileSync(withoutAuthors.configPath, 'history.authors=off\n');
     await ensemble.start(2);
     const { zk } = await connectFrom(t, ensemble.member(1).connectString, '127.0.0.7', 'deploy');
     await zk.create('/a');
@@ -27,10 +25,10 @@ peerTest(
 
     // Neither the authors nor the log of an observer are written before the reply.
     const historyShows = async (id: number, pattern: RegExp): Promise<void> => {
-      const args = [meerkatPath, 'history', '/a', '--source', configurationOf(ensemble.member(id))];
+      const args = ['history', '/a', '--source', ensemble.member(id).configPath];
       let output = '';
       const isShown = async (): Promise<boolean> => {
-        output = (await runProgram(process.execPath, args)).stdout;
+        output = (await runMeerkat(args)).stdout;
         return pattern.test(output);
       };
       await until(`history shows ${pattern}`, isShown, { detail: () => output });

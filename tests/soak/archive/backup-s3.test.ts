@@ -8,8 +8,8 @@ import { listLogs, listSnapshots } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
 import { FolderStore } from '#packages/archive/dist/node/folder-store.js';
 import { S3Store } from '#packages/archive/dist/node/s3-store.js';
-import { runProgramOk } from '../../harness/child-processes.ts';
-import { meerkatPath, temporaryDirectory } from '../../harness/paths.ts';
+import { runMeerkatOk } from '../../harness/meerkat.ts';
+import { temporaryDirectory } from '../../harness/paths.ts';
 import { ArchiverProcess, backup, refusedBackup } from '../../support/archive/backup-commands.ts';
 import { S3Service } from '../../support/archive/s3-service.ts';
 import {
@@ -108,8 +108,8 @@ test('a store that is down beyond the spool and the logs gets a gap and a new fu
   assert.deepEqual(gaps, [{ after: ranges[0]?.through, before: ranges[1]?.from }]);
   assert.ok(Number(ranges[0]?.through) >= storedZxid + 10, 'the spool was stored');
   assert.equal(ranges[1]?.through, formatZxid(lastZxid));
-  const restore = [meerkatPath, 'restore', configuration, '--source', store, '--at', 'latest'];
-  const { stdout } = await runProgramOk(process.execPath, restore, { env });
+  const restore = ['restore', configuration, '--source', store, '--at', 'latest'];
+  const { stdout } = await runMeerkatOk(restore, { env });
   const [after, before] = [ranges[0]?.through, ranges[1]?.from];
   assert.match(stdout, new RegExp(`a gap between ${after} and ${before}; .* --at ${after}\n`));
   const directory = await fetchedDirectory(['--store', store], env);

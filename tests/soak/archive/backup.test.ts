@@ -5,17 +5,12 @@ import { test } from 'node:test';
 import { connect } from '@meerkat/client';
 import { formatZxid } from '@meerkat/protocol';
 import { openSource } from '#packages/cli/dist/source/open-source.js';
-import { runProgram, runProgramOk } from '../../harness/child-processes.ts';
 import { Ensemble } from '../../harness/ensemble.ts';
 import { fourLetterWord } from '../../harness/four-letter-words.ts';
-import { meerkatPath, temporaryDirectory } from '../../harness/paths.ts';
+import { runMeerkat, runMeerkatOk } from '../../harness/meerkat.ts';
+import { temporaryDirectory } from '../../harness/paths.ts';
 import { peerTest } from '../../harness/peers.ts';
-import {
-  ArchiverProcess,
-  backup,
-  configurationOf,
-  refusedBackup,
-} from '../../support/archive/backup-commands.ts';
+import { ArchiverProcess, backup, refusedBackup } from '../../support/archive/backup-commands.ts';
 import {
   connectedServer,
   createZnodes,
@@ -64,13 +59,13 @@ test('three archivers make one chain, although they are killed 50 times and memb
   const ensemble = await Ensemble.of(t, { voters: ['meerkat', 'meerkat', 'meerkat'], config });
   await ensemble.start(3);
   const store = temporaryDirectory('store');
-  const files = ensemble.members.map(configurationOf);
+  const files = ensemble.members.map(({ configPath }) => configPath);
   for (const file of files)
     await backup([file === files[0] ? 'init' : 'join', file, '--store', store]);
   const zk = await connect(ensemble.member(2).connectString, { sessionTimeoutMs: 60_000 });
   t.after(() => zk.close());
   // A member that has joined late lacks the start of the log, and would begin a second range.
-  await backup(['now', configurationOf(ensemble.member(3))]);
+  await backup(['now', ensemble.member(3).configPath]);
 
   let killsLeft = 50;
   async function killRepeatedly(file: string): Promise<void> {
@@ -84,7 +79,7 @@ test('three archivers make one chain, although they are killed 50 times and memb
   await Promise.all(files.map(killRepeatedly));
 
   // The leader archives alone, then the others stand by, then its server dies.
-  const start = (id: number) => new ArchiverProcess(t, [configurationOf(ensemble.member(id))]);
+  const start = (id: number) => new ArchiverProcess(t, [ensemble.member(id).configPath]);
   const first = start(3);
   await first.untilStored(await createZnodes(zk, 10));
   const [second] = [start(2), start(1)];
@@ -163,8 +158,8 @@ test('a member that has only a port with TLS is archived with a certificate', as
   await ensemble.connect('orders', 1);
   const cwd = ensemble.machine(1);
   cpSync(ensemble.user('orders'), cwd, { recursive: true });
-  const args = [meerkatPath, 'backup', 'now', 'zoo.cfg', '--store', 'store'];
-  assert.match((await runProgram(process.execPath, args, { cwd })).stderr, /only a port with TLS/);
+  const args = ['backup', 'now', 'zoo.cfg', '--store', 'store'];
+  assert.match((await runMeerkat(args, { cwd })).stderr, /only a port with TLS/);
   args.push('--client-configuration', 'client.properties');
-  assert.match((await runProgramOk(process.execPath, args, { cwd })).stdout, /restorable from/);
+  assert.match((await runMeerkatOk(args, { cwd })).stdout, /restorable from/);
 });

@@ -10,21 +10,22 @@ import {
 import { join } from 'node:path';
 import { connect } from '@meerkat/client';
 import { asZxid } from '@meerkat/protocol';
-import { runProgram, runProgramOk } from '../../harness/child-processes.ts';
+import { runProgram } from '../../harness/child-processes.ts';
 import { Ensemble } from '../../harness/ensemble.ts';
+import { runMeerkatOk } from '../../harness/meerkat.ts';
 import { meerkatPath, temporaryDirectory } from '../../harness/paths.ts';
 import { peerTest } from '../../harness/peers.ts';
 import { freePort } from '../../harness/ports.ts';
 import type { ServerProcess } from '../../harness/server-process.ts';
 import { until } from '../../harness/until.ts';
-import { backup, configurationOf } from '../../support/archive/backup-commands.ts';
+import { backup } from '../../support/archive/backup-commands.ts';
 import { untilLogged } from '../../support/archive/edited-tree.ts';
 import { assertSameAsJava, type ToolRun } from '../../support/archive/java-file-tools.ts';
 
 async function enableAdminServer(member: ServerProcess): Promise<string> {
   const port = await freePort();
   const keys = ['enableServer=true', 'serverAddress=127.0.0.1', `serverPort=${port}`];
-  appendFileSync(configurationOf(member), keys.map((key) => `admin.${key}\n`).join(''));
+  appendFileSync(member.configPath, keys.map((key) => `admin.${key}\n`).join(''));
   return `http://127.0.0.1:${port}`;
 }
 
@@ -41,7 +42,7 @@ peerTest(
       config: { syncLimit: 60, initLimit: 60 },
     });
     const [first, third] = [ensemble.member(1), ensemble.member(3)];
-    const file = configurationOf(first);
+    const file = first.configPath;
     const servers = ['--server', ensemble.connectString];
     const adminUrls = await Promise.all([first, third].map(enableAdminServer));
     await ensemble.start();
@@ -86,7 +87,7 @@ peerTest(
     await t.test("Java's tools read the backup, and print the same as ours", async () => {
       const folder = temporaryDirectory('get');
       await backup(['get', join(folder, 'first'), '--store', store]);
-      await runProgramOk(process.execPath, [meerkatPath, 'drill', '--source', store]);
+      await runMeerkatOk(['drill', '--source', store]);
       await backup(['get', join(folder, 'drilled'), '--store', store]);
       const runs = readdirSync(folder, { recursive: true, encoding: 'utf8' }).flatMap(
         (path): ToolRun[] => {
@@ -120,7 +121,7 @@ peerTest(
 
     await t.test('a copied myid is critical', async () => {
       copyFileSync(join(first.dataDirectory, 'myid'), join(third.dataDirectory, 'myid'));
-      const { code, stdout } = await doctor([configurationOf(third), '--json']);
+      const { code, stdout } = await doctor([third.configPath, '--json']);
       assert.match(
         stdout,
         /"critical","measured":".*has myid 1, but server.1 runs.*"remedy":"Write the N/,

@@ -3,8 +3,8 @@ import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { runProgram } from '../../harness/child-processes.ts';
-import { meerkatPath, repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
+import { runMeerkat } from '../../harness/meerkat.ts';
+import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
 import { peerTest } from '../../harness/peers.ts';
 import { assertSameAsJava } from '../../support/archive/java-file-tools.ts';
 
@@ -19,7 +19,7 @@ const damaged = Buffer.from(
 );
 
 function meerkat(line: string, cwd = rolled) {
-  return runProgram(process.execPath, [meerkatPath, ...line.split(' ')], { cwd, input: '' });
+  return runMeerkat(line.split(' '), { cwd, input: '' });
 }
 
 async function objects(line: string, cwd = rolled): Promise<Record<string, unknown>[]> {

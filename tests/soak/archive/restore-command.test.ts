@@ -1,28 +1,18 @@
 import assert from 'node:assert/strict';
-import {
-  copyFileSync,
-  existsSync,
-  readdirSync,
-  readFileSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { formatZxid } from '@meerkat/protocol';
 import { Ensemble } from '../../harness/ensemble.ts';
-import { temporaryDirectory } from '../../harness/paths.ts';
+import { filesIn, temporaryDirectory } from '../../harness/paths.ts';
 import { peerTest } from '../../harness/peers.ts';
 import { withServer } from '../../harness/server-process.ts';
-import { ArchiverProcess, configurationOf } from '../../support/archive/backup-commands.ts';
-import { meerkat, printedOptions, refusal, visit } from '../../support/archive/restore-commands.ts';
+import { ArchiverProcess } from '../../support/archive/backup-commands.ts';
+import { meerkat, printedOptions, refusal } from '../../support/archive/restore-commands.ts';
+import { withClient } from '../../support/clients.ts';
 
 function contentOf(folder: string): Map<string, Buffer> {
-  const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((name) =>
-    join(folder, name),
-  );
-  return new Map(
-    paths.filter((path) => statSync(path).isFile()).map((path) => [path, readFileSync(path)]),
-  );
+  const paths = filesIn(folder).map((name) => join(folder, name));
+  return new Map(paths.map((path) => [path, readFileSync(path)]));
 }
 
 peerTest(
@@ -35,7 +25,7 @@ peerTest(
         const [file, store] = [join(server.directory, 'zoo.cfg'), join(server.directory, 'store')];
         await meerkat('backup', 'init', file, '--store', store);
         const archiver = new ArchiverProcess(t, [file]);
-        const names = await visit(server, async (zk) => {
+        const names = await withClient(server, async (zk) => {
           let isLoaded = true;
           const writers = Array.from({ length: 4 }, async () => {
             // The tree stops growing, or each delay of the drill would make the snapshots larger.
@@ -63,7 +53,7 @@ peerTest(
         await server.kill();
         assert.match(await meerkat(...command), /digest equal.*Start the server/s);
         await server.restart();
-        assert.deepEqual((await visit(server, (zk) => zk.getChildren('/'))).sort(), names);
+        assert.deepEqual((await withClient(server, (zk) => zk.getChildren('/'))).sort(), names);
       },
     ),
 );
@@ -75,7 +65,7 @@ peerTest(
     withServer({ target: 'meerkat' }, async (server) => {
       const [file, store] = [join(server.directory, 'zoo.cfg'), join(server.directory, 'store')];
       const restore = ['restore', file, '--source', store];
-      const badZxid = await visit(server, async (zk) => {
+      const badZxid = await withClient(server, async (zk) => {
         await zk.create('/app', 'good');
         await zk.create('/kafka/brokers/topics', '', { parents: 'persistent' });
         await zk.create('/lock', '', { mode: 'ephemeral' });
@@ -124,7 +114,7 @@ peerTest(
         'the members of a clone get one snapshot, and cannot write to the store',
         async (t) => {
           const clone = await Ensemble.of(t, { voters: ['meerkat', 'meerkat', 'meerkat'] });
-          const on = (id: number) => ['restore', configurationOf(clone.member(id))];
+          const on = (id: number) => ['restore', clone.member(id).configPath];
           const snapshot = (id: number) =>
             join(clone.member(id).dataDirectory, 'version-2/snapshot.6400000000');
           const identity = join(clone.member(1).dataDirectory, 'backup.id');
@@ -153,7 +143,7 @@ peerTest(
           await meerkat(...restore, '--at', 'latest', '--apply');
           assert.match(await meerkat(...restore, '--before', badZxid, '--apply'), /epoch 200/);
           await server.restart();
-          const { text, stat } = await visit(server, (zk) => zk.getData('/app'));
+          const { text, stat } = await withClient(server, (zk) => zk.getData('/app'));
           assert.deepEqual([text, stat.version], ['good', 2]);
         },
       );

@@ -8,9 +8,9 @@ import { javaArguments } from '../../harness/java-programs.ts';
 import { programsDirectory, temporaryDirectory } from '../../harness/paths.ts';
 import { peerTest, pythonPath } from '../../harness/peers.ts';
 import { inTime } from '../../harness/until.ts';
-import { configurationOf } from '../../support/archive/backup-commands.ts';
 import { untilLogged } from '../../support/archive/edited-tree.ts';
-import { meerkat, printedOptions, refusal, visit } from '../../support/archive/restore-commands.ts';
+import { meerkat, printedOptions, refusal } from '../../support/archive/restore-commands.ts';
+import { withClient } from '../../support/clients.ts';
 import { Partner } from '../../support/partner.ts';
 
 /** A member can apply a transaction before its own log has it. */
@@ -23,10 +23,10 @@ async function untilAllLogged(ensemble: Ensemble): Promise<void> {
 async function setUp(t: TestContext) {
   const config = { reconfigEnabled: 'true', syncLimit: 60, initLimit: 60 };
   const ensemble = await Ensemble.of(t, { voters: ['meerkat', 'meerkat', 'meerkat'], config });
-  const file = (id: number) => configurationOf(ensemble.member(id));
+  const file = (id: number) => ensemble.member(id).configPath;
   const store = join(temporaryDirectory('restore'), 'store');
   await ensemble.start();
-  const good = await visit(ensemble.member(1), async (zk) => {
+  const good = await withClient(ensemble.member(1), async (zk) => {
     await zk.create('/app');
     await zk.create('/app/lock', '', { mode: 'ephemeral' });
     const { mzxid } = await zk.setData('/app', 'good');
@@ -36,7 +36,7 @@ async function setUp(t: TestContext) {
     return formatZxid(Number(mzxid));
   });
   const valueOn = (id: number) =>
-    visit(ensemble.member(id), async (zk) => (await zk.getData('/app')).text);
+    withClient(ensemble.member(id), async (zk) => (await zk.getData('/app')).text);
   return { ensemble, file, store, valueOn, toGood: ['--source', store, '--at', good, '--apply'] };
 }
 
@@ -46,7 +46,7 @@ peerTest(
   async (t) => {
     const { ensemble, file, store, valueOn, toGood } = await setUp(t);
     const nextNumber = () =>
-      visit(ensemble, (zk) => zk.create('/app/n', '', { mode: 'persistentSequential' }));
+      withClient(ensemble, (zk) => zk.create('/app/n', '', { mode: 'persistentSequential' }));
     const restoreAll = async (options: string[], clients: Partner[]) => {
       const lastNumber = await nextNumber();
       await untilAllLogged(ensemble);
@@ -64,7 +64,7 @@ peerTest(
       Partner.with(pythonPath, kazoo, async (kazooClient) => {
         await restoreAll(toGood, [javaClients, kazooClient]);
         assert.equal(await valueOn(2), 'good');
-        assert.equal(await visit(ensemble, (zk) => zk.exists('/app/lock')), null);
+        assert.equal(await withClient(ensemble, (zk) => zk.exists('/app/lock')), null);
         ensemble.member(3).target = 'java';
         await restoreAll(['--source', store, '--back', '--apply'], [javaClients, kazooClient]);
         assert.equal(await valueOn(3), 'bad');
@@ -113,7 +113,7 @@ peerTest(
     await ensemble.start();
     assert.equal(await valueOn(3), 'good');
     assert.match(
-      (await visit(third, (zk) => zk.getData('/zookeeper/config'))).text,
+      (await withClient(third, (zk) => zk.getData('/zookeeper/config'))).text,
       /version=6400000000$/,
     );
   },

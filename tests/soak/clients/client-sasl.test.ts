@@ -5,6 +5,7 @@ import { AuthFailedError, connect, NoAuthError, SaslError, type ZooKeeper } from
 import { temporaryDirectory } from '../../harness/paths.ts';
 import { type PeerName, peerTest } from '../../harness/peers.ts';
 import { type ServerProcess, withServer } from '../../harness/server-process.ts';
+import { withClient } from '../../support/clients.ts';
 
 /*
  * Tests the client's SASL authentication (DIGEST-MD5) with a Java server, which reads its users
@@ -18,7 +19,7 @@ peerTest(
   peers,
   () =>
     withSaslServer({}, async (server) => {
-      await withClient(server, 'bob', 'bobs "secret", \\ ü', async (zk) => {
+      await withUser(server, 'bob', 'bobs "secret", \\ ü', async (zk) => {
         const identities = await zk.whoAmI();
         assert.deepEqual(
           identities.filter(({ scheme }) => scheme === 'sasl').map(({ user }) => user),
@@ -39,7 +40,7 @@ peerTest(
         await reconnected;
         assert.equal(Buffer.from((await zk.getData('/bobs')).data ?? []).toString(), 'changed');
       });
-      await withClient(server, '小王', '密码', async (zk) => {
+      await withUser(server, '小王', '密码', async (zk) => {
         await assert.rejects(zk.getData('/bobs'), NoAuthError);
       });
       const anonymous = await connect(server.connectString);
@@ -66,7 +67,7 @@ peerTest('a wrong password and an unknown user fail permanently', peers, () =>
 
 peerTest('a server with mandatory SASL refuses clients without it', peers, () =>
   withSaslServer({ 'zookeeper.sessionRequireClientSASLAuth': 'true' }, async (server) => {
-    await withClient(server, 'bob', 'bobs "secret", \\ ü', async (zk) => {
+    await withUser(server, 'bob', 'bobs "secret", \\ ü', async (zk) => {
       await zk.create('/in');
     });
     const sasl = { username: 'bob', password: 'wrong' };
@@ -80,20 +81,6 @@ peerTest('a server without users is reported', peers, () =>
     await assert.rejects(connect(server.connectString, { sasl }), /not configured for SASL/);
   }),
 );
-
-async function withClient(
-  server: ServerProcess,
-  username: string,
-  password: string,
-  use: (zk: ZooKeeper) => Promise<void>,
-): Promise<void> {
-  const zk = await connect(server.connectString, { sasl: { username, password } });
-  try {
-    await use(zk);
-  } finally {
-    await zk.close();
-  }
-}
 
 async function withSaslServer(
   systemProperties: Readonly<Record<string, string>>,
@@ -116,4 +103,13 @@ async function withSaslServer(
     },
   } as const;
   await withServer(options, use);
+}
+
+function withUser(
+  server: ServerProcess,
+  username: string,
+  password: string,
+  use: (zk: ZooKeeper) => Promise<void>,
+): Promise<void> {
+  return withClient(server, use, { sasl: { username, password } });
 }

@@ -1,13 +1,12 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
-import { connect as dial } from 'node:net';
 import { join } from 'node:path';
 import { before } from 'node:test';
 import { connect, NoAuthError, type TlsOptions, type ZooKeeper } from '@meerkat/client';
 import { runProgramOk } from '../../harness/child-processes.ts';
 import { temporaryDirectory } from '../../harness/paths.ts';
 import { hasPeer, type PeerName, peerTest } from '../../harness/peers.ts';
-import { freePort } from '../../harness/ports.ts';
+import { freePort, isListening } from '../../harness/ports.ts';
 import { type ServerProcess, withServer } from '../../harness/server-process.ts';
 import { until } from '../../harness/until.ts';
 
@@ -181,19 +180,8 @@ async function withSecureServer(
     },
   } as const;
   await withServer(options, async (server) => {
-    await until('the secure port is open', () => isOpen(port));
+    await until('the secure port is open', () => isListening(port));
     await use(`127.0.0.1:${port}`, server);
-  });
-}
-
-/** Whether the port accepts connections. */
-function isOpen(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const socket = dial(port, '127.0.0.1', () => {
-      socket.destroy();
-      resolve(true);
-    });
-    socket.once('error', () => resolve(false));
   });
 }
 

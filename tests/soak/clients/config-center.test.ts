@@ -3,13 +3,11 @@ import { join } from 'node:path';
 import { connect, fileStore, open } from '@meerkat/client';
 import { ConfigCenter, type StandardSchema } from '@meerkat/client/recipes';
 import { temporaryDirectory } from '../../harness/paths.ts';
-import { type PeerName, peerTest } from '../../harness/peers.ts';
-import { defaultTarget, withServer } from '../../harness/server-process.ts';
+import { peerTest } from '../../harness/peers.ts';
+import { serverPeers as peers, withServer } from '../../harness/server-process.ts';
 import { withClients } from '../../support/clients.ts';
 
 /* Tests the configuration centre with both servers and a local fallback file. */
-
-const peers: PeerName[] = defaultTarget === 'java' ? ['java', 'zookeeper.jar'] : [];
 
 interface Pool {
   readonly host: string;

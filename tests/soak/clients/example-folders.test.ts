@@ -1,13 +1,12 @@
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { connect } from '@meerkat/client';
+import { runProgramOk } from '../../harness/child-processes.ts';
 import { repositoryRoot } from '../../harness/paths.ts';
 import { type PeerName, peerTest } from '../../harness/peers.ts';
-import { defaultTarget, withServer } from '../../harness/server-process.ts';
+import { defaultTarget, serverPeers, withServer } from '../../harness/server-process.ts';
+import { withClient } from '../../support/clients.ts';
 
 /*
  * Runs the programs in examples/, each with its own Meerkat server, or on a Java server with
@@ -15,7 +14,6 @@ import { defaultTarget, withServer } from '../../harness/server-process.ts';
  */
 
 const folder = join(repositoryRoot, 'examples');
-const serverPeers: PeerName[] = defaultTarget === 'java' ? ['java', 'zookeeper.jar'] : [];
 
 const examples: readonly {
   readonly name: string;
@@ -56,9 +54,7 @@ for (const { name, peers = [], says } of examples) {
 peerTest('an example deletes its znodes on an existing server', serverPeers, () =>
   withServer({}, async (server) => {
     await run('two-phase-transfer', server.connectString);
-    const zk = await connect(server.connectString);
-    assert.deepEqual(await zk.getChildren('/'), ['zookeeper']);
-    await zk.close();
+    assert.deepEqual(await withClient(server, (zk) => zk.getChildren('/')), ['zookeeper']);
   }),
 );
 
@@ -77,18 +73,8 @@ test('every example is listed and has a start command', () => {
 
 /** Runs an example and returns its output. */
 async function run(name: string, zkConnect: string): Promise<string> {
-  const child = spawn(process.execPath, [join(folder, 'dist', name, 'main.js')], {
-    env: { ...process.env, ZK_CONNECT: zkConnect },
-    stdio: ['ignore', 'pipe', 'pipe'],
-    timeout: 100_000,
-  });
-  let said = '';
-  for (const stream of [child.stdout, child.stderr]) {
-    stream.on('data', (chunk: Buffer) => {
-      said += chunk.toString('utf8');
-    });
-  }
-  const [code] = (await once(child, 'close')) as [number | null];
-  assert.equal(code, 0, said);
-  return said;
+  const program = join(folder, 'dist', name, 'main.js');
+  const options = { env: { ZK_CONNECT: zkConnect }, timeoutMs: 100_000 };
+  const { stdout, stderr } = await runProgramOk(process.execPath, [program], options);
+  return stdout + stderr;
 }

@@ -6,13 +6,11 @@ import {
   SnowflakeIds,
   WorkerId,
 } from '@meerkat/client/recipes';
-import { type PeerName, peerTest } from '../../harness/peers.ts';
-import { defaultTarget, withServer } from '../../harness/server-process.ts';
+import { peerTest } from '../../harness/peers.ts';
+import { serverPeers as peers, withServer } from '../../harness/server-process.ts';
 import { withClients } from '../../support/clients.ts';
 
 /* Tests generated ids and names with several concurrent clients on both servers. */
-
-const peers: PeerName[] = defaultTarget === 'java' ? ['java', 'zookeeper.jar'] : [];
 
 peerTest('every generated id is unique', peers, () =>
   withServer({}, (server) =>

@@ -8,13 +8,12 @@ import {
 } from '@meerkat/client/recipes';
 import { javaArguments } from '../../harness/java-programs.ts';
 import { type PeerName, peerTest } from '../../harness/peers.ts';
-import { defaultTarget, withServer } from '../../harness/server-process.ts';
+import { serverPeers, withServer } from '../../harness/server-process.ts';
 import { withClients } from '../../support/clients.ts';
 import { Partner } from '../../support/partner.ts';
 
 /* Tests service discovery with both servers, and its compatibility with Curator's. */
 
-const serverPeers: PeerName[] = defaultTarget === 'java' ? ['java', 'zookeeper.jar'] : [];
 const discoveryPeers: PeerName[] = ['java', 'javac', 'zookeeper.jar', 'curator-x-discovery'];
 
 /** Waits until a provider has exactly the instances with these ids. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type ProgramResult, runProgram } from '../../harness/child-processes.ts';
-import { meerkatPath } from '../../harness/paths.ts';
+import { runMeerkat } from '../../harness/meerkat.ts';
 import { peerTest, zkCliArguments } from '../../harness/peers.ts';
 import { type ServerProcess, withServer } from '../../harness/server-process.ts';
 
@@ -216,8 +216,8 @@ function shell(
   command: readonly string[],
   input?: string,
 ): Promise<ProgramResult> {
-  const args = [meerkatPath, 'shell', '-server', server.connectString, ...command];
-  return runProgram(process.execPath, args, input === undefined ? {} : { input });
+  const args = ['shell', '-server', server.connectString, ...command];
+  return runMeerkat(args, input === undefined ? {} : { input });
 }
 
 /**

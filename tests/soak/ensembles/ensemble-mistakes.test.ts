@@ -2,9 +2,10 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { type ProgramResult, runProgram } from '../../harness/child-processes.ts';
+import type { ProgramResult } from '../../harness/child-processes.ts';
 import { Ensemble } from '../../harness/ensemble.ts';
-import { meerkatPath, temporaryDirectory } from '../../harness/paths.ts';
+import { runMeerkat } from '../../harness/meerkat.ts';
+import { temporaryDirectory } from '../../harness/paths.ts';
 import { freePort } from '../../harness/ports.ts';
 import type { ServerProcess } from '../../harness/server-process.ts';
 import { Load } from '../../support/load-client.ts';
@@ -77,5 +78,5 @@ async function startBeside(
     .replace(/^clientPort=.*$/m, `clientPort=${await freePort()}`);
   const path = join(folder, 'zoo.cfg');
   writeFileSync(path, config);
-  return runProgram(process.execPath, [meerkatPath, 'server', path]);
+  return runMeerkat(['server', path]);
 }

@@ -2,10 +2,12 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { connect } from '@meerkat/client';
+import { connect, type ZooKeeper } from '@meerkat/client';
 import { Ensemble } from '../../harness/ensemble.ts';
-import { type PeerName, peerTest } from '../../harness/peers.ts';
+import { peerTest } from '../../harness/peers.ts';
 import type { ServerProcess, Target } from '../../harness/server-process.ts';
+import { peersOf } from '../../harness/server-process.ts';
+import { withClient } from '../../support/clients.ts';
 import { assertSameTrees } from '../../support/trees.ts';
 
 /*
@@ -28,9 +30,7 @@ const pairs: readonly (readonly [learner: Target, leader: Target])[] = onlyJava
     ];
 
 for (const [learner, leader] of pairs) {
-  const peers: readonly PeerName[] = [learner, leader].includes('java')
-    ? ['java', 'zookeeper.jar']
-    : [];
+  const peers = peersOf([learner, leader]);
 
   peerTest(
     `a ${learner} member that was stopped is synchronized by a ${leader} leader`,
@@ -187,14 +187,11 @@ function damageLog(member: ServerProcess): void {
 /** Creates a znode with `count` children through any running member. */
 async function write(ensemble: Ensemble, path: string, count: number): Promise<void> {
   const running = ensemble.members.filter(({ isRunning }) => isRunning);
-  const zk = await connect(running.map(({ connectString }) => connectString).join(','), {
-    sessionTimeoutMs: 10_000,
-  });
-  try {
+  const connectString = running.map((member) => member.connectString).join(',');
+  const createAll = async (zk: ZooKeeper): Promise<void> => {
     await zk.create(path);
     const names = Array.from({ length: count }, (_, n) => `${path}/n-${n}`);
     await Promise.all(names.map((name) => zk.create(name, name)));
-  } finally {
-    await zk.close();
-  }
+  };
+  await withClient({ connectString }, createAll, { sessionTimeoutMs: 10_000 });
 }

@@ -9,6 +9,7 @@ import {
 import { Ensemble } from '../../harness/ensemble.ts';
 import { peerTest } from '../../harness/peers.ts';
 import type { ServerProcess } from '../../harness/server-process.ts';
+import { withClient } from '../../support/clients.ts';
 import { assertSameTrees } from '../../support/trees.ts';
 
 /**
@@ -67,9 +68,7 @@ peerTest(
     await ensemble.kill();
     for (const member of ensemble.members) member.target = 'java';
     await ensemble.start();
-    const writer = await connect(ensemble.connectString);
-    await writer.create('/after');
-    await writer.close();
+    await withClient(ensemble, (zk) => zk.create('/after'));
     await ensemble.untilEqual();
     // Java's members return the configuration only after they have received it.
     await assertSameTrees(ensemble, '/zookeeper/config');

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { connect } from '@meerkat/client';
 import { Ensemble } from '../../harness/ensemble.ts';
-import { type PeerName, peerTest } from '../../harness/peers.ts';
+import { peerTest } from '../../harness/peers.ts';
 import { freePort } from '../../harness/ports.ts';
 import type { Target } from '../../harness/server-process.ts';
+import { peersOf } from '../../harness/server-process.ts';
 import { surviveFailover } from '../../support/failover.ts';
 import { Load } from '../../support/load-client.ts';
 import { assertSameTrees } from '../../support/trees.ts';
@@ -105,8 +106,4 @@ for (const [voter, observer] of onlyJava
       await assertSameTrees(ensemble);
     },
   );
-}
-
-function peersOf(kinds: readonly Target[]): readonly PeerName[] {
-  return kinds.includes('java') ? ['java', 'zookeeper.jar'] : [];
 }

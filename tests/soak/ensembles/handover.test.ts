@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { cpSync, readFileSync, truncateSync } from 'node:fs';
+import { cpSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { temporaryDirectory } from '../../harness/paths.ts';
 import { peerTest } from '../../harness/peers.ts';
 import { defaultTarget, ServerProcess, type Target } from '../../harness/server-process.ts';
-import { newestLog } from '../../support/log-files.ts';
+import { endOfRecords, newestLog } from '../../support/log-files.ts';
 import { makeTreeAndKill } from '../../support/make-tree.ts';
 import { dumpTree } from '../../support/tree-dump.ts';
 import { dumpOverTheWire, shownOverTheWire, superUserProperties } from '../../support/wire-dump.ts';
@@ -104,10 +104,7 @@ async function dumpFiles(
 /** Truncates the last record, so that the last transaction is lost. */
 function tearNewestLog(server: ServerProcess, byteCount: number): void {
   const path = newestLog(join(server.dataDirectory, 'version-2'));
-  const bytes = readFileSync(path);
-  let end = bytes.length;
-  while (end > 16 && bytes[end - 1] === 0) end--;
-  truncateSync(path, end - byteCount);
+  truncateSync(path, endOfRecords(path) - byteCount);
 }
 
 function withoutZxid(dump: string): string[] {

@@ -12,6 +12,7 @@ import {
   withServer,
 } from '../../harness/server-process.ts';
 import { until } from '../../harness/until.ts';
+import { withClient } from '../../support/clients.ts';
 import { damageOf } from '../../support/doctor-findings.ts';
 import { logFiles } from '../../support/log-files.ts';
 import { SlowDisk } from '../../support/slow-disk.ts';
@@ -182,16 +183,12 @@ function notLogged(member: ServerProcess, paths: readonly string[]): string[] {
 async function lostInRestart(member: ServerProcess, paths: readonly string[]): Promise<string[]> {
   await member.kill();
   const { target, dataDirectory } = member;
-  return withServer({ target, dataDirectory }, async ({ connectString }) => {
-    const zk = await connect(connectString);
-    const names = new Set(await zk.getChildren('/'));
-    await zk.close();
+  return withServer({ target, dataDirectory }, async (server) => {
+    const names = new Set(await withClient(server, (zk) => zk.getChildren('/')));
     return paths.filter((path) => !names.has(path.slice(1)));
   });
 }
 
 async function write(member: ServerProcess, path: string): Promise<void> {
-  const zk = await connect(member.connectString);
-  await zk.create(path);
-  await zk.close();
+  await withClient(member, (zk) => zk.create(path));
 }

@@ -13,9 +13,10 @@ import { peerTest } from '../../harness/peers.ts';
 import { freePort } from '../../harness/ports.ts';
 import { ServerProcess, withServer } from '../../harness/server-process.ts';
 import { until } from '../../harness/until.ts';
+import { digestId } from '../../support/clients.ts';
 import { expired, TestAuthority } from '../../support/security/pki.ts';
 import { RawConnection } from '../../support/wire.ts';
-import { digestOf, WireClient } from './access/wire-client.ts';
+import { WireClient } from '../../support/wire-client.ts';
 
 const enabled = { 'audit.enable': 'true', extendedTypesEnabled: 'true' };
 const json = { ...enabled, 'audit.format': 'json' };
@@ -61,7 +62,7 @@ async function recordedRequests(port: number): Promise<void> {
     op.setData('/a', 'x'),
     op.getData('/a'),
     op.setData('/none', 'x'),
-    op.setAcl('/a', op.acl('digest', digestOf('ann:a'))),
+    op.setAcl('/a', op.acl('digest', digestId('ann:a'))),
     op.create('/tab=result'),
     op.multi([op.create('/m'), op.check('/m'), op.setData('/m', 'x'), op.remove('/m')]),
     op.multi([op.create('/m'), op.remove('/none')]),
@@ -87,7 +88,7 @@ peerTest(
   'containers, refused writes and superusers have the same lines as in Java',
   ['java', 'zookeeper.jar'],
   async () => {
-    const config = { ...enabled, 'DigestAuthenticationProvider.superDigest': digestOf('super:s') };
+    const config = { ...enabled, 'DigestAuthenticationProvider.superDigest': digestId('super:s') };
     async function run({ port }: ServerProcess): Promise<void> {
       const client = await WireClient.open(port);
       await client.pipeline([
@@ -146,7 +147,7 @@ test('a name or path with line ends, tabs and commas gives one line', async () =
 test('JSON has zxids, versions, errors and the ACLs of creates, but no secrets', async () => {
   const log = await audited({ ...json, 'audit.events': 'writes' }, async ({ port }) => {
     const client = await WireClient.open(port, ['ann:password']);
-    const acl = [...op.acl('auth', 'ann:password'), ...op.acl('digest', digestOf('ben:b'), 1)];
+    const acl = [...op.acl('auth', 'ann:password'), ...op.acl('digest', digestId('ben:b'), 1)];
     const ttl = {
       type: OpCode.createTTL,
       flags: CreateFlag.persistentSequentialWithTtl,

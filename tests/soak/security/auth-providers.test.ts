@@ -8,7 +8,8 @@ import { operations as op } from '@meerkat/simulator';
 import { Ensemble } from '../../harness/ensemble.ts';
 import { repositoryRoot } from '../../harness/paths.ts';
 import { withServer } from '../../harness/server-process.ts';
-import { digestOf, WireClient } from './access/wire-client.ts';
+import { digestId } from '../../support/clients.ts';
+import { WireClient } from '../../support/wire-client.ts';
 
 /** Installs the provider of docs/security.md beside a member's zoo.cfg. */
 function installExample(directory: string): void {
@@ -57,7 +58,7 @@ test('only digests of digestAlg match', async () => {
   await withServer({ config }, async ({ port }) => {
     const ann = await WireClient.open(port, ['ann:a']);
     for (const hash of ['sha1', 'sha512-256']) {
-      await ann.succeed(op.create(`/${hash}`, { acl: op.acl('digest', digestOf('ann:a', hash)) }));
+      await ann.succeed(op.create(`/${hash}`, { acl: op.acl('digest', digestId('ann:a', hash)) }));
     }
     await ann.succeed(op.getData('/sha512-256'));
     assert.equal((await ann.call(op.getData('/sha1'))).err, ErrorCode.noAuth);

@@ -12,7 +12,7 @@ import {
 } from '@meerkat/client';
 import { asZxid, formatZxid } from '@meerkat/protocol';
 import { runProgram, runProgramOk } from '../../harness/child-processes.ts';
-import { meerkatPath } from '../../harness/paths.ts';
+import { runMeerkatOk } from '../../harness/meerkat.ts';
 import { peerTest, pythonPath, zooKeeperClassPath } from '../../harness/peers.ts';
 import { RunningProgram } from '../../harness/running-program.ts';
 import { until } from '../../harness/until.ts';
@@ -155,5 +155,5 @@ function example(title: string): string {
 }
 
 async function meerkat(...args: string[]): Promise<string> {
-  return (await runProgramOk(process.execPath, [meerkatPath, ...args], { cwd })).stdout;
+  return (await runMeerkatOk(args, { cwd })).stdout;
 }

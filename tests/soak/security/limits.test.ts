@@ -8,12 +8,13 @@ import {
   type MultiOperation,
   type ZooKeeper,
 } from '@meerkat/client';
-import { OpCode } from '@meerkat/protocol';
+import { operations as op } from '@meerkat/simulator';
 import { Ensemble } from '../../harness/ensemble.ts';
 import { peerTest } from '../../harness/peers.ts';
 import type { ServerProcess } from '../../harness/server-process.ts';
 import { withServer } from '../../harness/server-process.ts';
 import { until } from '../../harness/until.ts';
+import { withClient } from '../../support/clients.ts';
 import { encodeRequest } from '../../support/requests.ts';
 import { ConnectionClosedError, RawConnection } from '../../support/wire.ts';
 
@@ -36,9 +37,7 @@ peerTest(
     await ensemble.start(3);
     const [java, follower, leader] = [ensemble.member(1), ensemble.member(2), ensemble.member(3)];
     const epoch = async (): Promise<number> => Math.floor((await ensemble.untilEqual()) / 2 ** 32);
-    const witness = await connect(java.connectString);
-    await witness.create('/data');
-    await witness.close();
+    await withClient(java, (zk) => zk.create('/data'));
     const epochBefore = await epoch();
 
     await t.test('a multi whose ACLs grow beyond a packet fails alone', async (step) => {
@@ -128,13 +127,7 @@ test('maxClientCnxnsPerId and maxSessionsPerAddress close the connection that ex
     async (server) => {
       const signIn = async (): Promise<RawConnection> => {
         const connection = await RawConnection.connect(server.port, { timeoutMs: 40_000 });
-        connection.send(
-          encodeRequest(-4, OpCode.auth, (writer) => {
-            writer.writeInt(0);
-            writer.writeString('digest');
-            writer.writeString('alice:secret');
-          }),
-        );
+        connection.send(encodeRequest(-4, ...op.auth('digest', 'alice:secret')));
         await connection.next();
         return connection;
       };

@@ -1,12 +1,14 @@
 import assert from 'node:assert/strict';
 import { cpSync } from 'node:fs';
-import { AddWatchMode, CreateFlag, type JuteWriter, OpCode, writeAcl } from '@meerkat/protocol';
+import { AddWatchMode, OpCode } from '@meerkat/protocol';
+import { operations as op } from '@meerkat/simulator';
 import { fourLetterWord } from '../../harness/four-letter-words.ts';
 import { temporaryDirectory } from '../../harness/paths.ts';
 import { peerTest } from '../../harness/peers.ts';
 import { defaultTarget, type ServerProcess, withServer } from '../../harness/server-process.ts';
-import { encodeRequest, openAcl } from '../../support/requests.ts';
+import { encodeRequest } from '../../support/requests.ts';
 import { RawConnection } from '../../support/wire.ts';
+import { WireClient } from '../../support/wire-client.ts';
 
 /*
  * Compares the four-letter words with those of Java. Two servers in the same state must reply
@@ -110,7 +112,7 @@ peerTest('hash has the same digests as Java for the same transactions', peers, (
   withServer({ target: 'java' }, async (java) => {
     const connection = await prepare(java);
     for (let xid = 100; xid < 700; xid++) {
-      connection.send(encodeRequest(xid, OpCode.setData, setData('/n', `${xid}`)));
+      connection.send(encodeRequest(xid, ...op.setData('/n', `${xid}`)));
     }
     for (let replies = 0; replies < 600; replies++) await connection.next();
     const running = await say(java, 'hash');
@@ -154,45 +156,13 @@ function withTwoServers(
 
 async function prepare(server: ServerProcess): Promise<RawConnection> {
   const connection = await RawConnection.connect(server.port, { timeoutMs: 30_000 });
-  let xid = 0;
-  const call = async (type: number, write: (writer: JuteWriter) => void): Promise<void> => {
-    connection.send(encodeRequest(++xid, type, write));
-    await connection.next();
-  };
-  await call(OpCode.create, create('/n', CreateFlag.persistent));
-  await call(OpCode.create, create('/n/e', CreateFlag.ephemeral));
-  await call(OpCode.getData, read('/n'));
-  await call(OpCode.exists, read('/none'));
-  await call(OpCode.addWatch, (writer) => {
-    writer.writeString('/p');
-    writer.writeInt(AddWatchMode.persistentRecursive);
-  });
+  const client = new WireClient(connection);
+  await client.call(op.create('/n'));
+  await client.call(op.ephemeral('/n/e'));
+  await client.call(op.getData('/n', true));
+  await client.call(op.exists('/none', true));
+  await client.call(op.onPathWith(OpCode.addWatch, '/p', AddWatchMode.persistentRecursive));
   return connection;
-}
-
-function create(path: string, flags: number): (writer: JuteWriter) => void {
-  return (writer) => {
-    writer.writeString(path);
-    writer.writeBuffer(Buffer.from('x'));
-    writer.writeInt(openAcl.length);
-    for (const entry of openAcl) writeAcl(writer, entry);
-    writer.writeInt(flags);
-  };
-}
-
-function setData(path: string, data: string): (writer: JuteWriter) => void {
-  return (writer) => {
-    writer.writeString(path);
-    writer.writeBuffer(Buffer.from(data));
-    writer.writeInt(-1);
-  };
-}
-
-function read(path: string): (writer: JuteWriter) => void {
-  return (writer) => {
-    writer.writeString(path);
-    writer.writeBoolean(true);
-  };
 }
 
 function say(server: ServerProcess, word: string): Promise<string> {

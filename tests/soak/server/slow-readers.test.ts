@@ -3,7 +3,7 @@ import { operations } from '@meerkat/simulator';
 import { peerTest } from '../../harness/peers.ts';
 import { until } from '../../harness/until.ts';
 import { pki, TlsServer } from '../../support/security/tls-server.ts';
-import { WireClient } from '../security/access/wire-client.ts';
+import { WireClient } from '../../support/wire-client.ts';
 
 /* A client that does not read, in each place where its socket can be. */
 

@@ -1,8 +1,9 @@
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { type AddressInfo, connect, createServer } from 'node:net';
+import { type AddressInfo, createServer } from 'node:net';
 import { createInterface } from 'node:readline';
 import { javaServerArguments } from '../../harness/peers.ts';
+import { isListening } from '../../harness/ports.ts';
 import { RunningProgram } from '../../harness/running-program.ts';
 import { defaultTarget } from '../../harness/server-process.ts';
 import { until } from '../../harness/until.ts';
@@ -85,16 +86,6 @@ export function propertiesOf(args: readonly string[]): Settings {
 
 /** Java has TLS only with Netty. */
 export const netty = { serverCnxnFactory: 'org.apache.zookeeper.server.NettyServerCnxnFactory' };
-
-function isListening(port: number): Promise<boolean> {
-  const socket = connect(port, '127.0.0.1');
-  return once(socket, 'connect')
-    .then(
-      () => true,
-      () => false,
-    )
-    .finally(() => socket.destroy());
-}
 
 function pairsOf(text: string, pattern: RegExp): Settings {
   const matches = [...text.matchAll(pattern)];

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { createHash } from 'node:crypto';
 import type { ErrorBody } from '@meerkat/api';
 import { type Acl, parsePerms } from '@meerkat/client';
+import { digestId } from '../clients.ts';
 import { type HttpResponse, type RequestOptions, request } from './http.ts';
 
 /** Sends requests to `/api/v1`, each with the same credential, certificate or address. */
@@ -69,11 +69,6 @@ export async function refused(
   const error = await accepted<ErrorBody>(sent, status);
   assert.equal(error.code, code, error.message);
   return error;
-}
-
-/** Returns the id that `user:password` proves. */
-export function digestId(credential: string): string {
-  return `${credential.split(':')[0]}:${createHash('sha1').update(credential).digest('base64')}`;
 }
 
 /** Returns an ACL for `user:password` alone. */

@@ -1,12 +1,10 @@
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { track } from '../../harness/child-processes.ts';
 import { temporaryDirectory } from '../../harness/paths.ts';
 import { freePort } from '../../harness/ports.ts';
+import { RunningProgram } from '../../harness/running-program.ts';
 import { until } from '../../harness/until.ts';
 import { request } from './http.ts';
 
@@ -25,14 +23,11 @@ export async function startPrometheus(t: TestContext, urls: readonly string[]): 
     '--storage.tsdb.path=data',
     `--web.listen-address=${address}`,
   ];
-  const child = track(spawn('prometheus', args, { cwd, stdio: ['ignore', 'ignore', 'pipe'] }));
-  let log = '';
-  child.stderr.on('data', (chunk) => (log += String(chunk)));
-  const ended = once(child, 'exit');
-  t.after(() => child.kill('SIGKILL') && ended);
+  const prometheus = new RunningProgram(args, cwd, ['prometheus']);
+  t.after(() => prometheus.close('SIGKILL'));
 
   const hasData = async (query: string): Promise<boolean> => {
-    assert.equal(child.exitCode, null, log);
+    assert.equal(prometheus.ending, null, prometheus.output);
     const url = `http://${address}/api/v1/query?query=${encodeURIComponent(query)}`;
     const response = await request(url).catch(() => null);
     if (response === null || response.status === 503) return false;

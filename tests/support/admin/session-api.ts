@@ -1,10 +1,10 @@
-import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import type { AnySession, EndedSession } from '@meerkat/api';
 import { connect, type ZooKeeper } from '@meerkat/client';
 import { formatLong } from '@meerkat/protocol';
 import { until } from '../../harness/until.ts';
 import { RawConnection } from '../wire.ts';
+import { ApiUser } from './api-user.ts';
 import { request } from './http.ts';
 
 /** Keys for a superuser, and for sessions that expire soon. */
@@ -18,15 +18,9 @@ export const sessionKeys = {
 export const superuser = 'digest super:test';
 
 /** Returns the answer to a GET below `/api/v1`, which must succeed. */
-export async function getApi<Body>(
-  url: string,
-  path: string,
-  authorization?: string,
-): Promise<Body> {
+export function getApi<Body>(url: string, path: string, authorization?: string): Promise<Body> {
   const headers = authorization === undefined ? {} : { authorization };
-  const response = await request(`${url}/api/v1${path}`, { headers });
-  assert.equal(response.status, 200, response.text);
-  return response.json<Body>();
+  return new ApiUser(url, { headers }).get<Body>(path);
 }
 
 /** Closes a session as an operator, and returns the status. */

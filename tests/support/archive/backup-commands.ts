@@ -3,16 +3,16 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import type { TestContext } from 'node:test';
 import type { ArchiverStatus } from '@meerkat/archive';
-import { runProgram, runProgramOk, track } from '../../harness/child-processes.ts';
+import { track } from '../../harness/child-processes.ts';
+import { runMeerkat, runMeerkatOk } from '../../harness/meerkat.ts';
 import { meerkatPath } from '../../harness/paths.ts';
-import type { ServerProcess } from '../../harness/server-process.ts';
 import { until } from '../../harness/until.ts';
 
 type Environment = Readonly<Record<string, string>>;
 
 /** Runs `meerkat backup`, which has to succeed, and returns its output. */
 export async function backup(args: readonly string[], env: Environment = {}): Promise<string> {
-  return (await runProgramOk(process.execPath, [meerkatPath, 'backup', ...args], { env })).stdout;
+  return (await runMeerkatOk(['backup', ...args], { env })).stdout;
 }
 
 /** Runs `meerkat backup`, which has to fail, and returns its message. */
@@ -20,14 +20,9 @@ export async function refusedBackup(
   args: readonly string[],
   env: Environment = {},
 ): Promise<string> {
-  const result = await runProgram(process.execPath, [meerkatPath, 'backup', ...args], { env });
+  const result = await runMeerkat(['backup', ...args], { env });
   if (result.code === 1) return result.stderr;
   throw new Error(`backup ${args.join(' ')} has ended with ${result.code}: ${result.stdout}`);
-}
-
-/** Returns the path of a member's zoo.cfg. */
-export function configurationOf(member: ServerProcess): string {
-  return member.configPath;
 }
 
 /** A line of `backup run --json`. */

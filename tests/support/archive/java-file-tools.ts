@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { runProgramOk } from '../../harness/child-processes.ts';
 import { runJava } from '../../harness/java-programs.ts';
-import { meerkatPath, temporaryDirectory } from '../../harness/paths.ts';
+import { runMeerkatOk } from '../../harness/meerkat.ts';
+import { temporaryDirectory } from '../../harness/paths.ts';
 
 /** A command of Meerkat, with arguments and input that Java's tool takes too. */
 export type ToolRun = readonly [command: keyof typeof classes, args: string, input?: string];
@@ -27,7 +27,7 @@ export async function assertSameAsJava(
   for (const [i, [command, args, input]] of runs.entries()) {
     const words = `${command} ${args}`.split(' ');
     const options = { cwd: folder, env, ...(input !== undefined && { input }) };
-    const { stdout } = await runProgramOk(process.execPath, [meerkatPath, ...words], options);
+    const { stdout } = await runMeerkatOk(words, options);
     const printed = readFileSync(join(copy, `output.${i}`), 'utf8');
     // Meerkat keeps the spelling of ZooKeeper 3.8, which scripts may search for.
     const expected = printed.replaceAll('createTTL', 'createTtl');

@@ -1,12 +1,12 @@
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, request, type ServerResponse } from 'node:http';
 import { createRequire } from 'node:module';
 import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
-import { track } from '../../harness/child-processes.ts';
 import { temporaryDirectory } from '../../harness/paths.ts';
-import { until } from '../../harness/until.ts';
+import { RunningProgram } from '../../harness/running-program.ts';
+
+const s3rverPath = createRequire(import.meta.url).resolve('s3rver/bin/s3rver.js');
 
 /**
  * s3rver with the bucket `backups`, behind a proxy that adds two properties of S3: requests are
@@ -17,33 +17,18 @@ export class S3Service {
   readonly #proxy = createServer((incoming, response) => {
     this.#handle(incoming, response).catch(() => response.destroy());
   });
-  readonly #process = track(
-    spawn(process.execPath, [
-      // Its continuation tokens use DES.
-      '--openssl-legacy-provider',
-      createRequire(import.meta.url).resolve('s3rver/bin/s3rver.js'),
-      '-d',
-      temporaryDirectory('s3'),
-      '-a',
-      host,
-      '-p',
-      '0',
-      '--silent',
-      '--configure-bucket',
-      'backups',
-    ]),
+  readonly #s3rver = new RunningProgram(
+    ['-d', '.', '-a', host, '-p', '0', '--silent', '--configure-bucket', 'backups'],
+    temporaryDirectory('s3'),
+    // Its continuation tokens use DES.
+    [process.execPath, '--openssl-legacy-provider', s3rverPath],
   );
   #port = 0;
   #queue: Promise<unknown> = Promise.resolve();
 
   /** Waits until the service answers. */
   async start(): Promise<void> {
-    let output = '';
-    for (const stream of [this.#process.stdout, this.#process.stderr]) {
-      stream.on('data', (chunk) => (output += String(chunk)));
-    }
-    const findPort = () => /listening on \S+:(\d+)\n/.exec(output)?.[1];
-    this.#port = Number(await until('s3rver listens', findPort, { detail: () => output }));
+    this.#port = Number((await this.#s3rver.printed(/listening on \S+:(\d+)\n/))[1]);
     this.#proxy.keepAliveTimeout = 0;
     await once(this.#proxy.listen(0, host), 'listening');
   }
@@ -60,7 +45,7 @@ export class S3Service {
 
   close(): void {
     this.#proxy.close().closeAllConnections();
-    this.#process.kill('SIGKILL');
+    this.#s3rver.signal('SIGKILL');
   }
 
   async #handle(incoming: IncomingMessage, response: ServerResponse): Promise<void> {

@@ -1,10 +1,10 @@
-import { once } from 'node:events';
-import { type AddressInfo, createConnection, createServer, type Socket } from 'node:net';
+import { createConnection, createServer, type Socket } from 'node:net';
 
 import type { TestContext } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { connect, creatorAllAcl, readAcl, type ZooKeeper } from '@meerkat/client';
 import { Mutex } from '@meerkat/client/recipes';
+import { listenOnLoopback } from '../../harness/ports.ts';
 import { until } from '../../harness/until.ts';
 
 /** The data of `/orders/config`. */
@@ -43,12 +43,9 @@ export async function connectFrom(
     socket.pipe(onward).pipe(socket);
     sockets.push(socket);
   });
-  await once(relay.listen(0, '127.0.0.1').unref(), 'listening');
+  const relayPort = await listenOnLoopback(relay.unref());
   const auth = [{ scheme: 'digest', auth: `${user}:secret` }];
-  const zk = await connect(`127.0.0.1:${(relay.address() as AddressInfo).port}`, {
-    sessionTimeoutMs,
-    auth,
-  });
+  const zk = await connect(`127.0.0.1:${relayPort}`, { sessionTimeoutMs, auth });
   const vanish = () => {
     relay.close();
     for (const socket of sockets) socket.unpipe().resume();

@@ -1,4 +1,5 @@
-import { type JuteWriter, OpCode } from '@meerkat/protocol';
+import { OpCode } from '@meerkat/protocol';
+import { operations as op } from '@meerkat/simulator';
 import { encodeRequest } from '../requests.ts';
 import { SeededRandom } from '../seeded-random.ts';
 import type { CanonicalFrame } from './canonical-reply.ts';
@@ -173,17 +174,12 @@ export class StepGenerator {
   }
 
   #auth(scheme: string, auth: string): DifferentialRequest {
-    const write = (writer: JuteWriter): void => {
-      writer.writeInt(0);
-      writer.writeString(scheme);
-      writer.writeBuffer(Buffer.from(auth));
-    };
     return {
       type: OpCode.auth,
       xid: -4,
       paths: [],
       text: `auth ${scheme} ${auth}`,
-      payload: encodeRequest(-4, OpCode.auth, write),
+      payload: encodeRequest(-4, ...op.auth(scheme, auth)),
     };
   }
 }

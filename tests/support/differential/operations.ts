@@ -4,11 +4,13 @@ import {
   CreateFlag,
   JuteWriter,
   OpCode,
+  openAclUnsafe as openAcl,
   Perms,
   WatcherType,
   writeAcl,
 } from '@meerkat/protocol';
-import { encodeRequest, openAcl } from '../requests.ts';
+import { operations as op } from '@meerkat/simulator';
+import { encodeRequest } from '../requests.ts';
 import type { SeededRandom } from '../seeded-random.ts';
 import type { DifferentialRequest } from './step.ts';
 import { isAclPath, type TreeModel } from './tree-model.ts';
@@ -445,42 +447,18 @@ export function readQuota({ random }: OperationSource): Operation {
 
 /** A persistent node with the open ACL. */
 export function plainCreate(path: string, data: string): Operation {
-  return {
-    type: OpCode.create,
-    paths: [path],
-    text: `create ${path} '${data}'`,
-    write: (writer) => {
-      writer.writeString(path);
-      writer.writeBuffer(Buffer.from(data));
-      writeAcls(writer, openAcl);
-      writer.writeInt(CreateFlag.persistent);
-    },
-  };
+  const [type, write] = op.create(path, { data });
+  return { type, paths: [path], text: `create ${path} '${data}'`, write };
 }
 
 function plainSetData(path: string, data: string): Operation {
-  return {
-    type: OpCode.setData,
-    paths: [path],
-    text: `setData ${path} '${data}'`,
-    write: (writer) => {
-      writer.writeString(path);
-      writer.writeBuffer(Buffer.from(data));
-      writer.writeInt(-1);
-    },
-  };
+  const [type, write] = op.setData(path, data);
+  return { type, paths: [path], text: `setData ${path} '${data}'`, write };
 }
 
 function pathAndInt(type: number, path: string, value: number, what: string): Operation {
-  return {
-    type,
-    paths: [path],
-    text: `${opName(type)} ${show(path)} ${what} ${value}`,
-    write: (writer) => {
-      writer.writeString(path);
-      writer.writeInt(value);
-    },
-  };
+  const [, write] = op.onPathWith(type, path, value);
+  return { type, paths: [path], text: `${opName(type)} ${show(path)} ${what} ${value}`, write };
 }
 
 function createType(random: SeededRandom): number {

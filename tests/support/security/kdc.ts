@@ -1,11 +1,9 @@
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { runProgramOk, track } from '../../harness/child-processes.ts';
+import { runProgramOk } from '../../harness/child-processes.ts';
 import { temporaryDirectory } from '../../harness/paths.ts';
 import { freePort } from '../../harness/ports.ts';
-import { until } from '../../harness/until.ts';
+import { RunningProgram } from '../../harness/running-program.ts';
 
 /** The default realm of `TestKdc`. */
 export const realm = 'LAB.EXAMPLE';
@@ -19,7 +17,7 @@ export class TestKdc {
   /** krb5.conf. Java needs it as the property `java.security.krb5.conf`. */
   readonly configFile: string = join(this.directory, 'krb5.conf');
   readonly #realm: string;
-  #process: ChildProcess | null = null;
+  #program: RunningProgram | undefined;
 
   private constructor(realmName: string) {
     this.#realm = realmName;
@@ -74,23 +72,12 @@ export class TestKdc {
 
   /** Starts the KDC after `close`, and waits until it serves. */
   async restart(): Promise<void> {
-    const child = track(
-      spawn('/usr/sbin/krb5kdc', ['-n'], { stdio: ['ignore', 'ignore', 'pipe'] }),
-    );
-    this.#process = child;
-    let log = '';
-    child.stderr.on('data', (chunk: Buffer) => {
-      log += chunk.toString();
-    });
-    await until('the KDC serves', () => log.includes('commencing operation'), {
-      detail: () => log,
-    });
+    this.#program = new RunningProgram(['-n'], this.directory, ['/usr/sbin/krb5kdc']);
+    await this.#program.printed(/commencing operation/);
   }
 
   async close(): Promise<void> {
-    const child = this.#process;
-    this.#process = null;
-    if (child?.kill('SIGKILL') === true) await once(child, 'exit');
+    await this.#program?.close('SIGKILL');
   }
 
   #configure(port: number): void {

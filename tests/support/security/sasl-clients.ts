@@ -1,10 +1,11 @@
 /** Clients that sign in with SASL. Each returns the id that the server has given it. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { connect, type SaslCredential } from '@meerkat/client';
+import type { SaslCredential } from '@meerkat/client';
 import { runProgramOk } from '../../harness/child-processes.ts';
 import { meerkatPath, programsDirectory, temporaryDirectory } from '../../harness/paths.ts';
 import { pythonPath, zooKeeperClassPath } from '../../harness/peers.ts';
+import { withClient } from '../clients.ts';
 
 type Properties = Readonly<Record<string, string>>;
 
@@ -19,12 +20,8 @@ export async function signInWithClient(
   server: string,
   sasl: SaslCredential,
 ): Promise<string | undefined> {
-  const zk = await connect(server, { sasl });
-  try {
-    return (await zk.whoAmI()).find(({ scheme }) => scheme === 'sasl')?.user;
-  } finally {
-    await zk.close();
-  }
+  const identities = await withClient({ connectString: server }, (zk) => zk.whoAmI(), { sasl });
+  return identities.find(({ scheme }) => scheme === 'sasl')?.user;
 }
 
 export function signInWithShell(server: string, properties: Properties): Promise<string> {

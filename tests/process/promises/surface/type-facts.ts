@@ -182,14 +182,16 @@ export class TypeFacts {
     }
     const members = checker.getPropertiesOfType(type).filter(isPublic);
     for (const member of members) {
-      const at = `${place}.${nameOf(member)}`;
+      const at = `${place}.${sourceName(member)}`;
       this.#describe(at, checker.getTypeOfSymbol(member), direction, outer);
     }
     for (const { valueType } of checker.getIndexInfosOfType(type)) {
       this.#describe(`${place}[]`, valueType, direction, outer);
     }
     if (direction === 'takes' && members.length > 0) {
-      const required = members.filter(({ flags }) => !(flags & SymbolFlags.Optional)).map(nameOf);
+      const required = members
+        .filter(({ flags }) => !(flags & SymbolFlags.Optional))
+        .map(sourceName);
       this.#facts.add(requirement(place, 'members', required));
     }
     for (const signature of checker.getSignaturesOfType(type, SignatureKind.Call)) {
@@ -234,7 +236,7 @@ export class TypeFacts {
       const value = this.#checker.getTypeOfSymbol(member);
       if (value?.isLiteralType()) return `{${member.name}=${this.#checker.typeToString(value)}}`;
     }
-    return `{${members.slice(0, 1).map(nameOf).join()}}`;
+    return `{${members.slice(0, 1).map(sourceName).join()}}`;
   }
 }
 
@@ -278,6 +280,6 @@ function isRequiredParameter({ declarations }: TypeSymbol): boolean {
 }
 
 /** The compiler names the member `[Symbol.dispose]` `__@dispose@123`. */
-function nameOf({ name }: TypeSymbol): string {
+function sourceName({ name }: TypeSymbol): string {
   return name.replace(/^__@(\w+)@\d+$/, '[$1]');
 }

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { get, type IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { runProgram, track } from '../../../harness/child-processes.ts';
-import { meerkatPath, temporaryDirectory } from '../../../harness/paths.ts';
+import { runMeerkat } from '../../../harness/meerkat.ts';
+import { temporaryDirectory } from '../../../harness/paths.ts';
 import { peerTest } from '../../../harness/peers.ts';
+import { meerkatCommand, RunningProgram } from '../../../harness/running-program.ts';
 import { until } from '../../../harness/until.ts';
 import { openPage } from '../../../support/browser.ts';
 
@@ -32,21 +32,21 @@ test('the command opens a seed in the browser, and a signal stops it', {
 }, async (t) => {
   const browser = join(temporaryDirectory('opener'), 'browser');
   writeFileSync(browser, '#!/bin/sh\nprintf %s "$1" > "$0.url"\n', { mode: 0o755 });
-  const { url, child } = await startCommand(t, ['--seed', '7'], browser);
+  const { url, command } = await startCommand(t, ['--seed', '7'], browser);
   const opened = await until(
     'the browser starts',
     () => (existsSync(`${browser}.url`) && readFileSync(`${browser}.url`, 'utf8')) || false,
   );
   assert.equal(opened, `http://127.0.0.1:${url.port}/#seed=7`);
-  child.kill('SIGINT');
-  assert.deepEqual(await once(child, 'exit'), [0, null]);
+  await command.close('SIGINT');
+  assert.equal(command.ending, 0);
 });
 
 test('the command serves a link from another machine, also without a browser', async (suite) => {
   const link = 'https://example.com/playground/#lesson=6&lang=zh';
-  const { url, printed } = await startCommand(suite, ['--link', link], 'no-such-browser');
+  const { url, command } = await startCommand(suite, ['--link', link], 'no-such-browser');
   assert.equal(url.hash, '#lesson=6&lang=zh');
-  await printed(/Cannot start a browser/);
+  await command.printed(/Cannot start a browser/);
 
   await suite.test('its policy allows the page no connections', async () => {
     const policy = (await fetch(url, { method: 'HEAD' })).headers.get('content-security-policy');
@@ -68,26 +68,16 @@ test('the command serves a link from another machine, also without a browser', a
   });
 
   await suite.test('a second command says that the port is in use', async () => {
-    const second = await runProgram(process.execPath, [meerkatPath, 'playground', '-p', url.port]);
+    const second = await runMeerkat(['playground', '-p', url.port]);
     assert.equal(second.code, 1);
     assert.match(second.stderr, /port \d+ is in use\. Use another --port/);
   });
 });
 
 async function startCommand(t: TestContext, args: readonly string[], browser = '') {
-  const env = { ...process.env, BROWSER: browser };
-  const child = track(spawn(process.execPath, [meerkatPath, 'playground', ...args], { env }));
-  t.after(() => void child.kill('SIGKILL'));
-  let output = '';
-  for (const stream of [child.stdout, child.stderr]) {
-    stream.on('data', (chunk) => {
-      output += chunk;
-    });
-  }
-  const printed = (pattern: RegExp) =>
-    until(`the command prints ${pattern}`, () => {
-      assert.equal(child.exitCode ?? child.signalCode, null, output);
-      return pattern.exec(output)?.[0];
-    });
-  return { child, printed, url: new URL(await printed(/http:\S+(?=\n)/)) };
+  const env = { BROWSER: browser };
+  const command = new RunningProgram(['playground', ...args], process.cwd(), meerkatCommand, env);
+  t.after(() => command.close('SIGKILL'));
+  const [url] = await command.printed(/http:\S+(?=\n)/);
+  return { command, url: new URL(url) };
 }

@@ -1,10 +1,10 @@
 import { type Acl, Perms } from '@meerkat/protocol';
 import { operations } from '@meerkat/simulator';
-import { digestOf } from './wire-client.ts';
+import { digestId } from '../../../support/clients.ts';
 
 const { acl } = operations;
-const ann = digestOf('ann:a');
-const ben = digestOf('ben:b');
+const ann = digestId('ann:a');
+const ben = digestId('ben:b');
 
 const grantees = {
   world: ['anyone'],

@@ -10,8 +10,8 @@ import {
 } from '@meerkat/protocol';
 import { operations as op } from '@meerkat/simulator';
 import { ConnectionClosedError } from '../../../support/wire.ts';
+import { type Answer, WireClient } from '../../../support/wire-client.ts';
 import { allAcls, doubtfulIds } from './acl-cases.ts';
-import { type Answer, WireClient } from './wire-client.ts';
 
 /** The answers of a server: by case, such as an ACL and an identity, then by operation. */
 export type AclTable = Map<string, Record<string, string>>;

@@ -1,8 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { temporaryDirectory } from '../../../harness/paths.ts';
+import { digestId } from '../../../support/clients.ts';
 import { TestAuthority } from '../../../support/security/pki.ts';
-import { digestOf, WireClient } from './wire-client.ts';
+import { WireClient } from '../../../support/wire-client.ts';
 
 /** Every kind of identity, and the settings with which a server of either kind accepts them. */
 export class Identities {
@@ -19,7 +20,7 @@ export class Identities {
     'fips-mode': 'false',
     'authProvider.1': 'org.apache.zookeeper.server.auth.SASLAuthenticationProvider',
     'authProvider.2': 'org.apache.zookeeper.server.auth.EnsembleAuthenticationProvider',
-    'DigestAuthenticationProvider.superDigest': digestOf('super:secret'),
+    'DigestAuthenticationProvider.superDigest': digestId('super:secret'),
     'X509AuthenticationProvider.superUser': 'CN=admin',
     'superUser.1': 'root',
     letAnySaslUserDoX: 'any',

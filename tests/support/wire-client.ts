@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { createHash } from 'node:crypto';
 import type { ConnectionOptions } from 'node:tls';
 import {
   clientPortService,
@@ -10,8 +9,8 @@ import {
   type WatcherEvent,
 } from '@meerkat/protocol';
 import { operations } from '@meerkat/simulator';
-import { encodeRequest } from '../../../support/requests.ts';
-import { RawConnection } from '../../../support/wire.ts';
+import { encodeRequest } from './requests.ts';
+import { RawConnection } from './wire.ts';
 
 /** The result of a request. */
 export interface Answer {
@@ -25,7 +24,7 @@ export class WireClient {
   readonly events: WatcherEvent[] = [];
   #xid = 0;
 
-  private constructor(connection: RawConnection) {
+  constructor(connection: RawConnection) {
     this.connection = connection;
   }
 
@@ -68,6 +67,13 @@ export class WireClient {
     return (await this.pipeline([request]))[0] as Answer;
   }
 
+  /** Sends a request that must not fail, and returns the record of its answer. */
+  async read(request: operations.Operation): Promise<JuteReader> {
+    const { err, body } = await this.call(request);
+    assert.equal(err, ErrorCode.ok, `request of type ${request[0]} failed`);
+    return body;
+  }
+
   /** Sends requests that must not fail. */
   async succeed(...requests: readonly operations.Operation[]): Promise<void> {
     for (const { err } of await this.pipeline(requests)) assert.equal(err, ErrorCode.ok);
@@ -85,9 +91,4 @@ export class WireClient {
     await this.call([OpCode.closeSession, () => {}]);
     this.connection.destroy();
   }
-}
-
-/** Returns the id that `user:password` proves. */
-export function digestOf(credentials: string, hash = 'sha1'): string {
-  return `${credentials.split(':')[0]}:${createHash(hash).update(credentials).digest('base64')}`;
 }
