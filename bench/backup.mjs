@@ -9,7 +9,7 @@ import { connect } from '@meerkat/client';
 import { meerkatPath } from '../tests/dist/harness/paths.js';
 import { createZnodes } from './large-tree.mjs';
 import { RawSession } from './raw-session.mjs';
-import { processorMs, startServer, withDirectory } from './servers.mjs';
+import { processorMs, withEmptyServer } from './servers.mjs';
 import { readUntil } from './steady-reads.mjs';
 import {
   fixed,
@@ -26,12 +26,11 @@ import {
 const writesPerSecond = 5000;
 const head = ['', 'measured', 'target', ''];
 
-/** @typedef {{ server: ServerProcess, data: string, store: string, args: string[] }} Setup */
-
 /** @param {import('./run.mjs').BenchSettings} settings */
 export function archiver(settings) {
-  return withServer(settings, async ({ server, data, args }) => {
-    await backup('init', ...args);
+  return withEmptyServer(settings.data, {}, async (server) => {
+    const data = server.dataDirectory;
+    await backup('init', server);
     const child = spawn(process.execPath, [meerkatPath, 'backup', 'run', '--json', data], {
       stdio: ['ignore', 'pipe', 'inherit'],
     });
@@ -64,7 +63,8 @@ export function archiver(settings) {
 
 /** @param {import('./run.mjs').BenchSettings} settings */
 export function fullBackup(settings) {
-  return withServer(settings, async ({ server, data, store, args }) => {
+  return withEmptyServer(settings.data, {}, async (server) => {
+    const data = server.dataDirectory;
     await createZnodes(server, settings.znodes);
     // The last creates may have started a snapshot.
     await delay(1000 * settings.warmUpSeconds);
@@ -76,10 +76,11 @@ export function fullBackup(settings) {
     const rounds = [];
     while (rounds.length < settings.rounds) {
       const startMs = performance.now();
-      const duringUs = await tailUs(backup('now', ...args));
+      const duringUs = await tailUs(backup('now', server));
       const ms = performance.now() - startMs;
       rounds.push({ ms, duringUs, withoutUs: await tailUs(delay(ms)) });
-      for (const path of [store, join(data, 'backup.id')]) rmSync(path, { recursive: true });
+      for (const path of [`${data}-store`, join(data, 'backup.id')])
+        rmSync(path, { recursive: true });
     }
     session.cut();
     const of = (/** @type {keyof (typeof rounds)[0]} */ name) =>
@@ -114,24 +115,12 @@ async function writeDuring(server, period) {
   return count;
 }
 
-/** @param {string[]} args */
-function backup(...args) {
-  return promisify(execFile)(process.execPath, [meerkatPath, 'backup', ...args]);
-}
-
 /**
- * @param {import('./run.mjs').BenchSettings} settings
- * @param {(setup: Setup) => Promise<void>} use
+ * Runs a command of `meerkat backup`, with a store beside the data directory.
+ * @param {string} command
+ * @param {ServerProcess} server
  */
-function withServer(settings, use) {
-  return withDirectory(settings.data, async (directory) => {
-    const [data, store] = [join(directory, 'data'), join(directory, 'store')];
-    const server = await startServer({ target: 'meerkat', dataDirectory: data });
-    const args = [data, '--server', server.connectString, '--store', store];
-    try {
-      await use({ server, data, store, args });
-    } finally {
-      await server.stop();
-    }
-  });
+function backup(command, { dataDirectory: data, connectString }) {
+  const args = [command, data, '--server', connectString, '--store', `${data}-store`];
+  return promisify(execFile)(process.execPath, [meerkatPath, 'backup', ...args]);
 }

@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { startServer, withDirectory } from './servers.mjs';
+import { withDirectory, withServer } from './servers.mjs';
 import { fixed, median, printTable, ratio, targetResult, whole } from './table.mjs';
 
 const loadProgram = fileURLToPath(new URL('./client-load.mjs', import.meta.url));
@@ -28,28 +28,16 @@ export async function client(settings) {
       ...addon(),
     ];
     for (const target of /** @type {const} */ (['java', 'meerkat'])) {
-      const server = await startServer({ target, dataDirectory: join(directory, target) });
-      try {
+      await withServer({ target, dataDirectory: join(directory, target) }, async (server) => {
         await prepare(server.connectString);
         // Warms up the JVM of the server, which is the same for all clients.
         const warmUp = ['meerkat', server.connectString, '/bench', String(pipelined)];
         run(process.execPath, [loadProgram, ...warmUp, String(settings.warmUpSeconds * 2)]);
-        const read = (/** @type {string} */ library, /** @type {number} */ depth) =>
-          library === 'c'
-            ? run(cProgram, [
-                server.connectString,
-                '/bench',
-                String(depth),
-                String(settings.seconds),
-              ])
-            : run(process.execPath, [
-                loadProgram,
-                library,
-                server.connectString,
-                '/bench',
-                String(depth),
-                String(settings.seconds),
-              ]);
+        const read = (/** @type {string} */ library, /** @type {number} */ depth) => {
+          const load = [server.connectString, '/bench', String(depth), String(settings.seconds)];
+          if (library === 'c') return run(cProgram, load);
+          return run(process.execPath, [loadProgram, library, ...load]);
+        };
         /** @type {Map<string, number[]>} */
         const results = new Map();
         for (let round = 0; round < settings.rounds; round++) {
@@ -62,9 +50,7 @@ export async function client(settings) {
           }
         }
         printReads(target, libraries, results);
-      } finally {
-        await server.stop();
-      }
+      });
     }
     await recipes(join(directory, 'recipes'));
   });
@@ -107,8 +93,7 @@ function printReads(target, libraries, results) {
 
 /** @param {string} dataDirectory */
 async function recipes(dataDirectory) {
-  const server = await startServer({ target: 'meerkat', dataDirectory });
-  try {
+  await withServer({ target: 'meerkat', dataDirectory }, (server) => {
     const result = run(process.execPath, [
       '--expose-gc',
       loadProgram,
@@ -137,9 +122,7 @@ async function recipes(dataDirectory) {
         ],
       ],
     );
-  } finally {
-    await server.stop();
-  }
+  });
 }
 
 /** @param {string} address */

@@ -1,7 +1,8 @@
 import { connect } from '@meerkat/client';
 import { freePort } from '../tests/dist/harness/ports.js';
+import { adminKeys } from '../tests/dist/support/admin/admin-servers.js';
 import { measureInBrowser } from './browser.mjs';
-import { startEnsemble, withDirectory } from './servers.mjs';
+import { withEnsemble } from './servers.mjs';
 
 /** @import { ServerProcess } from '../tests/dist/harness/server-process.js' */
 
@@ -10,22 +11,14 @@ import { startEnsemble, withDirectory } from './servers.mjs';
 
 /** @param {import('./run.mjs').BenchSettings} settings */
 export async function webConsole(settings) {
-  await measureInBrowser('The console of a follower in Chromium', (page) =>
-    withDirectory(settings.data, async (directory) => {
-      const ports = [await freePort(), await freePort(), await freePort()];
-      const ensemble = await startEnsemble('meerkat', directory, (id) => ({
-        'admin.enableServer': 'true',
-        'admin.serverAddress': '127.0.0.1',
-        'admin.serverPort': ports[id - 1],
-      }));
-      try {
-        const url = `http://127.0.0.1:${ports[(await ensemble.follower()).id - 1]}`;
-        return await measure(page, url, await ensemble.leader());
-      } finally {
-        await ensemble.stop();
-      }
-    }),
-  );
+  await measureInBrowser('The console of a follower in Chromium', async (page) => {
+    const ports = [await freePort(), await freePort(), await freePort()];
+    const configOf = (/** @type {number} */ id) => adminKeys(ports[id - 1] ?? 0);
+    return withEnsemble(settings.data, { configOf }, async (ensemble) => {
+      const url = `http://127.0.0.1:${ports[(await ensemble.follower()).id - 1]}`;
+      return measure(page, url, await ensemble.leader());
+    });
+  });
 }
 
 /**

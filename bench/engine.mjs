@@ -6,7 +6,8 @@ import { createPathTemplate, createTemplate, getTemplate, setTemplate } from '@m
 import { build } from 'esbuild';
 import { raiseInliningBudget } from '../packages/server/dist/runtime/v8-flags.js';
 import { keepConstants } from '../tools/keep-constants.mjs';
-import { connectRequest, withDirectory } from './servers.mjs';
+import { connectFrame } from './frames.mjs';
+import { withDirectory } from './servers.mjs';
 import { fixed, median, printTable } from './table.mjs';
 
 /** @typedef {ReturnType<typeof import('./engine-load.mjs').startEngine>} Engine */
@@ -61,8 +62,8 @@ async function start(directory, { define, settings = '' }) {
     await import(pathToFileURL(file).href)
   );
   const started = bundle.startEngine(directory, `fairServiceQuota=0\n${settings}`);
-  input.set(connectRequest());
-  started.run(input, connectRequest().length);
+  input.set(connectFrame());
+  started.run(input, connectFrame().length);
   started.run(input, createPathTemplate('/bench').copyTo(input, 0, 1));
   started.run(input, encodeTurn(createTemplate('/bench/k', payload), 0));
   return started;

@@ -4,10 +4,10 @@
 import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
 import { ConnectionLossError, connect } from '@meerkat/client';
-import { hasPeer } from '../tests/dist/harness/peers.js';
 import { measure } from './load.mjs';
-import { startEnsemble, withDirectory } from './servers.mjs';
+import { withEnsemble } from './servers.mjs';
 import { median, milliseconds, printTable, targetResult, whole } from './table.mjs';
+import { targetsOf } from './targets.mjs';
 import { wipedMember } from './wiped-member.mjs';
 
 /** @import { Ensemble } from '../tests/dist/harness/ensemble.js' */
@@ -32,14 +32,7 @@ const failoverMs = 300;
 
 /** @param {import('./run.mjs').BenchSettings} settings */
 export async function ensemble(settings) {
-  const targets = /** @type {const} */ (['java', 'meerkat']).filter(
-    (target) => settings.only === undefined || settings.only === target,
-  );
-  if (targets.includes('java') && !hasPeer('zookeeper.jar')) {
-    throw new Error(
-      'Cannot compare: no Java server here. Install it, or measure with --only meerkat',
-    );
-  }
+  const targets = targetsOf(settings.only);
   /** @type {Map<string, EnsembleResult>} */
   const results = new Map();
   for (const target of targets) results.set(target, await measureAll(target, settings));
@@ -53,31 +46,26 @@ export async function ensemble(settings) {
  * @returns {Promise<EnsembleResult>}
  */
 function measureAll(target, settings) {
-  return withDirectory(settings.data, async (directory) => {
-    const members = await startEnsemble(target, directory);
+  return withEnsemble(settings.data, { target }, async (members) => {
     const { connections, seconds, warmUpSeconds } = settings;
     const load = { address: members.connectString, connections, seconds, warmUpSeconds };
     /** @type {EnsembleResult} */
     const result = { loads: new Map(), failoversMs: [] };
-    try {
-      await measure({ ...load, mix: 'mix50', depth: 20, seconds: warmUpSeconds, warmUpSeconds: 0 });
-      for (const { name, mix, depth } of workloads) {
-        const measured = await measure({ ...load, mix, depth });
-        const { operationsPerSecond, p999Us, errors } = measured;
-        const wrong = errors > 0 ? `, ${errors} ERRORS` : '';
-        console.error(
-          `  ${target}, ${name}: ${whole(operationsPerSecond)}/s, p99.9 ${milliseconds(p999Us)}${wrong}`,
-        );
-        result.loads.set(name, measured);
-      }
-      for (let times = 0; times < settings.failovers; times++) {
-        result.failoversMs.push(await failover(members));
-      }
-      const each = result.failoversMs.map((ms) => Math.round(ms)).join(', ');
-      console.error(`  ${target}, failovers: ${each} ms`);
-    } finally {
-      await members.stop();
+    await measure({ ...load, mix: 'mix50', depth: 20, seconds: warmUpSeconds, warmUpSeconds: 0 });
+    for (const { name, mix, depth } of workloads) {
+      const measured = await measure({ ...load, mix, depth });
+      const { operationsPerSecond, p999Us, errors } = measured;
+      const wrong = errors > 0 ? `, ${errors} ERRORS` : '';
+      console.error(
+        `  ${target}, ${name}: ${whole(operationsPerSecond)}/s, p99.9 ${milliseconds(p999Us)}${wrong}`,
+      );
+      result.loads.set(name, measured);
     }
+    for (let times = 0; times < settings.failovers; times++) {
+      result.failoversMs.push(await failover(members));
+    }
+    const each = result.failoversMs.map((ms) => Math.round(ms)).join(', ');
+    console.error(`  ${target}, failovers: ${each} ms`);
     return result;
   });
 }

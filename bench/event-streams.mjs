@@ -1,11 +1,11 @@
 // Measures the latency of a client's reads and writes with and without idle event streams.
 import { once } from 'node:events';
 import { get } from 'node:http';
-import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { connect } from '@meerkat/client';
 import { freePort } from '../tests/dist/harness/ports.js';
-import { startServer, withDirectory } from './servers.mjs';
+import { adminKeys } from '../tests/dist/support/admin/admin-servers.js';
+import { withEmptyServer } from './servers.mjs';
 import { fixed, median, printTable } from './table.mjs';
 
 const rounds = 5;
@@ -13,20 +13,9 @@ const rounds = 5;
 /** @param {import('./run.mjs').BenchSettings} settings */
 export async function eventStreams({ data, seconds }) {
   const port = await freePort();
-  const config = {
-    'admin.enableServer': 'true',
-    'admin.serverAddress': '127.0.0.1',
-    'admin.serverPort': port,
-  };
-  await withDirectory(data, async (directory) => {
-    const dataDirectory = join(directory, 'data');
-    const server = await startServer({ target: 'meerkat', dataDirectory, config });
-    try {
-      await compare(server.connectString, port, (1000 * seconds) / rounds);
-    } finally {
-      await server.stop();
-    }
-  });
+  await withEmptyServer(data, { config: adminKeys(port) }, (server) =>
+    compare(server.connectString, port, (1000 * seconds) / rounds),
+  );
 }
 
 /**

@@ -4,9 +4,10 @@
 import assert from 'node:assert/strict';
 import { syncBuiltinESMExports } from 'node:module';
 import threads from 'node:worker_threads';
-import { JuteWriter, OpCode, writeCreateRequest, writeGetDataRequest } from '@meerkat/protocol';
+import { OpCode, writeCreateRequest, writeGetDataRequest } from '@meerkat/protocol';
 import { SocketStream } from '../packages/server/dist/listener/socket-stream.js';
 import { ThreadHost } from '../packages/server/dist/threads/thread-host.js';
+import { requestFrame } from './frames.mjs';
 
 /**
  * @typedef {import('../packages/server/dist/base/client-stream.js').StreamReceiver} Receiver
@@ -19,7 +20,7 @@ let streamCount = 0;
 /** Creates a znode of 100 bytes, and then reads it again and again. */
 class FeedingStream extends SocketStream {
   #path = `/fed-${streamCount++}`;
-  #read = frameOf(OpCode.getData, (writer) => {
+  #read = requestFrame(xid, OpCode.getData, (writer) => {
     writeGetDataRequest(writer, { path: this.#path, watch: false });
   });
   /** Set by the client's byte. @type {Receiver | null} */
@@ -28,7 +29,7 @@ class FeedingStream extends SocketStream {
   /** @override @param {Receiver} receiver */
   start(receiver) {
     const acl = [{ perms: 31, id: { scheme: 'world', id: 'anyone' } }];
-    const create = frameOf(OpCode.create, (writer) => {
+    const create = requestFrame(xid, OpCode.create, (writer) => {
       writeCreateRequest(writer, { path: this.#path, data: new Uint8Array(100), acl, flags: 0 });
     });
     const onBytes = () => {
@@ -45,20 +46,6 @@ class FeedingStream extends SocketStream {
     this.#receiver.onBytes(this.#read, this.#read.length);
     return true;
   }
-}
-
-/**
- * @param {number} type
- * @param {(writer: JuteWriter) => void} writeBody
- */
-function frameOf(type, writeBody) {
-  const writer = new JuteWriter();
-  const start = writer.beginFrame();
-  writer.writeInt(xid);
-  writer.writeInt(type);
-  writeBody(writer);
-  writer.endFrame(start);
-  return writer.toBytes();
 }
 
 if (threads.isMainThread) {

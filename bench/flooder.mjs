@@ -3,8 +3,9 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { setPriority } from 'node:os';
-import { FrameDecoder, JuteWriter, writeConnectRequest } from '@meerkat/protocol';
+import { FrameDecoder, JuteWriter } from '@meerkat/protocol';
 import { floods } from './floods.mjs';
+import { connectFrame } from './frames.mjs';
 
 const [port, name] = process.argv.slice(2);
 const flood = floods.find((each) => each.name === name);
@@ -43,18 +44,6 @@ function open() {
   socket.on('close', () => {
     throw new Error('Cannot flood: the server has closed the connection');
   });
-  const writer = new JuteWriter(64);
-  const frame = writer.beginFrame();
-  writeConnectRequest(writer, {
-    protocolVersion: 0,
-    lastZxidSeen: 0,
-    timeOut: 30_000,
-    sessionIdHi: 0,
-    sessionIdLo: 0,
-    passwd: new Uint8Array(16),
-    readOnly: false,
-  });
-  writer.endFrame(frame);
-  socket.write(writer.written());
+  socket.write(connectFrame());
   return socket;
 }

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { createZnodes } from './large-tree.mjs';
-import { residentBytes, startServer, withDirectory } from './servers.mjs';
+import { residentBytes, withDirectory, withServer } from './servers.mjs';
 import { median, whole } from './table.mjs';
 
 /** @typedef {import('./servers.mjs').Target} Target */
@@ -16,12 +16,9 @@ import { median, whole } from './table.mjs';
 export function measureFootprint({ data, znodes, rounds }) {
   return withDirectory(data, async (directory) => {
     const dataDirectory = join(directory, 'data');
-    const server = await startServer({ target: 'meerkat', dataDirectory });
-    try {
-      await createZnodes(server, znodes);
-    } finally {
-      await server.stop();
-    }
+    await withServer({ target: 'meerkat', dataDirectory }, (server) =>
+      createZnodes(server, znodes),
+    );
     const restarts = await measureRestarts(dataDirectory, ['meerkat', 'java'], rounds);
     const footprintOf = async (/** @type {Target} */ target) => {
       const idle = await startOnce(target, join(directory, target));
@@ -67,11 +64,9 @@ export async function measureRestarts(dataDirectory, targets, rounds) {
  * @param {Target} target
  * @param {string} dataDirectory
  */
-async function startOnce(target, dataDirectory) {
-  const server = await startServer({ target, dataDirectory, heap: '4g' });
-  try {
-    return { startMs: server.startMs, residentBytes: residentBytes(server) };
-  } finally {
-    await server.stop();
-  }
+function startOnce(target, dataDirectory) {
+  return withServer({ target, dataDirectory, heap: '4g' }, (server) => ({
+    startMs: server.startMs,
+    residentBytes: residentBytes(server),
+  }));
 }

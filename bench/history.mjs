@@ -1,11 +1,12 @@
 // The time to the first line of `meerkat history`, over generated logs of about 200 bytes a record.
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { adler32 } from '@meerkat/engine';
 import { JuteWriter, OpCode, utf8, writeSetDataTxn } from '@meerkat/protocol';
 import { meerkatPath } from '../tests/dist/harness/paths.js';
+import { withDirectory } from './servers.mjs';
 import { fixed, median, printTable, targetResult, whole } from './table.mjs';
 
 const recordsPerLog = 77_000;
@@ -15,9 +16,8 @@ const rarePath = '/services/service-50/config';
 const pathOf = (/** @type {number} */ n) => `/services/service-${n % 100}/instance-${n}`;
 
 /** @param {import('./run.mjs').BenchSettings} settings */
-export async function history({ data, rounds, logFiles }) {
-  const folder = mkdtempSync(join(data, 'meerkat-history-'));
-  try {
+export function history({ data, rounds, logFiles }) {
+  return withDirectory(data, async (folder) => {
     mkdirSync(join(folder, 'version-2'));
     for (let log = 0; log < logFiles; log++) writeLog(folder, 1 + log * recordsPerLog);
     /** @type {(title: string, ms: number, targetMs?: number) => string[]} */
@@ -41,9 +41,7 @@ export async function history({ data, rounds, logFiles }) {
     printTable(title, ['', 'first line', 'target'], rows);
     const bytes = filesIn(folder, 'history').reduce((sum, file) => sum + statSync(file).size, 0);
     console.log(`\nIndex: ${fixed(bytes / (logFiles - 1) / recordsPerLog, 1)} bytes a transaction`);
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  });
 }
 
 /**

@@ -1,5 +1,7 @@
 // Generates load in a child process, with `meerkat bench` or another generator.
-import { spawn } from 'node:child_process';
+
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
 import { meerkatPath } from '../tests/dist/harness/paths.js';
 
 /**
@@ -43,7 +45,7 @@ async function measureOurselves({
   warmUpSeconds,
   keys = 1000,
 }) {
-  const text = await outputOf(process.execPath, [
+  const { stdout: text } = await promisify(execFile)(process.execPath, [
     meerkatPath,
     'bench',
     '--json',
@@ -84,7 +86,7 @@ async function measureWith(
   generator,
   { address, mix, connections, depth, seconds, warmUpSeconds, keys = 1000 },
 ) {
-  const text = await outputOf(generator, [
+  const { stdout: text } = await promisify(execFile)(generator, [
     address,
     '-c',
     `${connections}`,
@@ -110,28 +112,4 @@ async function measureWith(
     maxUs: number(/max=(\d+)/),
     errors: number(/errs=(\d+)/),
   };
-}
-
-/**
- * @param {string} command
- * @param {string[]} args
- * @returns {Promise<string>}
- */
-function outputOf(command, args) {
-  return new Promise((resolve, reject) => {
-    const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'pipe'] });
-    let output = '';
-    let errors = '';
-    child.stdout.on('data', (chunk) => {
-      output += chunk;
-    });
-    child.stderr.on('data', (chunk) => {
-      errors += chunk;
-    });
-    child.once('error', reject);
-    child.once('close', (code) => {
-      if (code === 0) resolve(output);
-      else reject(new Error(`Cannot measure: ${command} ended with ${code}\n${errors}`));
-    });
-  });
 }

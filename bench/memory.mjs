@@ -7,7 +7,7 @@ import { hasPeer } from '../tests/dist/harness/peers.js';
 import { measureRestarts } from './footprint.mjs';
 import { createZnodes, snapshotsIn, writeUntil } from './large-tree.mjs';
 import { measure } from './load.mjs';
-import { residentBytes, startServer, withDirectory } from './servers.mjs';
+import { residentBytes, withDirectory, withServer } from './servers.mjs';
 import { megabytes, milliseconds, printTable, targetResult, whole } from './table.mjs';
 
 /** @import { ServerProcess } from '../tests/dist/harness/server-process.js' */
@@ -48,9 +48,8 @@ function measureLargeTree(settings, steps) {
  * @param {string} dataDirectory
  * @param {import('./run.mjs').BenchSettings} settings
  */
-async function loadAndWeigh(dataDirectory, { znodes }) {
-  const server = await startServer({ target: 'meerkat', dataDirectory, nodeArguments });
-  try {
+function loadAndWeigh(dataDirectory, { znodes }) {
+  return withServer({ target: 'meerkat', dataDirectory, nodeArguments }, async (server) => {
     const empty = (await collect(server)).residentBytes;
     console.error(`empty server: ${megabytes(empty)} resident`);
     await createZnodes(server, znodes);
@@ -73,9 +72,7 @@ async function loadAndWeigh(dataDirectory, { znodes }) {
       growthRow('after a collection', (collectedBytes - empty) / znodes),
       ['a full collection', `${gcMs.toFixed(0)} ms`, '100 ms', targetResult(gcMs <= 100)],
     ];
-  } finally {
-    await server.stop();
-  }
+  });
 }
 
 /**
@@ -118,13 +115,9 @@ async function timeRestarts(dataDirectory, { rounds, only }) {
  * @param {string} dataDirectory
  * @param {import('./run.mjs').BenchSettings} settings
  */
-async function readWhileSnapshotting(dataDirectory, { connections, seconds }) {
-  const server = await startServer({
-    target: 'meerkat',
-    dataDirectory,
-    config: { snapCount: 2000 },
-  });
-  try {
+function readWhileSnapshotting(dataDirectory, { connections, seconds }) {
+  const config = { snapCount: 2000 };
+  return withServer({ target: 'meerkat', dataDirectory, config }, async (server) => {
     const quiet = {
       address: server.connectString,
       mix: 'get',
@@ -149,9 +142,7 @@ async function readWhileSnapshotting(dataDirectory, { connections, seconds }) {
       ],
       ['the slowest of these reads', milliseconds(during.maxUs), '', ''],
     ];
-  } finally {
-    await server.stop();
-  }
+  });
 }
 
 /**

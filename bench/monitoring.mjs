@@ -6,12 +6,12 @@
 // but without requests, show the noise.
 import { readFileSync } from 'node:fs';
 import { get } from 'node:http';
-import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fourLetterWord } from '../tests/dist/harness/four-letter-words.js';
 import { freePort } from '../tests/dist/harness/ports.js';
+import { adminKeys } from '../tests/dist/support/admin/admin-servers.js';
 import { measure } from './load.mjs';
-import { startServer, withDirectory } from './servers.mjs';
+import { withEmptyServer } from './servers.mjs';
 import { fixed, median, printTable, targetResult, whole } from './table.mjs';
 
 /** @import { ServerProcess } from '../tests/dist/harness/server-process.js' */
@@ -35,13 +35,8 @@ const pageRequests = Object.entries({
 /** @param {import('./run.mjs').BenchSettings} settings */
 export async function monitoring(settings) {
   const port = await freePort();
-  const admin = {
-    'admin.enableServer': 'true',
-    'admin.serverAddress': '127.0.0.1',
-    'admin.serverPort': port,
-  };
-  const idleWithout = await withServer(settings, {}, idlePercent);
-  await withServer(settings, admin, async (server) => {
+  const idleWithout = await withEmptyServer(settings.data, {}, idlePercent);
+  await withEmptyServer(settings.data, { config: adminKeys(port) }, async (server) => {
     const idleWith = await idlePercent(server);
     await visit(port, 0);
     for (const mix of ['get', 'set']) await compare(server, port, mix, settings);
@@ -179,25 +174,4 @@ function visit(port, second) {
   // Another member with an open page sends mntr every two seconds.
   const survey = second % 2 === 1 ? ['/api/v1/words/mntr'] : [];
   return Promise.all(['/metrics', ...survey, ...page, ...page, ...page].map(download));
-}
-
-/**
- * @template Result
- * @param {import('./run.mjs').BenchSettings} settings
- * @param {Record<string, string | number>} config
- * @param {(server: ServerProcess) => Promise<Result>} use
- */
-function withServer({ data }, config, use) {
-  return withDirectory(data, async (directory) => {
-    const server = await startServer({
-      target: 'meerkat',
-      dataDirectory: join(directory, 'data'),
-      config,
-    });
-    try {
-      return await use(server);
-    } finally {
-      await server.stop();
-    }
-  });
 }

@@ -4,18 +4,17 @@ import { connect } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { connect as connectTls } from 'node:tls';
 import {
+  CreateFlag,
   JuteReader,
-  JuteWriter,
+  OpCode,
+  openAclUnsafe,
   readConnectResponse,
-  writeConnectRequest,
+  writeCreateRequest,
 } from '@meerkat/protocol';
+import { connectFrame, requestFrame } from './frames.mjs';
 
-const exists = 3;
-const create = 1;
-const ping = 11;
-const setWatches = 101;
-const setWatches2 = 105;
-const closeSession = -11;
+/** @import { JuteWriter } from '@meerkat/protocol' */
+
 const retryDelayMs = 50;
 
 /** Shared by all sockets: Node calls back for each read before it starts the next one. */
@@ -102,12 +101,12 @@ export class RawSession {
 
   /** Sends a ping if the session is connected. */
   ping() {
-    if (this.#isConnected) this.#send(-2, ping, () => {});
+    if (this.#isConnected) this.#send(-2, OpCode.ping, () => {});
   }
 
   /** Sets a watch with `exists`. @param {string} path */
   watch(path) {
-    return this.#call(exists, (writer) => {
+    return this.#call(OpCode.exists, (writer) => {
       writer.writeString(path);
       writer.writeBoolean(true);
     });
@@ -115,21 +114,16 @@ export class RawSession {
 
   /** Creates an ephemeral znode. @param {string} path */
   createEphemeral(path) {
-    return this.#call(create, (writer) => {
-      writer.writeString(path);
-      writer.writeInt(0);
-      writer.writeInt(1);
-      writer.writeInt(31);
-      writer.writeString('world');
-      writer.writeString('anyone');
-      writer.writeInt(1);
+    return this.#call(OpCode.create, (writer) => {
+      const data = new Uint8Array(0);
+      writeCreateRequest(writer, { path, data, acl: openAclUnsafe, flags: CreateFlag.ephemeral });
     });
   }
 
   /** Sets data watches again after a reconnection. @param {readonly string[]} paths */
   rearm(paths) {
     const done = this.#answer();
-    this.#send(-8, setWatches, (writer) => {
+    this.#send(-8, OpCode.setWatches, (writer) => {
       writer.writeLongFromDouble(this.#lastZxid);
       writer.writeInt(0);
       // The second list is for watches set by `exists` on missing znodes.
@@ -143,7 +137,7 @@ export class RawSession {
   /** Sets a recursive watch again after a reconnection. @param {string} path */
   rearmRecursive(path) {
     const done = this.#answer();
-    this.#send(-8, setWatches2, (writer) => {
+    this.#send(-8, OpCode.setWatches2, (writer) => {
       writer.writeLongFromDouble(this.#lastZxid);
       for (const count of [0, 0, 0, 0, 1]) writer.writeInt(count);
       writer.writeString(path);
@@ -153,7 +147,7 @@ export class RawSession {
 
   /** Closes the session. */
   close() {
-    this.#send(this.#xid++, closeSession, () => {});
+    this.#send(this.#xid++, OpCode.closeSession, () => {});
     this.#socket?.end();
   }
 
@@ -178,29 +172,18 @@ export class RawSession {
    * @param {(writer: JuteWriter) => void} writeRecord
    */
   #send(xid, type, writeRecord) {
-    const writer = new JuteWriter(64);
-    const start = writer.beginFrame();
-    writer.writeInt(xid);
-    writer.writeInt(type);
-    writeRecord(writer);
-    writer.endFrame(start);
-    this.#socket?.write(writer.written());
+    this.#socket?.write(requestFrame(xid, type, writeRecord));
   }
 
   #handshake() {
-    const writer = new JuteWriter(64);
-    const start = writer.beginFrame();
-    writeConnectRequest(writer, {
-      protocolVersion: 0,
+    const frame = connectFrame({
       lastZxidSeen: this.#lastZxid,
       timeOut: this.#timeoutMs,
       sessionIdHi: this.#identity.hi,
       sessionIdLo: this.#identity.lo,
       passwd: this.#identity.password,
-      readOnly: false,
     });
-    writer.endFrame(start);
-    this.#socket?.write(writer.written());
+    this.#socket?.write(frame);
   }
 
   /** @param {Buffer} chunk */

@@ -3,9 +3,9 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { LoadConnection, Recorder, SequenceSource, setTemplate } from '@meerkat/cli';
+import { setTemplate } from '@meerkat/cli';
 import { meerkatPath } from '../tests/dist/harness/paths.js';
-import { createZnodes } from './large-tree.mjs';
+import { createZnodes, withSession } from './large-tree.mjs';
 import { startServer, withDirectory } from './servers.mjs';
 import { printTable, targetResult, whole } from './table.mjs';
 
@@ -73,23 +73,11 @@ async function run(...args) {
  * @param {ServerProcess} server
  * @param {number} count
  */
-async function changeZnodes({ port }, count) {
-  const connection = new LoadConnection({ host: '127.0.0.1', port }, 30_000);
-  await connection.connect();
-  const recorder = new Recorder();
-  for (let parent = 0; parent < count / 1001; parent++) {
-    const template = setTemplate(
-      `/bench/d${String(parent).padStart(10, '0')}/k`,
-      new Uint8Array(100),
-    );
-    await connection.run({
-      source: new SequenceSource(template, 1000),
-      depth: 500,
-      recorder,
-      reconnects: false,
-    });
-  }
-  await connection.close();
-  if (recorder.errorCount > 0)
-    throw new Error(`Cannot set: ${JSON.stringify(recorder.errorsByName())}`);
+function changeZnodes(server, count) {
+  return withSession(server, async (send) => {
+    for (let parent = 0; parent < count / 1001; parent++) {
+      const prefix = `/bench/d${String(parent).padStart(10, '0')}/k`;
+      await send(setTemplate(prefix, new Uint8Array(100)), 1000);
+    }
+  });
 }

@@ -3,10 +3,12 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
+import { OpCode, writeExistsRequest } from '@meerkat/protocol';
 import { Ensemble } from '../tests/dist/harness/ensemble.js';
 import { meerkatPath } from '../tests/dist/harness/paths.js';
 import { freePort } from '../tests/dist/harness/ports.js';
 import { ServerProcess } from '../tests/dist/harness/server-process.js';
+import { connectFrame, requestFrame } from './frames.mjs';
 
 /** @typedef {import('../tests/dist/harness/server-process.js').Target} Target */
 /** @typedef {import('../tests/dist/harness/server-process.js').Config} Config */
@@ -24,6 +26,12 @@ import { ServerProcess } from '../tests/dist/harness/server-process.js';
 
 /** Clock ticks per second in /proc, fixed by Linux's interface. */
 const ticksPerSecond = 100;
+const connectAndExists = Buffer.concat([
+  connectFrame(),
+  requestFrame(1, OpCode.exists, (writer) =>
+    writeExistsRequest(writer, { path: '/', watch: false }),
+  ),
+]);
 /** The response to a connect request has 41 bytes, that to `exists` of the root 88. */
 const bothAnswersBytes = 41 + 88;
 const attemptsMax = 20;
@@ -77,6 +85,52 @@ export async function startEnsemble(
   for (const member of ensemble.members) member.start();
   await Promise.all(ensemble.members.map((member) => untilAnswering(member, 50)));
   return ensemble;
+}
+
+/**
+ * Calls `use` with a server, and stops it afterwards.
+ * @template T
+ * @param {ServerOptions} options
+ * @param {(server: Awaited<ReturnType<typeof startServer>>) => T | Promise<T>} use
+ */
+export async function withServer(options, use) {
+  const server = await startServer(options);
+  try {
+    return await use(server);
+  } finally {
+    await server.stop();
+  }
+}
+
+/**
+ * Like `withServer`, with a data directory inside a temporary one. The default target is Meerkat.
+ * @template T
+ * @param {string} parent on the disk to measure
+ * @param {Partial<ServerOptions>} options
+ * @param {Parameters<typeof withServer<T>>[1]} use
+ */
+export function withEmptyServer(parent, options, use) {
+  return withDirectory(parent, (directory) =>
+    withServer({ target: 'meerkat', dataDirectory: join(directory, 'data'), ...options }, use),
+  );
+}
+
+/**
+ * Calls `use` with three members in a temporary directory, and stops them afterwards.
+ * @template T
+ * @param {string} parent on the disk to measure
+ * @param {{ target?: Target, configOf?: (id: number) => Config }} options
+ * @param {(ensemble: Ensemble) => Promise<T>} use
+ */
+export function withEnsemble(parent, { target = 'meerkat', configOf }, use) {
+  return withDirectory(parent, async (directory) => {
+    const ensemble = await startEnsemble(target, directory, configOf);
+    try {
+      return await use(ensemble);
+    } finally {
+      await ensemble.stop();
+    }
+  });
 }
 
 /**
@@ -173,42 +227,15 @@ function answers(port) {
   return new Promise((resolve) => {
     const socket = connect({ port, host: '127.0.0.1', noDelay: true });
     let received = 0;
-    socket.once('connect', () => socket.write(Buffer.concat([connectRequest(), existsRequest()])));
+    socket.once('connect', () => socket.write(connectAndExists));
     socket.on('data', (chunk) => {
       received += chunk.length;
       if (received < bothAnswersBytes) return;
       resolve(true);
-      socket.end(closeRequest());
+      socket.end(requestFrame(2, OpCode.closeSession));
     });
     socket.once('error', () => {});
     socket.once('close', () => resolve(false));
     socket.setTimeout(2_000, () => socket.destroy());
   });
-}
-
-/** The frame that opens a session. */
-export function connectRequest() {
-  const frame = Buffer.alloc(4 + 45);
-  frame.writeInt32BE(45, 0);
-  frame.writeInt32BE(30_000, 16);
-  frame.writeInt32BE(16, 28);
-  return frame;
-}
-
-function existsRequest() {
-  const frame = Buffer.alloc(4 + 14);
-  frame.writeInt32BE(14, 0);
-  frame.writeInt32BE(1, 4);
-  frame.writeInt32BE(3, 8);
-  frame.writeInt32BE(1, 12);
-  frame.write('/', 16);
-  return frame;
-}
-
-function closeRequest() {
-  const frame = Buffer.alloc(12);
-  frame.writeInt32BE(8, 0);
-  frame.writeInt32BE(2, 4);
-  frame.writeInt32BE(-11, 8);
-  return frame;
 }

@@ -85,11 +85,6 @@ const tasks = {
     return { tookMs: performance.now() - startMs, expired: results.filter(Boolean).length };
   },
 
-  /** Stops all pings. */
-  async silence() {
-    clearInterval(pings);
-  },
-
   async close() {
     clearInterval(pings);
     for (const session of sessions) session.close();

@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { meerkatPath } from '../tests/dist/harness/paths.js';
 import { createZnodes } from './large-tree.mjs';
-import { startServer, withDirectory } from './servers.mjs';
+import { withDirectory, withServer } from './servers.mjs';
 import { median, printTable, targetResult, whole } from './table.mjs';
 
 /**
@@ -20,12 +20,9 @@ const reportPeak = `data:text/javascript,${encodeURIComponent(`
 /** @param {import('./run.mjs').BenchSettings} settings */
 export function show({ data, znodes, rounds }) {
   return withDirectory(data, async (dataDirectory) => {
-    const server = await startServer({ target: 'meerkat', dataDirectory });
-    try {
-      await createZnodes(server, znodes);
-    } finally {
-      await server.stop();
-    }
+    await withServer({ target: 'meerkat', dataDirectory }, (server) =>
+      createZnodes(server, znodes),
+    );
     const command = [
       'show',
       '/bench/d0000000000',

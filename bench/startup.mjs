@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { basename, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { root } from '../tools/set-up.mjs';
-import { residentBytes, startServer, withDirectory } from './servers.mjs';
+import { residentBytes, withEmptyServer } from './servers.mjs';
 import { median, printTable, targetResult, whole } from './table.mjs';
 
 const targetMs = 300;
@@ -31,9 +31,7 @@ export async function startup(settings, executable) {
   // The setups take turns, so that a slow minute of the machine affects all of them.
   for (let i = 0; i < starts; i++) {
     for (const { config, runs } of results) {
-      runs.push(
-        await withDirectory(settings.data, (directory) => measure(directory, config, executable)),
-      );
+      runs.push(await withEmptyServer(settings.data, { config, executable }, measure));
     }
   }
   const rows = [];
@@ -82,29 +80,14 @@ export function executableStartup(settings) {
   return startup(settings, join(folder, 'meerkat'));
 }
 
-/**
- * @param {string} directory
- * @param {Record<string, string | number>} config
- * @param {string} [executable]
- */
-async function measure(directory, config, executable) {
-  const dataDirectory = join(directory, 'data');
-  const server = await startServer({
-    target: 'meerkat',
-    dataDirectory,
-    config,
-    executable,
-  });
+/** @param {Awaited<ReturnType<typeof import('./servers.mjs').startServer>>} server */
+async function measure(server) {
   const megabytes = () => residentBytes(server) / 2 ** 20;
-  try {
-    await delay(settleMs);
-    const idle = { startMs: server.startMs, idleMegabytes: megabytes() };
-    const url = /Console: (http:[^"]+)/.exec(server.log)?.[1];
-    if (url === undefined) return { ...idle, firstPageMs: Number.NaN, usedMegabytes: Number.NaN };
-    const beforeMs = performance.now();
-    await (await fetch(url)).text();
-    return { ...idle, firstPageMs: performance.now() - beforeMs, usedMegabytes: megabytes() };
-  } finally {
-    await server.stop();
-  }
+  await delay(settleMs);
+  const idle = { startMs: server.startMs, idleMegabytes: megabytes() };
+  const url = /Console: (http:[^"]+)/.exec(server.log)?.[1];
+  if (url === undefined) return { ...idle, firstPageMs: Number.NaN, usedMegabytes: Number.NaN };
+  const beforeMs = performance.now();
+  await (await fetch(url)).text();
+  return { ...idle, firstPageMs: performance.now() - beforeMs, usedMegabytes: megabytes() };
 }

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { dialPlain, parseMix, runLoad } from '@meerkat/cli';
-import { connectRequest } from './servers.mjs';
+import { connectFrame } from './frames.mjs';
 
 /** @import { ServerProcess } from '../tests/dist/harness/server-process.js' */
 
@@ -68,7 +68,7 @@ export async function costOfLoad(server, load) {
 export async function costOfFeeding(server, seconds) {
   const sockets = Array.from({ length: fedConnections }, () => connect(server.port, '127.0.0.1'));
   try {
-    for (const socket of sockets) socket.write(connectRequest());
+    for (const socket of sockets) socket.write(connectFrame());
     await Promise.all(sockets.map((socket) => once(socket, 'data')));
     await untilAtLeast(server, 'zk_meerkat_io_thread_connections', fedConnections);
     for (const socket of sockets) socket.write('!');

@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { connect } from 'node:tls';
 import { dialOf, dialPlain, parseMix, runLoad } from '@meerkat/cli';
 import { freePort } from '../tests/dist/harness/ports.js';
-import { cpuMs, startServer, withDirectory } from './servers.mjs';
+import { cpuMs, withDirectory, withEmptyServer } from './servers.mjs';
 import { fixed, median, printTable, targetResult, whole } from './table.mjs';
-import { targetsOf } from './targets.mjs';
+import { alternate } from './targets.mjs';
 import { clientOptions, createTlsFiles } from './tls-files.mjs';
 
 /** @import { ServerProcess } from '../tests/dist/harness/server-process.js' */
@@ -33,16 +33,12 @@ const pairsPerServer = 5;
 
 /** @param {BenchSettings} settings */
 export async function tlsSpeed(settings) {
-  const targets = targetsOf(settings.only);
   /** @type {Record<import('./servers.mjs').Target, Figures[]>} */
   const rounds = { java: [], meerkat: [] };
   await withDirectory(settings.data, async (directory) => {
     const files = createTlsFiles(directory);
-    for (let round = 0; round < settings.rounds; round++) {
-      for (const target of round % 2 === 0 ? targets : targets.toReversed()) {
-        console.error(`round ${round + 1} of ${settings.rounds}: ${target}`);
-        rounds[target].push(...(await measureServer(target, files, settings)));
-      }
+    for (const target of alternate(settings)) {
+      rounds[target].push(...(await measureServer(target, files, settings)));
     }
   });
   report(rounds.java, rounds.meerkat, settings);
@@ -54,33 +50,28 @@ export async function tlsSpeed(settings) {
  * @param {BenchSettings} settings
  * @returns {Promise<Figures[]>}
  */
-function measureServer(target, { config, user, clientConfiguration }, settings) {
-  return withDirectory(settings.data, async (dataDirectory) => {
-    const port = await freePort();
-    const options = { target, dataDirectory, config: { ...config, secureClientPort: port } };
-    const server = await startServer(options);
-    try {
-      const tls = clientOptions(user);
-      await shakeHands(port, tls, warmUpHandshakes);
-      const beforeMs = cpuMs(server);
-      await shakeHands(port, tls, measuredHandshakes);
-      const handshakes = (1000 * measuredHandshakes) / (cpuMs(server) - beforeMs);
-      const dial = await dialOf(clientConfiguration);
-      /** @param {number} seconds */
-      const measurePair = async (seconds) => {
-        const load = { ...settings, seconds };
-        const [plain, plainCores] = await measureReads(server, server.port, dialPlain, load);
-        const [secure, secureCores] = await measureReads(server, port, dial, load);
-        const perCore = { plainPerCore: plain / plainCores, securePerCore: secure / secureCores };
-        return { handshakes, plain, plainCores, secure, secureCores, ...perCore };
-      };
-      await measurePair(settings.warmUpSeconds);
-      const pairs = [];
-      while (pairs.length < pairsPerServer) pairs.push(await measurePair(settings.seconds));
-      return pairs;
-    } finally {
-      await server.stop();
-    }
+async function measureServer(target, { config, user, clientConfiguration }, settings) {
+  const port = await freePort();
+  const options = { target, config: { ...config, secureClientPort: port } };
+  return withEmptyServer(settings.data, options, async (server) => {
+    const tls = clientOptions(user);
+    await shakeHands(port, tls, warmUpHandshakes);
+    const beforeMs = cpuMs(server);
+    await shakeHands(port, tls, measuredHandshakes);
+    const handshakes = (1000 * measuredHandshakes) / (cpuMs(server) - beforeMs);
+    const dial = await dialOf(clientConfiguration);
+    /** @param {number} seconds */
+    const measurePair = async (seconds) => {
+      const load = { ...settings, seconds };
+      const [plain, plainCores] = await measureReads(server, server.port, dialPlain, load);
+      const [secure, secureCores] = await measureReads(server, port, dial, load);
+      const perCore = { plainPerCore: plain / plainCores, securePerCore: secure / secureCores };
+      return { handshakes, plain, plainCores, secure, secureCores, ...perCore };
+    };
+    await measurePair(settings.warmUpSeconds);
+    const pairs = [];
+    while (pairs.length < pairsPerServer) pairs.push(await measurePair(settings.seconds));
+    return pairs;
   });
 }
 

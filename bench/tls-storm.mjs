@@ -9,7 +9,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { freePort } from '../tests/dist/harness/ports.js';
 import { RawSession } from './raw-session.mjs';
-import { startEnsemble, withDirectory } from './servers.mjs';
+import { withDirectory, withEnsemble } from './servers.mjs';
 import { readUntil } from './steady-reads.mjs';
 import { median, milliseconds, printTable, ratio, targetResult, whole } from './table.mjs';
 import { createTlsFiles } from './tls-files.mjs';
@@ -31,7 +31,7 @@ export async function tlsStorm({ data, rounds, tlsClients, warmUpSeconds }) {
   const calms = [];
   for (let round = 0; round < rounds; round++) {
     console.error(`storm ${round + 1} of ${rounds}`);
-    const storm = await withEnsemble(data, async (ensemble, user, securePorts) => {
+    const storm = await withTlsEnsemble(data, async (ensemble, user, securePorts) => {
       const leader = await ensemble.leader();
       const ports = securePorts.filter((_, index) => index !== leader.id - 1);
       const args = [join(user, 'client.pem'), tlsClients, ...ports].map(String);
@@ -50,7 +50,7 @@ export async function tlsStorm({ data, rounds, tlsClients, warmUpSeconds }) {
     });
     const wait = () => delay(storm.periodMs, { expired: 0, herdCpuMs: 0 });
     storms.push(storm);
-    calms.push(await withEnsemble(data, (ensemble) => failOver(ensemble, warmUpSeconds, wait)));
+    calms.push(await withTlsEnsemble(data, (ensemble) => failOver(ensemble, warmUpSeconds, wait)));
   }
   report(calms, storms, tlsClients);
 }
@@ -71,17 +71,12 @@ function compileHerd(directory) {
  * @param {string} parent
  * @param {(ensemble: Ensemble, user: string, securePorts: number[]) => Promise<Failover>} use
  */
-function withEnsemble(parent, use) {
+function withTlsEnsemble(parent, use) {
   return withDirectory(parent, async (directory) => {
     const { config, user } = createTlsFiles(directory);
     const ports = [await freePort(), await freePort(), await freePort()];
     const configOf = (/** @type {number} */ id) => ({ ...config, secureClientPort: ports[id - 1] });
-    const ensemble = await startEnsemble('meerkat', directory, configOf);
-    try {
-      return await use(ensemble, user, ports);
-    } finally {
-      await ensemble.stop();
-    }
+    return withEnsemble(directory, { configOf }, (ensemble) => use(ensemble, user, ports));
   });
 }
 

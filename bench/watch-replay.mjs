@@ -3,7 +3,7 @@ import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
 import { connect } from '@meerkat/client';
 import { RawSession } from './raw-session.mjs';
-import { startEnsemble, withDirectory } from './servers.mjs';
+import { withEnsemble } from './servers.mjs';
 import { readUntil } from './steady-reads.mjs';
 import { fixed, printTable, targetResult, whole } from './table.mjs';
 
@@ -16,17 +16,12 @@ const timeoutMs = 600_000;
 
 /** @param {import('./run.mjs').BenchSettings} settings */
 export async function watchReplay({ data, watchers }) {
+  const configOf = () => ({ maxSessionTimeout: timeoutMs });
   const rows = [];
   for (const subtrees of [1000, 10]) {
-    const { events, doneMs, readMs } = await withDirectory(data, async (directory) => {
-      const config = { maxSessionTimeout: timeoutMs };
-      const ensemble = await startEnsemble('meerkat', directory, () => config);
-      try {
-        return await measureReplay(ensemble, watchers, subtrees);
-      } finally {
-        await ensemble.stop();
-      }
-    });
+    const { events, doneMs, readMs } = await withEnsemble(data, { configOf }, (ensemble) =>
+      measureReplay(ensemble, watchers, subtrees),
+    );
     rows.push([
       whole(subtrees),
       whole(events),

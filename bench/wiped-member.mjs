@@ -3,7 +3,7 @@
 import { performance } from 'node:perf_hooks';
 import { connect } from '../packages/client/dist/index.js';
 import { measure } from './load.mjs';
-import { startEnsemble, untilAnswering, withDirectory } from './servers.mjs';
+import { untilAnswering, withEnsemble } from './servers.mjs';
 import { milliseconds, printTable, targetResult, whole } from './table.mjs';
 
 const servingSecondsMax = 10;
@@ -14,32 +14,27 @@ const loadSeconds = 12;
 
 /** @param {import('./run.mjs').BenchSettings} settings */
 export function wipedMember(settings) {
-  return withDirectory(settings.data, async (directory) => {
-    const members = await startEnsemble('meerkat', directory);
-    try {
-      const leader = await members.leader();
-      await fill(leader.connectString);
-      const load = {
-        address: leader.connectString,
-        connections: 20,
-        mix: 'mix30',
-        depth: 1,
-        seconds: loadSeconds,
-        warmUpSeconds: 1,
-      };
-      const quiet = await measure(load);
-      const follower = await members.follower();
-      await follower.kill();
-      follower.wipe();
-      const busy = measure(load);
-      const startMs = performance.now();
-      follower.start();
-      await untilAnswering(follower, 20);
-      const seconds = (performance.now() - startMs) / 1000;
-      report(quiet, await busy, seconds);
-    } finally {
-      await members.stop();
-    }
+  return withEnsemble(settings.data, {}, async (members) => {
+    const leader = await members.leader();
+    await fill(leader.connectString);
+    const load = {
+      address: leader.connectString,
+      connections: 20,
+      mix: 'mix30',
+      depth: 1,
+      seconds: loadSeconds,
+      warmUpSeconds: 1,
+    };
+    const quiet = await measure(load);
+    const follower = await members.follower();
+    await follower.kill();
+    follower.wipe();
+    const busy = measure(load);
+    const startMs = performance.now();
+    follower.start();
+    await untilAnswering(follower, 20);
+    const seconds = (performance.now() - startMs) / 1000;
+    report(quiet, await busy, seconds);
   });
 }
 

@@ -1,9 +1,8 @@
 // Measures the cost of history for writes: authors, the changes for watches, and the archiver.
 import { execFileSync, spawn } from 'node:child_process';
-import { join } from 'node:path';
 import { meerkatPath } from '../tests/dist/harness/paths.js';
 import { measure } from './load.mjs';
-import { startServer, withDirectory } from './servers.mjs';
+import { withEmptyServer } from './servers.mjs';
 import { fixed, median, printTable } from './table.mjs';
 import { compareWrites } from './write-cost.mjs';
 
@@ -40,9 +39,7 @@ export async function writeTail({ data, rounds, connections, warmUpSeconds, seco
   }));
   for (let round = 0; round < rounds; round++) {
     for (const { config, startCompanion, tailsUs } of results) {
-      await withDirectory(data, async (directory) => {
-        const dataDirectory = join(directory, 'data');
-        const server = await startServer({ target: 'meerkat', dataDirectory, config });
+      await withEmptyServer(data, { config }, async (server) => {
         const archiver = startCompanion?.(server);
         try {
           tailsUs.push(
@@ -50,7 +47,6 @@ export async function writeTail({ data, rounds, connections, warmUpSeconds, seco
           );
         } finally {
           archiver?.kill('SIGKILL');
-          await server.stop();
         }
       });
     }
