@@ -99,6 +99,7 @@ export class ConnectionChecker implements ConnectionTap {
   #isReadOnly = false;
   #isGreeted = false;
   #wasEndedWhenGreeted = false;
+  #wasLocalWhenGreeted = false;
   #askedForSession = '';
   /** Place in the history up to which watches have fired. */
   #fired = 0;
@@ -192,7 +193,9 @@ export class ConnectionChecker implements ConnectionTap {
       });
       const isNew = sessionIdHi === 0 && sessionIdLo === 0;
       this.#askedForSession = isNew ? '' : formatLong(sessionIdHi, sessionIdLo);
-      this.#wasEndedWhenGreeted = this.#host.history.hasEnded(this.#askedForSession);
+      const { history } = this.#host;
+      this.#wasEndedWhenGreeted = history.hasEnded(this.#askedForSession);
+      this.#wasLocalWhenGreeted = history.isLocalAt(history.last, this.#askedForSession);
       return;
     }
     const xid = reader.readInt();
@@ -259,6 +262,7 @@ export class ConnectionChecker implements ConnectionTap {
     if (timeOut <= 0) {
       this.#host.logEvent(`${this.name} is told that its session has expired`);
       session.isToldExpired = true;
+      session.mustHaveEnded ||= !this.#wasLocalWhenGreeted;
       return;
     }
     const name = formatLong(sessionIdHi, sessionIdLo);

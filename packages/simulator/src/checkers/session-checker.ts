@@ -129,7 +129,7 @@ export class SessionChecker {
    */
   checkEnd(): void {
     for (const record of this.#allRecords) {
-      if (!record.isToldExpired || record.name === '') continue;
+      if (!record.mustHaveEnded || record.name === '') continue;
       const lives = this.#history.last.sessions.has(record.name);
       demand(!lives, 'a live session is never reported as expired', () => {
         return `${record.name} was reported as expired but is alive`;

@@ -23,6 +23,11 @@ export class SessionRecord {
   isLocal = false;
   /** The client has been told that the session has expired. */
   isToldExpired = false;
+  /**
+   * It was told so of a global session; implies `isToldExpired`. For a local one, the same answer
+   * only says that it cannot move: its own member may still run its requests, and upgrade it.
+   */
+  mustHaveEnded = false;
   /** The client has sent closeSession. */
   isClosing = false;
   /** Its client exceeds limits, so a valid request may be refused. */

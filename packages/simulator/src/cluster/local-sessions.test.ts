@@ -137,6 +137,22 @@ test('a member decides about its own local sessions, and about no others', () =>
   assert.ok(!ofLeader.isClosed);
 });
 
+test('a local session that is upgraded after it was refused elsewhere ends with its timeout', () => {
+  const cluster = running();
+  const follower = cluster.first('following');
+  const { leader, fabric } = cluster;
+  const client = ScriptedClient.open(cluster.server(follower), { timeOut: 4000 });
+  fabric.setBlocked(follower.host, leader.host, true);
+  client.send(...ephemeral('/e'));
+  cluster.advance(10);
+  assert.equal(cluster.open(leader, { session: client.session }).session?.timeOut, 0);
+  fabric.setBlocked(follower.host, leader.host, false);
+  cluster.advance(1000);
+  assert.equal(cluster.open(leader).call(...exists('/e')).err, ErrorCode.ok);
+  cluster.advance(8000);
+  assert.equal(cluster.open(leader).call(...exists('/e')).err, ErrorCode.noNode);
+});
+
 test('a request sent before its session ended is not treated as one of a local session', () => {
   const cluster = running();
   const follower = cluster.first('following');
