@@ -449,7 +449,8 @@ export class Member implements RoleEvents, TimerListener {
     if (candidate.leader === sid && !this.context.claims.isForeign(sid)) {
       const leader = this.#role === 'leading' ? this.#leader : null;
       const running = this.#role === 'following' ? this.#learner : leader;
-      this.context.attempt(() => this.context.foreignVoters.onCandidate(candidate, running));
+      const id = this.context.claims.idOf(sid);
+      this.context.attempt(() => this.context.foreignVoters.onCandidate(candidate, running, id));
     }
     this.#leader?.onVoterLooking(sid, candidate, this.#electedMs);
   }

@@ -61,6 +61,24 @@ test('a foreign voter is remembered after a restart, whatever its epoch is', () 
   }
 });
 
+test('a listed voter counts again at the same zxid once it has gained the history id', () => {
+  for (const id of ['lacking', 'unknown', 'synchronised'] as const) {
+    const disk = new SmallFiles();
+    const ahead = candidate(1, 4, 2);
+    const epoch = new Epoch();
+    votersOn(disk).onCandidate(ahead, epoch, id);
+    epoch.asked[0]?.();
+    const restarted = votersOn(disk);
+    restarted.onCandidate(ahead, null, 'lacking');
+    restarted.onCandidate(ahead, null, 'unknown');
+    assert.equal(restarted.isForeign(ahead), true);
+    // A copy of this ensemble that has run elsewhere may have had the id all along.
+    restarted.onCandidate(ahead, null, 'synchronised');
+    assert.equal(restarted.isForeign(ahead), id !== 'lacking');
+    assert.equal(votersOn(disk).isForeign(ahead), id !== 'lacking');
+  }
+});
+
 test('a voter in the running epoch is foreign if it has transactions that the leader never proposed', () => {
   const voters = votersOn(new SmallFiles());
   const epoch = new Epoch();

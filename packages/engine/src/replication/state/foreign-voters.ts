@@ -10,7 +10,8 @@
  *
  * The list of these voters is kept on disk, because the next leader may be elected right after a
  * restart. A voter is listed with the exact history that it stood for election with, and removed
- * when it returns with another one.
+ * when it returns with another one. This ensemble can reach the same zxid later, so a voter is also
+ * removed when a leader has given it this ensemble's history id, which it lacked.
  */
 import { decodeUtf8, formatZxid, utf8 } from '@meerkat/protocol';
 import type { Disk } from '../../base/ports.ts';
@@ -33,10 +34,20 @@ export interface RunningEpoch {
   confirmQuorum(onConfirmed: () => void): void;
 }
 
+/**
+ * `lacking`: the voter has said that its files have no final id. `synchronised`: they have this
+ * ensemble's, from a leader. Only a change from the first to the second shows that they are new.
+ */
+export type VoterId = 'lacking' | 'synchronised' | 'unknown';
+
 export class ForeignVoters {
   readonly #disk: Disk;
   readonly #onFound: (voter: Candidate, epoch: number) => void;
   readonly #voters = new Map<number, Candidate>();
+  /**
+   * The voters that lacked this ensemble's id when they were listed. Only those in `#voters` count.
+   */
+  readonly #withoutId = new Set<number>();
   #file = '';
   /** The role whose answer is pending. */
   #asked: RunningEpoch | null = null;
@@ -53,6 +64,8 @@ export class ForeignVoters {
     const bytes = this.#disk.readSmallFile(this.#file);
     if (bytes === null) return;
     for (const line of decodeUtf8(bytes, 0, bytes.length).split('\n')) {
+      const [, withoutId] = withoutIdPattern.exec(line) ?? [];
+      if (withoutId !== undefined) this.#withoutId.add(Number(withoutId));
       const [, sid, epoch, zxid] = linePattern.exec(line) ?? [];
       if (sid === undefined || epoch === undefined || zxid === undefined) continue;
       const voter = { leader: Number(sid), peerEpoch: Number(epoch), zxid: Number(zxid) };
@@ -76,18 +89,24 @@ export class ForeignVoters {
    * Checks a voter that votes for itself.
    *
    * @param running null while this member takes part in no epoch
+   * @param id what the voter has said about its history id
    * @throws DiskError
    */
-  onCandidate(candidate: Candidate, running: RunningEpoch | null): void {
+  onCandidate(candidate: Candidate, running: RunningEpoch | null, id: VoterId = 'unknown'): void {
     // A voter without a database cannot win an election.
-    if (candidate.zxid < 0 || this.isForeign(candidate)) return;
+    if (candidate.zxid < 0) return;
+    const hasJoined = id === 'synchronised' && this.#withoutId.has(candidate.leader);
+    if (this.isForeign(candidate) && !hasJoined) return;
     if (this.#voters.delete(candidate.leader)) this.#save();
     if (running === null || running === this.#asked || !isAhead(candidate, running)) return;
     this.#asked = running;
     const { leader, peerEpoch, zxid } = candidate;
     running.confirmQuorum(() => {
       this.#asked = null;
-      if (isAhead(candidate, running)) this.#add({ leader, peerEpoch, zxid }, running.epoch);
+      if (!isAhead(candidate, running)) return;
+      if (id === 'lacking') this.#withoutId.add(leader);
+      else this.#withoutId.delete(leader);
+      this.#add({ leader, peerEpoch, zxid }, running.epoch);
     });
   }
 
@@ -108,9 +127,10 @@ export class ForeignVoters {
   }
 
   #save(): void {
-    const lines = [...this.#voters.values()].map(
-      ({ leader, peerEpoch, zxid }) => `server ${leader} epoch ${peerEpoch} at ${formatZxid(zxid)}`,
-    );
+    const lines = [...this.#voters.values()].flatMap(({ leader, peerEpoch, zxid }) => [
+      `server ${leader} epoch ${peerEpoch} at ${formatZxid(zxid)}`,
+      ...(this.#withoutId.has(leader) ? [`server ${leader} lacks the history id`] : []),
+    ]);
     if (lines.length > 0) this.#disk.replaceSmallFile(this.#file, utf8(`${lines.join('\n')}\n`));
     else this.#disk.remove(this.#file);
   }
@@ -129,6 +149,8 @@ export function isAhead(
 const fileName = 'foreignVoters';
 // Zxids have up to 53 bits, which are 14 hexadecimal digits.
 const linePattern = /^server (\d{1,15}) epoch (\d{1,15}) at (0x[0-9a-f]{1,14})$/;
+/** A line of its own, which releases without history ids skip. */
+const withoutIdPattern = /^server (\d{1,15}) lacks the history id$/;
 
 /** The log line for a voter that is proved foreign. */
 export function foreignVoterText({ leader, peerEpoch }: Candidate, epoch: number): string {

@@ -15,6 +15,7 @@ import type { QuorumView } from '../../quorum/quorum-view.ts';
 import { noIdentity, noRecord } from '../../storage/index.ts';
 import { areForeign, type HistoryClaim, parseClaim, supersedes } from '../wire/history-claim.ts';
 import type { EpochStore } from './epoch-store.ts';
+import type { VoterId } from './foreign-voters.ts';
 
 /** The member whose claims these are. */
 interface Claimant {
@@ -155,6 +156,17 @@ export class HistoryClaims {
   isForeign(sid: number): boolean {
     const claim = this.#heard.get(sid);
     return claim !== undefined && areForeign(this.own, claim);
+  }
+
+  /**
+   * A voter without a claim may have any id. A standalone start also makes an id final, but only a
+   * leader adds a voter to the keepers.
+   */
+  idOf(sid: number): VoterId {
+    const claim = this.#heard.get(sid);
+    if (claim === undefined) return 'unknown';
+    if (!claim.isFinal) return 'lacking';
+    return claim.id === this.own.id && claim.keepers.includes(sid) ? 'synchronised' : 'unknown';
   }
 
   /** Whether a server has no database, or has joined this history and lost it. */
