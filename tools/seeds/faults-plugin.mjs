@@ -3,7 +3,7 @@
 // no switches, and a fault adds a few kilobytes instead of another bundle.
 import { readFileSync, realpathSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { mutate } from '#packages/simulator/dist/mutants/mutant.js';
+import { compiledPathOf, mutate } from '#packages/simulator/dist/mutants/mutant.js';
 import { mutants } from '#packages/simulator/dist/mutants/mutants.js';
 import { root } from '../set-up.mjs';
 
@@ -16,7 +16,7 @@ export function faultsPlugin(names) {
     .filter(({ name }) => names.includes(name))
     .map((mutant) => ({
       ...mutant,
-      path: realpathSync(join(root, 'packages', mutant.package, 'dist', mutant.file)),
+      path: realpathSync(join(root, 'packages', compiledPathOf(mutant))),
     }));
   const known = JSON.stringify(faults.map(({ name }) => name));
   const filter = new RegExp(faults.map(({ path }) => `${basename(path)}$`).join('|'));

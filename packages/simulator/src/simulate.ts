@@ -54,7 +54,7 @@ function runWithFault(name: string): number {
     return 2;
   }
   const subtree = values.subtree || isOfSubtrees(mutant);
-  const backup = values.backup || (mutant.package === 'archive' && !subtree);
+  const backup = values.backup || (mutant.file.startsWith('archive/') && !subtree);
   const options = { recipe: mutant.recipe, ...values, backup, subtree, fault: undefined };
   const args = Object.entries(options).flatMap(([key, value]) => {
     if (typeof value === 'string') return `--${key}=${value}`;

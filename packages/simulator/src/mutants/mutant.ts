@@ -8,10 +8,11 @@ export interface Mutant {
    * fault, the file name of a scripted scenario that detects it.
    */
   readonly detectedBy: { readonly seed: number } | { readonly script: string };
-  /** The simulation of backups must detect the faults of `archive`; see `isOfSubtrees`. */
-  readonly package: 'engine' | 'client' | 'archive';
-  /** Relative to the package's `dist`. */
-  readonly file: string;
+  /**
+   * A package and a path in its `dist`. The simulation of backups must detect the faults of
+   * `archive`; see `isOfSubtrees`.
+   */
+  readonly file: `${'engine' | 'client' | 'archive'}/${string}.js`;
   /** Must occur exactly once in the file. */
   readonly find: string;
   readonly replace: string;
@@ -21,7 +22,12 @@ export interface Mutant {
 
 /** Whether the simulation of `restore --path` and `undo` must detect a mutant. */
 export function isOfSubtrees(mutant: Mutant): boolean {
-  return mutant.package === 'archive' && mutant.file.startsWith('subtree/');
+  return mutant.file.startsWith('archive/subtree/');
+}
+
+/** The path of a mutant's compiled file in the folder of the packages. */
+export function compiledPathOf({ file }: Mutant): string {
+  return file.replace('/', '/dist/');
 }
 
 /**

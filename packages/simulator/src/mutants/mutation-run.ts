@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { isOfSubtrees, type Mutant, mutate } from './mutant.ts';
+import { compiledPathOf, isOfSubtrees, type Mutant, mutate } from './mutant.ts';
 
 /** The outcome of a mutant. */
 export interface MutantOutcome {
@@ -97,7 +97,7 @@ export class MutationRun {
   }
 
   async #simulate(mutant: Mutant, seedsMax: number, from: number): Promise<MutantOutcome> {
-    const { recipe, package: packageName } = mutant;
+    const { recipe } = mutant;
     const limits = [
       '--seeds',
       String(seedsMax),
@@ -108,7 +108,8 @@ export class MutationRun {
       '1',
     ];
     if (recipe !== undefined) limits.push('--recipe', recipe);
-    if (packageName === 'archive') limits.push(isOfSubtrees(mutant) ? '--subtree' : '--backup');
+    if (mutant.file.startsWith('archive/'))
+      limits.push(isOfSubtrees(mutant) ? '--subtree' : '--backup');
     const { stdout, status } = await runNode([this.#main, ...limits]);
     const failure = /seed (\d+)(?: \(.*?\))? fails: (.*)/.exec(stdout);
     if (failure !== null) {
@@ -117,7 +118,9 @@ export class MutationRun {
     }
     // A copy that cannot even start must not count as a success of the checkers.
     if (status !== 0) return { ...unnoticed, finding: `the run ended with ${status}` };
-    return recipe === undefined && packageName !== 'archive' ? this.runScripts() : unnoticed;
+    return recipe === undefined && !mutant.file.startsWith('archive/')
+      ? this.runScripts()
+      : unnoticed;
   }
 
   /**
@@ -148,7 +151,7 @@ export class MutationRun {
   }
 
   #pathOf(mutant: Mutant): string {
-    return join(this.#packageFolder(mutant.package), 'dist', mutant.file);
+    return this.#packageFolder(compiledPathOf(mutant));
   }
 
   #packageFolder(name: string): string {
