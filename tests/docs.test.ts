@@ -19,7 +19,7 @@ test('relative links in documents point to existing files and headings', () => {
   for (const file of documents()) {
     for (const target of linksIn(file)) {
       const link = target.startsWith('#') ? basename(file) + target : target;
-      if (!leadsSomewhere(dirname(file), link)) broken.push(`${nameOf(file)}: ${target}`);
+      if (!leadsSomewhere(dirname(file), link)) broken.push(`${repositoryPath(file)}: ${target}`);
     }
   }
   assert.deepEqual(broken, []);
@@ -29,7 +29,7 @@ test('files named in documents exist', () => {
   const missing: string[] = [];
   for (const file of documents()) {
     for (const path of pathsIn(file)) {
-      if (!existsSync(join(repositoryRoot, path))) missing.push(`${nameOf(file)}: ${path}`);
+      if (!existsSync(join(repositoryRoot, path))) missing.push(`${repositoryPath(file)}: ${path}`);
     }
   }
   assert.deepEqual(missing, []);
@@ -58,7 +58,7 @@ test('documents that use await using say which target it needs', () => {
     const text = readFileSync(file, 'utf8');
     return /^ *await using /m.test(text) && !/\btarget\b/.test(text);
   });
-  assert.deepEqual(silent.map(nameOf), []);
+  assert.deepEqual(silent.map(repositoryPath), []);
 });
 
 test('links from sources, tools and deploy files lead to existing pages and headings', () => {
@@ -68,7 +68,7 @@ test('links from sources, tools and deploy files lead to existing pages and head
   assert.ok(links.length > 20);
   const broken = links.filter(({ target }) => !leadsSomewhere(repositoryRoot, target));
   assert.deepEqual(
-    broken.map(({ file, target }) => `${nameOf(file)}: ${target}`),
+    broken.map(({ file, target }) => `${repositoryPath(file)}: ${target}`),
     [],
   );
 });
@@ -77,7 +77,7 @@ test('docs/README.md lists every page', () => {
   const index = join(repositoryRoot, 'docs/README.md');
   const listed = linksIn(index).map((target) => join(dirname(index), target.replace(/#.*/, '')));
   const missing = pages().filter((page) => page !== index && !listed.includes(page));
-  assert.deepEqual(missing.map(nameOf), []);
+  assert.deepEqual(missing.map(repositoryPath), []);
 });
 
 test('the README and ARCHITECTURE.md keep their word limits', () => {
@@ -221,6 +221,6 @@ function sourceOf(path: string): string {
   return readFileSync(join(repositoryRoot, path), 'utf8');
 }
 
-function nameOf(file: string): string {
+function repositoryPath(file: string): string {
   return relative(repositoryRoot, file);
 }

@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict';
 import { after, type TestContext } from 'node:test';
-import type { BrowserContextOptions, Locator, Page } from 'playwright-core';
-import { type Browser, chromium } from 'playwright-core';
+import {
+  type Browser,
+  type BrowserContextOptions,
+  chromium,
+  type Locator,
+  type Page,
+} from 'playwright-core';
 import { temporaryDirectory } from '../harness/paths.ts';
 import { chromiumPath } from '../harness/peers.ts';
 import { patienceMs } from '../harness/until.ts';

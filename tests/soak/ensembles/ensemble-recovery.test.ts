@@ -5,8 +5,7 @@ import type { TestContext } from 'node:test';
 import { connect, type ZooKeeper } from '@meerkat/client';
 import { Ensemble } from '../../harness/ensemble.ts';
 import { peerTest } from '../../harness/peers.ts';
-import type { ServerProcess, Target } from '../../harness/server-process.ts';
-import { peersOf } from '../../harness/server-process.ts';
+import { peersOf, type ServerProcess, type Target } from '../../harness/server-process.ts';
 import { withClient } from '../../support/clients.ts';
 import { assertSameTrees } from '../../support/trees.ts';
 

@@ -11,8 +11,7 @@ import {
 import { operations as op } from '@meerkat/simulator';
 import { Ensemble } from '../../harness/ensemble.ts';
 import { peerTest } from '../../harness/peers.ts';
-import type { ServerProcess } from '../../harness/server-process.ts';
-import { withServer } from '../../harness/server-process.ts';
+import { type ServerProcess, withServer } from '../../harness/server-process.ts';
 import { until } from '../../harness/until.ts';
 import { withClient } from '../../support/clients.ts';
 import { encodeRequest } from '../../support/requests.ts';

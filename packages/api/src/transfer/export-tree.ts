@@ -7,8 +7,7 @@ import {
   formatHeader,
   formatZnode,
 } from './export-format.ts';
-import type { SourceZnode, TreeSource, Unread } from './tree-access.ts';
-import { isReserved } from './tree-access.ts';
+import { isReserved, type SourceZnode, type TreeSource, type Unread } from './tree-access.ts';
 import { type LevelReader, walkLevels } from './walk-levels.ts';
 
 /** Yields the lines of an export, with their line ends. See {@link readTree}. */

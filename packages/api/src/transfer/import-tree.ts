@@ -3,8 +3,13 @@ import { apiLimits } from '../base/limits.ts';
 import type { ImportEntry, ImportReport } from '../schemas/transfer.ts';
 import { type ExportedZnode, openAclEntries } from './export-format.ts';
 import { readEach } from './export-tree.ts';
-import type { SourceZnode, TreeTarget, TreeWrite, Unread } from './tree-access.ts';
-import { isReserved } from './tree-access.ts';
+import {
+  isReserved,
+  type SourceZnode,
+  type TreeTarget,
+  type TreeWrite,
+  type Unread,
+} from './tree-access.ts';
 import { writeBatches } from './write-batches.ts';
 
 /**

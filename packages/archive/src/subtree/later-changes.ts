@@ -1,5 +1,4 @@
-import type { Zxid } from '@meerkat/protocol';
-import { parentOf } from '@meerkat/protocol';
+import { parentOf, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import { type Change, decodeTransaction } from '../base/transaction.ts';
 import type { PastZnode } from '../base/znode.ts';

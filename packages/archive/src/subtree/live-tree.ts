@@ -1,5 +1,4 @@
-import type { Acl, ErrorCode, Zxid } from '@meerkat/protocol';
-import { childPath } from '@meerkat/protocol';
+import { type Acl, childPath, type ErrorCode, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import { archiveLimits } from '../base/limits.ts';
 import type { Content, Numbers } from './edit.ts';

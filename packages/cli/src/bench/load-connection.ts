@@ -6,8 +6,7 @@ import {
   readConnectResponse,
   writeConnectRequest,
 } from '@meerkat/protocol';
-import type { HostAndPort } from '../connection/dial.ts';
-import { type Dial, dialPlain } from '../connection/dial.ts';
+import { type Dial, dialPlain, type HostAndPort } from '../connection/dial.ts';
 import type { Recorder } from './recorder.ts';
 import type { RequestSource } from './request-source.ts';
 import { closeSessionTemplate } from './request-template.ts';

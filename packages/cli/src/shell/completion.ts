@@ -1,7 +1,6 @@
 import { readdir } from 'node:fs/promises';
 import { childPath } from '@meerkat/protocol';
-import type { ShellClient, ShellCommand } from '@meerkat/shell';
-import { ownCommands, shellLimits } from '@meerkat/shell';
+import { ownCommands, type ShellClient, type ShellCommand, shellLimits } from '@meerkat/shell';
 import { printable } from '../terminal/printable.ts';
 
 /**

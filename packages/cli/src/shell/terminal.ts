@@ -1,7 +1,6 @@
 import { createInterface, type Interface } from 'node:readline';
 import { callbackify } from 'node:util';
-import type { Shell } from '@meerkat/shell';
-import { shellLimits } from '@meerkat/shell';
+import { type Shell, shellLimits } from '@meerkat/shell';
 import { completeLine } from './completion.ts';
 import type { Dialogue } from './friendly/base/friendly-command.ts';
 

@@ -1,7 +1,14 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { sessionId, wholeNumber, znodePath } from '../base/argument-parsers.ts';
-import type { LocksOptions, SessionsOptions, StatusOptions, TopOptions } from './options.ts';
-import { adminOrigin, ExitStatus, sessionOrders } from './options.ts';
+import {
+  adminOrigin,
+  ExitStatus,
+  type LocksOptions,
+  type SessionsOptions,
+  type StatusOptions,
+  sessionOrders,
+  type TopOptions,
+} from './options.ts';
 
 /** Returns the commands that ask a member's admin server: status, locks, sessions and top. */
 export function adminCommands(): Command[] {

@@ -31,9 +31,9 @@ export function certify(options: CertificateOptions): Certified & { readonly nam
     der(0xa0, der(0x02, [2])),
     der(0x02, [1 + (name.length % 100)]),
     ecdsaWithSha256,
-    nameOf(issuer?.name ?? name),
+    encodedName(issuer?.name ?? name),
     sequence(der(0x17, ascii('000101000000Z')), der(0x17, ascii('491231235959Z'))),
-    nameOf(name),
+    encodedName(name),
     publicKey.export({ type: 'spki', format: 'der' }),
     der(0xa3, sequence(...extensions)),
   );
@@ -55,7 +55,7 @@ export function encryptKey(key: string, passphrase: string): string {
 
 const ecdsaWithSha256 = sequence(der(0x06, [0x2a, 0x86, 0x48, 0xce, 0x3d, 0x04, 0x03, 0x02]));
 
-function nameOf(commonName: string): Uint8Array {
+function encodedName(commonName: string): Uint8Array {
   const attribute = sequence(der(0x06, [0x55, 0x04, 0x03]), der(0x0c, ascii(commonName)));
   return sequence(der(0x31, attribute));
 }

@@ -1,6 +1,5 @@
 import type { Change, Transaction } from '@meerkat/archive';
-import type { Acl } from '@meerkat/protocol';
-import { parentOf } from '@meerkat/protocol';
+import { type Acl, parentOf } from '@meerkat/protocol';
 import { textOf } from '@meerkat/world';
 
 /** A znode after a change. */

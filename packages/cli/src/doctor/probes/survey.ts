@@ -1,7 +1,6 @@
 import { isWildcardHost, type QuorumConfig, type QuorumMember } from '@meerkat/engine';
 import type { ServerConfig } from '@meerkat/server';
-import type { HostAndPort } from '../../connection/dial.ts';
-import { type Dial, dialPlain } from '../../connection/dial.ts';
+import { type Dial, dialPlain, type HostAndPort } from '../../connection/dial.ts';
 import { dialPort } from '../../connection/dial-port.ts';
 import { probeLimits } from './limits.ts';
 import { addressText, askMember, type MemberAnswers, notAsked } from './member.ts';

@@ -1,6 +1,11 @@
 import { type ConnectionState, isFinal, type WatchEventType } from '@meerkat/client';
-import type { Dialect, ShellCommand } from '@meerkat/shell';
-import { CliError, shellCommands, UsageError } from '@meerkat/shell';
+import {
+  CliError,
+  type Dialect,
+  type ShellCommand,
+  shellCommands,
+  UsageError,
+} from '@meerkat/shell';
 import { printable } from '../../terminal/printable.ts';
 import { badge } from './base/badge.ts';
 import { printableText } from './base/data-text.ts';

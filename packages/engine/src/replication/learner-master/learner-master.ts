@@ -161,7 +161,11 @@ export class LearnerMaster implements PeerStreamEvents {
     this.deadlines.extend(learner);
     this.learners.beginForwarding(learner);
     const zxid = formatZxid(learner.peerLastZxid);
-    this.#context.notice('syncing', learner.sid, `${nameOf(learner)} at ${zxid} gets a ${kind}`);
+    this.#context.notice(
+      'syncing',
+      learner.sid,
+      `${learnerText(learner)} at ${zxid} gets a ${kind}`,
+    );
   }
 
   /** Tells the learners that the identity of the history has changed. */
@@ -183,14 +187,14 @@ export class LearnerMaster implements PeerStreamEvents {
   endSynchronising(learner: LearnerHandler): void {
     this.#sync.ended(learner);
     this.deadlines.extend(learner);
-    this.#context.notice('synced', learner.sid, `${nameOf(learner)} is in sync`);
+    this.#context.notice('synced', learner.sid, `${learnerText(learner)} is in sync`);
     this.#compareSchemes(learner);
   }
 
   #compareSchemes(learner: LearnerHandler): void {
     const own = schemeList(this.#context.state);
     if (learner.schemes === null || learner.schemes === own) return;
-    const text = `${nameOf(learner)} has the authentication schemes ${learner.schemes}, but this server has ${own}, so permissions differ between them: give all members the same authProvider, digestAlg, TLS and JAAS settings`;
+    const text = `${learnerText(learner)} has the authentication schemes ${learner.schemes}, but this server has ${own}, so permissions differ between them: give all members the same authProvider, digestAlg, TLS and JAAS settings`;
     this.#context.notice('schemes differ', learner.sid, text);
   }
 
@@ -222,13 +226,13 @@ export class LearnerMaster implements PeerStreamEvents {
     this.#sync.ended(learner);
     this.#sync.javaLogs.onDisconnected(learner);
     this.#role.onDisconnected(learner);
-    const text = `${nameOf(learner)} is disconnected: ${reason}`;
+    const text = `${learnerText(learner)} is disconnected: ${reason}`;
     this.#context.notice('learner lost', learner.sid, text);
     learner.close();
   }
 }
 
-function nameOf({ sid, type, address }: LearnerHandler): string {
+function learnerText({ sid, type, address }: LearnerHandler): string {
   if (sid < 0) return `a learner from ${address.host}`;
   return `${type === 'observer' ? 'observer' : 'follower'} ${sid}`;
 }

@@ -1,6 +1,11 @@
 import { assert, type JuteWriter, type Zxid } from '@meerkat/protocol';
-import type { Clock, Disk, DiskDone, WritableFile } from '../../base/ports.ts';
-import { DiskError } from '../../base/ports.ts';
+import {
+  type Clock,
+  type Disk,
+  type DiskDone,
+  DiskError,
+  type WritableFile,
+} from '../../base/ports.ts';
 import { LatencySummary, Summary } from '../../base/summary.ts';
 import { defaultThresholds, type Thresholds } from '../../base/thresholds.ts';
 import { logFileName } from '../files/file-names.ts';

@@ -1,5 +1,9 @@
-import type { FormerChildrenPage, FormerZnode, PastZnodeQuery } from '@meerkat/api';
-import { isSet } from '@meerkat/api';
+import {
+  type FormerChildrenPage,
+  type FormerZnode,
+  isSet,
+  type PastZnodeQuery,
+} from '@meerkat/api';
 import { encodeData } from '@meerkat/api/transfer';
 import { maskedEntry } from '@meerkat/engine';
 import { formatPerms, formatZxid, joinPaths } from '@meerkat/protocol';

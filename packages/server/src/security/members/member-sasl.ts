@@ -1,5 +1,4 @@
-import type { DigestService } from '@meerkat/protocol';
-import { errorText } from '@meerkat/protocol';
+import { type DigestService, errorText } from '@meerkat/protocol';
 import type * as Sasl from '@meerkat/security/sasl';
 import { ConfigurationError } from '../../configuration/settings/configuration-error.ts';
 import type { ServerConfig } from '../../configuration/settings/server-config.ts';

@@ -5,8 +5,7 @@ import {
   readTree,
   type TreeSource,
 } from '@meerkat/api/transfer';
-import type { CommandContext } from '@meerkat/shell';
-import { CliError, checkPath, shellLimits } from '@meerkat/shell';
+import { CliError, type CommandContext, checkPath, shellLimits } from '@meerkat/shell';
 import { clientTree } from './client-tree.ts';
 
 /** The persistent znodes of a subtree, parents first. */

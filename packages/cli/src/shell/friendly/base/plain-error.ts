@@ -1,7 +1,6 @@
 import { ErrorCode, ZooKeeperError } from '@meerkat/client';
 import { errorText, parentOf } from '@meerkat/protocol';
-import type { ShellCommand } from '@meerkat/shell';
-import { CliError, reasonOf, UsageError } from '@meerkat/shell';
+import { CliError, reasonOf, type ShellCommand, UsageError } from '@meerkat/shell';
 
 /** Says in plain words why a command has failed, and what to do. */
 export function plainError(error: unknown, command?: ShellCommand): string {

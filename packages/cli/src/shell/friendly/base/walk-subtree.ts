@@ -2,8 +2,7 @@ import { counted } from '@meerkat/api/text';
 import type { Unread } from '@meerkat/api/transfer';
 import type { ChildrenAndStat, Stat } from '@meerkat/client';
 import { childPath, znodeName } from '@meerkat/protocol';
-import type { CommandContext } from '@meerkat/shell';
-import { checkPath, shellLimits } from '@meerkat/shell';
+import { type CommandContext, checkPath, shellLimits } from '@meerkat/shell';
 import { asUnread } from './client-tree.ts';
 
 /** The position of a znode in a walk. */
