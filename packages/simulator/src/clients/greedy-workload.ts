@@ -137,6 +137,6 @@ const namesMax = 60;
  * Requests, watches or parts of a multi in one turn: enough for small bounds, and few enough to be
  * simulated.
  */
-const manyMax = 40;
+export const manyMax = 40;
 /** Size of a request without its data, bytes. */
 const requestBytes = 100;

@@ -1,7 +1,9 @@
 import { demand } from '@meerkat/world';
 import type { ConnectionChecker } from '../checkers/connection-checker.ts';
+import { manyMax } from '../clients/greedy-workload.ts';
 import type { SimulatedClient } from '../clients/simulated-client.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
+import type { EnsembleSettings } from '../members/ensemble-settings.ts';
 
 /**
  * Every request is answered within a bound, or its connection is closed, also while the pings of
@@ -12,6 +14,11 @@ export class AnswerDeadlines {
   readonly #members: readonly EnsembleMember[];
   readonly #clients: readonly SimulatedClient[];
   readonly #tickTimeMs: number;
+  /**
+   * Whether an observer master takes fewer syncs at a time than a greedy client sends at once. All
+   * clients of an observer share its link, so they then wait several round trips behind these.
+   */
+  readonly #queuesBehindSyncs: boolean;
   /**
    * By connection: the zxid that its member had applied at some moment. The events up to it are due
    * one deadline later.
@@ -24,11 +31,13 @@ export class AnswerDeadlines {
   constructor(
     members: readonly EnsembleMember[],
     clients: readonly SimulatedClient[],
-    tickTimeMs: number,
+    { tickTimeMs, observerMasters, ensembleLimits }: EnsembleSettings,
   ) {
     this.#members = members;
     this.#clients = clients;
     this.#tickTimeMs = tickTimeMs;
+    this.#queuesBehindSyncs =
+      observerMasters && (ensembleLimits.forwardedQuestionsMax ?? manyMax) < manyMax;
   }
 
   /**
@@ -39,7 +48,8 @@ export class AnswerDeadlines {
     for (const { connection } of this.#clients) {
       if (connection === null || connection.isOver || !connection.isEstablished) continue;
       const { oldestRequestMs } = connection;
-      const isCalm = oldestRequestMs > servedSinceMs && !connection.session.isGreedy;
+      const isQueued = this.#isBehindGreedySyncs(connection);
+      const isCalm = oldestRequestMs > servedSinceMs && !connection.session.isGreedy && !isQueued;
       const boundMs = (isCalm ? calmTicks : stormTicks) * this.#tickTimeMs;
       demand(nowMs - oldestRequestMs <= boundMs, 'every request is answered', () => {
         return `${connection.name} waits for ${nowMs - oldestRequestMs} ms`;
@@ -48,12 +58,22 @@ export class AnswerDeadlines {
     }
   }
 
+  #isBehindGreedySyncs(own: ConnectionChecker): boolean {
+    if (!this.#queuesBehindSyncs || this.#memberOf(own)?.role !== 'observing') return false;
+    return this.#clients.some(
+      ({ connection }) => connection?.session.isGreedy && connection.serverHost === own.serverHost,
+    );
+  }
+
+  #memberOf({ serverHost }: ConnectionChecker): EnsembleMember | undefined {
+    return this.#members.find(({ host }) => host === serverHost);
+  }
+
   #checkEvents(connection: ConnectionChecker, nowMs: number): void {
     const before = this.#applied.get(connection);
     if (before !== undefined && nowMs - before.ms < this.#tickTimeMs) return;
     if (before !== undefined) connection.checkEventsUpTo(before.zxid);
-    const member = this.#members.find(({ host }) => host === connection.serverHost);
-    const zxid = member?.lastProcessedZxid ?? 0;
+    const zxid = this.#memberOf(connection)?.lastProcessedZxid ?? 0;
     this.#applied.set(connection, { zxid, ms: nowMs });
   }
 }

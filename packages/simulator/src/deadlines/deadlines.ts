@@ -41,7 +41,7 @@ export class Deadlines {
     // A deletion may be refused as well when writes are.
     const extraMs = tickTimeMs + (settings.areTight ? containerCheckMs : 0);
     this.#znodes = new OverdueZnodes(history, extraMs, containerCheckMs, maxNeverUsedMs);
-    this.#answers = new AnswerDeadlines(members, clients, tickTimeMs);
+    this.#answers = new AnswerDeadlines(members, clients, settings);
     this.#snapshots = new SnapshotDeadlines(members, history, settings);
   }
 
