@@ -14,9 +14,8 @@ export const mntr: Word = whenServing((context) =>
 /**
  * The names and values of `mntr`. Percentiles include all requests, where Java samples 4096.
  *
- * ZooKeeper's times between a proposal, its acknowledgements and its commit (`quorum_ack_latency`
- * and others) are missing, because they need a record for each transaction. So are the values of
- * threads, queues and caches that do not exist here, and those per namespace.
+ * The times of acknowledgements, such as `quorum_ack_latency`, are only in `/metrics`. ZooKeeper's
+ * values of threads, queues and caches that do not exist here are missing, and those per namespace.
  */
 export function monitorEntries(context: WordContext): readonly Entry[] {
   return [
