@@ -24,7 +24,7 @@ const mayImport = {
   cli: ['protocol', 'shell', 'api', 'security', 'client', 'server', 'testing', 'engine', 'archive'],
   simulator: ['protocol', 'engine', 'world', 'client', 'archive'],
   playground: ['console', 'protocol', 'engine', 'client', 'shell', 'world', 'simulator'],
-  testing: ['protocol', 'engine', 'server', 'client', 'world', 'simulator'],
+  testing: ['protocol', 'engine', 'server', 'client', 'world'],
 };
 
 /** Further packages for tests, which run a server in memory. */

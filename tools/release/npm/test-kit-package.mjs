@@ -1,4 +1,4 @@
-// `@meerkat/testing`, with the parts of engine, simulator and server that it uses.
+// `@meerkat/testing`, with the parts of engine, world and server that it uses.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../../set-up.mjs';
