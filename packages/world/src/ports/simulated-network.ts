@@ -1,5 +1,6 @@
 import type { ConnectionId, Network } from '@meerkat/engine';
 import { assert } from '@meerkat/protocol';
+import { concatBytes } from '../base/bytes.ts';
 import type { ProcessClock } from './process-clock.ts';
 
 /** Receives the network's events; `Replica` has these methods. */
@@ -224,7 +225,7 @@ export class SimulatedConnection {
 
   #arrive(): void {
     if (!this.#isServerReading || this.#isClosing || this.#toServer.length === 0) return;
-    const chunk = Buffer.concat(this.#toServer);
+    const chunk = concatBytes(this.#toServer);
     this.#toServer = [];
     this.#host.toServer(chunk);
   }
