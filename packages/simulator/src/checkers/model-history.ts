@@ -193,6 +193,16 @@ export class ModelHistory {
     this.#versions.push({ ...unchanged(before, before.header, ''), zxid, tree });
   }
 
+  /** The configuration at `zxid`, if an epoch has begun with it after `sinceZxid`; else null. */
+  unloggedConfig(sinceZxid: number, zxid: number): string | null {
+    const shown = this.shownAt(zxid).at(-1) as ModelVersion;
+    const text = (version: ModelVersion) => version.tree.get(configPath)?.data ?? null;
+    const first = this.#versions.find((version) => text(version) === text(shown));
+    return first !== undefined && first.zxid % 2 ** 32 === 0 && first.zxid > sinceZxid
+      ? text(shown)
+      : null;
+  }
+
   /**
    * Returns the states that a member can show at `zxid`. A member that learns the configuration of
    * a new epoch is still at the end of the last one.

@@ -54,6 +54,10 @@ export class RecoveryChecker {
     this.#waiting.delete(member);
     // Proposals of a leader that has lost its quorum may never be committed.
     if (zxid % 2 ** 32 !== 0 && this.#history.of(zxid) === undefined) return;
+    // An epoch can begin with a configuration whose transaction is lost. No replay gives it to an
+    // older snapshot: a member takes it from its configuration file, which the copy does not have.
+    const config = this.#history.unloggedConfig(copy.snapshotZxid, zxid);
+    if (config !== null) copy.replica.state.tree.setConfig(config, zxid, 0);
     compareReplica(copy.name, copy.replica, this.#history);
     checkMissedEvents(copy, this.#history, zxid);
     if (this.#copies++ % copiesPerCleanup === 0) checkCleanup(copy, this.#history, zxid);
