@@ -100,8 +100,10 @@ export class Database implements RecoveryState, SnapshotSource {
     }
     // The snapshot reaches beyond the log: a crash has interrupted a synchronisation.
     if (this.highestZxid() > this.lastZxid()) return null;
-    // An earlier start has removed them as well, and the later digests are without them.
-    if (!isMember && this.removeOrphans() > 0 && this.#hasDigest(differing)) return null;
+    // An earlier start has removed orphans just before the first difference. The later digests are
+    // without them, and have that zxid as the pzxid of their parents.
+    if (!isMember && this.removeOrphans(differingZxid - 1) > 0 && this.#hasDigest(differing))
+      return null;
     return { firstZxid: differingZxid, lastZxid: differing.zxid };
   }
 
@@ -174,12 +176,12 @@ export class Database implements RecoveryState, SnapshotSource {
    * Removes the ephemeral znodes of unknown sessions after a recovery (`ZooKeeperServer.loadData`).
    * @returns their number
    */
-  removeOrphans(): number {
+  removeOrphans(zxid: number = this.#state.lastProcessedZxid): number {
     const { tree, sessions } = this.#state;
     let removed = 0;
     for (const { hi, lo } of Array.from(tree.ephemerals.sessions())) {
       if (sessions.get(hi, lo) !== undefined) continue;
-      removed += tree.killSession(hi, lo, this.#state.lastProcessedZxid);
+      removed += tree.killSession(hi, lo, zxid);
     }
     this.#applier.compareDigestsFrom(this.#state.lastProcessedZxid + 1);
     return removed;

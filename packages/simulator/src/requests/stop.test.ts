@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { defaultReplicaConfig } from '@meerkat/engine';
 import { ScriptedClient } from '@meerkat/world';
 import { InProcessServer } from '@meerkat/world/node';
-import { create, exists } from '../model/operations.ts';
+import { create, ephemeral, exists } from '../model/operations.ts';
 
 test('a server that stops under load keeps acknowledged writes, and leaves no snapshot half written', () => {
   const txnLog = { ...defaultReplicaConfig.txnLog, preAllocSizeKb: 64, snapCount: 4 };
@@ -32,5 +32,23 @@ test('a server that stops under load keeps acknowledged writes, and leaves no sn
         assert.equal(client.call(...exists(`/${c}-${i}`)).err, 0);
       }
     }
+  }
+});
+
+test('a server that has removed an ephemeral without a session starts again after a crash', () => {
+  const server = new InProcessServer().start();
+  const owner = ScriptedClient.open(server);
+  assert.equal(owner.call(...create('/p')).err, 0);
+  assert.equal(owner.call(...ephemeral('/p/e')).err, 0);
+  // ZooKeeper's snapshots can have such znodes.
+  server.replica.state.sessions.clear();
+  server.replica.beginSnapshot();
+  server.advance(100);
+  for (const path of ['/first', '/second']) {
+    server.kill();
+    server.start();
+    const client = ScriptedClient.open(server);
+    assert.notEqual(client.call(...exists('/p/e')).err, 0);
+    assert.equal(client.call(...create(path)).err, 0);
   }
 });
