@@ -1,4 +1,4 @@
-// Compares the restart and the throughput of writes with another build, in alternating rounds.
+// Compares the restart and the throughput with another build, in alternating rounds.
 //
 //   node bench/release.mjs <built checkout> [rounds]
 import { cpSync } from 'node:fs';
@@ -40,13 +40,15 @@ async function compare(name, run) {
  * @param {string} name
  * @param {{ connectString: string, kill(): Promise<void> }[]} servers one of each build
  */
-async function compareWrites(name, servers) {
+async function compareThroughput(name, servers) {
   try {
-    const load = { mix: 'set', connections: 50, depth: 50, warmUpSeconds: 0.3, seconds: 1 };
-    await compare(`${name}, pipelined setData, 1/s`, async (build) => {
-      const address = servers[build]?.connectString ?? '';
-      return (await measure({ ...load, address })).operationsPerSecond;
-    });
+    for (const mix of ['get', 'set']) {
+      const load = { mix, connections: 50, depth: 50, warmUpSeconds: 0.3, seconds: 1 };
+      await compare(`${name}, pipelined ${mix}Data, 1/s`, async (build) => {
+        const address = servers[build]?.connectString ?? '';
+        return (await measure({ ...load, address })).operationsPerSecond;
+      });
+    }
   } finally {
     for (const server of servers) await server.kill();
   }
@@ -68,12 +70,12 @@ await withDirectory(tmpdir(), async (directory) => {
     await server.kill();
     return server.startMs;
   });
-  await compareWrites('standalone', [await start('alone', 0), await start('alone', 1)]);
+  await compareThroughput('standalone', [await start('alone', 0), await start('alone', 1)]);
   const ensembles = [];
   for (const [build, executable] of builds.entries()) {
     const folder = join(directory, `ensemble-${build}`);
     ensembles.push(await startEnsemble('meerkat', folder, undefined, undefined, executable));
   }
-  await compareWrites('three members', ensembles);
+  await compareThroughput('three members', ensembles);
 });
 printTable(`Median of ${rounds} rounds`, ['work', 'this', 'other', 'ratio', 'range'], rows);
