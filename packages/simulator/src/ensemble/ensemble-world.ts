@@ -4,7 +4,7 @@
  */
 
 import type { HostPort } from '@meerkat/client/browser';
-import { type RoleDetail, zxidIn } from '@meerkat/engine';
+import { listSnapshots, type RoleDetail, zxidIn } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
 import { type Arrival, demand, SeededRandom } from '@meerkat/world';
 import { AgreedHistory } from '../checkers/agreed-history.ts';
@@ -290,7 +290,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
       },
       onSmallFile: (member) => this.onMoment(member, 'small file'),
       onDistrusted: (member, why) => {
-        checkDistrust(member, why);
+        if (!isUncuttable(member, why, this.history)) checkDistrust(member, why);
         this.#wire.files.onDistrusted(member);
         this.#reread = this.#reread.filter((each) => each.member !== member);
       },
@@ -424,6 +424,19 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     member.wipe();
     this.onDown(member);
   }
+}
+
+/**
+ * Whether a TRUNC leads into a snapshot of transactions that were never committed. A leader sends
+ * one before it has a quorum, without the logs before it, so only another snapshot helps.
+ */
+function isUncuttable(member: EnsembleMember, why: string, history: ModelHistory): boolean {
+  const isUncommitted = ({ zxid }: { zxid: number }) =>
+    zxid % 2 ** 32 !== 0 && history.of(zxid) === undefined;
+  return (
+    why.startsWith('Cannot cut the log') &&
+    listSnapshots(member.disk, member.snapshotDirectory).some(isUncommitted)
+  );
 }
 
 function checkDistrust({ id, isDamaged }: EnsembleMember, why: string): void {
