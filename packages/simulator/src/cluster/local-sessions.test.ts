@@ -153,6 +153,28 @@ test('a local session that is upgraded after it was refused elsewhere ends with 
   assert.equal(cluster.open(leader).call(...exists('/e')).err, ErrorCode.noNode);
 });
 
+for (const role of roles) {
+  test(`a session that is upgraded while a member that is ${role} asks for it moves there`, () => {
+    const cluster = running();
+    const [old, other] = cluster.members.filter((member) => member.role === 'following');
+    assert.ok(old !== undefined && other !== undefined);
+    const { leader, fabric } = cluster;
+    const [client, writer] = [cluster.open(old), cluster.open(leader)];
+    // The answer waits for a proposal that no follower can acknowledge yet.
+    fabric.setBlocked(old.host, leader.host, true);
+    fabric.setBlocked(leader.host, other.host, true);
+    client.send(...ephemeral('/e'));
+    cluster.advance(10);
+    writer.send(...create('/a'));
+    cluster.advance(10);
+    const moved = cluster.open(role === 'leading' ? leader : other, { session: client.session });
+    fabric.setBlocked(old.host, leader.host, false);
+    fabric.setBlocked(leader.host, other.host, false);
+    cluster.advance(500);
+    assert.equal(moved.call(...setData('/a', 'x')).err, ErrorCode.ok);
+  });
+}
+
 test('a request sent before its session ended is not treated as one of a local session', () => {
   const cluster = running();
   const follower = cluster.first('following');

@@ -88,7 +88,11 @@ export class LearnerRequests {
         this.#negotiatedTimeoutMs(timeoutMs),
       );
     }
-    return this.#answerWhenConfirmed(link, { sessionHi, sessionLo });
+    return this.#answerWhenConfirmed(link, {
+      sessionHi,
+      sessionLo,
+      wasLocal: session?.isLocal ?? true,
+    });
   }
 
   /**
@@ -210,6 +214,7 @@ export class LearnerRequests {
   #answerQuestion(link: LearnerHandler, question: SessionQuestion): void {
     const { sessionHi, sessionLo } = question;
     const session = this.#context.state.sessions.get(sessionHi, sessionLo);
+    if (question.wasLocal === true && session?.isLocal === false) session.owner = link;
     // Its closeSession is pending and may never be committed.
     if (session?.closing === true) this.#closingSessions.add(sessionHi, sessionLo, link);
     else this.#sendRevalidation(link, question, session !== undefined && !session.isLocal);
@@ -259,6 +264,10 @@ export class LearnerRequests {
 interface SessionQuestion {
   readonly sessionHi: number;
   readonly sessionLo: number;
+  /**
+   * It was local or unknown at the time of the question. If it is upgraded since, it moves late.
+   */
+  readonly wasLocal?: boolean;
 }
 
 /**
