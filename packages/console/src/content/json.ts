@@ -1,3 +1,4 @@
+import { errorText } from '@meerkat/protocol';
 import { limits } from '../base/limits.ts';
 
 const tokens = /"[^"\\]*(?:\\.[^"\\]*)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s{}[\],:]+/g;
@@ -37,7 +38,7 @@ export function jsonError(text: string): string | undefined {
     JSON.parse(text);
     return undefined;
   } catch (error) {
-    return error instanceof Error ? error.message : String(error);
+    return errorText(error);
   }
 }
 

@@ -1,4 +1,5 @@
 import type { ErrorBody } from '@meerkat/api';
+import { errorText } from '@meerkat/protocol';
 import { limits } from '../base/limits.ts';
 import { type Parameters, withQuery } from '../base/route.ts';
 import { Store } from '../base/store.ts';
@@ -69,7 +70,7 @@ export class RequestError extends Error {
   /** Converts any failure. */
   static of(this: void, error: unknown): RequestError {
     if (error instanceof RequestError) return error;
-    return new RequestError({ message: error instanceof Error ? error.message : String(error) }, 0);
+    return new RequestError({ message: errorText(error) }, 0);
   }
 
   constructor(body: Partial<ErrorBody>, status: number) {

@@ -1,4 +1,5 @@
 import { ZooKeeper } from '@meerkat/client/browser';
+import { errorText } from '@meerkat/protocol';
 import { AsyncClientPorts, clientPort } from '@meerkat/simulator/browser';
 import { SeededRandom } from '@meerkat/world';
 import type { ProgramContext } from '../programs/program.ts';
@@ -102,8 +103,7 @@ export class ClientProcess implements ProgramContext {
     this.#ensemble.recorder.add({ kind: 'resource', name, client: this.name, report });
   }
 
-  readonly #printError = (error: unknown): void =>
-    this.print(error instanceof Error ? error.message : String(error), 'error');
+  readonly #printError = (error: unknown): void => this.print(errorText(error), 'error');
 
   #open(member = this.#options.member): ZooKeeper {
     const { isPinned, sessionTimeoutMs = 6000 } = this.#options;

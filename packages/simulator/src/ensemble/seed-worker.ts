@@ -1,4 +1,5 @@
 import { parentPort, workerData } from 'node:worker_threads';
+import { errorText } from '@meerkat/protocol';
 import type { EnsembleSettings } from '../members/ensemble-settings.ts';
 import { EnsembleSimulation } from './ensemble-simulation.ts';
 import type { SeedOutcome } from './seed-series.ts';
@@ -15,7 +16,7 @@ function outcomeOf(seed: number): SeedOutcome {
   try {
     return { seed, report: simulation.run() };
   } catch (error) {
-    const message = error instanceof Error ? error.message : String(error);
+    const message = errorText(error);
     return { seed, failure: { message, tail: simulation.trace.lines.slice(-tailLines) } };
   }
 }

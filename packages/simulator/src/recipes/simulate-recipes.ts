@@ -1,3 +1,4 @@
+import { errorText } from '@meerkat/protocol';
 import type { SeedRuns } from '../ensemble/seed-runs.ts';
 import { factoryOf, scenarioOf } from './recipe-scenarios.ts';
 import { type RecipeReport, RecipeSimulation } from './recipe-simulation.ts';
@@ -48,7 +49,7 @@ export async function simulateRecipes(runs: SeedRuns, recipe?: string): Promise<
       for (const [what, times] of report.counts) totals.set(what, (totals.get(what) ?? 0) + times);
     } catch (error) {
       failed += 1;
-      const message = error instanceof Error ? error.message : String(error);
+      const message = errorText(error);
       print(`seed ${seed} (${name}) fails: ${message}`);
       const rule = `${name}: ${message.split(':', 1)[0] ?? message}`;
       failures.set(rule, [...(failures.get(rule) ?? []), String(seed)]);

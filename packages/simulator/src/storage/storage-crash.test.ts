@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { errorText } from '@meerkat/protocol';
 import { SeededRandom } from '@meerkat/world';
 import { CrashingStore, type StoreOptions } from '../testing/crashing-store.ts';
 import { seedRange } from '../testing/seed-range.ts';
@@ -11,7 +12,7 @@ function forEachSeed(run: (random: SeededRandom, seed: number) => void): void {
     try {
       run(new SeededRandom(seed), seed);
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = errorText(error);
       throw new Error(`${reason} (again: STORAGE_SEEDS=${seed}..${seed})`, { cause: error });
     }
   }

@@ -1,4 +1,5 @@
 import { Store } from '@meerkat/console/shared';
+import { errorText } from '@meerkat/protocol';
 import type { Player } from '../../playback/player.ts';
 import type { Speed } from '../../playback/speeds.ts';
 import type { Action } from '../../recording/actions.ts';
@@ -90,7 +91,7 @@ export class Playback {
     void call(this.player)
       .catch((error: unknown) => {
         this.pause();
-        this.failure.set(error instanceof Error ? error.message : String(error));
+        this.failure.set(errorText(error));
       })
       .finally(() => this.isBusy.set(--this.#pendingCalls > 0));
   }

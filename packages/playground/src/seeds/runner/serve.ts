@@ -1,3 +1,4 @@
+import { errorText } from '@meerkat/protocol';
 import type { SeedOptions, SeedReply } from '../seed-run.ts';
 import { recordSeed, type Simulation } from './record-seed.ts';
 
@@ -10,7 +11,7 @@ export function serve(newSimulation: (options: SeedOptions) => Simulation): void
       const onProgress = (simulatedMs: number): void => reply({ simulatedMs });
       reply({ run: { options, ...(await recordSeed(newSimulation(options), { onProgress })) } });
     } catch (error) {
-      reply({ error: error instanceof Error ? error.message : String(error) });
+      reply({ error: errorText(error) });
     }
   };
 }
