@@ -1,4 +1,4 @@
-import { type Acl, assert, ErrorCode, utf8 } from '@meerkat/protocol';
+import { type Acl, assert, decodeUtf8, ErrorCode, utf8 } from '@meerkat/protocol';
 import { defaultThresholds, type Thresholds } from '../base/thresholds.ts';
 import { DigestTracker } from './digest-tracker.ts';
 import { ExpiringZnodes } from './expiring-znodes.ts';
@@ -236,6 +236,13 @@ export class Tree {
     this.#addConfigNode();
     const fields = { version: -1, zxid: version, timeMs: wallMs };
     this.setData(ZnodeChange.of('/zookeeper/config', utf8(text), fields));
+  }
+
+  /** The text of /zookeeper/config. */
+  get configText(): string {
+    const node = this.znodes.findString('/zookeeper/config');
+    const data = node === noNode ? null : this.znodes.copyData(node);
+    return data === null ? '' : decodeUtf8(data, 0, data.length);
   }
 
   /** The version of the configuration in /zookeeper/config. */

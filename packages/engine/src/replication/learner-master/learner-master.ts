@@ -148,13 +148,14 @@ export class LearnerMaster implements PeerStreamEvents {
     const { sid, claim } = learner;
     learner.isLost = claim !== null && (claims.isLost(sid, claim) || areForeign(claims.own, claim));
     if (this.#sync.search(learner, resume)) return;
-    this.#sendHistory(learner);
+    const configText = formatQuorumConfig(config());
+    this.#sendHistory(learner, configText);
     const kind = this.#sync.begin(learner);
     if (kind === null) {
       return this.disconnect(learner, 'too many observers are being synchronised');
     }
     const packet = beginPacket(learner.outbox, PacketType.newLeader, newLeaderZxid);
-    const text = utf8(formatQuorumConfig(config()));
+    const text = utf8(configText);
     learner.outbox.writeBytes(text, 0, text.length);
     endPacket(learner.outbox, packet, null);
     learner.stage = LearnerStage.syncing;
@@ -175,11 +176,13 @@ export class LearnerMaster implements PeerStreamEvents {
     }
   }
 
-  #sendHistory(learner: LearnerHandler): void {
+  /** @param configText the configuration of the NEWLEADER that follows */
+  #sendHistory(learner: LearnerHandler, configText?: string): void {
     if (learner.claim === null) return;
     const outbox = this.learners.outboxOf(learner);
     const packet = beginPacket(outbox, claimPacketType, 0);
     writeClaim(outbox, this.#context.claims.own);
+    if (configText !== undefined) outbox.writeString(configText);
     endPacket(outbox, packet, null);
   }
 

@@ -12,6 +12,7 @@ import type { RoleEndReason } from '../../base/role-end-reason.ts';
 import { type HistoryIdentity, identityOf, noIdentity } from '../../storage/files/history-id.ts';
 import type { TreeDigest } from '../../transactions/transaction-bytes.ts';
 import type { MemberContext } from '../state/member-context.ts';
+import { readConfigText } from '../state/membership.ts';
 import { dataReader, PacketType, type ReceivedPacket } from '../wire/quorum-packet.ts';
 import { SnapshotReceiver } from '../wire/snapshot-stream.ts';
 import { areDifferent, readDigest } from '../wire/tree-digest.ts';
@@ -40,6 +41,8 @@ type Stage =
 export class HistoryTakeover {
   /** The identity to store with the history: the leader's, or the own one if it sends none. */
   identity: HistoryIdentity = noIdentity;
+  /** The configuration of NEWLEADER, if the leader has sent it in advance. Java does not. */
+  configText: string | null = null;
   readonly #context: MemberContext;
   readonly #events: TakeoverEvents;
   #stage: Stage = 'awaited';
@@ -209,6 +212,10 @@ export class HistoryTakeover {
     if (this.#context.durableZxid <= 0 && !storage.isDistrusted) {
       storage.history.update(identityOf(this.identity));
     }
+    // The snapshot takes this member into the epoch, so the epoch's configuration comes first. With
+    // an older one, it could be elected by voters that are no quorum any more.
+    const config = readConfigText(this.configText ?? state.tree.configText);
+    if (config !== null) this.#context.membership.propose(config);
     storage.adopt(this.#sharedZxid, (error) => {
       if (error === null) {
         this.#isMemoryStale = false;

@@ -328,6 +328,7 @@ export class Learner
     const claim = readClaim(dataReader(packet, this.#data));
     if (claim === null) return this.refuse(packet);
     this.#takeover.identity = claim;
+    if (this.#data.remaining > 0) this.#takeover.configText = this.#data.readString();
     if (this.#phase !== 'synced' && this.#phase !== 'serving') return;
     this.#context.storage.history.update(identityOf(claim));
     this.observerMaster?.announceHistory();
