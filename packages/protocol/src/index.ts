@@ -25,4 +25,5 @@ export { toHex } from './sasl/md5.ts';
 export * from './sasl/principal-mapping.ts';
 export * from './sasl/quorum-auth-packet.ts';
 export * from './sasl/steps.ts';
+export { shellWord } from './shell-word.ts';
 export * from './string-paths.ts';

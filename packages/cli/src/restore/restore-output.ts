@@ -4,6 +4,7 @@ import { counted } from '@meerkat/api/text';
 import type { RestorePlan, StoppedMember } from '@meerkat/archive';
 import { votersOf } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
+import { commandLine } from '../base/command-line.ts';
 import { commandName } from '../base/invocation.ts';
 import { printJson, printLine } from '../base/run-operation.ts';
 import { stampJson, stampText } from '../base/time-text.ts';
@@ -138,7 +139,7 @@ function nextSteps(report: Report): string[] {
   const servers = `server${missing.length > 1 ? 's' : ''} ${missing.join(', ')}`;
   const stop = `Do NOT start this member before the other voters are restored. On ${servers}`;
   const command = (...words: string[]): string =>
-    `  ${commandName} restore ${[report.file, ...words, ...(options.clone ? ['--clone'] : [])].map(quoted).join(' ')} --apply`;
+    `  ${commandLine(['restore', report.file, ...words], { clone: options.clone, apply: true })}`;
   const source = ['--source', options.source ?? ''];
   if (stored !== undefined) return [`${stop}:`, command(...source, '--as', stored.name)];
   if (kind === 'first' && isRepeatable(options)) {
@@ -156,10 +157,6 @@ function nextSteps(report: Report): string[] {
 /** Whether the tree depends neither on the files of this member nor on its clock. */
 function isRepeatable({ clone, back, renewTtl, fuzzyIsFine }: RestoreOptions): boolean {
   return clone === true && !back && !renewTtl && !fuzzyIsFine;
-}
-
-function quoted(word: string): string {
-  return /^[\w./:@=+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }
 
 function voters({ config: { ensemble } }: StoppedMember): readonly number[] {

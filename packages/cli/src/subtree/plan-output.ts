@@ -10,7 +10,7 @@ import {
   zxidRangeText,
 } from '@meerkat/archive';
 import { formatZxid, type Zxid } from '@meerkat/protocol';
-import { commandName } from '../base/invocation.ts';
+import { commandLine } from '../base/command-line.ts';
 import { cliLimits } from '../base/limits.ts';
 import { printJson, printLine } from '../base/run-operation.ts';
 import { stampJson, stampText } from '../base/time-text.ts';
@@ -72,10 +72,7 @@ export function undoHint(
     source: options.source === process.env.MEERKAT_STORE ? undefined : options.source,
     'client-configuration': options.clientConfiguration,
   };
-  const words = Object.entries(values).flatMap(([name, value]) =>
-    value === undefined ? [] : [`--${name}`, quoted(value)],
-  );
-  return [commandName, 'undo', rangeOf(zxids), ...words].join(' ');
+  return commandLine(['undo', rangeOf(zxids)], values);
 }
 
 /** Returns a line for each of the first conflicts. */
@@ -186,10 +183,6 @@ function ifAny(items: readonly unknown[], text: (count: number) => string): stri
 
 function rangeOf(zxids: readonly Zxid[]): string {
   return zxidRangeText(zxids[0] as Zxid, zxids.at(-1) as Zxid);
-}
-
-function quoted(word: string): string {
-  return /^[\w.,:/-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }
 
 const verbs: Record<Edit['type'], readonly [planned: string, done: string]> = {

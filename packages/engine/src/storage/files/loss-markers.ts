@@ -2,6 +2,7 @@
  * The empty files in `dataDir` with which `meerkat accept-loss` tells a server, running or not,
  * what its operator has decided. The server removes them when it has taken the decision.
  */
+import { shellWord } from '@meerkat/protocol';
 import type { Disk } from '../../base/ports.ts';
 import type { ReplicaConfig } from '../../base/replica-config.ts';
 
@@ -18,8 +19,7 @@ export type LossDecision = 'accept' | 'discard';
  */
 export function lossCommand(decision: LossDecision, config: ReplicaConfig | null): string {
   const path = config?.configPath;
-  const isPlain = path === undefined || /^[\w./:@=+-]+$/.test(path);
-  const argument = isPlain ? (path ?? '<zoo.cfg>') : `'${path.replaceAll("'", "'\\''")}'`;
+  const argument = path === undefined ? '<zoo.cfg>' : shellWord(path);
   return `\`meerkat accept-loss ${argument}${decision === 'discard' ? ' --discard' : ''}\``;
 }
 

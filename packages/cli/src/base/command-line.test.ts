@@ -1,0 +1,34 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { test } from 'node:test';
+import { printable } from '../terminal/printable.ts';
+import { commandLine } from './command-line.ts';
+import { commandName } from './invocation.ts';
+
+test('a printed command has only the options with a value, and no needless quotes', () => {
+  const options = { server: 'a:1,b:2', apply: true, clone: false, path: undefined, store: null };
+  assert.equal(
+    commandLine(['undo', '0x1..0x2'], options),
+    `${commandName} undo 0x1..0x2 --server a:1,b:2 --apply`,
+  );
+});
+
+test('a shell reads every argument of a printed command as it was given', () => {
+  const words = [
+    '',
+    'a b',
+    "it's",
+    '"$HOME"',
+    '`id`',
+    '\\',
+    '~',
+    '*',
+    '=a',
+    '#!;',
+    '账单',
+    "\n'\u202e1",
+  ];
+  const printed = printable(commandLine(words)).slice(commandName.length);
+  const output = execFileSync('bash', ['-c', `printf '%s\\0'${printed}`], { encoding: 'utf8' });
+  assert.deepEqual(output.split('\0').slice(0, -1), words);
+});
