@@ -70,6 +70,27 @@ peerTest(
   },
 );
 
+peerTest('a port for certificates shows only health to others', ['openssl'], async (t) => {
+  const authority = new TestAuthority();
+  const { plain, secure } = await start(t, {
+    ...authority.issue('server').settings('ssl.'),
+    'admin.openTo': 'certificates',
+  });
+  const [anonymous, ann] = [tlsOf(authority), tlsOf(authority, authority.issue('ann'))];
+  for (const url of [plain, secure]) {
+    for (const path of ['/health/ready', '/metrics']) {
+      assert.equal((await request(url + path, anonymous)).status, 200, url + path);
+    }
+  }
+  for (const path of ['/commands/cons', '/api/v1/sessions', '/api/v1/znodes/zookeeper']) {
+    assert.equal((await request(plain + path)).status, 401, path);
+    assert.equal((await request(secure + path, anonymous)).status, 401, path);
+    assert.equal((await request(secure + path, ann)).status, 200, path);
+  }
+  const foreign = tlsOf(authority, new TestAuthority('Foreign').issue('ann'));
+  await assert.rejects(request(`${secure}/commands/cons`, foreign));
+});
+
 peerTest("a certificate of the members' authority is no identity", ['openssl'], async (t) => {
   const members = new TestAuthority();
   const { secure } = await start(t, {

@@ -65,7 +65,7 @@ peerTest('every port but the local admin port requires a certificate', ['openssl
   if (process.platform !== 'linux') return t.skip('the list of open ports needs /proc');
   for (const id of memberIds) {
     const member = ensemble.members.get(id) ?? assert.fail();
-    const adminPort = Number((await member.printed(/Console: http:\S+:(\d+)\//))[1]);
+    const adminPort = ensemble.adminPort(id);
     await assert.rejects(fetch(`http://127.0.0.2:${adminPort}/health/live`));
     assert.equal(
       (await fetch(`http://127.0.0.1:${adminPort}/api/v1/znodes/zookeeper`)).status,

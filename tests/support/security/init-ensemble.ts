@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, cpSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect, type ZooKeeper } from '@meerkat/client';
 import { temporaryDirectory } from '../../harness/paths.ts';
@@ -18,22 +18,20 @@ export class InitEnsemble {
   readonly #root = temporaryDirectory('init');
   readonly #clients: ZooKeeper[] = [];
   readonly folder = join(this.#root, 'cluster');
-  /** The client port, quorum port and election port of each member. */
+  /** The client port, quorum port, election port and admin port of each member. */
   readonly ports: number[][] = [];
   readonly members = new Map<number, RunningProgram>();
 
   /** Creates the files and starts the members. @param settings additional lines of zoo.cfg */
   async start(settings = ''): Promise<void> {
     while (this.ports.length < memberIds.length) {
-      this.ports.push([await freePort(), await freePort(), await freePort()]);
+      this.ports.push([await freePort(), await freePort(), await freePort(), await freePort()]);
     }
     const members = this.ports.map((ports) => ['127.0.0.1', ...ports].join(':'));
     await this.init('--members', members.join(), '--user', 'orders');
     for (const id of memberIds) {
       cpSync(join(this.folder, `zk${id}`), this.machine(id), { recursive: true });
-      const file = join(this.machine(id), 'zoo.cfg');
-      const text = readFileSync(file, 'utf8').replace(/^admin.serverPort=.*/m, '');
-      writeFileSync(file, `${text}admin.serverPort=0\n${settings}`);
+      appendFileSync(join(this.machine(id), 'zoo.cfg'), settings);
     }
     await Promise.all(memberIds.map((id) => this.restart(id)));
   }
@@ -84,6 +82,10 @@ export class InitEnsemble {
 
   clientPort(id: number): number {
     return this.ports[id - 1]?.[0] ?? 0;
+  }
+
+  adminPort(id: number): number {
+    return this.ports[id - 1]?.[3] ?? 0;
   }
 
   address(id: number): string {

@@ -16,6 +16,7 @@ import { critical, type Finding, skipped, warning } from './checks/finding.ts';
 import { checkNumbers } from './checks/numbers.ts';
 import { checkSecurity } from './checks/security.ts';
 import { checkSessions } from './checks/sessions.ts';
+import { checkSetUp } from './checks/set-up.ts';
 import { checkSizes } from './checks/sizes.ts';
 import { probeBackup } from './probes/backup.ts';
 import { probeDataFiles } from './probes/data-files.ts';
@@ -80,7 +81,10 @@ function allChecks(local: LoadedConfiguration | null, survey: Survey): Record<st
     room: () => (replica ? checkRoom(probeRoom(replica, Date.now()), replica) : remote),
     'data files': () => (files ? checkDataFiles(files) : remote),
     ensemble: () => checkEnsemble(survey),
-    configuration: () => checkConfiguration(survey, local?.notices ?? null),
+    configuration: () => [
+      ...checkConfiguration(survey, local?.notices ?? null),
+      ...(config ? checkSetUp(config) : []),
+    ],
     agreement: () => checkAgreement(members),
     clocks: () => checkClocks(members),
     numbers: () => checkNumbers(survey, tree, Date.now()),

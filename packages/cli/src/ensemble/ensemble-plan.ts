@@ -1,5 +1,6 @@
 import { join } from 'node:path';
-import { escapeValue, securitySettings } from '../init/member-files.ts';
+import { escapeValue } from '@meerkat/server/offline';
+import { securitySettings } from '../init/member-files.ts';
 
 /** The size and place of a local ensemble. */
 export interface EnsembleOptions {

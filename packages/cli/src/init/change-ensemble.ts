@@ -1,4 +1,5 @@
 import { X509Certificate } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import {
   type Authorities,
@@ -8,12 +9,24 @@ import {
   promoteAuthorities,
   readAuthorities,
 } from './authorities.ts';
+import { addressesOf, updateAddresses } from './client-properties.ts';
 import { InitError, reasonOf } from './init-error.ts';
 import type { InitFolder } from './init-folder.ts';
-import { checkNewUsers, connectStringOf, type Manifest, superuser } from './manifest.ts';
-import { memberStores, writeMemberCertificates, writeMemberTrust } from './member-files.ts';
+import { checkNewUsers, type Manifest, type Member, parseMembers, superuser } from './manifest.ts';
+import {
+  memberStores,
+  writeMember,
+  writeMemberCertificates,
+  writeMemberTrust,
+  writeToolProperties,
+} from './member-files.ts';
 import { admitUsers } from './root-acl.ts';
-import { writeUser, writeUserCertificate, writeUserTrust } from './user-files.ts';
+import {
+  writeInstructions,
+  writeUser,
+  writeUserCertificate,
+  writeUserTrust,
+} from './user-files.ts';
 
 /*
  * Changes of an existing folder. Each one writes the manifest last, so that the same command
@@ -34,6 +47,8 @@ export async function renewCertificates(
   const expires = expiryAfter(days, authorities);
   for (const member of manifest.members) {
     await writeMemberCertificates(folder, member, authorities, expires);
+    // Folders of earlier releases have none.
+    await writeToolProperties(folder, member, manifest.members);
   }
   for (const name of [superuser, ...manifest.users]) {
     await writeUserCertificate(folder, name, authorities, expires);
@@ -64,9 +79,66 @@ export async function addUsers(
     );
   }
   for (const name of names) {
-    await writeUser(folder, name, authorities, expires, connectStringOf(manifest.members));
+    await writeUser(folder, name, authorities, expires, manifest.members);
   }
   await folder.updateManifest({ users: [...manifest.users, ...names] });
+}
+
+/**
+ * Writes the directories of further members. The zoo.cfg of each lists only the members before it,
+ * so new members cannot be a quorum among themselves.
+ *
+ * @param text as for `parseMembers`
+ * @returns the new members
+ */
+export async function addMembers(
+  folder: InitFolder,
+  text: string,
+  days: number,
+): Promise<Member[]> {
+  const manifest = await folder.readManifest();
+  const members = [...manifest.members];
+  let firstId = Math.max(...members.map(({ id }) => id)) + 1;
+  // The directory of a removed member may have its data.
+  while (existsSync(folder.member(firstId))) firstId++;
+  const added = parseMembers(text, members, firstId);
+  const authorities = await authoritiesOf(folder, manifest);
+  const expires = expiryAfter(days, authorities);
+  for (const member of added) {
+    members.push(member);
+    await writeMember(folder, member, members, authorities, expires);
+  }
+  await setMembers(folder, { ...manifest, members });
+  return added;
+}
+
+/**
+ * Takes a member out of the manifest and of all lists of addresses. Its directory stays.
+ *
+ * @throws InitError when it is unknown, or the only one
+ */
+export async function removeMember(folder: InitFolder, id: number): Promise<void> {
+  const manifest = await folder.readManifest();
+  const members = manifest.members.filter((member) => member.id !== id);
+  if (members.length === manifest.members.length) {
+    const ids = members.map((member) => member.id).join(', ');
+    throw new InitError(`Cannot remove a member: the id is ${id}, expected one of ${ids}`);
+  }
+  if (members.length === 0) {
+    throw new InitError(`Cannot remove member ${id}: it is the only one. Add another one first`);
+  }
+  await setMembers(folder, { ...manifest, members });
+}
+
+async function setMembers(folder: InitFolder, { members, users }: Manifest): Promise<void> {
+  for (const own of members) {
+    await updateAddresses(folder.member(own.id, 'client.properties'), addressesOf(members, own));
+  }
+  for (const name of [superuser, ...users]) {
+    await updateAddresses(folder.user(name, 'client.properties'), addressesOf(members));
+    await writeInstructions(folder, name, members);
+  }
+  await folder.updateManifest({ members });
 }
 
 /** The steps that replace the authorities. The files of neighbouring steps work together. */

@@ -4,8 +4,8 @@ import { dirname, resolve } from 'node:path';
 import { createAuthorities, expiryAfter, readAuthorities } from './authorities.ts';
 import { InitError } from './init-error.ts';
 import { InitFolder, writePrivateFile } from './init-folder.ts';
-import { checkNewUsers, connectStringOf, type Manifest, superuser } from './manifest.ts';
-import { memberConfiguration, writeMemberCertificates, writeMemberTrust } from './member-files.ts';
+import { checkNewUsers, type Manifest, superuser } from './manifest.ts';
+import { writeMember } from './member-files.ts';
 import { writeFirstDatabase } from './root-acl.ts';
 import { writeUser } from './user-files.ts';
 
@@ -45,15 +45,9 @@ async function writeFiles(folder: InitFolder, manifest: Manifest, days: number):
   await createAuthorities(folder, 'current');
   const authorities = await readAuthorities(folder, 'current');
   const expires = expiryAfter(days, authorities);
-  for (const member of members) {
-    const { id } = member;
-    await writePrivateFile(folder.member(id, 'zoo.cfg'), memberConfiguration(member, members));
-    await writePrivateFile(folder.member(id, 'data/myid'), `${id}\n`);
-    await writeMemberCertificates(folder, member, authorities, expires);
-    await writeMemberTrust(folder, member, authorities);
-  }
+  for (const member of members) await writeMember(folder, member, members, authorities, expires);
   for (const name of [superuser, ...users]) {
-    await writeUser(folder, name, authorities, expires, connectStringOf(members));
+    await writeUser(folder, name, authorities, expires, members);
   }
   const dataDirectories = members.map(({ id }) => folder.member(id, 'data'));
   await writeFirstDatabase(folder, manifest, dataDirectories);

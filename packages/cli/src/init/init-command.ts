@@ -8,7 +8,9 @@ Writes a directory for each member and each user. All ports require TLS and a ce
 the users can access /, and the audit log is on. The user admin is the superuser. An existing
 folder is never overwritten. See docs/security.md.
 
-A member is a host, or host:clientPort:quorumPort:electionPort (default 2281:2888:3888).
+A member is a host, or host:clientPort:quorumPort:electionPort[:adminPort] (default
+2281:2888:3888:8080). --add-member and --remove-member change only files, and print the command
+that changes the running ensemble.
 
 --new-authority takes three runs: trust both authorities, use the new one, forget the old one.
 Each run waits until all members have loaded their files.
@@ -16,6 +18,7 @@ Each run waits until all members have loaded their files.
 Examples:
   meerkat init --members zk1.example,zk2.example,zk3.example --user orders --folder cluster
   meerkat init --add-user billing cluster
+  meerkat init --add-member zk4.example cluster
   meerkat init --renew cluster
   meerkat init --renew --new-authority cluster
 `;
@@ -23,9 +26,9 @@ Examples:
 /** `meerkat init`: creates a secure ensemble and maintains its certificates. */
 export function initCommand(): Command {
   const creation = ['members', 'user'];
-  const notRenewal = [...creation, 'addUser'];
+  const notRenewal = [...creation, 'addUser', 'addMember', 'removeMember'];
   return new Command('init')
-    .description('Create the files of a secure ensemble, add users, renew certificates')
+    .description('Create the files of a secure ensemble, add users and members, renew certificates')
     .argument('[folder]', 'the same as --folder')
     .option('-f, --folder <folder>', 'directory of all files', 'cluster')
     .option('-m, --members <host,...>', 'hosts of the members', '127.0.0.1,127.0.0.1,127.0.0.1')
@@ -35,6 +38,17 @@ export function initCommand(): Command {
       new Option('--add-user <name,...>', 'add users to the running ensemble')
         .argParser(appendNames)
         .conflicts(creation),
+    )
+    .addOption(
+      new Option('--add-member <host,...>', 'write the directories of further members').conflicts([
+        ...creation,
+        'addUser',
+      ]),
+    )
+    .addOption(
+      new Option('--remove-member <id>', 'take a member out of the files')
+        .argParser(wholeNumber(1, 254))
+        .conflicts([...creation, 'addUser', 'addMember']),
     )
     .addOption(new Option('--renew', 'replace all keys and certificates').conflicts(notRenewal))
     .addOption(new Option('--new-authority', 'replace the authorities too').conflicts(notRenewal))

@@ -3,7 +3,14 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { beginRotationStep, confirmRotationStep, renewCertificates } from './change-ensemble.ts';
+import { readConfigurationFile } from '@meerkat/server';
+import {
+  addMembers,
+  beginRotationStep,
+  confirmRotationStep,
+  removeMember,
+  renewCertificates,
+} from './change-ensemble.ts';
 import { createEnsemble } from './create-ensemble.ts';
 import { InitFolder } from './init-folder.ts';
 import { parseMembers } from './manifest.ts';
@@ -64,7 +71,36 @@ test('a renewal replaces key stores and nothing else', async (t) => {
     'clients/admin/client.pem',
     'zk1/member.pem',
     'zk1/server.pem',
+    'zk1/tools.pem',
   ]);
+});
+
+test('a new member lists those before it, and all clients get its address', async (t) => {
+  const folder = await created(t);
+  const properties = folder.user('admin', 'client.properties');
+  fs.appendFileSync(properties, 'zookeeper.request.timeout=5\n');
+  await addMembers(folder, 'zk2.example,zk3.example', 30);
+  const { ensemble } = readConfigurationFile(folder.member(2, 'zoo.cfg')).config.replica;
+  assert.deepEqual([...(ensemble?.members.members.keys() ?? [])], [1, 2]);
+  assert.deepEqual(fs.readdirSync(folder.member(3, 'data')), ['myid']);
+  await removeMember(folder, 2);
+  assert.match(
+    fs.readFileSync(properties, 'utf8'),
+    /server=zk1.example:2281,zk3.example:2281\n.*timeout=5/s,
+  );
+  assert.match(
+    fs.readFileSync(folder.member(3, 'client.properties'), 'utf8'),
+    /adminUrl=https:..127.0.0.1:8080,https:..zk1.example:8080\n/,
+  );
+});
+
+test('the directory of a removed member is not used again, and the last member stays', async (t) => {
+  const folder = await created(t);
+  await addMembers(folder, 'zk2.example', 30);
+  await removeMember(folder, 2);
+  await assert.rejects(removeMember(folder, 2), /expected one of 1$/);
+  await assert.rejects(removeMember(folder, 1), /the only one/);
+  assert.equal((await addMembers(folder, 'zk2.example', 30))[0]?.id, 3);
 });
 
 test('a step that is not confirmed is repeated with the same files', async (t) => {

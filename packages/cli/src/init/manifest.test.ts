@@ -7,6 +7,14 @@ test('members on the same host get different ports', () => {
   assert.equal(connectStringOf(members), 'a.example:2281,b.example:2281,a.example:2282,[::1]:1');
 });
 
+test('members on loopback addresses get different admin ports', () => {
+  const members = parseMembers('127.0.0.11,127.0.0.12,a.example,localhost:1:2:3:4');
+  assert.deepEqual(
+    members.map(({ adminPort }) => adminPort),
+    [8080, 8081, 8080, 4],
+  );
+});
+
 test('invalid hosts and ports that are used twice are rejected', () => {
   for (const text of ['', '3', 'a,', '*.a', 'a\nb', 'a:1', 'a:1:2:65536', 'a:1:2:3,a:4:5:1']) {
     assert.throws(() => parseMembers(text), /a part of --members is/, text);

@@ -17,6 +17,8 @@ export interface Member {
   readonly clientPort: number;
   readonly quorumPort: number;
   readonly electionPort: number;
+  /** Absent in folders of earlier releases: see `adminPortOf`. */
+  readonly adminPort?: number;
   /** Host names and addresses that its certificates have besides `host`. */
   readonly otherNames: readonly string[];
 }
@@ -33,34 +35,62 @@ export interface Rotation {
 export const superuser = 'admin';
 
 /**
- * Parses `host[:clientPort:quorumPort:electionPort],...`. The default ports are 2281, 2888 and
- * 3888, plus one for each earlier member on the same host.
+ * Parses `host[:clientPort:quorumPort:electionPort[:adminPort]],...`. The default ports are 2281,
+ * 2888, 3888 and 8080, plus one for each earlier member that has the port on the same host.
  *
+ * @param existing the members that the ensemble has already
  * @throws InitError when a member is invalid or a port is used twice
  */
-export function parseMembers(text: string): Member[] {
-  const members: Member[] = [];
-  for (const part of text.toLowerCase().split(',')) {
-    const match = /^(?:\[(.+)\]|([^:]+))(?::(\d+):(\d+):(\d+))?$/.exec(part.trim());
+export function parseMembers(
+  text: string,
+  existing: readonly Member[] = [],
+  firstId = 1,
+): Member[] {
+  const members = [...existing];
+  for (const [index, part] of text.toLowerCase().split(',').entries()) {
+    const match = /^(?:\[(.+)\]|([^:]+))(?::(\d+):(\d+):(\d+)(?::(\d+))?)?$/.exec(part.trim());
     const host = match?.[1] ?? match?.[2] ?? '';
-    const neighbours = members.filter((member) => member.host === host);
-    const member = {
-      id: members.length + 1,
-      host,
-      clientPort: Number(match?.[3] ?? 2281 + neighbours.length),
-      quorumPort: Number(match?.[4] ?? 2888 + neighbours.length),
-      electionPort: Number(match?.[5] ?? 3888 + neighbours.length),
-      otherNames: ['127.0.0.1'],
+    const taken = members.flatMap((other) => [
+      ...(other.host === host ? [other.clientPort, other.quorumPort, other.electionPort] : []),
+      ...(sharesAdminAddress(other.host, host) ? [adminPortOf(other, members)] : []),
+    ]);
+    const portAt = (group: number, usual: number): number =>
+      Number(match?.[group] ?? (taken.includes(usual) ? portAt(group, usual + 1) : usual));
+    const ports = {
+      clientPort: portAt(3, 2281),
+      quorumPort: portAt(4, 2888),
+      electionPort: portAt(5, 3888),
+      adminPort: portAt(6, 8080),
     };
-    const ports = [...neighbours, member].flatMap(portsOf);
-    if (!isMember(member) || new Set(ports).size < ports.length) {
+    const member = { id: firstId + index, host, ...ports, otherNames: ['127.0.0.1'] };
+    const all = [...taken, ...Object.values(ports)];
+    if (!isMember(member) || new Set(all).size < all.length) {
+      const [action, option] =
+        existing.length === 0
+          ? ['create the ensemble', '--members']
+          : ['add a member', '--add-member'];
       throw new InitError(
-        `Cannot create the ensemble: a part of --members is "${part}", expected a host such as zk1.example, or host:clientPort:quorumPort:electionPort with ports that are used once`,
+        `Cannot ${action}: a part of ${option} is "${part}", expected a host such as zk1.example, or host:clientPort:quorumPort:electionPort[:adminPort] with ports that are used once`,
       );
     }
     members.push(member);
   }
-  return members;
+  return members.slice(existing.length);
+}
+
+/** Earlier releases counted the members on the same host. */
+export function adminPortOf(own: Member, members: readonly Member[]): number {
+  const neighbours = members.filter(({ id, host }) => host === own.host && id < own.id);
+  return own.adminPort ?? 8080 + neighbours.length;
+}
+
+/** Whether a member is only for this machine. Its admin server then listens on 127.0.0.1. */
+export function isLoopback(host: string): boolean {
+  return /^(localhost|127\.[\d.]+|::1)$/.test(host);
+}
+
+function sharesAdminAddress(host: string, other: string): boolean {
+  return host === other || (isLoopback(host) && isLoopback(other));
 }
 
 /** @throws InitError when a name is invalid or in use */
@@ -102,16 +132,13 @@ export function connectStringOf(members: readonly Member[]): string {
   return members.map(({ host, clientPort }) => formatAddress(host, clientPort)).join(',');
 }
 
-function portsOf(member: Member): number[] {
-  return [member.clientPort, member.quorumPort, member.electionPort];
-}
-
 function isMember(value: unknown): boolean {
-  const { id, host, clientPort, quorumPort, electionPort, otherNames } = fieldsOf(value);
+  const { id, host, clientPort, quorumPort, electionPort, adminPort, otherNames } = fieldsOf(value);
+  const ports = [clientPort, quorumPort, electionPort, adminPort ?? 8080];
   return (
     isBetween(id, 1, 254) &&
     isHost(host) &&
-    [clientPort, quorumPort, electionPort].every((port) => isBetween(port, 1, 65_535)) &&
+    ports.every((port) => isBetween(port, 1, 65_535)) &&
     Array.isArray(otherNames) &&
     otherNames.every(isHost)
   );

@@ -1,8 +1,11 @@
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { escapeValue } from '@meerkat/server/offline';
 import type { Authorities } from './authorities.ts';
 import { issueCertificate } from './certificates.ts';
+import { addressesOf, clientProperties } from './client-properties.ts';
 import { type InitFolder, writePrivateFile } from './init-folder.ts';
-import { formatAddress, type Member, superuser } from './manifest.ts';
+import { adminPortOf, formatAddress, isLoopback, type Member, superuser } from './manifest.ts';
 
 /** The files for one kind of port. */
 export interface MemberStores {
@@ -24,7 +27,22 @@ export const memberStores: readonly MemberStores[] = [
   },
 ];
 
-/** Writes new keys and certificates of a member. */
+/** Writes the directory of a new member, without a database. */
+export async function writeMember(
+  folder: InitFolder,
+  member: Member,
+  members: readonly Member[],
+  authorities: Authorities,
+  expires: Date,
+): Promise<void> {
+  await writePrivateFile(folder.member(member.id, 'zoo.cfg'), memberConfiguration(member, members));
+  await writePrivateFile(folder.member(member.id, 'data/myid'), `${member.id}\n`);
+  await writeMemberCertificates(folder, member, authorities, expires);
+  await writeMemberTrust(folder, member, authorities);
+  await writeToolProperties(folder, member, members);
+}
+
+/** Writes new keys and certificates of a member and its tools. */
 export async function writeMemberCertificates(
   folder: InitFolder,
   member: Member,
@@ -41,6 +59,22 @@ export async function writeMemberCertificates(
     });
     await writePrivateFile(folder.member(member.id, keyStore), key + cert);
   }
+  // The tools repair private znodes. The key beside theirs can already write as any identity.
+  const request = { commonName: superuser, hosts: [], usages: ['clientAuth'], expires } as const;
+  const { key, cert } = await issueCertificate(authorities.clients.issuer, request);
+  await writePrivateFile(folder.member(member.id, 'tools.pem'), key + cert);
+}
+
+/** Writes the `client.properties` of a member's tools, unless it exists. */
+export async function writeToolProperties(
+  folder: InitFolder,
+  member: Member,
+  members: readonly Member[],
+): Promise<void> {
+  const path = folder.member(member.id, 'client.properties');
+  if (existsSync(path)) return;
+  const stores = { 'keyStore.location': 'tools.pem', 'trustStore.location': 'clients-ca.pem' };
+  await writePrivateFile(path, clientProperties(addressesOf(members, member), stores));
 }
 
 /** Writes the trust stores of a member. */
@@ -54,36 +88,42 @@ export async function writeMemberTrust(
   }
 }
 
-/** The zoo.cfg of a member. */
-export function memberConfiguration(own: Member, members: readonly Member[]): string {
-  const isLoopback = /^(localhost|127\.[\d.]+|::1)$/.test(own.host);
-  const neighbours = members.filter(({ id, host }) => host === own.host && id < own.id);
+/** The value of a member's `server.N` line. After `;;` comes its client port with TLS. */
+export function memberLine({ host, quorumPort, electionPort, clientPort }: Member): string {
+  const client = isLoopback(host) ? formatAddress(host, clientPort) : clientPort;
+  return `${formatAddress(host, quorumPort)}:${electionPort};;${client}`;
+}
+
+/** The lines of zoo.cfg that earlier releases did not write, with their comments. */
+export const operatingSettings: Readonly<Record<string, string>> = {
+  'pathsRelativeTo=file': 'This directory can be moved, and used from any other.',
+  'autopurge.purgeInterval=1': 'Hours between purges of old logs and snapshots.',
+  'db.autocreate=false': 'A majority that has lost its disks does not begin an empty history.',
+  'reconfigEnabled=true': 'Members can be added and removed. The server rewrites this file.',
+  'admin.openTo=certificates':
+    "Other machines need HTTPS. All but probes and metrics needs a user's certificate.",
+};
+
+/** The four-letter words that Meerkat's tools use. */
+export const toolWords = 'srvr,ruok,mntr,conf,cons,hash';
+
+function memberConfiguration(own: Member, members: readonly Member[]): string {
+  const adminPort = adminPortOf(own, members);
   const lines = [
-    '# Paths are relative to the working directory: start the server in this directory.',
     'dataDir=data',
     'tickTime=2000',
     'initLimit=10',
     'syncLimit=5',
     'standaloneEnabled=false',
-    ...members.map(
-      ({ id, host, quorumPort, electionPort }) =>
-        `server.${id}=${formatAddress(host, quorumPort)}:${electionPort}`,
-    ),
-    '',
-    '# There is no client port without TLS.',
+    ...members.map((member) => `server.${member.id}=${memberLine(member)}`),
     `secureClientPort=${own.clientPort}`,
-    ...(isLoopback ? [`secureClientPortAddress=${own.host}`] : []),
+    ...(isLoopback(own.host) ? [`secureClientPortAddress=${own.host}`] : []),
     '',
-    '# Health, metrics and console, only for this machine. With the three further lines, the',
-    "# console needs a user's certificate (client.p12), and shows the znodes of that user.",
-    'admin.serverAddress=127.0.0.1',
-    ...(neighbours.length > 0 ? [`admin.serverPort=${8080 + neighbours.length}`] : []),
-    '#admin.forceHttps=true',
-    '#admin.needClientAuth=true',
-    '#admin.stores=client',
-    '',
-    '# meerkat init uses conf to see which certificates a member has loaded.',
-    '4lw.commands.whitelist=srvr,ruok,mntr,conf',
+    ...Object.entries(operatingSettings).flatMap(([line, comment]) => [`# ${comment}`, line]),
+    isLoopback(own.host) ? 'admin.serverAddress=127.0.0.1' : 'admin.enableServer=true',
+    ...(adminPort === 8080 ? [] : [`admin.serverPort=${adminPort}`]),
+    "# The four-letter words that Meerkat's tools use.",
+    `4lw.commands.whitelist=${toolWords}`,
     '',
     ...securitySettings('.'),
   ];
@@ -110,11 +150,4 @@ export function securitySettings(storeDirectory: string): string[] {
     '# The files are in the directory audit of dataDir.',
     'audit.enable=true',
   ];
-}
-
-/** Escapes a value for zoo.cfg, which is read as ISO 8859-1. */
-export function escapeValue(text: string): string {
-  return text
-    .replaceAll('\\', '\\\\')
-    .replace(/[^ -~]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }

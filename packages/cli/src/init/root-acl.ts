@@ -2,9 +2,9 @@ import { cp, mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type AclEntry, connect, parsePerms, type ZooKeeper } from '@meerkat/client';
 import { readConfigurationFile, silentLog, startServer } from '@meerkat/server';
+import { escapeValue } from '@meerkat/server/offline';
 import { type InitFolder, writePrivateFile } from './init-folder.ts';
 import { type Manifest, superuser } from './manifest.ts';
-import { escapeValue } from './member-files.ts';
 
 /**
  * Writes a database in which only the users can access `/`, so that the ensemble is never open.

@@ -1,15 +1,19 @@
 import { commandName } from '../base/invocation.ts';
+import { shellWord } from '../base/shell-word.ts';
 import {
+  addMembers,
   addUsers,
   beginRotationStep,
   confirmRotationStep,
   RotationStep,
+  removeMember,
   renewCertificates,
 } from './change-ensemble.ts';
 import { createEnsemble } from './create-ensemble.ts';
 import { InitError } from './init-error.ts';
 import { InitFolder } from './init-folder.ts';
 import { connectStringOf, parseMembers, superuser } from './manifest.ts';
+import { memberLine } from './member-files.ts';
 import { waitForMembers } from './wait-for-members.ts';
 
 /** The options of `meerkat init`, as parsed by commander. */
@@ -18,6 +22,8 @@ export interface InitOptions {
   readonly members: string;
   readonly user?: readonly string[];
   readonly addUser?: readonly string[];
+  readonly addMember?: string;
+  readonly removeMember?: number;
   readonly renew?: boolean;
   readonly newAuthority?: boolean;
   readonly days: number;
@@ -37,6 +43,9 @@ export async function runInit(options: InitOptions): Promise<number> {
     if (options.newAuthority === true) await rotate(folder, options);
     else if (options.renew === true) await renew(folder, options);
     else if (options.addUser !== undefined) await add(folder, options.addUser, options);
+    else if (options.addMember !== undefined) await grow(folder, options.addMember, options);
+    else if (options.removeMember !== undefined)
+      await shrink(folder, options.removeMember, options);
     else await create(folder, options);
     return 0;
   } catch (error) {
@@ -54,7 +63,7 @@ async function create(folder: InitFolder, options: InitOptions): Promise<void> {
   const expires = await createEnsemble(folder, { members, users, rotation: null }, options.days);
   const places = new Map<string, string>();
   for (const { id, host } of members) {
-    places.set(folder.member(id), `copy to ${host}, and run in it: meerkat server zoo.cfg`);
+    places.set(folder.member(id), startAdvice(host));
   }
   for (const name of users) {
     places.set(folder.user(name), `the user CN=${name}: see connect.txt`);
@@ -65,9 +74,9 @@ async function create(folder: InitFolder, options: InitOptions): Promise<void> {
   print(`Created ${folder.path}:`);
   for (const [path, advice] of places) print(`  ${path.padEnd(width)}  ${advice}`);
   print(
-    `Certificates expire on ${dayOf(expires)}. Renew: ${commandName} init --renew ${folder.path}`,
+    `Certificates expire on ${dayOf(expires)}. Renew: ${commandName} init --renew ${shellWord(folder.path)}`,
   );
-  print(`Try it here: ${commandName} ensemble --folder ${folder.path}`);
+  print(`Try it here: ${commandName} ensemble --folder ${shellWord(folder.path)}`);
 }
 
 async function add(
@@ -80,6 +89,36 @@ async function add(
   for (const name of names) {
     print(`Added CN=${name} to the ACL of /. Next: see ${folder.user(name, 'connect.txt')}`);
   }
+}
+
+async function grow(folder: InitFolder, text: string, options: InitOptions): Promise<void> {
+  const reconfig = await reconfigCommand(folder, options);
+  for (const member of await addMembers(folder, text, options.days)) {
+    print(`Created ${folder.member(member.id)}: ${startAdvice(member.host)}`);
+    print('Then add it to the ensemble, and wait until it follows:');
+    print(`  ${reconfig} -add ${shellWord(`${member.id}=${memberLine(member)}`)}`);
+  }
+  print(addressAdvice);
+}
+
+async function shrink(folder: InitFolder, id: number, options: InitOptions): Promise<void> {
+  await removeMember(folder, id);
+  print(`Remove member ${id} from the ensemble, then stop it and delete ${folder.member(id)}:`);
+  print(`  ${await reconfigCommand(folder, options)} -remove ${id}`);
+  print(addressAdvice);
+}
+
+async function reconfigCommand(folder: InitFolder, { server }: InitOptions): Promise<string> {
+  const servers = shellWord(server ?? connectStringOf((await folder.readManifest()).members));
+  const file = shellWord(folder.user(superuser, 'client.properties'));
+  return `${commandName} shell -server ${servers} -client-configuration ${file} reconfig`;
+}
+
+const addressAdvice =
+  'Each client.properties and connect.txt has the new addresses: hand them out.';
+
+function startAdvice(host: string): string {
+  return `copy to ${host}, and run in it: meerkat server zoo.cfg`;
 }
 
 async function renew(folder: InitFolder, { days }: InitOptions): Promise<void> {

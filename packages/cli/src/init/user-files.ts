@@ -3,7 +3,9 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import type { Authorities } from './authorities.ts';
 import { issueCertificate } from './certificates.ts';
+import { addressesOf, clientProperties } from './client-properties.ts';
 import { type InitFolder, writePrivateFile } from './init-folder.ts';
+import type { Member } from './manifest.ts';
 import { encodePkcs12 } from './pkcs12.ts';
 
 /** Writes a new key and certificate of a user, as PEM and as PKCS#12. The password stays. */
@@ -40,33 +42,44 @@ export async function writeUser(
   name: string,
   authorities: Authorities,
   expires: Date,
-  connectString: string,
+  members: readonly Member[],
 ): Promise<void> {
   await writeUserCertificate(folder, name, authorities, expires);
   await writeUserTrust(folder, name, authorities);
-  await writePrivateFile(folder.user(name, 'client.properties'), clientProperties);
-  await writePrivateFile(folder.user(name, 'connect.txt'), instructions(name, connectString));
+  const properties = clientProperties(addressesOf(members), {
+    'keyStore.location': 'client.p12',
+    'keyStore.passwordPath': 'client.password',
+    'trustStore.location': 'ca.pem',
+  });
+  await writePrivateFile(folder.user(name, 'client.properties'), properties);
+  await writeInstructions(folder, name, members);
 }
 
-const clientProperties = `# For meerkat shell, meerkat bench and Java clients. Paths are relative to the working directory.
-zookeeper.client.secure=true
-zookeeper.clientCnxnSocket=org.apache.zookeeper.ClientCnxnSocketNetty
-zookeeper.ssl.keyStore.location=client.p12
-zookeeper.ssl.keyStore.passwordPath=client.password
-zookeeper.ssl.trustStore.location=ca.pem
-# Otherwise Java 3.9 expects the name from reverse DNS in the certificate of a server's IP address.
-zookeeper.fips-mode=false
-`;
+/** Writes the `connect.txt` of a user. */
+export function writeInstructions(
+  folder: InitFolder,
+  name: string,
+  members: readonly Member[],
+): Promise<void> {
+  return writePrivateFile(folder.user(name, 'connect.txt'), instructions(name, members));
+}
 
-function instructions(name: string, connectString: string): string {
+function instructions(name: string, members: readonly Member[]): string {
+  const { server: connectString, adminUrl } = addressesOf(members);
   return `Your identity in ACLs is x509:CN=${name}. Keep client.pem and client.password secret.
 Run the examples in this directory.
 
 Shell:
   meerkat shell -server ${connectString} -client-configuration client.properties
 
+Console:
+  ${adminUrl.replaceAll(',', ' ')}
+  Let the browser trust ca.pem, and import client.p12 with the password in client.password.
+
 Java:
   zkCli.sh -server ${connectString} -client-configuration client.properties
+
+  Debian's zkCli.sh reports ConnectionLoss unless its class path has all /usr/share/java/netty-*.jar.
 
 JavaScript:
   import { connect } from '@meerkat/client';

@@ -54,20 +54,27 @@ function adminPort(config: ServerConfig): HttpPort {
 }
 
 function adminTls({ admin, clientTls, memberSecurity, file }: ServerConfig): PortTls | null {
-  if (!admin.forceHttps && !admin.portUnification) {
+  const fail = (problem: string): never => {
+    throw new ConfigurationError({ file: file ?? 'arguments', line: 0 }, problem);
+  };
+  const wantsCertificates = admin.options.openTo === 'certificates';
+  if (!admin.forceHttps && !admin.portUnification && !wantsCertificates) {
     if (!admin.needClientAuth) return null;
-    throw new ConfigurationError(
-      { file: file ?? 'arguments', line: 0 },
+    return fail(
       'Cannot start: admin.needClientAuth is true, but the admin server does not use TLS; set admin.forceHttps=true',
     );
   }
-  const settings = admin.stores === 'client' ? clientTls : memberSecurity.tls;
-  const clientAuth = admin.needClientAuth ? 'need' : 'none';
-  return {
-    ...portTls({ ...settings, clientAuth }, !admin.forceHttps),
-    // A certificate must not prove here what it would not prove on the client port.
-    provesIdentities: admin.stores === 'client' && !clientTls.clientHostnameVerification,
-  };
+  const usesClientStores = wantsCertificates || admin.stores === 'client';
+  // A certificate must not prove here what it would not prove on the client port.
+  const provesIdentities = usesClientStores && !clientTls.clientHostnameVerification;
+  if (wantsCertificates && !provesIdentities) {
+    return fail(
+      'Cannot start: admin.openTo is certificates, but the admin server cannot apply ssl.clientHostnameVerification; remove one of the keys',
+    );
+  }
+  const settings = usesClientStores ? clientTls : memberSecurity.tls;
+  const clientAuth = admin.needClientAuth ? 'need' : wantsCertificates ? 'want' : 'none';
+  return { ...portTls({ ...settings, clientAuth }, !admin.forceHttps), provesIdentities };
 }
 
 function metricsPorts(config: MetricsPortConfig): HttpPort[] {

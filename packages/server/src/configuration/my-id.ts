@@ -1,5 +1,5 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readFileSync } from 'node:fs';
+import { isAbsolute, join } from 'node:path';
 import type { QuorumMember } from '@meerkat/engine';
 import { systemErrorText } from '../base/system-error-text.ts';
 import { formatMemberIds } from './membership.ts';
@@ -28,6 +28,11 @@ export function readMyId(dataDir: string, members: ReadonlyMap<number, QuorumMem
   };
   const text = firstLine(path);
   const ids = formatMemberIds(members);
+  if (text === null && !isAbsolute(dataDir) && !existsSync(dataDir)) {
+    return fail(
+      `Cannot read the id of this server: the working directory has no ${dataDir}; change to the server's directory, add pathsRelativeTo=file if ${dataDir} is beside zoo.cfg, or create the file with one of ${ids}`,
+    );
+  }
   if (text === null) {
     return fail(
       `Cannot read the id of this server: the file does not exist; create it with the N of this server's server.N line, one of ${ids}`,

@@ -12,6 +12,7 @@ import {
   membershipLine,
   readMembership,
 } from './membership.ts';
+import { withResolvedPaths } from './relative-paths.ts';
 import { peerTypeWarning, resolveEnsemble } from './resolve-ensemble.ts';
 import { ConfigurationError, ValueError } from './settings/configuration-error.ts';
 import { type ConfigurationDraft, emptyDraft } from './settings/draft.ts';
@@ -51,7 +52,7 @@ export function readConfigurationFile(
   const reading = new ConfigurationReader(draft, path);
   const properties = readPropertiesFile(path);
   draft.server.maskedText = maskedConfiguration(properties);
-  reading.applyAll(withDefaults(properties, defaults));
+  reading.applyAll(withDefaults(withResolvedPaths(properties, path), defaults));
   reading.checkFlags(environment);
   if (draft.dynamicConfigFile !== null) reading.applyDynamicFile(draft.dynamicConfigFile);
   const membership = readMembership(reading.membershipLines, draft.standaloneEnabled, path);

@@ -1,7 +1,8 @@
 import { copyFileSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { dirname, relative } from 'node:path';
 import { readProperties } from '@meerkat/engine';
 import { syncDirectory } from '../ports/node-disk.ts';
+import { hasPathsRelativeToFile } from './relative-paths.ts';
 import type { PortKind } from './settings/server-config.ts';
 import { javaTrim } from './values/java-trim.ts';
 
@@ -34,8 +35,9 @@ export function moveMembersToDynamicFile(
   }
   const kept = lines.filter((line, at) => line !== '' || (lines[at - 1] ?? '') !== '');
   while (kept.at(-1) === '') kept.pop();
-  // Java reads properties as ISO 8859-1, in which a backslash is an escape.
-  kept.push(`dynamicConfigFile=${dynamicFile.replaceAll('\\', '\\\\')}`, '');
+  const isMovable = hasPathsRelativeToFile(properties);
+  const name = isMovable ? relative(dirname(path), dynamicFile) : dynamicFile;
+  kept.push(`dynamicConfigFile=${escapeValue(name)}`, '');
   const temporary = `${path}.tmp`;
   // The file may contain passwords, so its replacement must not have more readers.
   const { mode } = statSync(path);
@@ -43,6 +45,13 @@ export function moveMembersToDynamicFile(
   renameSync(temporary, path);
   // After this call the engine deletes the proposed configuration, so the change must be durable.
   syncDirectory(dirname(path));
+}
+
+/** Escapes a value for a properties file, which is read as ISO 8859-1. */
+export function escapeValue(text: string): string {
+  return text
+    .replaceAll('\\', '\\\\')
+    .replace(/[^ -~]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
 
 function isMoved(key: string, movedPorts: readonly PortKind[]): boolean {

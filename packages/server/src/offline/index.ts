@@ -1,4 +1,5 @@
 // For commands that read a server's files. Loads much less code than the whole package.
 export { readConfigurationFile } from '../configuration/read-configuration.ts';
+export { escapeValue } from '../configuration/static-configuration.ts';
 export { DataDirectoryLock, DirectoryLockedError } from '../directory-lock/data-directory-lock.ts';
 export { NodeDisk } from '../ports/node-disk.ts';

@@ -9,7 +9,7 @@ export function checkSecurity(config: ServerConfig, rootAcl: readonly Acl[] | nu
     findings.push(
       warning(
         'all four-letter words are enabled, and some show paths and sessions',
-        'Set 4lw.commands.whitelist=srvr,ruok,mntr,conf,hash.',
+        'Set 4lw.commands.whitelist=srvr,ruok,mntr,conf,cons,hash.',
       ),
     );
   }
@@ -51,7 +51,8 @@ function* plainPorts({
       'Replace it with secureClientPort: docs/security.md#use-tls-for-clients.',
     );
   }
-  if ((admin.enabled ?? admin.host !== null) && !admin.forceHttps) {
+  const needsTls = admin.forceHttps || admin.options.openTo === 'certificates';
+  if ((admin.enabled ?? admin.host !== null) && !needsTls) {
     yield* plain(
       'the admin server',
       admin.host,

@@ -201,7 +201,7 @@ function tlsRefusal(
     return new ApiError(
       'NOTSIGNEDIN',
       'This server shows its data only to clients with a certificate.',
-      'Use meerkat shell. Or set admin.forceHttps=true, admin.needClientAuth=true and admin.stores=client, and present a certificate.',
+      'Use meerkat shell. Or set admin.openTo=certificates, and present a certificate.',
     );
   }
   if (!secure && !isLoopback(address)) {

@@ -11,7 +11,7 @@ import type { ListenResult } from '../channel/server-queries.ts';
 import { startBodyDeadline } from './body-deadline.ts';
 import { ConnectionLimits } from './connection-limits.ts';
 import { probe } from './probes.ts';
-import { RequestRules } from './request-rules.ts';
+import { needsTls, RequestRules } from './request-rules.ts';
 import { endGently, refuseMalformed, sendError, sendJson, setCommonHeaders } from './responses.ts';
 import type { TlsGate } from './tls-gate.ts';
 import { plainAddress, recordVisitor } from './visitors.ts';
@@ -116,12 +116,14 @@ export class HttpListener {
     setCommonHeaders(response, connection.secure);
     startBodyDeadline(request, response, settings.idleTimeoutMs);
     if (!connection.isAdmitted) response.setHeader('Connection', 'close');
+    if (this.#rules.lacksTls(connection)) return sendError(response, needsTls());
     // Probes are exempt from the limits: otherwise a flood would get the server restarted.
     const answer = this.#port.kind === 'admin' ? probe(request, health) : null;
     if (answer !== null) return sendJson(response, answer.status, answer.body);
     if (!connection.isAdmitted) return sendError(response, tooManyConnections());
     const visitor = recordVisitor(request, connection, settings.usesForwardedFor);
-    const refusal = this.#rules.check(request, [connection.address, visitor.address]);
+    const addresses = [connection.address, visitor.address];
+    const refusal = this.#rules.check(request, addresses, connection.ids.length > 0);
     if (refusal === null) this.#route(request, response);
     else sendError(response, refusal);
   }

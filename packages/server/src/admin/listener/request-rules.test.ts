@@ -35,3 +35,26 @@ test('other machines reach only commands, health and metrics, however a path is 
     assert.equal(status(open, url, 'zk1', remote), 200, url);
   }
 });
+
+test('without a certificate, a port for certificates has only health and metrics', () => {
+  const rules = new RequestRules('admin', { ...options, openTo: 'certificates' });
+  const remote = ['10.0.0.7'];
+  for (const url of ['/metrics', '/health/safe-to-stop']) {
+    assert.equal(status(rules, url, 'zk1', remote), 200, url);
+  }
+  for (const url of ['/ui/', '/commands/cons', '/api/v1/words/cons', '/api/v1/cluster/settings']) {
+    assert.equal(status(rules, url, 'zk1'), 401, url);
+    assert.equal(rules.check({ method: 'GET', url, headers: {} }, remote, true), null, url);
+  }
+  assert.equal(status(rules, '/api/v1/cluster?fresh', 'zk1'), 200);
+  assert.equal(status(rules, '/api/v1/cluster?fresh', 'zk1', remote), 401);
+});
+
+test('a port for certificates needs TLS from other machines', () => {
+  const rules = new RequestRules('admin', { ...options, openTo: 'certificates' });
+  const plain = { secure: false, address: '10.0.0.7' };
+  assert.ok(rules.lacksTls(plain));
+  assert.ok(!rules.lacksTls({ ...plain, secure: true }));
+  assert.ok(!rules.lacksTls({ ...plain, address: '127.0.0.1' }));
+  assert.ok(!new RequestRules('metrics', { ...options, openTo: 'certificates' }).lacksTls(plain));
+});

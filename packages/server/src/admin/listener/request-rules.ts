@@ -4,6 +4,7 @@ import { hostname } from 'node:os';
 import type { AdminOptions } from '../../configuration/settings/admin-config.ts';
 import type { HttpPort } from '../base/admin-settings.ts';
 import { ApiError } from '../base/api-error.ts';
+import type { Visitor } from '../base/visitor.ts';
 
 /**
  * Decides whether a request reaches the routes. Only exact spellings of paths are exempt from a
@@ -25,12 +26,19 @@ export class RequestRules {
     this.#hosts = new Set([hostname(), ...this.#options.hosts, ...hosts].map(canonical));
   }
 
+  /** Whether a connection must be refused for want of TLS, before anything is answered. */
+  lacksTls({ secure, address }: Pick<Visitor, 'secure' | 'address'>): boolean {
+    const isRequired = this.#kind === 'admin' && this.#options.openTo === 'certificates';
+    return isRequired && !secure && !isLoopback(address);
+  }
+
   /**
    * Returns the reason to refuse a request, or null.
    *
    * @param addresses that of the connection, and the forwarded one
+   * @param isCertified whether the connection has proved an identity with a certificate
    */
-  check(request: RequestHead, addresses: readonly string[]): ApiError | null {
+  check(request: RequestHead, addresses: readonly string[], isCertified = false): ApiError | null {
     const { method, url = '', headers } = request;
     const [path = ''] = url.split('?', 1);
     const isRead = method === 'GET' || method === 'HEAD';
@@ -40,10 +48,14 @@ export class RequestRules {
     if (!this.#isKnownHost(headers.host ?? '')) return unknownHost(headers.host ?? '');
     if (!isRead && isFromOtherOrigin(headers)) return otherOrigin();
     const { commandPath, openTo } = this.#options;
+    const isLocal = addresses.every(isLoopback);
+    // `meerkat status` works for every user of the machine, who cannot read the member's keys.
+    const isLocalStatus = isLocal && isRead && path === '/api/v1/cluster';
+    if (openTo === 'certificates' && !isCertified && !isLocalStatus) return onlyCertificates();
     if (path.startsWith(commandPath) && /^(\/\w*)?$/.test(path.slice(commandPath.length))) {
       return null;
     }
-    if (openTo === 'loopback' && !addresses.every(isLoopback)) return onlyLoopback();
+    if (openTo === 'loopback' && !isLocal) return onlyLoopback();
     // Pages can send a POST with the content type of a form, or with none, to every origin.
     const [type = ''] = (headers['content-type'] ?? '').toLowerCase().split(';', 1);
     return method === 'POST' && !bodyTypes.includes(type.trim()) ? badContentType() : null;
@@ -75,6 +87,11 @@ export function badContentType(types: readonly string[] = bodyTypes): ApiError {
     'The content type of the request is missing or not supported.',
     `Set the header Content-Type to one of ${types.join(', ')}.`,
   );
+}
+
+/** The error for a request without TLS. */
+export function needsTls(): ApiError {
+  return new ApiError('BADARGUMENTS', 'This port needs TLS.', 'Use https://.');
 }
 
 /** Browsers send `Sec-Fetch-Site` only over HTTPS and to loopback addresses. */
@@ -112,6 +129,14 @@ function otherOrigin(): ApiError {
     'FORBIDDEN',
     'Pages of other origins cannot send changes to this server.',
     'Use the console of this server. A proxy has to pass on the header Host unchanged.',
+  );
+}
+
+function onlyCertificates(): ApiError {
+  return new ApiError(
+    'NOTSIGNEDIN',
+    'The console, the API and the commands answer only visitors with a client certificate.',
+    "Use https:// with a user's certificate; a browser can import client.p12.",
   );
 }
 

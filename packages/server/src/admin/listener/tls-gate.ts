@@ -9,9 +9,9 @@ import {
 } from '@meerkat/security/tls';
 import type { AdminLog } from '../base/admin-log.ts';
 import type { PortTls } from '../base/admin-settings.ts';
-import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
 import type { Admin } from '../channel/admin.ts';
+import { needsTls } from './request-rules.ts';
 import { refuse } from './responses.ts';
 
 /**
@@ -68,7 +68,7 @@ export class TlsGate {
         socket.pause().unshift(bytes);
         finish(socket, []);
       } else {
-        refuse(socket, new ApiError('BADARGUMENTS', 'This port needs TLS.', 'Use https://.'));
+        refuse(socket, needsTls());
       }
     });
   }

@@ -108,9 +108,9 @@ export const adminKeys: readonly ConfigurationKey[] = [
   option(
     'admin.openTo',
     'openTo',
-    oneOf({ loopback: 'loopback', all: 'all' } as const),
+    oneOf({ loopback: 'loopback', all: 'all', certificates: 'certificates' } as const),
     'loopback',
-    'addresses that may use the console and the API; only in Meerkat',
+    'visitors that may use the console and the API: by address, or [by certificate](http-api.md#open-the-port); only in Meerkat',
   ),
   option('admin.hosts', 'hosts', hostNames, null, 'further host names in URLs; only in Meerkat'),
   option(

@@ -5,6 +5,7 @@ import {
   decodedInteger,
   integer,
   lenientBoolean,
+  oneOf,
   orDefault,
   path,
   type Reader,
@@ -33,6 +34,14 @@ export const basicKeys: readonly ConfigurationKey[] = [
     null,
     'directory for transaction logs; the default is `dataDir`',
     'dataLogDir',
+  ),
+  supported(
+    'pathsRelativeTo',
+    oneOf({ cwd: 'cwd', file: 'file' }),
+    'cwd',
+    'whether relative paths in this file begin at the working directory or at its own; only in Meerkat',
+    // See `withResolvedPaths`, which runs before all keys.
+    () => {},
   ),
   supported(
     'clientPort',

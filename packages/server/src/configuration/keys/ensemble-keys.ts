@@ -5,8 +5,9 @@ import {
   integer,
   lenientBoolean,
   orDefault,
+  path,
   strictBoolean,
-  text,
+  unlessEmpty,
   yesUnlessNo,
 } from '../values/readers.ts';
 import { membershipKeys } from './membership-keys.ts';
@@ -64,12 +65,10 @@ export const ensembleKeys: readonly ConfigurationKey[] = [
   ),
   supported(
     'oraclePath',
-    text,
+    unlessEmpty(path),
     null,
     'in an ensemble of two, one member continues alone while the first character of this file is 1',
-    (draft, value) => {
-      draft.oraclePath = value === '' ? null : value;
-    },
+    'oraclePath',
   ),
   supported(
     'leaderServes',

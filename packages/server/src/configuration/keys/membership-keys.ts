@@ -1,5 +1,5 @@
 import { type ConfigurationKey, supported } from '../values/configuration-key.ts';
-import { oneOf, strictBoolean, text } from '../values/readers.ts';
+import { oneOf, path, strictBoolean } from '../values/readers.ts';
 
 /**
  * Members of the ensemble. `readMembership` reads `server.*`, `group.*`, `weight.*` and `version`
@@ -20,7 +20,7 @@ export const membershipKeys: readonly ConfigurationKey[] = [
   member('version', 'hexadecimal', 'version of this configuration, set by reconfigurations'),
   supported(
     'dynamicConfigFile',
-    text,
+    path,
     null,
     'file with the members; this file must then not contain any',
     'dynamicConfigFile',

@@ -7,8 +7,8 @@ export interface AdminOptions {
   readonly commandPath: string;
   /** Time after which a connection without traffic is closed, ms. `admin.idleTimeout`. */
   readonly idleTimeoutMs: number;
-  /** The addresses that may use the console and the API. `admin.openTo`. */
-  readonly openTo: 'loopback' | 'all';
+  /** The visitors that may use the console and the API. `admin.openTo`. */
+  readonly openTo: 'loopback' | 'all' | 'certificates';
   /** Further accepted values of `Host`, in lower case. `admin.hosts`. */
   readonly hosts: readonly string[];
   /** The visitors that may write. `admin.writes`. */

@@ -1,0 +1,53 @@
+import { existsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { writePrivateFile } from './init-folder.ts';
+import {
+  adminPortOf,
+  connectStringOf,
+  formatAddress,
+  isLoopback,
+  type Member,
+} from './manifest.ts';
+
+/** The addresses of an ensemble, each list with commas. */
+export interface Addresses {
+  readonly server: string;
+  readonly adminUrl: string;
+}
+
+/** The addresses for a user, or for the tools of the member `own`, which then comes first. */
+export function addressesOf(members: readonly Member[], own?: Member): Addresses {
+  const ordered = own === undefined ? members : [own, ...members.filter(({ id }) => id !== own.id)];
+  const urls = ordered.map((member) => {
+    const host = member === own || isLoopback(member.host) ? '127.0.0.1' : member.host;
+    return `https://${formatAddress(host, adminPortOf(member, members))}`;
+  });
+  return { server: connectStringOf(ordered), adminUrl: urls.join(',') };
+}
+
+/** The text of a `client.properties`. @param stores values by key, without `zookeeper.ssl.` */
+export function clientProperties(
+  { server, adminUrl }: Addresses,
+  stores: Readonly<Record<string, string>>,
+): string {
+  const lines = Object.entries(stores).map(([key, value]) => `zookeeper.ssl.${key}=${value}`);
+  return `# For all commands of meerkat, and for Java clients, which must run in this directory.
+meerkat.server=${server}
+meerkat.adminUrl=${adminUrl}
+zookeeper.client.secure=true
+zookeeper.clientCnxnSocket=org.apache.zookeeper.ClientCnxnSocketNetty
+${lines.join('\n')}
+# Otherwise Java 3.9 expects the name from reverse DNS in the certificate of a server's IP address.
+zookeeper.fips-mode=false
+`;
+}
+
+/** Replaces the addresses in a `client.properties` that has some. All other lines stay. */
+export async function updateAddresses(path: string, addresses: Addresses): Promise<void> {
+  if (!existsSync(path)) return;
+  const text = (await readFile(path, 'latin1')).replace(
+    /^meerkat\.(server|adminUrl)=.*/gm,
+    (_, key: keyof Addresses) => `meerkat.${key}=${addresses[key]}`,
+  );
+  await writePrivateFile(path, Buffer.from(text, 'latin1'));
+}
