@@ -1,3 +1,4 @@
+import { useServerNow } from '../base/clock.ts';
 import { route, setParameters } from '../base/navigation.ts';
 import { normalisePath } from '../base/paths.ts';
 import { useChangeCount } from '../data/use-change-count.ts';
@@ -33,11 +34,19 @@ export function ChangesScreen() {
           <Filter label={t('Session id or address')} parameter="client" />
           <Bound label={t('From')} parameter="from" />
           <Bound label={t('To')} parameter="to" />
+          <LastMinute />
         </div>
         <ChangeList filter={{ path, from, to, ...byClient }} version={version} />
       </div>
     </>
   );
+}
+
+/** Sets the bounds by the clock of the server, which has given the changes their times. */
+function LastMinute() {
+  const from = Math.round(useServerNow()) - 60_000;
+  const set = () => setParameters({ from, to: undefined, page: undefined, open: undefined });
+  return <Button onClick={set}>{t('Last minute')}</Button>;
 }
 
 /**

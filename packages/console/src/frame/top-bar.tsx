@@ -90,6 +90,7 @@ function Access() {
   const { visitor } = useContext(Visit);
   const leftMs = useChangesLeftMs();
   const user = visitor?.identity?.user;
+  const name = user && visitor?.superuser ? t('{user} (superuser)', { user }) : user;
   const toggle = () =>
     changesAllowedUntilMs.set(leftMs > 0 ? 0 : Date.now() + limits.changesAllowedMs);
   return (
@@ -106,8 +107,8 @@ function Access() {
       {visitor?.mayWrite && (
         <Button onClick={toggle}>{leftMs > 0 ? t('End now') : t('Allow changes')}</Button>
       )}
-      <Button look="quiet" icon="user" onClick={() => openDialog.set('signIn')}>
-        {user && visitor?.superuser ? t('{user} (superuser)', { user }) : (user ?? t('Sign in'))}
+      <Button look="quiet" icon="user" label={name} onClick={() => openDialog.set('signIn')}>
+        <span>{name ?? t('Sign in')}</span>
       </Button>
     </div>
   );

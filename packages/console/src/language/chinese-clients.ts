@@ -63,6 +63,7 @@ export const clientsTexts = {
   Live: '实时',
   'Live (paused)': '实时（已暂停）',
   'Session id or address': '会话 ID 或地址',
+  'Last minute': '最近一分钟',
   From: '从',
   To: '到',
   Operation: '操作',
