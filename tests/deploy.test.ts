@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { readConfigurationFile } from '@meerkat/server';
@@ -19,6 +19,20 @@ test('the settings in docs/production.md are together the configuration of three
   const page = readFileSync(join(repositoryRoot, 'docs/production.md'), 'utf8');
   const blocks = [...page.matchAll(/```properties\n(.*?)```/gs)].map(([, block]) => block);
   requireMembers(blocks.join(''), 3);
+});
+
+test('systemd restarts the long-running units after every exit, without a limit', () => {
+  const folder = join(repositoryRoot, 'deploy/systemd');
+  const units = readdirSync(folder)
+    .map((name) => readFileSync(join(folder, name), 'utf8'))
+    .filter((unit) => unit.includes('[Service]') && !unit.includes('Type=oneshot'));
+  assert.equal(units.length, 2);
+  for (const unit of units) {
+    const [general = '', service = ''] = unit.split('[Service]');
+    assert.match(general, /^StartLimitIntervalSec=0$/m);
+    assert.match(service, /^Restart=always$/m);
+    assert.doesNotMatch(service, /^RestartPreventExitStatus/m);
+  }
 });
 
 function requireMembers(text: string, count: number): void {
