@@ -1,27 +1,43 @@
-# Alert rules for Prometheus. They expect one job for each ensemble.
+# Alert rules for Prometheus. They expect one job for each ensemble, as in prometheus.yaml.
+#
+# A member that is down or gone has no series. So a job counts as an ensemble for a day after its
+# last metrics, and always if it has targets and its name begins with "meerkat".
 groups:
   - name: meerkat
     rules:
       - alert: MeerkatMemberDown
-        expr: up == 0 and on (job, instance) max_over_time(meerkat_build_info[1d])
+        expr: up == 0 and on (job) (max_over_time(meerkat_build_info[1d]) or up{job=~"meerkat.*"})
         for: 2m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} cannot be scraped. Check whether it runs."
 
+      # Neither a change of the state nor a restart of the member resets the timer.
       - alert: MeerkatNotServing
-        expr: meerkat_state{state=~"looking|synchronising|read-only"}
+        expr: |
+          group without (state) (max_over_time(meerkat_state[3m]))
+          unless ignoring (state) meerkat_state{state=~"standalone|leader|follower|observer"}
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} has not joined a leader. Its log has the reason."
+          summary: "{{ $labels.instance }} does not get to serve clients. Its log has the reason."
 
       - alert: MeerkatNoLeader
-        expr: count by (job) (meerkat_state) unless count by (job) (meerkat_state{state=~"standalone|leader|follower|observer"} or leader_uptime)
+        expr: |
+          group by (job) (meerkat_state or max_over_time(meerkat_build_info[1d]) or up{job=~"meerkat.*"})
+          unless on (job) (meerkat_state{state=~"standalone|leader|follower|observer"} or leader_uptime)
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.job }} accepts no writes. Run meerkat status."
+          summary: "{{ $labels.job }} accepts no writes, or cannot be scraped. Check that its members run, and run meerkat status."
+
+      # For members that were never found, or have been gone for longer than MeerkatNoLeader remembers.
+      - alert: MeerkatNoMetrics
+        expr: absent_over_time(meerkat_build_info[1d])
+        for: 10m
+        labels: { severity: critical }
+        annotations:
+          summary: "Prometheus has no metrics of any member. Check its targets, and that the members run."
 
       - alert: MeerkatNoSpareVoter
         expr: synced_followers - synced_non_voting_followers <= floor(quorum_size / 2) and quorum_size > 2

@@ -129,7 +129,7 @@ peerTest('Prometheus reads the metrics of an ensemble', ['prometheus'], async (t
 
 peerTest('each alert fires for its fault, and not without it', ['prometheus'], () => {
   assert.deepEqual(
-    read(alertCases).match(/(?<=alertname=")\w+/g),
+    [...new Set(read(alertCases).match(/(?<=alertname=")\w+/g))],
     alerts.match(/(?<=alert: )\w+/g),
   );
   const args = ['test', 'rules', join(repositoryRoot, alertCases)];

@@ -11,10 +11,40 @@ tests:
       - expr: count by (job) (ALERTS{alertname="MeerkatMemberDown",alertstate="firing"})
         eval_time: 20m
         exp_samples: [{labels: '{job="bad"}', value: 1}]
+  # A member has never answered. The job "good" is that of another program.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="bad",instance="a"}', values: '0x30'}
+      - {series: 'meerkat_build_info{job="bad",instance="b"}', values: '1x30'}
+      - {series: 'up{job="meerkat-bad"}', values: '0x30'}
+      - {series: 'up{job="good"}', values: '0x30'}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="MeerkatMemberDown",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{job="bad"}', value: 1}, {labels: '{job="meerkat-bad"}', value: 1}]
   - interval: 1m
     input_series:
       - {series: 'meerkat_state{job="bad",state="looking"}', values: '1x30'}
       - {series: 'meerkat_state{job="good",state="looking"}', values: '1x2 stale'}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="MeerkatNotServing",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{job="bad"}', value: 1}]
+  # A member alternates between two states. The good one gets to serve.
+  - interval: 1m
+    input_series:
+      - {series: 'meerkat_state{job="bad",state="looking"}', values: '1 stale _ 1 stale _ 1 stale _ 1 stale _ 1 stale _ 1 stale _ 1 stale _'}
+      - {series: 'meerkat_state{job="bad",state="synchronising"}', values: 'stale 1 1 stale 1 1 stale 1 1 stale 1 1 stale 1 1 stale 1 1 stale 1 1'}
+      - {series: 'meerkat_state{job="good",state="looking"}', values: '1x14 stale'}
+      - {series: 'meerkat_state{job="good",state="follower"}', values: '_x15 1x15'}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="MeerkatNotServing",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{job="bad"}', value: 1}]
+  # A member restarts again and again while it loads its data.
+  - interval: 1m
+    input_series:
+      - {series: 'meerkat_state{job="bad",state="recovering"}', values: '1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale'}
     promql_expr_test:
       - expr: count by (job) (ALERTS{alertname="MeerkatNotServing",alertstate="firing"})
         eval_time: 20m
@@ -29,6 +59,54 @@ tests:
       - expr: count by (job) (ALERTS{alertname="MeerkatNoLeader",alertstate="firing"})
         eval_time: 20m
         exp_samples: [{labels: '{job="bad"}', value: 1}]
+  # All members are down.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="bad"}', values: '1x5 0x25'}
+      - {series: 'meerkat_build_info{job="bad"}', values: '1x5 stale'}
+      - {series: 'meerkat_state{job="bad",state="leader"}', values: '1x5 stale'}
+      - {series: 'up{job="good"}', values: '1x30'}
+      - {series: 'meerkat_build_info{job="good"}', values: '1x30'}
+      - {series: 'meerkat_state{job="good",state="standalone"}', values: '1x30'}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="MeerkatNoLeader",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{job="bad"}', value: 1}]
+  # All targets are gone.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="bad"}', values: '1x5 stale'}
+      - {series: 'meerkat_build_info{job="bad"}', values: '1x5 stale'}
+      - {series: 'meerkat_state{job="bad",state="leader"}', values: '1x5 stale'}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="MeerkatNoLeader",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{job="bad"}', value: 1}]
+  # No member has ever answered. The job "good" is that of another program.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="meerkat-bad"}', values: '0x30'}
+      - {series: 'up{job="good"}', values: '0x30'}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="MeerkatNoLeader",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{job="meerkat-bad"}', value: 1}]
+  # The only ensemble has been gone for over a day.
+  - interval: 1m
+    input_series:
+      - {series: 'meerkat_build_info{job="bad"}', values: '1 stale'}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="MeerkatNoMetrics",alertstate="firing"})
+        eval_time: 25h
+        exp_samples: [{labels: '{}', value: 1}]
+  # It has metrics.
+  - interval: 1m
+    input_series:
+      - {series: 'meerkat_build_info{job="good"}', values: '1x30'}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="MeerkatNoMetrics",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: []
   - interval: 1m
     input_series:
       - {series: 'synced_followers{job="bad"}', values: '1x30'}

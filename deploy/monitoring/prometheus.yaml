@@ -1,0 +1,16 @@
+# Scrapes an ensemble from "meerkat init" over TLS. Give each ensemble a job of its own.
+rule_files: [alerts.yaml]
+scrape_configs:
+  # With "meerkat" at the start of the name, the alerts also know members that have never answered.
+  - job_name: meerkat-orders
+    scrape_interval: 15s
+    # For an admin port without TLS, remove scheme and tls_config.
+    scheme: https
+    # The files of a user in cluster/clients. The paths are relative to this file.
+    tls_config:
+      ca_file: ca.pem
+      cert_file: client.pem
+      key_file: client.pem
+    static_configs:
+      # The members' certificates must have these names.
+      - targets: [zk1.example:8080, zk2.example:8080, zk3.example:8080]
