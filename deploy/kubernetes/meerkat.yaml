@@ -43,9 +43,9 @@ data:
   zoo.cfg: |
     dataDir=/data
     admin.enableServer=true
+    clientPort=2181
     4lw.commands.whitelist=srvr,stat,mntr,ruok,conf,isro
     autopurge.purgeInterval=24
-    clientPort=2181
     initLimit=10
     maxClientCnxns=0
     syncLimit=5
@@ -117,7 +117,8 @@ spec:
     metadata:
       labels: { app.kubernetes.io/name: meerkat, app.kubernetes.io/instance: "meerkat" }
       annotations:
-        checksum/config: 16836dd542aebb737a19d4e39699138ec9d1f55a216b3cf056073a4fba1a42fa
+        checksum/config: 09cbbf747a43e5795411ffb727cb5f1882b6501260cb7cd6d8fe556ae4fec002
+        meerkat/members: "3"
     spec:
       terminationGracePeriodSeconds: 90
       automountServiceAccountToken: false
@@ -140,13 +141,19 @@ spec:
                   matchLabels: { app.kubernetes.io/name: meerkat, app.kubernetes.io/instance: "meerkat" }
       containers:
         - name: meerkat
+          command: [tini, --, bash, /conf/start.sh]
           image: meerkat:latest
           imagePullPolicy: IfNotPresent
-          command: [tini, --, bash, /conf/start.sh]
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: { drop: [ALL] }
+          volumeMounts:
+            - { name: data, mountPath: /data }
+            - { name: conf, mountPath: /conf }
+            - { name: tmp, mountPath: /tmp }
+            # Kerberos keeps its replay cache here.
+            - { name: tmp, mountPath: /var/tmp }
           ports:
             - { name: client, containerPort: 2181 }
             - { name: followers, containerPort: 2888 }
@@ -154,17 +161,17 @@ spec:
             - { name: admin, containerPort: 8080 }
           # Loading a large database from disk can take minutes.
           startupProbe:
-            httpGet: { path: /health/started, port: admin }
+            httpGet: { path: /health/started, port: admin, scheme: HTTP }
             periodSeconds: 2
             timeoutSeconds: 5
             failureThreshold: 300
           livenessProbe:
-            httpGet: { path: /health/live, port: admin }
+            httpGet: { path: /health/live, port: admin, scheme: HTTP }
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
           readinessProbe:
-            httpGet: { path: /health/ready, port: admin }
+            httpGet: { path: /health/ready, port: admin, scheme: HTTP }
             periodSeconds: 5
             timeoutSeconds: 5
           lifecycle:
@@ -176,12 +183,6 @@ spec:
             requests:
               cpu: 500m
               memory: 1Gi
-          volumeMounts:
-            - { name: data, mountPath: /data }
-            - { name: conf, mountPath: /conf }
-            - { name: tmp, mountPath: /tmp }
-            # Kerberos keeps its replay cache here.
-            - { name: tmp, mountPath: /var/tmp }
       volumes:
         - { name: conf, configMap: { name: meerkat } }
         - { name: tmp, emptyDir: {} }

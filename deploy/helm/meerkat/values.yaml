@@ -9,9 +9,10 @@ image:
 imagePullSecrets: []
 
 # Keys of zoo.cfg. A change restarts the members one at a time. The chart itself sets the members,
-# the data directory and the admin server. For TLS only, set secureClientPort, and clientPort: null.
+# the data directory and the admin port. For TLS only, set secureClientPort, and clientPort: false.
 config:
-  clientPort: 2181
+  # auto is 2181. A parent chart that sets secureClientPort has to choose a port or false.
+  clientPort: auto
   tickTime: 2000
   initLimit: 10
   syncLimit: 5
@@ -22,7 +23,37 @@ config:
 # Name of a Secret with key stores, password files or a JAAS file. It is mounted at /secrets.
 existingSecret: ""
 
-# The disk of each member. It is kept when the release is uninstalled.
+# With a store, each pod runs an archiver. The first pod creates the store, and all join it.
+backup:
+  # s3://bucket/folder, or a folder on a volume that all pods mount. Each release needs its own.
+  store: ""
+  # The key of an encrypted store, such as /secrets/backup.key.
+  keyFile: ""
+  # The TLS properties with which the archiver asks its member, such as /secrets/client.properties.
+  clientConfiguration: ""
+  # Options of "meerkat backup run", such as [--interval, 5s].
+  options: []
+  # A memory limit that ends the archiver also makes its pod unready for a moment.
+  resources:
+    requests: { cpu: 50m, memory: 256Mi }
+
+serviceAccount:
+  create: false
+  # Default: the name of the StatefulSet if the account is created, otherwise "default".
+  name: ""
+  annotations: {}
+  # Mounts a token for the API of Kubernetes. Meerkat needs none, also not for a role of AWS.
+  automount: false
+
+# For the containers of the server and the archiver, as env, envFrom and volumeMounts.
+extraEnv: []
+extraEnvFrom: []
+extraVolumeMounts: []
+# For the pod.
+extraContainers: []
+extraVolumes: []
+
+# The disk of each member. It is kept when the member is removed or the release is uninstalled.
 persistence:
   size: 10Gi
   # Default: the default class of the cluster.
@@ -40,7 +71,7 @@ networkPolicy:
   clients:
     - podSelector: {}
 
-# On OpenShift, set the three ids to null.
+# On OpenShift, set the three ids to false.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 1000

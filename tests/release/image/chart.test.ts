@@ -1,10 +1,15 @@
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
 import { runProgramOk } from '../../harness/child-processes.ts';
+import { temporaryDirectory } from '../../harness/paths.ts';
 import { condaTest, withCondaTools } from '../support/conda-tools.ts';
 import { startApiServer } from './support/api-server.ts';
 import { readDeployFile } from './support/image.ts';
 
-/* Checks the Helm chart. container.test.ts runs the pods of its rendered text. */
+/*
+ * Checks the Helm chart. container.test.ts and secure-pods.test.ts run the pods of its rendered
+ * text.
+ */
 
 const chart = 'deploy/helm/meerkat';
 const allValues = '--values tests/release/image/testdata/all-values.yaml';
@@ -26,6 +31,45 @@ condaTest('values become lines of zoo.cfg and ports, and restart the pods', [], 
   assert.notEqual(/checksum.*/.exec(changed)?.[0], /checksum.*/.exec(text)?.[0]);
 });
 
+condaTest('the server and the archiver get the account, variables and volumes', [], async () => {
+  const text = await output(`helm template zk ${chart} ${allValues}`);
+  assert.match(text, /^kind: ServiceAccount\nmetadata:\n {2}name: "zk-meerkat"$/m);
+  assert.match(text, /serviceAccountName: "zk-meerkat"/);
+  for (const shared of ['name: AWS_REGION', 'name: keys', 'mountPath: /audit']) {
+    assert.equal(text.split(shared).length, 3, shared);
+  }
+  assert.match(text, /name: audit-reader/);
+  const existing = await output(`helm template ${chart} --set serviceAccount.name=other`);
+  assert.match(existing, /serviceAccountName: "other"/);
+  assert.doesNotMatch(existing, /kind: ServiceAccount|archiver/);
+});
+
+condaTest('a parent chart never opens the plain port by mistake', [], async () => {
+  const parent = temporaryDirectory('parent-chart');
+  await output(`mkdir ${parent}/charts && cp -r ${chart} ${parent}/charts`);
+  writeFileSync(`${parent}/Chart.yaml`, 'apiVersion: v2\nname: app\nversion: 1.0.0\n');
+  const render = (config: object) => {
+    writeFileSync(`${parent}/values.yaml`, JSON.stringify({ meerkat: { config } }));
+    return output(`helm template ${parent}`);
+  };
+  const secureClientPort = 2281;
+  const plain = /^ +clientPort=2181$/m;
+  assert.doesNotMatch(await render({ secureClientPort, clientPort: false }), /\b2181\b|clientPort/);
+  await assert.rejects(render({ secureClientPort, clientPort: null }), /Set it to false for TLS/);
+  assert.match(await render({ secureClientPort, clientPort: 2181 }), plain);
+  assert.match(await render({}), plain);
+  assert.match(await output(`helm template ${chart} --set config.secureClientPort=2281`), plain);
+});
+
+condaTest('members admit new pods by name, unless the values have other rules', [], async () => {
+  const secure = `helm template zk ${chart} --values tests/release/image/testdata/secure-values.yaml`;
+  const namesWith = async (value: string) =>
+    (await output(`${secure} --set 'config.ssl\\.quorum\\.${value}'`)).match(/allowedNames=.*/g);
+  assert.deepEqual(await namesWith('clientAuth=need'), ['allowedNames=*.zk-meerkat-peers']);
+  assert.deepEqual(await namesWith('allowedNames=zk.example'), ['allowedNames=zk.example']);
+  assert.equal(await namesWith('hostnameVerification=false'), null);
+});
+
 condaTest('a single replica is a standalone server that stops at once', [], async () => {
   const text = await output(`helm template ${chart} --set replicaCount=1`);
   assert.doesNotMatch(text, /server\.1|preStop/);
@@ -37,6 +81,12 @@ condaTest('the chart refuses values that cannot work', [], async () => {
     'replicas=5': /'replicas' not allowed/,
     'config.dataLogDir=/datalog': /Cannot set config.dataLogDir/,
     'config.clientPort=null': /Cannot serve clients/,
+    'config.clientPort=false': /Cannot serve clients/,
+    'config.clientPort=true': /clientPort/,
+    'config.admin\\\\.needClientAuth=true': /Cannot set config.admin.needClientAuth/,
+    'backup.store=backups': /backup\/store/,
+    'backup.store=/b,config.clientPort=false,config.secureClientPort=2281':
+      /Cannot run the archiver/,
   })) {
     await assert.rejects(output(`helm template ${chart} --set ${value}`), message);
   }
@@ -68,6 +118,14 @@ condaTest('Kubernetes accepts the chart', ['network-namespaces'], async (t) => {
     const upgrade = `helm upgrade meerkat ${chart} --set replicaCount`;
     assert.match((await run(`${upgrade}=5`)).stderr, /Cannot change replicaCount from 3 to 5/);
     await succeed(`${upgrade}=4 && ${upgrade}=5`);
+  });
+
+  await t.test('the next change waits until all pods have the last one', async () => {
+    await succeed(`kubectl create serviceaccount default &&
+      kubectl run meerkat-0 --image=meerkat --annotations=meerkat/members=4`);
+    const upgrade = `helm upgrade meerkat ${chart} --set replicaCount`;
+    assert.match((await run(`${upgrade}=6`)).stderr, /Cannot change replicaCount from 4 to 6/);
+    await succeed(`${upgrade}=4`);
   });
 });
 

@@ -8,9 +8,21 @@
 { app.kubernetes.io/name: meerkat, app.kubernetes.io/instance: {{ quote .Release.Name }} }
 {{- end -}}
 
+{{/* Empty for the default account. After helm upgrade --reuse-values, a section can be missing. */}}
+{{- define "meerkat.serviceAccountName" -}}
+{{- with .Values.serviceAccount -}}
+{{- .name | default (ternary "" (include "meerkat.name" $) (not .create)) -}}
+{{- end -}}
+{{- end -}}
+
+{{/* The client port without TLS; empty if it is closed. */}}
+{{- define "meerkat.plainPort" -}}
+{{- with .Values.config.clientPort }}{{ ternary 2181 . (eq (toString .) "auto") }}{{ end -}}
+{{- end -}}
+
 {{/* The configured client ports by name, as YAML. */}}
 {{- define "meerkat.clientPorts" -}}
-{{- with .Values.config.clientPort }}
+{{- with include "meerkat.plainPort" . }}
 client: {{ . }}
 {{- end }}
 {{- with .Values.config.secureClientPort }}
@@ -18,17 +30,59 @@ client-tls: {{ . }}
 {{- end }}
 {{- end -}}
 
+{{- define "meerkat.adminScheme" -}}
+{{- $isForced := regexMatch `(?m)^(zookeeper\.)?admin\.forceHttps=(?i:true)$` (include "meerkat.zooCfg" .) -}}
+{{- ternary "https" "http" $isForced -}}
+{{- end -}}
+
+{{/* The settings that the containers of the server and the archiver share. */}}
+{{- define "meerkat.container" -}}
+image: {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: { drop: [ALL] }
+{{- with .Values.extraEnvFrom }}
+envFrom: {{- toYaml . | nindent 2 }}
+{{- end }}
+volumeMounts:
+  - { name: data, mountPath: /data }
+  - { name: conf, mountPath: /conf }
+  - { name: tmp, mountPath: /tmp }
+  # Kerberos keeps its replay cache here.
+  - { name: tmp, mountPath: /var/tmp }
+  {{- if .Values.existingSecret }}
+  - { name: secrets, mountPath: /secrets }
+  {{- end }}
+  {{- with .Values.extraVolumeMounts }}
+  {{- toYaml . | nindent 2 }}
+  {{- end }}
+{{- end -}}
+
 {{- define "meerkat.zooCfg" -}}
 {{- $name := include "meerkat.name" . -}}
 dataDir=/data
 admin.enableServer=true
-{{- range $key, $value := .Values.config }}
+{{- with include "meerkat.plainPort" . }}
+clientPort={{ . }}
+{{- end }}
+{{- with .Values.config.secureClientPort }}
+secureClientPort={{ . }}
+{{- end }}
+{{- range $key, $value := omit .Values.config "clientPort" "secureClientPort" }}
 {{- /* Without toJson, large numbers would be printed with an exponent. */}}
 {{ $key }}={{ ternary $value (toJson $value) (kindIs "string" $value) }}
 {{- end }}
 {{- if gt (int .Values.replicaCount) 1 }}
 # A pod cannot always resolve its own name when it starts.
 quorumListenOnAllIPs=true
+{{- $config := toJson .Values.config }}
+{{- $hasNameRules := regexMatch `(?i)ssl\.quorum\.(allowedNames|clientAuth":"?none|\w*hostnameVerification":"?false)` $config }}
+{{- if and (contains "ssl.quorum.keyStore" $config) (not $hasNameRules) }}
+# Admits a new member before the others have restarted with its line.
+ssl.quorum.allowedNames=*.{{ $name }}-peers
+{{- end }}
 {{- range until (int .Values.replicaCount) }}
 server.{{ add1 . }}={{ $name }}-{{ . }}.{{ $name }}-peers:2888:3888
 {{- end }}

@@ -1,3 +1,6 @@
+{{- $scheme := include "meerkat.adminScheme" . -}}
+{{- /* The certificate need not name the loopback address, and the requests carry no secret. */ -}}
+{{- $askMember := print "curl -fsS --max-time 10 " (ternary "--insecure " "" (eq $scheme "https")) $scheme "://127.0.0.1:8080" -}}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -12,7 +15,24 @@ data:
     exec /docker-entrypoint.sh zkServer.sh start-foreground
   # Waits up to a minute until the other members are a quorum without this one.
   before-stop.sh: |
-    until curl -fsS --max-time 10 http://127.0.0.1:8080/health/safe-to-stop; do
+    until {{ $askMember }}/health/safe-to-stop; do
       ((SECONDS < 60)) || exit 1
       sleep 1
     done
+  {{- if (.Values.backup).store }}
+  # Never exits: a container that restarts makes its pod unready, and takes the member out of the
+  # service. Each start joins again, since the volume or the values may be new.
+  archiver.sh: |
+    member=(/conf/zoo.cfg --key-file "$MEERKAT_KEY_FILE" --client-configuration "$CLIENT_CONFIGURATION")
+    join_store() {
+      meerkat backup join "${member[@]}" && return
+      [[ $HOSTNAME == *-0 ]] && meerkat backup init "${member[@]}"
+    }
+    while true; do
+      # Until the member serves, its files may be missing or about to be replaced.
+      echo 'Waiting until the member serves.'
+      until {{ $askMember }}/health/ready &>/dev/null; do sleep 1; done
+      join_store && meerkat backup run /conf/zoo.cfg "$@"
+      sleep 10
+    done
+  {{- end }}

@@ -1,3 +1,4 @@
+{{- $scheme := include "meerkat.adminScheme" . | upper -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -17,14 +18,22 @@ spec:
       labels: {{ include "meerkat.labels" . }}
       annotations:
         checksum/config: {{ include "meerkat.zooCfg" . | sha256sum }}
+        meerkat/members: {{ quote .Values.replicaCount }}
         {{- with .Values.podAnnotations }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
     spec:
       terminationGracePeriodSeconds: 90
-      automountServiceAccountToken: false
+      {{- with include "meerkat.serviceAccountName" . }}
+      serviceAccountName: {{ quote . }}
+      {{- end }}
+      automountServiceAccountToken: {{ (.Values.serviceAccount).automount | default false }}
       enableServiceLinks: false
-      securityContext: {{- toYaml .Values.podSecurityContext | nindent 8 }}
+      {{- $security := deepCopy (.Values.podSecurityContext | default dict) }}
+      {{- range $key := list "runAsUser" "runAsGroup" "fsGroup" }}
+      {{- if kindIs "bool" (get $security $key) }}{{ $_ := unset $security $key }}{{ end }}
+      {{- end }}
+      securityContext: {{- toYaml $security | nindent 8 }}
       {{- range $key := list "affinity" "imagePullSecrets" "nodeSelector" "priorityClassName" "tolerations" "topologySpreadConstraints" }}
       {{- with get $.Values $key }}
       {{- dict $key . | toYaml | nindent 6 }}
@@ -42,13 +51,11 @@ spec:
       {{- end }}
       containers:
         - name: meerkat
-          image: {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
-          imagePullPolicy: {{ .Values.image.pullPolicy }}
           command: [tini, --, bash, /conf/start.sh]
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: { drop: [ALL] }
+          {{- include "meerkat.container" . | nindent 10 }}
+          {{- with .Values.extraEnv }}
+          env: {{- toYaml . | nindent 12 }}
+          {{- end }}
           ports:
             {{- range $name, $port := include "meerkat.clientPorts" . | fromYaml }}
             - { name: {{ $name }}, containerPort: {{ $port }} }
@@ -58,17 +65,17 @@ spec:
             - { name: admin, containerPort: 8080 }
           # Loading a large database from disk can take minutes.
           startupProbe:
-            httpGet: { path: /health/started, port: admin }
+            httpGet: { path: /health/started, port: admin, scheme: {{ $scheme }} }
             periodSeconds: 2
             timeoutSeconds: 5
             failureThreshold: 300
           livenessProbe:
-            httpGet: { path: /health/live, port: admin }
+            httpGet: { path: /health/live, port: admin, scheme: {{ $scheme }} }
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
           readinessProbe:
-            httpGet: { path: /health/ready, port: admin }
+            httpGet: { path: /health/ready, port: admin, scheme: {{ $scheme }} }
             periodSeconds: 5
             timeoutSeconds: 5
           {{- if gt (int .Values.replicaCount) 1 }}
@@ -77,20 +84,32 @@ spec:
               exec: { command: [bash, /conf/before-stop.sh] }
           {{- end }}
           resources: {{- toYaml .Values.resources | nindent 12 }}
-          volumeMounts:
-            - { name: data, mountPath: /data }
-            - { name: conf, mountPath: /conf }
-            - { name: tmp, mountPath: /tmp }
-            # Kerberos keeps its replay cache here.
-            - { name: tmp, mountPath: /var/tmp }
-            {{- if .Values.existingSecret }}
-            - { name: secrets, mountPath: /secrets }
+        {{- if (.Values.backup).store }}
+        - name: archiver
+          # With -g, signals also reach the commands of the script.
+          command: [tini, -g, --, bash, /conf/archiver.sh]
+          args: {{ .Values.backup.options | default list | toJson }}
+          {{- include "meerkat.container" . | nindent 10 }}
+          env:
+            - { name: MEERKAT_STORE, value: {{ quote .Values.backup.store }} }
+            - { name: MEERKAT_KEY_FILE, value: {{ .Values.backup.keyFile | default "" | quote }} }
+            - { name: CLIENT_CONFIGURATION, value: {{ .Values.backup.clientConfiguration | default "" | quote }} }
+            {{- with .Values.extraEnv }}
+            {{- toYaml . | nindent 12 }}
             {{- end }}
+          resources: {{- toYaml .Values.backup.resources | nindent 12 }}
+        {{- end }}
+        {{- with .Values.extraContainers }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
       volumes:
         - { name: conf, configMap: { name: {{ include "meerkat.name" . }} } }
         - { name: tmp, emptyDir: {} }
         {{- with .Values.existingSecret }}
         - { name: secrets, secret: { secretName: {{ quote . }}, defaultMode: 0440 } }
+        {{- end }}
+        {{- with .Values.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
         {{- end }}
   volumeClaimTemplates:
     - metadata:

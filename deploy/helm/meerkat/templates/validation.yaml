@@ -1,4 +1,4 @@
-{{- $reserved := `^(zookeeper\.)?(server\..*|data(Log)?Dir|dynamicConfigFile|reconfigEnabled|admin\.(enableServer|serverAddress|serverPort|forceHttps|needClientAuth))$` }}
+{{- $reserved := `^(zookeeper\.)?(server\..*|data(Log)?Dir|dynamicConfigFile|reconfigEnabled|admin\.(enableServer|serverAddress|serverPort|needClientAuth))$` }}
 {{- range keys .Values.config }}
 {{- if regexMatch $reserved . }}
 {{- fail (printf "Cannot set config.%s: the members, disks or probes of the chart depend on this key. Remove it." .) }}
@@ -9,10 +9,29 @@
 {{- fail "Cannot serve clients: set config.clientPort or config.secureClientPort." }}
 {{- end }}
 
-{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (include "meerkat.name" .) }}
-{{- $before := int (dig "metadata" "annotations" "meerkat/members" .spec.replicas .) }}
+{{- /* Some versions of Helm drop a null in the values of a parent chart, and leave the default. */}}
+{{- if and .Values.config.secureClientPort (eq (toString .Values.config.clientPort) "auto") (contains "/charts/" .Template.BasePath) }}
+{{- fail "Cannot tell whether clients without TLS are allowed: config.clientPort is not set, or Helm has ignored its null in the parent chart. Set it to false for TLS only, or to 2181 for both ports." }}
+{{- end }}
+
+{{- with .Values.backup }}
+{{- if and .store (not .clientConfiguration) (not (include "meerkat.plainPort" $)) }}
+{{- fail "Cannot run the archiver: its member has only a port with TLS. Set backup.clientConfiguration to a file with the TLS properties of a client, such as /secrets/client.properties." }}
+{{- end }}
+{{- end }}
+
+{{- /* During a rollout, some pods still have the members from before the last change. */}}
+{{- $name := include "meerkat.name" . }}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
+{{- $counts := list (dig "metadata" "annotations" "meerkat/members" .spec.replicas .) }}
+{{- range until (int .spec.replicas) }}
+{{- $pod := lookup "v1" "Pod" $.Release.Namespace (print $name "-" .) }}
+{{- $counts = append $counts (dig "metadata" "annotations" "meerkat/members" (first $counts) $pod) }}
+{{- end }}
 {{- $after := int $.Values.replicaCount }}
+{{- range $before := $counts }}
 {{- if gt (max (sub $after $before) (sub $before $after)) 1 }}
-{{- fail (printf "Cannot change replicaCount from %d to %d: old and new members could form separate quorums and lose writes. Change it by one, and wait for the rollout." $before $after) }}
+{{- fail (printf "Cannot change replicaCount from %d to %d: old and new members could form separate quorums and lose writes. Change it by one, and wait for the rollout." (int $before) $after) }}
+{{- end }}
 {{- end }}
 {{- end }}

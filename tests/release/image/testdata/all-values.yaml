@@ -8,10 +8,27 @@ config:
   jute.maxbuffer: 4194304
   ssl.keyStore.location: /secrets/server.pem
   audit.enable: false
+  admin.forceHttps: true
 existingSecret: stores
+backup:
+  store: s3://backups/zk
+  keyFile: /secrets/backup.key
+  clientConfiguration: /secrets/client.properties
+  options: [--spool-mb, '500']
+serviceAccount:
+  create: true
+  annotations: { eks.amazonaws.com/role-arn: 'arn:aws:iam::111122223333:role/backup' }
+extraEnv: [{ name: AWS_REGION, value: eu-west-1 }]
+extraEnvFrom: [{ secretRef: { name: keys } }]
+extraVolumes: [{ name: audit, emptyDir: {} }]
+extraVolumeMounts: [{ name: audit, mountPath: /audit }]
+extraContainers:
+  - name: audit-reader
+    image: example.org/reader
+    securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
 persistence: { size: 1Gi, storageClass: fast }
 networkPolicy: { clients: [] }
-podSecurityContext: { runAsUser: null, runAsGroup: null, fsGroup: null }
+podSecurityContext: { runAsUser: null, runAsGroup: null, fsGroup: false }
 affinity:
   podAntiAffinity:
     requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: rack, labelSelector: {} }]
