@@ -2,14 +2,16 @@
  * Compares the configurations in other servers' votes with this member's own
  * (`FastLeaderElection.WorkerReceiver`). A newer one is reported while this member looks for a
  * leader. A different one with the same version is a mistake in a configuration file, and is
- * logged.
+ * logged. Remembers the servers that still have the list from before a voter was added by restarts.
  */
 import { configDifference } from '../quorum/config-difference.ts';
 import { QuorumConfigError } from '../quorum/member.ts';
 import {
   formatQuorumConfig,
+  isVoter,
   parseQuorumConfig,
   type QuorumConfig,
+  votersOf,
 } from '../quorum/quorum-config.ts';
 import type { ElectionNotice } from './election-notice.ts';
 
@@ -24,6 +26,8 @@ export class AnnouncedConfigs {
   readonly #events: AnnouncedConfigEvents;
   #own: QuorumConfig;
   #ownText: string;
+  /** The voters whose last vote had this member's list without one voter, and that voter. */
+  readonly #missing = new Map<number, number>();
 
   constructor(own: QuorumConfig, events: AnnouncedConfigEvents) {
     this.#events = events;
@@ -38,8 +42,19 @@ export class AnnouncedConfigs {
 
   /** Sets this member's own configuration. */
   setOwn(own: QuorumConfig): void {
+    if (own !== this.#own) this.#missing.clear();
     this.#own = own;
     this.#ownText = formatQuorumConfig(own);
+  }
+
+  /** Returns the only voter that the list of a server lacks; null for any other list. */
+  missingAt(sid: number): number | null {
+    return this.#missing.get(sid) ?? null;
+  }
+
+  /** Whether a voter has a list that lacks only `id`. */
+  isMissing(id: number): boolean {
+    return [...this.#missing.values()].includes(id);
   }
 
   /**
@@ -50,6 +65,7 @@ export class AnnouncedConfigs {
    *   for a leader
    */
   take(sid: number, text: string | null, isLooking: boolean): void {
+    this.#missing.delete(sid);
     if (text === null || text === this.#ownText) return;
     try {
       const config = parseQuorumConfig(text);
@@ -69,7 +85,19 @@ export class AnnouncedConfigs {
   #compare(sid: number, theirs: QuorumConfig): void {
     const difference = configDifference(this.#own, theirs);
     if (difference === null) return;
+    const missing = isVoter(this.#own, sid) ? onlyMissingVoter(this.#own, theirs) : null;
+    if (missing !== null) this.#missing.set(sid, missing);
     const text = `the configuration of server ${sid} differs: ${difference}. Use the same server.N lines on all servers`;
     this.#events.onNotice({ kind: 'other configuration', sid, text });
   }
+}
+
+/**
+ * Returns the voter of `own` that `theirs` lacks, if their voters differ in nothing else. Each
+ * majority of one then overlaps with each majority of the other.
+ */
+function onlyMissingVoter(own: QuorumConfig, theirs: QuorumConfig): number | null {
+  if (own.groups !== null || theirs.groups !== null) return null;
+  const [missing = null, ...more] = votersOf(own).filter((id) => !isVoter(theirs, id));
+  return more.length === 0 && votersOf(theirs).every((id) => isVoter(own, id)) ? missing : null;
 }

@@ -108,7 +108,7 @@ export class FastLeaderElection implements TimerListener {
     this.#recentAnswers.clear();
     this.#intervalMs = this.#timing.notificationIntervalMinMs;
     this.#currentVote ??= this.#initialVote();
-    this.#proposal = initialCandidate(this.#myId, this.#view, this.#candidateState);
+    this.#proposal = this.#initialCandidate();
     this.#waitForVotes();
     this.#sendProposal();
     this.#countVotes();
@@ -277,6 +277,8 @@ export class FastLeaderElection implements TimerListener {
   #takeVote(sid: number, notification: Notification): void {
     const { state, leader, electionEpoch } = notification;
     const isCandidate = this.#view.isVoter(leader);
+    // A voter that does not count this member answers it with the result of its last election.
+    if (state === PeerState.looking && this.#announcedConfigs.missingAt(sid) === this.#myId) return;
     if (state === PeerState.looking && electionEpoch < this.#electionEpoch) {
       if (isCandidate && this.#proposal.leader === noCandidate) {
         // This member has voted for no candidate, so its round means nothing, and it joins that of
@@ -313,7 +315,7 @@ export class FastLeaderElection implements TimerListener {
     )
       return;
     if (electionEpoch > this.#electionEpoch) {
-      const initial = initialCandidate(this.#myId, this.#view, this.#candidateState);
+      const initial = this.#initialCandidate();
       const isTheirsBetter = this.#isBetter(notification, initial);
       // A round that no other member knows is no reason to abandon one that is nearly decided.
       if (this.#phase === 'finalizing' && !this.#isBetter(notification, this.#proposal)) return;
@@ -383,9 +385,22 @@ export class FastLeaderElection implements TimerListener {
     // others, and its members may not exist. Java waits for them in any case.
     const tracker = new QuorumView(this.#view.current).newTracker();
     for (const [sid, other] of votes) if (isSameVote(vote, other)) tracker.addAck(sid);
-    if (!tracker.hasAllQuorums() || !this.#hasLeaderConfirmed(votes, vote)) return false;
+    const isDecided = tracker.hasAllQuorums() || this.#isQuorumOfFormerList(tracker.acks, vote);
+    if (!isDecided || !this.#hasLeaderConfirmed(votes, vote)) return false;
     this.#join(vote, tracker.acks);
     return true;
+  }
+
+  /**
+   * Whether these voters are a majority of their leader's list, which lacks one voter. Java waits
+   * for a majority of its own list, so an ensemble can grow only if its leader restarts last.
+   */
+  #isQuorumOfFormerList(followers: ReadonlySet<number>, { leader }: Vote): boolean {
+    const missing = this.#announcedConfigs.missingAt(leader);
+    const listed = this.#view.current.voters.filter((sid) => sid !== missing);
+    return (
+      missing !== null && 2 * listed.filter((sid) => followers.has(sid)).length > listed.length
+    );
   }
 
   /**
@@ -535,6 +550,11 @@ export class FastLeaderElection implements TimerListener {
     const { leader, zxid } = this.#proposal;
     const isCounted = votingZxid(this.#candidateState) !== -1 && zxid !== -1;
     return isCounted && this.#view.isVoter(this.#myId) && this.#view.isVoter(leader);
+  }
+
+  #initialCandidate(): Candidate {
+    const isUnlisted = this.#announcedConfigs.isMissing(this.#myId);
+    return initialCandidate(this.#myId, this.#view, this.#candidateState, isUnlisted);
   }
 
   #initialVote(): Vote {

@@ -1,0 +1,90 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { EnsembleMember } from '../members/ensemble-member.ts';
+import { memberConfig, quietSettings } from '../members/ensemble-settings.ts';
+import { autocreate, served, write } from '../testing/wrong-disks.ts';
+import { ScriptedCluster } from './scripted-cluster.ts';
+
+/** Changes the number of members as a StatefulSet does, and writes whenever a majority runs. */
+class Rollout {
+  readonly cluster: ScriptedCluster;
+  readonly written: string[] = [];
+  #count;
+
+  constructor(count: number, leader: number, seed: number) {
+    this.cluster = new ScriptedCluster({ voters: 5, config: autocreate, seed });
+    this.#count = count;
+    const all = this.cluster.members.slice(0, count);
+    for (const member of all) this.#start(member);
+    this.#write();
+    // The member with the longest history is elected.
+    const wanted = this.cluster.member(leader);
+    if (this.cluster.leader === wanted) return;
+    const others = all.filter((each) => each !== wanted && each !== this.cluster.leader);
+    const behind = others.slice(0, (count - 1) / 2);
+    for (const member of behind) member.crash('kill');
+    this.#write();
+    for (const member of all) if (member.isUp) member.crash('kill');
+    for (const member of [wanted, ...behind]) this.#start(member);
+    this.#write();
+    for (const member of all) if (!member.isUp) this.#start(member);
+    assert.equal(this.cluster.leader.id, leader);
+  }
+
+  /** Adds or removes the last member, then restarts the others from the highest id down. */
+  scale(count: number): void {
+    const before = this.#count;
+    this.#count = count;
+    if (count > before) this.#start(this.cluster.member(count));
+    else this.#stop(this.cluster.member(before));
+    this.#write();
+    for (const member of this.cluster.members.slice(0, Math.min(count, before)).reverse()) {
+      this.#stop(member);
+      // From four to three, two members of four remain at first. They are no majority.
+      if (count === 3 && member.id > 1) this.cluster.advance(3000);
+      else this.#write();
+      this.#start(member);
+      this.#write();
+    }
+  }
+
+  #start(member: EnsembleMember): void {
+    const members = memberConfig({ ...quietSettings, voters: this.#count }, 1).ensemble?.members;
+    const { config } = member;
+    assert.ok(config.ensemble !== null && members !== undefined);
+    member.config = { ...config, ensemble: { ...config.ensemble, members } };
+    member.start();
+  }
+
+  #stop(member: EnsembleMember): void {
+    member.stop(() => {});
+    this.cluster.until(() => !member.isUp);
+  }
+
+  /** Every running member has to serve within seconds. */
+  #write(): void {
+    const { cluster, written } = this;
+    const running = cluster.members.filter(({ isUp }) => isUp);
+    const hasLeader = () => running.some(({ role }) => role === 'leading');
+    cluster.advance(100);
+    cluster.until(() => hasLeader() && running.every(({ isServing }) => isServing), 5000);
+    written.push(`/${written.length}`);
+    write(cluster, ...written.slice(-1));
+  }
+}
+
+for (const counts of [
+  [3, 4, 5, 4, 3],
+  [5, 4, 3, 4, 5],
+] as const) {
+  test(`${counts.join(', ')} members in the order of a StatefulSet serve, whichever leads`, () => {
+    for (let leader = 1; leader <= counts[0]; leader++) {
+      for (let seed = 1; seed <= 2; seed++) {
+        const rollout = new Rollout(counts[0], leader, seed);
+        for (const count of counts.slice(1)) rollout.scale(count);
+        const all = [1, 2, 3, 4, 5].slice(0, counts[4]);
+        for (const path of rollout.written) assert.deepEqual(served(rollout.cluster, path), all);
+      }
+    }
+  });
+}
