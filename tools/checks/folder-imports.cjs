@@ -152,8 +152,8 @@ const layers = {
     configuration/keys four-letter-words security/sasl security/tls threads/tls configuration
     offline security/members
     admin/base members admin/channel admin/sampling admin/access admin/listener admin/static
-    admin/http admin/identity admin/metrics admin/cluster admin/znodes admin/writes admin/changes
-    admin/past admin/sessions admin/locks admin/commands admin/backup admin`,
+    admin/inquiries admin/http admin/identity admin/metrics admin/cluster admin/znodes admin/writes
+    admin/changes admin/past admin/sessions admin/locks admin/commands admin/backup admin`,
   shell: 'base commands',
   cli: `
     terminal base status test-server playground shell/friendly/base shell/friendly/commands

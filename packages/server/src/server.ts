@@ -17,6 +17,8 @@ import { ClientListener } from './listener/client-listener.ts';
 import { NodeNetwork } from './listener/node-network.ts';
 import type { Security } from './load-security.ts';
 import type { Log } from './logging/log.ts';
+import { Inquirer } from './members/inquirer.ts';
+import { InquiryDesk } from './members/inquiry-desk.ts';
 import { withDiskAdvice } from './messages/disk-advice.ts';
 import { logEnsemble } from './messages/ensemble-log.ts';
 import { logReplica } from './messages/replica-log.ts';
@@ -102,10 +104,14 @@ export class Server implements RunningServer {
     this.#view = new ReplicaView(this.replica, this.#clock);
     const words = this.#createWordContext();
     this.#words = new FourLetterWords(words, log);
+    const desk = new InquiryDesk(this.#peers, words);
+    this.#peers.onInquiry = (stream) => desk.accept(stream);
     this.#admin = AdminServer.create({
       config,
       log,
       words,
+      desk,
+      inquirer: new Inquirer(this.#peers, this.replica),
       replica: this.replica,
       view: this.#view,
       events: this.#events,

@@ -19,7 +19,7 @@ import { encodeRequest } from '../../support/requests.ts';
 
 const config = { ...sessionKeys, syncLimit: 60, initLimit: 60 };
 
-test('each member says as much about a session as it can know', async (t) => {
+test('every member explains the end of every session', async (t) => {
   const started = await startAdminEnsemble(t, {
     config: { ...config, '4lw.commands.whitelist': 'srvr,ruok' },
   });
@@ -28,28 +28,18 @@ test('each member says as much about a session as it can know', async (t) => {
   const [home, other] = ensemble.members.filter((member) => member !== leader);
   assert.ok(home !== undefined && other !== undefined);
 
-  await t.test('without cons, a client of another member is not called disconnected', async (t) => {
-    const { id } = await openSilent(t, home.port);
-    await ensemble.untilEqual();
-    const list = await getApi<SessionList>(urlOf(leader.id), '/sessions');
-    const session = list.sessions.find((each) => each.id === id);
-    assert.deepEqual(
-      [session?.state, session?.memberId, session?.address],
-      ['unknown', `${home.id}`, null],
-    );
-    await until('both members refuse cons', async () => {
-      const { unlistedMembers } = await getApi<SessionList>(urlOf(leader.id), '/sessions');
-      return unlistedMembers.filter(({ reason }) => reason === 'not-allowed').length === 2;
-    });
-  });
-
-  await t.test("only the leader and the client's member know the time of silence", async (t) => {
+  await t.test("every member has the evidence of the client's member", async (t) => {
     const { id } = await openSilent(t, home.port, 4000);
-    const at = async (member: { id: number }) =>
-      (await untilEnded(urlOf(member.id), id)).explanation;
-    assert.match(await at(home), /it was silent for .* Its connection was still open/);
-    assert.match(await at(leader), RegExp(`it was silent for .* Member ${home.id} may know more`));
-    assert.match(await at(other), /the leader did not hear from it within its timeout of 4 s\. /);
+    await untilEnded(urlOf(home.id), id);
+    for (const member of [home, leader, other]) {
+      const { explanation, address } = await untilEnded(urlOf(member.id), id);
+      const witness = member === home ? 'This member' : `Member ${home.id}`;
+      assert.match(
+        explanation,
+        RegExp(`was silent for .* was still open. ${witness} (did|stalled)`),
+      );
+      assert.equal(address, '127.0.0.1');
+    }
     await until('a follower has the event', async () => {
       const { events } = await getApi<Cluster>(urlOf(other.id), '/cluster');
       return events.some(({ kind }) => kind === 'sessionExpired');
@@ -65,6 +55,27 @@ test('each member says as much about a session as it can know', async (t) => {
 
   await t.test('every member can close the sessions of every member', (t) => closeEach(t, started));
 });
+
+peerTest(
+  'without cons, a client of a Java member is not called disconnected',
+  ['java', 'zookeeper.jar'],
+  async (t) => {
+    const { ensemble, urlOf } = await startAdminEnsemble(t, {
+      voters: ['java', 'meerkat'],
+      config: { ...config, '4lw.commands.whitelist': 'srvr,ruok' },
+    });
+    const java = ensemble.member(1);
+    const { id } = await openSilent(t, java.port);
+    await ensemble.untilEqual();
+    const list = await until('the member refuses cons', async () => {
+      const list = await getApi<SessionList>(urlOf(2), '/sessions');
+      return list.unlistedMembers[0]?.reason === 'not-allowed' && list;
+    });
+    const session = list.sessions.find((each) => each.id === id);
+    assert.deepEqual([session?.state, session?.memberId, session?.address], ['unknown', '1', null]);
+    assert.doesNotMatch(java.log, /Unrecognized protocol version|unrecognized protocol/i);
+  },
+);
 
 for (const role of ['leader', 'follower'] as const) {
   peerTest(

@@ -7,7 +7,7 @@ export const Client = Type.Object({
   address: nullable(Type.String({ description: 'IP address of its latest known connection' })),
   port: nullable(Type.Integer()),
   users: Type.Array(Type.String(), {
-    description: 'Identities that it has shown to this member, as in `digest:ann`',
+    description: 'Identities that it has shown, as in `digest:ann`',
   }),
 });
 export type Client = Static<typeof Client>;
@@ -30,11 +30,11 @@ export const Session = Type.Object({
   latencyMs: nullable(Type.Number({ description: 'Average of its connection' })),
   outstandingRequests: nullable(Type.Integer()),
   ephemerals: Type.Integer(),
-  watches: nullable(Type.Integer({ description: 'Known only on the member of its connection' })),
+  watches: nullable(Type.Integer({ description: 'Not known on a member that runs ZooKeeper' })),
 });
 export type Session = Static<typeof Session>;
 
-/** The end of a session's last connection to this member. */
+/** The end of a session's last connection. */
 export const Disconnection = Type.Object({
   atMs: TimeMs,
   by: Type.Enum(['client', 'member', 'election'], {
@@ -44,7 +44,7 @@ export const Disconnection = Type.Object({
 });
 export type Disconnection = Static<typeof Disconnection>;
 
-/** A session that has ended, with the evidence of this member. */
+/** A session that has ended, with the evidence of the member that had its last connection. */
 export const EndedSession = Type.Object({
   id: HexId,
   ...Client.properties,
@@ -54,11 +54,12 @@ export const EndedSession = Type.Object({
   endedAtMs: TimeMs,
   endedBy: Type.Enum(['client', 'timeout', 'operator']),
   zxid: nullable(HexId),
-  operator: nullable(Type.String({ description: 'Known on the member that the operator used' })),
+  witnessId: Type.Optional(Type.String({ description: 'That member, if it is another one' })),
+  operator: nullable(Type.String()),
   silentMs: nullable(Type.Number({ description: 'Its silence before an expiry' })),
-  wasConnected: Type.Boolean({ description: 'Whether it was connected to this member at its end' }),
+  wasConnected: Type.Boolean({ description: 'Whether it was connected at its end' }),
   disconnection: nullable(Disconnection),
-  stalledMs: nullable(Type.Number({ description: 'Stalls of this member before an expiry' })),
+  stalledMs: nullable(Type.Number({ description: 'Stalls of that member before an expiry' })),
   deleted: Type.Object({
     ephemerals: Type.Integer(),
     paths: Type.Array(Type.String(), { description: 'The first ones that the visitor may see' }),

@@ -32,7 +32,10 @@ function englishStopTexts(name: string, missing: string): StopTexts {
     onlyMember: ['no, no other member', `${no}: there is no other member.`],
     quorumNeedsIt: ['no, the quorum needs it', `${no}: the quorum needs it. ${remedy}`],
     noQuorum: ['no, a quorum needs it', `${no}: a quorum needs it to form.`],
-    noEvidence: ['no, cannot check', `${no}: the state of ${missing} cannot be checked from here.`],
+    noEvidence: [
+      'no, cannot check',
+      `${no}: the state of ${missing} cannot be checked from here. Ask the leader if it runs Meerkat, or run meerkat doctor.`,
+    ],
   };
 }
 
@@ -48,7 +51,10 @@ function chineseStopTexts(name: string, missing: string): StopTexts {
     onlyMember: ['不可以，没有其他成员', `${no}：没有其他成员。`],
     quorumNeedsIt: ['不可以，将失去法定人数', `${no}：集群将失去法定人数。${remedy}`],
     noQuorum: ['不可以，选举需要它', `${no}：需要它才能达到法定人数。`],
-    noEvidence: ['不可以，无法确认', `${no}：无法从此处确认 ${missing} 的状态。`],
+    noEvidence: [
+      '不可以，无法确认',
+      `${no}：无法从此处确认 ${missing} 的状态。如果领导者运行 Meerkat，请向它查询；否则请运行 meerkat doctor。`,
+    ],
   };
 }
 
@@ -122,8 +128,8 @@ export function memberHint(
     stalled: { en: `${name} does not keep up.`, zh: `${name} 未能跟上集群。` },
     unreachable: { en: `${name} does not answer.`, zh: `${name} 没有响应。` },
     unknown: {
-      en: `${name} cannot be asked: the line server.${id} has no client address without TLS.`,
-      zh: `无法查询 ${name}：server.${id} 配置行中没有非 TLS 的客户端地址。`,
+      en: `${name} runs ZooKeeper or an older Meerkat, and server.${id} has no client address without TLS. meerkat doctor asks it with your certificate.`,
+      zh: `${name} 运行的是 ZooKeeper 或旧版 Meerkat，且 server.${id} 没有非 TLS 的客户端地址。meerkat doctor 可用你的证书查询它。`,
     },
   };
   return hints[state]?.[language] ?? null;

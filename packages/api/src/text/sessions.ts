@@ -74,8 +74,8 @@ export function explainUnlistedMember(member: UnlistedMember, language: Language
       zh: `${name} 不提供客户端列表。请在其 4lw.commands.whitelist 中加入 cons，或打开它的控制台。`,
     },
     'no-address': {
-      en: `${name} has no known client address without TLS. Open its console to see its clients.`,
-      zh: `${name} 没有已知的非 TLS 客户端地址。请打开它的控制台查看其客户端。`,
+      en: `${name} cannot be asked from here. To see its clients, send cons to its client port, or open its console.`,
+      zh: `无法从此处查询 ${name}。请向其客户端端口发送 cons，或打开它的控制台。`,
     },
     'no-answer': {
       en: `${name} does not answer, so its clients are not known.`,
@@ -112,11 +112,12 @@ function cause(session: Ended, language: Language): Record<Language, string> {
     zh: `${isStandalone ? '服务器' : '领导者'}在 ${timeout}的超时时间内未收到其消息`,
   };
   if (silentMs === null) return byLeader;
+  const witness = witnessOf(session);
   const silence = elapsedText(silentMs, language);
   if (silentMs < timeoutMs) {
     return {
-      en: `${byLeader.en}, although this member did ${silence} before the end`,
-      zh: `${byLeader.zh}，但本成员在结束前 ${silence}收到过`,
+      en: `${byLeader.en}, although ${witness.en} did ${silence} before the end`,
+      zh: `${byLeader.zh}，但${witness.zh}在结束前 ${silence}收到过`,
     };
   }
   return {
@@ -128,11 +129,15 @@ function cause(session: Ended, language: Language): Record<Language, string> {
 function connectionSentence(session: Ended, wording: Wording): string {
   const { language } = wording;
   const { disconnection, memberId } = session;
+  const witness = witnessOf(session);
   if (session.wasConnected) {
     return { en: 'Its connection was still open.', zh: '其连接当时仍未关闭。' }[language];
   }
   if (disconnection === null) {
-    const none = { en: 'It was not connected to this member.', zh: '它当时未连接到本成员。' };
+    const none = {
+      en: `It was not connected to ${witness.en}.`,
+      zh: `它当时未连接到${witness.zh}。`,
+    };
     const ask = {
       en: `Member ${memberId} may know more.`,
       zh: `成员 ${memberId} 可能有更多信息。`,
@@ -143,29 +148,37 @@ function connectionSentence(session: Ended, wording: Wording): string {
   const reason = disconnection.reason === null ? '' : ` (${disconnection.reason})`;
   return {
     client: {
-      en: `The client or the network closed its connection to this member at ${time}.`,
-      zh: `客户端或网络于 ${time} 关闭了它与本成员的连接。`,
+      en: `The client or the network closed its connection to ${witness.en} at ${time}.`,
+      zh: `客户端或网络于 ${time} 关闭了它与${witness.zh}的连接。`,
     },
     member: {
-      en: `This member closed its connection at ${time}${reason}.`,
-      zh: `本成员于 ${time} 关闭了它的连接${reason}。`,
+      en: `${witness.subject} closed its connection at ${time}${reason}.`,
+      zh: `${witness.zh}于 ${time} 关闭了它的连接${reason}。`,
     },
     election: {
-      en: `This member closed its connection at ${time} because of an election.`,
-      zh: `本成员因选举于 ${time} 关闭了它的连接。`,
+      en: `${witness.subject} closed its connection at ${time} because of an election.`,
+      zh: `${witness.zh}因选举于 ${time} 关闭了它的连接。`,
     },
   }[disconnection.by][language];
 }
 
-function stallSentence({ stalledMs }: Ended, language: Language): string | null {
+function stallSentence(session: Ended, language: Language): string | null {
+  const { stalledMs } = session;
+  const { subject, zh } = witnessOf(session);
   if (stalledMs === null) return null;
   // Shorter delays are no stalls.
   if (stalledMs < 100) {
-    return { en: 'This member did not stall meanwhile.', zh: '其间本成员没有停顿。' }[language];
+    return { en: `${subject} did not stall meanwhile.`, zh: `其间${zh}没有停顿。` }[language];
   }
   const stall = elapsedText(stalledMs, language);
-  if (language === 'zh') return `其间本成员停顿了 ${stall}。`;
-  return `This member stalled for ${stall} meanwhile.`;
+  if (language === 'zh') return `其间${zh}停顿了 ${stall}。`;
+  return `${subject} stalled for ${stall} meanwhile.`;
+}
+
+/** Names the member whose evidence a record has; `subject` begins an English sentence. */
+function witnessOf({ witnessId: id }: Ended): Record<Language | 'subject', string> {
+  if (id === undefined) return { en: 'this member', subject: 'This member', zh: '本成员' };
+  return { en: `member ${id}`, subject: `Member ${id}`, zh: ` ${id} 号成员` };
 }
 
 function deletedSentence({ deleted }: Ended, language: Language): string {

@@ -119,6 +119,13 @@ export interface PeerNetwork {
   destroy(stream: PeerStreamId): void;
   /** Pauses or resumes reading from a stream. */
   setReading(stream: PeerStreamId, reading: boolean): void;
+  /**
+   * Takes back an accepted stream on which another member asks questions. The engine gets no
+   * further events of it.
+   *
+   * @param received the bytes after its first message
+   */
+  handOver?(stream: PeerStreamId, received: Uint8Array): void;
 }
 
 /** The protocol of a port. Observer master ports have that of the quorum port. */

@@ -179,6 +179,8 @@ export class ElectionLinks implements PeerStreamEvents, TimerListener {
       at = reader.push(bytes, at, end);
       if (reader.malformed !== null) {
         this.#refuse(stream, `its first message is malformed: ${reader.malformed}`);
+      } else if (reader.message?.isInquiry === true) {
+        this.#onInquiry(stream, reader.message.sid, bytes.subarray(at, end));
       } else if (reader.message !== null) {
         this.#onIdentified(stream, reader.message);
       }
@@ -259,6 +261,19 @@ export class ElectionLinks implements PeerStreamEvents, TimerListener {
     // An existing link stays until the new one is open: the sender may not be that server.
     peer.announcedAddresses = message.addresses;
     if (peer.dialling === null) this.#startDialling(peer);
+  }
+
+  /** Leaves the stream of another member to the server, which answers its questions. */
+  #onInquiry(stream: Stream, sid: number | null, received: Uint8Array): void {
+    // A server that is about to join asks too. That is no reason for a warning.
+    if (sid === null || this.#isUnknown(sid) || this.#network.handOver === undefined) {
+      return this.#drop(stream);
+    }
+    const refusal = this.#network.checkClaim(stream.id, this.#view.claimOf(sid));
+    if (refusal !== null) return this.#refuse(stream, refusal, sid);
+    this.#clock.cancelTimer(stream.timer);
+    this.#streams.delete(stream.id);
+    this.#network.handOver(stream.id, received);
   }
 
   #establish(stream: Stream, peer: Peer): void {

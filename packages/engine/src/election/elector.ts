@@ -127,6 +127,11 @@ export class Elector {
     return this.#election.electionEpoch;
   }
 
+  /** Whether the last vote of a member had a claim; null if none has arrived. */
+  sendsClaims(sid: number): boolean | null {
+    return this.#election.sendsClaims.get(sid) ?? null;
+  }
+
   /**
    * Takes over the result of this member's former, closed elector, after its addresses have
    * changed.

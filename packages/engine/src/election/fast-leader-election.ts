@@ -33,6 +33,8 @@ import {
 
 /** The election algorithm of one member. */
 export class FastLeaderElection implements TimerListener {
+  /** Whether the last vote of a member had a claim. Those of Java and of 61038951 have none. */
+  readonly sendsClaims: Map<number, boolean> = new Map();
   readonly #myId: number;
   readonly #timing: ElectionTiming;
   readonly #clock: Clock;
@@ -178,6 +180,8 @@ export class FastLeaderElection implements TimerListener {
       this.#outputs.onNotice({ kind: 'malformed notification', sid, text });
       return;
     }
+    const hasClaim = typeof notification.claimText === 'string';
+    if (this.#view.member(sid) !== null) this.sendsClaims.set(sid, hasClaim);
     this.#announcedConfigs.take(sid, notification.configText, this.#isLooking);
     if (this.#isStopped) return;
     if (!this.#view.isVoter(sid)) return this.#answerNonVoter(sid, notification);

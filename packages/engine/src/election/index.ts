@@ -10,6 +10,7 @@ export { Elector, type ElectorEvents, type ElectorOptions, electorDefaults } fro
 export { FastLeaderElection } from './fast-leader-election.ts';
 export {
   encodeInitialMessage,
+  encodeInquiryMessage,
   type InitialMessage,
   InitialMessageReader,
 } from './initial-message.ts';

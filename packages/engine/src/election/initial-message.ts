@@ -10,12 +10,15 @@ import { bracketed, isWildcardHost } from '../quorum/host-text.ts';
  *     sender's id, and nothing follows long  sid              the sender; Long.MAX_VALUE is an
  *     observer without an id int   length           1 to 2048 bytes addresses
  *     host:electionPort, several with | between them, UTF-8
+ *
+ * Meerkat has a third version for *inquiries*: streams that carry questions instead of votes.
  */
 export interface InitialMessage {
   /** The sender's id; null for an observer without one. */
   readonly sid: number | null;
   /** The addresses where the sender can be dialled, without wildcard addresses [ZOOKEEPER-2164]. */
   readonly addresses: readonly NetworkAddress[];
+  readonly isInquiry?: true;
 }
 
 /** Encodes the message. Send it with one write, because Java reads the addresses with one read. */
@@ -30,6 +33,14 @@ export function encodeInitialMessage(
   writer.writeLongFromDouble(multiAddressEnabled ? protocolVersions.several : protocolVersions.one);
   writer.writeLongFromDouble(sid);
   writer.writeBuffer(text);
+  return writer.toBytes();
+}
+
+/** Encodes the first message of an inquiry, which announces no address. */
+export function encodeInquiryMessage(sid: number): Uint8Array {
+  const writer = new JuteWriter(32);
+  writer.writeLongFromDouble(protocolVersions.inquiry);
+  writer.writeLongFromDouble(sid);
   return writer.toBytes();
 }
 
@@ -73,7 +84,12 @@ export class InitialMessageReader {
       if (version >= 0) this.#finish(this.#sidAt(0), []);
       else if (version === protocolVersions.one || version === protocolVersions.several) {
         this.#needed = headerBytes;
-      } else this.malformed = `its protocol version is ${version}`;
+      } else if (version === protocolVersions.inquiry) this.#needed = inquiryBytes;
+      else this.malformed = `its protocol version is ${version}`;
+      return;
+    }
+    if (this.#length === inquiryBytes && version === protocolVersions.inquiry) {
+      this.message = { sid: this.#longAt(8), addresses: [], isInquiry: true };
       return;
     }
     if (this.#length === headerBytes) {
@@ -119,5 +135,7 @@ export class InitialMessageReader {
   }
 }
 
-const protocolVersions = { one: -65536, several: -65535 } as const;
+/** That of inquiries is `MKQ1` in ASCII, negated. */
+const protocolVersions = { one: -65536, several: -65535, inquiry: -0x4d4b5131 } as const;
+const inquiryBytes = 16;
 const headerBytes = 20;

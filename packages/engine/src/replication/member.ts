@@ -186,6 +186,11 @@ export class Member implements RoleEvents, TimerListener {
     return links.filter((link) => link.type === 'observer' && link.isForwarding);
   }
 
+  /** Whether another member takes inquiries, as all with claims do; null until it has voted. */
+  takesInquiries(sid: number): boolean | null {
+    return this.#elector.sendsClaims(sid);
+  }
+
   /** Looks for a leader, after the database was recovered. */
   start(report: RecoveryReport): void {
     this.context.loadEpochs();

@@ -46,7 +46,10 @@ export class AdminServer {
       monitor: this.monitor,
       access,
       commits: access.commits,
-      notify: (name, payload) => this.#thread?.notify(name, payload),
+      notify: (name, payload) => {
+        this.#thread?.notify(name, payload);
+        return this.#thread !== null;
+      },
       onStateChange: (listener) => this.#stateListeners.push(listener),
       onThreadExit: (listener) => this.#exitListeners.push(listener),
       onClose: (listener) => this.#closeListeners.push(listener),

@@ -33,6 +33,15 @@ const route: RequestListener = (request, response) => {
 };
 const listeners = settings.ports.map((port) => new HttpListener(port, admin, route));
 
+let answerer: Promise<(question: string) => Promise<string | null>> | null = null;
+main.on('memberQuestion', ({ ticket, question }) => {
+  answerer ??= import('./member-questions.ts').then((code) => code.memberQuestions(services));
+  void answerer
+    .then((answer) => answer(question))
+    .catch(() => null)
+    .then((answer) => main.tell('answerMember', ticket, answer));
+});
+
 // In a thread, `exit` ends only the thread.
 main.on('close', () => void services.close().finally(() => process.exit()));
 main.on('ping', () => main.tell('pong'));

@@ -5,6 +5,7 @@ import type { ServerQueries } from './channel/server-queries.ts';
 import { ClusterAnswers } from './cluster/answers.ts';
 import { CommandAnswers } from './commands/answers.ts';
 import { IdentityAnswers } from './identity/answers.ts';
+import { InquiryAnswers } from './inquiries/answers.ts';
 import { LockAnswers } from './locks/answers.ts';
 import { SessionAnswers } from './sessions/answers.ts';
 import { ConnectionAnswers } from './writes/answers.ts';
@@ -24,6 +25,7 @@ export interface RouteAnswers
     Methods<ChangeAnswers>,
     Methods<ConnectionAnswers>,
     Methods<IdentityAnswers>,
+    Methods<InquiryAnswers>,
     Methods<LockAnswers>,
     Methods<SessionAnswers>,
     Methods<ZnodeAnswers> {}
@@ -37,6 +39,7 @@ export function createAnswers(context: AdminContext): RouteAnswers {
     ...boundMethods(new ChangeAnswers(context)),
     ...boundMethods(new ConnectionAnswers(context)),
     ...boundMethods(new IdentityAnswers(context)),
+    ...boundMethods(new InquiryAnswers(context)),
     ...boundMethods(new LockAnswers(context)),
     ...boundMethods(new SessionAnswers(context)),
     ...boundMethods(new ZnodeAnswers(context)),

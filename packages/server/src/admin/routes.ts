@@ -1,3 +1,4 @@
+import { ChangeAuthors } from './changes/change-authors.ts';
 import { CommittedLog } from './changes/committed-log.ts';
 import { changeRoutes } from './changes/routes.ts';
 import { ClusterRoutes } from './cluster/routes.ts';
@@ -13,6 +14,7 @@ import { historyRoute, metricsRoute } from './metrics/routes.ts';
 import { PastThread } from './past/past-thread.ts';
 import { pastRoutes } from './past/routes.ts';
 import type { Services } from './services.ts';
+import { EndedSessions } from './sessions/ended-sessions.ts';
 import { OpenSessions } from './sessions/open-sessions.ts';
 import { sessionRoutes } from './sessions/routes.ts';
 import { SessionLists } from './sessions/session-lists.ts';
@@ -22,19 +24,17 @@ import { TreeReader } from './znodes/tree-reader.ts';
 
 /** Creates the application with all routes. */
 export async function createRoutes(services: Services): Promise<Api> {
-  const { admin } = services;
+  const { admin, others } = services;
   const identities = new Identities(admin);
   const tree = new TreeReader(admin.main);
   const log = new CommittedLog(admin.settings, () => admin.main.ask('logHead'));
   const past = new PastThread(admin);
-  const open = new OpenSessions(
-    admin.main,
-    services.sessions,
-    () => services.samples.latest().facts,
-  );
+  const open = new OpenSessions(admin.main, services.sessions, others);
+  const authors = new ChangeAuthors(admin.settings.dataLogDir, services.sessions, others);
+  const ended = new EndedSessions(services.sessions, others);
   const root = createApp(admin.log);
   consoleRoutes(root);
-  const cluster = new ClusterRoutes(admin, services.samples);
+  const cluster = new ClusterRoutes(admin, services.samples, others);
   cluster.addProbe(root);
   metricsRoute(root, admin, services.samples);
   const addApi = async (api: Api): Promise<void> => {
@@ -46,9 +46,9 @@ export async function createRoutes(services: Services): Promise<Api> {
     wordRoutes(api, admin);
     readRoutes(api, admin, tree);
     writeRoutes(api, admin, identities, tree);
-    changeRoutes(api, admin, log, services.sessions, (...args) => past.ask('pastData', ...args));
+    changeRoutes(api, admin, log, authors, (...args) => past.ask('pastData', ...args));
     pastRoutes(api, admin, log, past);
-    sessionRoutes(api, admin, new SessionLists(admin.main, open, services.sessions));
+    sessionRoutes(api, admin, new SessionLists(admin.main, open, ended));
     lockRoutes(api, admin.main, open, log);
   };
   await root.register(addApi, { prefix: '/api/v1' });

@@ -1,4 +1,5 @@
 import type { Admin } from './channel/admin.ts';
+import { OtherMembers } from './inquiries/other-members.ts';
 import { SampleFeed } from './metrics/sample-feed.ts';
 import { SessionDirectory } from './sessions/session-directory.ts';
 
@@ -10,11 +11,13 @@ export class Services {
   readonly admin: Admin;
   readonly samples: SampleFeed;
   readonly sessions: SessionDirectory;
+  readonly others: OtherMembers;
 
   constructor(admin: Admin) {
     this.admin = admin;
     this.samples = new SampleFeed(admin.settings.sample);
     this.sessions = new SessionDirectory(admin);
+    this.others = new OtherMembers(admin, () => this.samples.latest().facts);
   }
 
   /** Finishes writing files. The thread ends afterwards. */

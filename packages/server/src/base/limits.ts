@@ -103,6 +103,21 @@ export interface ServerLimits {
   readonly warnedPeersMax: number;
   /** Number of known addresses of members. */
   readonly knownPeerAddressesMax: number;
+  /** Time for opening an inquiry to another member, with TLS and SASL, ms. */
+  readonly inquiryDialMs: number;
+  /** Time until the member has to answer a question, or to say that it works on it, ms. */
+  readonly inquiryReplyMs: number;
+  /** Time that it may then work on the answer, ms. */
+  readonly inquiryWorkMs: number;
+  /** Time until a member of unknown kind is dialled again after it has closed an inquiry, ms. */
+  readonly inquiryPauseMs: number;
+  /** Number of open inquiries to one member. Each has one question at a time. */
+  readonly inquiriesPerMemberMax: number;
+  /** Number of inquiries of all other members. The oldest is closed. */
+  readonly acceptedInquiriesMax: number;
+  /** Length of a question, and of an answer. */
+  readonly questionBytesMax: number;
+  readonly answerBytesMax: number;
   /** Minimum time between the starts of two handshakes on those ports, ms. */
   readonly peerHandshakeIntervalMs: number;
   /** Size of a member's SASL token, and of unread data at which its handshake stops reading. */
@@ -203,6 +218,14 @@ export const serverLimits: ServerLimits = {
   preferredPeersMax: 8,
   warnedPeersMax: 256,
   knownPeerAddressesMax: 1000,
+  inquiryDialMs: 2000,
+  inquiryReplyMs: 1000,
+  inquiryWorkMs: 10_000,
+  inquiryPauseMs: 300_000,
+  inquiriesPerMemberMax: 12,
+  acceptedInquiriesMax: 200,
+  questionBytesMax: 1_048_576,
+  answerBytesMax: 48_000_000,
   peerHandshakeIntervalMs: 10,
   peerTokenBytesMax: 64 * 1024,
   listenRetryMs: 5000,

@@ -3,6 +3,7 @@ import { networkInterfaces } from 'node:os';
 import type { AdminSettings } from '../admin/base/admin-settings.ts';
 import type { MemberFacts } from '../admin/base/sample.ts';
 import { askMember } from './ask-member.ts';
+import type { InquiryResult } from './inquiry.ts';
 import type { Endpoint, MemberPlace } from './member-places.ts';
 import {
   bareReport,
@@ -13,8 +14,9 @@ import {
 } from './member-report.ts';
 
 /**
- * Asks other members for their reports during one survey. The answer to `srvr` does not say which
- * member it comes from, so the probe makes sure that no server counts as two members.
+ * Asks other members for their reports during one survey: by an inquiry, or else as a client. The
+ * answer to `srvr` does not say which member it comes from, so the probe makes sure that no server
+ * counts as two members.
  */
 export class MemberProbe {
   readonly #facts: MemberFacts;
@@ -22,15 +24,25 @@ export class MemberProbe {
   /** The member that was reached at each address. */
   readonly #reached = new Map<string, number>();
 
-  constructor(facts: MemberFacts, settings: Pick<AdminSettings, 'ports' | 'commandPath'>) {
+  readonly #inquire: Inquire | null;
+
+  constructor(
+    facts: MemberFacts,
+    settings: Pick<AdminSettings, 'ports' | 'commandPath'>,
+    inquire: Inquire | null = null,
+  ) {
+    this.#inquire = inquire;
     this.#facts = facts;
     this.#settings = settings;
   }
 
-  /** Asks a member at its client port, or at its admin port if clients need TLS. */
+  /** Asks a member that takes no inquiry at its client port, or at its admin port. */
   async ask({ id, client, admin }: MemberPlace): Promise<MemberReport> {
+    const result = (await this.#inquire?.(id)) ?? 'unsupported';
     let report = unknown;
-    if (client !== null) report = await this.#askWords(id, client);
+    if (result === 'unreachable') report = bareReport('unreachable');
+    else if (result !== 'unsupported') report = parseReport(result.answer);
+    else if (client !== null) report = await this.#askWords(id, client);
     else if (admin !== null) report = await this.#askCommands(id, admin);
     const isOther = (report.figures.get('meerkat_server_id') ?? id) !== id;
     return isOther || report.state === 'standalone' ? unknown : report;
@@ -74,6 +86,14 @@ export class MemberProbe {
     if (!this.#reached.has(key)) this.#reached.set(key, id);
     return this.#reached.get(key) === id;
   }
+}
+
+type Inquire = (id: number) => Promise<InquiryResult>;
+
+/** Reads the answers to `srvr` and `mntr` in one text. */
+function parseReport(text: string): MemberReport {
+  const report = parseSrvr(text);
+  return { ...report, figures: new Map([...parseMntr(text), ...report.figures]) };
 }
 
 /** Whether an address may lead to this server, which listens at `host` and `port`. */

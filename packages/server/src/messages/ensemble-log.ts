@@ -55,7 +55,7 @@ export function logEnsemble(log: Log, myId: number, listener: EnsembleListener):
 /** Levels of the notices about normal operation. */
 const routineLevels: ReadonlyMap<string, 'info' | 'debug'> = new Map([
   ['listening', 'info'],
-  ['awaiting learners', 'info'],
+  ['listening for learners', 'info'],
   ['syncing', 'info'],
   ['synced', 'info'],
   ['new leader', 'debug'],

@@ -17,6 +17,8 @@ import type { AuthenticatedPeer, PeerSecurity } from './peer-security.ts';
 
 /** Streams between members over TCP, with TLS and SASL if they are configured. */
 export class NodePeerNetwork implements PeerNetwork {
+  /** Returns the receiver of a stream that the engine hands over; null to close it. */
+  onInquiry: (stream: PeerStreamId) => PeerStreamEvents | null = () => null;
   readonly #streams = new Map<PeerStreamId, PeerStream>();
   readonly #listeners = new Map<PeerListenerId, Server>();
   readonly #keepAlive: boolean;
@@ -158,6 +160,14 @@ export class NodePeerNetwork implements PeerNetwork {
     if (stream === undefined || stream.isClosed) return;
     if (reading) stream.socket.resume();
     else stream.socket.pause();
+  }
+
+  handOver(id: PeerStreamId, received: Uint8Array): void {
+    const stream = this.#streams.get(id);
+    if (stream === undefined) return;
+    stream.events = this.onInquiry(id);
+    if (stream.events === null) this.destroy(id);
+    else stream.events.onPeerBytes(id, received, 0, received.length);
   }
 
   /** Closes all listeners and streams immediately. */

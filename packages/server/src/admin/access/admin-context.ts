@@ -5,6 +5,8 @@ import type { WordContext } from '../../four-letter-words/word-context.ts';
 import type { ClientListener } from '../../listener/client-listener.ts';
 import type { NodeNetwork } from '../../listener/node-network.ts';
 import type { Log } from '../../logging/log.ts';
+import type { Inquirer } from '../../members/inquirer.ts';
+import type { InquiryDesk } from '../../members/inquiry-desk.ts';
 import type { Notices } from '../channel/notices.ts';
 import type { LastEvents } from '../sampling/last-events.ts';
 import type { Monitor } from '../sampling/monitor.ts';
@@ -16,8 +18,8 @@ export interface AdminContext extends ServerParts {
   readonly monitor: Monitor;
   readonly access: VisitorAccess;
   readonly commits: CommitPoint;
-  /** Sends a notice to the admin thread. It is lost if no thread runs. */
-  readonly notify: <Name extends keyof Notices>(name: Name, payload: Notices[Name]) => void;
+  /** Sends a notice to the admin thread. Returns false if no thread runs. */
+  readonly notify: <Name extends keyof Notices>(name: Name, payload: Notices[Name]) => boolean;
   /** Adds a listener for the end of each thread. The next thread knows nothing of its requests. */
   readonly onThreadExit: (listener: () => void) => void;
   /** Adds a listener for the end of the recovery, each change of the role, and the stop. */
@@ -32,6 +34,8 @@ export interface ServerParts {
   readonly replica: Replica;
   readonly view: ReplicaView;
   readonly words: WordContext;
+  readonly inquirer: Inquirer;
+  readonly desk: InquiryDesk;
   readonly events: LastEvents;
   readonly listener: ClientListener;
   readonly network: NodeNetwork;

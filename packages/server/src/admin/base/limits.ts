@@ -161,6 +161,8 @@ export const adminLimits = {
   openSessionsMax: 100_000,
   /** Length of the answers of all other members to `cons`. */
   consBytesMax: 24_000_000,
+  /** Number of transactions in one question for their authors. */
+  askedAuthorsMax: 5000,
   /** Number of ended sessions that are remembered. */
   endedSessionsMax: 10_000,
   /** Number of deleted paths that are remembered of each. */

@@ -1,56 +1,90 @@
 import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Change } from '@meerkat/api';
 import { Authors, authorFilesOf, type Transaction } from '@meerkat/archive';
 import { authorsFileName, historyDirectory } from '@meerkat/engine';
+import { adminLimits } from '../base/limits.ts';
 import { Sequence } from '../base/sequence.ts';
+import type { OtherMembers } from '../inquiries/other-members.ts';
+import type { Author, AuthorEvidence, Stamp } from '../inquiries/questions.ts';
 
 /**
- * Finds the clients behind transactions, which the log does not have. The notes that this member
- * has made as leader are exact. Without them, it may know the last connection of the session.
+ * Finds the clients behind transactions, which the log does not have. The notes that the leader of
+ * the time has made are exact. Without them, a member may know the last connection of the session.
  */
 export class ChangeAuthors {
   readonly #folder: string;
   readonly #clients: SessionClients;
+  readonly #others: OtherMembers;
   /** One at a time, so that only one file of notes is in memory. */
   readonly #lookups = new Sequence();
   #kept: { readonly version: string; readonly authors: Authors } | undefined;
 
-  constructor(dataLogDir: string, clients: SessionClients) {
+  constructor(dataLogDir: string, clients: SessionClients, others: OtherMembers) {
     this.#folder = join(dataLogDir, historyDirectory);
     this.#clients = clients;
+    this.#others = others;
   }
 
   /**
    * Returns the known authors of neighbouring transactions.
    *
-   * @param clients keeps the clients of sessions between the calls for one request
+   * @param silentMembers keeps the members without an answer between the calls for one request
    */
   async find(
     transactions: readonly Transaction[],
-    clients: Map<string, Author | undefined> = new Map(),
+    silentMembers: Set<number> = new Set(),
   ): Promise<Map<Transaction, Author | undefined>> {
-    const authors = await this.#lookups.run(() => this.#noted(transactions));
-    const others = transactions.filter((transaction) => !authors.has(transaction));
-    const ids = [...new Set(others.map(({ session }) => session))].filter((id) => !clients.has(id));
-    const found = ids.length > 0 ? await this.#clients.find(ids) : undefined;
-    for (const id of ids) clients.set(id, found?.get(id));
-    for (const transaction of others) authors.set(transaction, clients.get(transaction.session));
+    const authors = new Map<Transaction, Author | undefined>();
+    const distinct = [...new Set(transactions)];
+    while (distinct.length > 0) {
+      const part = distinct.splice(0, adminLimits.askedAuthorsMax);
+      const own = await this.ownEvidence(part);
+      const isNoted = own.every(({ noted }) => noted !== undefined);
+      const witnesses = [own, ...(isNoted ? [] : await this.#askOthers(part, silentMembers))];
+      for (const [index, transaction] of part.entries()) {
+        const first = (kind: keyof AuthorEvidence): Author | undefined =>
+          witnesses.map((evidence) => evidence[index]?.[kind]).find(Boolean);
+        authors.set(transaction, first('noted') ?? first('client'));
+      }
+    }
     return authors;
   }
 
-  async #noted(transactions: readonly Transaction[]) {
-    const noted = new Map<Transaction, Author | undefined>();
-    if (transactions.length === 0) return noted;
+  /** Returns what this member knows of the authors of neighbouring transactions. */
+  async ownEvidence(transactions: readonly Stamp[]): Promise<AuthorEvidence[]> {
+    const notes = await this.#lookups.run(() => this.#noted(transactions));
+    const ids = new Set(transactions.flatMap(({ session }, i) => (notes[i] ? [] : session)));
+    const clients = ids.size > 0 ? await this.#clients.find([...ids]) : undefined;
+    return transactions.map(({ session }, i) => ({
+      noted: notes[i],
+      client: clients?.get(session),
+    }));
+  }
+
+  async #askOthers(
+    transactions: readonly Stamp[],
+    silent: Set<number>,
+  ): Promise<AuthorEvidence[][]> {
+    const stamps = transactions.map(({ zxid, session }) => ({ zxid, session }));
+    const answers = this.#others.places.map(async ({ id }) => {
+      const result = silent.has(id) ? 'unreachable' : await this.#others.ask(id, 'authors', stamps);
+      if (typeof result !== 'string') return result.answer;
+      silent.add(id);
+      return [];
+    });
+    return await Promise.all(answers);
+  }
+
+  async #noted(transactions: readonly Stamp[]): Promise<(Author | undefined)[]> {
     const authors = await this.#current(
       transactions.reduce((max, { zxid }) => Math.max(max, zxid), 0),
     );
-    for (const transaction of transactions) {
-      const author = await authors.find(transaction.zxid, transaction.session);
-      if (author !== null)
-        noted.set(transaction, { address: author.address, users: [...author.ids] });
+    const notes: (Author | undefined)[] = [];
+    for (const { zxid, session } of transactions) {
+      const author = await authors.find(zxid, session);
+      notes.push(author === null ? undefined : { address: author.address, users: [...author.ids] });
     }
-    return noted;
+    return notes;
   }
 
   /** Returns the notes, which are read again when the file of `zxid` has changed. */
@@ -64,9 +98,6 @@ export class ChangeAuthors {
     return this.#kept.authors;
   }
 }
-
-/** The client behind a change. */
-export type Author = Pick<Change, 'address' | 'users'>;
 
 /** Knows the clients of sessions. */
 export interface SessionClients {

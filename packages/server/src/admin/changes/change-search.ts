@@ -5,8 +5,9 @@ import { formatZxid, OpCode } from '@meerkat/protocol';
 import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
 import type { Visitor } from '../base/visitor.ts';
+import type { Author } from '../inquiries/questions.ts';
 import type { LogHead } from './answers.ts';
-import type { Author, ChangeAuthors } from './change-authors.ts';
+import type { ChangeAuthors } from './change-authors.ts';
 import { type ChangeFilter, type Entry, entriesOf } from './change-filter.ts';
 import { ChangeSelection, cursorAt } from './change-selection.ts';
 import type { CommittedLog } from './committed-log.ts';
@@ -36,7 +37,7 @@ export class ChangeSearch {
     const selection = new ChangeSelection(query);
     const head = await this.#log.settledHead();
     const page: ChangesPage = { changes: [], next: null, zxid: formatZxid(head.zxid) };
-    const clients = new Map<string, Author | undefined>();
+    const silentMembers = new Set<number>();
     let lengthLeft: number = adminLimits.listedPathBytesMax;
     let bytesLeft: number = adminLimits.logSearchBytesMax;
     for await (const { block } of this.#log.backwards(head, selection.afterZxid)) {
@@ -46,7 +47,7 @@ export class ChangeSearch {
       const transactions = await this.#log.read(block, selection.afterZxid, selection.path);
       const entries = await this.#filter.visible(visitor, head, selection.select(transactions));
       const listed = entries.map(({ transaction }) => transaction);
-      const authors = await this.#authors.find(listed, clients);
+      const authors = await this.#authors.find(listed, silentMembers);
       for (const entry of entries) {
         const change = changeOf(entry, authors.get(entry.transaction));
         if (address !== undefined && change.address !== address) continue;

@@ -13,7 +13,7 @@ import type { Visitor } from '../base/visitor.ts';
 import type { Admin } from '../channel/admin.ts';
 import type { Api } from '../http/api.ts';
 import { unreadable, validPath } from '../znodes/znode-errors.ts';
-import { ChangeAuthors, type SessionClients } from './change-authors.ts';
+import type { ChangeAuthors } from './change-authors.ts';
 import { ChangeFilter } from './change-filter.ts';
 import { ChangeSearch, type PastDataReader } from './change-search.ts';
 import type { CommittedLog } from './committed-log.ts';
@@ -25,12 +25,11 @@ export function changeRoutes(
   api: Api,
   admin: Admin,
   log: CommittedLog,
-  clients: SessionClients,
+  authors: ChangeAuthors,
   pastData: PastDataReader,
 ): void {
   const filter = new ChangeFilter(admin.main);
   const streams = new EventStreams(new LogFeed(log), filter, admin.log);
-  const authors = new ChangeAuthors(admin.settings.dataLogDir, clients);
   const search = new ChangeSearch(pastData, log, filter, authors);
   const searches = new Slots(adminLimits.logSearchesMax, 'searches in the transaction log');
   // Refuses visitors that are not admitted. Each change has its own check, so `/` needs no READ.

@@ -1,4 +1,5 @@
 import type { Client, EndedSession } from '@meerkat/api';
+import type { InquiryResult } from '../../members/inquiry.ts';
 
 /** The messages that the main thread sends by itself, with their payloads. */
 export interface Notices {
@@ -12,6 +13,10 @@ export interface Notices {
   close: null;
   /** Bytes for a client connection of the admin thread. Null is the end of the connection. */
   connectionBytes: { readonly id: number; readonly bytes: Uint8Array | null };
+  /** A question of another member, for `answerMember`. */
+  memberQuestion: { readonly ticket: number; readonly question: string };
+  /** The result of `askMember`. */
+  memberAnswer: { readonly ticket: number; readonly result: InquiryResult };
   sessionEvents: {
     /** New connections, and connections with a new identity. */
     readonly clients: readonly SessionClient[];

@@ -7,6 +7,7 @@ import { SharedRuns } from '../base/shared-runs.ts';
 import type { Visitor } from '../base/visitor.ts';
 import type { Admin } from '../channel/admin.ts';
 import type { Api } from '../http/api.ts';
+import type { OtherMembers } from '../inquiries/other-members.ts';
 import { machineFigures } from '../metrics/machine-figures.ts';
 import type { SampleFeed } from '../metrics/sample-feed.ts';
 import { clusterHealth } from './cluster-health.ts';
@@ -21,13 +22,15 @@ import { inTime, Surveyor } from './surveyor.ts';
 export class ClusterRoutes {
   readonly #admin: Admin;
   readonly #feed: SampleFeed;
+  readonly #others: OtherMembers;
   readonly #surveyor: Surveyor;
   readonly #settings = new SharedRuns(() => this.#compareSettings());
 
-  constructor(admin: Admin, feed: SampleFeed) {
+  constructor(admin: Admin, feed: SampleFeed, others: OtherMembers) {
+    this.#others = others;
     this.#admin = admin;
     this.#feed = feed;
-    this.#surveyor = new Surveyor(admin, feed);
+    this.#surveyor = new Surveyor(admin, feed, others);
   }
 
   /** Adds `/health/safe-to-stop`. */
@@ -90,7 +93,10 @@ export class ClusterRoutes {
     const { facts } = this.#feed.latest();
     const members = memberPlaces(facts).map(async ({ id, name, client }) => {
       if (id === facts.id) return { id, name, conf: await this.#admin.main.ask('ownSettings') };
-      const answer = client === null ? null : await askMember(client, 'conf');
+      const result = await this.#others.askText(id, 'conf');
+      if (typeof result !== 'string') return { id, name, conf: result.answer };
+      const answer =
+        client === null || result === 'unreachable' ? null : await askMember(client, 'conf');
       return { id, name, conf: answer?.text ?? '' };
     });
     return compareSettings(await Promise.all(members));

@@ -7,6 +7,7 @@ import { adminLimits } from '../base/limits.ts';
 import type { MemberFacts } from '../base/sample.ts';
 import { SharedRuns } from '../base/shared-runs.ts';
 import type { Admin } from '../channel/admin.ts';
+import type { OtherMembers } from '../inquiries/other-members.ts';
 import type { SampleFeed } from '../metrics/sample-feed.ts';
 import { confirmVoters } from './reliable-voters.ts';
 import { crossCheck, type Survey } from './survey.ts';
@@ -16,6 +17,7 @@ import { withRates } from './with-rates.ts';
 export class Surveyor {
   readonly #admin: Admin;
   readonly #feed: SampleFeed;
+  readonly #others: OtherMembers;
   readonly #recentRuns = new SharedRuns(() => this.#survey(false));
   readonly #freshRuns = new SharedRuns(async () => {
     // The probe is open to all addresses. The pause bounds the rate at which members are asked.
@@ -24,7 +26,8 @@ export class Surveyor {
   });
   #last: { readonly survey: Survey; readonly startMs: number } | null = null;
 
-  constructor(admin: Admin, feed: SampleFeed) {
+  constructor(admin: Admin, feed: SampleFeed, others: OtherMembers) {
+    this.#others = others;
     this.#admin = admin;
     this.#feed = feed;
   }
@@ -54,7 +57,10 @@ export class Surveyor {
   async #survey(confirms: boolean): Promise<Survey> {
     const [startMs, timeMs] = [performance.now(), Date.now()];
     const { facts, report: own } = await this.#askSelf();
-    const probe = new MemberProbe(facts, this.#admin.settings);
+    // Inquiries need this member's main thread.
+    const isRunning = !['recovering', 'stopping', 'stalled'].includes(own.state);
+    const inquire = (id: number) => this.#others.askText(id, 'report');
+    const probe = new MemberProbe(facts, this.#admin.settings, isRunning ? inquire : null);
     const members = await Promise.all(
       memberPlaces(facts).map(async (place) => ({
         ...place,

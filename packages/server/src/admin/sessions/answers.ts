@@ -1,4 +1,4 @@
-import type { Session as ApiSession, Watch } from '@meerkat/api';
+import type { Watch } from '@meerkat/api';
 import { apiLimits } from '@meerkat/api/locks';
 import { type NodeId, operationName, type Session } from '@meerkat/engine';
 import { formatLong, isInSubtree } from '@meerkat/protocol';
@@ -6,6 +6,7 @@ import type { AdminContext } from '../access/admin-context.ts';
 import { adminLimits } from '../base/limits.ts';
 import type { Sliced, SlicedParts } from '../base/query-types.ts';
 import type { Visitor } from '../base/visitor.ts';
+import type { SampledSession } from '../inquiries/questions.ts';
 import { closeSession } from './close-session.ts';
 import { findSession, learnerIdOf, ownMemberId, silentMsOf } from './session-facts.ts';
 import { SessionRecorder } from './session-recorder.ts';
@@ -140,12 +141,6 @@ export interface SessionSettings {
   readonly hasLocalSessions: boolean;
   /** Whether the log names the znodes that the end of a session deletes. */
   readonly logsClosedPaths: boolean;
-}
-
-/** An open session, with a counter in place of its rate. */
-export interface SampledSession extends Omit<ApiSession, 'requestsPerSecond'> {
-  /** Requests and pings of its connection. */
-  readonly received: number | null;
 }
 
 function sample(

@@ -1,6 +1,6 @@
 import { isIP, SocketAddress } from 'node:net';
 import { isRefusal } from '../../members/ask-member.ts';
-import type { SampledSession } from './answers.ts';
+import type { SampledSession } from '../inquiries/questions.ts';
 
 /** The facts that `cons` has about a session. */
 export type ListedSession = Omit<SampledSession, 'users' | 'silentMs' | 'ephemerals' | 'watches'>;

@@ -1,12 +1,12 @@
 import type { Session, UnlistedMember } from '@meerkat/api';
 import { askMember } from '../../members/ask-member.ts';
-import { type MemberPlace, memberPlaces } from '../../members/member-places.ts';
+import type { MemberPlace } from '../../members/member-places.ts';
 import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
-import type { MemberFacts } from '../base/sample.ts';
 import { SharedRuns } from '../base/shared-runs.ts';
 import type { MainThread } from '../channel/main-thread.ts';
-import type { SampledSession } from './answers.ts';
+import type { OtherMembers } from '../inquiries/other-members.ts';
+import type { SampledSession } from '../inquiries/questions.ts';
 import { type ListedSession, parseCons } from './cons-answer.ts';
 import { RequestRates } from './request-rates.ts';
 import type { SessionDirectory } from './session-directory.ts';
@@ -19,19 +19,19 @@ export interface EnsembleSessions {
 
 /**
  * Lists the open sessions of the ensemble. Every member knows their ids and ephemerals, but only
- * its own connections, so the other members are asked with `cons`.
+ * its own connections, so the other members are asked.
  */
 export class OpenSessions {
   readonly #main: MainThread;
   readonly #directory: SessionDirectory;
-  readonly #facts: () => MemberFacts;
+  readonly #others: OtherMembers;
   readonly #rates = new RequestRates();
   readonly #runs = new SharedRuns(() => this.#collect());
 
-  constructor(main: MainThread, directory: SessionDirectory, facts: () => MemberFacts) {
+  constructor(main: MainThread, directory: SessionDirectory, others: OtherMembers) {
     this.#main = main;
     this.#directory = directory;
-    this.#facts = facts;
+    this.#others = others;
   }
 
   /** Returns a list that is not older than the call. Concurrent callers share one. */
@@ -41,22 +41,21 @@ export class OpenSessions {
 
   async #collect(): Promise<EnsembleSessions> {
     const { hasSecurePort, hasLocalSessions } = await this.#main.ask('sessionSettings');
-    const known = await this.#ownSamples();
-    const facts = this.#facts();
-    const others = memberPlaces(facts).filter(({ id }) => id !== facts.id);
-    const { listed, unlistedMembers } = await askForClients(others);
-    for (const remote of listed) {
+    const known = await ownSessions(this.#main);
+    const { places } = this.#others;
+    const bytesMax = adminLimits.consBytesMax / places.length;
+    const lists = await Promise.all(
+      places.map((place) => this.#clientsOf(place, hasSecurePort, bytesMax)),
+    );
+    for (const remote of lists.flatMap(({ listed }) => listed)) {
       const own = known.get(remote.id) ?? (hasLocalSessions ? localSession : undefined);
       if (own === undefined || !isLater(remote, own)) continue;
       const silentMs = own.connectedAtMs === null ? own.silentMs : null;
-      const session = { ...own, ...remote, silentMs, watches: null };
+      const session = { ...own, silentMs, watches: null, ...remote };
       known.set(session.id, session);
       this.#directory.remember(session.id, session);
     }
-    const hasUnlistedPorts = others.some(
-      ({ secureClient }) => hasSecurePort || secureClient !== null,
-    );
-    const state = hasUnlistedPorts || unlistedMembers.length > 0 ? 'unknown' : 'disconnected';
+    const state = lists.every(({ isComplete }) => isComplete) ? 'disconnected' : 'unknown';
     const samples = [...known.values()].map(
       (sample): SampledSession =>
         sample.state === 'connected'
@@ -64,38 +63,45 @@ export class OpenSessions {
           : { ...sample, ...this.#directory.recall(sample.id), state },
     );
     const sessions = this.#rates.update(samples, Date.now());
-    return { sessions: new Map(sessions.map((session) => [session.id, session])), unlistedMembers };
+    return {
+      sessions: new Map(sessions.map((session) => [session.id, session])),
+      unlistedMembers: lists.flatMap(({ unlisted }) => unlisted ?? []),
+    };
   }
 
-  async #ownSamples(): Promise<Map<string, SampledSession>> {
-    const samples = new Map<string, SampledSession>();
-    for await (const part of this.#main.parts('openSessions')) {
-      for (const sample of part) samples.set(sample.id, sample);
-      if (samples.size <= adminLimits.openSessionsMax) continue;
-      const message = `Cannot list the sessions: there are more than ${adminLimits.openSessionsMax}.`;
-      throw new ApiError('TOOLARGE', message, 'Use /commands/connections on each member.');
-    }
-    return samples;
+  /** A member that takes no inquiry is asked with `cons`, which lacks its clients with TLS. */
+  async #clientsOf(place: MemberPlace, hasSecurePort: boolean, bytesMax: number): Promise<Clients> {
+    const { id, name, client, secureClient } = place;
+    const unlisted = (reason: UnlistedMember['reason']): Clients => {
+      return { listed: [], isComplete: false, unlisted: { id: String(id), name, reason } };
+    };
+    const result = await this.#others.ask(id, 'sessions');
+    if (typeof result !== 'string') return { listed: result.answer, isComplete: true };
+    if (result === 'unreachable') return unlisted('no-answer');
+    if (client === null) return unlisted('no-address');
+    const listed = parseCons((await askMember(client, 'cons', { bytesMax }))?.text ?? '', `${id}`);
+    if (typeof listed === 'string') return unlisted(listed);
+    return { listed, isComplete: !hasSecurePort && secureClient === null };
   }
 }
 
-async function askForClients(members: readonly MemberPlace[]) {
-  const bytesMax = adminLimits.consBytesMax / members.length;
-  const answers = await Promise.all(
-    members.map(async ({ id, name, client }) => {
-      const member = { id: String(id), name };
-      if (client === null) return { member, result: 'no-address' as const };
-      const answer = await askMember(client, 'cons', { bytesMax });
-      return { member, result: parseCons(answer?.text ?? '', member.id) };
-    }),
-  );
-  const listed: ListedSession[] = answers.flatMap(({ result }) =>
-    Array.isArray(result) ? result : [],
-  );
-  const unlistedMembers = answers.flatMap(({ member, result }): UnlistedMember[] =>
-    Array.isArray(result) ? [] : [{ ...member, reason: result }],
-  );
-  return { listed, unlistedMembers };
+/** Returns the sessions as this member knows them, by id. */
+export async function ownSessions(main: MainThread): Promise<Map<string, SampledSession>> {
+  const samples = new Map<string, SampledSession>();
+  for await (const part of main.parts('openSessions')) {
+    for (const sample of part) samples.set(sample.id, sample);
+    if (samples.size <= adminLimits.openSessionsMax) continue;
+    const message = `Cannot list the sessions: there are more than ${adminLimits.openSessionsMax}.`;
+    throw new ApiError('TOOLARGE', message, 'Use /commands/connections on each member.');
+  }
+  return samples;
+}
+
+/** The clients of another member. */
+interface Clients {
+  readonly listed: readonly ListedSession[];
+  readonly isComplete: boolean;
+  readonly unlisted?: UnlistedMember;
 }
 
 /** A member can still have the old connection of a client that has moved to another one. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { SampledSession } from './answers.ts';
+import type { SampledSession } from '../inquiries/questions.ts';
 import { RequestRates } from './request-rates.ts';
 
 test('a rate covers at least a second since the last list, and only one connection', () => {

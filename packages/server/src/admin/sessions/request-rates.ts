@@ -1,5 +1,5 @@
 import type { Session } from '@meerkat/api';
-import type { SampledSession } from './answers.ts';
+import type { SampledSession } from '../inquiries/questions.ts';
 
 /** Derives requests per second from the counters in consecutive lists of sessions. */
 export class RequestRates {

@@ -32,8 +32,8 @@ export function sessionRoutes(api: Api, admin: Admin, lists: SessionLists): void
     if (session !== undefined) return session;
     throw new ApiError(
       'UNKNOWNSESSION',
-      `Session ${params.id} is not open, and this member has no record of its end.`,
-      `A member remembers the last ${adminLimits.endedSessionsMax} ends since its start. Ask another one.`,
+      `Session ${params.id} is not open, and no member that answers has a record of its end.`,
+      `A member remembers the last ${adminLimits.endedSessionsMax} ends since its start.`,
     );
   });
 

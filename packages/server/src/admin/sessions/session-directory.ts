@@ -6,19 +6,13 @@ import type { Admin } from '../channel/admin.ts';
 import type { SessionEnd } from '../channel/notices.ts';
 import { SessionLog } from './session-log.ts';
 
-/** The record of a session's end, with its position among all records. */
-export interface NumberedEnd extends SessionEnd {
-  readonly number: number;
-}
-
 /** Remembers the clients of sessions, and the records of the sessions that ended last. */
 export class SessionDirectory {
   readonly #admin: Admin;
   readonly #file: SessionLog;
   /** Null: the file was searched in vain. */
   readonly #clients = new RecentMap<string, Client | null>(adminLimits.knownClientsMax);
-  readonly #ended = new RecentMap<string, NumberedEnd>(adminLimits.endedSessionsMax);
-  #endedCount = 0;
+  readonly #ended = new RecentMap<string, SessionEnd>(adminLimits.endedSessionsMax);
 
   constructor(admin: Admin) {
     this.#admin = admin;
@@ -29,7 +23,7 @@ export class SessionDirectory {
         this.#clients.set(id, { address, port, users });
       for (const end of ended) {
         const client = end.address === null ? this.#clients.get(end.id) : null;
-        this.#ended.set(end.id, { ...end, ...client, number: this.#endedCount++ });
+        this.#ended.set(end.id, { ...end, ...client });
       }
     });
   }
@@ -62,7 +56,7 @@ export class SessionDirectory {
   }
 
   /** Returns the ended sessions by id, oldest first. */
-  async ended(): Promise<ReadonlyMap<string, NumberedEnd>> {
+  async ended(): Promise<ReadonlyMap<string, SessionEnd>> {
     await this.#admin.main.ask('flushSessionEvents');
     return this.#ended;
   }

@@ -13,20 +13,21 @@ import { isInSubtree } from '@meerkat/protocol';
 import { adminLimits } from '../base/limits.ts';
 import type { Visitor } from '../base/visitor.ts';
 import type { MainThread } from '../channel/main-thread.ts';
+import type { SessionEnd } from '../channel/notices.ts';
+import type { EndedSessions } from './ended-sessions.ts';
 import type { OpenSessions } from './open-sessions.ts';
 import { descendingKey, pageOf } from './page.ts';
-import type { NumberedEnd, SessionDirectory } from './session-directory.ts';
 
 /** Filters, sorts and explains sessions for a visitor. */
 export class SessionLists {
   readonly #main: MainThread;
   readonly #open: OpenSessions;
-  readonly #directory: SessionDirectory;
+  readonly #ended: EndedSessions;
 
-  constructor(main: MainThread, open: OpenSessions, directory: SessionDirectory) {
+  constructor(main: MainThread, open: OpenSessions, ended: EndedSessions) {
     this.#main = main;
     this.#open = open;
-    this.#directory = directory;
+    this.#ended = ended;
   }
 
   /** Returns a page of the open sessions of the whole ensemble. */
@@ -48,15 +49,15 @@ export class SessionLists {
   /** Returns a page of the ended sessions, newest first. */
   async ended(visitor: Visitor, query: SessionsQuery): Promise<EndedSessionList> {
     const { path } = query;
-    let found = [...(await this.#directory.ended()).values()].filter((end) =>
-      matchesClient(end, query),
-    );
+    let found = [...(await this.#ended.list()).values()].filter((end) => matchesClient(end, query));
     if (path !== undefined) {
       // A match in a hidden path would reveal that path.
-      const matches = ({ paths }: NumberedEnd) => paths.some((each) => isInSubtree(each, path));
+      const matches = ({ paths }: SessionEnd) => paths.some((each) => isInSubtree(each, path));
       found = (await this.#hidePaths(visitor, found.filter(matches))).filter(matches);
     }
-    const keyOf = ({ number }: NumberedEnd): string => descendingKey(number);
+    // The ends of one millisecond have the order of their transactions.
+    const keyOf = ({ endedAtMs, zxid, id }: SessionEnd): string =>
+      descendingKey(endedAtMs / 1000) + descendingKey(Number(zxid) % 2 ** 32) + id;
     const { items, next } = pageOf(found, keyOf, { limit: defaultLimit, ...query });
     const sessions = (await this.#hidePaths(visitor, items)).map(explained);
     return { nowMs: Date.now(), total: found.length, next, sessions };
@@ -65,14 +66,14 @@ export class SessionLists {
   /** Returns an open or ended session. */
   async find(visitor: Visitor, id: string): Promise<AnySession | undefined> {
     const session = (await this.#open.list()).sessions.get(id);
-    const end = (await this.#directory.ended()).get(id);
+    const end = (await this.#ended.list()).get(id);
     if (end !== undefined) return (await this.#hidePaths(visitor, [end])).map(explained)[0];
     if (session === undefined) return undefined;
     const paths = await this.#main.ask('ephemeralPaths', visitor, id);
     return { ...session, paths, explanation: explainSession(session, 'en') };
   }
 
-  async #hidePaths(visitor: Visitor, ends: readonly NumberedEnd[]): Promise<NumberedEnd[]> {
+  async #hidePaths(visitor: Visitor, ends: readonly SessionEnd[]): Promise<SessionEnd[]> {
     const readable: string[][] = [];
     while (readable.length < ends.length) {
       const closings = ends
@@ -89,7 +90,7 @@ function matchesClient(client: Client, { address, user }: SessionsQuery): boolea
   return user === undefined || client.users.some((each) => each.includes(user));
 }
 
-function explained({ number: _number, ephemerals, paths, ...end }: NumberedEnd): EndedSession {
+function explained({ ephemerals, paths, ...end }: SessionEnd): EndedSession {
   // A name without a sequence number may be a lease of kazoo, or any other UUID.
   const lockNodes = paths.filter((path) => parseLockName(splitPath(path)[1])?.sequence).length;
   const session = { ...end, deleted: { ephemerals, paths: [...paths], lockNodes } };

@@ -1,0 +1,36 @@
+import type { Change, Session } from '@meerkat/api';
+import type { SessionEnd } from '../channel/notices.ts';
+
+/**
+ * The questions that the admin thread of another member answers, in JSON and without regard to
+ * ACLs. Members of different releases ask each other, so fields may only be added.
+ */
+export interface MemberQuestions {
+  /** The sessions that are connected to it. */
+  sessions(): Promise<SampledSession[]>;
+  /** Its records of ended sessions. */
+  ends(): Promise<SessionEnd[]>;
+  /** For each transaction: its own note as leader, and the last client that it has seen. */
+  authors(transactions: readonly Stamp[]): Promise<AuthorEvidence[]>;
+}
+
+/** An open session, with a counter in place of its rate. */
+export interface SampledSession extends Omit<Session, 'requestsPerSecond'> {
+  /** Requests and pings of its connection. */
+  readonly received: number | null;
+}
+
+/** The part of a transaction by which its author is found. */
+export interface Stamp {
+  readonly zxid: number;
+  readonly session: string;
+}
+
+/** The client behind a change. */
+export type Author = Pick<Change, 'address' | 'users'>;
+
+/** A member's knowledge of an author. */
+export interface AuthorEvidence {
+  readonly noted?: Author | undefined;
+  readonly client?: Author | undefined;
+}

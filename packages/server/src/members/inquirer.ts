@@ -1,0 +1,92 @@
+import { encodeInquiryMessage, type PeerNetwork, type Replica } from '@meerkat/engine';
+import { serverLimits } from '../base/limits.ts';
+import { Inquiry, type InquiryResult, noAnswer } from './inquiry.ts';
+
+/** Asks other members. Keeps its inquiries open, because a handshake costs more than an answer. */
+export class Inquirer {
+  readonly #network: PeerNetwork;
+  readonly #replica: Pick<Replica, 'member'>;
+  /** The open inquiries to each member. */
+  readonly #pools = new Map<number, Pool>();
+
+  constructor(network: PeerNetwork, replica: Pick<Replica, 'member'>) {
+    this.#network = network;
+    this.#replica = replica;
+  }
+
+  /** Returns the answer of member `id`. Never rejects. */
+  async ask(id: number, question: string): Promise<InquiryResult> {
+    const takesInquiries = this.#replica.member?.takesInquiries(id);
+    const pool = this.#pools.get(id) ?? { all: new Set(), idle: new Set(), pausedUntilMs: 0 };
+    this.#pools.set(id, pool);
+    // ZooKeeper logs an error for each inquiry. Two observers never hear each other's votes.
+    const isUntried = takesInquiries === null && performance.now() >= pool.pausedUntilMs;
+    if (takesInquiries !== true && !isUntried) return 'unsupported';
+    const [idle] = pool.idle;
+    const inquiry = idle ?? (await this.#dial(id, pool));
+    const answer = inquiry === null ? null : await this.#exchange(inquiry, question, pool);
+    if (answer !== null) return answer === noAnswer ? 'unsupported' : { answer };
+    if (takesInquiries === true || inquiry === null || inquiry === idle) return 'unreachable';
+    pool.pausedUntilMs = performance.now() + serverLimits.inquiryPauseMs;
+    return 'unsupported';
+  }
+
+  /** Opens an inquiry at the first address of the member that accepts one. */
+  async #dial(id: number, pool: Pool): Promise<Inquiry | null> {
+    const { member } = this.#replica;
+    if (member === null || pool.all.size >= serverLimits.inquiriesPerMemberMax) return null;
+    const hello = encodeInquiryMessage(member.context.ensemble.myId);
+    for (const { host, electionPort: port } of member.view.addressesOf(id)) {
+      const inquiry = new Inquiry(this.#network, serverLimits.answerBytesMax);
+      const target = { host, port, hello, claim: member.view.claimOf(id) };
+      pool.all.add(inquiry);
+      const isOpen = await new Promise<boolean>((resolve) => {
+        inquiry.onOpened = () => resolve(true);
+        inquiry.onClosed = () => resolve(false);
+        inquiry.stream = this.#network.dial(target, serverLimits.inquiryDialMs, inquiry);
+      });
+      if (isOpen) return inquiry;
+      pool.all.delete(inquiry);
+    }
+    return null;
+  }
+
+  /** Returns null if the answer is late, or the inquiry ends. */
+  #exchange(inquiry: Inquiry, question: string, pool: Pool): Promise<string | null> {
+    pool.idle.delete(inquiry);
+    return new Promise((resolve) => {
+      // After a power failure or a partition, the other inquiries are dead as well.
+      const giveUp = (): void => {
+        for (const each of [inquiry, ...pool.idle]) each.close();
+        pool.idle.clear();
+      };
+      let timer = setTimeout(giveUp, serverLimits.inquiryReplyMs);
+      inquiry.onClosed = () => {
+        clearTimeout(timer);
+        pool.all.delete(inquiry);
+        pool.idle.delete(inquiry);
+        resolve(null);
+      };
+      const onAnswer = (text: string): void => {
+        clearTimeout(timer);
+        inquiry.onText = () => inquiry.close();
+        pool.idle.add(inquiry);
+        resolve(text);
+      };
+      inquiry.onText = (text) => {
+        if (text !== '') return onAnswer(text);
+        clearTimeout(timer);
+        timer = setTimeout(giveUp, serverLimits.inquiryWorkMs);
+        inquiry.onText = onAnswer;
+      };
+      inquiry.send(question);
+    });
+  }
+}
+
+interface Pool {
+  readonly all: Set<Inquiry>;
+  /** Those of them without a question. */
+  readonly idle: Set<Inquiry>;
+  pausedUntilMs: number;
+}

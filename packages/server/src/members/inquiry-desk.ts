@@ -1,0 +1,63 @@
+import type { PeerNetwork, PeerStreamId } from '@meerkat/engine';
+import { serverLimits } from '../base/limits.ts';
+import { conf } from '../four-letter-words/machine-words.ts';
+import { mntr } from '../four-letter-words/monitor-word.ts';
+import { srvr } from '../four-letter-words/status-words.ts';
+import type { Word, WordContext } from '../four-letter-words/word-context.ts';
+import { Inquiry, noAnswer } from './inquiry.ts';
+
+/**
+ * Answers the questions of other members. The main thread answers those about its state by itself:
+ * the answer then shows that it runs, and needs no admin server.
+ */
+export class InquiryDesk {
+  /** Answers the questions that are no words. Resolves with null for an unknown one. */
+  answerLater: (question: string) => Promise<string | null> = () => Promise.resolve(null);
+  readonly #network: PeerNetwork;
+  readonly #words: WordContext;
+  /** Oldest first. */
+  readonly #inquiries = new Set<Inquiry>();
+
+  constructor(network: PeerNetwork, words: WordContext) {
+    this.#network = network;
+    this.#words = words;
+  }
+
+  /** Takes the stream of a member that the engine has admitted. */
+  accept(stream: PeerStreamId): Inquiry {
+    const inquiry = new Inquiry(this.#network, serverLimits.questionBytesMax);
+    const [oldest] = this.#inquiries;
+    if (this.#inquiries.add(inquiry).size > serverLimits.acceptedInquiriesMax) {
+      this.#inquiries.delete(oldest as Inquiry);
+      oldest?.close();
+    }
+    let isWorking = false;
+    inquiry.stream = stream;
+    inquiry.onClosed = () => this.#inquiries.delete(inquiry);
+    inquiry.onText = (question) => {
+      // A peer that asks without reading the answers must not fill the memory.
+      if (isWorking || this.#network.unsentBytes(stream) > 0) return inquiry.close();
+      const words = wordsByQuestion.get(question);
+      if (words !== undefined)
+        return inquiry.send(words.map((word) => this.#textOf(word)).join(''));
+      isWorking = true;
+      inquiry.send('');
+      void this.answerLater(question).then((answer) => {
+        isWorking = false;
+        inquiry.send(answer ?? noAnswer);
+      });
+    };
+    return inquiry;
+  }
+
+  #textOf(word: Word): string {
+    const answer = word(this.#words, 'client');
+    return typeof answer === 'string' ? answer : [...answer].join('');
+  }
+}
+
+/** The whitelist of four-letter words does not apply: it is for clients. */
+const wordsByQuestion = new Map([
+  ['report', [srvr, mntr]],
+  ['conf', [conf]],
+]);
