@@ -47,7 +47,7 @@ jobs:
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with: { node-version: 24, package-manager-cache: false }
       - run: .ci/conda-tools "$CONDA/bin/conda"
-      - run: sudo env "PATH=$PATH" PEERS=required npm test -- release/image/chart release/workflows
+      - run: sudo env "PATH=$PATH" PEERS=required npm test -- release/image/chart release/workflows seaweedfs
 
   image:
     strategy:

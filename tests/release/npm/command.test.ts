@@ -97,9 +97,7 @@ peerTest('the command finds the native library for Kerberos', ['krb5kdc'], async
 });
 
 peerTest('the command has its library for S3', [], async (t) => {
-  const s3 = new S3Service();
-  t.after(() => s3.close());
-  await s3.start();
+  const s3 = await S3Service.start(t);
   const variables = Object.entries(s3.environment).map((pair) => pair.join('='));
   await installed.run('mkdir', '-p', 'archived/version-2');
   const init = ['backup', 'init', 'archived', '--store', 's3://backups'];

@@ -1,15 +1,13 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { readFileSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
-import { runProgramOk } from '../../harness/child-processes.ts';
 import { Ensemble } from '../../harness/ensemble.ts';
 import { repositoryRoot } from '../../harness/paths.ts';
 import { type Command, meerkatCommand } from '../../harness/running-program.ts';
 import type { ServerProcess } from '../../harness/server-process.ts';
 import { Load } from '../../support/load-client.ts';
-import { releases } from '../../support/releases.ts';
+import { buildRelease, releases } from '../../support/releases.ts';
 import { replaceAll } from '../../support/replace-all.ts';
 import { assertSameTrees } from '../../support/trees.ts';
 
@@ -27,7 +25,7 @@ for (const release of releases) {
   const skip = !isKnown && process.env.PEERS !== 'required' && missing;
   test(`three members of ${release} are upgraded and go back under load`, { skip }, async (t) => {
     assert.ok(isKnown, missing);
-    await rollUpAndBack(t, await build(release));
+    await rollUpAndBack(t, await buildRelease(release));
   });
 }
 
@@ -76,23 +74,4 @@ async function rollUpAndBack(t: TestContext, old: Command): Promise<void> {
 /** Asks Linux for the script that a member runs, since releases can have the same version. */
 function scriptOf({ pid }: ServerProcess): string | undefined {
   return readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0')[1];
-}
-
-/** Builds a release from the history, unless an earlier run has, and returns its command. */
-async function build(release: string): Promise<Command> {
-  const folder = join(repositoryRoot, '.build/releases', release);
-  const marker = join(folder, '.built');
-  if (!existsSync(marker)) {
-    rmSync(folder, { recursive: true, force: true });
-    mkdirSync(folder, { recursive: true });
-    const archive = ['archive', '--output', join(folder, 'source.tar'), release];
-    await runProgramOk('git', archive, { cwd: repositoryRoot });
-    const options = { cwd: folder, timeoutMs: 600_000 };
-    await runProgramOk('tar', ['-xf', 'source.tar'], options);
-    await runProgramOk('npm', ['ci', '--include=dev', '--no-audit', '--no-fund'], options);
-    await runProgramOk('npm', ['run', 'build'], options);
-    rmSync(join(folder, 'source.tar'));
-    writeFileSync(marker, '');
-  }
-  return [process.execPath, join(folder, 'packages/cli/bin/meerkat.js')];
 }

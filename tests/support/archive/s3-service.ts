@@ -1,86 +1,135 @@
-import { once } from 'node:events';
-import { createServer, type IncomingMessage, request, type ServerResponse } from 'node:http';
-import { createRequire } from 'node:module';
-import type { AddressInfo } from 'node:net';
+import { createHash, randomUUID } from 'node:crypto';
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { buffer } from 'node:stream/consumers';
-import { temporaryDirectory } from '../../harness/paths.ts';
-import { RunningProgram } from '../../harness/running-program.ts';
+import type { TestContext } from 'node:test';
+import { listenOnLoopback } from '../../harness/ports.ts';
+import { awsEnvironment, type Environment } from './aws-environment.ts';
 
-const s3rverPath = createRequire(import.meta.url).resolve('s3rver/bin/s3rver.js');
+/** An answer, or the handling of a response by the test. */
+export type Answer =
+  | { status: number; body?: string | Buffer; headers?: Record<string, string> }
+  | ((response: ServerResponse) => void);
+
+/** Returns an error as S3 writes it. */
+export function s3Refusal(status: number, code: string, more = ''): Answer {
+  const body = `<Error><Code>${code}</Code><Message>No way.</Message>${more}</Error>`;
+  return { status, body };
+}
+
+/** Resets the connection. */
+export const reset: Answer = (response) => response.socket?.resetAndDestroy();
 
 /**
- * s3rver with the bucket `backups`, behind a proxy that adds two properties of S3: requests are
- * atomic, and `If-None-Match` is respected. Its pages have three keys.
+ * S3 in memory, with the bucket `backups` in both styles of address. Its pages have three keys. It
+ * checks no signatures, which tests/soak/archive/seaweedfs.test.ts leaves to a real server.
  */
 export class S3Service {
-  behaviour: 'normal' | 'overwriting' | 'refusing' | 'silent' = 'normal';
-  readonly #proxy = createServer((incoming, response) => {
-    this.#handle(incoming, response).catch(() => response.destroy());
-  });
-  readonly #s3rver = new RunningProgram(
-    ['-d', '.', '-a', host, '-p', '0', '--silent', '--configure-bucket', 'backups'],
-    temporaryDirectory('s3'),
-    // Its continuation tokens use DES.
-    [process.execPath, '--openssl-legacy-provider', s3rverPath],
-  );
-  #port = 0;
-  #queue: Promise<unknown> = Promise.resolve();
+  readonly objects = new Map<string, Buffer>();
+  /** The parts of the unfinished uploads. */
+  readonly uploads = new Map<string, Buffer[]>();
+  readonly requests: IncomingMessage[] = [];
+  /** May answer in place of the service. `serve` carries out the request. */
+  intercept: (request: IncomingMessage, serve: () => Answer) => Answer | undefined = () =>
+    undefined;
+  url = '';
+  /** The path of the endpoint. */
+  base = '';
 
-  /** Waits until the service answers. */
-  async start(): Promise<void> {
-    this.#port = Number((await this.#s3rver.printed(/listening on \S+:(\d+)\n/))[1]);
-    this.#proxy.keepAliveTimeout = 0;
-    await once(this.#proxy.listen(0, host), 'listening');
+  /** Starts a service that is closed after the test. */
+  static async start(t: TestContext): Promise<S3Service> {
+    const s3 = new S3Service();
+    const server = createServer({ keepAliveTimeout: 0 }, (request, response) => {
+      s3.#handle(request, response).catch(() => response.destroy());
+    });
+    s3.url = `http://127.0.0.1:${await listenOnLoopback(server)}`;
+    t.after(() => server.close().closeAllConnections());
+    return s3;
   }
 
   /** The variables for a client. */
-  get environment(): Record<string, string> {
-    return {
-      AWS_ENDPOINT_URL_S3: `http://${host}:${(this.#proxy.address() as AddressInfo).port}`,
+  get environment(): Environment {
+    return awsEnvironment({
+      AWS_ENDPOINT_URL: this.url + this.base,
       AWS_REGION: 'us-east-1',
-      AWS_ACCESS_KEY_ID: 'S3RVER',
-      AWS_SECRET_ACCESS_KEY: 'S3RVER',
-    };
-  }
-
-  close(): void {
-    this.#proxy.close().closeAllConnections();
-    this.#s3rver.signal('SIGKILL');
-  }
-
-  async #handle(incoming: IncomingMessage, response: ServerResponse): Promise<void> {
-    const body = await buffer(incoming);
-    if (this.behaviour === 'silent') return;
-    if (this.behaviour === 'refusing') return void response.destroy();
-    const turn = this.#queue.then(() => this.#answer(incoming, body, response));
-    this.#queue = turn.catch(() => {});
-    await turn;
-  }
-
-  async #answer(
-    { method, url = '', headers }: IncomingMessage,
-    body: Buffer,
-    response: ServerResponse,
-  ): Promise<void> {
-    if (headers['if-none-match'] === '*' && this.behaviour !== 'overwriting') {
-      const existing = await this.#send({ method: 'HEAD', path: url.split('?')[0] });
-      if (existing.resume().statusCode === 200) {
-        return void response.writeHead(412).end('<Error><Code>PreconditionFailed</Code></Error>');
-      }
-    }
-    const path = url.replace(/max-keys=\d+/, 'max-keys=3');
-    const answer = await this.#send({ method, path, headers }, body);
-    const { 'keep-alive': _, ...answerHeaders } = answer.headers;
-    response.writeHead(answer.statusCode ?? 500, answerHeaders).end(await buffer(answer));
-  }
-
-  #send(options: object, body?: Buffer): Promise<IncomingMessage> {
-    return new Promise((resolve, reject) => {
-      request({ host, port: this.#port, agent: false, ...options }, resolve)
-        .on('error', reject)
-        .end(body);
+      AWS_ACCESS_KEY_ID: 'KEY',
+      AWS_SECRET_ACCESS_KEY: 'secret',
     });
   }
-}
 
-const host = '127.0.0.1';
+  /** The key and the region in the signature of the last request. */
+  get signature(): { key: string | undefined; region: string | undefined } {
+    const { authorization = '' } = this.requests.at(-1)?.headers ?? {};
+    const [, key, region] = /Credential=(\w+)\/\d+\/([\w-]+)\/s3\//.exec(authorization) ?? [];
+    return { key, region };
+  }
+
+  /** Gives these answers to the next requests. */
+  answerNext(...answers: Answer[]): void {
+    this.intercept = () => answers.shift();
+  }
+
+  async #handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const body = await buffer(request);
+    this.requests.push(request);
+    const serve = () => this.#serve(request, body);
+    const answer = this.intercept(request, serve) ?? serve();
+    if (typeof answer === 'function') answer(response);
+    else response.writeHead(answer.status, answer.headers).end(answer.body);
+  }
+
+  #serve(request: IncomingMessage, body: Buffer): Answer {
+    const { method, headers, url = '' } = request;
+    const { pathname, searchParams: query } = new URL(url, this.url);
+    const root = `${this.base}${headers.host?.startsWith('backups.') ? '' : '/backups'}/`;
+    if (!`${pathname}/`.startsWith(root)) return s3Refusal(404, 'NoSuchBucket');
+    const key = decodeURIComponent(pathname.slice(root.length));
+    if (method === 'GET') return key === '' ? this.#list(query) : this.#get(key, headers.range);
+    const md5 = createHash('md5').update(body).digest('base64');
+    if (method === 'PUT' && headers['content-md5'] !== md5) return s3Refusal(400, 'BadDigest');
+    if (headers['if-none-match'] === '*' && this.objects.has(key)) {
+      return s3Refusal(412, 'PreconditionFailed');
+    }
+    if (query.has('uploads') || query.has('uploadId')) return this.#part(method, key, query, body);
+    if (method === 'PUT') this.objects.set(key, body);
+    else this.objects.delete(key);
+    return { status: method === 'PUT' ? 200 : 204 };
+  }
+
+  #get(key: string, range: string | undefined): Answer {
+    const body = this.objects.get(key);
+    if (body === undefined) return s3Refusal(404, 'NoSuchKey');
+    if (range === undefined) return { status: 200, body };
+    const first = Number.parseInt(range.slice('bytes='.length), 10);
+    const headers = { 'content-range': `bytes ${first}-${body.length - 1}/${body.length}` };
+    return { status: 206, headers, body: body.subarray(first) };
+  }
+
+  #list(query: URLSearchParams): Answer {
+    const after = query.get('continuation-token') ?? query.get('start-after') ?? '';
+    const keys = [...this.objects.keys()]
+      .filter((key) => key.startsWith(query.get('prefix') ?? '') && key > after)
+      .sort();
+    const page = keys.slice(0, 3).map((key) => `<Contents><Key>${key}</Key></Contents>`);
+    page.push(`<IsTruncated>${keys.length > 3}</IsTruncated>`);
+    if (keys.length > 3) page.push(`<NextContinuationToken>${keys[2]}</NextContinuationToken>`);
+    return { status: 200, body: `<ListBucketResult>${page.join('')}</ListBucketResult>` };
+  }
+
+  #part(method: string | undefined, key: string, query: URLSearchParams, body: Buffer): Answer {
+    const id = query.get('uploadId') ?? randomUUID();
+    if (query.has('uploads')) {
+      this.uploads.set(id, []);
+      return { status: 200, body: `<Result><UploadId>${id}</UploadId></Result>` };
+    }
+    const parts = this.uploads.get(id);
+    if (parts === undefined) return s3Refusal(404, 'NoSuchUpload');
+    if (method === 'PUT') {
+      parts[Number(query.get('partNumber')) - 1] = body;
+      return { status: 200, headers: { etag: '"part"' } };
+    }
+    this.uploads.delete(id);
+    if (method === 'DELETE') return { status: 204 };
+    this.objects.set(key, Buffer.concat(parts));
+    return { status: 200, body: '<Result><ETag>"whole"</ETag></Result>' };
+  }
+}

@@ -62,8 +62,10 @@ export const backupLimits = {
 
 /** The limits of the stores in a folder and in S3. */
 export const storeLimits = {
-  /** A request to S3 fails when its connection is idle for this time. */
+  /** An attempt of a request to S3 fails when its connection is idle for this time. */
   silenceMsMax: 15_000,
+  /** A download from S3 fails when this many attempts in a row break off without a new byte. */
+  downloadAttemptsMax: 3,
   /** Size of the parts of an upload. S3 allows 10,000 parts of at least 5 MiB. */
   partBytes: 5_242_880,
   /** Number of keys in one answer of S3. */

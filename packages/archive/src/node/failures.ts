@@ -12,7 +12,7 @@ export async function* download(
   }
 }
 
-/** Whether an error has a code of the system or of S3. */
+/** Whether an error has a code of the system. */
 export function hasCode(error: unknown, code: string): boolean {
   return error instanceof Error && 'code' in error && error.code === code;
 }

@@ -10,7 +10,7 @@ export function isBucket(address: string): boolean {
 
 /** Returns a store without accessing it. The library for S3 is loaded only when it is needed. */
 export async function openStore(address: string): Promise<ObjectStore> {
-  if (isBucket(address)) return new (await import('./s3-store.ts')).S3Store(address, process.env);
+  if (isBucket(address)) return (await import('./s3-store.ts')).S3Store.open(address);
   if (!/^\w+:\/\//.test(address)) return new FolderStore(resolve(address));
   throw new ArchiveError(
     `Cannot open the store: its address is ${address}, expected a folder or s3://bucket/folder`,

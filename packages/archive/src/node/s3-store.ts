@@ -1,145 +1,162 @@
-import { createHash } from 'node:crypto';
-import type { IncomingMessage } from 'node:http';
-import { text } from 'node:stream/consumers';
-import type { Client } from 'minio';
+import type { Readable } from 'node:stream';
+import { DeleteObjectCommand, GetObjectCommand, ListObjectsV2Command } from '@aws-sdk/client-s3';
 import { ArchiveError } from '../base/archive-error.ts';
 import { storeLimits } from '../base/limits.ts';
 import type { Chunks, ObjectStore } from '../store/ports.ts';
-import { StoreError } from '../store/store-errors.ts';
-import { download, hasCode } from './failures.ts';
-import { s3Client } from './s3-client.ts';
+import { S3Connection } from './s3-connection.ts';
+import { answerOf, s3Error } from './s3-errors.ts';
+import { readSettings } from './s3-settings.ts';
+import { type S3Object, S3Uploader } from './s3-upload.ts';
 
 /** A store in a bucket of S3 or of a compatible service. */
 export class S3Store implements ObjectStore {
   readonly address: string;
-  readonly #client: Client;
+  readonly #connection: S3Connection;
+  readonly #uploader: S3Uploader;
   readonly #bucket: string;
   readonly #prefix: string;
 
-  /** @param address `s3://bucket`, or `s3://bucket/folder` */
-  constructor(
+  private constructor(connection: S3Connection, bucket: string, folders: readonly string[]) {
+    this.address = `s3://${[bucket, ...folders].join('/')}`;
+    this.#connection = connection;
+    this.#uploader = new S3Uploader(connection);
+    this.#bucket = bucket;
+    this.#prefix = folders.map((folder) => `${folder}/`).join('');
+  }
+
+  /**
+   * Returns a store with the settings of this process, without accessing it.
+   *
+   * @param address `s3://bucket`, or `s3://bucket/folder`
+   */
+  static async open(
     address: string,
-    environment: NodeJS.ProcessEnv,
     silenceMsMax: number = storeLimits.silenceMsMax,
-  ) {
+  ): Promise<S3Store> {
     const [bucket, ...folders] = address.slice('s3://'.length).split('/').filter(Boolean);
     if (bucket === undefined) {
       throw new ArchiveError(
         `Cannot open the store: its address is ${address}, expected s3://bucket/folder`,
       );
     }
-    this.address = `s3://${[bucket, ...folders].join('/')}`;
-    this.#client = s3Client(environment, silenceMsMax);
-    this.#bucket = bucket;
-    this.#prefix = folders.map((folder) => `${folder}/`).join('');
+    return new S3Store(new S3Connection(await readSettings(bucket), silenceMsMax), bucket, folders);
+  }
+
+  allowOverwriting(): void {
+    this.#uploader.mayOverwrite = true;
   }
 
   async putIfAbsent(key: string, content: Chunks): Promise<boolean> {
     try {
-      await this.#upload(this.#prefix + key, content);
-      return true;
+      return await this.#uploader.upload(this.#object(key), content);
     } catch (cause) {
-      if (hasCode(cause, 'PreconditionFailed')) return false;
-      throw new StoreError(`write ${this.address}/${key}`, cause);
+      // Some services have forgotten an upload when the request that has completed it is repeated.
+      if (answerOf(cause).code === 'NoSuchUpload' && (await this.#has(key))) return false;
+      throw s3Error(`write ${this.address}/${key}`, cause);
     }
   }
 
   async get(key: string): Promise<Chunks | null> {
-    const address = `${this.address}/${key}`;
     try {
-      return download(address, await this.#client.getObject(this.#bucket, this.#prefix + key));
+      return this.#download(key, await this.#request(key, 0));
     } catch (cause) {
-      if (hasCode(cause, 'NoSuchKey')) return null;
-      throw new StoreError(`read ${address}`, cause);
+      if (answerOf(cause).code === 'NoSuchKey') return null;
+      throw s3Error(`read ${this.address}/${key}`, cause);
     }
   }
 
   async *list(prefix: string, afterKey = ''): AsyncGenerator<string> {
-    const [wanted, after] = [this.#prefix + prefix, afterKey && this.#prefix + afterKey];
-    let token = '';
+    let token: string | undefined;
     do {
-      const page = await this.#client
-        .listObjectsV2Query(this.#bucket, wanted, token, '', storeLimits.keysPerPageMax, after)
-        .catch((cause: unknown) => {
-          throw new StoreError(`list ${this.address}`, cause);
-        });
-      for (const { name } of page.objects) if (name) yield name.slice(this.#prefix.length);
-      token = page.isTruncated ? page.nextContinuationToken : '';
-    } while (token !== '');
+      const page = await this.#page(prefix, afterKey, token).catch((cause: unknown) => {
+        throw s3Error(`list ${this.address}`, cause);
+      });
+      yield* page.keys;
+      token = page.token;
+    } while (token !== undefined);
   }
 
   async remove(key: string): Promise<void> {
-    await this.#client.removeObject(this.#bucket, this.#prefix + key).catch((cause: unknown) => {
-      throw new StoreError(`remove ${this.address}/${key}`, cause);
-    });
-  }
-
-  /** The library's upload in parts omits the condition from the request that completes it. */
-  async #upload(name: string, content: Chunks): Promise<void> {
-    let id: string | undefined;
-    const etags: string[] = [];
     try {
-      for await (const part of partsOf(content)) {
-        if (id === undefined && part.length < storeLimits.partBytes) {
-          await text(await this.#send('PUT', name, '', part, onlyIfAbsent));
-          return;
-        }
-        id ??= await this.#client.initiateNewMultipartUpload(this.#bucket, name, {});
-        const query = `partNumber=${etags.length + 1}&uploadId=${encodeURIComponent(id)}`;
-        const response = await this.#send('PUT', name, query, part, {});
-        await text(response);
-        etags.push(response.headers.etag ?? '');
-      }
-      if (id !== undefined) await this.#complete(name, id, etags);
-    } catch (error) {
-      if (id) await this.#client.abortMultipartUpload(this.#bucket, name, id).catch(() => {});
-      throw error;
+      await this.#connection.send((s3) => s3.send(new DeleteObjectCommand(this.#object(key))));
+    } catch (cause) {
+      // Google's service reports a missing object, also to the repetition of a request.
+      if (answerOf(cause).code !== 'NoSuchKey')
+        throw s3Error(`remove ${this.address}/${key}`, cause);
     }
   }
 
-  async #complete(name: string, id: string, etags: readonly string[]): Promise<void> {
-    const parts = etags.map(
-      (etag, i) => `<Part><PartNumber>${i + 1}</PartNumber><ETag>${etag}</ETag></Part>`,
-    );
-    const body = Buffer.from(
-      `<CompleteMultipartUpload>${parts.join('')}</CompleteMultipartUpload>`,
-    );
-    const query = `uploadId=${encodeURIComponent(id)}`;
-    // S3 sends the status 200 before it knows the result.
-    const result = await text(await this.#send('POST', name, query, body, onlyIfAbsent));
-    if (!result.includes('</CompleteMultipartUploadResult>')) throw new Error(result);
+  #object(key: string): S3Object {
+    return { Bucket: this.#bucket, Key: this.#prefix + key };
   }
 
-  #send(
-    method: string,
-    objectName: string,
-    query: string,
-    body: Buffer,
-    condition: Record<string, string>,
-  ): Promise<IncomingMessage> {
-    const headers = {
-      ...condition,
-      'Content-MD5': createHash('md5').update(body).digest('base64'),
+  async #has(key: string): Promise<boolean> {
+    for await (const first of this.list(key)) return first === key;
+    return false;
+  }
+
+  async #page(prefix: string, afterKey: string, token: string | undefined): Promise<Page> {
+    const input = {
+      Bucket: this.#bucket,
+      Prefix: this.#prefix + prefix,
+      StartAfter: afterKey ? this.#prefix + afterKey : undefined,
+      ContinuationToken: token,
+      MaxKeys: storeLimits.keysPerPageMax,
     };
-    const request = { method, bucketName: this.#bucket, objectName, query, headers };
-    return this.#client.makeRequestAsync(request, body);
+    const { Name, Contents, IsTruncated, NextContinuationToken } = await this.#connection.send(
+      (s3) => s3.send(new ListObjectsV2Command(input)),
+    );
+    // The SDK reads any other page as an empty list.
+    const isList = (Name ?? Contents ?? IsTruncated) !== undefined;
+    if (!isList || (IsTruncated && !NextContinuationToken)) {
+      throw new Error('the answer is not a complete list of S3');
+    }
+    const keys = (Contents ?? []).flatMap(({ Key }) => Key?.slice(this.#prefix.length) ?? []);
+    return { keys, token: IsTruncated ? NextContinuationToken : undefined };
+  }
+
+  async #request(key: string, offset: number): Promise<Download> {
+    const input = { ...this.#object(key), Range: offset > 0 ? `bytes=${offset}-` : undefined };
+    const { Body, ContentRange } = await this.#connection.send((s3) =>
+      s3.send(new GetObjectCommand(input)),
+    );
+    // A service may ignore the range.
+    return { body: Body as Readable, offset: ContentRange === undefined ? 0 : offset };
+  }
+
+  /** The SDK does not repeat a request whose body breaks off. This continues at that byte. */
+  async *#download(key: string, first: Download): AsyncGenerator<Uint8Array> {
+    let { body, offset } = first;
+    let doneBytes = 0;
+    for (let attempts = 1; ; attempts++) {
+      try {
+        for await (const chunk of body as AsyncIterable<Uint8Array>) {
+          const fresh = chunk.subarray(doneBytes - offset);
+          offset += chunk.length;
+          if (fresh.length === 0) continue;
+          [doneBytes, attempts] = [offset, 0];
+          yield fresh;
+        }
+        return;
+      } catch (broken) {
+        const fail = (cause: unknown): never => {
+          throw s3Error(`read ${this.address}/${key}`, cause);
+        };
+        if (attempts === storeLimits.downloadAttemptsMax) fail(broken);
+        ({ body, offset } = await this.#request(key, doneBytes).catch(fail));
+      }
+    }
   }
 }
 
-const onlyIfAbsent = { 'If-None-Match': '*' };
+interface Page {
+  readonly keys: readonly string[];
+  /** Undefined on the last page. */
+  readonly token: string | undefined;
+}
 
-/** Yields at least one part. Some services require that all but the last have the same size. */
-async function* partsOf(content: Chunks): AsyncGenerator<Buffer> {
-  const { partBytes } = storeLimits;
-  let chunks: Uint8Array[] = [];
-  let sizeBytes = 0;
-  for await (const chunk of content) {
-    chunks.push(chunk);
-    for (sizeBytes += chunk.length; sizeBytes > partBytes; sizeBytes -= partBytes) {
-      const all = Buffer.concat(chunks);
-      yield all.subarray(0, partBytes);
-      chunks = [all.subarray(partBytes)];
-    }
-  }
-  yield Buffer.concat(chunks);
+interface Download {
+  readonly body: Readable;
+  /** The position of the body in the object. */
+  readonly offset: number;
 }

@@ -15,6 +15,10 @@ export interface ObjectStore {
   list(prefix: string, afterKey?: string): AsyncIterable<string>;
   /** Removes an object if it exists. */
   remove(key: string): Promise<void>;
+  /**
+   * Lets `putIfAbsent` overwrite if the service refuses conditions. Safe with only one archiver.
+   */
+  allowOverwriting?(): void;
 }
 
 /** Content of any size, in parts. A part does not change while the content is in use. */

@@ -46,7 +46,8 @@ export class Repository {
       onlyFrom,
     };
     const exists = await Repository.exists(store);
-    if (!exists && onlyFrom === null) await requireConditionalPuts(store);
+    if (onlyFrom !== null) store.allowOverwriting?.();
+    else if (!exists) await requireConditionalPuts(store);
     if (exists || !(await unencrypted(store, codec).putDocument(repositoryKey, settings))) {
       throw new ArchiveError(
         `${store.address} already has a backup. ` +
@@ -70,6 +71,7 @@ export class Repository {
       );
     }
     requireKey(store.address, settings, codec);
+    if (settings.onlyFrom !== null) store.allowOverwriting?.();
     return new Repository(new CheckedStore(store, codec), settings);
   }
 

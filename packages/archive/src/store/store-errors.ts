@@ -4,11 +4,12 @@ import { ArchiveError } from '../base/archive-error.ts';
 /** A store did not answer, or has refused a request. Another attempt may succeed. */
 export class StoreError extends ArchiveError {
   /** @param action a verb and its object, as in `read /backup/repository.json` */
-  constructor(action: string, cause: unknown) {
-    super(
-      `Cannot ${action}: ${reasonOf(cause)}. ` +
-        'Check the address of the store, its free space, and the permissions of this process.',
-    );
+  constructor(
+    action: string,
+    cause: unknown,
+    advice = 'Check the address of the store, its free space, and the permissions of this process.',
+  ) {
+    super(`Cannot ${action}: ${reasonOf(cause)}. ${advice}`);
   }
 }
 

@@ -1,0 +1,89 @@
+import { S3Client } from '@aws-sdk/client-s3';
+import { answerOf, CredentialsError } from './s3-errors.ts';
+import type { S3Settings } from './s3-settings.ts';
+
+/**
+ * Sends requests to the service of a bucket. The SDK repeats those that fail for a passing reason.
+ * If the service names another region or style of address, all further requests use that.
+ */
+export class S3Connection {
+  readonly #silenceMsMax: number;
+  #settings: S3Settings;
+  #client: S3Client;
+
+  /** @param silenceMsMax an attempt fails when its connection is idle for this time */
+  constructor(settings: S3Settings, silenceMsMax: number) {
+    this.#silenceMsMax = silenceMsMax;
+    this.#settings = settings;
+    this.#client = createClient(settings, silenceMsMax);
+  }
+
+  /** @throws CredentialsError, or an error of the SDK */
+  async send<T>(request: (client: S3Client) => Promise<T>): Promise<T> {
+    // They are cached. Within the request, a refusal by STS would look like one by S3.
+    await this.#client.config.credentials().catch((cause: unknown) => {
+      throw new CredentialsError('no credentials', { cause });
+    });
+    for (let corrections = 0; ; corrections++) {
+      const used = this.#settings;
+      try {
+        return await request(this.#client);
+      } catch (error) {
+        const corrected = correctedSettings(used, error);
+        // One for the region, and one for the style.
+        if (corrected === null || corrections === 2) throw error;
+        // A concurrent request may have had the same answer.
+        if (used !== this.#settings) continue;
+        this.#settings = corrected;
+        this.#client = createClient(corrected, this.#silenceMsMax);
+      }
+    }
+  }
+}
+
+/** The codes with which Huawei, Alibaba and Tencent refuse a bucket in the path. */
+const hostStyleCodes = [
+  'VirtualHostDomainRequired',
+  'SecondLevelDomainForbidden',
+  'PathStyleDomainForbidden',
+];
+
+/** The SDK's `followRegionRedirects` knows only Amazon's answers, and repeats each detour. */
+function correctedSettings(used: S3Settings, error: unknown): S3Settings | null {
+  const { status, code = '', region } = answerOf(error);
+  if (used.isPathStyle === undefined && hostStyleCodes.includes(code)) {
+    return { ...used, isPathStyle: false };
+  }
+  const isMisdirected = status === 301 || status === 307 || status === 400;
+  return isMisdirected && region && region !== used.region ? { ...used, region } : null;
+}
+
+function createClient(settings: S3Settings, silenceMsMax: number): S3Client {
+  const { endpoint, region, credentials, isPathStyle = endpoint !== undefined } = settings;
+  const client = new S3Client({
+    region,
+    credentials,
+    forcePathStyle: isPathStyle,
+    ignoreConfiguredEndpointUrls: true,
+    // The SDK refuses an endpoint together with these options of a profile.
+    ...(endpoint && { endpoint, useFipsEndpoint: false, useDualstackEndpoint: false }),
+    // Many other services refuse the SDK's CRC32. Uploads have Content-MD5 instead.
+    requestChecksumCalculation: 'WHEN_REQUIRED',
+    responseChecksumValidation: 'WHEN_REQUIRED',
+    // It would cost each large part a new connection and a round trip.
+    expectContinueHeader: false,
+    requestHandler: { connectionTimeout: silenceMsMax, socketTimeout: silenceMsMax },
+  });
+  // The SDK requires a label of a host name, but other services also have regions like `dc_1`.
+  if (endpoint) client.config.region = async () => region;
+  client.middlewareStack.add((next) => (args) => next(args).catch(repeatConflict), {
+    step: 'deserialize',
+    priority: 'high',
+  });
+  return client;
+}
+
+/** S3 answers 409 to a conditional write that meets another write, and expects a repetition. */
+function repeatConflict(error: Error): never {
+  throw answerOf(error).status === 409 ? Object.assign(error, { $retryable: {} }) : error;
+}
