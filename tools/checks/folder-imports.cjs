@@ -156,8 +156,8 @@ const layers = {
     admin/changes admin/past admin/sessions admin/locks admin/commands admin/backup admin`,
   shell: 'base commands',
   cli: `
-    terminal base status test-server playground shell/friendly/base shell/friendly/commands
-    shell/friendly shell completion connection bench init ensemble source subtree restore backup
+    terminal base connection status test-server playground shell/friendly/base shell/friendly/commands
+    shell/friendly shell completion bench init ensemble source subtree restore backup
     files doctor/probes doctor/checks doctor history accept-loss`,
   simulator: `
     model members cluster election faults checkers clients deadlines ensemble

@@ -137,7 +137,7 @@ function prune(): Command {
 function withMemberOptions(command: Command): Command {
   return withStoreOptions(command, false)
     .option('--server <host:port>', "this member's client port; default: that in zoo.cfg, or 2181")
-    .option('--client-configuration <file>', "the TLS properties of Java's client");
+    .option('--client-configuration <file>', 'for TLS; default: client.properties beside zoo.cfg');
 }
 
 function withStoreOptions(command: Command, isRequired: boolean): Command {

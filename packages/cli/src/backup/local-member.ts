@@ -18,7 +18,8 @@ import {
 import { asZxid } from '@meerkat/protocol';
 import { NodeDisk, readConfigurationFile, type ServerConfig } from '@meerkat/server';
 import { askWord, parseMntr, parseSrvr } from '@meerkat/server/members';
-import { dialOf, dialPlain, type HostAndPort, parseHosts } from '../connection/dial.ts';
+import { findClientFile } from '../connection/client-file.ts';
+import { dialOf, type HostAndPort, parseHosts } from '../connection/dial.ts';
 import { dataFolders } from '../source/open-source.ts';
 import type { BackupIdentity } from './member-files.ts';
 
@@ -27,6 +28,7 @@ export class LocalMember {
   readonly dataDir: string;
   readonly #folders: ArchivedMember['folders'];
   readonly #config: ServerConfig | null;
+  readonly #place: string;
 
   /** @throws ArchiveError when the place is neither */
   constructor(place: string) {
@@ -36,6 +38,7 @@ export class LocalMember {
         `${place} has no folder ${versionDirectory}. Name the server's zoo.cfg or its dataDir.`,
       );
     }
+    this.#place = place;
     this.dataDir = dirname(folders.snapshots);
     this.#folders = { ...folders, history: join(dirname(folders.logs), historyDirectory) };
     this.#config = statSync(place).isFile()
@@ -62,7 +65,8 @@ export class LocalMember {
   }
 
   /** Returns the member for an archiver. */
-  archived({ server, clientConfiguration }: Connection): ArchivedMember {
+  archived({ server, clientConfiguration: named }: Connection): ArchivedMember {
+    const clientConfiguration = named ?? findClientFile(process.env, this.#place) ?? null;
     const addresses =
       server === null ? [this.#address(clientConfiguration !== null)] : parseHosts(server);
     const [address] = addresses;
@@ -117,7 +121,7 @@ async function askProgress(
 ): Promise<MemberProgress> {
   try {
     // The certificates are read each time, since they may have been renewed.
-    const dial = clientConfiguration === null ? dialPlain : await dialOf(clientConfiguration);
+    const dial = await dialOf(clientConfiguration ?? undefined);
     const { state, zxid, version } = parseSrvr(await askWord(dial(address), 'srvr'));
     if (state === 'looking' || state === 'read-only') throw new Error('it has no leader');
     if (zxid === null) throw new Error('it does not answer srvr');

@@ -1,7 +1,7 @@
 // Loaded at every start of the command: imports only types from other packages.
 import type { Point } from '@meerkat/archive';
 import type { Zxid } from '@meerkat/protocol';
-import { InvalidArgumentError, Option } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 
 /** Explains points, for the help of a command. */
 export const pointHelp: string =
@@ -13,6 +13,26 @@ export function sourceOption(): Option {
   return new Option('--source <place>', 'a backup store, a zoo.cfg or a data directory').env(
     'MEERKAT_STORE',
   );
+}
+
+/** Adds `--store` to a command that reads one `--source`, as another way to name it. */
+export function withStoreOption(command: Command): Command {
+  return command
+    .option('--store <address>', 'the source, if it is a store: a folder, or s3://bucket/folder')
+    .hook('preAction', () => {
+      if (['store', 'source'].every((name) => command.getOptionValueSource(name) === 'cli')) {
+        command.error("error: option '--store <address>' cannot be used with option '--source'");
+      }
+      storeAsSource(command);
+    });
+}
+
+/** A hook that makes a typed `--store` the source, in place of `MEERKAT_STORE`. */
+export function storeAsSource(command: Command): void {
+  const isTyped = (name: string): boolean => command.getOptionValueSource(name) === 'cli';
+  if (isTyped('store') && !isTyped('source')) {
+    command.setOptionValue('source', command.getOptionValue('store'));
+  }
 }
 
 /** Parses a point of the command line. */

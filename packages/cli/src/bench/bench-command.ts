@@ -1,7 +1,12 @@
 import { errorText } from '@meerkat/protocol';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { asArgument, wholeNumber } from '../base/argument-parsers.ts';
-import { parseHosts } from '../connection/dial.ts';
+import {
+  clientConfigurationOption,
+  connectionHelp,
+  dropUntypedAddresses,
+} from '../connection/connection-options.ts';
+import { dialOf, parseHosts } from '../connection/dial.ts';
 import { type BenchOptions, parseMix } from './bench-options.ts';
 import { formatProgress, formatResult } from './report.ts';
 
@@ -21,7 +26,7 @@ Examples:
 
 /** The options as parsed by commander. */
 interface ParsedOptions {
-  readonly server: BenchOptions['hosts'];
+  readonly server: BenchOptions['hosts'] | undefined;
   readonly mix: BenchOptions['mix'];
   readonly connections: number;
   readonly depth: number;
@@ -75,25 +80,27 @@ export function benchCommand(): Command {
       wholeNumber(1, 2 ** 31 - 1),
       30_000,
     )
-    .option('--client-configuration <file>', "properties of Java's client, for TLS")
+    .addOption(clientConfigurationOption())
     .option('--keep', 'do not delete the znodes afterwards')
     .option('--json', 'print the result as JSON')
-    .addHelpText('after', examples)
+    .addHelpText('after', `\n${connectionHelp}\n${examples}`)
+    .hook('preAction', dropUntypedAddresses)
     .action(runBench);
 }
 
 async function runBench(parsed: ParsedOptions): Promise<void> {
   const { runLoad } = await import('./load.ts');
-  const { dialOf, dialPlain } = await import('../connection/dial.ts');
+  const { Connection } = await import('../connection/connection.ts');
   const stop = new AbortController();
   // A second Ctrl-C terminates the process.
   process.once('SIGINT', () => stop.abort());
   const isTerminal = process.stderr.isTTY === true;
   const eraseLine = '\r\u001b[K';
   try {
-    const file = parsed.clientConfiguration;
-    const result = await runLoad(benchOptions(parsed), {
-      dial: file === undefined ? dialPlain : await dialOf(file),
+    const { server, file } = new Connection({ clientConfiguration: parsed.clientConfiguration });
+    const hosts = parsed.server ?? parseHosts(server ?? 'localhost');
+    const result = await runLoad(benchOptions(parsed, hosts), {
+      dial: await dialOf(file),
       signal: stop.signal,
       onProgress: (progress) => {
         if (isTerminal) process.stderr.write(`${eraseLine}${formatProgress(progress)}`);
@@ -111,9 +118,9 @@ async function runBench(parsed: ParsedOptions): Promise<void> {
   }
 }
 
-function benchOptions(parsed: ParsedOptions): BenchOptions {
+function benchOptions(parsed: ParsedOptions, hosts: BenchOptions['hosts']): BenchOptions {
   return {
-    hosts: parsed.server,
+    hosts,
     mix: parsed.mix,
     connections: parsed.connections,
     depth: parsed.depth,

@@ -1,17 +1,28 @@
-import { Option } from 'commander';
+import { type Command, Option } from 'commander';
 
-/** The options of a command that connects to a client port. */
+/** The options that name an ensemble and an identity. `Connection` adds the defaults. */
 export interface ConnectionOptions {
-  readonly clientConfiguration?: string;
+  readonly server?: string | undefined;
+  readonly url?: string | undefined;
+  readonly clientConfiguration?: string | undefined;
 }
 
-/** Returns the option for TLS and SASL. */
+/** Returns the option for the file. */
 export function clientConfigurationOption(): Option {
-  return new Option(
-    '--client-configuration <file>',
-    'properties for TLS and SASL, as for the shell',
-  );
+  return new Option('--client-configuration <file>', 'addresses and identity: a client.properties');
 }
 
-/** Explains how to sign in, for the help of a command. */
-export const signInHelp = "To sign in with a password, set MEERKAT_AUTH='digest user:password'.";
+/** A hook that removes what commander has filled in for the help: `Connection` has the order. */
+export function dropUntypedAddresses(command: Command): void {
+  for (const name of ['server', 'url']) {
+    if (command.getOptionValueSource(name) !== 'cli') command.setOptionValue(name, undefined);
+  }
+}
+
+/** Explains the defaults, for the help of a command. */
+export const connectionHelp: string = `Without options, the ensemble is that of MEERKAT_SERVER, MEERKAT_CLIENT_CONFIGURATION or a default
+client.properties: see docs/shell.md#name-an-ensemble-and-an-identity.`;
+
+/** Explains the defaults and how to sign in, for the help of a command. */
+export const signInHelp: string = `${connectionHelp}
+To sign in with a password, set MEERKAT_AUTH='digest user:password'.`;

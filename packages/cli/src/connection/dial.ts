@@ -32,21 +32,19 @@ export type Dial = (server: HostAndPort, onread?: OnReadOpts) => Socket;
 export const dialPlain: Dial = (server, onread) => connect({ ...server, noDelay: true, onread });
 
 /**
- * Returns the way to connect that a properties file of Java's client asks for.
+ * Returns the way to connect that a properties file of Java's client asks for; without one, plain.
  *
  * @throws Error when the file or its stores cannot be used
  */
-export async function dialOf(clientConfiguration: string): Promise<Dial> {
+export async function dialOf(clientConfiguration: string | undefined): Promise<Dial> {
+  if (clientConfiguration === undefined) return dialPlain;
   // Imported here, because every command loads this file.
-  const { parseStartOptions } = await import('../shell/start-options.ts');
-  const { secureContextOf } = await import('@meerkat/client');
+  const { Connection } = await import('./connection.ts');
+  const { socketOptionsOf } = await import('./socket-options.ts');
   const { connect: connectTls } = await import('node:tls');
-  const { tls } = parseStartOptions(['-client-configuration', clientConfiguration]).client;
-  if (typeof tls !== 'object') return dialPlain;
-  const settings = {
-    secureContext: await secureContextOf(tls),
-    ...(tls.hostnameVerification === false ? { checkServerIdentity: () => undefined } : {}),
-  };
+  const { tls } = new Connection({ clientConfiguration });
+  if (tls === undefined) return dialPlain;
+  const settings = await socketOptionsOf(tls);
   return (server, onread) => {
     const servername = isIP(server.host) === 0 ? server.host : '';
     const options = { ...server, ...settings, servername, onread };

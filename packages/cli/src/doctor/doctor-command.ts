@@ -28,7 +28,7 @@ export function doctorCommand(): Command {
     .addOption(clientConfigurationOption())
     .option('--json', 'print one object for each finding')
     .addHelpText('after', help)
-    .action(async (target: string, options: DoctorOptions) => {
+    .action(async (_: string, options: DoctorOptions, { args: [target] }: Command) => {
       const { runDoctor } = await import('./run-doctor.ts');
       await runOperation(options, () => runDoctor(target, options));
     });

@@ -1,10 +1,12 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
+import type { TlsOptions } from '@meerkat/client';
 import { completeReplicaConfig } from '@meerkat/engine';
 import { type LoadedConfiguration, readConfigurationFile } from '@meerkat/server';
 import { printJson, printLine } from '../base/run-operation.ts';
+import { Connection } from '../connection/connection.ts';
 import type { ConnectionOptions } from '../connection/connection-options.ts';
-import { dialOf, dialPlain, type HostAndPort, parseHosts } from '../connection/dial.ts';
+import { dialOf, type HostAndPort, parseHosts } from '../connection/dial.ts';
 import { checkAgreement } from './checks/agreement.ts';
 import { checkBackup } from './checks/backup.ts';
 import { checkClocks } from './checks/clocks.ts';
@@ -25,13 +27,16 @@ import { probeExpiries } from './probes/expiries.ts';
 import { type Survey, surveyEnsemble } from './probes/survey.ts';
 
 /** The options of `meerkat doctor`. */
-export interface DoctorOptions extends ConnectionOptions {
+export interface DoctorOptions extends Pick<ConnectionOptions, 'clientConfiguration'> {
   readonly server?: readonly HostAndPort[];
   readonly json?: true;
 }
 
 /** Runs all checks, prints their findings, and returns the exit status. */
-export async function runDoctor(target: string, options: DoctorOptions): Promise<number> {
+export async function runDoctor(
+  target: string | undefined,
+  options: DoctorOptions,
+): Promise<number> {
   let status = 0;
   for (const [check, run] of Object.entries(await prepareChecks(target, options))) {
     for (const { level, measured, remedy } of await findingsOf(run)) {
@@ -49,24 +54,37 @@ type Check = () => Finding[] | Promise<Finding[]>;
 const exitStatuses = { ok: 0, skipped: 0, warning: 1, critical: 2 };
 
 async function prepareChecks(
-  target: string,
+  target: string | undefined,
   options: DoctorOptions,
 ): Promise<Record<string, Check>> {
   const { clientConfiguration, server } = options;
   let local: LoadedConfiguration | null;
   let survey: Survey;
+  let tls: TlsOptions | undefined;
   try {
-    const isFile = existsSync(target) || /[/\\]|\.cfg$/.test(target);
+    const isFile = target !== undefined && (existsSync(target) || /[/\\]|\.cfg$/.test(target));
     local = isFile ? readConfigurationFile(target, process.env) : null;
-    const dial = clientConfiguration === undefined ? dialPlain : await dialOf(clientConfiguration);
-    survey = await surveyEnsemble(local?.config ?? parseHosts(target), dial, server);
+    const memberFile = isFile ? target : undefined;
+    const connection = new Connection({ clientConfiguration }, { memberFile });
+    tls = connection.tls;
+    const seeds = () =>
+      (target ? null : server) ?? parseHosts(target ?? connection.server ?? 'localhost');
+    survey = await surveyEnsemble(
+      local?.config ?? [...seeds()],
+      await dialOf(connection.file),
+      server,
+    );
   } catch (error) {
     return { configuration: () => [critical(reasonOf(error), 'Correct that first.')] };
   }
-  return allChecks(local, survey);
+  return allChecks(local, survey, tls);
 }
 
-function allChecks(local: LoadedConfiguration | null, survey: Survey): Record<string, Check> {
+function allChecks(
+  local: LoadedConfiguration | null,
+  survey: Survey,
+  tls: TlsOptions | undefined,
+): Record<string, Check> {
   const { members, own } = survey;
   const config = local?.config ?? null;
   const replica = config && completeReplicaConfig(config.replica);
@@ -89,7 +107,7 @@ function allChecks(local: LoadedConfiguration | null, survey: Survey): Record<st
     clocks: () => checkClocks(members),
     numbers: () => checkNumbers(survey, tree, Date.now()),
     sizes: () => (replica ? checkSizes(tree, replica.limits.frameBytesMax) : remote),
-    sessions: async () => checkSessions(await probeExpiries(members, hasMembers), Date.now()),
+    sessions: async () => checkSessions(await probeExpiries(members, hasMembers, tls), Date.now()),
     backup: async () =>
       replica ? checkBackup(await probeBackup(replica.dataDir), Date.now()) : remote,
     security: () => (config ? checkSecurity(config, tree?.rootAcl ?? null) : remote),

@@ -53,8 +53,8 @@ export function planEnsemble(options: EnsembleOptions, ports: readonly number[])
     id <= options.members ? 'participant' : 'observer';
   const portOf = (use: number, id: number): number => ports[use * count + id - 1] ?? 0;
   // The consoles ask the other members at these addresses.
-  const clientOf = (id: number): string =>
-    options.storeDirectories === undefined ? `;${host}:${portOf(0, id)}` : '';
+  const isSecure = options.storeDirectories !== undefined;
+  const clientOf = (id: number): string => `${isSecure ? ';;' : ';'}${host}:${portOf(0, id)}`;
   const servers = ids.map(
     (id) => `server.${id}=${host}:${portOf(1, id)}:${portOf(2, id)}:${roleOf(id)}${clientOf(id)}`,
   );
@@ -69,7 +69,9 @@ export function planEnsemble(options: EnsembleOptions, ports: readonly number[])
       `${portKey}Address=${host}`,
       `admin.serverPort=${portOf(3, id)}`,
       ...servers,
-      ...(stores === undefined ? ['admin.writes=open'] : securitySettings(stores)),
+      ...(stores === undefined
+        ? ['admin.writes=open']
+        : ['admin.openTo=certificates', ...securitySettings(stores)]),
     ];
     return {
       id,
@@ -78,7 +80,7 @@ export function planEnsemble(options: EnsembleOptions, ports: readonly number[])
       dataDirectory,
       configurationPath: join(directory, 'zoo.cfg'),
       clientPort,
-      consoleUrl: `http://${host}:${portOf(3, id)}/`,
+      consoleUrl: `${isSecure ? 'https' : 'http'}://${host}:${portOf(3, id)}/`,
       configuration: configurationOf(dataDirectory, settings),
     };
   });

@@ -1,10 +1,13 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ConnectOptions } from '@meerkat/client';
+import { shellWord } from '@meerkat/protocol';
 import { commandName } from '../base/invocation.ts';
-import { InitFolder } from '../init/init-folder.ts';
+import { clientProperties } from '../init/client-properties.ts';
+import { InitFolder, writePrivateFile } from '../init/init-folder.ts';
 import { superuser } from '../init/manifest.ts';
 import { writeFirstDatabase } from '../init/root-acl.ts';
+import { userStores } from '../init/user-files.ts';
 import { checkEnsembleFolder, writeEnsemble } from './ensemble-folder.ts';
 import {
   type EnsembleOptions,
@@ -21,6 +24,7 @@ export interface PreparedEnsemble {
   /** The options with which a client can connect. */
   readonly client: ConnectOptions;
   readonly shellCommand: string;
+  readonly consoleAdvice?: string;
 }
 
 /**
@@ -49,11 +53,19 @@ export async function prepareEnsemble(
   if (!dataDirectories.some((directory) => existsSync(join(directory, 'version-2')))) {
     await writeFirstDatabase(folder, manifest, dataDirectories);
   }
-  const user = folder.user(manifest.users[0] ?? superuser);
+  const user = manifest.users[0] ?? superuser;
+  const { connectString, members } = prepared.plan;
+  const addresses = {
+    server: connectString,
+    adminUrl: members.map(({ consoleUrl }) => consoleUrl).join(','),
+  };
+  const file = join(local, 'client.properties');
+  await writePrivateFile(file, clientProperties(addresses, userStores(`../clients/${user}/`)));
   return {
     ...prepared,
     client: { tls: folder.superuserTls },
-    shellCommand: `cd "${user}" && ${prepared.shellCommand} -client-configuration client.properties`,
+    shellCommand: `${prepared.shellCommand} -client-configuration ${shellWord(file)}`,
+    consoleAdvice: `the browser needs a certificate: see ${folder.user(user, 'connect.txt')}`,
   };
 }
 

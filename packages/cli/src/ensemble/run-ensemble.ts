@@ -87,7 +87,7 @@ class RunningEnsemble {
   /** Prints the connect string once a client can use the ensemble. */
   async #announce(): Promise<void> {
     this.#isAnnounced = true;
-    const { plan, client, shellCommand } = this.#ensemble;
+    const { plan, client, shellCommand, consoleAdvice } = this.#ensemble;
     const { connectString } = plan;
     try {
       const zk = await connect(connectString, {
@@ -105,6 +105,7 @@ class RunningEnsemble {
     const pids = this.#members.map(({ id, pid }) => `${id}=${pid ?? 'none'}`).join(', ');
     print(`the ensemble is ready at ${connectString} (process ids: ${pids})`);
     print(`consoles: ${plan.members.map(({ consoleUrl }) => consoleUrl).join(' ')}`);
+    if (consoleAdvice !== undefined) print(consoleAdvice);
     print(`to connect, run: ${shellCommand}`);
   }
 

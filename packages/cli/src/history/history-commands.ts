@@ -1,7 +1,7 @@
 import type { Change } from '@meerkat/archive';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { sessionId, wholeNumber, znodePath } from '../base/argument-parsers.ts';
-import { pointArgument, pointHelp, sourceOption } from '../base/arguments.ts';
+import { pointArgument, pointHelp, sourceOption, storeAsSource } from '../base/arguments.ts';
 import { runOperation } from '../base/run-operation.ts';
 import type { ChangesOptions } from './print-changes.ts';
 import type { StateOptions } from './print-state.ts';
@@ -78,11 +78,12 @@ function stateCommand(name: string, example: string): Command {
 }
 
 function pastCommand(name: string, example: string): Command {
-  const store = "with a member's files as source: the backup store with older logs and all authors";
+  const store = "a backup store; with a member's files as --source, it adds older logs and authors";
   return new Command(name)
     .argument('<path>', 'a znode, which need not exist any more', znodePath)
     .addOption(sourceOption())
     .addOption(new Option('--store <address>', store).env('MEERKAT_STORE'))
+    .hook('preAction', storeAsSource)
     .option('--json', 'print one object in each line')
     .addHelpText('after', `\n${pointHelp}\n\nExample:\n  meerkat ${name} ${example}\n`);
 }

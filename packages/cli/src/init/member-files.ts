@@ -101,7 +101,7 @@ export const operatingSettings: Readonly<Record<string, string>> = {
   'db.autocreate=false': 'A majority that has lost its disks does not begin an empty history.',
   'reconfigEnabled=true': 'Members can be added and removed. The server rewrites this file.',
   'admin.openTo=certificates':
-    "Other machines need HTTPS. All but probes and metrics needs a user's certificate.",
+    'Other machines need HTTPS. Only probes and metrics need no client certificate.',
 };
 
 /** The four-letter words that Meerkat's tools use. */

@@ -1,5 +1,5 @@
+import { shellWord } from '@meerkat/protocol';
 import { commandName } from '../base/invocation.ts';
-import { shellWord } from '../base/shell-word.ts';
 import {
   addMembers,
   addUsers,

@@ -46,13 +46,18 @@ export async function writeUser(
 ): Promise<void> {
   await writeUserCertificate(folder, name, authorities, expires);
   await writeUserTrust(folder, name, authorities);
-  const properties = clientProperties(addressesOf(members), {
-    'keyStore.location': 'client.p12',
-    'keyStore.passwordPath': 'client.password',
-    'trustStore.location': 'ca.pem',
-  });
+  const properties = clientProperties(addressesOf(members), userStores(''));
   await writePrivateFile(folder.user(name, 'client.properties'), properties);
   await writeInstructions(folder, name, members);
+}
+
+/** The stores of a user for `clientProperties`. @param prefix the way to its directory */
+export function userStores(prefix: string): Record<string, string> {
+  return {
+    'keyStore.location': `${prefix}client.p12`,
+    'keyStore.passwordPath': `${prefix}client.password`,
+    'trustStore.location': `${prefix}ca.pem`,
+  };
 }
 
 /** Writes the `connect.txt` of a user. */
@@ -71,6 +76,8 @@ Run the examples in this directory.
 
 Shell:
   meerkat shell -server ${connectString} -client-configuration client.properties
+
+  Here, or with these files in ~/.config/meerkat, the commands of meerkat need no options.
 
 Console:
   ${adminUrl.replaceAll(',', ' ')}

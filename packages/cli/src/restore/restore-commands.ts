@@ -1,6 +1,12 @@
 import { Command, Option } from 'commander';
 import { wholeNumber, znodePath } from '../base/argument-parsers.ts';
-import { pointArgument, pointHelp, sourceOption, unverifiedOption } from '../base/arguments.ts';
+import {
+  pointArgument,
+  pointHelp,
+  sourceOption,
+  unverifiedOption,
+  withStoreOption,
+} from '../base/arguments.ts';
 import { runOperation } from '../base/run-operation.ts';
 import { signInHelp } from '../connection/connection-options.ts';
 import { subtreeOptions } from '../subtree/subtree-commands.ts';
@@ -9,7 +15,7 @@ import type { DrillCommandOptions, RestoreOptions } from './restore-options.ts';
 
 /** Returns `meerkat restore`. */
 export function restoreCommand(): Command {
-  const command = new Command('restore')
+  const command = withStoreOption(new Command('restore'))
     .description('Bring back the state at a zxid or time')
     .argument('[zoo.cfg]', 'the stopped member whose files are replaced')
     .addOption(sourceOption())
@@ -26,6 +32,7 @@ export function restoreCommand(): Command {
     .addHelpText('after', `\n${pointHelp}\n${signInHelp}`)
     .action((file: string | undefined, options: RestoreOptions | RestoreSubtreeOptions) =>
       runOperation(options, async () => {
+        if (file === undefined) await useDefaultServer(command);
         checkMode(command, file, 'server' in options);
         if ('server' in options)
           return (await import('../subtree/run-subtree.ts')).restoreSubtree(options);
@@ -42,9 +49,9 @@ export function restoreCommand(): Command {
 
 /** Returns `meerkat drill`. */
 export function drillCommand(): Command {
-  return new Command('drill')
+  return withStoreOption(new Command('drill'))
     .description('Restore the newest backup in memory, verify it, and store it as a full backup')
-    .addOption(new Option('--source <store>', 'the backup store').env('MEERKAT_STORE'))
+    .addOption(new Option('--source <store>', 'the same as --store').env('MEERKAT_STORE'))
     .option('--member <zoo.cfg>', "compare with this member's files if the log has no digests")
     .addOption(unverifiedOption())
     .option('--no-save', 'write nothing to the store')
@@ -52,6 +59,16 @@ export function drillCommand(): Command {
     .action((options: DrillCommandOptions) =>
       runOperation(options, async () => (await import('./run-drill.ts')).runDrill(options)),
     );
+}
+
+/** Sets `--server` from the environment or a file, if the options are those for a subtree. */
+async function useDefaultServer(command: Command): Promise<void> {
+  const options = command.opts();
+  const isForMember = memberOptions().some((option) => option.attributeName() in options);
+  if (isForMember || !('path' in options)) return;
+  const { Connection } = await import('../connection/connection.ts');
+  const { server } = new Connection(options);
+  if (server !== undefined) command.setOptionValue('server', server);
 }
 
 /** An option that is ignored could make an operator replace the whole tree instead of a part. */

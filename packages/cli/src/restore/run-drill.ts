@@ -13,7 +13,7 @@ import type { DrillCommandOptions } from './restore-options.ts';
 /** Runs `meerkat drill`. Returns 1 if the backup has a gap that no drill has reported yet. */
 export async function runDrill(options: DrillCommandOptions): Promise<number> {
   if (!options.source)
-    throw new ArchiveError('No store is given. Pass --source, or set MEERKAT_STORE.');
+    throw new ArchiveError('No store is given. Pass --store, or set MEERKAT_STORE.');
   const report = await drill(await openRepository(options.source), {
     ports: localPorts(),
     stage: temporaryFile,

@@ -1,5 +1,5 @@
 import { createInterface } from 'node:readline';
-import { open } from '@meerkat/client';
+import { type ConnectOptions, open } from '@meerkat/client';
 import { CliError, Shell, type ShellPorts, zkCliDialect } from '@meerkat/shell';
 import { displayOf } from '../terminal/table.ts';
 import { Cluster } from './friendly/base/cluster.ts';
@@ -45,7 +45,7 @@ async function start(options: StartOptions): Promise<number> {
     open: (target) => open(target, client),
     ...(waitForConnection ? { waitForConnectionMs: client.sessionTimeoutMs ?? 30_000 } : {}),
     write,
-    writeError: (text) => void errorOutput.write(text),
+    writeError: (text) => void errorOutput.write(withTlsHint(text, client)),
   };
   const shell = new Shell(connectString, ports, dialect);
   if (!isFriendly) write(`Connecting to ${connectString}\n`);
@@ -64,6 +64,13 @@ async function start(options: StartOptions): Promise<number> {
   }
   await closeSession(shell, terminal !== undefined && words.length === 0);
   return shell.exitCode;
+}
+
+/** A port with TLS closes the connection of a plain client without a word. */
+function withTlsHint(error: string, { tls }: ConnectOptions): string {
+  const isClosed = /\(.*(closed the connection|ECONNRESET)\)/.test(error);
+  if (tls !== undefined || !isClosed) return error;
+  return `${error}If that port needs TLS, pass -client-configuration with your client.properties.\n`;
 }
 
 /** A single command that zkCli lacks works without a terminal too: `export /app | gzip`. */

@@ -1,3 +1,4 @@
+import { signInHelp } from '../connection/connection-options.ts';
 import { additionalCommands } from './friendly/command-table.ts';
 import { commandList } from './friendly/commands/help.ts';
 
@@ -25,7 +26,7 @@ export const startOptionTable: readonly StartOption[] = [
   {
     flags: ['-client-configuration'],
     value: '<file>',
-    description: "properties file as for Java's client",
+    description: 'addresses and identity: a client.properties',
   },
   {
     flags: ['-waitforconnection'],
@@ -33,7 +34,7 @@ export const startOptionTable: readonly StartOption[] = [
   },
   { flags: ['--zkcli'], description: 'behave like zkCli, also at a terminal' },
   {
-    flags: ['--admin'],
+    flags: ['--url', '--admin'],
     value: '<url>',
     description: 'admin server (default: port 8080 of the server)',
   },
@@ -66,6 +67,8 @@ ${options.join('\n')}
 
 Options may begin with one or two hyphens. The exit status is that of the last command: 0, 1,
 or 127 for an unknown command; 2 for invalid options.
+
+${signInHelp}
 
 Examples:
   meerkat shell                                    interactive shell

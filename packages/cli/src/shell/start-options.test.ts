@@ -5,8 +5,13 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { parseStartOptions } from './start-options.ts';
 
+function settingsOf(args: readonly string[]): object {
+  const { connection: _, ...settings } = parseStartOptions(args);
+  return settings;
+}
+
 test('without options the shell connects to localhost:2181', () => {
-  assert.deepEqual(parseStartOptions([]), {
+  assert.deepEqual(settingsOf([]), {
     connectString: 'localhost:2181',
     client: {},
     waitForConnection: false,
@@ -17,7 +22,7 @@ test('without options the shell connects to localhost:2181', () => {
 
 test('options after the command belong to the command', () => {
   const args = '-server a:1,b:2/c -timeout 5000 -r -waitforconnection get -s /x'.split(' ');
-  assert.deepEqual(parseStartOptions(args), {
+  assert.deepEqual(settingsOf(args), {
     connectString: 'a:1,b:2/c',
     client: { sessionTimeoutMs: 5000, canBeReadOnly: true },
     waitForConnection: true,

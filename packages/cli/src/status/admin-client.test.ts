@@ -6,12 +6,16 @@ import { type TestContext, test } from 'node:test';
 import { LockList } from '@meerkat/api';
 import { AdminClient } from './admin-client.ts';
 
-async function clientOf(t: TestContext, listener: RequestListener, timeoutMs = 60_000) {
+async function urlOf(t: TestContext, listener: RequestListener): Promise<string> {
   const server = createServer(listener).listen(0, '127.0.0.1');
   t.after(() => server.close().closeAllConnections());
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;
-  return new AdminClient({ url: `http://127.0.0.1:${port}`, timeoutMs });
+  return `http://127.0.0.1:${port}`;
+}
+
+async function clientOf(t: TestContext, listener: RequestListener, timeoutMs = 60_000) {
+  return new AdminClient({ urls: [await urlOf(t, listener)], timeoutMs });
 }
 
 test('the answers of another program are not taken for those of the API', async (t) => {
@@ -28,4 +32,20 @@ test('the answers of another program are not taken for those of the API', async 
 test('an answer that never ends runs into the time limit', async (t) => {
   const client = await clientOf(t, (_, response) => response.write('{'), 50);
   await assert.rejects(client.get('/locks', LockList), /no answer in 0\.05 s/);
+});
+
+test('the next member is asked if one is absent, but not after a refusal', async (t) => {
+  const failing = (status: number, code: string) =>
+    urlOf(t, (_, response) => {
+      response.writeHead(status).end(JSON.stringify({ code, message: code, hint: '' }));
+    });
+  const broken = await urlOf(t, ({ socket }) => socket.destroy());
+  const serving = await urlOf(t, (_, response) => response.writeHead(204).end());
+  const absent = [broken, await failing(503, 'NOTSERVING')];
+  const client = new AdminClient({ urls: [...absent, serving] });
+  await client.delete('/sessions/0x1');
+  assert.equal(client.url, serving);
+  const deleteAt = (urls: string[]) => new AdminClient({ urls }).delete('/sessions/0x1');
+  await assert.rejects(deleteAt(absent), /ECONNRESET.*NOTSERVING/);
+  await assert.rejects(deleteAt([await failing(403, 'NOAUTH'), serving]), { code: 'NOAUTH' });
 });

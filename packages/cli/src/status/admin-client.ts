@@ -1,14 +1,19 @@
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { ErrorBody } from '@meerkat/api';
+import type { TlsOptions } from '@meerkat/client';
+import { errorText } from '@meerkat/protocol';
 import type { Static, TSchema } from 'typebox';
 import { Check } from 'typebox/schema';
 import { cliLimits } from '../base/limits.ts';
+import { socketOptionsOf } from '../connection/socket-options.ts';
 
-/** The admin server of a member. */
+/** The admin servers of an ensemble. */
 export interface AdminTarget {
-  /** Its origin, as in `http://127.0.0.1:8080`. */
-  readonly url: string;
+  /** Their origins, as in `http://127.0.0.1:8080`. The next one is asked if one does not serve. */
+  readonly urls: readonly string[];
+  /** The stores for HTTPS. Default: no certificate, and the authorities of Node.js. */
+  readonly tls?: TlsOptions | undefined;
   /** The header `Authorization`, as in `digest user:password`. Default: none. */
   readonly auth?: string | undefined;
   /** Time limit for a request with its whole answer. Default: 10,000. */
@@ -23,9 +28,12 @@ export type Query = Readonly<Record<string, string | number | boolean | undefine
 /** A client of `/api/v1`. Its methods throw {@link AdminError}. */
 export class AdminClient {
   readonly #target: AdminTarget;
+  /** The origin that has answered last. */
+  url: string;
 
   constructor(target: AdminTarget) {
     this.#target = target;
+    this.url = target.urls[0] ?? '';
   }
 
   /** Returns the answer to a GET, after checking it against `schema`. */
@@ -35,38 +43,74 @@ export class AdminClient {
     query: Query = {},
   ): Promise<Static<Schema>> {
     const { body } = await this.#request('GET', path, query);
-    if (!Check(schema, body)) throw this.#foreignAnswer('unexpected content');
+    if (!Check(schema, body)) throw foreignAnswer(this.url, 'unexpected content');
     return body;
   }
 
   /** Sends a DELETE that has no answer. */
   async delete(path: string): Promise<void> {
     const { status } = await this.#request('DELETE', path, {});
-    if (status !== 204) throw this.#foreignAnswer(`status ${status}`);
+    if (status !== 204) throw foreignAnswer(this.url, `status ${status}`);
   }
 
   async #request(method: string, path: string, query: Query): Promise<Answer> {
-    const url = new URL(`/api/v1${path}`, this.#target.url);
-    for (const [name, value] of Object.entries(query)) {
-      if (value !== undefined) url.searchParams.set(name, String(value));
+    const failures: AdminError[] = [];
+    for (const origin of new Set([this.url, ...this.#target.urls])) {
+      const url = new URL(`/api/v1${path}`, origin);
+      for (const [name, value] of Object.entries(query)) {
+        if (value !== undefined) url.searchParams.set(name, String(value));
+      }
+      try {
+        return await this.#requestWithCertificate(method, url);
+      } catch (error) {
+        if (!isAbsence(error)) throw error;
+        failures.push(error);
+      }
     }
+    const [{ code, hint }] = failures as [AdminError];
+    const message = [...new Set(failures.map((failure) => failure.message))].join(' ');
+    throw new AdminError({ code, message, hint });
+  }
+
+  /** A port that has both HTTP and HTTPS sees the certificate only with the latter. */
+  async #requestWithCertificate(method: string, url: URL): Promise<Answer> {
+    try {
+      return await this.#requestAt(method, url);
+    } catch (error) {
+      const isRefused = error instanceof AdminError && error.code === 'NOTSIGNEDIN';
+      if (!isRefused || url.protocol !== 'http:' || this.#target.tls === undefined) throw error;
+      const secure = Object.assign(new URL(url), { protocol: 'https:', port: url.port || '80' });
+      return this.#requestAt(method, secure).catch((second: unknown) => {
+        throw isAbsence(second) && second.message.includes('EPROTO') ? error : second;
+      });
+    }
+  }
+
+  async #requestAt(method: string, url: URL): Promise<Answer> {
     const answer = await this.#exchange(method, url);
-    if (answer.status < 300) return answer;
+    if (answer.status < 300) {
+      this.url = url.origin;
+      return answer;
+    }
     if (Check(ErrorBody, answer.body)) throw new AdminError(answer.body);
-    throw this.#foreignAnswer(`status ${answer.status}`);
+    throw foreignAnswer(url.origin, `status ${answer.status}`);
   }
 
   async #exchange(method: string, url: URL): Promise<Answer> {
-    const { auth, timeoutMs = 10_000, signal: outer } = this.#target;
+    const { auth, tls, timeoutMs = 10_000, signal: outer } = this.#target;
     const timeout = AbortSignal.timeout(timeoutMs);
     const signal = outer === undefined ? timeout : AbortSignal.any([timeout, outer]);
     // Node.js writes each character of a header as one byte.
     const headers =
       auth === undefined ? {} : { authorization: Buffer.from(auth).toString('latin1') };
-    const request = url.protocol === 'https:' ? httpsRequest : httpRequest;
+    const isSecure = url.protocol === 'https:';
+    const request = isSecure ? httpsRequest : httpRequest;
+    // Read for each request, since `top` may run for longer than a certificate is valid.
+    const stores = isSecure && tls ? await socketOptionsOf(tls).catch(unusableSettings) : {};
+    const options = { ...stores, method, headers, signal, agent: false };
     try {
       const response = await new Promise<IncomingMessage>((resolve, reject) => {
-        request(url, { method, headers, signal, agent: false }, resolve).on('error', reject).end();
+        request(url, options, resolve).on('error', reject).end();
       });
       return { status: response.statusCode ?? 0, body: await readJson(response) };
     } catch (error) {
@@ -75,17 +119,11 @@ export class AdminClient {
       throw new AdminError({
         code: 'CONNECTIONLOSS',
         message: `Cannot reach the admin server at ${url.origin}: ${reason}.`,
-        hint: 'Check that the member runs, and that the URL has its admin.serverPort.',
+        hint: /CERT|SIGNATURE/.test(reason)
+          ? "Pass --client-configuration with a client.properties of this ensemble, and use a name in the member's certificate."
+          : 'Check that the member runs, and that the URL has its admin.serverPort.',
       });
     }
-  }
-
-  #foreignAnswer(detail: string): AdminError {
-    return new AdminError({
-      code: 'MARSHALLINGERROR',
-      message: `${this.#target.url} does not answer like Meerkat's API: ${detail}.`,
-      hint: 'Use the admin port of a Meerkat member. Java members do not have this API.',
-    });
   }
 }
 
@@ -99,6 +137,26 @@ export class AdminError extends Error {
     this.code = code;
     this.hint = hint;
   }
+}
+
+/** Throws the failure to read the settings of a connection as an `AdminError`. */
+export function unusableSettings(error: unknown): never {
+  const hint = 'See docs/shell.md#name-an-ensemble-and-an-identity.';
+  throw new AdminError({ code: 'BADARGUMENTS', message: errorText(error), hint });
+}
+
+/** Whether another member may have an answer. A Java member has a foreign one. */
+function isAbsence(error: unknown): error is AdminError {
+  const codes = ['CONNECTIONLOSS', 'NOTSERVING', 'MARSHALLINGERROR'];
+  return error instanceof AdminError && codes.includes(error.code);
+}
+
+function foreignAnswer(origin: string, detail: string): AdminError {
+  return new AdminError({
+    code: 'MARSHALLINGERROR',
+    message: `${origin} does not answer like Meerkat's API: ${detail}.`,
+    hint: 'Use the admin port of a Meerkat member. Java members do not have this API.',
+  });
 }
 
 interface Answer {

@@ -1,7 +1,12 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { sessionId, wholeNumber, znodePath } from '../base/argument-parsers.ts';
+import { adminOrigin } from '../connection/admin-origin.ts';
 import {
-  adminOrigin,
+  clientConfigurationOption,
+  dropUntypedAddresses,
+  signInHelp,
+} from '../connection/connection-options.ts';
+import {
   ExitStatus,
   type LocksOptions,
   type SessionsOptions,
@@ -15,14 +20,20 @@ export function adminCommands(): Command[] {
   return [statusCommand(), locksCommand(), sessionsCommand(), topCommand()].map((command) =>
     command
       .addOption(
-        new Option('-u, --url <url>', 'admin server of any Meerkat member')
+        new Option(
+          '-u, --url <url>',
+          'admin servers of Meerkat members, with commas; asked in turn',
+        )
           .env('MEERKAT_ADMIN_URL')
           .argParser(adminUrl)
           .default('http://127.0.0.1:8080'),
       )
+      .option('--server <host:port,...>', 'members by their client addresses')
+      .addOption(clientConfigurationOption())
       .option('--json', 'print the answer of the API')
       .option('--timeout <seconds>', 'time limit of a request', wholeNumber(1, 3600), 10)
-      .addHelpText('after', "To sign in, set MEERKAT_AUTH='digest user:password'.")
+      .addHelpText('after', signInHelp)
+      .hook('preAction', dropUntypedAddresses)
       // A script must not take a wrong option for the answer "no".
       .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : ExitStatus.noAnswer)),
   );
@@ -40,7 +51,10 @@ Examples:
 function statusCommand(): Command {
   return new Command('status')
     .description('Show the health of an ensemble, and which members can be stopped')
-    .option('--can-stop [member]', 'ask only that, by id or name; default: the asked member')
+    .option(
+      '--can-stop [member]',
+      'ask only that, by id or name; default: that of --url, or of this machine',
+    )
     .addHelpText('after', statusHelp)
     .action(async (options: StatusOptions) => {
       const { printReport, statusReport } = await import('./reports.ts');
@@ -123,7 +137,6 @@ function sortOption(): Option {
 }
 
 function adminUrl(text: string): string {
-  const origin = adminOrigin(text);
-  if (origin !== undefined) return origin;
+  if (text.split(',').every((item) => adminOrigin(item) !== undefined)) return text;
   throw new InvalidArgumentError('Expected a host, host:port, or a URL with http or https.');
 }

@@ -1,3 +1,5 @@
+import type { ConnectionOptions } from '../connection/connection-options.ts';
+
 /** The exit statuses of the commands. They are those of Nagios plugins. */
 export const ExitStatus = { ok: 0, no: 1, warning: 1, critical: 2, noAnswer: 3 } as const;
 
@@ -6,8 +8,7 @@ export const sessionOrders = ['requests', 'latency', 'ephemerals', 'watches'] as
 export type SessionOrder = (typeof sessionOrders)[number];
 
 /** The options of all commands, as parsed by commander. */
-export interface AdminOptions {
-  readonly url: string;
+export interface AdminOptions extends ConnectionOptions {
   readonly json?: true;
   /** Seconds. */
   readonly timeout: number;
@@ -40,10 +41,4 @@ export interface TopOptions extends AdminOptions {
   /** Seconds. */
   readonly interval: number;
   readonly sort: SessionOrder;
-}
-
-/** Accepts a URL, `host:port`, or a host with the default port. Undefined for other text. */
-export function adminOrigin(text: string): string | undefined {
-  const full = text.includes('://') ? text : `http://${text}${/:\d+$/.test(text) ? '' : ':8080'}`;
-  return /^https?:/.test(full) && URL.canParse(full) ? new URL(full).origin : undefined;
 }

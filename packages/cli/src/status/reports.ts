@@ -1,9 +1,10 @@
 import { AnySession, Cluster, EndedSessionList, LockList, SessionList } from '@meerkat/api';
 import { stopText } from '@meerkat/api/text';
+import { Connection } from '../connection/connection.ts';
 import { printable } from '../terminal/printable.ts';
 import { proseLines } from '../terminal/prose.ts';
 import { type Display, displayOf } from '../terminal/table.ts';
-import { AdminClient, AdminError, type AdminTarget } from './admin-client.ts';
+import { AdminClient, AdminError, type AdminTarget, unusableSettings } from './admin-client.ts';
 import { lockLines } from './lock-lines.ts';
 import {
   type AdminOptions,
@@ -42,20 +43,34 @@ export async function printReport(
 export function printFailure(error: unknown, options: AdminOptions): void {
   if (!(error instanceof AdminError)) throw error;
   const { code, message } = error;
-  const hint = error.hint + (commandHints.get(code) ?? '');
+  const hint = error.hint + commandHint(error);
   const lines = options.json ? jsonLines({ code, message, hint }) : [message, hint].map(printable);
   console.error(lines.join('\n'));
   process.exitCode = code === 'UNKNOWNSESSION' ? ExitStatus.no : ExitStatus.noAnswer;
 }
 
-const commandHints = new Map([
-  ['CONNECTIONLOSS', ' Use --url to ask another member.'],
-  ['NOTSIGNEDIN', " For this command, set MEERKAT_AUTH='digest user:password'."],
-]);
+function commandHint({ code, message }: AdminError): string {
+  if (code === 'CONNECTIONLOSS') return ' Use --url to ask another member.';
+  if (code !== 'NOTSIGNEDIN') return '';
+  return /certificate|x509/.test(message)
+    ? " For this command, pass --client-configuration with a user's client.properties."
+    : " For this command, set MEERKAT_AUTH='digest user:password'.";
+}
 
-/** The credential is no option, because other users of the machine can see the command line. */
-export function targetOf({ url, timeout }: AdminOptions): AdminTarget {
-  return { url, timeoutMs: timeout * 1000, auth: process.env.MEERKAT_AUTH || undefined };
+/** Returns the admin servers of a command. @throws AdminError */
+export function targetOf(options: AdminOptions & Pick<StatusOptions, 'canStop'>): AdminTarget {
+  try {
+    const connection = new Connection(options);
+    return {
+      // The answer of another member would be about that member.
+      urls: connection.adminUrls(options.canStop === true),
+      tls: connection.tls,
+      timeoutMs: options.timeout * 1000,
+      auth: process.env.MEERKAT_AUTH || undefined,
+    };
+  } catch (error) {
+    return unusableSettings(error);
+  }
 }
 
 /** `meerkat status`. */

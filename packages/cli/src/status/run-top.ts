@@ -17,17 +17,19 @@ export async function runTop(options: TopOptions): Promise<void> {
     });
   }
   try {
-    const first = await askTopView(new AdminClient(targetOf(options)), options.sort);
-    await new LiveTop(options, first).run();
+    const quit = new AbortController();
+    const client = new AdminClient({ ...targetOf(options), signal: quit.signal });
+    await new LiveTop(options, client, quit, await askTopView(client, options.sort)).run();
   } catch (error) {
     printFailure(error, options);
   }
 }
 
-/** Updates a full screen. While the member does not answer, the last view stays, dimmed. */
+/** Updates a full screen. While no member answers, the last view stays, dimmed. */
 class LiveTop implements ScreenEvents {
   readonly #options: TopOptions;
-  readonly #quit = new AbortController();
+  readonly #client: AdminClient;
+  readonly #quit: AbortController;
   readonly #screen = new FullScreen(this);
   #view: TopView;
   #failure: string | null = null;
@@ -35,20 +37,21 @@ class LiveTop implements ScreenEvents {
   #isPaused = false;
   #wake = (): void => {};
 
-  constructor(options: TopOptions, first: TopView) {
+  constructor(options: TopOptions, client: AdminClient, quit: AbortController, first: TopView) {
     this.#options = options;
+    this.#client = client;
+    this.#quit = quit;
     this.#sort = options.sort;
     this.#view = first;
   }
 
   async run(): Promise<void> {
     const { signal } = this.#quit;
-    const client = new AdminClient({ ...targetOf(this.#options), signal });
     try {
       while (!signal.aborted) {
         this.#draw();
         await this.#rest();
-        if (!this.#isPaused) await this.#update(client);
+        if (!this.#isPaused) await this.#update();
       }
     } finally {
       this.#screen.close();
@@ -84,9 +87,9 @@ class LiveTop implements ScreenEvents {
     });
   }
 
-  async #update(client: AdminClient): Promise<void> {
+  async #update(): Promise<void> {
     try {
-      this.#view = await askTopView(client, this.#sort);
+      this.#view = await askTopView(this.#client, this.#sort);
       this.#failure = null;
     } catch (error) {
       if (!(error instanceof AdminError)) throw error;
@@ -106,6 +109,6 @@ class LiveTop implements ScreenEvents {
             topLines(this.#view, { ...display, style: plainStyle }).map(dim),
           );
     const keys = `q quit  s sort: ${this.#sort}  space ${this.#isPaused ? 'resume' : 'pause'}`;
-    this.#screen.draw(lines, dim(`${keys}  |  ${time}  ${this.#options.url}`));
+    this.#screen.draw(lines, dim(`${keys}  |  ${time}  ${this.#client.url}`));
   }
 }

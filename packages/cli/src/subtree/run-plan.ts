@@ -18,7 +18,7 @@ import type { Zxid } from '@meerkat/protocol';
 import { commandName } from '../base/invocation.ts';
 import { cliLimits } from '../base/limits.ts';
 import { timeText } from '../base/time-text.ts';
-import { connectOptionsOf } from '../connection/client-security.ts';
+import { connectOptionsOf } from '../connection/connection.ts';
 import { PlanFolder } from './plan-folder.ts';
 import { conflictLines, listed, printPlan, printResult, undoHint } from './plan-output.ts';
 import { changedPaths, shownPlanOf, shownTarget } from './shown-plan.ts';

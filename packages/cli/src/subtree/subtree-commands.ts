@@ -1,17 +1,27 @@
 import type { Zxid } from '@meerkat/protocol';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { sessionId, wholeNumber, znodePath } from '../base/argument-parsers.ts';
-import { sourceOption, unverifiedOption, zxidArgument } from '../base/arguments.ts';
+import {
+  sourceOption,
+  unverifiedOption,
+  withStoreOption,
+  zxidArgument,
+} from '../base/arguments.ts';
 import { runOperation } from '../base/run-operation.ts';
-import { clientConfigurationOption, signInHelp } from '../connection/connection-options.ts';
+import {
+  clientConfigurationOption,
+  dropUntypedAddresses,
+  signInHelp,
+} from '../connection/connection-options.ts';
 import type { UndoOptions } from './subtree-options.ts';
 
 /** Returns `meerkat undo`. */
 export function undoCommand(): Command {
-  const command = new Command('undo')
+  const command = withStoreOption(new Command('undo'))
     .description('Take transactions back in a running ensemble')
     .argument('<zxid[..zxid]>', 'a transaction or a range, from meerkat history', zxidRange)
     .addOption(sourceOption())
+    .hook('preAction', dropUntypedAddresses)
     .option('--server <host:port,...>', 'the ensemble to write to', 'localhost:2181')
     .option('--path <path>', 'only the changes in this subtree', znodePath)
     .option('--session <id>', 'only the transactions of this session', sessionId)
@@ -20,7 +30,11 @@ export function undoCommand(): Command {
     .option('--json', 'print the plan and the result as JSON')
     .addHelpText('after', `\n${signInHelp}`)
     .action((range: [Zxid, Zxid], options: UndoOptions) =>
-      runOperation(options, async () => (await import('./run-subtree.ts')).undo(range, options)),
+      runOperation(options, async () => {
+        const { Connection } = await import('../connection/connection.ts');
+        const server = new Connection(options).server ?? 'localhost:2181';
+        return (await import('./run-subtree.ts')).undo(range, { ...options, server });
+      }),
     );
   for (const option of writingOptions()) command.addOption(option);
   return command;

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { Shell } from '@meerkat/shell';
 import { TestEnsemble } from '@meerkat/testing';
+import { Connection } from '../connection/connection.ts';
 import { Cluster } from '../shell/friendly/base/cluster.ts';
 import type { Dialogue } from '../shell/friendly/base/friendly-command.ts';
 import { friendlyDialect } from '../shell/friendly/friendly-dialect.ts';
@@ -26,7 +27,8 @@ export async function friendlyScript(
   const write = (text: string): void => {
     output += text;
   };
-  const cluster = new Cluster({ connectString: 'zoo:2181', name: 'orders' }, () => {});
+  const connection = new Connection({}, { environment: {} });
+  const cluster = new Cluster({ connection, connectString: 'zoo:2181', name: 'orders' }, () => {});
   t.mock.method(cluster, 'adminServerOf', async () => 'No admin server.');
   const dialect = friendlyDialect({ cluster, terminal, write, display: { style: plainStyle } });
   const shell = new Shell(

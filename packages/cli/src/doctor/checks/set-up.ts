@@ -1,7 +1,7 @@
-import { existsSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { basename } from 'node:path';
 import type { ServerConfig } from '@meerkat/server';
 import { commandName } from '../../base/invocation.ts';
+import { findClientFile } from '../../connection/client-file.ts';
 import { operatingSettings, toolWords } from '../../init/member-files.ts';
 import { type Finding, warning } from './finding.ts';
 
@@ -16,7 +16,8 @@ export function checkSetUp({ file, maskedText, memberSecurity, words }: ServerCo
   const findings = Object.entries(operatingSettings).flatMap(([line, effect]) => {
     const [key = ''] = line.split('=');
     const isSet = `\n${maskedText}`.replaceAll('\nzookeeper.', '\n').includes(`\n${key}=`);
-    return isSet ? [] : warning(`the zoo.cfg lacks ${key}`, `Add ${line}. ${effect}`);
+    const opening = key === 'admin.openTo' ? ` ${openAdminPort}` : '';
+    return isSet ? [] : warning(`the zoo.cfg lacks ${key}`, `Add ${line}. ${effect}${opening}`);
   });
   const allowed = words.whitelist.split(',').map((word) => word.trim());
   const missing = toolWords.split(',').filter((word) => !allowed.includes(word));
@@ -28,7 +29,7 @@ export function checkSetUp({ file, maskedText, memberSecurity, words }: ServerCo
       ),
     );
   }
-  if (!existsSync(join(dirname(file), 'client.properties'))) {
+  if (findClientFile({}, file) === undefined) {
     findings.push(
       warning(
         'the tools have no identity beside the zoo.cfg',
@@ -38,3 +39,5 @@ export function checkSetUp({ file, maskedText, memberSecurity, words }: ServerCo
   }
   return findings;
 }
+
+const openAdminPort = 'To let them in, replace admin.serverAddress by admin.enableServer=true.';

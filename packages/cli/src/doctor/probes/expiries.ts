@@ -1,5 +1,7 @@
 import { type EndedSession, EndedSessionList } from '@meerkat/api';
-import { AdminClient, AdminError } from '../../status/admin-client.ts';
+import type { TlsOptions } from '@meerkat/client';
+import { isLoopbackUrl } from '../../connection/admin-origin.ts';
+import { AdminClient, AdminError, type AdminTarget } from '../../status/admin-client.ts';
 import { probeLimits } from './limits.ts';
 import type { MemberAnswers } from './member.ts';
 
@@ -17,23 +19,25 @@ export type Expiry = Pick<
 export async function probeExpiries(
   members: readonly MemberAnswers[],
   areHostsConfigured: boolean,
+  tls: TlsOptions | undefined,
 ): Promise<Expiry[] | string> {
   const urls = members.flatMap(({ adminUrl }) => adminUrl ?? []);
   const authFor = (url: string) =>
     maySignIn(url, areHostsConfigured) ? process.env.MEERKAT_AUTH : undefined;
-  const answers = await Promise.all(urls.map((url) => ask(url, authFor(url))));
+  const answers = await Promise.all(
+    urls.map((url) => ask({ urls: [url], auth: authFor(url), tls })),
+  );
   const lists = answers.filter((answer) => typeof answer !== 'string');
   return lists.length > 0 ? lists.flat() : (answers[0] ?? 'no admin server of Meerkat is known');
 }
 
 /** Whether the operator's password may be sent to a URL that the operator has not typed. */
 export function maySignIn(url: string, isHostConfigured: boolean): boolean {
-  const isLoopback = /^https?:\/\/(localhost|127(\.\d+){3}|\[::1\]):\d+$/.test(url);
-  return isLoopback || (isHostConfigured && url.startsWith('https:'));
+  return isLoopbackUrl(url) || (isHostConfigured && url.startsWith('https:'));
 }
 
-async function ask(url: string, auth: string | undefined): Promise<Expiry[] | string> {
-  const client = new AdminClient({ url, auth, timeoutMs: probeLimits.timeoutMs });
+async function ask(target: AdminTarget): Promise<Expiry[] | string> {
+  const client = new AdminClient({ ...target, timeoutMs: probeLimits.timeoutMs });
   try {
     const query = { ended: true, limit: probeLimits.endedSessionsMax };
     const { sessions } = await client.get('/sessions', EndedSessionList, query);

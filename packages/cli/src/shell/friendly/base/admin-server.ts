@@ -1,8 +1,8 @@
 import { AnySession, type Contender, LockList, ServerLabel } from '@meerkat/api';
 import type { ConnectedState } from '@meerkat/client';
-import { hex, shellLimits } from '@meerkat/shell';
+import { CliError, hex, shellLimits } from '@meerkat/shell';
+import type { Connection } from '../../../connection/connection.ts';
 import { AdminClient, AdminError } from '../../../status/admin-client.ts';
-import { adminOrigin } from '../../../status/options.ts';
 import { type Report, sessionReport, sessionsReport } from '../../../status/reports.ts';
 
 /** The questions of the shell to the HTTP API. */
@@ -15,21 +15,28 @@ export interface AdminServer {
 }
 
 /**
- * Tries `givenUrl`, or else the usual port on the host of a connection. The server must know the
+ * Tries `givenUrl`, or else the admin port of the connected member. The server must know the
  * shell's session: the port may belong to another cluster. Returns the reason of a failure.
  */
 export async function findAdminServer(
   { server, sessionId }: ConnectedState,
+  connection: Connection,
   givenUrl: string | undefined = process.env.MEERKAT_ADMIN_URL || undefined,
 ): Promise<AdminServer | string> {
-  const url = adminOrigin(givenUrl ?? server.replace(/:\d+$/, ''));
-  if (url === undefined) return `${givenUrl ?? server} is not the address of an admin server.`;
-  // A guessed port gets no password.
-  const api = new AdminClient({ url, auth: (givenUrl && process.env.MEERKAT_AUTH) || undefined });
   const limit = shellLimits.rowsMax;
   try {
+    const urls =
+      givenUrl === undefined
+        ? connection.adminUrlsAt(server).flatMap((url) => [url, url.replace('https:', 'http:')])
+        : connection.origins(givenUrl);
+    // A guessed port may be without TLS, and gets no password.
+    const auth = (givenUrl && process.env.MEERKAT_AUTH) || undefined;
+    const api = new AdminClient({ urls: [...new Set(urls)], auth, tls: connection.tls });
     const label = await api.get('/server', ServerLabel);
-    await api.get(`/sessions/${hex(sessionId)}`, AnySession);
+    await api.get(`/sessions/${hex(sessionId)}`, AnySession).catch((error: unknown) => {
+      const isUnknown = error instanceof AdminError && error.code === 'UNKNOWNSESSION';
+      throw isUnknown ? new CliError(`${api.url} does not know the shell's session.`) : error;
+    });
     return {
       label,
       async contenders() {
@@ -40,9 +47,7 @@ export async function findAdminServer(
       session: (id) => sessionReport(api, id, {}),
     };
   } catch (error) {
-    if (!(error instanceof AdminError)) throw error;
-    return error.code === 'UNKNOWNSESSION'
-      ? `${url} does not know the shell's session.`
-      : error.message;
+    if (error instanceof AdminError || error instanceof CliError) return error.message;
+    throw error;
   }
 }

@@ -1,5 +1,6 @@
 import { type ConnectionState, isConnected } from '@meerkat/client';
 import type { ShellClient } from '@meerkat/shell';
+import type { Connection } from '../../../connection/connection.ts';
 import type { AdminServer } from './admin-server.ts';
 
 /** The name of a cluster, and its colour as `#rrggbb`. */
@@ -11,6 +12,7 @@ export interface Label {
 /** The options of the shell that describe the cluster of `-server`. */
 export interface ClusterOptions extends Label {
   readonly adminUrl?: string;
+  readonly connection: Connection;
 }
 
 /** The facts about a cluster that the client protocol does not have. */
@@ -41,7 +43,7 @@ export class Cluster {
     if (!isConnected(state)) return 'The shell is not connected.';
     // The schemas of the API would slow down the start of every script.
     const { findAdminServer } = await import('./admin-server.ts');
-    return findAdminServer(state, this.#options.adminUrl);
+    return findAdminServer(state, this.#options.connection, this.#options.adminUrl);
   }
 
   async #askForLabel(client: ShellClient): Promise<void> {

@@ -1,0 +1,88 @@
+import assert from 'node:assert/strict';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { type Environment, findClientFile, readClientFile } from './client-file.ts';
+import { Connection } from './connection.ts';
+
+const secure = `meerkat.server=a:2281,b:2281
+meerkat.adminUrl=https://a:1,https://b:2
+zookeeper.client.secure=true`;
+
+/** Writes files into a new home directory. */
+function homeWith(t: TestContext, files: Record<string, string>): string {
+  const home = mkdtempSync(join(tmpdir(), 'meerkat-connection-'));
+  t.after(() => rmSync(home, { recursive: true }));
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(home, name)), { recursive: true });
+    writeFileSync(join(home, name), text);
+  }
+  return home;
+}
+
+const usualFile = '.config/meerkat/client.properties';
+
+test('options and their file come before variables, and those before a default file', (t) => {
+  const HOME = homeWith(t, { [usualFile]: secure, named: 'meerkat.server=named:1' });
+  const clientConfiguration = join(HOME, 'named');
+  const serverOf = (options: object, variables: Environment) =>
+    new Connection(options, { environment: { HOME, ...variables } }).server;
+  const variables = { MEERKAT_SERVER: 'variable:1' };
+  assert.equal(serverOf({ server: 'option:1', clientConfiguration }, variables), 'option:1');
+  assert.equal(serverOf({ clientConfiguration }, variables), 'named:1');
+  assert.equal(serverOf({}, variables), 'variable:1');
+  assert.equal(serverOf({}, { MEERKAT_CLIENT_CONFIGURATION: clientConfiguration }), 'named:1');
+  assert.equal(serverOf({}, {}), 'a:2281,b:2281');
+  assert.equal(serverOf({}, { MEERKAT_CLIENT_CONFIGURATION: '' }), undefined);
+});
+
+test("a member's default is the file beside its zoo.cfg, if that names servers", (t) => {
+  const HOME = homeWith(t, {
+    [usualFile]: secure,
+    'new/client.properties': secure,
+    'kafka/client.properties': 'security.protocol=SSL',
+  });
+  const fileOf = (name: string) => findClientFile({ HOME }, join(HOME, name, 'zoo.cfg'));
+  assert.equal(fileOf('new'), join(HOME, 'new/client.properties'));
+  assert.equal(fileOf('kafka'), undefined);
+});
+
+test("Java's flags for TLS are not replaced by a default file", (t) => {
+  const environment = { HOME: homeWith(t, { [usualFile]: secure }) };
+  const javaFlags = ['-Dzookeeper.client.secure=false'];
+  assert.equal(new Connection({}, { environment, javaFlags }).tls, undefined);
+});
+
+test('a relative path keeps its meaning where it worked, and is otherwise beside the file', (t) => {
+  const key = 'zookeeper.ssl.keyStore.location';
+  // The working directory of a test has a package.json.
+  const home = homeWith(t, {
+    'package.json': '',
+    'key.pem': '',
+    worked: `${key}=package.json`,
+    failed: `${key}=key.pem`,
+    current: `${key}=package.json\n${secure}`,
+  });
+  const pathIn = (file: string) => readClientFile(join(home, file)).get(key);
+  assert.equal(pathIn('worked'), 'package.json');
+  assert.equal(pathIn('failed'), join(home, 'key.pem'));
+  assert.equal(pathIn('current'), join(home, 'package.json'));
+});
+
+test('admin servers follow the named members, with HTTPS if the identity has TLS', (t) => {
+  const environment = { HOME: homeWith(t, { [usualFile]: secure }) };
+  const urlsOf = (options: object) => new Connection(options, { environment }).adminUrls();
+  assert.deepEqual(urlsOf({}), ['https://a:1', 'https://b:2']);
+  assert.deepEqual(urlsOf({ server: 'b:2281,c:2281/app' }), ['https://b:2', 'https://c:8080']);
+  assert.deepEqual(urlsOf({ url: 'c,http://d:3' }), ['https://c:8080', 'http://d:3']);
+  assert.throws(() => urlsOf({ url: 'ftp://c' }), /the admin server is "ftp:..c"/);
+});
+
+test('the question whether this member can stop never goes to another one of a list', (t) => {
+  const urlsOf = (environment: Environment) => new Connection({}, { environment }).adminUrls(true);
+  const own = homeWith(t, { [usualFile]: secure.replace('//b', '//127.0.0.1') });
+  assert.deepEqual(urlsOf({ HOME: own }), ['https://127.0.0.1:2']);
+  assert.deepEqual(urlsOf({ MEERKAT_SERVER: 'a:2181,b:2181' }), ['http://127.0.0.1:8080']);
+  assert.deepEqual(urlsOf({ MEERKAT_ADMIN_URL: 'a' }), ['http://a:8080']);
+});

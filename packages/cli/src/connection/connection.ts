@@ -1,0 +1,137 @@
+import type { ConnectOptions, TlsOptions } from '@meerkat/client';
+import { CliError, invalidInvocation } from '@meerkat/shell';
+import { adminOrigin, isLoopbackUrl } from './admin-origin.ts';
+import { type Environment, findClientFile, readClientFile, serverKey } from './client-file.ts';
+import { clientOptionsOf } from './client-properties.ts';
+import type { ConnectionOptions } from './connection-options.ts';
+import { saslOptionsOf } from './sasl-properties.ts';
+
+/** The circumstances of a command. */
+export interface ConnectionContext {
+  /** Default: that of the process. */
+  readonly environment?: Environment;
+  /** The zoo.cfg that the command works on. */
+  readonly memberFile?: string | undefined;
+  /**
+   * Java's `-Dkey=value`, for the commands that take them. They follow those of the environment.
+   */
+  readonly javaFlags?: readonly string[];
+}
+
+/**
+ * The ensemble and the identity of a command. Addresses come from the first of these that has some:
+ *
+ * 1. the options `--server` and `--url`;
+ * 2. the file of `--client-configuration`;
+ * 3. `MEERKAT_SERVER` and `MEERKAT_ADMIN_URL`;
+ * 4. the file of `findClientFile`.
+ *
+ * The identity is that of the file, together with `MEERKAT_AUTH`. That is no option, because other
+ * users can see the command line. Failures are a `CliError` with exit code 2.
+ */
+export class Connection {
+  /** The path of the `client.properties` in use. */
+  readonly file: string | undefined;
+  readonly #environment: Environment;
+  readonly #properties: ReadonlyMap<string, string>;
+  readonly #inFile: Addresses;
+  readonly #sources: readonly Addresses[];
+
+  constructor(options: ConnectionOptions, context: ConnectionContext = {}) {
+    const { environment = process.env, memberFile, javaFlags } = context;
+    const flags = new Map(javaFlags && systemProperties(environment, javaFlags));
+    // A default file must not replace the identity that the flags name.
+    const hasFlags = flags.has('zookeeper.client.secure');
+    const named = options.clientConfiguration;
+    this.file = named ?? (hasFlags ? undefined : findClientFile(environment, memberFile));
+    const configured = this.file === undefined ? null : readClientFile(this.file);
+    // As in Java, the file has precedence over the flags.
+    this.#properties = new Map([...flags, ...(configured ?? [])]);
+    this.#environment = environment;
+    this.#inFile = { server: configured?.get(serverKey), url: configured?.get('meerkat.adminUrl') };
+    const variables = { server: environment.MEERKAT_SERVER, url: environment.MEERKAT_ADMIN_URL };
+    this.#sources = [
+      options,
+      ...(named === undefined ? [] : [this.#inFile]),
+      variables,
+      this.#inFile,
+    ];
+  }
+
+  /** The client addresses, with commas; undefined if nothing names some. */
+  get server(): string | undefined {
+    return this.#sources.find(({ server }) => server)?.server;
+  }
+
+  /** The stores and rules for TLS; undefined without TLS. */
+  get tls(): TlsOptions | undefined {
+    const { tls } = clientOptionsOf(this.#properties);
+    return typeof tls === 'object' ? tls : undefined;
+  }
+
+  /** The options of `connect`: TLS, SASL and the credential in `MEERKAT_AUTH`. */
+  clientOptions(): ConnectOptions {
+    const client = { ...clientOptionsOf(this.#properties), ...saslOptionsOf(this.#properties) };
+    const credential = this.#environment.MEERKAT_AUTH;
+    if (!credential) return client;
+    const [, scheme, auth] = /^(\S+) (.+)$/s.exec(credential) ?? [];
+    if (scheme !== undefined && auth !== undefined) return { ...client, auth: [{ scheme, auth }] };
+    const message = "Cannot sign in: MEERKAT_AUTH has no scheme, expected 'digest user:password'.";
+    throw new CliError(message, invalidInvocation);
+  }
+
+  /**
+   * The origins of the admin servers to ask in turn.
+   *
+   * @param isForOneMember whether the question is about the asked member itself. That is the only
+   * one that an option or a variable names, or else the one on this machine.
+   */
+  adminUrls(isForOneMember = false): string[] {
+    const source = this.#sources.find(({ server, url }) => server || url);
+    const urls = source?.url ? this.origins(source.url) : this.adminUrlsAt(source?.server ?? '');
+    const isNamed = urls.length === 1 && source !== this.#inFile;
+    const chosen = isForOneMember && !isNamed ? urls.filter(isLoopbackUrl).slice(0, 1) : urls;
+    // The admin port of an earlier `meerkat init` has no TLS.
+    const usual = new Set([...this.origins('127.0.0.1'), 'http://127.0.0.1:8080']);
+    return chosen.length > 0 ? chosen : [...usual];
+  }
+
+  /** The admin servers of members: from the same places in the lists of the file, or port 8080. */
+  adminUrlsAt(servers: string): string[] {
+    const [known, urls] = [itemsOf(this.#inFile.server), itemsOf(this.#inFile.url)];
+    return itemsOf(servers.replace(/\/.*/, '')).flatMap((server) => {
+      const url = known.length === urls.length ? urls[known.indexOf(server)] : undefined;
+      return this.origins(url ?? server.replace(/:\d+$/, ''));
+    });
+  }
+
+  /** Parses a list of admin servers. An address without a scheme has HTTPS if there is TLS. */
+  origins(text: string): string[] {
+    return itemsOf(text).map((item) => {
+      const origin = adminOrigin(item, this.tls === undefined ? 'http' : 'https');
+      if (origin !== undefined) return origin;
+      const message = `Cannot connect: the admin server is "${item}", expected a host, host:port, or a URL with http or https.`;
+      throw new CliError(message, invalidInvocation);
+    });
+  }
+}
+
+/** Returns the options of `connect` for `restore` and `undo`. */
+export function connectOptionsOf(options: ConnectionOptions): ConnectOptions {
+  return new Connection(options, { javaFlags: [] }).clientOptions();
+}
+
+type Addresses = Pick<ConnectionOptions, 'server' | 'url'>;
+
+function itemsOf(list = ''): string[] {
+  return list.split(',').flatMap((item) => item.trim() || []);
+}
+
+/** `zkCli.sh` reads the same variables. */
+function systemProperties(environment: Environment, flags: readonly string[]): [string, string][] {
+  const { CLIENT_JVMFLAGS = '', JVMFLAGS = '' } = environment;
+  return [...`${CLIENT_JVMFLAGS} ${JVMFLAGS}`.split(/\s+/), ...flags].flatMap((flag) => {
+    const [, key, value = ''] = /^-D([^=]+)=?(.*)$/s.exec(flag) ?? [];
+    return key === undefined ? [] : [[key, value]];
+  });
+}

@@ -1,0 +1,50 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import { runMeerkat, runMeerkatOk } from '../../harness/meerkat.ts';
+import { temporaryDirectory } from '../../harness/paths.ts';
+import { InitEnsemble } from '../../support/security/init-ensemble.ts';
+
+/* The commands on an ensemble of `meerkat init`, with its files as they were written. */
+
+const ensemble = new InitEnsemble();
+const elsewhere = temporaryDirectory('elsewhere');
+const zooCfg = join(ensemble.machine(1), 'zoo.cfg');
+const asOrders = ['--client-configuration', join(ensemble.user('orders'), 'client.properties')];
+
+before(() => ensemble.start());
+after(() => ensemble.close());
+
+async function meerkat(cwd: string, ...args: string[]): Promise<string> {
+  return (await runMeerkatOk(args, { cwd })).stdout;
+}
+
+test("in a member's directory, commands need no options", async () => {
+  assert.match(await meerkat(ensemble.machine(1), 'shell', 'whoami'), /x509: CN=admin/);
+  assert.match(await meerkat(ensemble.machine(1), 'sessions', '--json'), /"sessions"/);
+  assert.match(await meerkat(ensemble.machine(2), 'top', '--json'), /"selfId": "2"/);
+});
+
+test("a user's file names the ensemble and the identity from any directory", async () => {
+  assert.match(await meerkat(ensemble.machine(1), 'shell', ...asOrders, 'whoami'), /CN=orders/);
+  const plain = ['--url', `http://127.0.0.1:${ensemble.adminPort(2)}`];
+  assert.match(await meerkat(elsewhere, 'locks', '--json', ...plain, ...asOrders), /"locks"/);
+});
+
+test('without a certificate, commands say what they need', async () => {
+  const url = `127.0.0.1:${ensemble.adminPort(2)}`;
+  const locks = await runMeerkat(['locks', '--url', url], { cwd: elsewhere });
+  assert.match(locks.stderr, /pass --client-configuration/);
+  const ls = ['shell', '-server', ensemble.address(1), 'ls', '/'];
+  assert.match((await runMeerkat(ls, { cwd: elsewhere })).stderr, /If that port needs TLS/);
+});
+
+test('backup and doctor need only the zoo.cfg, and the doctor is content', async () => {
+  await meerkat(elsewhere, 'backup', 'now', zooCfg, '--store', 'store');
+  assert.match(await meerkat(elsewhere, 'drill', '--store', 'store', '--member', zooCfg), /equal/);
+  const { stdout } = await runMeerkat(['doctor', zooCfg], { cwd: elsewhere });
+  for (const check of ['ensemble', 'configuration', 'sessions', 'security']) {
+    assert.match(stdout, new RegExp(`^ok +${check} `, 'm'));
+    assert.doesNotMatch(stdout, new RegExp(`^(?!ok)\\w+ +${check} `, 'm'));
+  }
+});
