@@ -15,10 +15,11 @@ import { CliError, invalidInvocation } from '@meerkat/shell';
 export function clientOptionsOf(properties: ReadonlyMap<string, string>): ConnectOptions {
   const timeoutMs = Number(properties.get('zookeeper.request.timeout'));
   const watchReset = properties.get('zookeeper.disableAutoWatchReset');
+  const isSecure = properties.get('zookeeper.client.secure')?.toLowerCase() === 'true';
   return {
     ...(timeoutMs > 0 ? { requestTimeoutMs: timeoutMs } : {}),
     ...(watchReset === undefined ? {} : { rearmWatches: watchReset !== 'true' }),
-    ...(properties.get('zookeeper.client.secure') === 'true' ? { tls: tlsOf(properties) } : {}),
+    ...(isSecure ? { tls: tlsOf(properties) } : {}),
   };
 }
 

@@ -86,3 +86,14 @@ test('the question whether this member can stop never goes to another one of a l
   assert.deepEqual(urlsOf({ MEERKAT_SERVER: 'a:2181,b:2181' }), ['http://127.0.0.1:8080']);
   assert.deepEqual(urlsOf({ MEERKAT_ADMIN_URL: 'a' }), ['http://a:8080']);
 });
+
+test('TLS is not lost to capitals, a byte order mark or other line ends', (t) => {
+  for (const end of ['\r', '\r\n']) {
+    const text = `\ufeff${secure.replace('true', 'True').replaceAll('\n', end)}`;
+    const { server, tls } = new Connection(
+      {},
+      { environment: { HOME: homeWith(t, { [usualFile]: text }) } },
+    );
+    assert.deepEqual([server, tls?.hostnameVerification], ['a:2281,b:2281', true]);
+  }
+});

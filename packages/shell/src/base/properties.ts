@@ -4,7 +4,7 @@
  */
 export function parseProperties(text: string): Map<string, string> {
   const properties = new Map<string, string>();
-  for (const line of text.replace(/\\\r?\n\s*/g, '').split(/\r?\n/)) {
+  for (const line of text.replace(/\\[\r\n]\s*/g, '').split(/[\r\n]/)) {
     const [, key, value = ''] = /^\s*([^\s#!=:][^\s=:]*)\s*[=:\s]?\s*(.*)$/.exec(line) ?? [];
     if (key !== undefined) properties.set(key, value.trimEnd().replace(/\\(.)/g, '$1'));
   }
