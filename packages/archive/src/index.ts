@@ -11,6 +11,7 @@ export * from './base/limits.ts';
 export { hidesRecords } from './base/log-end.ts';
 export * from './base/memory-file.ts';
 export * from './base/paths.ts';
+export * from './base/phases.ts';
 export * from './base/point.ts';
 export * from './base/transaction.ts';
 export * from './base/znode.ts';

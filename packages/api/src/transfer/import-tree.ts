@@ -28,12 +28,14 @@ export async function importTree(
   const report = emptyReport();
   const writes: TreeWrite[] = [];
   const parents = new Set<string>();
+  let compared = 0;
   for await (const [znode, existing] of readEach(target, root, znodes)) {
     const path = joinPaths(root, znode.path);
     const isOrphan =
       existing === 'missing' && !(await canBeParent(target, parentOf(path), parents));
     const step = isOrphan ? 'noParent' : stepFor({ ...znode, path }, existing, options);
     parents.add(path);
+    options.onProgress?.('compare', ++compared, znodes.length);
     if (step === null) report.unchanged++;
     else if (typeof step === 'string') addEntry(report, { path, action: 'conflict', reason: step });
     else {
@@ -42,7 +44,13 @@ export async function importTree(
     }
   }
   if (options.dryRun === true || report.conflicts > 0) return report;
-  for (const batch of writeBatches(writes, target.requestBytesMax)) await target.write(batch);
+  let written = 0;
+  options.onProgress?.('write', written, writes.length);
+  for (const batch of writeBatches(writes, target.requestBytesMax)) {
+    await target.write(batch);
+    written += batch.length;
+    options.onProgress?.('write', written, writes.length);
+  }
   return { ...report, applied: true };
 }
 
@@ -54,6 +62,8 @@ export interface ImportOptions {
   readonly overwrite?: boolean;
   /** Creates znodes that are open to all. Otherwise an ACL with masked hashes is a conflict. */
   readonly ignoreAcls?: boolean;
+  /** Is told how many znodes a step has finished. */
+  readonly onProgress?: (step: 'compare' | 'write', done: number, total: number) => void;
 }
 
 /** Returns the write for a znode, the reason of a conflict, or null if it is there already. */

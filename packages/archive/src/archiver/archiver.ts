@@ -1,6 +1,7 @@
 import { type Clock, DiskError } from '@meerkat/engine';
-import { formatZxid } from '@meerkat/protocol';
+import { epochOf, formatZxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
+import { beginPhase } from '../base/phases.ts';
 import type { Chain } from '../store/chain.ts';
 import type { Line } from '../store/line.ts';
 import type { Stage } from '../store/line-source.ts';
@@ -160,9 +161,15 @@ export class Archiver {
       await guard.requireSameTree(chain, position.zxid, progress);
     }
     if (this.#log.hasConfirmed(position)) await guard.recordId(progress);
+    // Zxids count the transactions only within an epoch.
+    const isCounted = epochOf(position.zxid) === epochOf(progress.zxid);
+    const total = isCounted ? progress.zxid - position.zxid : undefined;
+    const unit = isCounted ? 'transaction' : 'segment';
+    const advance = beginPhase({ name: 'Storing the log', unit, total });
     for (; !next.done; next = await segments.next()) {
       if (await chain.append(next.value)) {
         this.#stored = { ...next.value.end, lineNumber: line.number };
+        advance(isCounted ? next.value.end.zxid - next.value.previousZxid : 1);
       } else {
         position = await this.#findEnd(line, chain);
         segments = this.#log.segments(position, progress);

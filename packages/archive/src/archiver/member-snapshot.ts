@@ -3,14 +3,14 @@ import {
   type DataFile,
   type LoadedSnapshot,
   listSnapshots,
-  readSnapshot,
   type SnapshotTarget,
 } from '@meerkat/engine';
 import { counterOf, formatLong, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
-import { archiveLimits, backupLimits } from '../base/limits.ts';
+import { backupLimits } from '../base/limits.ts';
 import { readAclList } from '../base/transaction.ts';
 import { contradictsLog } from '../source/digests.ts';
+import { readSnapshotFile } from '../source/load-snapshot.ts';
 import type { FullBackup } from '../store/documents.ts';
 import type { Line } from '../store/line.ts';
 import { type ArchivedMember, type MemberProgress, memberSource } from './member.ts';
@@ -31,14 +31,14 @@ export async function storeSnapshot(
   for (const file of listSnapshots(member.disk, member.folders.snapshots).reverse()) {
     if (file.zxid < zxidMin) break;
     // Java writes a snapshot under its final name, so this one may be incomplete.
-    const loaded = readSnapshot(member.disk, file, discardingTarget, archiveLimits.itemBytesMax);
+    const loaded = readSnapshotFile(member.disk, file, discardingTarget);
     if ('reason' in loaded) continue;
     const coveredZxid = committedEnd(member, loaded, await member.ask());
     if (coveredZxid === null || (await contradictsLog(memberSource(member), loaded))) continue;
     const { zxid, digest: own } = loaded;
     const digest = own?.zxid === coveredZxid ? formatLong(own.digestHi, own.digestLo) : null;
     const facts = { zxid, coveredZxid, digest, drilled: false, createdMs };
-    return line.addFullBackup(facts, contentOf(member, file, loaded.bytes));
+    return line.addFullBackup(facts, contentOf(member, file, loaded.bytes), loaded.bytes);
   }
   return null;
 }

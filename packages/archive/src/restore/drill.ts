@@ -7,7 +7,7 @@ import { lineSource, type Stage } from '../store/line-source.ts';
 import { requireEnd } from '../store/lost-end.ts';
 import type { Repository } from '../store/repository.ts';
 import { verifyLine } from '../store/verify-line.ts';
-import { digestOf, rebuildTree } from './rebuild-tree.ts';
+import { digestOf, rebuildTree, snapshotBytesOf } from './rebuild-tree.ts';
 
 /**
  * Restores the end of the newest line in memory, stores the result as a full backup, and checks
@@ -86,7 +86,8 @@ async function restoreEnd(line: Line, range: Range, options: DrillOptions) {
     options.save && !range.fullBackups.some((each) => each.drilled && each.zxid === zxid);
   if (isSaved) {
     const facts = { zxid, coveredZxid: zxid, digest, drilled: true, createdMs: clock.wallMs() };
-    await line.addFullBackup(facts, snapshotChunks(database.source, false));
+    const snapshot = snapshotChunks(database.source, false);
+    await line.addFullBackup(facts, snapshot, snapshotBytesOf(database.tree));
   }
   const comparedWith = isVerified ? ('digests' as const) : ('member' as const);
   return {

@@ -54,7 +54,12 @@ export async function joinRestore(
   const lastTimeMs = Math.max(facts?.lastTimeMs ?? 0, own.last?.timeMs ?? 0);
   if (!ignoreClock) requireLaterClock(member.ports.clock.wallMs(), lastTimeMs);
   const content = await file.open();
-  return { epoch, znodeCount: loaded.nodeCount, snapshot: () => chunksOf(content, file) };
+  return {
+    epoch,
+    znodeCount: loaded.nodeCount,
+    sizeBytes: loaded.bytes,
+    snapshot: () => chunksOf(content, file),
+  };
 }
 
 function* chunksOf(content: LogSource, { path, name }: SourceFile): Generator<Uint8Array> {

@@ -1,6 +1,7 @@
 import { formatQuorumConfig, snapshotChunks, type Tree } from '@meerkat/engine';
 import { assert, asZxid, epochOf, makeZxid, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
+import { beginPhase } from '../base/phases.ts';
 import type { Point, Stamp } from '../base/point.ts';
 import type { Source } from '../source/source.ts';
 import type { RangeGap } from '../store/line.ts';
@@ -11,7 +12,7 @@ import { LaterHistory } from './later-history.ts';
 import { loadTarget, type Target } from './load-target.ts';
 import { memberLines, membersDifference } from './members.ts';
 import { findProducts, type Product } from './products.ts';
-import { digestOf } from './rebuild-tree.ts';
+import { digestOf, snapshotBytesOf } from './rebuild-tree.ts';
 import { epochAfter, epochTooEarly, isElectedEpoch, requireLaterClock } from './refusals.ts';
 import type { StoppedMember } from './stopped-member.ts';
 
@@ -37,6 +38,7 @@ export async function planRestore(
   const epoch = request.epoch ?? epochAfter(future.epoch);
   if (epoch <= future.epoch) throw epochTooEarly(epoch, future.epoch);
 
+  beginPhase({ name: 'Preparing the tree' });
   const zxid = makeZxid(epoch, 0);
   assert(epoch > epochOf(target.zxid), 'a restore begins a later epoch', epoch, target.zxid);
   const { sessionCount } = database;
@@ -61,6 +63,7 @@ export async function planRestore(
     unstored: future.unstored,
     gap: request.gaps?.findLast(({ beforeZxid }) => beforeZxid <= target.zxid) ?? null,
     znodeCount: tree.znodes.count - 1,
+    sizeBytes: snapshotBytesOf(tree),
     products: findProducts(tree),
     members: memberLines(tree),
     digest: config.digestEnabled ? digestOf(tree) : null,
@@ -98,6 +101,8 @@ export interface RestoreRequest extends TreeEdits {
 export interface RestoredSnapshot {
   readonly epoch: number;
   readonly znodeCount: number;
+  /** An estimate, for the progress. */
+  readonly sizeBytes: number;
   /** Yields the same bytes at each call. */
   snapshot(): Chunks;
 }

@@ -73,6 +73,11 @@ export function digestOf({ digest }: Tree): string {
   return formatLong(digest.hi, digest.lo);
 }
 
+/** Estimates the size of a tree's snapshot. Besides path and data, a znode takes 76 bytes. */
+export function snapshotBytesOf(tree: Tree): number {
+  return tree.approximateDataBytes + 76 * tree.znodes.count;
+}
+
 /**
  * A snapshot that does not record its end is ahead of the log for an unknown number of
  * transactions. So digests may differ until the first one is equal, and never after that.

@@ -37,7 +37,7 @@ export class RestoredLine {
     await line.objects.putDocument(factsKey(line), facts);
     const zxid = makeZxid(epoch, 0);
     const manifest = { zxid, coveredZxid: zxid, digest, drilled: true, createdMs };
-    await line.beginRange(1, await line.addFullBackup(manifest, plan.snapshot()));
+    await line.beginRange(1, await line.addFullBackup(manifest, plan.snapshot(), plan.sizeBytes));
     return new RestoredLine(line, facts);
   }
 

@@ -19,6 +19,7 @@ import {
   writeRestoreMarker,
 } from '@meerkat/engine';
 import { epochOf, makeZxid } from '@meerkat/protocol';
+import { beginPhase } from '../base/phases.ts';
 import { folderSource } from '../source/folder-source.ts';
 import type { Source } from '../source/source.ts';
 import type { Chunks } from '../store/ports.ts';
@@ -84,14 +85,20 @@ export class StoppedMember {
     return [...new Set([dataDir, dataLogDir])].map((parent) => `${parent}/${formerPrefix}${epoch}`);
   }
 
-  /** Writes the snapshot beside the old files, where no server reads it. */
-  async stage(snapshot: Chunks): Promise<void> {
+  /**
+   * Writes the snapshot beside the old files, where no server reads it.
+   *
+   * @param sizeBytes an estimate, for the progress
+   */
+  async stage(snapshot: Chunks, sizeBytes?: number): Promise<void> {
+    const advance = beginPhase({ name: 'Writing the snapshot', unit: 'byte', total: sizeBytes });
     const file = this.#disk.create(this.#stagedPath, { compression: 'none', replace: true });
     try {
       let position = 0;
       for await (const chunk of snapshot) {
         await completion((done) => file.write(chunk, 0, chunk.length, position, false, done));
         position += chunk.length;
+        advance(chunk.length);
       }
       await completion((done) => file.sync(done));
     } catch (error) {

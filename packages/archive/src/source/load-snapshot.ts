@@ -1,6 +1,14 @@
-import { type LoadedSnapshot, readSnapshot, type SnapshotTarget } from '@meerkat/engine';
+import {
+  type DataFile,
+  type Disk,
+  type LoadedSnapshot,
+  type LogSource,
+  readSnapshot,
+  type SnapshotTarget,
+} from '@meerkat/engine';
 import { counterOf, formatZxid, type Zxid } from '@meerkat/protocol';
 import { archiveLimits } from '../base/limits.ts';
+import { beginPhase } from '../base/phases.ts';
 import { findBoundary } from './find-boundary.ts';
 import {
   IncompleteSourceError,
@@ -31,7 +39,7 @@ export async function loadSnapshotFor(
   for (const file of files) {
     if (file.coveredZxid !== undefined && file.coveredZxid > zxid) continue;
     target.reset();
-    const loaded = readSnapshot(await file.open(), file, target, archiveLimits.itemBytesMax);
+    const loaded = readSnapshotFile(await file.open(), file, target);
     if ('reason' in loaded) {
       reasons.push(`${file.name} is damaged (${loaded.reason})`);
       continue;
@@ -64,11 +72,33 @@ export async function loadSnapshot(
   file: SourceFile,
   target: SnapshotTarget,
 ): Promise<LoadedSnapshot> {
-  const loaded = readSnapshot(await file.open(), file, target, archiveLimits.itemBytesMax);
+  const loaded = readSnapshotFile(await file.open(), file, target);
   if (!('reason' in loaded)) return loaded;
   throw new IncompleteSourceError(
     `Cannot read ${file.path} at offset ${loaded.offset}: ${loaded.reason}. Use another snapshot.`,
   );
+}
+
+/** Reads a snapshot into `target`, as a phase. Returns damage instead of throwing it. */
+export function readSnapshotFile(
+  content: LogSource,
+  file: DataFile,
+  target: SnapshotTarget,
+): ReturnType<typeof readSnapshot> {
+  const openForReading: Disk['openForReading'] = (path, compression) => {
+    const total = compression === 'none' ? content.sizeBytes(path) : undefined;
+    const advance = beginPhase({ name: 'Reading a snapshot', unit: 'byte', total });
+    const readable = content.openForReading(path, compression);
+    return {
+      read(bytes, offset, length) {
+        const count = readable.read(bytes, offset, length);
+        advance(count);
+        return count;
+      },
+      close: () => readable.close(),
+    };
+  };
+  return readSnapshot({ openForReading }, file, target, archiveLimits.itemBytesMax);
 }
 
 /**

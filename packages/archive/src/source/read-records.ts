@@ -3,6 +3,7 @@ import { counterOf, formatZxid, JuteError, OpCode, type Zxid } from '@meerkat/pr
 import type { ArchiveError } from '../base/archive-error.ts';
 import { type Election, linkBetween } from '../base/gaps.ts';
 import { endingNow, hidesRecords, isTornRecord } from '../base/log-end.ts';
+import { beginPhase } from '../base/phases.ts';
 import { IncompleteSourceError, type Source, type SourceLog } from './source.ts';
 
 /** A record of a log. Its body is `bytes[start, end)`, valid until the next record is read. */
@@ -148,6 +149,7 @@ export async function* openAhead(
   readAhead = 0,
 ): AsyncGenerator<{ log: SourceLog; file: LogSource }> {
   const ahead: Promise<LogSource>[] = [];
+  const advance = beginPhase({ name: 'Reading the log', unit: 'file', total: logs.length });
   for (const [i, log] of logs.entries()) {
     const current = ahead.shift() ?? log.open();
     for (const later of logs.slice(i + 1 + ahead.length, i + 1 + readAhead)) {
@@ -157,6 +159,7 @@ export async function* openAhead(
       ahead.push(opening);
     }
     yield { log, file: await current };
+    advance(1);
   }
 }
 

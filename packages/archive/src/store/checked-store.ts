@@ -1,6 +1,7 @@
 import { decodeUtf8, utf8 } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import { backupLimits } from '../base/limits.ts';
+import { beginPhase } from '../base/phases.ts';
 import { collect, concatenate, observed, startsWith } from './chunks.ts';
 import { hasShape, type Shape } from './documents.ts';
 import type { Chunks, Codec, ObjectStore } from './ports.ts';
@@ -57,6 +58,7 @@ export class CheckedStore {
   /** Yields small objects in order, with their keys. Fetches several at a time. */
   async *getAll(keys: readonly string[]): AsyncGenerator<[string, Uint8Array]> {
     const ahead: Promise<Uint8Array>[] = [];
+    const advance = beginPhase({ name: 'Reading the store', unit: 'object', total: keys.length });
     for (const [index, key] of keys.entries()) {
       const current = ahead.shift() ?? this.#fetch(key);
       for (const later of keys.slice(index + 1 + ahead.length, index + backupLimits.fetchesMax)) {
@@ -66,6 +68,7 @@ export class CheckedStore {
         ahead.push(fetched);
       }
       yield [key, await this.#unpack(key, await current)];
+      advance(1);
     }
   }
 
@@ -83,9 +86,16 @@ export class CheckedStore {
   }
 
   /** Yields an object of `putStream`. Damage may be reported only after the last chunk. */
-  async *stream(key: string, sha256: string): AsyncGenerator<Uint8Array> {
+  async *stream(
+    key: string,
+    sha256: string,
+    onFetched?: (bytes: number) => void,
+  ): AsyncGenerator<Uint8Array> {
     const hash = this.codec.sha256();
-    const stored = observed(await this.#open(key), (chunk) => hash.update(chunk));
+    const stored = observed(await this.#open(key), (chunk) => {
+      hash.update(chunk);
+      onFetched?.(chunk.length);
+    });
     const packed = this.#decrypted(key, stored);
     try {
       yield* isPacked(key) ? this.codec.gunzip(packed) : packed;

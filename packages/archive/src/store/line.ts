@@ -1,7 +1,9 @@
 import { timeIn } from '@meerkat/engine';
 import { asZxid, type Zxid } from '@meerkat/protocol';
+import { beginPhase } from '../base/phases.ts';
 import { Chain } from './chain.ts';
 import type { CheckedStore } from './checked-store.ts';
+import { observed } from './chunks.ts';
 import {
   type FullBackup,
   fullBackupShape,
@@ -77,18 +79,27 @@ export class Line {
   /**
    * Stores an uncompressed snapshot, and then its manifest. The key has a random tag, because the
    * snapshots of two members can have the same zxid and differ.
+   *
+   * @param sizeBytes an estimate, for the progress
    */
-  async addFullBackup(facts: SnapshotFacts, snapshot: Chunks): Promise<FullBackup> {
+  async addFullBackup(
+    facts: SnapshotFacts,
+    snapshot: Chunks,
+    sizeBytes?: number,
+  ): Promise<FullBackup> {
     const name = `snapshot.${zxidName(facts.zxid)}.${this.objects.codec.randomHex(6)}`;
     const key = `${this.prefix}snapshots/${name}${this.#suffix}`;
-    const backup = { ...facts, key, ...(await this.objects.putStream(key, snapshot)) };
+    const advance = beginPhase({ name: 'Storing a full backup', unit: 'byte', total: sizeBytes });
+    const content = observed(snapshot, ({ length }) => advance(length));
+    const backup = { ...facts, key, ...(await this.objects.putStream(key, content)) };
     await this.objects.putDocument(manifestKey(backup), backup);
     return backup;
   }
 
   /** Yields an uncompressed snapshot. Damage may be reported only after the last chunk. */
-  readSnapshot({ key, sha256 }: FullBackup): AsyncGenerator<Uint8Array> {
-    return this.objects.stream(key, sha256);
+  readSnapshot({ key, sha256, sizeBytes: total }: FullBackup): AsyncGenerator<Uint8Array> {
+    const advance = beginPhase({ name: 'Fetching a full backup', unit: 'byte', total });
+    return this.objects.stream(key, sha256, advance);
   }
 
   /** Begins a range at a full backup. Returns false if it has begun at another zxid. */

@@ -1,4 +1,5 @@
 import { ArchiveError } from '../base/archive-error.ts';
+import { beginPhase } from '../base/phases.ts';
 import { CheckedStore } from './checked-store.ts';
 import {
   type LineOrigin,
@@ -59,6 +60,7 @@ export class Repository {
 
   /** @throws ArchiveError when there is no repository, or the codec does not have its key */
   static async open(store: ObjectStore, codec: Codec): Promise<Repository> {
+    beginPhase({ name: 'Opening the store' });
     if (!(await Repository.exists(store))) {
       const reason = `it has no ${repositoryKey}, which \`meerkat backup init\` creates`;
       throw new StoreError(`open ${store.address}`, reason);

@@ -1,6 +1,7 @@
 import { type Acl, childPath, type ErrorCode, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import { archiveLimits } from '../base/limits.ts';
+import { beginPhase } from '../base/phases.ts';
 import type { Content, Numbers } from './edit.ts';
 
 /** A session with a running ensemble. Its methods reject when the connection fails. */
@@ -68,8 +69,14 @@ export class Present {
   /** Adds the znodes at these paths that exist. */
   async read(paths: Iterable<string>): Promise<void> {
     const unread = [...new Set(paths)].filter((path) => !this.znodes.has(path));
+    const advance = beginPhase({
+      name: 'Reading the ensemble',
+      unit: 'znode',
+      total: unread.length,
+    });
     await inBatches(unread, async (path) => {
       const znode = await this.#tree.read(path);
+      advance(1);
       if (znode === null) return;
       this.znodes.set(path, znode);
       this.#bytes += znodeOverheadBytes + path.length + (znode.data?.length ?? 0);

@@ -1,5 +1,6 @@
 import { ErrorCode, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
+import { beginPhase } from '../base/phases.ts';
 import { type CheckedPlan, checkPlan } from './check-plan.ts';
 import type { EditConflict, EditPlan } from './edit-plan.ts';
 import { type Journal, rollBackJournal } from './journal.ts';
@@ -118,6 +119,7 @@ async function endLastSession(run: PlanRun, { progress }: Journal): Promise<void
 }
 
 async function check(run: PlanRun, plan: EditPlan): Promise<CheckedPlan> {
+  beginPhase({ name: 'Checking the plan' });
   const checked = await checkPlan(
     run.tree,
     run.options.raise ? plan : { ...plan, minimums: new Map() },

@@ -1,5 +1,6 @@
 import { ErrorCode, errorName, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
+import { beginPhase } from '../base/phases.ts';
 import { compareEdits, type Edit } from './edit.ts';
 import type { Journal } from './journal.ts';
 import type { LiveTree, LiveZnode, Refusal } from './live-tree.ts';
@@ -22,6 +23,8 @@ export async function writeParts(
 ): Promise<Zxid[]> {
   const zxids: Zxid[] = [];
   const created = new Map<string, Zxid>();
+  const total = parts.reduce((sum, { writes }) => sum + writes.length, 0);
+  const advance = beginPhase({ name: 'Writing to the ensemble', unit: 'change', total });
   for (const part of parts) {
     const { writes, lastEdit } = part;
     const isRecorded = journal !== null && lastEdit !== undefined;
@@ -37,6 +40,7 @@ export async function writeParts(
       : tree.write(writes));
     if ('code' in outcome) throw new RefusedPartError(outcome, zxids.length);
     zxids.push(outcome.zxid);
+    advance(writes.length);
     for (const { op, path } of writes) if (op === 'create') created.set(path, outcome.zxid);
   }
   return zxids;

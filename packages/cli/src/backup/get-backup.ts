@@ -5,6 +5,7 @@ import {
   ArchiveError,
   folderSource,
   type Line,
+  observePhases,
   type Point,
   rebuildTree,
   resolvePoint,
@@ -27,6 +28,7 @@ import { printJson, printLine } from '../base/run-operation.ts';
 import { stampJson, stampText } from '../base/time-text.ts';
 import { openLine, storeSource } from '../source/open-repository.ts';
 import { refusingUnverified, type UnverifiedOptions } from '../source/unverified.ts';
+import { terminalProgress } from '../terminal/progress.ts';
 import type { ListOptions } from './list-backups.ts';
 
 /** The options of `backup get`. */
@@ -44,6 +46,7 @@ export async function getBackup(folder: string, options: GetOptions): Promise<vo
       `${target} exists. Name a new folder, or replace the files of a server with \`${commandName} restore\`.`,
     );
   }
+  observePhases(terminalProgress());
   const { line } = await openLine(options.store, options.keyFile);
   const source = refusingUnverified(await storeSource(line), options);
   const { zxid, lastIn } = await resolvePoint(source, options.at ?? { kind: 'latest' });

@@ -7,6 +7,7 @@ import {
   ArchiveError,
   Archiver,
   type Line,
+  observePhases,
   Repository,
   requireJoinable,
   shortLogsError,
@@ -17,6 +18,7 @@ import { commandName } from '../base/invocation.ts';
 import { archiverLimits } from '../base/limits.ts';
 import { printJson, printLine } from '../base/run-operation.ts';
 import { openCodec, openRepository } from '../source/open-repository.ts';
+import { terminalProgress } from '../terminal/progress.ts';
 import { type ListOptions, printLines } from './list-backups.ts';
 import { LocalMember, lowerPriority } from './local-member.ts';
 import {
@@ -98,6 +100,7 @@ export async function backUpNow(argument: string | undefined, options: NowOption
   const local = new LocalMember(place);
   const settings = settingsOf(local, options);
   const member = local.archived(settings);
+  observePhases(terminalProgress());
   lowerPriority();
   const { zxid } = await member.ask();
   const isNew = readIdentity(local.dataDir) === null;

@@ -1,4 +1,5 @@
 import { printable } from '../terminal/printable.ts';
+import { clearStatus } from '../terminal/status-line.ts';
 
 /**
  * Runs the action of a command, which may return an exit status. A failure is printed to stderr and
@@ -20,8 +21,10 @@ export async function runOperation(
   });
   try {
     const status = (await action()) ?? 0;
+    clearStatus();
     process.exitCode = hasLostOutput ? 1 : status;
   } catch (error) {
+    clearStatus();
     if (!(error instanceof Error) || programmingErrors.has(error.name)) throw error;
     if (options.json) printJson({ error: error.message });
     process.stderr.write(`${error.message.split('\n').map(printable).join('\n')}\n`);
@@ -33,11 +36,13 @@ const programmingErrors = new Set(['TypeError', 'ReferenceError', 'RangeError', 
 
 /** Prints a line. Control characters are escaped, since paths and data come from clients. */
 export function printLine(text: string): void {
+  clearStatus();
   process.stdout.write(`${printable(text)}\n`);
 }
 
 /** Prints a line to stderr, so that it does not mix with the output in a pipe. */
 export function printNote(text: string): void {
+  clearStatus();
   process.stderr.write(`${printable(text)}\n`);
 }
 

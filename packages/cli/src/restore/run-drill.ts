@@ -1,5 +1,5 @@
 import { counted, elapsedText } from '@meerkat/api/text';
-import { ArchiveError, type DrillReport, drill } from '@meerkat/archive';
+import { ArchiveError, type DrillReport, drill, observePhases } from '@meerkat/archive';
 import { temporaryFile } from '@meerkat/archive/node';
 import { formatZxid } from '@meerkat/protocol';
 import { printJson, printLine } from '../base/run-operation.ts';
@@ -7,6 +7,7 @@ import { stampText, timeText } from '../base/time-text.ts';
 import { openRepository } from '../source/open-repository.ts';
 import { openSource } from '../source/open-source.ts';
 import { refusingUnverified } from '../source/unverified.ts';
+import { terminalProgress } from '../terminal/progress.ts';
 import { localPorts } from './local-member.ts';
 import type { DrillCommandOptions } from './restore-options.ts';
 
@@ -14,6 +15,7 @@ import type { DrillCommandOptions } from './restore-options.ts';
 export async function runDrill(options: DrillCommandOptions): Promise<number> {
   if (!options.source)
     throw new ArchiveError('No store is given. Pass --store, or set MEERKAT_STORE.');
+  observePhases(terminalProgress());
   const report = await drill(await openRepository(options.source), {
     ports: localPorts(),
     stage: temporaryFile,

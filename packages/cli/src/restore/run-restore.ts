@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import {
   ArchiveError,
   joinRestore,
+  observePhases,
   planRestore,
   type Repository,
   RestoredLine,
@@ -11,6 +12,7 @@ import {
 import { temporaryFile } from '@meerkat/archive/node';
 import { readConfigurationFile } from '@meerkat/server';
 import { refusingUnverified } from '../source/unverified.ts';
+import { terminalProgress } from '../terminal/progress.ts';
 import { localMember, withLock } from './local-member.ts';
 import type { RestoreOptions } from './restore-options.ts';
 import { type Outcome, printRestore } from './restore-output.ts';
@@ -25,6 +27,7 @@ export async function runRestore(file: string | undefined, options: RestoreOptio
     );
   }
   checkOptions(options);
+  observePhases(terminalProgress());
   const { config } = readConfigurationFile(file, process.env);
   const member = localMember(file, config);
   const running = options.ignoreRunning ? null : await findRunningMember(config);
@@ -103,7 +106,7 @@ class MemberRestore {
       beginsLine: repository !== null,
     } as const;
     if (!apply) return outcome;
-    await this.#member.stage(plan.snapshot());
+    await this.#member.stage(plan.snapshot(), plan.sizeBytes);
     const line = repository && (await RestoredLine.begin(repository, plan, Date.now()));
     await this.#install(plan.epoch);
     return { ...outcome, ...(await this.#announce(line)) };
@@ -129,7 +132,7 @@ class MemberRestore {
       znodeCount: restored.znodeCount,
     } as const;
     if (!this.#options.apply) return outcome;
-    await this.#member.stage(restored.snapshot());
+    await this.#member.stage(restored.snapshot(), restored.sizeBytes);
     await this.#install(restored.epoch);
     return { ...outcome, ...(await this.#announce(line)) };
   }

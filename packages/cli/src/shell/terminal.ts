@@ -1,6 +1,7 @@
 import { createInterface, type Interface } from 'node:readline';
 import { callbackify } from 'node:util';
 import { type Shell, shellLimits } from '@meerkat/shell';
+import { clearStatus } from '../terminal/status-line.ts';
 import { completeLine } from './completion.ts';
 import type { Dialogue } from './friendly/base/friendly-command.ts';
 
@@ -55,6 +56,7 @@ export class Terminal implements Dialogue {
 
   /** Writes text, above the line that is being typed. */
   write(text: string): void {
+    clearStatus();
     if (this.#held !== undefined) {
       if (this.#held.push(text) > shellLimits.heldMessagesMax) this.#held.shift();
     } else if (this.#isTyping) {

@@ -1,5 +1,6 @@
 import {
   ArchiveError,
+  beginPhase,
   beginRun,
   type CheckedPlan,
   clientLiveTree,
@@ -7,6 +8,7 @@ import {
   type EditPlan,
   finishRun,
   type LiveTree,
+  observePhases,
   type PlanRun,
   planAgainAdvice,
   type ResolvedPoint,
@@ -19,6 +21,7 @@ import { commandName } from '../base/invocation.ts';
 import { cliLimits } from '../base/limits.ts';
 import { timeText } from '../base/time-text.ts';
 import { connectOptionsOf } from '../connection/connection.ts';
+import { terminalProgress } from '../terminal/progress.ts';
 import { PlanFolder } from './plan-folder.ts';
 import { conflictLines, listed, printPlan, printResult, undoHint } from './plan-output.ts';
 import { changedPaths, shownPlanOf, shownTarget } from './shown-plan.ts';
@@ -47,6 +50,7 @@ export async function runPlan(
       `Cannot connect: --server is ${server}, expected no chroot, because the log has whole paths.`,
     );
   }
+  observePhases(terminalProgress());
   const folder = new PlanFolder(options, subject);
   const lock = options.apply ? await folder.lock() : null;
   try {
@@ -79,6 +83,7 @@ async function runInFolder(
     requestBytesMax: maxBuffer,
     connectTimeoutMs: cliLimits.connectTimeoutMs,
   };
+  beginPhase({ name: 'Connecting' });
   const client = await connect(server, connectOptions);
   try {
     const run: Run = {

@@ -6,6 +6,8 @@ import {
   type TreeSource,
 } from '@meerkat/api/transfer';
 import { CliError, type CommandContext, checkPath, shellLimits } from '@meerkat/shell';
+import { terminalProgress } from '../../../terminal/progress.ts';
+import { clearStatus, hasStatusLine } from '../../../terminal/status-line.ts';
 import { clientTree } from './client-tree.ts';
 
 /** The persistent znodes of a subtree, parents first. */
@@ -32,12 +34,19 @@ export async function loadSubtree(
   const counts = { znodes: 0, ephemerals: 0, unreadable: 0 };
   const znodes: ExportedZnode[] = [];
   let bytes = 0;
-  for await (const znode of readTree(source, root, counts)) {
-    znodes.push(znode);
-    bytes += znodeOverheadBytes + znode.path.length + (znode.data?.length ?? 0);
-    if (bytes > shellLimits.subtreeBytesMax) {
-      throw new CliError(`${root} is too large for one command. Take its children one by one.`);
+  const show = terminalProgress();
+  const phase = { name: 'Reading', unit: 'znode', total: await countForProgress(context, root) };
+  try {
+    for await (const znode of readTree(source, root, counts)) {
+      znodes.push(znode);
+      show(phase, znodes.length + counts.ephemerals);
+      bytes += znodeOverheadBytes + znode.path.length + (znode.data?.length ?? 0);
+      if (bytes > shellLimits.subtreeBytesMax) {
+        throw new CliError(`${root} is too large for one command. Take its children one by one.`);
+      }
     }
+  } finally {
+    clearStatus();
   }
   if (counts.unreadable > 0) {
     throw new CliError(
@@ -50,6 +59,14 @@ export async function loadSubtree(
 /** Tells the user about the ephemeral znodes that a subtree lacks. */
 export function reportEphemerals({ counts }: Subtree, { err }: CommandContext): void {
   if (counts.ephemerals > 0) err(`Skipped ${counted(counts.ephemerals, 'ephemeral znode')}.`);
+}
+
+/** The server may have to walk the subtree, so it is asked only if somebody sees the result. */
+async function countForProgress(
+  { client }: CommandContext,
+  root: string,
+): Promise<number | undefined> {
+  return hasStatusLine() ? 1 + (await client.getAllChildrenNumber(root)) : undefined;
 }
 
 /** An estimate of the objects of a znode and its ACL. */

@@ -6,8 +6,11 @@ import {
   importTree,
   type TreeTarget,
 } from '@meerkat/api/transfer';
+import type { Phase } from '@meerkat/archive';
 import { NoAuthError } from '@meerkat/client';
 import { CliError } from '@meerkat/shell';
+import { terminalProgress } from '../../../terminal/progress.ts';
+import { clearStatus } from '../../../terminal/status-line.ts';
 import { plainError } from './plain-error.ts';
 
 /**
@@ -22,16 +25,19 @@ export async function storeSubtree(
   options: ImportOptions = {},
 ): Promise<ImportReport> {
   let written = 0;
-  const write: TreeTarget['write'] = async (writes) => {
-    await tree.write(writes);
-    written += writes.length;
+  const show = terminalProgress();
+  const phases: Partial<Record<keyof typeof phaseNames, Phase>> = {};
+  const onProgress: ImportOptions['onProgress'] = (step, done, total) => {
+    if (step === 'write') written = done;
+    phases[step] ??= { name: phaseNames[step], unit: 'znode', total };
+    show(phases[step], done);
   };
-  const report = await importTree({ ...tree, write }, root, znodes, options).catch(
-    (error: unknown) => {
+  const report = await importTree(tree, root, znodes, { ...options, onProgress })
+    .finally(clearStatus)
+    .catch((error: unknown) => {
       const progress = `Stopped after writing ${counted(written, 'znode')} to ${root}.`;
       throw new CliError(`${writeFailureText(error)}\n${progress}`);
-    },
-  );
+    });
   if (report.conflicts === 0) return report;
   const lines = report.entries.flatMap(({ path, reason }) =>
     reason ? `  ${path} ${conflictTexts[reason]}` : [],
@@ -48,6 +54,8 @@ export function writeFailureText(error: unknown): string {
   if (!(error instanceof NoAuthError)) return plainError(error);
   return `The ACL of ${error.path} or of its parent does not allow this. Sign in with addauth.`;
 }
+
+const phaseNames = { compare: 'Comparing', write: 'Writing' };
 
 const conflictTexts: Readonly<Record<NonNullable<ImportEntry['reason']>, string>> = {
   differs: 'has other data, which import -f replaces',

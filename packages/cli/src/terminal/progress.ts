@@ -1,0 +1,39 @@
+import { bytesText, counted } from '@meerkat/api/text';
+import type { Phase, PhaseObserver } from '@meerkat/archive';
+import { hasStatusLine, showStatus } from './status-line.ts';
+
+/** Returns an observer that shows phases in the status line; a silent one without a terminal. */
+export function terminalProgress(): PhaseObserver {
+  return hasStatusLine() ? progressLines(showStatus, () => performance.now()) : () => {};
+}
+
+/**
+ * Returns an observer that describes each new phase at once, and its progress ten times a second.
+ * It needs no timer, which could not fire while a snapshot is read.
+ */
+export function progressLines(show: (line: string) => void, nowMs: () => number): PhaseObserver {
+  const startsMs = new WeakMap<Phase, number>();
+  let shown = { name: '', timeMs: 0 };
+  return (phase, done) => {
+    const timeMs = nowMs();
+    const startMs = startsMs.get(phase) ?? timeMs;
+    startsMs.set(phase, startMs);
+    if (phase.name === shown.name && timeMs - shown.timeMs < redrawMs) return;
+    shown = { name: phase.name, timeMs };
+    show(progressText(phase, done, timeMs - startMs));
+  };
+}
+
+const redrawMs = 100;
+/** The speed of a shorter time says too little about the rest. */
+const estimateAfterMs = 1000;
+
+function progressText({ name, unit, total }: Phase, done: number, elapsedMs: number): string {
+  if (unit === undefined) return name;
+  const amount = (count: number) => (unit === 'byte' ? bytesText(count) : counted(count, unit));
+  if (!total || done > total) return `${name}: ${amount(done)}`;
+  const share = `${name}: ${Math.floor((100 * done) / total)}% of ${amount(total)}`;
+  if (elapsedMs < estimateAfterMs || done === 0 || done === total) return share;
+  const seconds = Math.ceil((elapsedMs * (total - done)) / done / 1000);
+  return `${share}, ${seconds < 120 ? `${seconds} s` : `${Math.round(seconds / 60)} min`} left`;
+}
