@@ -94,7 +94,9 @@ async function folded(...lines: string[]): Promise<string[]> {
   }
   const results = await collect(foldDeletions(newestFirst()));
   return results.map((one) =>
-    'first' in one ? `${one.change.path}+${one.descendants} from ${one.first.zxid}` : 'other',
+    'first' in one
+      ? `${one.parent === null ? one.change.path : `below ${one.parent}`}+${one.descendants} from ${one.first.zxid}`
+      : 'other',
   );
 }
 
@@ -109,11 +111,42 @@ test('a recursive delete is one result, also while other clients write', async (
   assert.deepEqual(await folded(...changes), ['/a+2 from 1', '/a/d+0 from 4', 'other']);
 });
 
-test('deletions before a pause or before other work are not part of a recursive delete', async () => {
-  assert.deepEqual(await folded('A delete /a/b', 'A delete /a 60'), [
+test('deletions before a long pause or before other work are not part of a recursive delete', async () => {
+  assert.deepEqual(await folded('A delete /a/b', 'A delete /a 601'), [
     '/a+0 from 2',
     '/a/b+0 from 1',
   ]);
   assert.equal((await folded('A delete /a/b', 'A set /a', 'A delete /a')).length, 3);
   assert.equal((await folded('A delete /a', 'B create /a', 'A delete /a')).length, 3);
+});
+
+test('a recursive delete may pause for minutes, unless its subtree still gets new znodes', async () => {
+  assert.deepEqual(await folded('A delete /a/b', 'B set /a/c 1', 'A delete /a 600'), [
+    '/a+1 from 1',
+    'other',
+  ]);
+  assert.deepEqual(
+    await folded('A delete /a/b', 'B create /a/c 1', 'A delete /a/c 60', 'A delete /a 60'),
+    ['/a+1 from 3', 'other', '/a/b+0 from 1'],
+  );
+});
+
+test('many deletions below a znode that stays are one result, and a few keep their names', async () => {
+  const deletions = (count: number, pathOf: (n: number) => string) =>
+    Array.from({ length: count }, (_, n) => `A delete ${pathOf(n)} ${20 * n}`);
+  assert.deepEqual(await folded(...deletions(50, (n) => `/a/b/${n}`)), ['below /a/b+50 from 1']);
+  assert.deepEqual(await folded(...deletions(50, (n) => `/a/${n}/c`)), ['below /a+50 from 1']);
+  assert.deepEqual(await folded(...deletions(50, (n) => `/${n}`)), ['below /+50 from 1']);
+  assert.equal((await folded(...deletions(50, (n) => `/${n}/c`))).length, 50);
+  assert.equal((await folded(...deletions(5, (n) => `/a/${n}`))).length, 5);
+});
+
+test('the deletions of a lock or a queue are not folded', async () => {
+  for (const creator of ['A', 'B']) {
+    const lines = Array.from({ length: 20 }, (_, n) => [
+      `${creator} create /q/${n}`,
+      `A delete /q/${n}`,
+    ]);
+    assert.equal((await folded(...lines.flat())).length, 40);
+  }
 });

@@ -1,3 +1,4 @@
+import { counted } from '@meerkat/api/text';
 import type { Change, Fold, Revision, ValueDiff } from '@meerkat/archive';
 import { maskedEntry } from '@meerkat/engine';
 import { type Acl, formatAcl, formatZxid, OpCode } from '@meerkat/protocol';
@@ -15,17 +16,15 @@ export type DescribedChange = (Revision | Fold) & {
 /** Returns the line of `meerkat history`. */
 export function historyLine(described: DescribedChange, isFull = false): string {
   const { transaction, change, authorship } = described;
-  const { first, descendants } =
-    'first' in described ? described : { first: transaction, descendants: 0 };
+  const first = 'first' in described ? described.first : transaction;
   const zxids = [...new Set([first.zxid, transaction.zxid])].map(formatZxid).join('..');
-  const below = descendants > 0 ? ` and ${descendants.toLocaleString('en')} below it` : '';
   const cause = transaction.type === OpCode.closeSession ? ' at the end of its session' : '';
   const details = detailsOf(described).join('; ');
   const isCut = !isFull && details.length > cliLimits.historyDetailsLengthMax;
   return [
     timeText(first.timeMs),
     zxids,
-    `${verbOf(change)} ${change.path}${below}${cause}`,
+    `${verbOf(change)} ${'first' in described ? foldText(described) : change.path}${cause}`,
     `by ${fullAuthorText(authorship)}`,
     isCut ? `${details.slice(0, cliLimits.historyDetailsLengthMax)}…` : details,
   ]
@@ -63,6 +62,12 @@ export function changeJson({ transaction, change, authorship, diff }: DescribedC
 /** Returns the entries of an ACL without the hashes of passwords. */
 export function aclTexts(acl: readonly Acl[]): string[] {
   return acl.map(maskedEntry).map(formatAcl);
+}
+
+function foldText({ change, parent, descendants }: Fold): string {
+  if (parent !== null) return `${counted(descendants, 'znode')} below ${parent}`;
+  const below = descendants > 0 ? ` and ${descendants.toLocaleString('en')} below it` : '';
+  return change.path + below;
 }
 
 function verbOf(change: Change): string {

@@ -2,8 +2,10 @@ import {
   beginsEmpty,
   type Change,
   earlierLineHint,
+  type Fold,
   findBoundary,
   foldDeletions,
+  foldRoot,
   type Gap,
   type HistoryQuery,
   isGap,
@@ -30,7 +32,21 @@ export async function printHistory(path: string, options: ChangesOptions): Promi
   const query = { ...(await queryOf(past.source, path, options)), newestFirst: true };
   const all = revisions(past.search, query, options.only?.includes('set') === false ? [] : ['set']);
   const results = options.recursive && options.fold && !options.json ? foldDeletions(all) : all;
-  await print(past, results, options, (change) => [historyLine(change, options.full)]);
+  // The newest deletion of many znodes, and the start of all printed ones of its session.
+  let newest: Fold | undefined;
+  let firstZxid = 0;
+  await print(past, results, options, (change) => {
+    if ('first' in change) {
+      if (change.descendants > 0) newest ??= change;
+      if (change.transaction.session === newest?.transaction.session) firstZxid = change.first.zxid;
+    }
+    return [historyLine(change, options.full)];
+  });
+  if (newest === undefined || firstZxid === newest.first.zxid) return;
+  printNote(
+    `The session that has deleted in ${foldRoot(newest)} has several of these lines. ` +
+      `To take all of them back, restore with --before ${formatZxid(firstZxid)}.`,
+  );
 }
 
 /** Runs `meerkat diff`. */
