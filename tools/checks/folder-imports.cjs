@@ -157,7 +157,7 @@ const layers = {
   shell: 'base commands',
   cli: `
     terminal base connection status test-server playground shell/friendly/base shell/friendly/commands
-    shell/friendly shell completion bench init ensemble source subtree restore backup
+    shell/friendly shell completion bench init ensemble source subtree backup restore
     files doctor/probes doctor/checks doctor history accept-loss`,
   simulator: `
     model members cluster election faults checkers clients deadlines ensemble

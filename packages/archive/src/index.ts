@@ -26,6 +26,7 @@ export * from './history/index/path-selection.ts';
 export * from './history/log-search.ts';
 export * from './history/path-transactions.ts';
 export * from './history/revisions.ts';
+export * from './history/split-deletion.ts';
 export * from './restore/drill.ts';
 export * from './restore/join-restore.ts';
 export * from './restore/plan-restore.ts';

@@ -137,7 +137,7 @@ test('the commands for the worst night bring back a subtree, a value, and the en
   assert.match(await reader.runNext([first], store), /--as r100 --apply/);
   assert.match(await reader.runNext(ensemble.members.slice(1), store), /All 3 voters are ready/);
   await ensemble.start();
-  await reader.runNext([first], store);
+  await backup(['now', ensemble.member(2).configPath]);
   await using returned = await EditedTree.open(ensemble.member(3), 'deploy:d');
   assert.deepEqual(await returned.dump('/billing'), billing);
   assert.equal(reader.unreadBlocks, 0);

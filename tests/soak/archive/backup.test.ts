@@ -133,7 +133,10 @@ test('a copied data directory cannot write to the store, and a fork needs a new 
     /already has a backup/,
   );
 
-  assert.match(await refusedBackup(['join', copy.configuration]), /has forked.*join --new-line/);
+  assert.match(
+    await refusedBackup(['join', copy.configuration]),
+    /has forked.*backup join \S+ --store \S+ --new-line/,
+  );
   // A copy that is put in the place of its original has a valid identity.
   const copied = join(copy.server.dataDirectory, 'backup.id');
   const path = realpathSync(copy.server.dataDirectory);

@@ -137,7 +137,7 @@ export class Archiver {
     const target = this.#target;
     if (target === null) {
       throw new ArchiveError(
-        'The store has no line. Begin one with `meerkat backup init --new-line`.',
+        'The store has no line. Begin one with `meerkat backup init <zoo.cfg> --new-line`.',
       );
     }
     await moveToNewestChain(target);
@@ -228,7 +228,7 @@ export class Archiver {
     if (backup === null) {
       throw new ArchiveError(
         `A full backup is due, but ${member.folders.snapshots} has no usable snapshot from ` +
-          `${formatZxid(zxidMin)} on. Check the files with \`meerkat doctor\`.`,
+          `${formatZxid(zxidMin)} on. Check the files with \`meerkat doctor <zoo.cfg>\`.`,
       );
     }
     const number = (chain?.number ?? 0) + 1;
@@ -307,7 +307,7 @@ async function moveToNewestChain(target: Target): Promise<void> {
 function behindError(stored: LogPosition, { zxid }: MemberProgress): ArchiveError {
   return new ArchiveError(
     `The member is at ${formatZxid(zxid)}, behind the backup at ${formatZxid(stored.zxid)}. ` +
-      'If the ensemble has started over, restore it, or keep it with `meerkat backup init --new-line`.',
+      'If the ensemble has started over, restore it, or keep it with `meerkat backup init <zoo.cfg> --new-line`.',
   );
 }
 

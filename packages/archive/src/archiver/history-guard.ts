@@ -85,7 +85,7 @@ export class HistoryGuard {
       throw new ForkError(
         `The history has forked: ${line.address} goes from ${formatZxid(after.zxid)} to ` +
           `${formatZxid(election.firstZxid)}, but this member has ${formatZxid(own.value.firstZxid)} ` +
-          'in between. The log of another member has a gap: check it with `meerkat doctor`.',
+          'in between. The log of another member has a gap: run the doctor on each member.',
       );
     }
     this.#electionsZxid = endZxid;

@@ -39,7 +39,8 @@ export class ForkError extends ArchiveError {
   constructor(finding: string) {
     super(
       `${finding} If the member's state is the right one for this store, continue with ` +
-        '`meerkat backup init --new-line`, or `join --new-line` if it has not joined the store.',
+        '`meerkat backup init <zoo.cfg> --new-line`, or, if it has not joined the store, with ' +
+        '`meerkat backup join <zoo.cfg> --store <store> --new-line`.',
     );
   }
 }

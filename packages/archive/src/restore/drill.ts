@@ -23,7 +23,7 @@ export async function drill(repository: Repository, options: DrillOptions): Prom
   const newest = ranges.at(-1);
   if (line === null || newest === undefined) {
     throw new ArchiveError(
-      `The newest line of ${repository.objects.store.address} has no usable full backup. Take one with \`meerkat backup now\`.`,
+      `The newest line of ${repository.objects.store.address} has no usable full backup. Take one with \`meerkat backup now <zoo.cfg>\`.`,
     );
   }
   // The restore comes first: an old damaged object must not prevent new full backups.
@@ -113,7 +113,7 @@ async function compareWithMember(
   await rebuildTree(member, zxid, database);
   if (digestOf(database.tree) === digest) return;
   throw new ArchiveError(
-    `The backup differs from ${member.name} at ${formatZxid(zxid)}. Begin a new one with \`meerkat backup init --new-line\`.`,
+    `The backup differs from ${member.name} at ${formatZxid(zxid)}. Begin a new one with \`meerkat backup init <zoo.cfg> --new-line\`.`,
   );
 }
 

@@ -3,6 +3,8 @@ import { assert, asZxid, epochOf, makeZxid, type Zxid } from '@meerkat/protocol'
 import { ArchiveError } from '../base/archive-error.ts';
 import { beginPhase } from '../base/phases.ts';
 import type { Point, Stamp } from '../base/point.ts';
+import type { Fold } from '../history/fold-deletions.ts';
+import { findSplitDeletion } from '../history/split-deletion.ts';
 import type { Source } from '../source/source.ts';
 import type { RangeGap } from '../store/line.ts';
 import type { Chunks } from '../store/ports.ts';
@@ -38,6 +40,7 @@ export async function planRestore(
   const epoch = request.epoch ?? epochAfter(future.epoch);
   if (epoch <= future.epoch) throw epochTooEarly(epoch, future.epoch);
 
+  const splitDeletion = await findSplitDeletion(request.source, request.path ?? '/', target.zxid);
   beginPhase({ name: 'Preparing the tree' });
   const zxid = makeZxid(epoch, 0);
   assert(epoch > epochOf(target.zxid), 'a restore begins a later epoch', epoch, target.zxid);
@@ -54,6 +57,7 @@ export async function planRestore(
   assert(listEphemerals(tree).length === 0, 'a restored tree has no ephemerals');
   return {
     target,
+    splitDeletion,
     epoch,
     sessionCount,
     ephemerals,
@@ -110,6 +114,8 @@ export interface RestoredSnapshot {
 /** A restore that is ready to be written. */
 export interface RestorePlan extends RestoredSnapshot {
   readonly target: Target;
+  /** The deletion in whose middle the target is. */
+  readonly splitDeletion: Fold | null;
   /** The sessions and znodes that are left out. */
   readonly sessionCount: number;
   readonly ephemerals: readonly Ephemeral[];

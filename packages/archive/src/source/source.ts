@@ -1,5 +1,5 @@
 import type { DataFile, LogSource } from '@meerkat/engine';
-import type { Zxid } from '@meerkat/protocol';
+import { shellWord, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import type { Election } from '../base/gaps.ts';
 
@@ -61,5 +61,5 @@ export function nullIfIncomplete(error: unknown): null {
 export function earlierLineHint({ earlierName }: Source): string {
   return earlierName === undefined
     ? ''
-    : ` For the time before this line, pass --source ${earlierName}.`;
+    : ` For the time before this line, pass --source ${shellWord(earlierName)}.`;
 }

@@ -1,5 +1,5 @@
 /** Finds the history that a store still shows after it has lost the objects to restore it. */
-import { epochOf, formatZxid } from '@meerkat/protocol';
+import { epochOf, formatZxid, shellWord } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import { leadingNumber, numberName, zxidOfKey } from './layout.ts';
 import type { Line } from './line.ts';
@@ -28,9 +28,9 @@ export async function lostEndOf(line: Line): Promise<string | null> {
 export function lostEndError(line: Line, reason: string): ArchiveError {
   return new ArchiveError(
     `The end of ${line.address} cannot be restored: ${reason}. Replace the objects with copies. ` +
-      'If the ensemble runs and `meerkat backup now` does not repair it, begin a new backup with ' +
-      '`meerkat backup init --new-line`. ' +
-      'For an earlier state, pass the address of a line from `meerkat backup list` instead of the store.',
+      'If the ensemble runs and `meerkat backup now <zoo.cfg>` does not repair it, begin a new backup with ' +
+      '`meerkat backup init <zoo.cfg> --new-line`. ' +
+      `For an earlier state, pass the address of a line, such as ${shellWord(line.address)}, instead of the store.`,
   );
 }
 

@@ -52,7 +52,7 @@ export class Repository {
     if (exists || !(await unencrypted(store, codec).putDocument(repositoryKey, settings))) {
       throw new ArchiveError(
         `${store.address} already has a backup. ` +
-          'Add this member to it with `meerkat backup join`, or choose another store.',
+          'Add this member to it with `meerkat backup join <zoo.cfg> --store <store>`, or choose another store.',
       );
     }
     return new Repository(new CheckedStore(store, codec), settings);
@@ -62,7 +62,7 @@ export class Repository {
   static async open(store: ObjectStore, codec: Codec): Promise<Repository> {
     beginPhase({ name: 'Opening the store' });
     if (!(await Repository.exists(store))) {
-      const reason = `it has no ${repositoryKey}, which \`meerkat backup init\` creates`;
+      const reason = `it has no ${repositoryKey}, so it is not a backup store`;
       throw new StoreError(`open ${store.address}`, reason);
     }
     const settings = await unencrypted(store, codec).document(repositoryKey, settingsShape);
@@ -109,7 +109,7 @@ export class Repository {
       return this.#line(number, origin);
     throw new ArchiveError(
       `Another command has just begun line ${number} of ${this.objects.store.address}. ` +
-        'Look at `meerkat backup list` before you try again.',
+        'Look at the lines of the store before you try again.',
     );
   }
 
@@ -159,6 +159,6 @@ function requireKey(address: string, { keyCheck }: RepositorySettings, { cipher 
   }
   throw new ArchiveError(
     `${address} is encrypted${cipher === null ? '' : ' with another key'}. ` +
-      'Set MEERKAT_KEY_FILE to the key file that `meerkat backup init` was given.',
+      'Set MEERKAT_KEY_FILE to the key file with which the store was created.',
   );
 }

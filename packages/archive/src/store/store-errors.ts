@@ -20,7 +20,7 @@ export class DamagedObjectError extends ArchiveError {
   constructor(address: string, key: string, cause: unknown) {
     super(
       `Cannot use ${address}/${key}: ${reasonOf(cause)}. ` +
-        'Replace the object with a copy, or begin a new backup with `meerkat backup init --new-line`.',
+        'Replace the object with a copy, or begin a new backup with `meerkat backup init <zoo.cfg> --new-line`.',
     );
     this.key = key;
   }

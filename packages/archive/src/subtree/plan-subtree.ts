@@ -23,6 +23,9 @@ export interface SubtreeRequest {
   readonly curtain?: boolean;
 }
 
+/** The subtree to restore did not exist at the target. */
+export class AbsentSubtreeError extends ArchiveError {}
+
 /**
  * Plans the edits that return a subtree to an earlier state, including missing ancestors.
  *
@@ -76,8 +79,8 @@ async function readBothStates(
     .list()
     .filter((znode) => !isInSubtree(znode.path, '/zookeeper'));
   if (past.length === 0) {
-    throw new ArchiveError(
-      `Cannot restore ${path}: it did not exist at ${formatZxid(zxid)}. Find its deletion with: meerkat history ${path}`,
+    throw new AbsentSubtreeError(
+      `Cannot restore ${path}: it did not exist at ${formatZxid(zxid)}.`,
     );
   }
   const present = await Present.synced(tree);

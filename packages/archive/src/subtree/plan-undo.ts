@@ -124,7 +124,10 @@ async function changedPaths(
     }
   });
   if (paths.size > 0) return paths;
-  throw refusal(request, 'no selected znode was changed. Find the zxid with meerkat history');
+  throw refusal(
+    request,
+    'no selected znode was changed. Find the zxid in the history of the znode',
+  );
 }
 
 function selectedPaths({ session, changes }: Transaction, request: UndoRequest): string[] {

@@ -20,8 +20,8 @@ export interface PlanRun {
     readonly raise: boolean;
   };
   readonly folder: JournalFolder;
-  /** The name of the command, for advice. */
-  readonly commandName: string;
+  /** Returns the command that lists the changes of a znode, for advice. */
+  historyCommand(path: string): string;
   /** Connects a second client, which resumes a session. */
   connect(session: SessionTicket): Promise<{ close(): Promise<void> }>;
   /** Describes conflicts for an error message. */
@@ -56,7 +56,7 @@ export async function beginRun(run: PlanRun, unchecked: EditPlan): Promise<RunRe
   const { options, folder, tree } = run;
   refuse(
     run.conflictLines(unchecked.conflicts),
-    `${run.commandName} history <path> shows the later changes. Undo them first, or limit the plan with --path.`,
+    `\`${run.historyCommand(unchecked.conflicts[0]?.path ?? '/')}\` shows the later changes. Undo them first, or limit the plan with --path.`,
   );
   const plan = await check(run, unchecked);
   run.show(plan);

@@ -15,6 +15,7 @@ import {
   readConfigurationArguments,
   readConfigurationFile,
 } from '@meerkat/server';
+import { commandLine } from '../base/command-line.ts';
 import { cliLimits } from '../base/limits.ts';
 import { printLine } from '../base/run-operation.ts';
 import { probeDataFiles } from '../doctor/probes/data-files.ts';
@@ -50,11 +51,12 @@ export async function runAcceptLoss(file: string, { discard }: AcceptLossOptions
   // The server may have to load its data again, as this command has.
   const untilMs = Date.now() + cliLimits.decisionTimeoutMs + 3 * (Date.now() - beganMs);
   while (existsSync(marker) && Date.now() < untilMs) await sleep(100);
-  if (!existsSync(marker)) return printLine(`Now ${effect}. Follow it with meerkat doctor.`);
+  const doctor = isDirectory ? 'the doctor' : `\`${commandLine(['doctor', file])}\``;
+  if (!existsSync(marker)) return printLine(`Now ${effect}. Follow it with ${doctor}.`);
   rmSync(marker, { force: true });
   throw new Error(
     'Cannot accept a loss: the server has a leader, or runs ZooKeeper or an earlier release. ' +
-      'Nothing was changed. Check it with meerkat doctor.',
+      `Nothing was changed. Check it with ${doctor}.`,
   );
 }
 

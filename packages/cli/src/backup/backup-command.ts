@@ -49,7 +49,7 @@ function init(): Command {
       ).conflicts(['packing', 'onlyFrom']),
     )
     .action((place: string, options: InitOptions) =>
-      runOperation(options, async () =>
+      runOperation({ ...options, member: place }, async () =>
         (await import('./init-backup.ts')).initBackup(place, options),
       ),
     );
@@ -61,7 +61,7 @@ function join(): Command {
     .argument('<member>', memberHelp)
     .option('--new-line', 'make the history of this member the latest one in the store')
     .action((place: string, options: JoinOptions) =>
-      runOperation(options, async () =>
+      runOperation({ ...options, member: place }, async () =>
         (await import('./init-backup.ts')).joinBackup(place, options),
       ),
     );
@@ -84,7 +84,7 @@ function run(): Command {
       archiverLimits.spoolMbMax,
     )
     .action((place: string, options: RunOptions) =>
-      runOperation(options, async () =>
+      runOperation({ ...options, member: place }, async () =>
         (await import('./run-archiver.ts')).runArchiver(place, options),
       ),
     );
@@ -96,7 +96,7 @@ function now(): Command {
     .argument('[member]', memberHelp)
     .option('--source <member>', 'the same as the argument')
     .action((place: string | undefined, options: NowOptions) =>
-      runOperation(options, async () =>
+      runOperation({ ...options, member: place ?? options.source }, async () =>
         (await import('./init-backup.ts')).backUpNow(place, options),
       ),
     );

@@ -3,10 +3,12 @@ import { mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   ArchiveError,
+  type FullBackup,
   folderSource,
   type Line,
   observePhases,
   type Point,
+  type Range,
   rebuildTree,
   resolvePoint,
   type Source,
@@ -23,10 +25,10 @@ import {
 } from '@meerkat/engine';
 import { formatZxid, JuteWriter, type Zxid } from '@meerkat/protocol';
 import { NodeClock, NodeDisk, NodeRandom } from '@meerkat/server';
-import { commandName } from '../base/invocation.ts';
 import { printJson, printLine } from '../base/run-operation.ts';
 import { stampJson, stampText } from '../base/time-text.ts';
 import { openLine, storeSource } from '../source/open-repository.ts';
+import { storeCommand } from '../source/store-commands.ts';
 import { refusingUnverified, type UnverifiedOptions } from '../source/unverified.ts';
 import { terminalProgress } from '../terminal/progress.ts';
 import type { ListOptions } from './list-backups.ts';
@@ -43,32 +45,46 @@ export async function getBackup(folder: string, options: GetOptions): Promise<vo
   const target = join(folder, versionDirectory);
   if (existsSync(target)) {
     throw new ArchiveError(
-      `${target} exists. Name a new folder, or replace the files of a server with \`${commandName} restore\`.`,
+      `${target} exists. Name a new folder, or restore the server: docs/recovery.md#restore-the-ensemble.`,
     );
   }
   observePhases(terminalProgress());
   const { line } = await openLine(options.store, options.keyFile);
   const source = refusingUnverified(await storeSource(line), options);
   const { zxid, lastIn } = await resolvePoint(source, options.at ?? { kind: 'latest' });
-  await writeFolder(line, source, zxid, folder).catch((error: unknown) => {
-    if (!(error instanceof Error && 'syscall' in error)) throw error;
-    throw new ArchiveError(
-      `Cannot write to ${folder}: ${error.message}. Free some space, or name another folder.`,
-    );
-  });
+  await writeFolder(await findStart(line, zxid, options), source, zxid, folder).catch(
+    (error: unknown) => {
+      if (!(error instanceof Error && 'syscall' in error)) throw error;
+      throw new ArchiveError(
+        `Cannot write to ${folder}: ${error.message}. Free some space, or name another folder.`,
+      );
+    },
+  );
   if (options.json)
     return printJson({ folder, zxid: formatZxid(zxid), ...(lastIn && stampJson(lastIn)) });
   printLine(`wrote ${target} at ${lastIn === null ? formatZxid(zxid) : stampText(lastIn)}`);
   printLine(
-    `It has the old sessions and zxids. To serve the old clients, use \`${commandName} restore\`.`,
+    `It has the old sessions and zxids. To serve the old clients, restore the ensemble: docs/recovery.md#restore-the-ensemble.`,
   );
 }
 
-async function writeFolder(line: Line, source: Source, zxid: Zxid, folder: string): Promise<void> {
+/** The full backup from which a range leads to the target. */
+interface Start {
+  readonly line: Line;
+  readonly range: Range;
+  readonly backup: FullBackup;
+}
+
+async function writeFolder(
+  start: Start,
+  source: Source,
+  zxid: Zxid,
+  folder: string,
+): Promise<void> {
   await mkdir(folder, { recursive: true });
   const unfinished = await mkdtemp(join(folder, 'unfinished-'));
   try {
-    await writeFiles(line, zxid, unfinished);
+    await writeFiles(start, zxid, unfinished);
     await checkFiles(source, zxid, unfinished);
     await rename(unfinished, join(folder, versionDirectory));
   } finally {
@@ -84,14 +100,23 @@ async function checkFiles(stored: Source, zxid: Zxid, folder: string): Promise<v
   await rebuildTree({ ...stored, ...files, name: stored.name }, zxid, database);
 }
 
-async function writeFiles(line: Line, zxid: Zxid, folder: string): Promise<void> {
+async function findStart(line: Line, zxid: Zxid, { keyFile }: GetOptions): Promise<Start> {
   const range = (await line.ranges()).findLast(({ fromZxid }) => fromZxid <= zxid);
   const backup = range?.fullBackups.findLast(({ coveredZxid }) => coveredZxid <= zxid);
   if (range === undefined || backup === undefined || zxid > range.throughZxid) {
+    const list = storeCommand(['backup', 'list'], { store: line.objects.store.address }, keyFile);
     throw new ArchiveError(
-      `${formatZxid(zxid)} cannot be restored. \`${commandName} backup list\` shows the ranges that can.`,
+      `${formatZxid(zxid)} cannot be restored. \`${list}\` shows the ranges that can.`,
     );
   }
+  return { line, range, backup };
+}
+
+async function writeFiles(
+  { line, range, backup }: Start,
+  zxid: Zxid,
+  folder: string,
+): Promise<void> {
   const snapshotPath = join(folder, snapshotFileName(backup.zxid, 'none'));
   await writeFile(snapshotPath, line.readSnapshot(backup), { flush: true });
   let logPath: string | undefined;

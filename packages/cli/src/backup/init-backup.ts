@@ -14,7 +14,7 @@ import {
 } from '@meerkat/archive';
 import { isBucket, openStore, temporaryFile } from '@meerkat/archive/node';
 import { counterOf } from '@meerkat/protocol';
-import { commandName } from '../base/invocation.ts';
+import { commandLine } from '../base/command-line.ts';
 import { archiverLimits } from '../base/limits.ts';
 import { printJson, printLine } from '../base/run-operation.ts';
 import { openCodec, openRepository } from '../source/open-repository.ts';
@@ -28,6 +28,7 @@ import {
   requireJoined,
   writeIdentity,
 } from './member-files.ts';
+import { filesOfMembers } from './other-members.ts';
 
 /** The options of `backup join`. The defaults are those in `backup.id`. */
 export interface JoinOptions extends Partial<ListOptions> {
@@ -55,7 +56,9 @@ export async function initBackup(place: string, options: InitOptions): Promise<v
   if (options.newLine) {
     const { number } = await beginLine(await openJoined(member, settings), member, 'fork');
     if (options.json) return printJson({ store, line: number });
-    return printLine(`began line ${number} of ${store}. Next: ${commandName} backup run ${place}`);
+    return printLine(
+      `began line ${number} of ${store}. Next: ${commandLine(['backup', 'run', place])}`,
+    );
   }
   const { id, encryption } = (await createRepository(member, settings, options)).settings;
   if (options.json) return printJson({ store, line: 1, id, encryption });
@@ -63,12 +66,13 @@ export async function initBackup(place: string, options: InitOptions): Promise<v
   if (settings.keyFile !== null) {
     printLine(`Keep a copy of ${settings.keyFile} elsewhere: a restore needs it.`);
   }
-  printLine(`Nothing is stored yet. Next: ${commandName} backup run ${place}`);
-  if (member.origin('init').members.length > 1) {
-    printLine(
-      `On each other member, before that: ${commandName} backup join <zoo.cfg> --store ${store}`,
-    );
-  }
+  printLine(`Nothing is stored yet. Next: ${commandLine(['backup', 'run', place])}`);
+  const { keyFile, clientConfiguration } = options;
+  const joining = { store, 'key-file': keyFile, 'client-configuration': clientConfiguration };
+  const { ids } = member;
+  const files = ids === null ? [] : filesOfMembers(place, ids.own, ids.others);
+  if (files.length > 0) printLine('On each other member, before that:');
+  for (const file of files) printLine(`  ${commandLine(['backup', 'join', file], joining)}`);
 }
 
 /** Writes `backup.id` for an existing repository, unless that has another history. */
@@ -89,7 +93,7 @@ export async function joinBackup(place: string, options: JoinOptions): Promise<v
   if (options.json) printJson({ store, id, line: line?.number ?? null });
   else
     printLine(
-      `joined ${store}${options.newLine ? ` with line ${line?.number}` : ''}. Next: ${commandName} backup run ${place}`,
+      `joined ${store}${options.newLine ? ` with line ${line?.number}` : ''}. Next: ${commandLine(['backup', 'run', place])}`,
     );
 }
 
@@ -127,7 +131,8 @@ export async function backUpNow(argument: string | undefined, options: NowOption
 
 type Settings = Pick<BackupIdentity, 'store' | 'keyFile' | 'server' | 'clientConfiguration'>;
 
-function settingsOf(member: LocalMember, options: JoinOptions): Settings {
+/** Combines options with those in `backup.id`. */
+export function settingsOf(member: LocalMember, options: JoinOptions): Settings {
   const { store, keyFile, server, clientConfiguration } = {
     ...readIdentity(member.dataDir),
     ...options,

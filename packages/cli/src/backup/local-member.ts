@@ -46,6 +46,14 @@ export class LocalMember {
       : null;
   }
 
+  /** The ids of the ensemble; null for a standalone server or a data directory. */
+  get ids(): { readonly own: number; readonly others: readonly number[] } | null {
+    const ensemble = this.#config?.replica.ensemble;
+    if (!ensemble) return null;
+    const own = ensemble.myId;
+    return { own, others: [...ensemble.members.members.keys()].filter((id) => id !== own) };
+  }
+
   /** Describes a line that begins now. */
   origin(reason: LineOrigin['reason']): LineOrigin {
     const { ensemble, access } = this.#config?.replica ?? {};

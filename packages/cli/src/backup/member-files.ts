@@ -12,7 +12,6 @@ import {
   type Repository,
   type Shape,
 } from '@meerkat/archive';
-import { commandName } from '../base/invocation.ts';
 
 /** The content of `backup.id`: the permission of one data directory to write to one store. */
 export interface BackupIdentity {
@@ -46,8 +45,9 @@ export function requireIdentity(dataDir: string): BackupIdentity {
   const identity = readIdentity(dataDir);
   if (identity === null) {
     throw new ArchiveError(
-      `${dataDir} has no valid ${identityName}. Run \`${commandName} backup join\` if the store has a backup of ` +
-        `this ensemble, also after a restore. For a new store, run \`${commandName} backup init\`.`,
+      `${dataDir} has no valid ${identityName}. If a store has a backup of this ensemble, run ` +
+        '`meerkat backup join <zoo.cfg> --store <store>`. For a new store, run ' +
+        '`meerkat backup init <zoo.cfg> --store <store>`.',
     );
   }
   const [here, there] = [
@@ -57,7 +57,7 @@ export function requireIdentity(dataDir: string): BackupIdentity {
   if (here === there) return identity;
   throw new ArchiveError(
     `${identityName} was written for ${there}, but this is ${here}. A copy must not write to ` +
-      `${identity.store}. If the member itself has moved, run \`${commandName} backup join\`.`,
+      `${identity.store}. If the member itself has moved, run \`meerkat backup join <zoo.cfg>\`.`,
   );
 }
 
@@ -66,7 +66,7 @@ export function requireJoined(identity: BackupIdentity, repository: Repository):
   if (repository.settings.id === identity.storeId) return repository;
   throw new ArchiveError(
     `${repository.objects.store.address} is not the backup that this member has joined. ` +
-      `If it belongs to this ensemble, run \`${commandName} backup join\`.`,
+      `If it belongs to this ensemble, run \`meerkat backup join <zoo.cfg> --store <store>\`.`,
   );
 }
 

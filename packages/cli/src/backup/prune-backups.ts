@@ -1,9 +1,9 @@
 import { backupLimits, drilledBackupsMin, type ObjectStore, planPrune } from '@meerkat/archive';
 import { formatZxid } from '@meerkat/protocol';
-import { commandName } from '../base/invocation.ts';
 import { printJson, printLine } from '../base/run-operation.ts';
 import { timeText } from '../base/time-text.ts';
 import { openRepository } from '../source/open-repository.ts';
+import { storeCommand } from '../source/store-commands.ts';
 import type { ListOptions } from './list-backups.ts';
 
 /** The options of `backup prune`. */
@@ -23,8 +23,9 @@ export async function pruneBackups(options: PruneOptions): Promise<void> {
   if (options.json)
     return printJson({ applied: apply, oldestKept: oldest?.backup.key ?? null, keys });
   if (oldest === null) {
+    const drill = storeCommand(['drill'], { source: options.store }, options.keyFile);
     return printLine(
-      `nothing is removed until ${drilledBackupsMin} full backups are drilled. Run \`${commandName} drill\` every night.`,
+      `nothing is removed until ${drilledBackupsMin} full backups are drilled. Run \`${drill}\` every night.`,
     );
   }
   const { zxid, createdMs } = oldest.backup;

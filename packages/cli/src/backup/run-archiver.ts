@@ -16,6 +16,7 @@ import {
 import { FolderStore, openStore, temporaryFile } from '@meerkat/archive/node';
 import { formatZxid } from '@meerkat/protocol';
 import { NodeDisk } from '@meerkat/server';
+import { completeCommands } from '../base/command-line.ts';
 import { printJson, printLine } from '../base/run-operation.ts';
 import { utcText } from '../base/time-text.ts';
 import { openIndexer } from '../source/open-indexes.ts';
@@ -58,7 +59,7 @@ export async function runArchiver(place: string, options: RunOptions): Promise<v
         storedZxid: status.storedZxid === null ? null : formatZxid(status.storedZxid),
       });
     } else if (printed === undefined || isNews(status, printed)) {
-      printLine(statusText(status));
+      printLine(completeCommands(statusText(status), { member: place }));
       printed = status;
     }
     await indexer.step();

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
 import { printable } from '../terminal/printable.ts';
-import { commandLine } from './command-line.ts';
+import { commandLine, completeCommands } from './command-line.ts';
 import { commandName } from './invocation.ts';
 
 test('a printed command has only the options with a value, and no needless quotes', () => {
@@ -31,4 +31,13 @@ test('a shell reads every argument of a printed command as it was given', () => 
   const printed = printable(commandLine(words)).slice(commandName.length);
   const output = execFileSync('bash', ['-c', `printf '%s\\0'${printed}`], { encoding: 'utf8' });
   assert.deepEqual(output.split('\0').slice(0, -1), words);
+});
+
+test('advice gets the arguments of the running command, and keeps the unknown placeholders', () => {
+  const advice = 'Run `meerkat backup join <zoo.cfg> --store <store>` in <store>.';
+  assert.equal(
+    completeCommands(advice, { member: '$& <store>', store: 's3://b', keyFile: 'my key' }),
+    `Run \`${commandName} backup join '$& <store>' --store s3://b --key-file 'my key'\` in <store>.`,
+  );
+  assert.equal(completeCommands(advice, {}), advice.replace('meerkat', commandName));
 });

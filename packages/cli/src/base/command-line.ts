@@ -2,15 +2,49 @@ import { shellWord } from '@meerkat/protocol';
 import { commandName } from './invocation.ts';
 
 /**
- * Options by their names without dashes. True is a flag; false, null and undefined are left out.
+ * Options by their names without dashes. True is a flag; empty values are left out.
  */
 export type OptionValues = Readonly<Record<string, string | boolean | null | undefined>>;
 
 /** Returns a command of this program that a user can paste into a shell. */
 export function commandLine(words: readonly string[], options: OptionValues = {}): string {
-  const optionWords = Object.entries(options).flatMap(([name, value]) => {
-    if (typeof value === 'string') return [`--${name}`, value];
-    return value ? [`--${name}`] : [];
+  return [commandName, ...[...words, ...optionWords(options)].map(shellWord)].join(' ');
+}
+
+/** The arguments of the running command that advice can repeat. */
+export interface KnownArguments {
+  /** A zoo.cfg or a data directory. */
+  readonly member?: string | undefined;
+  readonly store?: string | undefined;
+  readonly keyFile?: string | null | undefined;
+  readonly server?: unknown;
+  readonly clientConfiguration?: string | null | undefined;
+}
+
+/**
+ * Completes the commands in a message. Code that does not know the arguments writes them in
+ * backticks, with the placeholders `<zoo.cfg>` and `<store>`. Those that are unknown here stay.
+ */
+export function completeCommands(message: string, known: KnownArguments): string {
+  const { member, store, keyFile, server, clientConfiguration } = known;
+  const withStore = optionWords({
+    'key-file': keyFile,
+    server: typeof server === 'string' && server,
+    'client-configuration': clientConfiguration,
   });
-  return [commandName, ...[...words, ...optionWords].map(shellWord)].join(' ');
+  const values = new Map([
+    ['<zoo.cfg>', member ? [member] : null],
+    ['<store>', store ? [store, ...withStore] : null],
+  ]);
+  return message.replace(/`meerkat ([\w <>.-]+)`/g, (_, text: string) => {
+    const words = text.split(' ').flatMap((word) => values.get(word)?.map(shellWord) ?? word);
+    return `\`${[commandName, ...words].join(' ')}\``;
+  });
+}
+
+function optionWords(options: OptionValues): string[] {
+  return Object.entries(options).flatMap(([name, value]) => {
+    if (!value) return [];
+    return value === true ? [`--${name}`] : [`--${name}`, value];
+  });
 }

@@ -8,6 +8,8 @@ export const cliLimits = {
   adminAnswerBytesMax: 67_108_864,
   /** Time in which a restore or undo must reach a server. */
   connectTimeoutMs: 15_000,
+  /** The last of the doubling pauses in which a restore waits for a member to log its writes. */
+  undoSourcePauseMsMax: 800,
   /** Number of paths of one kind that the text of a plan lists. */
   listedPathsMax: 5,
   /** Length of a JSON value in the text of a plan. */

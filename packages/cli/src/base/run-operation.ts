@@ -1,5 +1,6 @@
 import { printable } from '../terminal/printable.ts';
 import { clearStatus } from '../terminal/status-line.ts';
+import { completeCommands, type KnownArguments } from './command-line.ts';
 
 /**
  * Runs the action of a command, which may return an exit status. A failure is printed to stderr and
@@ -7,7 +8,7 @@ import { clearStatus } from '../terminal/status-line.ts';
  * their stack trace.
  */
 export async function runOperation(
-  options: { readonly json?: boolean },
+  options: KnownArguments & { readonly json?: boolean },
   action: () => Promise<number> | Promise<void>,
 ): Promise<void> {
   let hasLostOutput = false;
@@ -26,8 +27,9 @@ export async function runOperation(
   } catch (error) {
     clearStatus();
     if (!(error instanceof Error) || programmingErrors.has(error.name)) throw error;
-    if (options.json) printJson({ error: error.message });
-    process.stderr.write(`${error.message.split('\n').map(printable).join('\n')}\n`);
+    const message = completeCommands(error.message, options);
+    if (options.json) printJson({ error: message });
+    process.stderr.write(`${message.split('\n').map(printable).join('\n')}\n`);
     process.exitCode = 1;
   }
 }

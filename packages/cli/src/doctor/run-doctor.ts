@@ -109,7 +109,9 @@ function allChecks(
     sizes: () => (replica ? checkSizes(tree, replica.limits.frameBytesMax) : remote),
     sessions: async () => checkSessions(await probeExpiries(members, hasMembers, tls), Date.now()),
     backup: async () =>
-      replica ? checkBackup(await probeBackup(replica.dataDir), Date.now()) : remote,
+      replica
+        ? checkBackup(await probeBackup(replica.dataDir), Date.now(), replica.configPath)
+        : remote,
     security: () => (config ? checkSecurity(config, tree?.rootAcl ?? null) : remote),
   };
 }

@@ -11,11 +11,11 @@ import {
 } from '@meerkat/archive';
 import { formatZxid } from '@meerkat/protocol';
 import { pointBefore } from '../base/arguments.ts';
-import { commandName } from '../base/invocation.ts';
 import { printJson } from '../base/run-operation.ts';
 import { stampText, timeText } from '../base/time-text.ts';
 import { znodeJson } from '../files/file-json.ts';
 import { ToolTerminal } from '../files/tool-terminal.ts';
+import { historyCommand } from '../source/store-commands.ts';
 import { printable } from '../terminal/printable.ts';
 import { type Column, displayOf, tableLines } from '../terminal/table.ts';
 import { type Authorship, authorshipOf, authorText } from './authorship.ts';
@@ -69,7 +69,8 @@ export interface StateOptions extends PastOptions {
   readonly raw?: boolean;
 }
 
-async function stateOf(source: Source, path: string, { at, before, recursive }: StateOptions) {
+async function stateOf(source: Source, path: string, options: StateOptions) {
+  const { at, before, recursive } = options;
   const point = before ? pointBefore(before) : at;
   const { zxid, lastIn } = await resolvePoint(source, point ?? { kind: 'latest' });
   const when = lastIn === null ? formatZxid(zxid) : stampText(lastIn);
@@ -77,7 +78,7 @@ async function stateOf(source: Source, path: string, { at, before, recursive }: 
   const root = subtree.get(path);
   if (root !== undefined) return { zxid, when, root, subtree };
   throw new ArchiveError(
-    `${path} does not exist at ${when}. Find its deletion with "${commandName} history ${path}", ` +
+    `${path} does not exist at ${when}. Find its deletion with \`${historyCommand(path, options)}\`, ` +
       'and pass that zxid as --before.',
   );
 }

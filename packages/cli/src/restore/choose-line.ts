@@ -7,9 +7,8 @@ import {
   returnDamage,
   type Source,
 } from '@meerkat/archive';
-import { formatZxid } from '@meerkat/protocol';
-import { commandName } from '../base/invocation.ts';
-import { splitPlace } from '../source/open-repository.ts';
+import { formatZxid, shellWord } from '@meerkat/protocol';
+import { noFullBackupError, splitPlace } from '../source/open-repository.ts';
 
 /** A line of the store that a restore reads. */
 export interface StoredLine {
@@ -45,9 +44,7 @@ export async function chooseLine(
     chosen = each;
     if (!isLater) break;
   }
-  if (chosen === undefined) {
-    throw new ArchiveError(`${place} has no full backup. See \`${commandName} backup list\`.`);
-  }
+  if (chosen === undefined) throw noFullBackupError(place);
   if (isOpen) await refuseUnusedRestore(chosen, lines);
   return chosen;
 }
@@ -72,11 +69,12 @@ async function refuseUnusedRestore(
     const endZxid = ranges.at(-1)?.throughZxid;
     if (endZxid === undefined || (await isUnusedRestore(earlier))) continue;
     if (endZxid <= facts.targetZxid) return;
-    const same = chosen === lines.at(-1) ? `--as ${name}` : `--source ${chosen.line.address}`;
+    const same =
+      chosen === lines.at(-1) ? `--as ${name}` : `--source ${shellWord(chosen.line.address)}`;
     throw new ArchiveError(
       `Cannot choose a line: the restore ${name} went back to ${formatZxid(facts.targetZxid)}, and ` +
         `the store has no transaction after it. The line before it goes on to ${formatZxid(endZxid)}. ` +
-        `For the state of ${name}, pass ${same}. For the other one, pass --source ${earlier.line.address}.`,
+        `For the state of ${name}, pass ${same}. For the other one, pass --source ${shellWord(earlier.line.address)}.`,
     );
   }
 }

@@ -75,7 +75,9 @@ async function useDefaultServer(command: Command): Promise<void> {
 function checkMode(command: Command, file: string | undefined, hasServer: boolean): void {
   if (hasServer && file === undefined) return;
   const given = subtreeOptions().find(
-    (option) => command.getOptionValueSource(option.attributeName()) === 'cli',
+    (option) =>
+      option.long !== '--client-configuration' &&
+      command.getOptionValueSource(option.attributeName()) === 'cli',
   );
   if (given === undefined) return;
   throw new Error(

@@ -8,6 +8,8 @@ export interface RestoreOptions
   readonly source?: string;
   readonly at?: Point;
   readonly before?: Point;
+  /** For the archiver. */
+  readonly clientConfiguration?: string;
   readonly as?: string;
   readonly back?: boolean;
   readonly clone?: boolean;

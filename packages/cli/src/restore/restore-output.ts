@@ -1,13 +1,16 @@
 import { existsSync } from 'node:fs';
-import { basename } from 'node:path';
+import { basename, resolve } from 'node:path';
 import { counted } from '@meerkat/api/text';
 import type { RestorePlan, StoppedMember } from '@meerkat/archive';
+import { isBucket } from '@meerkat/archive/node';
 import { votersOf } from '@meerkat/engine';
-import { formatZxid } from '@meerkat/protocol';
-import { commandLine } from '../base/command-line.ts';
-import { commandName } from '../base/invocation.ts';
+import { formatZxid, shellWord } from '@meerkat/protocol';
+import { filesOfMembers } from '../backup/other-members.ts';
+import { commandLine, type OptionValues } from '../base/command-line.ts';
 import { printJson, printLine } from '../base/run-operation.ts';
 import { stampJson, stampText } from '../base/time-text.ts';
+import { splitJson, splitWarning } from '../source/split-deletion.ts';
+import { storeCommand } from '../source/store-commands.ts';
 import type { RestoreOptions } from './restore-options.ts';
 
 /** Prints the plan or the result of a restore, and the next step. */
@@ -35,6 +38,8 @@ type Report = Outcome & {
   readonly options: RestoreOptions;
   /** The result of `findRunningMember`. */
   readonly running: string | null;
+  /** The step that the backup still needs. */
+  readonly backupAdvice: string | null;
 };
 
 function description(report: Report): string[] {
@@ -72,6 +77,7 @@ function planNotes(plan: RestorePlan, { file, options }: Report): (string | fals
     `${counted(plan.znodeCount, 'znode')} in epoch ${plan.epoch}; ${digestTexts[target.digest]}`,
     `${counted(plan.sessionCount, 'session')} and ${counted(plan.ephemerals.length, 'ephemeral')} left out`,
     raisedText(plan),
+    plan.splitDeletion !== null && splitWarning(plan.splitDeletion),
     gap !== null &&
       `the backup has a gap between ${formatZxid(gap.afterZxid)} and ${formatZxid(gap.beforeZxid)}; ` +
         `for the state before it, pass --at ${formatZxid(gap.afterZxid)}`,
@@ -82,7 +88,7 @@ function planNotes(plan: RestorePlan, { file, options }: Report): (string | fals
       target.firstOut === null &&
       !options.back &&
       !options.apply &&
-      `the files of this member go on to ${stampText(unstored)}; to keep that, pass --source ${file}`,
+      `the files of this member go on to ${stampText(unstored)}; to keep that, pass --source ${shellWord(file)}`,
     ...plan.products.map(
       ({ name, path }) =>
         `${path} belongs to ${name}, with state outside the tree: see docs/recovery.md#applications-with-state-of-their-own before you start it`,
@@ -103,21 +109,22 @@ function raisedText({ raised }: RestorePlan): string {
     : `versions or sequence counters of ${counted(raised.count, 'znode')} raised`;
 }
 
-function afterPlan({ running }: Report): string[] {
+function afterPlan({ running, options }: Report): string[] {
   const first = running === null ? '' : `stop all members, since ${running}. Then `;
-  return [`Nothing is written yet. Next: ${first}the same command with --apply`];
+  // A time like -2h would have moved on.
+  const point = options.before ?? options.at;
+  const time =
+    point?.kind === 'time'
+      ? `--${options.before ? 'before' : 'at'} ${new Date(point.timeMs).toJSON()} `
+      : '';
+  return [`Nothing is written yet. Next: ${first}the same command with ${time}--apply`];
 }
 
 function afterApply(report: Report): string[] {
   const former = formerDirectories(report);
-  const isOutsideStore = report.kind === 'first' && !report.beginsLine && !report.options.clone;
   return [
     ...(former.length === 0 ? [] : [`The old files are in ${former.join(' and ')}.`]),
-    ...(isOutsideStore
-      ? [
-          `If this ensemble has a backup, continue it with \`${commandName} backup init --new-line\`.`,
-        ]
-      : []),
+    ...(report.backupAdvice === null ? [] : [report.backupAdvice]),
     ...nextSteps(report),
   ];
 }
@@ -127,31 +134,46 @@ function nextSteps(report: Report): string[] {
   const missing = missingVoters(report);
   if (missing.length === 0) {
     const count = voters(member).length;
-    const start = count > 1 ? `All ${count} voters are ready: start them.` : 'Start the server.';
-    if (stored === undefined || options.clone) return [start];
-    return [
-      start,
-      `On each new disk, run \`${commandName} backup join\`, and restart \`${commandName} backup run\`.`,
-    ];
+    return [count > 1 ? `All ${count} voters are ready: start them.` : 'Start the server.'];
   }
   if (stored === undefined && kind === 'further')
     return ['Start the members when all voters have this snapshot.'];
   const servers = `server${missing.length > 1 ? 's' : ''} ${missing.join(', ')}`;
   const stop = `Do NOT start this member before the other voters are restored. On ${servers}`;
-  const command = (...words: string[]): string =>
-    `  ${commandLine(['restore', report.file, ...words], { clone: options.clone, apply: true })}`;
-  const source = ['--source', options.source ?? ''];
-  if (stored !== undefined) return [`${stop}:`, command(...source, '--as', stored.name)];
+  const place = options.source ?? '';
+  const source = isBucket(place) ? place : resolve(place);
+  if (stored !== undefined)
+    return [`${stop}:`, ...commandsOfOthers(report, { source, as: stored.name })];
   if (kind === 'first' && isRepeatable(options)) {
-    const target = ['--at', formatZxid(report.plan.target.zxid), '--epoch', String(report.epoch)];
-    const edits = [
-      ...(options.path ? ['--path', options.path] : []),
-      ...(options.openAcl ? ['--open-acl'] : []),
-    ];
-    return [`${stop}:`, command(...source, ...target, ...edits)];
+    const same = {
+      source,
+      at: formatZxid(report.plan.target.zxid),
+      epoch: String(report.epoch),
+      path: options.path,
+      'open-acl': options.openAcl,
+      'unverified-is-fine': options.unverifiedIsFine,
+    };
+    return [`${stop}:`, ...commandsOfOthers(report, same)];
   }
   const path = member.snapshotPath(report.epoch);
-  return [`${stop}, with a copy of ${path}:`, command('--as', basename(path))];
+  return [`${stop}, with a copy of ${path}:`, ...commandsOfOthers(report, { as: basename(path) })];
+}
+
+/** Returns the commands of the missing voters, with the options that they need like this one. */
+function commandsOfOthers(report: Report, state: OptionValues): string[] {
+  const { file, member, options } = report;
+  const values = {
+    ...state,
+    'client-configuration': options.clientConfiguration,
+    'ignore-clock': options.ignoreClock,
+    'ignore-running': options.ignoreRunning,
+    clone: options.clone,
+    apply: true,
+  };
+  const command = state.source === undefined ? commandLine : storeCommand;
+  return filesOfMembers(file, member.config.serverId, missingVoters(report)).map(
+    (each) => `  ${command(['restore', each], values)}`,
+  );
 }
 
 /** Whether the tree depends neither on the files of this member nor on its clock. */
@@ -173,11 +195,12 @@ function formerDirectories({ member, epoch }: Report): string[] {
 }
 
 function reportJson(report: Report): object {
-  const { kind, epoch, stored, running } = report;
+  const { kind, epoch, stored, running, backupAdvice } = report;
   return {
     kind,
     epoch,
     running,
+    backupAdvice,
     applied: report.options.apply === true,
     name: stored?.name ?? null,
     missingVoters: stored === undefined ? null : missingVoters(report),
@@ -207,6 +230,7 @@ function planJson(plan: RestorePlan): object {
     tornLog: target.tornLogPath,
     unstored: unstored && stampJson(unstored),
     gap: gap && { after: formatZxid(gap.afterZxid), before: formatZxid(gap.beforeZxid) },
+    splitDeletion: splitJson(plan.splitDeletion),
     digest: target.digest,
     znodeCount,
     sessionCount,

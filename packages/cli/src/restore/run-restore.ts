@@ -11,6 +11,7 @@ import {
 } from '@meerkat/archive';
 import { temporaryFile } from '@meerkat/archive/node';
 import { readConfigurationFile } from '@meerkat/server';
+import { adviceWithoutStore, continueBackup } from '../backup/continue-backup.ts';
 import { refusingUnverified } from '../source/unverified.ts';
 import { terminalProgress } from '../terminal/progress.ts';
 import { localMember, withLock } from './local-member.ts';
@@ -32,8 +33,10 @@ export async function runRestore(file: string | undefined, options: RestoreOptio
   const member = localMember(file, config);
   const running = options.ignoreRunning ? null : await findRunningMember(config);
   const run = async (): Promise<void> => {
-    const restore = new MemberRestore(member, await repositoryOf(options.source), options);
-    printRestore({ ...(await restore.run()), file, member, options, running });
+    const repository = await repositoryOf(options.source);
+    const outcome = await new MemberRestore(member, repository, options).run();
+    const backupAdvice = await settleBackup(file, member, repository, outcome, options);
+    printRestore({ ...outcome, file, member, options, running, backupAdvice });
   };
   if (!options.apply) return run();
   if (running === null) return withLock(member, run).catch(explainFullDisk);
@@ -41,6 +44,24 @@ export async function runRestore(file: string | undefined, options: RestoreOptio
     `Cannot restore: ${running}. Stop all members first. A member that has missed a restore needs ` +
       'none: start it, and it copies the tree from the leader.',
   );
+}
+
+/** Lets the backup continue from a written restore. Returns advice if that needs the operator. */
+async function settleBackup(
+  file: string,
+  { config }: StoppedMember,
+  repository: Repository | null,
+  { kind, stored }: Outcome,
+  { apply, clone, clientConfiguration }: RestoreOptions,
+): Promise<string | null> {
+  if (!apply || clone) return null;
+  if (repository === null || stored === undefined)
+    return kind === 'first' ? adviceWithoutStore(file, config.dataDir) : null;
+  const keyFile = process.env.MEERKAT_KEY_FILE ?? '';
+  return continueBackup(file, repository, {
+    keyFile,
+    ...(clientConfiguration && { clientConfiguration }),
+  });
 }
 
 /** Every step can be repeated, also after the restored snapshot has taken effect. */

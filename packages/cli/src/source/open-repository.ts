@@ -10,7 +10,7 @@ import {
   type Source,
 } from '@meerkat/archive';
 import { AesCipher, isBucket, nodeCodec, openStore, temporaryFile } from '@meerkat/archive/node';
-import { commandName } from '../base/invocation.ts';
+import { storeCommand } from './store-commands.ts';
 
 /**
  * Opens the repository in a folder or at `s3://bucket/folder`.
@@ -41,8 +41,14 @@ export async function openLine(
     const isWanted = number === null ? (await line.ranges()).length > 0 : line.number === number;
     if (isWanted) return { repository, line };
   }
-  throw new ArchiveError(
-    `${place} has no full backup. See \`${commandName} backup list\`, or take one with \`${commandName} backup now\`.`,
+  throw noFullBackupError(place, keyFile);
+}
+
+/** Returns the error for a store or line from which nothing can be restored. */
+export function noFullBackupError(place: string, keyFile?: string | null): ArchiveError {
+  const list = storeCommand(['backup', 'list'], { store: splitPlace(place).address }, keyFile);
+  return new ArchiveError(
+    `${place} has no full backup. See \`${list}\`, or take one with \`meerkat backup now <zoo.cfg>\`.`,
   );
 }
 

@@ -3,6 +3,7 @@ import {
   type CheckedPlan,
   type Edit,
   type EditConflict,
+  type Fold,
   type KeyChange,
   type PlanNote,
   type ResolvedPoint,
@@ -10,19 +11,29 @@ import {
   zxidRangeText,
 } from '@meerkat/archive';
 import { formatZxid, type Zxid } from '@meerkat/protocol';
-import { commandLine } from '../base/command-line.ts';
 import { cliLimits } from '../base/limits.ts';
 import { printJson, printLine } from '../base/run-operation.ts';
 import { stampJson, stampText } from '../base/time-text.ts';
+import { splitJson, splitWarning } from '../source/split-deletion.ts';
 import type { WritingOptions } from './subtree-options.ts';
+import type { UndoHint } from './undo-hint.ts';
+
+/** The state to which a plan returns. */
+export interface PlannedPast {
+  /** Only of a restore. */
+  readonly target?: ResolvedPoint;
+  /** The result of `findSplitDeletion`. */
+  readonly splitDeletion?: Fold | null;
+}
 
 /** Prints a plan. Only JSON has all paths. */
 export function printPlan(
   plan: CheckedPlan,
   options: WritingOptions,
-  target?: ResolvedPoint,
+  past: PlannedPast = {},
 ): void {
-  if (options.json) return printJson({ plan: planJson(plan, target) });
+  const { target, splitDeletion } = past;
+  if (options.json) return printJson({ plan: planJson(plan, past) });
   if (target !== undefined) {
     printLine(
       `state: ${target.lastIn === null ? formatZxid(target.zxid) : stampText(target.lastIn)}`,
@@ -40,6 +51,8 @@ export function printPlan(
     sizeLine(plan, options.server),
   ];
   for (const line of lines) printLine(`       ${line}`);
+  if (splitDeletion)
+    printLine(splitWarning(splitDeletion, target ? undefined : 'begin the range at'));
   const hasWork = plan.schedule.parts.length > 0 || options.resume || options.rollBack;
   if (hasWork && !options.apply)
     printLine('Nothing is written yet. Next: the same command with --apply');
@@ -50,29 +63,18 @@ export function printResult(
   plan: CheckedPlan,
   zxids: readonly Zxid[],
   { json }: WritingOptions,
-  undo: string | null,
+  undo: UndoHint | null,
 ): void {
-  if (json) return printJson({ written: zxids.map(formatZxid), undo });
+  if (json) return printJson({ written: zxids.map(formatZxid), undo: undo?.command ?? null });
   const done = Object.entries(verbs).flatMap(([type, [, verb]]) =>
     ifAny(editsOf(plan, type), (count) => `${verb} ${counted(count, 'znode')}`),
   );
-  const hint = undo === null || done.length === 0 ? '' : ` To take it back: ${undo}`;
+  const hint = undo === null || done.length === 0 ? '' : ` To take it back: ${undo.command}`;
   printLine(`${done.join(', ') || 'written'} at ${rangeOf(zxids)}.${hint}`);
-}
-
-/** Returns the command that takes a run back. Other sessions may have written between its parts. */
-export function undoHint(
-  zxids: readonly Zxid[],
-  sessionId: bigint,
-  options: WritingOptions,
-): string {
-  const values = {
-    session: zxids.length > 1 ? `0x${BigInt.asUintN(64, sessionId).toString(16)}` : undefined,
-    server: options.server,
-    source: options.source === process.env.MEERKAT_STORE ? undefined : options.source,
-    'client-configuration': options.clientConfiguration,
-  };
-  return commandLine(['undo', rangeOf(zxids)], values);
+  if (hint !== '' && undo?.hasSource === false)
+    printLine(
+      "For <source>, name a member's zoo.cfg, or a store once its archivers have this change.",
+    );
 }
 
 /** Returns a line for each of the first conflicts. */
@@ -147,7 +149,7 @@ function sizeLine(plan: CheckedPlan, server: string): string {
     : `not atomic: ${length} parts, ${size}`;
 }
 
-function planJson(plan: CheckedPlan, target: ResolvedPoint | undefined): object {
+function planJson(plan: CheckedPlan, { target, splitDeletion }: PlannedPast): object {
   const { parts, raisedCounters, lowVersions } = plan.schedule;
   return {
     target: target && {
@@ -155,6 +157,7 @@ function planJson(plan: CheckedPlan, target: ResolvedPoint | undefined): object 
       lastIn: target.lastIn && stampJson(target.lastIn),
       firstOut: target.firstOut && stampJson(target.firstOut),
     },
+    splitDeletion: splitJson(splitDeletion),
     edits: plan.edits.map(({ type, path }) => ({ type, path })),
     notes: plan.notes,
     skipped: plan.conflicts,

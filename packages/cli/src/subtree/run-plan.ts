@@ -11,27 +11,27 @@ import {
   observePhases,
   type PlanRun,
   planAgainAdvice,
-  type ResolvedPoint,
   type RunResult,
   refuse,
 } from '@meerkat/archive';
 import { connect } from '@meerkat/client';
 import type { Zxid } from '@meerkat/protocol';
-import { commandName } from '../base/invocation.ts';
 import { cliLimits } from '../base/limits.ts';
 import { timeText } from '../base/time-text.ts';
 import { connectOptionsOf } from '../connection/connection.ts';
+import { historyCommand } from '../source/store-commands.ts';
 import { terminalProgress } from '../terminal/progress.ts';
 import { PlanFolder } from './plan-folder.ts';
-import { conflictLines, listed, printPlan, printResult, undoHint } from './plan-output.ts';
+import { conflictLines, listed, type PlannedPast, printPlan, printResult } from './plan-output.ts';
 import { changedPaths, shownPlanOf, shownTarget } from './shown-plan.ts';
 import type { WritingOptions } from './subtree-options.ts';
+import { undoHint } from './undo-hint.ts';
 
 /** Makes the plan of a command. `shownZxid` is the target of the plan that `--apply` refers to. */
 export type Planner = (
   tree: LiveTree,
   shownZxid: Zxid | undefined,
-) => Promise<{ plan: EditPlan; target?: ResolvedPoint }>;
+) => Promise<PlannedPast & { plan: EditPlan }>;
 
 /**
  * Shows a plan, and writes it with `--apply`.
@@ -92,7 +92,7 @@ async function runInFolder(
       tree: clientLiveTree(client, maxBuffer),
       session: client.session,
       connect: (session) => connect(server, { ...connectOptions, session }),
-      commandName,
+      historyCommand: (path) => historyCommand(path, options),
       conflictLines,
       show: (plan) => printPlan(plan, options),
     };
@@ -100,7 +100,7 @@ async function runInFolder(
       ? begin(run, planner)
       : finishRun(run, journal));
     if (zxids.length > 0) {
-      const undo = journal === null ? undoHint(zxids, client.sessionId, options) : null;
+      const undo = journal === null ? await undoHint(zxids, client.sessionId, options) : null;
       printResult(plan, zxids, options, undo);
     }
     return options.apply && plan.conflicts.length > 0 ? 1 : 0;
@@ -118,7 +118,7 @@ interface Run extends PlanRun {
 async function begin(run: Run, planner: Planner): Promise<RunResult> {
   const { options, folder, tree } = run;
   const shown = options.apply ? folder.readShown() : null;
-  const { plan, target } = await planner(tree, shownTarget(shown));
+  const { plan, ...past } = await planner(tree, shownTarget(shown));
   if (shown !== null) {
     const time = timeText(shown.timeMs);
     refuse(
@@ -127,8 +127,8 @@ async function begin(run: Run, planner: Planner): Promise<RunResult> {
     );
   }
   const show = (checked: CheckedPlan): void => {
-    if (!options.apply) folder.saveShown(shownPlanOf(checked, target?.zxid));
-    printPlan(checked, options, target);
+    if (!options.apply) folder.saveShown(shownPlanOf(checked, past.target?.zxid));
+    printPlan(checked, options, past);
   };
   return beginRun({ ...run, show }, plan);
 }

@@ -1,7 +1,16 @@
-import { ArchiveError, planSubtree, planUndo, resolvePoint, zxidRangeText } from '@meerkat/archive';
-import type { Zxid } from '@meerkat/protocol';
+import {
+  AbsentSubtreeError,
+  ArchiveError,
+  findSplitDeletion,
+  planSubtree,
+  planUndo,
+  resolvePoint,
+  zxidRangeText,
+} from '@meerkat/archive';
+import { asZxid, type Zxid } from '@meerkat/protocol';
 import { pointBefore } from '../base/arguments.ts';
 import { openSource } from '../source/open-source.ts';
+import { historyCommand } from '../source/store-commands.ts';
 import { refusingUnverified } from '../source/unverified.ts';
 import { runPlan } from './run-plan.ts';
 import type { RestoreSubtreeOptions, UndoOptions } from './subtree-options.ts';
@@ -20,10 +29,15 @@ export function restoreSubtree(options: RestoreSubtreeOptions): Promise<number> 
       source,
       shownZxid === undefined ? point : { kind: 'zxid', zxid: shownZxid },
     );
-    return {
-      plan: await planSubtree(source, tree, { ...options, path, zxid: target.zxid }),
-      target,
-    };
+    const { zxid } = target;
+    const plan = await planSubtree(source, tree, { ...options, path, zxid }).catch(
+      (error: unknown) => {
+        if (error instanceof AbsentSubtreeError)
+          error.message += ` Find its deletion with: ${historyCommand(path, options)}`;
+        throw error;
+      },
+    );
+    return { plan, target, splitDeletion: await findSplitDeletion(source, path, zxid) };
   });
 }
 
@@ -31,6 +45,10 @@ export function restoreSubtree(options: RestoreSubtreeOptions): Promise<number> 
 export function undo([firstZxid, lastZxid]: [Zxid, Zxid], options: UndoOptions): Promise<number> {
   return runPlan(options, zxidRangeText(firstZxid, lastZxid), async (tree) => {
     const source = refusingUnverified(await openSource(options.source), options);
-    return { plan: await planUndo(source, tree, { ...options, firstZxid, lastZxid }) };
+    const plan = await planUndo(source, tree, { ...options, firstZxid, lastZxid });
+    const returning = plan.edits.find(({ type }) => type === 'create')?.path;
+    if (returning === undefined) return { plan };
+    const root = options.path ?? `/${returning.split('/')[1]}`;
+    return { plan, splitDeletion: await findSplitDeletion(source, root, asZxid(firstZxid - 1)) };
   });
 }

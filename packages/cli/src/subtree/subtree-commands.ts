@@ -13,7 +13,7 @@ import {
   dropUntypedAddresses,
   signInHelp,
 } from '../connection/connection-options.ts';
-import type { UndoOptions } from './subtree-options.ts';
+import { defaultMaxBuffer, type UndoOptions } from './subtree-options.ts';
 
 /** Returns `meerkat undo`. */
 export function undoCommand(): Command {
@@ -60,7 +60,7 @@ function writingOptions(): Option[] {
     new Option('--no-raise', 'let versions and sequence counters start again'),
     new Option('--max-buffer <bytes>', 'jute.maxbuffer of the servers')
       .argParser(wholeNumber(1024, 2 ** 31 - 1))
-      .default(1_048_575),
+      .default(defaultMaxBuffer),
     new Option('--journal <folder>', 'for plans and journals (default: ~/.local/state/meerkat)'),
   ];
 }

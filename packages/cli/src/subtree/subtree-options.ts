@@ -25,3 +25,6 @@ export interface RestoreSubtreeOptions
 
 /** The options of `meerkat undo`. */
 export interface UndoOptions extends WritingOptions, Pick<UndoRequest, 'path' | 'session'> {}
+
+/** The default of `jute.maxbuffer`. */
+export const defaultMaxBuffer = 1_048_575;

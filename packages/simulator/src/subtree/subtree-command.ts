@@ -91,7 +91,7 @@ export class SubtreeCommand {
       folder: this.#folder,
       session: zk.session,
       connect: (session) => this.#connect({ session }),
-      commandName: 'meerkat',
+      historyCommand: (path) => `meerkat history ${path}`,
       conflictLines: (conflicts) => conflicts.map(({ path, reason }) => `${path} ${reason}`),
       show: ({ edits, schedule }) => {
         run.parts = schedule.parts.length;

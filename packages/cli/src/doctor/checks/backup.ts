@@ -1,18 +1,32 @@
 import { bytesText, elapsedText } from '@meerkat/api/text';
 import type { ArchiverStatus } from '@meerkat/archive';
 import { formatZxid } from '@meerkat/protocol';
-import { commandName } from '../../base/invocation.ts';
+import { completeCommands } from '../../base/command-line.ts';
+import { storeCommand } from '../../source/store-commands.ts';
 import type { BackupState, StoredRange } from '../probes/backup.ts';
 import { critical, type Finding, ok, orOk, warning } from './finding.ts';
 import { thresholds } from './thresholds.ts';
 
-/** Checks the archiver, the store, its gaps, and the last drill. */
-export function checkBackup(backup: BackupState | null, nowMs: number): Finding[] {
+/**
+ * Checks the archiver, the store, its gaps, and the last drill.
+ *
+ * @param member the path of zoo.cfg, for the commands in remedies
+ */
+export function checkBackup(backup: BackupState | null, nowMs: number, member?: string): Finding[] {
+  const complete = (text: string) => completeCommands(text, { member });
+  return findingsOf(backup, nowMs).map(({ level, measured, remedy }) => ({
+    level,
+    measured: complete(measured),
+    remedy: remedy && complete(remedy),
+  }));
+}
+
+function findingsOf(backup: BackupState | null, nowMs: number): Finding[] {
   if (backup === null) {
     return [
       warning(
         'this member has no backup',
-        `Run \`${commandName} backup init\` or \`join\`: docs/backup.md.`,
+        'Run `meerkat backup init <zoo.cfg> --store <store>`, or join a store: docs/backup.md.',
       ),
     ];
   }
@@ -32,12 +46,12 @@ export function checkBackup(backup: BackupState | null, nowMs: number): Finding[
   return [
     archiver,
     ...orOk([...gapsOf(ranges), ...lostEnd(backup)], `the store ${writable}has no gap`),
-    lastDrill(ranges, nowMs),
+    lastDrill(ranges, backup, nowMs),
   ];
 }
 
 function archiverState(status: ArchiverStatus | null, nowMs: number): Finding {
-  const start = `Start \`${commandName} backup run\`.`;
+  const start = 'Start `meerkat backup run <zoo.cfg>`.';
   if (status === null) return warning('the archiver has never run', start);
   const { state, problem, updatedMs, completeMs, spoolBytes, isSpoolFull } = status;
   const ageMs = Math.max(0, nowMs - (completeMs ?? updatedMs));
@@ -45,7 +59,7 @@ function archiverState(status: ArchiverStatus | null, nowMs: number): Finding {
   if (nowMs - updatedMs >= thresholds.backupWarningMs) {
     return report(`the archiver last ran ${elapsedText(nowMs - updatedMs, 'en')} ago`, start);
   }
-  const remedy = problem ?? `Read the output of \`${commandName} backup run\`.`;
+  const remedy = problem ?? 'Read the output of the archiver.';
   const age =
     completeMs === null
       ? 'the backup has not caught up'
@@ -74,12 +88,16 @@ function* lostEnd({ status, lostAfterZxid }: BackupState): Generator<Finding> {
   if (lostAfterZxid === undefined) return;
   yield critical(
     `the store ends at ${formatZxid(lostAfterZxid)}, but the archiver has stored through ${formatZxid(status?.storedZxid ?? 0)}`,
-    `Run \`${commandName} backup now\` while the member has the logs, and find out what removes objects.`,
+    'Run `meerkat backup now <zoo.cfg>` while the member has the logs, and find out what removes objects.',
   );
 }
 
-function lastDrill(ranges: readonly StoredRange[], nowMs: number): Finding {
-  const remedy = `Run \`${commandName} drill\` every night.`;
+function lastDrill(
+  ranges: readonly StoredRange[],
+  { store, keyFile }: BackupState,
+  nowMs: number,
+): Finding {
+  const remedy = `Run \`${storeCommand(['drill'], { source: store }, keyFile)}\` every night.`;
   const last = ranges.flatMap(({ fullBackups }) => fullBackups).findLast(({ drilled }) => drilled);
   if (last === undefined) return warning('no drill has restored the backup', remedy);
   const ageMs = Math.max(0, nowMs - last.createdMs);

@@ -175,7 +175,10 @@ test('a backup is reported for its age, spool, gaps, store and last drill', () =
     fullBackups: [{ zxid: asZxid(from), drilled: true, createdMs: 0 }],
   });
   const check = (change: Partial<ArchiverStatus>, ranges = [range(1, 1)]) =>
-    checkBackup({ status: { ...status, ...change }, ranges }, nowMs);
+    checkBackup(
+      { store: '/store', keyFile: null, status: { ...status, ...change }, ranges },
+      nowMs,
+    );
   expect(check({ completeMs: nowMs - 59_000 }));
   expect(check({ completeMs: nowMs - 60_000 }), /^warning the backup is/);
   expect(check({ completeMs: 0, updatedMs: 0 }), /^critical the archiver last ran/);
@@ -183,10 +186,16 @@ test('a backup is reported for its age, spool, gaps, store and last drill', () =
   assert.ok(!JSON.stringify(check({ state: 'spooling' })).includes('writable'));
   expect(check({}, [range(1, 2), range(5, 6)]), /gap between 0x2 and 0x5/, /last drilled/);
   expect(
-    checkBackup({ status, ranges: [range(1, 1)], lostAfterZxid: 1 }, nowMs),
+    checkBackup(
+      { store: '/store', keyFile: null, status, ranges: [range(1, 1)], lostAfterZxid: 1 },
+      nowMs,
+    ),
     /^critical the store ends at 0x1/,
   );
-  expect(checkBackup({ status, ranges: new Error('Denied.') }, nowMs), /^critical Denied$/);
+  expect(
+    checkBackup({ store: '/store', keyFile: null, status, ranges: new Error('Denied.') }, nowMs),
+    /^critical Denied$/,
+  );
 });
 
 test('an open root, all words and plain ports beyond loopback are reported', () => {

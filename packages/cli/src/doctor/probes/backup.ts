@@ -1,5 +1,6 @@
 import type { ArchiverStatus, FullBackup, Range } from '@meerkat/archive';
 import {
+  type BackupIdentity,
   readIdentity,
   readStatus,
   requireIdentity,
@@ -8,7 +9,7 @@ import {
 import { openLine } from '../../source/open-repository.ts';
 
 /** The backup of a member. */
-export interface BackupState {
+export interface BackupState extends Pick<BackupIdentity, 'store' | 'keyFile'> {
   readonly status: ArchiverStatus | null;
   /** The restorable parts of the current line, or the failure to read or write the store. */
   readonly ranges: readonly StoredRange[] | Error;
@@ -23,17 +24,18 @@ export interface StoredRange extends Pick<Range, 'fromZxid' | 'throughZxid'> {
 
 /** Returns null when the member has joined no store. */
 export async function probeBackup(dataDir: string): Promise<BackupState | null> {
-  if (readIdentity(dataDir) === null) return null;
+  const identity = readIdentity(dataDir);
+  if (identity === null) return null;
   // The store only grows after this status.
   const status = readStatus(dataDir);
   const stored = await readStore(dataDir, status).catch((ranges: Error) => ({ ranges }));
-  return { status, ...stored };
+  return { store: identity.store, keyFile: identity.keyFile, status, ...stored };
 }
 
 async function readStore(
   dataDir: string,
   status: ArchiverStatus | null,
-): Promise<Omit<BackupState, 'status'>> {
+): Promise<Pick<BackupState, 'ranges' | 'lostAfterZxid'>> {
   const identity = requireIdentity(dataDir);
   const { repository, line } = await openLine(identity.store, identity.keyFile);
   // `backup init` has left this empty object, so the write tests only the permission.

@@ -4,7 +4,7 @@
  * in the middle of the history; this code refuses to.
  */
 
-import { asZxid, formatZxid, JuteError, type Zxid } from '@meerkat/protocol';
+import { asZxid, formatZxid, JuteError, shellWord, type Zxid } from '@meerkat/protocol';
 import type { Disk } from '../../base/ports.ts';
 import type { Thresholds } from '../../base/thresholds.ts';
 import { type DataFile, listLogs } from '../files/file-names.ts';
@@ -217,7 +217,7 @@ class Replay {
         'logRecordDamaged',
         { file: file.path, offset: reader.offset, record: reader.record },
         `Cannot apply transaction ${formatZxid(zxid)}, although its checksum is correct: ${error.message}`,
-        'Print it with `meerkat log <file>`. A newer version of ZooKeeper may have written it.',
+        `Print it with \`meerkat log ${shellWord(file.path)}\`. A newer version of ZooKeeper may have written it.`,
       );
     }
     this.lastZxid = zxid;
@@ -259,7 +259,7 @@ function damagedRecord(file: DataFile, reader: LogFileReader): StorageError {
     'logRecordDamaged',
     { file: file.path, offset: reader.offset, record: reader.record },
     `The transaction after ${formatZxid(reader.zxid)} has a wrong checksum`,
-    'Print it with `meerkat log <file>` and compare it with a backup or another member. -r <file> ' +
+    `Print it with \`meerkat log ${shellWord(file.path)}\` and compare it with a backup or another member. With -r, it ` +
       'accepts it as it is. A member of an ensemble can also start with an empty data directory.',
   );
 }

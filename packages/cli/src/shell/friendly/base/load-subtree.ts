@@ -61,7 +61,7 @@ export function reportEphemerals({ counts }: Subtree, { err }: CommandContext): 
   if (counts.ephemerals > 0) err(`Skipped ${counted(counts.ephemerals, 'ephemeral znode')}.`);
 }
 
-/** The server may have to walk the subtree, so it is asked only if somebody sees the result. */
+/** The server may have to walk the subtree, so it is asked only for a terminal. */
 async function countForProgress(
   { client }: CommandContext,
   root: string,

@@ -1,0 +1,48 @@
+import type { Zxid } from '@meerkat/protocol';
+import { ArchiveError } from '../base/archive-error.ts';
+import { archiveLimits } from '../base/limits.ts';
+import { findBoundary } from '../source/find-boundary.ts';
+import type { Source } from '../source/source.ts';
+import { type Fold, foldDeletions, slowPauseMsMax } from './fold-deletions.ts';
+import { selectSubtree } from './index/path-selection.ts';
+import { isGap, LogSearch } from './log-search.ts';
+import { revisions } from './revisions.ts';
+
+/**
+ * Finds a deletion in a subtree that has begun at `zxid`, and goes on after it. Returns null if the
+ * source shows none. Damage is no error: the plan that asks does not depend on the answer.
+ */
+export function findSplitDeletion(source: Source, root: string, zxid: Zxid): Promise<Fold | null> {
+  return find({ ...source, onUnverified: () => {} }, root, zxid).catch((error: unknown) => {
+    if (error instanceof ArchiveError) return null;
+    throw error;
+  });
+}
+
+async function find(source: Source, root: string, zxid: Zxid): Promise<Fold | null> {
+  const { firstOut } = await findBoundary(source, { kind: 'zxid', zxid });
+  if (firstOut === null) return null;
+  const zxidAt = async (offsetMs: number) => {
+    const timeMs = firstOut.timeMs + offsetMs;
+    return (await findBoundary(source, { kind: 'time', timeMs })).lastIn?.zxid ?? 0;
+  };
+  const search = await LogSearch.open(source);
+  const paths = selectSubtree(root);
+  const later = { paths, afterZxid: zxid, throughZxid: await zxidAt(slowPauseMsMax) };
+  let throughZxid: number = zxid;
+  let count = 0;
+  for await (const result of search.find(later)) {
+    if (isGap(result) || ++count > archiveLimits.foldBacklogMax) break;
+    if (result.changes.some(({ type }) => type === 'delete')) throughZxid = result.zxid;
+  }
+  if (throughZxid === zxid) return null;
+  const query = { paths, afterZxid: await zxidAt(-lookBackMs), throughZxid, newestFirst: true };
+  for await (const result of foldDeletions(revisions(search, query))) {
+    if (isGap(result) || result.transaction.zxid <= zxid) break;
+    if ('first' in result && result.first.zxid <= zxid) return result;
+  }
+  return null;
+}
+
+/** Bounds the search in a quiet subtree. For a longer deletion, the next plan warns again. */
+const lookBackMs = 3_600_000;
