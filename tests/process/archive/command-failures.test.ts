@@ -92,7 +92,10 @@ test('a command that fails says why in one line', async (t) => {
       ['show', '/'],
     ]) {
       const message = await refusal(...command, ...source);
-      assert.match(message, /000007 has no full backup\. See `npx meerkat backup list --store \S+store`/);
+      assert.match(
+        message,
+        /000007 has no full backup\. See `npx meerkat backup list --store \S+store`/,
+      );
     }
   });
 

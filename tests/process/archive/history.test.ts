@@ -62,7 +62,10 @@ test('the history commands explain the files of a running server', async (suite)
     assert.match(state, /ACL +digest:ops:x:cdrwa/);
     const { code, stderr } = await run('show /billing');
     assert.equal(code, 1);
-    assert.match(stderr, /does not exist at .* `npx meerkat history \/billing --source \S+zoo.cfg`/);
+    assert.match(
+      stderr,
+      /does not exist at .* `npx meerkat history \/billing --source \S+zoo.cfg`/,
+    );
   });
 
   await suite.test('diff and blame name keys and authors, also within gzip', async () => {
