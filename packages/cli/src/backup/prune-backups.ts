@@ -23,7 +23,7 @@ export async function pruneBackups(options: PruneOptions): Promise<void> {
   if (options.json)
     return printJson({ applied: apply, oldestKept: oldest?.backup.key ?? null, keys });
   if (oldest === null) {
-    const drill = storeCommand(['drill'], { source: options.store }, options.keyFile);
+    const drill = storeCommand(['drill'], { store: options.store }, options.keyFile);
     return printLine(
       `nothing is removed until ${drilledBackupsMin} full backups are drilled. Run \`${drill}\` every night.`,
     );

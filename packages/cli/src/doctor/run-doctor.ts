@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { TlsOptions } from '@meerkat/client';
 import { completeReplicaConfig } from '@meerkat/engine';
 import { type LoadedConfiguration, readConfigurationFile } from '@meerkat/server';
 import { printJson, printLine } from '../base/run-operation.ts';
@@ -49,6 +48,8 @@ export async function runDoctor(
   return status;
 }
 
+type Identity = Pick<Connection, 'tls' | 'file'>;
+
 type Check = () => Finding[] | Promise<Finding[]>;
 
 const exitStatuses = { ok: 0, skipped: 0, warning: 1, critical: 2 };
@@ -60,13 +61,13 @@ async function prepareChecks(
   const { clientConfiguration, server } = options;
   let local: LoadedConfiguration | null;
   let survey: Survey;
-  let tls: TlsOptions | undefined;
+  let identity: Identity;
   try {
     const isFile = target !== undefined && (existsSync(target) || /[/\\]|\.cfg$/.test(target));
     local = isFile ? readConfigurationFile(target, process.env) : null;
     const memberFile = isFile ? target : undefined;
     const connection = new Connection({ clientConfiguration }, { memberFile });
-    tls = connection.tls;
+    identity = { tls: connection.tls, file: connection.file };
     const seeds = () =>
       (target ? null : server) ?? parseHosts(target ?? connection.server ?? 'localhost');
     survey = await surveyEnsemble(
@@ -77,13 +78,13 @@ async function prepareChecks(
   } catch (error) {
     return { configuration: () => [critical(reasonOf(error), 'Correct that first.')] };
   }
-  return allChecks(local, survey, tls);
+  return allChecks(local, survey, identity);
 }
 
 function allChecks(
   local: LoadedConfiguration | null,
   survey: Survey,
-  tls: TlsOptions | undefined,
+  { tls, file }: Identity,
 ): Record<string, Check> {
   const { members, own } = survey;
   const config = local?.config ?? null;
@@ -107,11 +108,13 @@ function allChecks(
     clocks: () => checkClocks(members),
     numbers: () => checkNumbers(survey, tree, Date.now()),
     sizes: () => (replica ? checkSizes(tree, replica.limits.frameBytesMax) : remote),
-    sessions: async () => checkSessions(await probeExpiries(members, hasMembers, tls), Date.now()),
+    sessions: async () =>
+      checkSessions(await probeExpiries(members, hasMembers, tls), Date.now(), {
+        url: own.adminUrl,
+        'client-configuration': file,
+      }),
     backup: async () =>
-      replica
-        ? checkBackup(await probeBackup(replica.dataDir), Date.now(), replica.configPath)
-        : remote,
+      replica ? checkBackup(await probeBackup(replica.dataDir), Date.now(), configPath) : remote,
     security: () => (config ? checkSecurity(config, tree?.rootAcl ?? null) : remote),
   };
 }

@@ -143,7 +143,7 @@ function nextSteps(report: Report): string[] {
   const place = options.source ?? '';
   const source = isBucket(place) ? place : resolve(place);
   if (stored !== undefined)
-    return [`${stop}:`, ...commandsOfOthers(report, { source, as: stored.name })];
+    return [`${stop}:`, ...commandsOfOthers(report, { store: source, as: stored.name })];
   if (kind === 'first' && isRepeatable(options)) {
     const same = {
       source,
@@ -170,7 +170,7 @@ function commandsOfOthers(report: Report, state: OptionValues): string[] {
     clone: options.clone,
     apply: true,
   };
-  const command = state.source === undefined ? commandLine : storeCommand;
+  const command = (state.source ?? state.store) === undefined ? commandLine : storeCommand;
   return filesOfMembers(file, member.config.serverId, missingVoters(report)).map(
     (each) => `  ${command(['restore', each], values)}`,
   );

@@ -36,7 +36,7 @@ export async function undoHint(
     // Other sessions may have written between the parts.
     session: zxids.length > 1 && session,
     server: options.server,
-    'client-configuration': options.clientConfiguration,
+    'client-configuration': options.clientConfiguration ?? process.env.MEERKAT_CLIENT_CONFIGURATION,
     'max-buffer': options.maxBuffer !== defaultMaxBuffer && String(options.maxBuffer),
     journal: options.journal,
     'unverified-is-fine': options.unverifiedIsFine,

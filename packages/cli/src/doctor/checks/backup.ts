@@ -97,7 +97,7 @@ function lastDrill(
   { store, keyFile }: BackupState,
   nowMs: number,
 ): Finding {
-  const remedy = `Run \`${storeCommand(['drill'], { source: store }, keyFile)}\` every night.`;
+  const remedy = `Run \`${storeCommand(['drill'], { store }, keyFile)}\` every night.`;
   const last = ranges.flatMap(({ fullBackups }) => fullBackups).findLast(({ drilled }) => drilled);
   if (last === undefined) return warning('no drill has restored the backup', remedy);
   const ageMs = Math.max(0, nowMs - last.createdMs);

@@ -1,11 +1,19 @@
 import { counted } from '@meerkat/api/text';
-import { commandName } from '../../base/invocation.ts';
+import { commandLine, type OptionValues } from '../../base/command-line.ts';
 import type { Expiry } from '../probes/expiries.ts';
 import { type Finding, orOk, skipped, warning } from './finding.ts';
 import { thresholds } from './thresholds.ts';
 
-/** Counts the expiries of the last hour by cause. Several members may report the same one. */
-export function checkSessions(expiries: readonly Expiry[] | string, nowMs: number): Finding[] {
+/**
+ * Counts the expiries of the last hour by cause. Several members may report the same one.
+ *
+ * @param connection the options with which another command reaches this ensemble
+ */
+export function checkSessions(
+  expiries: readonly Expiry[] | string,
+  nowMs: number,
+  connection: OptionValues = {},
+): Finding[] {
   if (typeof expiries === 'string')
     return [skipped(expiries, 'See docs/troubleshooting.md#access.')];
   let rest = expiries.filter(({ endedAtMs }) => nowMs - endedAtMs <= thresholds.expiriesPeriodMs);
@@ -16,7 +24,7 @@ export function checkSessions(expiries: readonly Expiry[] | string, nowMs: numbe
     if (example === undefined) return [];
     return warning(
       `${counted(ids.size, 'session')} expired in the last hour ${text}`,
-      `${remedy} See \`${commandName} sessions ${example}\` and docs/monitoring.md#find-out-why-a-session-ended.`,
+      `${remedy} See \`${commandLine(['sessions', example], connection)}\` and docs/monitoring.md#find-out-why-a-session-ended.`,
     );
   });
   return orOk(findings, 'no known expiry in the last hour');
