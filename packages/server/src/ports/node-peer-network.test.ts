@@ -3,6 +3,7 @@ import { EventEmitter, once } from 'node:events';
 import test from 'node:test';
 import type { NetworkAddress, PeerListenerEvents, PeerStreamEvents } from '@meerkat/engine';
 import { NodePeerNetwork } from './node-peer-network.ts';
+import type { PeerSecurity } from './peer-security.ts';
 
 /** The network of one process, which emits its events. */
 class Process extends EventEmitter implements PeerListenerEvents, PeerStreamEvents {
@@ -129,6 +130,30 @@ test('onPeerDrained is called when a slow peer has read all bytes', async () => 
   dialler.order((network) => network.destroy(out));
   await closed;
   acceptor.network.destroyAll();
+});
+
+test('onPeerDrained follows a hello that is unsent when the stream opens', async (t) => {
+  const { dialler, acceptor, address } = await connected();
+  const security: PeerSecurity = {
+    accept: () => assert.fail('this network only dials'),
+    dial(socket, _target, onDone) {
+      // TLS counts a write as unsent until the next turn.
+      socket.cork();
+      socket.write('hello');
+      setImmediate(() => socket.uncork());
+      onDone({ socket, isTls: true, received: new Uint8Array(0), checkClaim: () => null });
+    },
+    close() {},
+  };
+  const network = new NodePeerNetwork(false, undefined, security);
+  t.after(() => {
+    for (const each of [network, dialler.network, acceptor.network]) each.destroyAll();
+  });
+  const stream = network.dial({ host: '127.0.0.1', port: address.port }, 5000, dialler);
+  await once(dialler, 'opened');
+  assert.equal(network.unsentBytes(stream), 5);
+  await once(dialler, 'drained');
+  assert.equal(network.unsentBytes(stream), 0);
 });
 
 test('failures to connect and to listen are reported with the system error code', async () => {

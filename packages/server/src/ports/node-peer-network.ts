@@ -212,6 +212,8 @@ export class NodePeerNetwork implements PeerNetwork {
       stream.events?.onPeerBytes(stream.id, bytes, 0, bytes.length);
     };
     stream.socket.on('data', deliver).resume();
+    // The handshake has written the hello, and the first vote waits until that is sent.
+    if (stream.socket.writableLength > 0) this.send(stream.id, new Uint8Array(0), 0, 0);
     this.#onEvent();
     announce();
     if (peer !== null && peer.received.length > 0) deliver(peer.received);
