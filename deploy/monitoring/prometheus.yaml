@@ -6,11 +6,12 @@ scrape_configs:
     scrape_interval: 15s
     # For an admin port without TLS, remove scheme and tls_config.
     scheme: https
-    # The files of a user in cluster/clients. The paths are relative to this file.
     tls_config:
+      # From the directory of any user in cluster/clients. The path is relative to this file.
       ca_file: ca.pem
-      cert_file: client.pem
-      key_file: client.pem
+      # Only with admin.needClientAuth=true:
+      #cert_file: client.pem
+      #key_file: client.pem
     static_configs:
       # The members' certificates must have these names.
       - targets: [zk1.example:8080, zk2.example:8080, zk3.example:8080]

@@ -14,12 +14,17 @@ export type UntilData = (queries: readonly string[]) => Promise<void>;
 /** Starts a Prometheus that scrapes admin servers as the job `meerkat`, until the test ends. */
 export async function startPrometheus(t: TestContext, urls: readonly string[]): Promise<UntilData> {
   const cwd = temporaryDirectory('prometheus');
-  const address = `127.0.0.1:${await freePort()}`;
   const targets = urls.map((url) => new URL(url).host);
   const job = { job_name: 'meerkat', scrape_interval: '1s', static_configs: [{ targets }] };
-  writeFileSync(join(cwd, 'config.yml'), JSON.stringify({ scrape_configs: [job] }));
+  writeFileSync(join(cwd, 'prometheus.yaml'), JSON.stringify({ scrape_configs: [job] }));
+  return startPrometheusIn(t, cwd);
+}
+
+/** Starts a Prometheus with the `prometheus.yaml` of a folder, until the test ends. */
+export async function startPrometheusIn(t: TestContext, cwd: string): Promise<UntilData> {
+  const address = `127.0.0.1:${await freePort()}`;
   const args = [
-    '--config.file=config.yml',
+    '--config.file=prometheus.yaml',
     '--storage.tsdb.path=data',
     `--web.listen-address=${address}`,
   ];
