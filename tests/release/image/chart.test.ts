@@ -26,6 +26,7 @@ condaTest('values become lines of zoo.cfg and ports, and restart the pods', [], 
   assert.match(text, /^ +audit\.enable=false$/m);
   assert.match(text, /^ +server\.5=zk-meerkat-4\.zk-meerkat-peers:2888:3888$/m);
   assert.match(text, /name: client-tls, port: 2281/);
+  assert.deepEqual(text.match(/(?<=scheme: )\w+/g), ['HTTPS', 'HTTPS', 'HTTPS']);
   assert.doesNotMatch(text, /\b2181\b|clientPort/);
   const changed = await output(`helm template zk ${chart} ${allValues} --set config.tickTime=500`);
   assert.notEqual(/checksum.*/.exec(changed)?.[0], /checksum.*/.exec(text)?.[0]);

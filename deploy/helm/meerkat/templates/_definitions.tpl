@@ -31,8 +31,8 @@ client-tls: {{ . }}
 {{- end -}}
 
 {{- define "meerkat.adminScheme" -}}
-{{- $isForced := regexMatch `(?m)^(zookeeper\.)?admin\.forceHttps=(?i:true)$` (include "meerkat.zooCfg" .) -}}
-{{- ternary "https" "http" $isForced -}}
+{{- $needsTls := regexMatch `(?im)^(zookeeper\.)?admin\.(forceHttps=true|openTo=certificates)$` (include "meerkat.zooCfg" .) -}}
+{{- ternary "https" "http" $needsTls -}}
 {{- end -}}
 
 {{/* The settings that the containers of the server and the archiver share. */}}

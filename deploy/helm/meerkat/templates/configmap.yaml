@@ -23,7 +23,7 @@ data:
   # Never exits: a container that restarts makes its pod unready, and takes the member out of the
   # service. Each start joins again, since the volume or the values may be new.
   archiver.sh: |
-    member=(/conf/zoo.cfg --key-file "$MEERKAT_KEY_FILE" --client-configuration "$CLIENT_CONFIGURATION")
+    member=(/conf/zoo.cfg --key-file "$MEERKAT_KEY_FILE" --client-configuration "$MEERKAT_CLIENT_CONFIGURATION")
     join_store() {
       meerkat backup join "${member[@]}" && return
       [[ $HOSTNAME == *-0 ]] && meerkat backup init "${member[@]}"

@@ -93,7 +93,7 @@ spec:
           env:
             - { name: MEERKAT_STORE, value: {{ quote .Values.backup.store }} }
             - { name: MEERKAT_KEY_FILE, value: {{ .Values.backup.keyFile | default "" | quote }} }
-            - { name: CLIENT_CONFIGURATION, value: {{ .Values.backup.clientConfiguration | default "" | quote }} }
+            - { name: MEERKAT_CLIENT_CONFIGURATION, value: {{ .Values.backup.clientConfiguration | default "" | quote }} }
             {{- with .Values.extraEnv }}
             {{- toYaml . | nindent 12 }}
             {{- end }}

@@ -14,6 +14,7 @@ export interface RunOptions {
   /** `uid:gid`. */
   readonly user?: string;
   readonly isReadOnly?: boolean;
+  /** Each is a path in the container, or `<folder of this machine>:<path>`. */
   readonly volumes?: readonly string[];
   /** Replaces both the entry point and the command. */
   readonly command?: readonly string[];

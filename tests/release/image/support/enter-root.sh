@@ -9,7 +9,10 @@ shift 5
 read -r pid _ </proc/self/stat
 hostname "$name"
 mount --bind "$root" "$root"
-for volume in $volumes; do mount --bind "$root$volume" "$root$volume"; done
+for volume in $volumes; do
+  [[ $volume == *:* ]] || volume=$root$volume:$volume
+  mount --bind "${volume%:*}" "$root${volume#*:}"
+done
 mount -t proc proc "$root/proc"
 mount -t tmpfs -o mode=755 tmpfs "$root/dev"
 cp -a /dev/{fd,null,urandom} "$root/dev/"

@@ -8,7 +8,7 @@ config:
   sslQuorum: true
   ssl.quorum.keyStore.location: /secrets/tls.pem
   ssl.quorum.trustStore.location: /secrets/tls.pem
-  admin.forceHttps: true
+  admin.openTo: certificates
   initLimit: 30
   syncLimit: 30
 backup:
