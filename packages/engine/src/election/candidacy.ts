@@ -61,6 +61,23 @@ export function voteOfReserve(myId: number, own: Candidate, candidate: Candidate
   return hasLess ? { ...own, leader: myId } : candidate;
 }
 
+/**
+ * Whether a member prefers candidate `a` to `b`. A voter without weight is no candidate. But a
+ * proposed configuration may give it one, and then needs its vote. So it gives way to every
+ * candidate with the same history, and may be elected if it has the longest.
+ */
+export function isPreferred(
+  a: Candidate,
+  b: Candidate,
+  { current, lastSeen }: QuorumView,
+): boolean {
+  const weight = current.weightOf(a.leader);
+  const isTie = a.peerEpoch === b.peerEpoch && a.zxid === b.zxid;
+  if (isTie && weight > 0 !== current.weightOf(b.leader) > 0) return weight > 0;
+  const isToWeigh = lastSeen !== null && isVoter(lastSeen.config, a.leader);
+  return isBetter(a, b, weight + (isToWeigh ? lastSeen.weightOf(a.leader) : 0));
+}
+
 /** Number of zxids in an epoch. */
 const zxidsOfEpoch = 2 ** 32;
 /** The vote of a member that names no candidate. */

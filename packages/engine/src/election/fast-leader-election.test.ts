@@ -399,6 +399,29 @@ test('a server without weight is never a candidate', () => {
   assert.equal(one.elected, `${following} 2 @1 by 1,2`);
 });
 
+test('a voter that only the proposed configuration gives a weight completes its quorum', () => {
+  const verifierOf = (lines: string) => quorumVerifierOf(parseQuorumConfig(`${three}\n${lines}`));
+  const current = verifierOf('group.1=1:2:3\nweight.3=0');
+  const view = new QuorumView(current, verifierOf('group.1=1:2:3\nweight.3=5\nversion=5'));
+  const lookingMember = (id: number) => {
+    const each = member(id);
+    each.election.setView(view);
+    return each;
+  };
+  const round = { electionEpoch: 2 };
+  const third = lookingMember(3).hear(2, round);
+  assert.equal(third.hear(1, { ...round, leader: 2 }).elected, `${following} 2 @2 by 1,2,3`);
+  const longest = { ...round, leader: 3, zxid: 9 };
+  const first = lookingMember(1).hear(3, longest).hear(2, longest);
+  assert.equal(first.elected, `${following} 3 @2 by 1,2,3`);
+});
+
+test('two members that refuse each other as candidates do not answer each other forever', () => {
+  const one = member(1, fresh, `${three}\ngroup.1=1:2:3\nweight.3=0`).hear(3, { zxid: 9 });
+  one.takeSent();
+  assert.deepEqual(one.hear(3, { zxid: 9 }).takeSent(), []);
+});
+
 test('with an oracle the chosen one of two members leads, and the other follows', () => {
   let isGranted = false;
   const two = 'server.1=a:1:2\nserver.2=b:1:2';

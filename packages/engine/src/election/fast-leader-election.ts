@@ -14,6 +14,7 @@ import { AnnouncedConfigs } from './announced-configs.ts';
 import {
   type CandidateState,
   initialCandidate,
+  isPreferred,
   isReserveCandidate,
   voteOfReserve,
   votingZxid,
@@ -21,15 +22,7 @@ import {
 import type { ElectionOutputs, ElectionTiming } from './election-outputs.ts';
 import { decodeNotification, encodeNotification, type Notification } from './notification.ts';
 import { RecentAnswers } from './recent-answers.ts';
-import {
-  type Candidate,
-  isBetter,
-  isSameCandidate,
-  isSameVote,
-  noCandidate,
-  PeerState,
-  type Vote,
-} from './vote.ts';
+import { type Candidate, isBetter, isSameVote, noCandidate, PeerState, type Vote } from './vote.ts';
 
 /** The election algorithm of one member. */
 export class FastLeaderElection implements TimerListener {
@@ -332,7 +325,7 @@ export class FastLeaderElection implements TimerListener {
       this.#propose(notification);
     } else if (isReserveCandidate(this.#proposal)) {
       this.#propose(voteOfReserve(this.#myId, this.#proposal, notification));
-    } else if (!isSameCandidate(notification, this.#proposal) || !this.#votes.has(sid)) {
+    } else if (this.#isBetter(this.#proposal, notification) || !this.#votes.has(sid)) {
       // The sender does not know this member's vote in this round. In Java it waits until the vote
       // is sent again.
       this.#outputs.send(sid, this.#encode(PeerState.looking, this.#proposal, this.#electionEpoch));
@@ -535,7 +528,7 @@ export class FastLeaderElection implements TimerListener {
   }
 
   #isBetter(a: Candidate, b: Candidate): boolean {
-    return isBetter(a, b, this.#view.current.weightOf(a.leader));
+    return isPreferred(a, b, this.#view);
   }
 
   #trackerOfProposal(): QuorumTracker {
