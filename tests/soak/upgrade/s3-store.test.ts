@@ -15,7 +15,8 @@ import {
 import { buildRelease, releases } from '../../support/releases.ts';
 import { treeOf } from '../../support/trees.ts';
 
-for (const release of releases) {
+// The first release has no backups.
+for (const release of releases.filter((name) => name !== 'ab41ec9')) {
   condaTest(
     `the store of ${release} in S3 continues with the same settings, and goes back`,
     [],
