@@ -65,7 +65,7 @@ export const Change = Type.Object({
   ...ZnodeChange.properties,
   size: nullable(Type.Integer(), 'The length of the new data in bytes'),
   session: HexId,
-  address: nullable(Type.String(), 'The client, if this member knows it'),
+  address: nullable(Type.String(), 'The client, if a member knows it'),
   users: Type.Array(Type.String(), { description: 'Its known identities, as scheme:name' }),
   cause: Type.Enum(['request', 'sessionEnd', 'cleanup'], {
     description: 'cleanup: the server has deleted a container or a znode with TTL',

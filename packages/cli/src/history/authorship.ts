@@ -1,9 +1,10 @@
-import type { Author, Authors, Revision } from '@meerkat/archive';
+import type { Author, Revision } from '@meerkat/archive';
 import { stampJson } from '../base/time-text.ts';
+import type { AuthorLookup } from './member-authors.ts';
 
 /** Looks up the client behind a transaction. */
 export async function authorshipOf(
-  authors: Authors,
+  authors: AuthorLookup,
   transaction: Revision['transaction'],
 ): Promise<Authorship> {
   const { zxid, session } = transaction;

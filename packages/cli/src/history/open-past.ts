@@ -16,6 +16,7 @@ import { openIndexes } from '../source/open-indexes.ts';
 import { isStore, namedSource, openLine } from '../source/open-repository.ts';
 import { openSource } from '../source/open-source.ts';
 import { notingUnverified } from '../source/unverified.ts';
+import { type AuthorLookup, withMemberAuthors } from './member-authors.ts';
 
 /**
  * Opens `--source`. The files of a member are continued by `--store`, if it has the same history.
@@ -30,7 +31,8 @@ export async function openPast(options: PastOptions): Promise<Past> {
       : await withStore(await memberFiles(place), options.store);
   const source = notingUnverified(files);
   const indexes = source.dataLogDir === undefined ? undefined : openIndexes(source.dataLogDir);
-  return { source, search: await LogSearch.open(source, indexes), authors: new Authors(notes) };
+  const authors = withMemberAuthors(new Authors(notes), place);
+  return { source, search: await LogSearch.open(source, indexes), authors };
 }
 
 /** The options that all commands about the past have. */
@@ -44,7 +46,7 @@ export interface PastOptions {
 export interface Past {
   readonly source: Source;
   readonly search: LogSearch;
-  readonly authors: Authors;
+  readonly authors: AuthorLookup;
 }
 
 interface Files {
