@@ -33,6 +33,7 @@ export function soakAreas(seed) {
     security: folder('security', 2),
     admin: folder('admin', 2),
     archive: folder('archive', 2),
+    journey: folder('journey'),
     clients: folder('clients', 2),
     suites: folder('suites'),
     browsers: folder('browsers'),

@@ -1,0 +1,17 @@
+import { peerTest } from '../harness/peers.ts';
+import { Journey } from '../support/journey/journey.ts';
+
+peerTest(
+  'an ensemble is set up, watched, backed up and restarted as docs/production.md says',
+  ['network-namespaces', 'curl', 'bash'],
+  async (t) => {
+    const journey = new Journey([1, 2, 3]);
+    t.after(journey.machines.close);
+    await journey.setUp();
+    await journey.watch();
+    await journey.backUp();
+    await journey.restart([1, 2, 3]);
+    await journey.checkWrites(1);
+  },
+  { timeoutMs: 300_000 },
+);

@@ -1,0 +1,120 @@
+import assert from 'node:assert/strict';
+import { type ChildProcessWithoutNullStreams, spawn, spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { NamespaceNetwork } from '../../chaos/namespace-network.ts';
+import { type ProgramResult, runProgram, track } from '../../harness/child-processes.ts';
+import {
+  meerkatPath,
+  programsDirectory,
+  repositoryRoot,
+  temporaryDirectory,
+} from '../../harness/paths.ts';
+
+/** The number of the operator's machine. Those of the members are their ids. */
+export const operator = 9;
+
+/**
+ * Machines with a network, `/etc` and `/var/lib` of their own, and a common `/mnt`. They know each
+ * other as `zk<id>.example`. The user `zookeeper` is another name of root, who can read the clone.
+ */
+export class Machines {
+  readonly #root = temporaryDirectory('journey');
+  readonly #network: NamespaceNetwork;
+  readonly #ids: readonly number[];
+
+  constructor(members: readonly number[]) {
+    this.#ids = [...members, operator];
+    const network = NamespaceNetwork.open(this.#ids);
+    if (typeof network === 'string') throw new Error(`Cannot create machines: ${network}`);
+    this.#network = network;
+    const hosts = members.map((id) => `${network.addressOf(id).host} zk${id}.example\n`).join('');
+    const files = {
+      'etc/hosts': `127.0.0.1 localhost\n${hosts}`,
+      'etc/nsswitch.conf': 'hosts: files\n',
+      'etc/passwd': 'root:x:0:0::/:/bin/sh\nzookeeper:x:0:0::/:/bin/sh\n',
+      'etc/group': 'root:x:0:\n',
+      'etc/default/meerkat': '',
+      'etc/meerkat/backup.env': '',
+      'bin/meerkat': `#!/bin/sh\nexec "${process.execPath}" "${meerkatPath}" "$@"\n`,
+      'bin/sudo': '#!/bin/sh\nshift 2\nexec "$@"\n',
+      'bin/systemctl': readFileSync(join(programsDirectory, 'systemctl.sh'), 'utf8'),
+    };
+    mkdirSync(join(this.#root, 'mnt/backup'), { recursive: true });
+    for (const id of this.#ids) {
+      for (const name of ['home', 'run', 'var/lib']) {
+        mkdirSync(this.path(id, name), { recursive: true });
+      }
+      for (const [name, text] of Object.entries(files)) {
+        mkdirSync(dirname(this.path(id, name)), { recursive: true });
+        writeFileSync(this.path(id, name), text, { mode: 0o755 });
+      }
+    }
+    process.once('exit', this.close);
+  }
+
+  /** The place of a machine's file. `home` is the working directory of its commands. */
+  path(id: number, name: string): string {
+    return join(this.#root, `${id}`, name);
+  }
+
+  /** Runs a script on a machine, until a command of it fails. */
+  try(id: number, script: string, env: Record<string, string> = {}): Promise<ProgramResult> {
+    const [program = '', ...args] = this.#command(id, script, env);
+    return runProgram(program, args, { timeoutMs: 120_000 });
+  }
+
+  /** Runs a script that must succeed, and returns its output. */
+  async run(id: number, script: string, env: Record<string, string> = {}): Promise<string> {
+    const { code, stdout, stderr } = await this.try(id, script, env);
+    assert.equal(code, 0, `on machine ${id}:\n${script}\n${stdout}${stderr}${this.#logs(id)}`);
+    return stdout + stderr;
+  }
+
+  /** Starts a script that keeps running. */
+  start(id: number, script: string): ChildProcessWithoutNullStreams {
+    const [program = '', ...args] = this.#command(id, script, {});
+    return track(spawn(program, args));
+  }
+
+  /** The process of a running service. */
+  pidOf(id: number, unit: string): number {
+    return Number(readFileSync(this.path(id, `run/${unit}.pid`), 'utf8'));
+  }
+
+  /** Kills the processes of all machines, and removes their network. */
+  readonly close = (): void => {
+    for (const id of this.#ids) {
+      const namespace = this.#network.addressOf(id).launcher?.at(-1) ?? '';
+      const { stdout } = spawnSync('ip', ['netns', 'pids', namespace], { encoding: 'utf8' });
+      for (const pid of stdout.match(/\d+/g) ?? []) spawnSync('sh', ['-c', `kill -KILL ${pid}`]);
+    }
+    this.#network.close();
+  };
+
+  /**
+   * `ip netns exec` also makes a mount namespace, so the mounts end with the script's processes.
+   */
+  #command(id: number, script: string, env: Record<string, string>): string[] {
+    const variables = {
+      PATH: `${this.path(id, 'bin')}:/usr/sbin:/usr/bin:/sbin:/bin`,
+      HOME: this.path(id, 'home'),
+      RUN: this.path(id, 'run'),
+      UNITS: join(repositoryRoot, 'deploy/systemd'),
+      ...env,
+    };
+    const enter = `mount --bind "$1/../mnt" /mnt && mount --bind "$1/var/lib" /var/lib &&
+      mount --bind "$1/etc" /etc && cd "$HOME" && exec bash -ec "$2"`;
+    const { launcher = [] } = this.#network.addressOf(id);
+    const assignments = Object.entries(variables).map(([name, value]) => `${name}=${value}`);
+    const root = this.path(id, '');
+    return [...launcher, 'env', '-i', ...assignments, 'sh', '-c', enter, 'sh', root, script];
+  }
+
+  #logs(id: number): string {
+    const folder = this.path(id, 'run');
+    const names = existsSync(folder) ? readdirSync(folder) : [];
+    const tail = (name: string) => readFileSync(join(folder, name), 'utf8').slice(-3000);
+    return names.map((name) => `\n--- ${name}\n${tail(name)}`).join('');
+  }
+}
