@@ -27,12 +27,16 @@ export interface TelemetryTracer {
 export interface TelemetryMeter {
   createHistogram(
     name: string,
-    options?: { unit?: string; description?: string },
+    options?: {
+      unit?: string;
+      description?: string;
+      advice?: { explicitBucketBoundaries?: number[] };
+    },
   ): { record(value: number, attributes?: Record<string, string>): void };
   createCounter(
     name: string,
     options?: { description?: string },
-  ): { add(value: number, attributes?: Record<string, string>): void };
+  ): { add(value: number, attributes?: Record<string, string | number>): void };
 }
 
 /** Options of `openTelemetryHooks`. */
@@ -66,6 +70,8 @@ export function openTelemetryHooks(options: OpenTelemetryOptions): ClientHooks {
   const duration = meter?.createHistogram('db.client.operation.duration', {
     unit: 's',
     description: 'Duration of ZooKeeper calls',
+    // The boundaries of the conventions. Those of the SDK are for milliseconds.
+    advice: { explicitBucketBoundaries: [0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5, 10] },
   });
   const dials = meter?.createCounter('zookeeper.client.dials', {
     description: 'Attempts to reach a server',
@@ -89,7 +95,7 @@ export function openTelemetryHooks(options: OpenTelemetryOptions): ClientHooks {
     },
     onDial({ server, error }) {
       const failure = error === null ? {} : { 'error.type': errorType(error) };
-      dials?.add(1, { 'db.system.name': 'zookeeper', 'server.address': server, ...failure });
+      dials?.add(1, { 'db.system.name': 'zookeeper', ...serverAttributes(server), ...failure });
     },
     onWatchEvent({ type }) {
       watchEvents?.add(1, { 'db.system.name': 'zookeeper', 'zookeeper.event.type': type });
@@ -102,6 +108,15 @@ const spanKindClient = 2;
 
 /** `SpanStatusCode.ERROR`. */
 const statusError = 2;
+
+/** Splits `host:port`, or `[host]:port` for IPv6. */
+function serverAttributes(server: string): Record<string, string | number> {
+  const colon = server.lastIndexOf(':');
+  return {
+    'server.address': server.slice(0, colon).replace(/^\[|\]$/g, ''),
+    'server.port': Number(server.slice(colon + 1)),
+  };
+}
 
 function recordError(span: TelemetrySpan, error: unknown, wasSent: boolean): void {
   const message = errorText(error);

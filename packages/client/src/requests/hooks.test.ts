@@ -124,7 +124,7 @@ test('openTelemetryHooks() creates a span per call and counts the other events',
   };
   const { zk, stream } = await connectedClient({ hooks: openTelemetryHooks({ tracer, meter }) });
   const zookeeper = { 'db.system.name': 'zookeeper' };
-  const dial = { ...zookeeper, 'server.address': 'one:1' };
+  const dial = { ...zookeeper, 'server.address': 'one', 'server.port': 1 };
   assert.deepEqual(records.splice(0), [['zookeeper.client.dials', 1, dial]]);
   const calls = [outcome(zk.exists('/a')), outcome(zk.delete('/b'))];
   const exists = { ...zookeeper, 'db.operation.name': 'exists' };
@@ -150,4 +150,29 @@ test('openTelemetryHooks() creates a span per call and counts the other events',
   stream.notify(EventType.nodeCreated, '/a');
   const event = { ...zookeeper, 'zookeeper.event.type': 'nodeCreated' };
   assert.deepEqual(records.splice(0), [['zookeeper.client.watch_events', 1, event]]);
+});
+
+test('openTelemetryHooks() advises buckets for seconds, and separates an IPv6 address from its port', () => {
+  let boundaries: number[] | undefined;
+  let dial: object | undefined;
+  const { onDial } = openTelemetryHooks({
+    meter: {
+      createHistogram(_name, options) {
+        boundaries = options?.advice?.explicitBucketBoundaries;
+        return { record() {} };
+      },
+      createCounter: () => ({
+        add(_count, attributes) {
+          dial = attributes;
+        },
+      }),
+    },
+  });
+  assert.deepEqual(boundaries, [0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5, 10]);
+  onDial?.({ server: '[::1]:2181', durationMs: 1, error: null });
+  assert.deepEqual(dial, {
+    'db.system.name': 'zookeeper',
+    'server.address': '::1',
+    'server.port': 2181,
+  });
 });
