@@ -29,7 +29,8 @@ export async function readPkcs12(bytes: Buffer, password: string): Promise<Store
 
 /**
  * The MAC and older ciphers take the password as UTF-16, but AES takes UTF-8, to which the package
- * does not convert it. So a second attempt omits the MAC, which the first one has verified.
+ * does not convert it. It also refuses secret keys. So a second attempt omits these and the MAC,
+ * which the first one has verified.
  */
 function decrypt({ asn1, pkcs12 }: ForgePackage, bytes: Buffer, password: string): Store {
   const store = asn1.fromDer(bytes.toString('latin1'));
@@ -37,10 +38,12 @@ function decrypt({ asn1, pkcs12 }: ForgePackage, bytes: Buffer, password: string
   try {
     return pkcs12.pkcs12FromAsn1(store, password);
   } catch (error) {
+    if ((error as { oid?: string }).oid === secretBag)
+      return pkcs12.pkcs12FromAsn1(withoutSecrets(asn1, store), password);
     if (utf8 === password || /mac/i.test(String(error))) throw error;
   }
   try {
-    return pkcs12.pkcs12FromAsn1({ ...store, value: store.value.slice(0, 2) }, utf8);
+    return pkcs12.pkcs12FromAsn1(withoutSecrets(asn1, store), utf8);
   } catch (cause) {
     throw new StoreError(
       'content',
@@ -49,6 +52,34 @@ function decrypt({ asn1, pkcs12 }: ForgePackage, bytes: Buffer, password: string
     );
   }
 }
+
+/**
+ * Removes the MAC and the secret keys of `keytool -genseckey`, which TLS does not use. Java writes
+ * them into a part that is not encrypted as a whole (RFC 7292, 4.1).
+ */
+function withoutSecrets(asn1: ForgePackage['asn1'], store: Sequence): Sequence {
+  const oidOf = ({ value: [oid] }: Sequence): string => asn1.derToOid(oid?.value);
+  /** Changes the list that a ContentInfo of the type `data` has in its octet string. */
+  const edit = (info: Sequence | undefined, change: (list: Sequence) => void): void => {
+    const octets = info?.value[1]?.value[0] as { value: unknown } | undefined;
+    if (info === undefined || oidOf(info) !== plainData || typeof octets?.value !== 'string')
+      return;
+    const list = asn1.fromDer(octets.value);
+    change(list);
+    octets.value = asn1.toDer(list).getBytes();
+  };
+  edit(store.value[1], (parts) => {
+    for (const part of parts.value) {
+      edit(part, (bags) => {
+        bags.value = bags.value.filter((bag) => oidOf(bag) !== secretBag);
+      });
+    }
+  });
+  return { ...store, value: store.value.slice(0, 2) };
+}
+
+const plainData = '1.2.840.113549.1.7.1';
+const secretBag = '1.2.840.113549.1.12.10.1.5';
 
 /** Java trusts marked certificates and the certificate of a key, but not its issuers. */
 function isTrustedByJava({ attributes }: Bag): boolean {
@@ -75,6 +106,7 @@ const javaTrustAttribute = '2.16.840.1.113894.746875.1.1';
 interface ForgePackage {
   readonly asn1: {
     fromDer(bytes: string): Sequence;
+    derToOid(bytes: unknown): string;
     toDer(value: unknown): { getBytes(): string };
   };
   readonly pkcs12: {
@@ -96,7 +128,7 @@ interface Store {
 /** A constructed ASN.1 value of the package. */
 interface Sequence {
   readonly type: number;
-  readonly value: Sequence[];
+  value: Sequence[];
 }
 
 /** A key or certificate. The package decodes those with RSA, and leaves others in `asn1`. */
