@@ -11,6 +11,7 @@ import {
 } from '@meerkat/engine';
 import { CompressedWritableFile } from './compressed-writable-file.ts';
 import { errorCodeOf, toDiskError } from './disk-error.ts';
+import { diskSpaceOf } from './disk-space.ts';
 import { fileModes } from './file-modes.ts';
 import { createDirectories } from './make-directories.ts';
 import { PlainWritableFile } from './plain-writable-file.ts';
@@ -179,8 +180,7 @@ export class NodeDisk implements Disk {
 
   freeBytes(path: string): number {
     try {
-      const found = fs.statfsSync(path);
-      return found.bavail * found.bsize;
+      return diskSpaceOf(path).freeBytes;
     } catch {
       return Number.POSITIVE_INFINITY;
     }

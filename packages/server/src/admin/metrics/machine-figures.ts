@@ -1,5 +1,6 @@
-import { readdirSync, statfsSync, statSync } from 'node:fs';
+import { readdirSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { diskSpaceOf } from '../../ports/disk-space.ts';
 import type { AdminSettings } from '../base/admin-settings.ts';
 
 /** The numbers that need system calls, which the main thread is spared. */
@@ -29,8 +30,7 @@ export function machineFigures({ dataDir, dataLogDir }: AdminSettings): MachineF
 /** Returns the space for a directory; null if it cannot be read. */
 export function diskOf(path: string): DiskSpace | null {
   try {
-    const { bsize, blocks, bfree, bavail } = statfsSync(path);
-    return { path, sizeBytes: (blocks - bfree + bavail) * bsize, freeBytes: bavail * bsize };
+    return { path, ...diskSpaceOf(path) };
   } catch {
     return null;
   }
