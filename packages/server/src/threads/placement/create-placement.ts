@@ -1,10 +1,9 @@
-import { availableParallelism } from 'node:os';
 import { serverLimits } from '../../base/limits.ts';
 import { CoreMeter } from './core-meter.ts';
 import { forcedRules } from './forced-rules.ts';
 import { LoadRule } from './load-rule.ts';
 import { Placement, type PlacementHost } from './placement.ts';
-import { readProcessorTimes } from './processor-times.ts';
+import { readProcessorTimes, usableCoreCount } from './processor-times.ts';
 
 /**
  * Creates the placement for a value of `ioThreads`. Only `auto` looks for idle cores. The variable
@@ -22,7 +21,7 @@ export function createPlacement(ioThreads: number | 'auto', host: PlacementHost)
       `MEERKAT_PLACEMENT=${name} is ignored; set it to random or threads, or remove it`,
     );
   const isAuto = ioThreads === 'auto';
-  const otherCores = Math.max(1, availableParallelism() - 1);
+  const otherCores = Math.max(1, usableCoreCount() - 1);
   return new Placement(host, {
     rule: forced ?? new LoadRule(),
     threadsMax: isAuto ? Math.min(otherCores, serverLimits.ioPlainThreadsMax) : ioThreads,

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
+import { availableParallelism } from 'node:os';
 import test from 'node:test';
-import { readProcessorTimes } from './processor-times.ts';
+import { readProcessorTimes, usableCoreCount } from './processor-times.ts';
 
 const timesOf = (files: Record<string, string>) => readProcessorTimes((path) => files[path] ?? '');
 
@@ -34,4 +35,21 @@ test('a container with control groups of version 1 has its quota at their root',
 test('a system without these files has an idle time and no quota', () => {
   const { idleMs, quotaCores } = timesOf({});
   assert.deepEqual([Number.isFinite(idleMs), quotaCores], [true, Number.POSITIVE_INFINITY]);
+});
+
+test('the usable cores are the allowed ones that exist, within the quota', () => {
+  const countWith = (quota: string): number => {
+    const files: Record<string, string> = {
+      '/proc/self/status': 'Cpus_allowed:\tfffffffe\n',
+      '/proc/stat': Array.from({ length: 8 }, (_, core) => `cpu${core} 9 9 9 9 9\n`).join(''),
+      '/proc/self/cgroup': '0::/\n',
+      '/sys/fs/cgroup/cpu.max': `${quota} 100000\n`,
+    };
+    return usableCoreCount((path) => files[path] ?? '');
+  };
+  assert.deepEqual(['50000', '250000', '1600000', 'max'].map(countWith), [1, 2, 7, 7]);
+  assert.equal(
+    usableCoreCount(() => ''),
+    availableParallelism(),
+  );
 });

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { cpus } from 'node:os';
+import { availableParallelism, cpus } from 'node:os';
 
 /**
  * Asks the operating system about the processor.
@@ -14,6 +14,15 @@ export function readProcessorTimes(read: ReadText = readText): ProcessorTimes {
     idleMs: idleMs(read),
     quotaCores: quotaCores(read),
   };
+}
+
+/**
+ * The number of cores that this process can keep busy, at least 1. Depending on the version of
+ * Node.js, `availableParallelism` ignores or misreads the quota of a container.
+ */
+export function usableCoreCount(read: ReadText = readText): number {
+  const cores = idleMsByCore(read)?.length ?? availableParallelism();
+  return Math.max(1, Math.min(cores, Math.floor(quotaCores(read))));
 }
 
 /** Counters of processor time at one moment. */
@@ -34,15 +43,19 @@ const tickMs = 10;
 
 /** On Linux, `cpus` would read a file for each core, and count waiting for a disk as work. */
 function idleMs(read: ReadText): number {
+  const times = idleMsByCore(read) ?? cpus().map(({ times }) => times.idle);
+  return times.reduce((sum, ms) => sum + ms, 0);
+}
+
+/** The idle time of each core on which this process may run; null without the files of Linux. */
+function idleMsByCore(read: ReadText): number[] | null {
   const mask = /^Cpus_allowed:\s*([\da-f][\da-f,]*)/m.exec(read('/proc/self/status'))?.[1];
-  if (mask === undefined) return cpus().reduce((sum, { times }) => sum + times.idle, 0);
+  if (mask === undefined) return null;
   const allowed = BigInt(`0x${mask.replaceAll(',', '')}`);
-  const lines = read('/proc/stat').matchAll(/^cpu(\d+) \d+ \d+ \d+ (\d+) (\d+)/gm);
-  let ticks = 0;
-  for (const [, core = '', idle, ioWait] of lines) {
-    if ((allowed >> BigInt(core)) % 2n === 1n) ticks += Number(idle) + Number(ioWait);
-  }
-  return ticks * tickMs;
+  const times = [...read('/proc/stat').matchAll(/^cpu(\d+) \d+ \d+ \d+ (\d+) (\d+)/gm)]
+    .filter(([, core = '']) => (allowed >> BigInt(core)) % 2n === 1n)
+    .map(([, , idle, ioWait]) => (Number(idle) + Number(ioWait)) * tickMs);
+  return times.length > 0 ? times : null;
 }
 
 /** The lowest quota of the control group and its ancestors, in version 1 or 2 of their files. */

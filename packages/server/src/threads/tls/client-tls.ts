@@ -1,5 +1,4 @@
 import type { Socket } from 'node:net';
-import { availableParallelism } from 'node:os';
 import type { Clock } from '@meerkat/engine';
 import type { ClientStream } from '../../base/client-stream.ts';
 import { serverLimits } from '../../base/limits.ts';
@@ -12,6 +11,7 @@ import { refusals } from '../../security/tls/refusals.ts';
 import { TlsAcceptor } from '../../security/tls/tls-acceptor.ts';
 import type { TlsEndpoint } from '../../security/tls/tls-endpoint.ts';
 import { IoThreadPool } from '../io-thread-pool.ts';
+import { usableCoreCount } from '../placement/processor-times.ts';
 import type { RefusedClient, TlsProgram } from './tls-program.ts';
 
 /** Runs the TLS of clients in I/O threads, or in this thread while there is none. */
@@ -93,7 +93,7 @@ export class ClientTls implements TlsLayer {
 
 function threadCountOf({ ioThreads }: ClientPortConfig): number {
   if (ioThreads !== 'auto') return ioThreads;
-  return Math.max(1, Math.min(availableParallelism() - 1, serverLimits.ioTlsThreadsMax));
+  return Math.max(1, Math.min(usableCoreCount() - 1, serverLimits.ioTlsThreadsMax));
 }
 
 /** The collaborators of `ClientTls`. */
