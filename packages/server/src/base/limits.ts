@@ -162,7 +162,7 @@ export interface ServerLimits {
   readonly authorCharactersMax: number;
   /** Time limit for a server to answer whether it holds the lock of a data directory, ms. */
   readonly lockReplyTimeoutMs: number;
-  /** Interval at which a lock is touched on a file system that machines share, ms. */
+  /** Interval at which a lock is touched, so that other machines notice it, ms. */
   readonly lockHeartbeatMs: number;
   /** Time without a touch after which the lock of another machine is stale, ms. */
   readonly lockStaleMs: number;

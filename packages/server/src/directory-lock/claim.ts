@@ -11,6 +11,8 @@ import type { LockEnvironment } from './lock-environment.ts';
  * can be removed safely.
  */
 export const claimPrefix = 'meerkat.lock.';
+/** Ends the name if the server may have mounted the directory from another machine. */
+export const sharedSuffix = '.shared';
 /** The prefix of a socket that does not listen yet and would look like a stale claim. */
 export const unpublishedPrefix = 'meerkat.lock-new.';
 
@@ -34,7 +36,8 @@ export class Claim {
   private constructor(directory: string, environment: LockEnvironment) {
     this.#directory = directory;
     this.#environment = environment;
-    this.name = `${claimPrefix}${environment.kernel}.${randomBytes(8).toString('hex')}`;
+    const suffix = environment.isShared ? sharedSuffix : '';
+    this.name = `${claimPrefix}${environment.kernel}.${randomBytes(8).toString('hex')}${suffix}`;
   }
 
   /**
@@ -46,7 +49,8 @@ export class Claim {
     const claim = new Claim(directory, environment);
     claim.#server = await claim.#listen();
     if (claim.#server === null) writeFileSync(claim.#path, '', { flag: 'wx' });
-    if (claim.#server === null || environment.isShared) claim.#scheduleHeartbeat(null);
+    // Also on a local file system, which this machine may export.
+    claim.#scheduleHeartbeat(null);
     return claim;
   }
 
@@ -59,7 +63,7 @@ export class Claim {
     this.#state = 'held';
     for (const socket of this.#waiting) this.#answer(socket);
     this.#waiting.clear();
-    if (this.#heartbeat !== null) this.#scheduleHeartbeat(onLost);
+    this.#scheduleHeartbeat(onLost);
   }
 
   /** Removes the claim. Idempotent. */

@@ -276,6 +276,24 @@ test('a server on another machine keeps its lock while it touches its claim', as
   await takeAndRelease(directory, machine('b', longMs));
 });
 
+test('a machine that exports a directory and one that mounts it respect the locks of each other', async (t) => {
+  const exporting = {
+    ...machine('a', longMs),
+    isShared: false,
+    hasSockets: process.platform !== 'win32',
+  };
+  const mounting = machine('b', longMs);
+  for (const [first, second] of [
+    [exporting, mounting],
+    [mounting, exporting],
+  ]) {
+    const directory = temporaryDirectory(t);
+    const lock = await DataDirectoryLock.acquire(directory, {}, first);
+    await assert.rejects(takeAndRelease(directory, second), { name: 'DirectoryLockedError' });
+    lock.release();
+  }
+});
+
 test('the lock of a stopped server on another machine becomes stale after some time', async (t) => {
   const directory = temporaryDirectory(t);
   writeFileSync(join(directory, 'meerkat.lock.a.0123'), '');

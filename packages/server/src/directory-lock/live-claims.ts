@@ -3,7 +3,7 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { withSocketPath } from '../base/socket-path.ts';
-import { claimPrefix, heldLine } from './claim.ts';
+import { claimPrefix, heldLine, sharedSuffix } from './claim.ts';
 import type { LockEnvironment } from './lock-environment.ts';
 
 /** The process of a claim, as it describes itself. */
@@ -81,8 +81,8 @@ function checkFor(
   environment: LockEnvironment,
 ): 'connect' | 'heartbeat' | null {
   if (!name.startsWith(`${claimPrefix}${environment.kernel}.`)) {
-    // On a local file system, the claim is from this machine before its last reboot.
-    return environment.isShared ? 'heartbeat' : null;
+    // If the file system is local for both, the claim is from this machine before its last reboot.
+    return environment.isShared || name.endsWith(sharedSuffix) ? 'heartbeat' : null;
   }
   const stats = lstatSync(join(directory, name), { throwIfNoEntry: false });
   if (stats === undefined) return null;

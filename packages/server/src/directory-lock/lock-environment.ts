@@ -7,7 +7,7 @@ import { serverLimits } from '../base/limits.ts';
 export interface LockEnvironment {
   /** Identifies the running kernel. It differs between machines and changes with each boot. */
   readonly kernel: string;
-  /** Whether other machines can mount the file system at the same time. */
+  /** Whether the file system may be that of another machine. Only Linux tells its type. */
   readonly isShared: boolean;
   /** Whether sockets can have names outside the file system, as on Linux. */
   readonly hasAbstractNames: boolean;
@@ -15,7 +15,7 @@ export interface LockEnvironment {
   readonly hasSockets: boolean;
   /** Time limit for a server to answer whether it has the lock, ms. */
   readonly replyTimeoutMs: number;
-  /** Interval at which a server touches its claim on a shared file system, ms. */
+  /** Interval at which a server touches its claim, ms. */
   readonly heartbeatMs: number;
   /** Time without a touch after which a claim is stale, ms. */
   readonly staleMs: number;
@@ -34,7 +34,7 @@ const localFileSystems: ReadonlySet<number> = new Set([
 export function lockEnvironmentOf(directory: string): LockEnvironment {
   return {
     kernel: createHash('sha256').update(bootId()).digest('hex').slice(0, 16),
-    isShared: process.platform === 'linux' && !localFileSystems.has(statfsSync(directory).type),
+    isShared: process.platform !== 'linux' || !localFileSystems.has(statfsSync(directory).type),
     hasAbstractNames: process.platform === 'linux',
     hasSockets: process.platform !== 'win32',
     replyTimeoutMs: serverLimits.lockReplyTimeoutMs,
