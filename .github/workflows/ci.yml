@@ -16,20 +16,24 @@ defaults:
 
 jobs:
   test:
+    strategy:
+      fail-fast: false
+      # The oldest line that Meerkat runs on, and the one in the executable and the image.
+      matrix: { node: [20, 26] }
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     # The tests use Debian's packages. Those of a release create namespaces and mounts.
     container:
-      image: node:20-bookworm
+      image: node:${{ matrix.node }}-bookworm
       options: --privileged --init --tmpfs /tmp:exec
     steps:
       - uses: actions/checkout@9c091bb21b7c1c1d1991bb908d89e4e9dddfe3e0 # v7.0.0
         with: { fetch-depth: 0, persist-credentials: false }
       - run: git config --global --add safe.directory "$PWD"
       - run: .ci/run
-      - if: github.ref_type == 'tag'
+      - if: github.ref_type == 'tag' && matrix.node == 20
         run: .ci/install-peers release && PEERS=required npm run release -- --dry-run
-      - if: github.ref_type == 'tag'
+      - if: github.ref_type == 'tag' && matrix.node == 20
         uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
         with:
           name: packages
