@@ -32,7 +32,7 @@ export interface RunServerOptions {
   readonly logLevel?: LogLevel;
   /** Values for the keys that the configuration does not set: the options `-Dkey=value`. */
   readonly define?: Defaults;
-  /** The name of the command in hints. Default `npx meerkat`. */
+  /** The name of the command in hints. Default `meerkat`. */
   readonly commandName?: string;
 }
 
@@ -135,7 +135,7 @@ function announce(
   config: ServerConfig,
   format: LogFormat,
   log: Log,
-  commandName = 'npx meerkat',
+  commandName = 'meerkat',
 ): void {
   const { listener } = config;
   const isSecureOnly = listener.port === null;

@@ -154,7 +154,7 @@ test('the process prints its address and exits with 0 on SIGTERM and SIGINT', as
   );
   for (const signal of ['SIGTERM', 'SIGINT'] as const) {
     const server = run([config]);
-    await server.until('Next: npx meerkat shell -server 127.0.0.1:');
+    await server.until('Next: meerkat shell -server 127.0.0.1:');
     server.end(signal);
     assert.equal(await server.exit, 0, server.output());
     assert.match(server.output(), /"msg":"stopped"/);
