@@ -44,7 +44,7 @@ const named = { ...split, keepNames: true };
  * @type {Readonly<Record<string, RegExp>>}
  */
 const forbiddenModules = {
-  'run-server':
+  published:
     /^node_modules\/(fastify|typebox)\/|^packages\/client\/|^packages\/server\/dist\/admin\/.*routes\.js$/,
   'admin/admin-worker': /^packages\/server\/dist\/admin\/(.*\/)?answers\.js$/,
 };
@@ -122,12 +122,12 @@ function checkModules(entry, { inputs }) {
 /**
  * The main thread of a server is one file without comments and indentation, a third of the text
  * that it would parse and keep in memory. The rest is ASCII, which V8 stores with one byte per
- * character instead of two. Names do not change.
+ * character instead of two. Names do not change. The command and `meerkat/server` both load it.
  * @returns {Promise<BuiltFile[]>}
  */
 async function bundleServer() {
-  const [file] = await bundle('server', ['run-server'], {
-    entryNames: 'dist/bundle/[name]',
+  const [file] = await bundle('server', ['published'], {
+    entryNames: 'dist/bundle/run-server',
     external: optionalPackages,
     sourcemap: 'inline',
   });

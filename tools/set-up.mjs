@@ -55,9 +55,10 @@ export function installWhenNeeded(folder = root) {
   if (isInstalled(folder)) return;
   console.error('Installing dependencies (npm ci) ...');
   const npm = process.env.npm_execpath;
+  const args = ['ci', '--no-progress', '--include=dev', '--include=optional'];
   const status = npm?.endsWith('.js')
-    ? runToEnd(process.execPath, [npm, 'ci', '--no-progress'], false, folder)
-    : runToEnd('npm', ['ci', '--no-progress'], onWindows, folder);
+    ? runToEnd(process.execPath, [npm, ...args], false, folder)
+    : runToEnd('npm', args, onWindows, folder);
   if (status !== 0) throw new Error(`Cannot install: npm ci ended with ${status}`);
 }
 

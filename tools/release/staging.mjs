@@ -18,6 +18,7 @@ import { buildPlaygroundWhenNeeded, commandModules, root } from '../set-up.mjs';
  * @property {object} [engines]
  * @property {object} [exports]
  * @property {object} [imports]
+ * @property {object} [typesVersions]
  * @property {Record<string, string>} [dependencies]
  * @property {Record<string, string>} [peerDependencies]
  */

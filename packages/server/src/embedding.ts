@@ -110,10 +110,24 @@ export const configurationOfArguments: typeof readConfigurationArguments =
 /**
  * Starts a server in this process. Without `config.admin`, it opens no HTTP port.
  *
+ * @param config the `config` of `readConfigurationFile` or `readConfigurationArguments`
+ * @param log by default, warnings and errors go to standard error
  * @throws ConfigurationError, DirectoryLockedError, StorageError, DiskError, or the system's error
  *   when the client port cannot be opened
  */
-export async function startServer(config: ServerSettings, log: Log): Promise<RunningServer> {
+export async function startServer(
+  config: ServerSettings,
+  log: Log = createLog({
+    format: 'pretty',
+    level: 'warn',
+    write: (line) => process.stderr.write(line),
+  }),
+): Promise<RunningServer> {
+  if ((config as Partial<ServerSettings> | undefined)?.replica === undefined) {
+    throw new TypeError(
+      "Cannot start a server: config has no field replica, expected readConfigurationFile('zoo.cfg').config or readConfigurationArguments([port, dataDir]).config",
+    );
+  }
   const base: CompleteServerConfig = emptyDraft().server;
   const { handshakeMs, ...listener } = { ...base.listener, ...config.listener };
   const complete: CompleteServerConfig = {

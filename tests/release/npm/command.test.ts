@@ -4,6 +4,7 @@ import { peerTest } from '../../harness/peers.ts';
 import { S3Service } from '../../support/archive/s3-service.ts';
 import { assertServes } from '../support/built-pages.ts';
 import { nodePath, nodeVersions } from './support/consumers.ts';
+import { assertRunsExample } from './support/embedding.ts';
 import { Project } from './support/project.ts';
 
 /* `npx meerkat` in a folder where nothing is installed, and the installed command. */
@@ -67,6 +68,7 @@ for (const version of nodeVersions) {
       t.diagnostic(`started a server at ${address} from ${installed.installed().join(', ')}`);
       await assertAcceptsWrites(address, node);
       await assertServes(await server.printed(/Console: (\S+)\n/), 'static');
+      await assertRunsExample(installed, node);
     },
   );
 }

@@ -6,6 +6,7 @@ import { type BuildOptions, build } from 'esbuild';
 import { repositoryRoot, runnersPath, temporaryDirectory } from '../../harness/paths.ts';
 import { peerTest } from '../../harness/peers.ts';
 import { consumerPath, nodePath, nodeVersions } from './support/consumers.ts';
+import { assertCompilesEmbedding } from './support/embedding.ts';
 import { Project } from './support/project.ts';
 
 /* The installed client and test kit with runtimes, test runners, compilers and a bundler. */
@@ -97,6 +98,7 @@ for (const { version, folder } of compilers) {
         t.diagnostic(`compiled and ran ${file} ${flags.join(' ')}`);
       });
       await Promise.all(runs);
+      await assertCompilesEmbedding(project, folder);
     },
   );
 }

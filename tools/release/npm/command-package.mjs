@@ -1,11 +1,14 @@
-// `meerkat`, the command. It has the files of the single executable, so that an installation
-// downloads no tree of dependencies and runs the versions that were tested.
-import { writeFileSync } from 'node:fs';
+// `meerkat`: the command, and the client and the server for programs. It has the files of the
+// single executable, so that an installation downloads no tree of dependencies and runs the
+// versions that were tested.
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { root } from '../../set-up.mjs';
 import { architectures } from '../linux/targets.mjs';
 import { thirdPartyLicenses } from '../linux/third-party-licenses.mjs';
 import { copyCommand, manifestOf, stagingFolder } from '../staging.mjs';
+import { stageClient } from './client-package.mjs';
 import { writeDeclarations } from './declarations.mjs';
 
 const launcher = "#!/usr/bin/env node\nimport './node_modules/@meerkat/cli/bin/meerkat.js';\n";
@@ -19,17 +22,61 @@ export async function stageCommand(dist) {
   copyCommand(join(dist, 'node_modules'));
   writeFileSync(join(dist, 'meerkat.mjs'), launcher, { mode: 0o755 });
   writeFileSync(join(dist, 'THIRD-PARTY-LICENSES'), await thirdPartyLicenses());
+  // In an installation from git, the package.json above is that of the repository.
+  writeFileSync(join(dist, 'package.json'), JSON.stringify({ type: 'commonjs' }));
   await writeProviderTypes(dist);
+  await writeClient(join(dist, 'client'));
+  await writeServer(join(dist, 'server'));
   const koffi = manifestOf(join(root, 'node_modules/koffi'));
   return {
     name: 'meerkat',
     sideEffects: true,
     bin: { meerkat: 'dist/meerkat.mjs' },
+    ...entryFields(),
     // Only Kerberos needs native code.
     optionalDependencies: Object.fromEntries(
       Object.keys(architectures).map((arch) => [`@koromix/koffi-linux-${arch}`, koffi.version]),
     ),
   };
+}
+
+/** The entry points of an installation from git (tools/prepare.mjs), moved to `dist`. */
+function entryFields() {
+  const { exports, typesVersions } = manifestOf(root);
+  const fields = {
+    exports: { ...exports, './dist/meerkat.mjs': './dist/meerkat.mjs' },
+    typesVersions,
+  };
+  const text = JSON.stringify(fields).replaceAll('./.build/package/', './dist/');
+  return /** @type {object} */ (JSON.parse(text));
+}
+
+/**
+ * Writes `meerkat/client`, a copy of `@meerkat/client`: a git address installs only one package.
+ * @param {string} folder
+ */
+async function writeClient(folder) {
+  mkdirSync(join(folder, 'dist'), { recursive: true });
+  const { imports } = await stageClient(join(folder, 'dist'));
+  const manifest = { type: 'commonjs', sideEffects: false, imports };
+  writeFileSync(join(folder, 'package.json'), JSON.stringify(manifest));
+}
+
+/**
+ * Writes `meerkat/server`, which loads the bundle that the command runs.
+ * @param {string} folder
+ */
+async function writeServer(folder) {
+  const index = join(root, 'packages/server/dist/published.js');
+  const names = Object.keys(/** @type {object} */ (await import(pathToFileURL(index).href)));
+  const lines = [
+    "const server = require('../node_modules/@meerkat/server/dist/bundle/run-server.js');",
+    // `import` finds the names of a CommonJS module in its text.
+    ...names.map((name) => `exports.${name} = server.${name};`),
+  ];
+  mkdirSync(folder);
+  writeFileSync(join(folder, 'index.js'), `${lines.join('\n')}\n`);
+  await writeDeclarations({ index }, [], folder);
 }
 
 /**
@@ -38,7 +85,7 @@ export async function stageCommand(dist) {
  */
 function writeProviderTypes(dist) {
   const index = join(stagingFolder('npm/provider-types'), 'index');
-  writeFileSync(`${index}.js`, '');
+  for (const file of [`${index}.js`, join(dist, 'index.js')]) writeFileSync(file, '');
   writeFileSync(
     `${index}.d.ts`,
     "export type { AuthClient, AuthProvider } from '@meerkat/engine';\n",

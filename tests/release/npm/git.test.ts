@@ -1,0 +1,64 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { pathToFileURL } from 'node:url';
+import { runProgramOk } from '../../harness/child-processes.ts';
+import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
+import { assertServes } from '../support/built-pages.ts';
+import { assertCompilesEmbedding, assertRunsExample } from './support/embedding.ts';
+import { Project } from './support/project.ts';
+
+/* Installations of the last commit from its git address. Each of them builds Meerkat. */
+
+const address = `git+${pathToFileURL(repositoryRoot).href.replace(/\/$/, '')}`;
+const cache = temporaryDirectory('npm-cache');
+
+test('an installation in a project has the command, the client and the server', async (t) => {
+  const project = await Project.create();
+  await install(project, 'npm', 'install', '--omit=dev', address);
+  assert.deepEqual(project.installed(), ['meerkat']);
+  await assertWorks(t, project, [], ['npx', 'meerkat']);
+  await assertRunsExample(project);
+  await assertCompilesEmbedding(project, join(repositoryRoot, 'node_modules/typescript'));
+  const koffi = './node_modules/meerkat/.build/package/node_modules/koffi';
+  await project.run('node', '--eval', `require('${koffi}').load('libc.so.6')`);
+});
+
+test('a global installation has the command', async (t) => {
+  const project = await Project.create();
+  const prefix = temporaryDirectory('prefix');
+  await install(project, 'npm', 'install', '--global', '--prefix', prefix, address);
+  await assertWorks(t, project, [`PATH=${prefix}/bin:${process.env.PATH}`], ['meerkat']);
+});
+
+test('npx runs the command without an installation', async (t) => {
+  const project = await Project.create();
+  await install(project, 'npx', '--yes', address, '--version');
+  await assertWorks(t, project, [`npm_config_cache=${cache}`], ['npx', address]);
+});
+
+/** Unlike the commands of a project, this one uses the registry of this machine, for the build. */
+async function install(project: Project, program: string, ...args: string[]): Promise<void> {
+  const env = { npm_config_cache: cache };
+  await runProgramOk(program, args, { cwd: project.folder, env, timeoutMs: 900_000 });
+}
+
+/** Checks the server, its hint, its console and the playground. */
+async function assertWorks(
+  t: TestContext,
+  project: Project,
+  variables: readonly string[],
+  command: readonly string[],
+): Promise<void> {
+  const start = (args: string) => project.start(t, ...variables, ...command, ...args.split(' '));
+  const server = start(
+    'server --log-format pretty -D clientPortAddress=127.0.0.1 -D admin.serverPort=0 0 served',
+  );
+  const hint = await server.printed(/Next: (.*)\n/);
+  assert.ok(hint.startsWith(`${command.join(' ')} shell `), hint);
+  const { stdout } = await project.run(...variables, 'sh', '-c', `${hint} ls /`);
+  assert.match(stdout, /^\[zookeeper\]$/m);
+  await assertServes(await server.printed(/Console: (\S+)\n/), 'static');
+  const playground = start('playground --port 0 --no-open');
+  await assertServes(await playground.printed(/The playground is at (\S+)\n/), 'playground');
+}

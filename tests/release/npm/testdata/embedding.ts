@@ -1,0 +1,31 @@
+import { connect, NoNodeError } from 'meerkat/client';
+import { Mutex } from 'meerkat/client/recipes';
+import { DirectoryLockedError, readConfigurationArguments, startServer } from 'meerkat/server';
+
+async function main(dataDir: string): Promise<string> {
+  const keys = { clientPortAddress: '127.0.0.1', 'admin.serverPort': '0' };
+  const { config } = readConfigurationArguments(['0', dataDir], {}, keys);
+  const server = await startServer(config);
+  try {
+    await using zk = await connect(`127.0.0.1:${server.port}`);
+    await using held = await new Mutex(zk, '/lock').acquire();
+    const checks = [
+      held.isHeld,
+      (await zk.getData('/missing').catch((error: unknown) => error)) instanceof NoNodeError,
+      (await startServer(config).catch((error: unknown) => error)) instanceof DirectoryLockedError,
+      (await fetch(`${await server.consoleUrl}`)).ok,
+    ];
+    return checks.includes(false) ? `failed: ${checks}` : 'passed';
+  } finally {
+    await server.close();
+  }
+}
+
+export async function typesAreChecked() {
+  // @ts-expect-error: the argument is a configuration
+  await startServer('zoo.cfg');
+  // @ts-expect-error: the argument is a connect string
+  await connect(2181);
+}
+
+void main(process.argv[2] ?? '').then(console.log);

@@ -1,0 +1,47 @@
+// npm's script `prepare`. Builds the package `meerkat` when npm packs this folder, as it does for
+// an installation from a git address. npm also runs the script after `npm ci` and for a link.
+import { cpSync, existsSync, lstatSync, mkdirSync, realpathSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { installWhenNeeded, root } from './set-up.mjs';
+
+/** npm passes its options on. These describe the user's installation, not those of the build. */
+const foreignOptions =
+  /^npm_config_(global|location|omit|only|production|workspaces?|install_strategy|bin_links|dry_run|package_lock(_only)?|allow_scripts)$/i;
+
+const { env } = process;
+
+if (isRoot(env.npm_package_resolved)) {
+  if (env.npm_config_global === 'true' || env.npm_config_location === 'global') removeGlobalLink();
+  for (const name of Object.keys(env)) if (foreignOptions.test(name)) delete env[name];
+  installWhenNeeded();
+  await buildPackage(join(root, '.build', 'package'));
+}
+
+/** @param {string | undefined} path */
+function isRoot(path) {
+  return path !== undefined && existsSync(path) && realpathSync(path) === root;
+}
+
+/**
+ * npm runs `npm install` in its temporary clone, and passes on `--global`. That installs no
+ * dependencies, and replaces the folder for the package with a link to the clone. npm would unpack
+ * the package through the link, and then delete it: https://github.com/npm/cli/issues/3692.
+ */
+function removeGlobalLink() {
+  const lib = process.platform === 'win32' ? '' : 'lib';
+  const folder = join(env.npm_config_global_prefix ?? '', lib, 'node_modules', 'meerkat');
+  if (!isRoot(folder) || !lstatSync(folder).isSymbolicLink()) return;
+  rmSync(folder);
+  mkdirSync(folder);
+}
+
+/** @param {string} dist gets the files that the package of a release has in `dist` */
+async function buildPackage(dist) {
+  const { stageCommand } = await import('./release/npm/command-package.mjs');
+  rmSync(dist, { recursive: true, force: true });
+  await stageCommand(dist);
+  // The native code for Kerberos. As a dependency, it would be lost with the folder of the package.
+  const native = join('node_modules', '@koromix');
+  if (!existsSync(join(root, native))) return;
+  cpSync(join(root, native), join(dist, native), { recursive: true });
+}
