@@ -12,7 +12,8 @@ import { renderPod, startPod, untilReady } from './support/pod.ts';
 
 const values = '--values tests/release/image/testdata/secure-values.yaml';
 const names = [0, 1, 2, 3].map((number) => `meerkat-${number}.meerkat-peers`);
-const archives = "grep -E 'archiving|standby' /tmp/archiver.log";
+/** Prints the log for the message of a failure. */
+const archives = "cat /tmp/archiver.log && grep -Eq 'archiving|standby' /tmp/archiver.log";
 const key = 'MEERKAT_KEY_FILE=/secrets/backup.key';
 
 condaTest(

@@ -22,6 +22,10 @@ interface ServerSpec extends ContainerSpec {
   readonly lifecycle: { readonly preStop: { readonly exec: { readonly command: string[] } } };
 }
 
+interface StatefulSet {
+  readonly spec: { template: { spec: { containers: [ServerSpec, ContainerSpec] } } };
+}
+
 /** A pod of the chart, with an archiver. */
 export interface PodSpec {
   /** The content of the ConfigMap. */
@@ -32,14 +36,16 @@ export interface PodSpec {
 
 /** Renders the chart as the release `meerkat`. */
 export async function renderPod(helmOptions: string): Promise<PodSpec> {
-  const render = async (template: string) => {
+  const render = async <T>(template: string): Promise<T> => {
     // kubectl only converts the YAML.
     const line = `helm template meerkat deploy/helm/meerkat ${helmOptions} -s templates/${template} |
       kubectl patch --local -f - --type merge -p {} -o json`;
-    return JSON.parse((await runProgramOk('sh', ['-c', line], withCondaTools)).stdout);
+    return JSON.parse((await runProgramOk('sh', ['-c', line], withCondaTools)).stdout) as T;
   };
-  const [server, archiver] = (await render('statefulset.yaml')).spec.template.spec.containers;
-  return { files: (await render('configmap.yaml')).data, server, archiver };
+  const { spec } = await render<StatefulSet>('statefulset.yaml');
+  const { data } = await render<{ data: PodSpec['files'] }>('configmap.yaml');
+  const [server, archiver] = spec.template.spec.containers;
+  return { files: data, server, archiver };
 }
 
 /**
