@@ -1,5 +1,8 @@
 import { setDefaultResultOrder } from 'node:dns';
+import { readFileSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
 import { DiskError, StorageError } from '@meerkat/engine';
+import { shellWord } from '@meerkat/protocol';
 import { HttpPortError } from './admin/http-ports.ts';
 import { serverLimits } from './base/limits.ts';
 import type { Defaults } from './configuration/defaults.ts';
@@ -143,8 +146,8 @@ function announce(
   const address = formatAddress({ host, port: server.port });
   const isUsual = server.port === 2181 && ['0.0.0.0', '127.0.0.1', 'localhost'].includes(host);
   const shellHost = host === '0.0.0.0' ? `127.0.0.1:${server.port}` : address;
-  const shell = isUsual ? `${commandName} shell` : `${commandName} shell -server ${shellHost}`;
-  const next = isSecureOnly ? `${shell} -client-configuration <file>` : shell;
+  const shell = isUsual ? 'shell' : `shell -server ${shellWord(shellHost)}`;
+  const next = `${commandName} ${isSecureOnly ? secureShell(shell, config.file) : shell}`;
   const { ensemble, dataDir } = config.replica;
   const text = `Meerkat listens on ${describePorts(server, config)}, data in ${dataDir}`;
   const line =
@@ -206,4 +209,16 @@ function messageOf(error: unknown): string {
 /** Only errors of `node:fs` have a path. */
 function isFileSystemError(error: unknown): boolean {
   return error instanceof Error && 'code' in error && 'path' in error;
+}
+
+/** `meerkat init` puts a file with the addresses and an identity beside zoo.cfg. */
+function secureShell(shell: string, configFile: string | null): string {
+  const path = resolve(dirname(configFile ?? '.'), 'client.properties');
+  try {
+    if (/^meerkat\.server=/m.test(readFileSync(path, 'latin1')))
+      return `shell -client-configuration ${shellWord(path)}`;
+  } catch {
+    // The user has to name a file.
+  }
+  return `${shell} -client-configuration <file>`;
 }

@@ -26,7 +26,7 @@ async function setUp(t: TestContext) {
     store,
     encrypted: ['--store', store, '--key-file', key],
     run: async (args: string[], cwd = folder) => (await runMeerkatOk(args, { env, cwd })).stdout,
-    fail: async (args: string[]) => (await runMeerkat(args, { env, cwd: folder })).stderr,
+    errorsOf: async (args: string[]) => (await runMeerkat(args, { env, cwd: folder })).stderr,
     pasted: (command: string, cwd = folder) => paste(command, cwd, state),
   };
 }
@@ -34,14 +34,14 @@ async function setUp(t: TestContext) {
 const inBackticks = /`([^`]+)`/;
 
 test('the advice of the backup commands works as it is printed', async (t) => {
-  const { server, folder, file, store, encrypted, fail, pasted } = await setUp(t);
+  const { server, folder, file, store, encrypted, errorsOf, pasted } = await setUp(t);
   const backup = (...args: string[]) => runMeerkat(['backup', ...args, ...encrypted]);
   assert.match(
     (await backup('init', file)).stdout,
     /backup run '.*it'\\''s \$HOME "a b"\/my.cfg'$/m,
   );
   assert.match(
-    await pasted(printed(await fail(['show', '/', '--source', store]), inBackticks)),
+    await pasted(printed(await errorsOf(['show', '/', '--source', store]), inBackticks)),
     /nothing can be restored yet/,
   );
   rmSync(join(server.dataDirectory, 'backup.id'));
@@ -54,7 +54,7 @@ test('the advice of the backup commands works as it is printed', async (t) => {
     await pasted(printed((await backup('prune', '--keep', '1d')).stdout, inBackticks)),
     /every digest equal/,
   );
-  const absent = await fail(['show', `/${awkwardName}`, '--source', store]);
+  const absent = await errorsOf(['show', `/${awkwardName}`, '--source', store]);
   assert.match(await pasted(printed(absent, inBackticks), join(folder, '..')), /deleted \/it's/);
 });
 
@@ -130,5 +130,21 @@ test('a restore joins a new disk to the store, but does not move a member to a c
   assert.match(
     await pasted(printed(output, /To move to the source, run `([^`]+)`/)),
     /^joined .*copy\./,
+  );
+});
+
+test('history names the earliest zxid if the deletions of a session have several lines', async (t) => {
+  const { server, file, errorsOf } = await setUp(t);
+  await using app = await EditedTree.open(server, 'deploy:d');
+  for (const path of ['/a', '/a/b', '/a/c']) await app.zk.create(path);
+  await app.zk.delete('/a/b');
+  const firstZxid = app.zxid;
+  await app.zk.setData('/a', 'other work');
+  await app.zk.deleteTree('/a');
+  await untilLogged(server.dataDirectory, app.zxid);
+  const notes = await errorsOf(['history', '-r', '/a', '--only', 'delete', '--source', file]);
+  assert.match(
+    notes,
+    new RegExp(`several of these lines.* --before 0x${firstZxid.toString(16)}\\.`),
   );
 });

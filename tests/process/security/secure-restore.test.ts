@@ -33,6 +33,10 @@ test('one command for each member restores a secure ensemble, and its archivers 
     return Number(mzxid);
   };
 
+  const announced = await ensemble.members
+    .get(1)
+    ?.printed(/has a leader: ([^"\n]*?client\.properties)/);
+  assert.match(await paste(`${announced?.[1]} whoami`, ensemble.folder), /CN=admin/);
   await onOthers(await onFirst('backup', 'init', 'zoo.cfg'));
   const survivors = [1, 2].map(archive);
   const before = await write('/before');

@@ -1,9 +1,7 @@
 import { shellWord } from '@meerkat/protocol';
 import { commandName } from './invocation.ts';
 
-/**
- * Options by their names without dashes. True is a flag; empty values are left out.
- */
+/** Options by their names without dashes. True is a flag; empty values are left out. */
 export type OptionValues = Readonly<Record<string, string | boolean | null | undefined>>;
 
 /** Returns a command of this program that a user can paste into a shell. */

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
+import { shellWord } from '@meerkat/protocol';
 import type { Authorities } from './authorities.ts';
 import { issueCertificate } from './certificates.ts';
 import { addressesOf, clientProperties } from './client-properties.ts';
@@ -75,7 +76,7 @@ function instructions(name: string, members: readonly Member[]): string {
 Run the examples in this directory.
 
 Shell:
-  meerkat shell -server ${connectString} -client-configuration client.properties
+  meerkat shell -server ${shellWord(connectString)} -client-configuration client.properties
 
   Here, or with these files in ~/.config/meerkat, the commands of meerkat need no options.
 
@@ -84,7 +85,7 @@ Console:
   Let the browser trust ca.pem, and import client.p12 with the password in client.password.
 
 Java:
-  zkCli.sh -server ${connectString} -client-configuration client.properties
+  zkCli.sh -server ${shellWord(connectString)} -client-configuration client.properties
 
   Debian's zkCli.sh reports ConnectionLoss unless its class path has all /usr/share/java/netty-*.jar.
 
