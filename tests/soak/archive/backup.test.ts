@@ -1,5 +1,13 @@
 import assert from 'node:assert/strict';
-import { cpSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { connect } from '@meerkat/client';
@@ -161,8 +169,18 @@ test('a member that has only a port with TLS is archived with a certificate', as
   await ensemble.connect('orders', 1);
   const cwd = ensemble.machine(1);
   cpSync(ensemble.user('orders'), cwd, { recursive: true });
+  renameSync(join(cwd, 'client.properties'), join(cwd, 'orders.properties'));
   const args = ['backup', 'now', 'zoo.cfg', '--store', 'store'];
   assert.match((await runMeerkat(args, { cwd })).stderr, /only a port with TLS/);
-  args.push('--client-configuration', 'client.properties');
-  assert.match((await runMeerkatOk(args, { cwd })).stdout, /restorable from/);
+  const identity = ['--client-configuration', 'orders.properties'];
+  assert.match((await runMeerkatOk([...args, ...identity], { cwd })).stdout, /restorable from/);
+
+  await ensemble.close();
+  const joined = join(cwd, 'data', 'backup.id');
+  rmSync(joined);
+  const restore = ['restore', 'zoo.cfg', '--store', 'store', '--at', 'latest', '--apply'];
+  assert.match((await runMeerkatOk(restore, { cwd })).stdout, /cannot back up yet.*backup join/);
+  const again = [...restore.slice(0, 4), '--as', 'r100', '--apply', ...identity];
+  assert.doesNotMatch((await runMeerkatOk(again, { cwd })).stdout, /backup join/);
+  assert.match(readFileSync(joined, 'utf8'), /orders.properties/);
 });
