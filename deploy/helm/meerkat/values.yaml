@@ -11,8 +11,8 @@ imagePullSecrets: []
 # Keys of zoo.cfg. A change restarts the members one at a time. The chart itself sets the members,
 # the data directory and the admin port. For TLS only, set secureClientPort, and clientPort: false.
 config:
-  # auto is 2181. A parent chart that sets secureClientPort has to choose a port or false.
-  clientPort: auto
+  # Do not use null: some versions of Helm drop it in the values of a parent chart.
+  clientPort: 2181
   tickTime: 2000
   initLimit: 10
   syncLimit: 5

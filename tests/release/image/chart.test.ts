@@ -45,7 +45,7 @@ condaTest('the server and the archiver get the account, variables and volumes', 
   assert.doesNotMatch(existing, /kind: ServiceAccount|archiver/);
 });
 
-condaTest('a parent chart never opens the plain port by mistake', [], async () => {
+condaTest('a parent chart closes the plain port with false, and has both by default', [], async () => {
   const parent = temporaryDirectory('parent-chart');
   await output(`mkdir ${parent}/charts && cp -r ${chart} ${parent}/charts`);
   writeFileSync(`${parent}/Chart.yaml`, 'apiVersion: v2\nname: app\nversion: 1.0.0\n');
@@ -56,7 +56,7 @@ condaTest('a parent chart never opens the plain port by mistake', [], async () =
   const secureClientPort = 2281;
   const plain = /^ +clientPort=2181$/m;
   assert.doesNotMatch(await render({ secureClientPort, clientPort: false }), /\b2181\b|clientPort/);
-  await assert.rejects(render({ secureClientPort, clientPort: null }), /Set it to false for TLS/);
+  assert.match(await render({ secureClientPort }), plain);
   assert.match(await render({ secureClientPort, clientPort: 2181 }), plain);
   assert.match(await render({}), plain);
   assert.match(await output(`helm template ${chart} --set config.secureClientPort=2281`), plain);

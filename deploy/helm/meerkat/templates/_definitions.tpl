@@ -17,7 +17,7 @@
 
 {{/* The client port without TLS; empty if it is closed. */}}
 {{- define "meerkat.plainPort" -}}
-{{- with .Values.config.clientPort }}{{ ternary 2181 . (eq (toString .) "auto") }}{{ end -}}
+{{- with .Values.config.clientPort }}{{ . }}{{ end -}}
 {{- end -}}
 
 {{/* The configured client ports by name, as YAML. */}}

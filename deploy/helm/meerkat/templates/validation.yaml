@@ -9,11 +9,6 @@
 {{- fail "Cannot serve clients: set config.clientPort or config.secureClientPort." }}
 {{- end }}
 
-{{- /* Some versions of Helm drop a null in the values of a parent chart, and leave the default. */}}
-{{- if and .Values.config.secureClientPort (eq (toString .Values.config.clientPort) "auto") (contains "/charts/" .Template.BasePath) }}
-{{- fail "Cannot tell whether clients without TLS are allowed: config.clientPort is not set, or Helm has ignored its null in the parent chart. Set it to false for TLS only, or to 2181 for both ports." }}
-{{- end }}
-
 {{- with .Values.backup }}
 {{- if and .store (not .clientConfiguration) (not (include "meerkat.plainPort" $)) }}
 {{- fail "Cannot run the archiver: its member has only a port with TLS. Set backup.clientConfiguration to a file with the TLS properties of a client, such as /secrets/client.properties." }}
