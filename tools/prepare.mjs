@@ -1,6 +1,14 @@
 // npm's script `prepare`. Builds the package `meerkat` when npm packs this folder, as it does for
 // an installation from a git address. npm also runs the script after `npm ci` and for a link.
-import { cpSync, existsSync, lstatSync, mkdirSync, realpathSync, rmSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { installWhenNeeded, root } from './set-up.mjs';
 
@@ -38,8 +46,11 @@ function removeGlobalLink() {
 /** @param {string} dist gets the files that the package of a release has in `dist` */
 async function buildPackage(dist) {
   const { stageCommand } = await import('./release/npm/command-package.mjs');
+  const { movePaths } = await import('./release/staging.mjs');
   rmSync(dist, { recursive: true, force: true });
-  await stageCommand(dist);
+  const imports = movePaths((await stageCommand(dist)).imports, './dist/', './');
+  // The package.json of the repository has other values.
+  writeFileSync(join(dist, 'package.json'), JSON.stringify({ type: 'commonjs', imports }));
   // The native code for Kerberos. As a dependency, it would be lost with the folder of the package.
   const native = join('node_modules', '@koromix');
   if (!existsSync(join(root, native))) return;

@@ -32,6 +32,16 @@ export function manifestOf(folder) {
 }
 
 /**
+ * Replaces a folder in the paths of fields of a package.json.
+ * @param {object} fields
+ * @param {string} from
+ * @param {string} to
+ */
+export function movePaths(fields, from, to) {
+  return /** @type {object} */ (JSON.parse(JSON.stringify(fields).replaceAll(from, to)));
+}
+
+/**
  * Creates an empty folder for intermediate files.
  * @param {string} path below .build/staging
  */

@@ -7,7 +7,7 @@ import { pathToFileURL } from 'node:url';
 import { root } from '../../set-up.mjs';
 import { architectures } from '../linux/targets.mjs';
 import { thirdPartyLicenses } from '../linux/third-party-licenses.mjs';
-import { copyCommand, manifestOf, stagingFolder } from '../staging.mjs';
+import { copyCommand, manifestOf, movePaths, stagingFolder } from '../staging.mjs';
 import { stageClient } from './client-package.mjs';
 import { writeDeclarations } from './declarations.mjs';
 
@@ -22,10 +22,10 @@ export async function stageCommand(dist) {
   copyCommand(join(dist, 'node_modules'));
   writeFileSync(join(dist, 'meerkat.mjs'), launcher, { mode: 0o755 });
   writeFileSync(join(dist, 'THIRD-PARTY-LICENSES'), await thirdPartyLicenses());
-  // In an installation from git, the package.json above is that of the repository.
-  writeFileSync(join(dist, 'package.json'), JSON.stringify({ type: 'commonjs' }));
   await writeProviderTypes(dist);
-  await writeClient(join(dist, 'client'));
+  // A copy of `@meerkat/client`, because a git address installs only one package.
+  mkdirSync(join(dist, 'client'));
+  const { imports } = await stageClient(join(dist, 'client'));
   await writeServer(join(dist, 'server'));
   const koffi = manifestOf(join(root, 'node_modules/koffi'));
   return {
@@ -33,6 +33,7 @@ export async function stageCommand(dist) {
     sideEffects: true,
     bin: { meerkat: 'dist/meerkat.mjs' },
     ...entryFields(),
+    imports: movePaths(imports, './dist/', './dist/client/'),
     // Only Kerberos needs native code.
     optionalDependencies: Object.fromEntries(
       Object.keys(architectures).map((arch) => [`@koromix/koffi-linux-${arch}`, koffi.version]),
@@ -47,19 +48,7 @@ function entryFields() {
     exports: { ...exports, './dist/meerkat.mjs': './dist/meerkat.mjs' },
     typesVersions,
   };
-  const text = JSON.stringify(fields).replaceAll('./.build/package/', './dist/');
-  return /** @type {object} */ (JSON.parse(text));
-}
-
-/**
- * Writes `meerkat/client`, a copy of `@meerkat/client`: a git address installs only one package.
- * @param {string} folder
- */
-async function writeClient(folder) {
-  mkdirSync(join(folder, 'dist'), { recursive: true });
-  const { imports } = await stageClient(join(folder, 'dist'));
-  const manifest = { type: 'commonjs', sideEffects: false, imports };
-  writeFileSync(join(folder, 'package.json'), JSON.stringify(manifest));
+  return movePaths(fields, './.build/package/', './dist/');
 }
 
 /**
