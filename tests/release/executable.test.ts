@@ -42,7 +42,7 @@ executableTest('the archive is below 60 MB and has the licenses', [], async (t, 
 
 executableTest('the shell, the tools and the console use a server', [], async (t, meerkat) => {
   const { server, address, url } = await startServer(t, meerkat);
-  assert.match(server.output, /Next: meerkat shell/);
+  assert.ok(server.output.includes(`Next: ${meerkat.folder}/meerkat shell`), server.output);
   assert.match(await meerkat.run('shell', '-server', address, 'create', '/a'), /^Created \/a$/m);
   assert.match(await meerkat.run('locks', '--json', '--url', url), /"locks"/);
   // The admin thread starts a thread of its own for this.

@@ -45,7 +45,7 @@ export async function stageCommand(dist) {
 function entryFields() {
   const { exports, typesVersions } = manifestOf(root);
   const fields = {
-    exports: { ...exports, './dist/meerkat.mjs': './dist/meerkat.mjs' },
+    exports: { ...exports, './dist/*': './dist/*' },
     typesVersions,
   };
   return movePaths(fields, './.build/package/', './dist/');
