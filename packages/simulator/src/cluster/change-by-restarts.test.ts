@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { memberConfig, quietSettings } from '../members/ensemble-settings.ts';
+import { create } from '../model/operations.ts';
 import { autocreate, served, write } from '../testing/wrong-disks.ts';
 import { ScriptedCluster } from './scripted-cluster.ts';
 
@@ -56,7 +57,13 @@ class Rollout {
     member.start();
   }
 
+  /** Stops a member while writes are on their way. */
   #stop(member: EnsembleMember): void {
+    const client = this.cluster.open(this.cluster.leader);
+    for (let i = 0; i < 20; i++) {
+      client.send(...create(`/${this.written.length}-${i}`));
+      this.cluster.advance(0.3);
+    }
     member.stop(() => {});
     this.cluster.until(() => !member.isUp);
   }

@@ -1,7 +1,9 @@
 /**
  * Waits until the Java followers have logged the proposals, before the leader ends their links on
  * purpose. They would drop those that still wait for the disk (`java-logs.ts`). A Meerkat follower
- * completes its log by itself, and is not waited for.
+ * completes its log by itself, and is waited for only while the ensemble grows by restarts. If
+ * the new member then had the longest history, the voters that do not list it could elect no
+ * leader.
  */
 import { formatZxid, type Zxid } from '@meerkat/protocol';
 import { defaultEnsembleLimits } from '../../base/limits.ts';
@@ -33,7 +35,11 @@ export class FollowerWait implements TimerListener {
   mustWait(zxid: Zxid): boolean {
     const { clock, ensemble } = this.#context;
     const { followerWaitMsMax = defaultEnsembleLimits.followerWaitMsMax } = ensemble.limits;
-    const behind = this.#master.learners.all().filter((link) => this.#isBehind(link, zxid));
+    const learners = this.#master.learners.all();
+    const isGrowing = learners.some((link) => this.#isUnlisted(link));
+    const behind = learners.filter(
+      (link) => (link.isJava || isGrowing) && this.#isBehind(link, zxid),
+    );
     if (behind.length > 0 && this.#state !== 'overdue') {
       if (this.#state === 'idle') this.#timer = clock.startTimer(followerWaitMsMax, this, 0);
       this.#state = 'waiting';
@@ -60,10 +66,16 @@ export class FollowerWait implements TimerListener {
     this.#context.endTurn();
   }
 
+  #isUnlisted({ stage, type, sid }: LearnerHandler): boolean {
+    const { config, view } = this.#context;
+    const isFollowing = stage === LearnerStage.serving && type === 'participant';
+    return isFollowing && !config.reconfigEnabled && !view.isVoter(sid);
+  }
+
   #isBehind(link: LearnerHandler, zxid: Zxid): boolean {
     const isFollowing = link.stage === LearnerStage.serving && link.type === 'participant';
     // A follower answers PINGs while its disk is busy, so a silent one is probably gone.
-    if (!isFollowing || !link.isJava || !this.#master.deadlines.wasHeard(link)) return false;
+    if (!isFollowing || !this.#master.deadlines.wasHeard(link)) return false;
     return link.ackedZxid < zxid && link.syncedZxid < zxid;
   }
 }
