@@ -57,11 +57,9 @@ function Sessions() {
               <Tabs label={t('Sessions')} tabs={tabs} />
               {list.total === 0 && (address || user || path) ? <NoMatch /> : <List list={list} />}
             </div>
-            {list.sessions.some(({ memberId }) => memberId !== null) && (
+            {list.sessions.some((each) => each.state === 'connected' && each.watches === null) && (
               <small>
-                {t(
-                  'Users, watches and times of silence are known on the member of each connection.',
-                )}
+                {t('Members that run ZooKeeper or an older Meerkat do not tell users and watches.')}
               </small>
             )}
             <Pager next={list.next} />

@@ -39,8 +39,8 @@ export const clientsTexts = {
   'silent for {span}': '静默 {span}',
   'silent for at least {span}': '静默至少 {span}',
   'Last heard before': '最后一次消息早于',
-  'Users, watches and times of silence are known on the member of each connection.':
-    '用户、监听和静默时间仅在连接所在的成员上可见。',
+  'Members that run ZooKeeper or an older Meerkat do not tell users and watches.':
+    '运行 ZooKeeper 或旧版 Meerkat 的成员不提供用户和监听信息。',
   Expired: '已过期',
   Deleted: '已删除',
   '{count} {count|ephemeral|ephemerals}': '{count} 个临时节点',
