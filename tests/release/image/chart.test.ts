@@ -45,22 +45,29 @@ condaTest('the server and the archiver get the account, variables and volumes', 
   assert.doesNotMatch(existing, /kind: ServiceAccount|archiver/);
 });
 
-condaTest('a parent chart closes the plain port with false, and has both by default', [], async () => {
-  const parent = temporaryDirectory('parent-chart');
-  await output(`mkdir ${parent}/charts && cp -r ${chart} ${parent}/charts`);
-  writeFileSync(`${parent}/Chart.yaml`, 'apiVersion: v2\nname: app\nversion: 1.0.0\n');
-  const render = (config: object) => {
-    writeFileSync(`${parent}/values.yaml`, JSON.stringify({ meerkat: { config } }));
-    return output(`helm template ${parent}`);
-  };
-  const secureClientPort = 2281;
-  const plain = /^ +clientPort=2181$/m;
-  assert.doesNotMatch(await render({ secureClientPort, clientPort: false }), /\b2181\b|clientPort/);
-  assert.match(await render({ secureClientPort }), plain);
-  assert.match(await render({ secureClientPort, clientPort: 2181 }), plain);
-  assert.match(await render({}), plain);
-  assert.match(await output(`helm template ${chart} --set config.secureClientPort=2281`), plain);
-});
+condaTest(
+  'a parent chart closes the plain port with false, and has both by default',
+  [],
+  async () => {
+    const parent = temporaryDirectory('parent-chart');
+    await output(`mkdir ${parent}/charts && cp -r ${chart} ${parent}/charts`);
+    writeFileSync(`${parent}/Chart.yaml`, 'apiVersion: v2\nname: app\nversion: 1.0.0\n');
+    const render = (config: object) => {
+      writeFileSync(`${parent}/values.yaml`, JSON.stringify({ meerkat: { config } }));
+      return output(`helm template ${parent}`);
+    };
+    const secureClientPort = 2281;
+    const plain = /^ +clientPort=2181$/m;
+    assert.doesNotMatch(
+      await render({ secureClientPort, clientPort: false }),
+      /\b2181\b|clientPort/,
+    );
+    assert.match(await render({ secureClientPort }), plain);
+    assert.match(await render({ secureClientPort, clientPort: 2181 }), plain);
+    assert.match(await render({}), plain);
+    assert.match(await output(`helm template ${chart} --set config.secureClientPort=2281`), plain);
+  },
+);
 
 condaTest('members admit new pods by name, unless the values have other rules', [], async () => {
   const secure = `helm template zk ${chart} --values tests/release/image/testdata/secure-values.yaml`;

@@ -50,7 +50,7 @@ export class Machines {
         writeFileSync(this.path(id, name), text, { mode: 0o755 });
       }
     }
-    process.once('exit', this.close);
+    process.prependOnceListener('exit', this.close);
   }
 
   /** The place of a machine's file. `home` is the working directory of its commands. */

@@ -99,6 +99,9 @@ async function runBench(parsed: ParsedOptions): Promise<void> {
   try {
     const { server, file } = new Connection({ clientConfiguration: parsed.clientConfiguration });
     const hosts = parsed.server ?? parseHosts(server ?? 'localhost');
+    if (parsed.server === undefined && server !== undefined) {
+      process.stderr.write(`Putting load on ${server}.\n`);
+    }
     const result = await runLoad(benchOptions(parsed, hosts), {
       dial: await dialOf(file),
       signal: stop.signal,

@@ -82,7 +82,8 @@ test('admin servers follow the named members, with HTTPS if the identity has TLS
 test('the question whether this member can stop never goes to another one of a list', (t) => {
   const urlsOf = (environment: Environment) => new Connection({}, { environment }).adminUrls(true);
   const own = homeWith(t, { [usualFile]: secure.replace('//b', '//127.0.0.1') });
-  assert.deepEqual(urlsOf({ HOME: own }), ['https://127.0.0.1:2']);
+  assert.deepEqual(urlsOf({ HOME: own }), ['https://127.0.0.1:2', 'http://127.0.0.1:2']);
+  assert.deepEqual(urlsOf({ MEERKAT_SERVER: 'a:2181' }), ['http://127.0.0.1:8080']);
   assert.deepEqual(urlsOf({ MEERKAT_SERVER: 'a:2181,b:2181' }), ['http://127.0.0.1:8080']);
   assert.deepEqual(urlsOf({ MEERKAT_ADMIN_URL: 'a' }), ['http://a:8080']);
 });

@@ -70,10 +70,10 @@ export class Connection {
   }
 
   /** The options of `connect`: TLS, SASL and the credential in `MEERKAT_AUTH`. */
-  clientOptions(): ConnectOptions {
+  clientOptions(usesCredential = true): ConnectOptions {
     const client = { ...clientOptionsOf(this.#properties), ...saslOptionsOf(this.#properties) };
     const credential = this.#environment.MEERKAT_AUTH;
-    if (!credential) return client;
+    if (!credential || !usesCredential) return client;
     const [, scheme, auth] = /^(\S+) (.+)$/s.exec(credential) ?? [];
     if (scheme !== undefined && auth !== undefined) return { ...client, auth: [{ scheme, auth }] };
     const message = "Cannot sign in: MEERKAT_AUTH has no scheme, expected 'digest user:password'.";
@@ -84,16 +84,19 @@ export class Connection {
    * The origins of the admin servers to ask in turn.
    *
    * @param isForOneMember whether the question is about the asked member itself. That is the only
-   * one that an option or a variable names, or else the one on this machine.
+   * one that an option or `MEERKAT_ADMIN_URL` names, or else the one on this machine.
    */
   adminUrls(isForOneMember = false): string[] {
     const source = this.#sources.find(({ server, url }) => server || url);
     const urls = source?.url ? this.origins(source.url) : this.adminUrlsAt(source?.server ?? '');
-    const isNamed = urls.length === 1 && source !== this.#inFile;
+    // `MEERKAT_SERVER` is exported for all commands, and may be a load balancer.
+    const isOwnChoice = source === this.#sources[0] || (source !== this.#inFile && !!source?.url);
+    const isNamed = urls.length === 1 && isOwnChoice;
     const chosen = isForOneMember && !isNamed ? urls.filter(isLoopbackUrl).slice(0, 1) : urls;
     // The admin port of an earlier `meerkat init` has no TLS.
-    const usual = new Set([...this.origins('127.0.0.1'), 'http://127.0.0.1:8080']);
-    return chosen.length > 0 ? chosen : [...usual];
+    const first = chosen.length > 0 ? chosen : this.origins('127.0.0.1');
+    const plain = first.filter(isLoopbackUrl).map((url) => url.replace('https:', 'http:'));
+    return [...new Set([...first, ...(isOwnChoice && source?.url ? [] : plain)])];
   }
 
   /** The admin servers of members: from the same places in the lists of the file, or port 8080. */

@@ -1,3 +1,4 @@
+import { readFile } from 'node:fs/promises';
 import { shellWord } from '@meerkat/protocol';
 import { commandName } from '../base/invocation.ts';
 import {
@@ -103,13 +104,23 @@ async function grow(folder: InitFolder, text: string, options: InitOptions): Pro
 
 async function shrink(folder: InitFolder, id: number, options: InitOptions): Promise<void> {
   await removeMember(folder, id);
+  const reconfig = await reconfigCommand(folder, options);
   print(`Remove member ${id} from the ensemble, then stop it and delete ${folder.member(id)}:`);
-  print(`  ${await reconfigCommand(folder, options)} -remove ${id}`);
+  print(`  ${reconfig} -remove ${id}`);
   print(addressAdvice);
 }
 
 async function reconfigCommand(folder: InitFolder, { server }: InitOptions): Promise<string> {
-  const servers = shellWord(server ?? connectStringOf((await folder.readManifest()).members));
+  const { members } = await folder.readManifest();
+  const texts = members.map(({ id }) =>
+    readFile(folder.member(id, 'zoo.cfg'), 'latin1').catch(() => null),
+  );
+  if ((await Promise.all(texts)).some((text) => text?.includes('reconfigEnabled') === false)) {
+    print(
+      'First add reconfigEnabled=true to the zoo.cfg of each member, and restart them in turn.',
+    );
+  }
+  const servers = shellWord(server ?? connectStringOf(members));
   const file = shellWord(folder.user(superuser, 'client.properties'));
   return `${commandName} shell -server ${servers} -client-configuration ${file} reconfig`;
 }

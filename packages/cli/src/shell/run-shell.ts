@@ -45,7 +45,8 @@ async function start(options: StartOptions): Promise<number> {
     open: (target) => open(target, client),
     ...(waitForConnection ? { waitForConnectionMs: client.sessionTimeoutMs ?? 30_000 } : {}),
     write,
-    writeError: (text) => void errorOutput.write(withTlsHint(text, client)),
+    writeError: (text) =>
+      void errorOutput.write(withTlsHint(text, client, options.connection.file)),
   };
   const shell = new Shell(connectString, ports, dialect);
   if (!isFriendly) write(`Connecting to ${connectString}\n`);
@@ -67,8 +68,11 @@ async function start(options: StartOptions): Promise<number> {
 }
 
 /** A port with TLS closes the connection of a plain client without a word. */
-function withTlsHint(error: string, { tls }: ConnectOptions): string {
+function withTlsHint(error: string, { tls }: ConnectOptions, file: string | undefined): string {
   const isClosed = /\(.*(closed the connection|ECONNRESET)\)/.test(error);
+  if (tls !== undefined && file !== undefined && error.includes('ConnectionLoss')) {
+    return `${error}The shell uses TLS, as ${file} says. For a plain port, name another file, or none with MEERKAT_CLIENT_CONFIGURATION=''.\n`;
+  }
   if (tls !== undefined || !isClosed) return error;
   return `${error}If that port needs TLS, pass -client-configuration with your client.properties.\n`;
 }

@@ -126,3 +126,11 @@ test('unsupported TLS properties fail with exit code 2', () => {
     assert.throws(() => tlsOf(...key, property), { message, exitCode: 2 });
   }
 });
+
+test('MEERKAT_AUTH goes to a named ensemble, but not to a typed or the default address', () => {
+  const environment = { MEERKAT_AUTH: 'digest a:b', MEERKAT_CLIENT_CONFIGURATION: '' };
+  const named = { ...environment, MEERKAT_SERVER: 'zk1' };
+  assert.deepEqual(parseStartOptions([], named).client.auth, [{ scheme: 'digest', auth: 'a:b' }]);
+  assert.equal(parseStartOptions(['-server', 'zk2'], named).client.auth, undefined);
+  assert.equal(parseStartOptions([], environment).client.auth, undefined);
+});

@@ -64,11 +64,13 @@ export function parseStartOptions(
     else throw usageError(`Error: unknown option ${option}. See meerkat shell --help`);
   }
   const connection = new Connection({ server, clientConfiguration }, { environment, javaFlags });
+  // Scripts that export the password for `restore` must not send it to every address they type.
+  const signsIn = server === undefined && connection.server !== undefined;
   return {
     ...appearance,
     connection,
     connectString: connection.server ?? 'localhost:2181',
-    client: { ...connection.clientOptions(), ...client },
+    client: { ...connection.clientOptions(signsIn), ...client },
     waitForConnection,
     showHelp,
     words: args.slice(at),
