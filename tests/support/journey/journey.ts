@@ -76,6 +76,10 @@ export class Journey {
   }
 
   async examine(id: number): Promise<void> {
+    const status = this.machines.path(id, 'var/lib/meerkat/data/backup.status');
+    await until('the archiver has caught up', () => {
+      return /"completeMs": ?\d/.test(readFileSync(status, 'utf8'));
+    });
     await this.#follow(id, 'Back up', 3);
   }
 
