@@ -39,3 +39,9 @@ test('the invalid field of an edited manifest is named', () => {
     assert.throws(() => parseManifest(text), { message: `the field "${field}" is invalid` });
   }
 });
+
+test('a member is added to earlier ones on loopback addresses, which all had the port 8080', () => {
+  const earlier = parseMembers('127.0.0.11,127.0.0.12');
+  for (const member of earlier) Reflect.deleteProperty(member, 'adminPort');
+  assert.equal(parseMembers('127.0.0.13', earlier, 3)[0]?.adminPort, 8081);
+});

@@ -63,7 +63,7 @@ export function parseMembers(
       adminPort: portAt(6, 8080),
     };
     const member = { id: firstId + index, host, ...ports, otherNames: ['127.0.0.1'] };
-    const all = [...taken, ...Object.values(ports)];
+    const all = [...new Set(taken), ...Object.values(ports)];
     if (!isMember(member) || new Set(all).size < all.length) {
       const [action, option] =
         existing.length === 0
