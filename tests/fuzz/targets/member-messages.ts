@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { JuteError } from '@meerkat/protocol';
 import {
   encodeInitialMessage,
+  encodeInquiryMessage,
   InitialMessageReader,
 } from '#packages/engine/dist/election/initial-message.js';
 import {
@@ -22,7 +23,10 @@ import { recordedPackets } from './recorded-packets.ts';
 export function electionHello(): Target {
   const addresses = ['zk1.example', '10.0.0.1', 'fe80::1', '::'].map((host) => ({ host, port: 1 }));
   return {
-    seeds: [true, false].map((isSeveral) => encodeInitialMessage(1, addresses, isSeveral)),
+    seeds: [
+      ...[true, false].map((isSeveral) => encodeInitialMessage(1, addresses, isSeveral)),
+      encodeInquiryMessage(1),
+    ],
     run(input) {
       const message = readWholeAndInPieces(input, (pieces) => {
         const reader = new InitialMessageReader();
@@ -49,8 +53,15 @@ export function electionNotification(): Target {
       const decoded = decodeNotification(input, 0, input.length);
       if ('malformed' in decoded) return false;
       // As in Java, characters above U+FFFF do not survive the encoding.
-      const configText = (decoded.configText ?? '').replace(/[\ud800-\udfff]/g, '');
-      const expected = { ...decoded, version: 2, configText };
+      const encodable = (text: string): string => text.replace(/[\ud800-\udfff]/g, '?');
+      const { configText, claimText } = decoded;
+      const claim = claimText === undefined ? {} : { claimText: encodable(claimText) };
+      const expected = {
+        ...decoded,
+        version: 2,
+        configText: encodable(configText ?? ''),
+        ...claim,
+      };
       const frame = encodeNotification(expected);
       assert.deepEqual(decodeNotification(frame, 4, frame.length), expected);
       return true;

@@ -89,7 +89,8 @@ export class InitialMessageReader {
       return;
     }
     if (this.#length === inquiryBytes && version === protocolVersions.inquiry) {
-      this.message = { sid: this.#longAt(8), addresses: [], isInquiry: true };
+      this.#finish(this.#sidAt(8), []);
+      this.message &&= { ...this.message, isInquiry: true };
       return;
     }
     if (this.#length === headerBytes) {
