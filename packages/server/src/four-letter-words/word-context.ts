@@ -34,3 +34,9 @@ export const notServing = 'This ZooKeeper instance is not currently serving requ
 export function whenServing(word: Word): Word {
   return (context, port) => (context.view.serving ? word(context, port) : `${notServing}\n`);
 }
+
+/** Returns the whole answer to a short word. */
+export function answerText(word: Word, context: WordContext): string {
+  const answer = word(context, 'client');
+  return typeof answer === 'string' ? answer : [...answer].join('');
+}

@@ -3,7 +3,7 @@ import { serverLimits } from '../base/limits.ts';
 import { conf } from '../four-letter-words/machine-words.ts';
 import { mntr } from '../four-letter-words/monitor-word.ts';
 import { srvr } from '../four-letter-words/status-words.ts';
-import type { Word, WordContext } from '../four-letter-words/word-context.ts';
+import { answerText, type WordContext } from '../four-letter-words/word-context.ts';
 import { Inquiry, noAnswer } from './inquiry.ts';
 
 /**
@@ -39,7 +39,7 @@ export class InquiryDesk {
       if (isWorking || this.#network.unsentBytes(stream) > 0) return inquiry.close();
       const words = wordsByQuestion.get(question);
       if (words !== undefined)
-        return inquiry.send(words.map((word) => this.#textOf(word)).join(''));
+        return inquiry.send(words.map((word) => answerText(word, this.#words)).join(''));
       isWorking = true;
       inquiry.send('');
       void this.answerLater(question).then((answer) => {
@@ -48,11 +48,6 @@ export class InquiryDesk {
       });
     };
     return inquiry;
-  }
-
-  #textOf(word: Word): string {
-    const answer = word(this.#words, 'client');
-    return typeof answer === 'string' ? answer : [...answer].join('');
   }
 }
 

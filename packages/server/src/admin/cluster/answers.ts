@@ -1,6 +1,6 @@
 import { conf } from '../../four-letter-words/machine-words.ts';
 import { srvr } from '../../four-letter-words/status-words.ts';
-import type { Word } from '../../four-letter-words/word-context.ts';
+import { answerText } from '../../four-letter-words/word-context.ts';
 import type { AdminContext } from '../access/admin-context.ts';
 import type { MemberFacts } from '../base/sample.ts';
 import type { Visitor } from '../base/visitor.ts';
@@ -18,14 +18,14 @@ export class ClusterAnswers {
     const { monitor } = this.#context;
     return {
       facts: monitor.facts(),
-      srvr: this.#textOf(srvr),
+      srvr: answerText(srvr, this.#context.words),
       figures: new Map(monitor.figures()),
     };
   }
 
   /** The answer to `conf`. */
   ownSettings(): string {
-    return this.#textOf(conf);
+    return answerText(conf, this.#context.words);
   }
 
   /** The znode with the largest child list; null if there is none or the visitor cannot read it. */
@@ -36,10 +36,5 @@ export class ClusterAnswers {
     return list !== null && access.mayReadNode(visitor, list.node)
       ? znodes.pathOf(list.node)
       : null;
-  }
-
-  #textOf(word: Word): string {
-    const answer = word(this.#context.words, 'client');
-    return typeof answer === 'string' ? answer : [...answer].join('');
   }
 }
