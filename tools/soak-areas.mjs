@@ -36,6 +36,7 @@ export function soakAreas(seed) {
     journey: folder('journey'),
     clients: folder('clients', 2),
     suites: folder('suites'),
+    applications: folder('applications'),
     browsers: folder('browsers'),
     'oldest-node': {
       ...processes,

@@ -118,6 +118,17 @@ export class Ensemble {
     await Promise.all(running.map((member) => member.untilServing()));
   }
 
+  /** Waits until all members serve, and the leader counts all others as synced followers. */
+  async untilHealthy(): Promise<void> {
+    await this.untilServing();
+    await until('the ensemble is healthy', async () => {
+      const leader = await this.leader();
+      const others = this.members.length - 1;
+      if ((await leader.monitored('zk_synced_followers')) !== others) return false;
+      return (await leader.monitored('zk_pending_syncs')) === 0;
+    });
+  }
+
   /** Waits until there is a leader and returns it. */
   leader(): Promise<ServerProcess> {
     return until(

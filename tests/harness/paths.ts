@@ -24,6 +24,11 @@ export const zooKeeperSourcePath: string = join(repositoryRoot, '.build/debian/z
 /** The jars of the reference version of ZooKeeper, as `.ci/install-peers` copies them. */
 export const zooKeeperJarsPath: string = join(repositoryRoot, '.build/peers/zookeeper');
 
+/** The packages of an application, as `.ci/install-application` installs them. */
+export function applicationPath(name: string): string {
+  return join(repositoryRoot, '.build/peers', name);
+}
+
 /** The script that starts Meerkat: `meerkat.js server zoo.cfg`. */
 export const meerkatPath: string = join(repositoryRoot, 'packages/cli/bin/meerkat.js');
 

@@ -2,7 +2,16 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { type TestContext, test } from 'node:test';
-import { consumersPath, runnersPath, zooKeeperJarsPath, zooKeeperSourcePath } from './paths.ts';
+import {
+  applicationPath,
+  consumersPath,
+  runnersPath,
+  zooKeeperJarsPath,
+  zooKeeperSourcePath,
+} from './paths.ts';
+
+/** The folders of tests/programs/applications. */
+export type Application = 'kafka' | 'solr' | 'hbase' | 'hdfs' | 'dubbo' | 'curator' | 'chdb';
 
 /**
  * The programs that the tests use, with their paths as installed by Debian or npm. A test names its
@@ -45,7 +54,8 @@ export type PeerName =
   | 'util-linux'
   | 'vitest'
   | 'jest'
-  | 'mariadb';
+  | 'mariadb'
+  | `application ${Application}`;
 
 const javaLibraries = '/usr/share/java';
 
@@ -140,6 +150,13 @@ const detectors: Record<PeerName, () => boolean> = {
   'util-linux': () => ['script', 'setpriv'].every((program) => runs(program, ['--version'])),
   vitest: () => existsSync(`${runnersPath}/node_modules/vitest`),
   jest: () => existsSync(`${runnersPath}/node_modules/jest`),
+  'application kafka': () => existsSync(applicationPath('kafka')),
+  'application solr': () => existsSync(applicationPath('solr')),
+  'application hbase': () => existsSync(applicationPath('hbase')),
+  'application hdfs': () => existsSync(applicationPath('hdfs')),
+  'application dubbo': () => existsSync(applicationPath('dubbo')),
+  'application curator': () => existsSync(applicationPath('curator')),
+  'application chdb': () => existsSync(applicationPath('chdb')),
 };
 
 const detected = new Map<PeerName, boolean>();
@@ -213,7 +230,13 @@ function resolves(name: string): boolean {
 function runs(command: string, args: readonly string[]): boolean {
   return spawnSync(command, args, { stdio: 'ignore' }).status === 0;
 }
-const quickStart = ['-Xmx512m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'];
+
+/** Options of a JVM that starts quickly and needs little processor time. */
+export const quickStart: readonly string[] = [
+  '-Xmx512m',
+  '-XX:+UseSerialGC',
+  '-XX:TieredStopAtLevel=1',
+];
 
 /** The arguments of `java` that start ZooKeeper's stock server, without the path of zoo.cfg. */
 export function javaServerArguments(options: readonly string[] = quickStart): string[] {

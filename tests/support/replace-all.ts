@@ -1,6 +1,5 @@
 import type { Ensemble } from '../harness/ensemble.ts';
 import type { ServerProcess } from '../harness/server-process.ts';
-import type { Load } from './load-client.ts';
 
 /**
  * Restarts the followers first, then the leader. Waits until the member serves and all clients have
@@ -11,7 +10,7 @@ import type { Load } from './load-client.ts';
  */
 export async function replaceAll(
   ensemble: Ensemble,
-  load: Load,
+  load: { untilProgress(): Promise<unknown> },
   change: (member: ServerProcess) => void,
   afterEach?: () => Promise<void>,
 ): Promise<void> {

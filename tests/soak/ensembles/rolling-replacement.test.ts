@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { Ensemble } from '../../harness/ensemble.ts';
 import { peerTest } from '../../harness/peers.ts';
 import type { Target } from '../../harness/server-process.ts';
-import { until } from '../../harness/until.ts';
 import { damageOf } from '../../support/doctor-findings.ts';
 import { Load } from '../../support/load-client.ts';
 import { replaceAll } from '../../support/replace-all.ts';
@@ -33,12 +32,12 @@ peerTest(
     for (const kind of [replacement, 'java'] as const) {
       load.run();
       await load.untilProgress();
-      await untilHealthy(ensemble);
+      await ensemble.untilHealthy();
       for (const member of ensemble.members) assert.deepEqual(await damageOf(member), []);
       const change = (member: { target: Target }): void => {
         member.target = kind;
       };
-      await replaceAll(ensemble, load, change, () => untilHealthy(ensemble));
+      await replaceAll(ensemble, load, change, () => ensemble.untilHealthy());
       await load.pauseAndCheck(ensemble.connectString);
       await assertSameTrees(ensemble);
       t.diagnostic(
@@ -56,13 +55,3 @@ peerTest(
   },
   { timeoutMs: 600_000 },
 );
-
-/** Waits until all members serve, and the leader counts both followers. */
-async function untilHealthy(ensemble: Ensemble): Promise<void> {
-  await ensemble.untilServing();
-  await until('the ensemble is healthy', async () => {
-    const leader = await ensemble.leader();
-    const followers = await leader.monitored('zk_synced_followers');
-    return followers === 2 && (await leader.monitored('zk_pending_syncs')) === 0;
-  });
-}
