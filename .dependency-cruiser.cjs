@@ -130,7 +130,7 @@ module.exports = {
       severity: 'error',
       from: {
         path: '^packages/(protocol|api|engine|archive)/src/',
-        pathNot: `${testSource}|^packages/archive/src/(log|node)/`,
+        pathNot: `${testSource}|^packages/(archive/src/(log|node)|protocol/src/node)/`,
       },
       to: { dependencyTypes: ['core'] },
     },
@@ -142,7 +142,7 @@ module.exports = {
         path: '^packages/(client/src/(browser|core|recipes/index)|shell/src/index|world/src/index|simulator/src/browser)[.]ts$',
       },
       to: {
-        path: '^[a-z_:/]+$|^packages/((client/dist/index|world/dist/node)[.]js$|security/)',
+        path: '^[a-z_:/]+$|^packages/((client/dist/index|world/dist/node|protocol/dist/node/index)[.]js$|security/)',
         reachable: true,
       },
     },

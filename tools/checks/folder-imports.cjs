@@ -145,7 +145,7 @@ const layers = {
     recording playback programs lessons lessons/course recorder world worker seeds seeds/runner
     page/base page/lesson page/panels page/frame page/stage page/timeline page/seed-player
     page/controls page/free-mode page`,
-  protocol: 'base jute records sasl',
+  protocol: 'base jute records sasl node',
   server: `
     base ports/snappy logging runtime ports configuration/settings messages history directory-lock
     audit configuration/values listener threads threads/placement security security/access

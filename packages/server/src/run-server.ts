@@ -1,8 +1,8 @@
 import { setDefaultResultOrder } from 'node:dns';
-import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { DiskError, StorageError } from '@meerkat/engine';
 import { shellWord } from '@meerkat/protocol';
+import { readText } from '@meerkat/protocol/node';
 import { HttpPortError } from './admin/http-ports.ts';
 import { serverLimits } from './base/limits.ts';
 import type { Defaults } from './configuration/defaults.ts';
@@ -215,7 +215,7 @@ function isFileSystemError(error: unknown): boolean {
 function secureShell(shell: string, configFile: string | null): string {
   const path = resolve(dirname(configFile ?? '.'), 'client.properties');
   try {
-    if (/^meerkat\.server=/m.test(readFileSync(path, 'latin1')))
+    if (/^meerkat\.server=/m.test(readText(path)))
       return `shell -client-configuration ${shellWord(path)}`;
   } catch {
     // The user has to name a file.

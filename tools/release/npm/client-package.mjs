@@ -22,7 +22,7 @@ const entries = {
 const namedChunks = {
   errors: /\/(client|protocol)\/dist\/(.*\/)?errors\.js$/,
   kerberos: /\/security\/dist\/sasl\//,
-  client: /\/(protocol\/dist|client\/dist\/(?!node|recipes)\w+)\//,
+  client: /\/(protocol\/dist(?!\/node)|client\/dist\/(?!node|recipes)\w+)\//,
 };
 
 /**

@@ -5,7 +5,7 @@ import {
   hkdfSync,
   randomBytes,
 } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { FileContentError, fileLimits, readText } from '@meerkat/protocol/node';
 import { ArchiveError } from '../base/archive-error.ts';
 import type { Chunks, Cipher } from '../store/ports.ts';
 
@@ -26,7 +26,13 @@ export class AesCipher implements Cipher {
 
   /** @throws ArchiveError unless the file has 64 hexadecimal digits */
   static fromFile(path: string): AesCipher {
-    const digits = readFileSync(path, 'latin1').trim();
+    let digits: string;
+    try {
+      digits = readText(path, fileLimits.valueBytesMax).trim();
+    } catch (error) {
+      if (!(error instanceof FileContentError)) throw error;
+      throw new ArchiveError(`${path} is not a key: ${error.message}.`);
+    }
     if (/^[0-9a-f]{64}$/i.test(digits)) return new AesCipher(Buffer.from(digits, 'hex'));
     throw new ArchiveError(
       `${path} is not a key: expected 64 hexadecimal digits, as printed by \`openssl rand -hex 32\`.`,

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import { constants, getPriority, setPriority } from 'node:os';
 import { dirname, join } from 'node:path';
 import {
@@ -16,6 +16,7 @@ import {
   versionDirectory,
 } from '@meerkat/engine';
 import { asZxid } from '@meerkat/protocol';
+import { fileLimits, readText } from '@meerkat/protocol/node';
 import { NodeDisk, readConfigurationFile, type ServerConfig } from '@meerkat/server';
 import { askWord, parseMntr, parseSrvr } from '@meerkat/server/members';
 import { findClientFile } from '../connection/client-file.ts';
@@ -83,7 +84,7 @@ export class LocalMember {
     }
     const myid = join(this.dataDir, 'myid');
     return {
-      id: /\d+/.exec(existsSync(myid) ? readFileSync(myid, 'latin1') : '')?.[0] ?? '0',
+      id: /\d+/.exec(existsSync(myid) ? readText(myid, fileLimits.valueBytesMax) : '')?.[0] ?? '0',
       disk: new NodeDisk(),
       folders: this.#folders,
       ask: () => askProgress(address, clientConfiguration, () => this.history()),

@@ -1,7 +1,9 @@
 /** Finds and reads `client.properties`: the file of Java's client, with two keys of Meerkat. */
-import { existsSync, readFileSync, statSync } from 'node:fs';
+
+import { existsSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { errorText } from '@meerkat/protocol';
+import { readText } from '@meerkat/protocol/node';
 import { CliError, invalidInvocation, parseProperties } from '@meerkat/shell';
 
 /** The variables of the process. */
@@ -53,7 +55,7 @@ const pathKeys =
 
 function readProperties(file: string): Map<string, string> {
   try {
-    return parseProperties(readFileSync(file, 'utf8'));
+    return parseProperties(readText(file));
   } catch (error) {
     const message = `Cannot read the file of -client-configuration: ${errorText(error)}`;
     throw new CliError(message, invalidInvocation);

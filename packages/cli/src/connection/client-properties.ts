@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs';
 import type { ConnectOptions, TlsOptions, TlsStore } from '@meerkat/client';
 import { errorText } from '@meerkat/protocol';
+import { fileLimits, passwordIn, readBytesSync } from '@meerkat/protocol/node';
 import { CliError, invalidInvocation } from '@meerkat/shell';
 
 /**
@@ -55,7 +55,7 @@ function passphraseOf(properties: ReadonlyMap<string, string>, name: string): st
   const file = properties.get(key);
   if (file === undefined || file === '') return properties.get(`${prefix}${name}.password`);
   try {
-    return readFileSync(file, 'utf8').replace(/\r?\n$/, '');
+    return passwordIn(readBytesSync(file, fileLimits.valueBytesMax));
   } catch (error) {
     throw unusableProperty(key, file, errorText(error));
   }

@@ -1,5 +1,6 @@
-import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { readText } from '@meerkat/protocol/node';
 import type { EnsembleOptions, EnsemblePlan } from './ensemble-plan.ts';
 
 /** The folder has the data of a different ensemble. */
@@ -41,7 +42,7 @@ export function writeEnsemble(plan: EnsemblePlan): void {
 
 function isVoter(folder: string, name: string): boolean {
   try {
-    const configuration = readFileSync(join(folder, name, 'zoo.cfg'), 'utf8');
+    const configuration = readText(join(folder, name, 'zoo.cfg'));
     return new RegExp(`^server\\.${name}=.*:participant(;|$)`, 'm').test(configuration);
   } catch {
     return false;

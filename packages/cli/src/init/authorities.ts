@@ -1,6 +1,7 @@
 import { createPrivateKey, randomBytes, X509Certificate } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { readFile, rename } from 'node:fs/promises';
+import { rename } from 'node:fs/promises';
+import { decodeText, fileLimits, readBytes } from '@meerkat/protocol/node';
 import { type Credential, createAuthority } from './certificates.ts';
 import { InitError, reasonOf } from './init-error.ts';
 import { type InitFolder, writePrivateFile } from './init-folder.ts';
@@ -104,7 +105,7 @@ function pathOf(folder: InitFolder, purpose: Purpose, generation: Generation): s
 
 async function readCredential(path: string): Promise<Credential> {
   try {
-    const text = await readFile(path, 'utf8');
+    const text = decodeText(await readBytes(path, fileLimits.storeBytesMax));
     const certificate = new X509Certificate(text);
     if (!certificate.checkPrivateKey(createPrivateKey(text))) {
       throw new Error('the key does not belong to the certificate');

@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
+import { fileLimits, readText } from '@meerkat/protocol/node';
 import {
   type Authorities,
   createAuthorities,
@@ -199,7 +199,7 @@ async function authoritiesOf(folder: InitFolder, manifest: Manifest): Promise<Au
   const authorities = await readAuthorities(folder, usesNew ? 'next' : 'current');
   for (const { trustStore, authority } of memberStores) {
     const path = folder.member(manifest.members[0]?.id ?? 1, trustStore);
-    const text = await readFile(path, 'utf8');
+    const text = readText(path, fileLimits.storeBytesMax);
     const newest = new X509Certificate(text.slice(text.lastIndexOf('-----BEGIN')));
     if (authorities[authority].trusted.includes(newest.toString())) continue;
     throw new InitError(

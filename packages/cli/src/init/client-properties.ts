@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
+import { fileLimits, plainBytes, readBytes } from '@meerkat/protocol/node';
 import { writePrivateFile } from './init-folder.ts';
 import {
   adminPortOf,
@@ -45,9 +45,12 @@ zookeeper.fips-mode=false
 /** Replaces the addresses in a `client.properties` that has some. All other lines stay. */
 export async function updateAddresses(path: string, addresses: Addresses): Promise<void> {
   if (!existsSync(path)) return;
-  const text = (await readFile(path, 'latin1')).replace(
-    /^meerkat\.(server|adminUrl)=.*/gm,
-    (_, key: keyof Addresses) => `meerkat.${key}=${addresses[key]}`,
-  );
+  const bytes = plainBytes(await readBytes(path, fileLimits.settingsBytesMax));
+  const text = bytes
+    .toString('latin1')
+    .replace(
+      /^meerkat\.(server|adminUrl)=.*/gm,
+      (_, key: keyof Addresses) => `meerkat.${key}=${addresses[key]}`,
+    );
   await writePrivateFile(path, Buffer.from(text, 'latin1'));
 }

@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs';
-import { mkdir, readFile } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileStore } from '@meerkat/client';
+import { decodeText, fileLimits, readBytes } from '@meerkat/protocol/node';
 import { InitError, reasonOf } from './init-error.ts';
 import { type Manifest, parseManifest, superuser } from './manifest.ts';
 
@@ -44,7 +45,8 @@ export class InitFolder {
   /** @throws InitError when the manifest is missing or invalid */
   async readManifest(): Promise<Manifest> {
     try {
-      return parseManifest(await readFile(this.#manifestPath, 'utf8'));
+      const bytes = await readBytes(this.#manifestPath, fileLimits.settingsBytesMax);
+      return parseManifest(decodeText(bytes));
     } catch (error) {
       const remedy = this.hasManifest ? 'Correct it' : 'Name a folder that meerkat init created';
       throw new InitError(`Cannot read ${this.#manifestPath}: ${reasonOf(error)}. ${remedy}`);

@@ -1,5 +1,5 @@
-import { readFile } from 'node:fs/promises';
 import { shellWord } from '@meerkat/protocol';
+import { decodeText, fileLimits, readBytes } from '@meerkat/protocol/node';
 import { commandName } from '../base/invocation.ts';
 import {
   addMembers,
@@ -113,7 +113,9 @@ async function shrink(folder: InitFolder, id: number, options: InitOptions): Pro
 async function reconfigCommand(folder: InitFolder, { server }: InitOptions): Promise<string> {
   const { members } = await folder.readManifest();
   const texts = members.map(({ id }) =>
-    readFile(folder.member(id, 'zoo.cfg'), 'latin1').catch(() => null),
+    readBytes(folder.member(id, 'zoo.cfg'), fileLimits.settingsBytesMax)
+      .then(decodeText)
+      .catch(() => null),
   );
   if ((await Promise.all(texts)).some((text) => text?.includes('reconfigEnabled') === false)) {
     print(

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
 import { shellWord } from '@meerkat/protocol';
+import { fileLimits, passwordIn, readBytes } from '@meerkat/protocol/node';
 import type { Authorities } from './authorities.ts';
 import { issueCertificate } from './certificates.ts';
 import { addressesOf, clientProperties } from './client-properties.ts';
@@ -20,7 +20,7 @@ export async function writeUserCertificate(
   if (!existsSync(passwordPath)) {
     await writePrivateFile(passwordPath, randomBytes(24).toString('hex'));
   }
-  const password = (await readFile(passwordPath, 'utf8')).replace(/\r?\n$/, '');
+  const password = passwordIn(await readBytes(passwordPath, fileLimits.valueBytesMax));
   const request = { commonName: name, hosts: [], usages: ['clientAuth'], expires } as const;
   const credential = await issueCertificate(authorities.clients.issuer, request);
   const store = await encodePkcs12(credential, name, password);

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
 import { connect } from 'node:tls';
+import { decodeText, fileLimits, readBytes } from '@meerkat/protocol/node';
 import { askWord } from '@meerkat/server/members';
 import { parseProperties } from '@meerkat/shell';
 import { type HostAndPort, parseHosts } from '../connection/dial.ts';
@@ -83,15 +83,16 @@ async function findProblem(
 
 async function askForSettings(folder: InitFolder, address: HostAndPort): Promise<string> {
   const files = folder.superuserTls;
-  const own = await readFile(files.cert);
-  return askWord(
-    connect({ ...address, ca: await readFile(files.ca), cert: own, key: own }),
-    'conf',
-  );
+  const own = await readPem(files.cert);
+  return askWord(connect({ ...address, ca: await readPem(files.ca), cert: own, key: own }), 'conf');
+}
+
+async function readPem(path: string): Promise<string> {
+  return decodeText(await readBytes(path, fileLimits.storeBytesMax));
 }
 
 async function fingerprintsOf(path: string): Promise<string> {
-  const text = await readFile(path, 'utf8');
+  const text = await readPem(path);
   const blocks = text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
   return blocks.map((block) => new X509Certificate(block).fingerprint256).join(',');
 }

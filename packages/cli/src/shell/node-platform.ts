@@ -1,9 +1,9 @@
-import { readFileSync } from 'node:fs';
+import { readText } from '@meerkat/protocol/node';
 import type { ShellPlatform } from '@meerkat/shell';
 import { packageVersion } from '../base/package-version.ts';
 
 /** The platform of a shell that runs in Node. */
 export const nodePlatform: ShellPlatform = {
   version: packageVersion,
-  readFile: (file) => readFileSync(file, 'utf8'),
+  readFile: (file) => readText(file),
 };

@@ -1,6 +1,6 @@
-import { createInterface } from 'node:readline';
 import { type ConnectOptions, open } from '@meerkat/client';
-import { CliError, Shell, type ShellPorts, zkCliDialect } from '@meerkat/shell';
+import { FileContentError, readLines } from '@meerkat/protocol/node';
+import { CliError, invalidInvocation, Shell, type ShellPorts, zkCliDialect } from '@meerkat/shell';
 import { displayOf } from '../terminal/table.ts';
 import { Cluster } from './friendly/base/cluster.ts';
 import { additionalCommands } from './friendly/command-table.ts';
@@ -85,9 +85,15 @@ function usesFriendlyDialect({ isZkCli, words }: StartOptions, isAtTerminal: boo
 
 /** Executes the lines of stdin. */
 async function runScript(shell: Shell): Promise<void> {
-  for await (const line of createInterface({ input: process.stdin, crlfDelay: Infinity })) {
-    await shell.executeLine(line);
-    if (shell.hasQuit) return;
+  try {
+    for await (const line of readLines(process.stdin)) {
+      await shell.executeLine(line);
+      if (shell.hasQuit) return;
+    }
+  } catch (error) {
+    if (!(error instanceof FileContentError)) throw error;
+    process.stderr.write(`Cannot read the script: ${error.message}.\n`);
+    shell.exitCode = invalidInvocation;
   }
 }
 

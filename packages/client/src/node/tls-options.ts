@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
 import { createSecureContext, type SecureContext } from 'node:tls';
 import { errorText } from '@meerkat/protocol';
+import { fileLimits, plainStore, readBytes, withPassword } from '@meerkat/protocol/node';
 import { readKeyStore, readTrustStore, StoreError } from '@meerkat/security/tls/stores';
 import { BadArgumentsError } from '../base/errors.ts';
 
@@ -128,7 +128,7 @@ async function readStore<Content>(
 ): Promise<Content> {
   const bytes = await readTlsFile(name, store);
   try {
-    return await read(bytes, passphrase);
+    return await withPassword(passphrase, (spelling) => read(bytes, spelling));
   } catch (error) {
     throw unusableFile(`tls.${name}`, describeFile(store), error);
   }
@@ -161,14 +161,16 @@ async function readAuthority(file: TlsFile): Promise<Buffer> {
 }
 
 async function readTlsFile(name: string, file: TlsFile): Promise<Buffer> {
-  if (file instanceof Uint8Array) return Buffer.from(file);
   if (typeof file === 'string' && isPem(file)) return Buffer.from(file);
   if (typeof file === 'string' && /\n.|^[A-Za-z\d+/]{160,}=*\s*$/.test(file)) {
     // Probably a damaged or encoded key, which the error of the file system would quote.
     throw badTls(`tls.${name}`, 'a text without -----BEGIN', 'a path or PEM text');
   }
   try {
-    return await readFile(file);
+    const isContent = file instanceof Uint8Array;
+    return plainStore(
+      isContent ? Buffer.from(file) : await readBytes(file, fileLimits.storeBytesMax),
+    );
   } catch (error) {
     throw unusableFile(`tls.${name}`, describeFile(file), error);
   }

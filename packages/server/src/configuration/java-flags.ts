@@ -1,5 +1,5 @@
-import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { FileContentError, readText } from '@meerkat/protocol/node';
 import { ConfigurationError } from './settings/configuration-error.ts';
 
 /** The configuration to compare the flags with. */
@@ -37,12 +37,20 @@ export function checkJavaFlags({ file, environment, isMissing }: FlagCheck): str
   });
 }
 
-/** Returns a script without comments and without the flags for clients; empty if unreadable. */
+/**
+ * Returns a script without comments and without the flags for clients; empty if it cannot be
+ * opened.
+ */
 function readScript(path: string): string {
   try {
-    return readFileSync(path, 'latin1').replace(/^[ \t]*#.*|\bCLIENT_JVMFLAGS="[^"]*"/gm, '');
-  } catch {
-    return '';
+    return readText(path).replace(/^[ \t]*#.*|\bCLIENT_JVMFLAGS="[^"]*"/gm, '');
+  } catch (error) {
+    if (!(error instanceof FileContentError)) return '';
+    // The script may require authentication.
+    throw new ConfigurationError(
+      { file: path, line: 0 },
+      `Cannot check the flags of Java: ${error.message}`,
+    );
   }
 }
 

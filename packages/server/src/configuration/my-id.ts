@@ -1,6 +1,7 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 import type { QuorumMember } from '@meerkat/engine';
+import { FileContentError, fileLimits, readText } from '@meerkat/protocol/node';
 import { systemErrorText } from '../base/system-error-text.ts';
 import { formatMemberIds } from './membership.ts';
 import { ConfigurationError, invalidValue } from './settings/configuration-error.ts';
@@ -64,13 +65,17 @@ export function readMyId(dataDir: string, members: ReadonlyMap<number, QuorumMem
  */
 function firstLine(path: string): string | null {
   try {
-    return (readFileSync(path, 'latin1').split(/\r?\n/)[0] ?? '').trim();
+    return (readText(path, fileLimits.valueBytesMax).split('\n')[0] ?? '').trim();
   } catch (error) {
     const code = error instanceof Error && 'code' in error ? error.code : null;
     if (code === 'ENOENT' || code === 'ENOTDIR') return null;
+    const reason =
+      error instanceof FileContentError
+        ? error.message
+        : `${systemErrorText(error)}; give the user of the server permission to read the file`;
     throw new ConfigurationError(
       { file: path, line: 0 },
-      `Cannot read the id of this server: ${systemErrorText(error)}; give the user of the server permission to read the file`,
+      `Cannot read the id of this server: ${reason}`,
     );
   }
 }

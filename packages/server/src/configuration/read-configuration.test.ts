@@ -197,15 +197,6 @@ test('IPv6 addresses may have brackets, and a wildcard address means all address
   assert.deepEqual(['[::]', '::', '0.0.0.0'].map(host), [null, null, null]);
 });
 
-test('a byte order mark makes the first key unknown, as in Java, with a warning', (t) => {
-  const { config, notices } = read(t, `\ufefftickTime=1000\n${required}`);
-  assert.equal(config.replica.tickTimeMs, 3000);
-  assert.match(
-    notices[0]?.message ?? '',
-    /:1: the first key, tickTime, is ignored because the file begins with a byte/,
-  );
-});
-
 test('security keys that cannot take effect stop the start, unless they disable the feature', (t) => {
   for (const line of ['kerberos.canonicalizeHostNames=true', 'authProvider.sasl=com.example.Own']) {
     assert.match(errorOf(t, required + line), /:3: Cannot start: /, line);

@@ -1,8 +1,7 @@
-import { readFileSync } from 'node:fs';
-import { PropertiesSyntaxError, type Property, readProperties } from '@meerkat/engine';
-import { systemErrorText } from '../base/system-error-text.ts';
+import type { Property } from '@meerkat/engine';
 import { finishClientAddresses } from './client-addresses.ts';
 import { type Defaults, withDefaults } from './defaults.ts';
+import { withPathsInUse } from './garbled-paths.ts';
 import { checkJavaFlags } from './java-flags.ts';
 import { findKey, withoutPrefix } from './key-table.ts';
 import { maskedConfiguration } from './masked-configuration.ts';
@@ -12,7 +11,7 @@ import {
   membershipLine,
   readMembership,
 } from './membership.ts';
-import { withResolvedPaths } from './relative-paths.ts';
+import { readPropertiesFile } from './properties-file.ts';
 import { peerTypeWarning, resolveEnsemble } from './resolve-ensemble.ts';
 import { ConfigurationError, ValueError } from './settings/configuration-error.ts';
 import { type ConfigurationDraft, emptyDraft } from './settings/draft.ts';
@@ -29,9 +28,6 @@ export interface LoadedConfiguration {
 /** `BinaryInputArchive.java`: the minimum of `jute.maxbuffer.extrasize`. */
 const extraBytesMin = 1024;
 const int32Max = 0x7fffffff;
-
-/** The byte order mark of UTF-8, read as ISO 8859-1. */
-const byteOrderMark = '\u00ef\u00bb\u00bf';
 
 const seePage = 'see docs/configuration.md';
 
@@ -50,22 +46,22 @@ export function readConfigurationFile(
   const draft = emptyDraft();
   draft.server.file = path;
   const reading = new ConfigurationReader(draft, path);
-  const properties = readPropertiesFile(path);
-  draft.server.maskedText = maskedConfiguration(properties);
-  reading.applyAll(withDefaults(withResolvedPaths(properties, path), defaults));
+  const file = readPropertiesFile(path);
+  draft.server.maskedText = maskedConfiguration(file.properties);
+  const warnings: string[] = [];
+  const properties = withPathsInUse(file, (warning) => warnings.push(warning));
+  reading.applyAll(withDefaults(properties, defaults));
   reading.checkFlags(environment);
   if (draft.dynamicConfigFile !== null) reading.applyDynamicFile(draft.dynamicConfigFile);
   const membership = readMembership(reading.membershipLines, draft.standaloneEnabled, path);
-  const ensemble = resolveEnsemble(draft, membership, path, readPropertiesFile);
+  const ensemble = resolveEnsemble(draft, membership, path);
   const config = finishConfiguration(draft, path);
   const typeWarning = peerTypeWarning(draft, ensemble);
-  const warnings = [...membership.warnings, ...(typeWarning === null ? [] : [typeWarning])];
-  const memberNotices = warnings.map(
-    (message): ConfigurationNotice => ({ level: 'warn', message }),
-  );
+  warnings.push(...membership.warnings, ...(typeWarning === null ? [] : [typeWarning]));
+  const notices = warnings.map((message): ConfigurationNotice => ({ level: 'warn', message }));
   const replica =
     ensemble === null ? config.replica : { ...config.replica, serverId: ensemble.myId, ensemble };
-  return { config: { ...config, replica }, notices: [...memberNotices, ...reading.notices()] };
+  return { config: { ...config, replica }, notices: [...notices, ...reading.notices()] };
 }
 
 /**
@@ -138,7 +134,7 @@ class ConfigurationReader {
 
   /** Reads the file of `dynamicConfigFile`; its name may end with the version. */
   applyDynamicFile(file: string): void {
-    const properties = readPropertiesFile(
+    const { properties } = readPropertiesFile(
       file,
       `it is the dynamicConfigFile of ${this.#file}: correct its name there, or create it with the server.N lines`,
     );
@@ -196,11 +192,6 @@ class ConfigurationReader {
     if (key === null) {
       // A word without a value may be a password that has slipped into a line of its own.
       this.#unknown.push(/^=*$/.test(value) ? `the word in line ${property.line}` : name);
-      if (name.startsWith(byteOrderMark)) {
-        this.#warnings.push(
-          `${this.#file}:${property.line}: the first key, ${name.slice(byteOrderMark.length)}, is ignored because the file begins with a byte order mark; save the file without it`,
-        );
-      }
       return;
     }
     if (value !== '') this.#applied.add(withoutPrefix(name));
@@ -217,29 +208,6 @@ class ConfigurationReader {
         `Cannot start: ${name} ${error.message}`,
       );
     }
-  }
-}
-
-/** @param advice the remedy when the file cannot be read */
-function readPropertiesFile(
-  path: string,
-  advice = 'pass the path of a zoo.cfg',
-): readonly Property[] {
-  let text: string;
-  try {
-    // Java reads properties as ISO 8859-1; other characters are written as \u escapes.
-    text = readFileSync(path, 'latin1');
-  } catch (error) {
-    throw new ConfigurationError(
-      { file: path, line: 0 },
-      `Cannot read the configuration: ${systemErrorText(error)}; ${advice}`,
-    );
-  }
-  try {
-    return readProperties(text);
-  } catch (error) {
-    if (!(error instanceof PropertiesSyntaxError)) throw error;
-    throw new ConfigurationError({ file: path, line: error.line }, error.message);
   }
 }
 

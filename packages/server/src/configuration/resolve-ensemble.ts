@@ -1,8 +1,10 @@
-import { existsSync, readFileSync } from 'node:fs';
-import type { EnsembleConfig, Oracle, Property, QuorumConfig, QuorumMember } from '@meerkat/engine';
+import { existsSync } from 'node:fs';
+import type { EnsembleConfig, Oracle, QuorumConfig, QuorumMember } from '@meerkat/engine';
+import { fileLimits, readText } from '@meerkat/protocol/node';
 import { applyOwnClientAddress, applyStandaloneClientAddress } from './client-addresses.ts';
 import { type Membership, toQuorumConfig } from './membership.ts';
 import { readMyId } from './my-id.ts';
+import { readPropertiesFile } from './properties-file.ts';
 import { ConfigurationError } from './settings/configuration-error.ts';
 import type { ConfigurationDraft } from './settings/draft.ts';
 import { javaTrim } from './values/java-trim.ts';
@@ -14,7 +16,6 @@ const proposedSuffix = '.dynamic.next';
 /**
  * Completes the configuration of a member with its id, its own `server.N` line and required limits.
  *
- * @param readFile reads a properties file
  * @returns null for a standalone server
  * @throws ConfigurationError when a setting is missing or contradicts another one
  */
@@ -22,7 +23,6 @@ export function resolveEnsemble(
   draft: ConfigurationDraft,
   membership: Membership,
   file: string,
-  readFile: (path: string) => readonly Property[],
 ): EnsembleConfig | null {
   if (!membership.isEnsemble) {
     applyStandaloneClientAddress(draft, membership.config);
@@ -35,7 +35,7 @@ export function resolveEnsemble(
   const initLimitTicks = requireTicks(draft.initLimitTicks, 'initLimit', 10, file);
   const syncLimitTicks = requireTicks(draft.syncLimitTicks, 'syncLimit', 5, file);
   const { tickTimeMs, reconfigEnabled } = replica;
-  const proposed = reconfigEnabled ? proposedMembers(draft, file, readFile) : null;
+  const proposed = reconfigEnabled ? proposedMembers(draft, file) : null;
   // A member that is being added is only in the proposed configuration, whose quorum may need it.
   const known = new Map([...(proposed?.members ?? []), ...members]);
   const myId = readMyId(dataDir, known);
@@ -81,15 +81,12 @@ function requireTicks(value: number | null, key: string, usual: number, file: st
 }
 
 /** The configuration that was proposed last and may be active on other members. */
-function proposedMembers(
-  draft: ConfigurationDraft,
-  file: string,
-  readFile: (path: string) => readonly Property[],
-): QuorumConfig | null {
+function proposedMembers(draft: ConfigurationDraft, file: string): QuorumConfig | null {
   const path = file + proposedSuffix;
   if (draft.dynamicConfigFile === null || !existsSync(path)) return null;
   const values = new Map<string, string>();
-  for (const { key, value } of readFile(path)) values.set(javaTrim(key), javaTrim(value));
+  for (const { key, value } of readPropertiesFile(path).properties)
+    values.set(javaTrim(key), javaTrim(value));
   return toQuorumConfig(values, { file: path, line: 0 });
 }
 
@@ -104,7 +101,7 @@ class OracleFile implements Oracle {
   /** Whether the first character of the file is `1`; false when it cannot be read. */
   isChosen(): boolean {
     try {
-      return readFileSync(this.#path, 'latin1').startsWith('1');
+      return readText(this.#path, fileLimits.valueBytesMax).startsWith('1');
     } catch {
       return false;
     }

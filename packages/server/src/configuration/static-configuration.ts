@@ -1,7 +1,9 @@
-import { copyFileSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
+import { copyFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
-import { readProperties } from '@meerkat/engine';
+import { decodeLine } from '@meerkat/protocol/node';
 import { syncDirectory } from '../ports/node-disk.ts';
+import { findGarbledPaths } from './garbled-paths.ts';
+import { type PropertiesFile, readPropertiesFile } from './properties-file.ts';
 import { hasPathsRelativeToFile } from './relative-paths.ts';
 import type { PortKind } from './settings/server-config.ts';
 import { javaTrim } from './values/java-trim.ts';
@@ -15,16 +17,17 @@ const backupSuffix = '.bak';
  * members is kept with the suffix `.bak`.
  *
  * @param movedPorts the client ports that the member's own line has
- * @throws the system's error when the file cannot be read or replaced
+ * @throws ConfigurationError when the file cannot be read; the system's error when it cannot be
+ * replaced
  */
 export function moveMembersToDynamicFile(
   path: string,
   dynamicFile: string,
   movedPorts: readonly PortKind[],
 ): void {
-  const text = readFileSync(path, 'latin1');
-  const lines = text.split(/\r\n|\r|\n/);
-  const properties = readProperties(text);
+  const file = readPropertiesFile(path);
+  const { properties } = file;
+  const lines = linesForJava(file);
   if (properties.some(({ key }) => key.startsWith('server.')))
     copyFileSync(path, path + backupSuffix);
   for (const { key, line } of properties) {
@@ -47,11 +50,35 @@ export function moveMembersToDynamicFile(
   syncDirectory(dirname(path));
 }
 
-/** Escapes a value for a properties file, which is read as ISO 8859-1. */
+/** Escapes a value for a properties file, which Java reads as ISO 8859-1. */
 export function escapeValue(text: string): string {
-  return text
-    .replaceAll('\\', '\\\\')
-    .replace(/[^ -~]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
+  return text.replaceAll('\\', '\\\\').replace(/[^ -~]/g, escapeUnit);
+}
+
+function escapeUnit(unit: string): string {
+  return `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
+}
+
+/**
+ * Returns the lines with `\u` escapes, so that Java and earlier releases read the values that this
+ * server uses. Comments keep their bytes. So do paths whose garbled name is in use, and passwords,
+ * which may be garbled in their stores.
+ */
+function linesForJava(file: PropertiesFile): string[] {
+  const lines = file.javaText.split('\n');
+  const garbled = findGarbledPaths(file).map(({ line }) => line);
+  for (const { key, line } of file.properties) {
+    if (garbled.includes(line) || key.endsWith('.password')) continue;
+    let at = line - 1;
+    do {
+      // A backslash before such a letter has no meaning, but would undo its escape.
+      lines[at] = decodeLine(lines[at] ?? '').replace(
+        /\\\\|\\?([^\0-\x7f])/g,
+        (whole, unit?: string) => (unit === undefined ? whole : escapeUnit(unit)),
+      );
+    } while (isContinued(lines[at++] ?? ''));
+  }
+  return lines;
 }
 
 function isMoved(key: string, movedPorts: readonly PortKind[]): boolean {

@@ -9,13 +9,13 @@ import { JaasError, parseJaas } from './parse-jaas.ts';
 const directory = mkdtempSync(join(tmpdir(), 'meerkat-jaas-'));
 after(() => rmSync(directory, { recursive: true }));
 
-function read(text: string, prefix = ''): JaasFile {
+function read(text: string | Buffer, prefix = ''): JaasFile {
   const path = join(directory, 'jaas.conf');
   writeFileSync(path, text);
   return new JaasFile(prefix + path, new Map([['java.specification.version', '17']]));
 }
 
-function usersOf(text: string): Record<string, string> {
+function usersOf(text: string | Buffer): Record<string, string> {
   const login = read(text).serverLogin('Server');
   assert.ok(login.mechanism === 'DIGEST-MD5');
   return Object.fromEntries([...login.users].map(([name, secret]) => [name, secret.reveal()]));
@@ -83,4 +83,11 @@ test('an empty property does not give a user an empty password', () => {
   const parse = (value: string) => parseJaas(`Server { M required user_a="${value}"; };`, () => '');
   assert.throws(() => parse(`\${PASSWORD}`), /line 1: a value refers to an empty property/);
   assert.equal(parse(`x\${SUFFIX}`).get('Server')?.[0]?.options.get('user_a'), 'x');
+});
+
+test('a byte order mark and UTF-16 do not change the users, and Latin-1 is read as in Java', () => {
+  const text = 'Server {\r\n  a.DigestLoginModule required user_ann="pä";\r\n};\r\n';
+  assert.deepEqual(usersOf(`\ufeff${text}`), { ann: 'pä' });
+  assert.deepEqual(usersOf(Buffer.from(`\ufeff${text}`, 'utf16le')), { ann: 'pä' });
+  assert.deepEqual(usersOf(Buffer.from(text, 'latin1')), { ann: 'p\ufffd' });
 });

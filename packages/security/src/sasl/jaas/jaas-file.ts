@@ -1,7 +1,8 @@
-import { readFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { homedir, tmpdir, userInfo } from 'node:os';
 import { sep } from 'node:path';
 import { errorText, Secret } from '@meerkat/protocol';
+import { plainBytes, readBytesSync } from '@meerkat/protocol/node';
 import { jaasBytesMax } from '../base/limits.ts';
 import type { KerberosLogin } from '../gssapi/gss-context.ts';
 import { JaasError, type JaasModule, parseJaas } from './parse-jaas.ts';
@@ -40,7 +41,8 @@ export class JaasFile {
       if (!stats.isFile() || stats.size > jaasBytesMax) {
         throw new JaasError(`it is not a regular file of at most ${jaasBytesMax} bytes`);
       }
-      const text = readFileSync(this.path, 'utf8');
+      // Java reads UTF-8 here, so its clients too have U+FFFD for the other letters of a password.
+      const text = plainBytes(readBytesSync(this.path, jaasBytesMax)).toString();
       this.#sections = parseJaas(text, (name) => properties.get(name) ?? systemProperty(name));
     } catch (error) {
       throw this.error(errorText(error));

@@ -1,4 +1,5 @@
 import type { X509Certificate } from 'node:crypto';
+import { fileLimits } from '@meerkat/protocol/node';
 import { tlsLimits } from '../base/limits.ts';
 import { TlsSettingError, type TlsSettings } from '../base/tls-settings.ts';
 import type { KeyAndChain } from '../stores/index.ts';
@@ -43,7 +44,7 @@ export class Revocation {
   async loadFile(): Promise<void> {
     const { prefix, crlFile } = this.#settings;
     if (crlFile === null) return;
-    const bytes = await readSettingFile(`${prefix}crlFile`, crlFile);
+    const bytes = await readSettingFile(`${prefix}crlFile`, crlFile, fileLimits.revocationBytesMax);
     try {
       this.useFile(bytes);
     } catch (error) {

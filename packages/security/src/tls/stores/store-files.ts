@@ -1,4 +1,12 @@
-import { readFile, stat } from 'node:fs/promises';
+import { stat } from 'node:fs/promises';
+import {
+  FileContentError,
+  fileLimits,
+  passwordIn,
+  plainStore,
+  readBytes,
+  withPassword,
+} from '@meerkat/protocol/node';
 import { TlsSettingError, type TlsSettings, UnreadableFileError } from '../base/tls-settings.ts';
 import { StoreError } from './store-content.ts';
 
@@ -21,9 +29,9 @@ export async function loadStore<Content>(
   const text =
     passwordPath === null
       ? (password?.reveal() ?? '')
-      : (await readSettingFile(passwordKey, passwordPath)).toString().replace(/\r?\n$/, '');
+      : await readFileOf(passwordKey, passwordPath, fileLimits.valueBytesMax, passwordIn);
   try {
-    return await read(bytes, text);
+    return await withPassword(text, (spelling) => read(bytes, spelling));
   } catch (error) {
     if (!(error instanceof StoreError)) throw error;
     if (error.kind === 'password')
@@ -36,14 +44,29 @@ export async function loadStore<Content>(
 }
 
 /**
- * Reads the file that a key names.
+ * Reads the store, PEM or DER file that a key names.
  *
- * @throws UnreadableFileError
+ * @throws TlsSettingError; an UnreadableFileError when the file cannot be opened
  */
-export async function readSettingFile(key: string, path: string): Promise<Buffer> {
+export function readSettingFile(
+  key: string,
+  path: string,
+  bytesMax: number = fileLimits.storeBytesMax,
+): Promise<Buffer> {
+  return readFileOf(key, path, bytesMax, plainStore);
+}
+
+async function readFileOf<Content>(
+  key: string,
+  path: string,
+  bytesMax: number,
+  decode: (bytes: Buffer) => Content,
+): Promise<Content> {
   try {
-    return await readFile(path);
+    return decode(await readBytes(path, bytesMax));
   } catch (error) {
+    if (error instanceof FileContentError)
+      throw new TlsSettingError(`${key} is ${path}, but ${error.message}`);
     const { code } = error as NodeJS.ErrnoException;
     throw new UnreadableFileError(
       `${key} is ${path}, which cannot be read (${code}); check the path and its permissions`,

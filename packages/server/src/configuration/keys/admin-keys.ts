@@ -41,15 +41,6 @@ const hostNames: Reader<string[]> = {
   },
 };
 
-/** The file is read as ISO 8859-1, but editors save a name in other letters as UTF-8. */
-const displayName: Reader<string> = {
-  type: text.type,
-  read(value) {
-    const decoded = Buffer.from(value, 'latin1').toString();
-    return Buffer.from(decoded).toString('latin1') === value ? decoded : value;
-  },
-};
-
 const colorsByName = new Map([
   ['red', '#dc2626'],
   ['orange', '#ea580c'],
@@ -123,7 +114,7 @@ export const adminKeys: readonly ConfigurationKey[] = [
   option(
     'admin.clusterName',
     'clusterName',
-    unlessEmpty(displayName),
+    unlessEmpty(text),
     null,
     'name in the console and the shell; only in Meerkat',
   ),

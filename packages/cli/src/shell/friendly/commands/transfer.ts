@@ -1,7 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import { createReadStream } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
-import { buffer } from 'node:stream/consumers';
 import { counted } from '@meerkat/api/text';
 import {
   type ExportedZnode,
@@ -10,6 +8,7 @@ import {
   formatZnode,
   parseExport,
 } from '@meerkat/api/transfer';
+import { plainBytes, readBytes } from '@meerkat/protocol/node';
 import { CliError, checkPath, noOptions, shellLimits } from '@meerkat/shell';
 import { clientTree } from '../base/client-tree.ts';
 import type { FriendlyCommand } from '../base/friendly-command.ts';
@@ -81,9 +80,9 @@ export const importCommand: FriendlyCommand = {
 
 /** Reads and validates a whole export. The file may be a pipe. */
 export async function readExportFile(file: string): Promise<ExportedZnode[]> {
-  const end = shellLimits.subtreeBytesMax;
-  const bytes = await buffer(createReadStream(file, { end })).catch(failTo('read', file));
-  if (bytes.length > end) throw new CliError(`Cannot read ${file}: it has more than ${end} bytes.`);
+  const bytes = await readBytes(file, shellLimits.subtreeBytesMax)
+    .then(plainBytes)
+    .catch(failTo('read', file));
   if (bytes.length === 0) throw new CliError(`Cannot read ${file}: it is empty.`);
   if (!isUtf8(bytes)) throw new CliError(`Cannot read ${file}: it is not text in UTF-8.`);
   return parseExport(bytes.toString());

@@ -1,0 +1,7 @@
+/** The reader of the files that users write. Only this folder of the package uses Node.js. */
+export { decodeLine, decodeText, plainBytes, plainStore } from './encodings.ts';
+export { FileContentError } from './file-content-error.ts';
+export { fileLimits } from './limits.ts';
+export { passwordIn, withPassword } from './passwords.ts';
+export { readBytes, readBytesSync, readText } from './read-file.ts';
+export { readLines } from './read-lines.ts';
