@@ -63,6 +63,7 @@ export const targetTable: readonly TargetEntry[] = [
   { name: 'member-list', share: 200, load: async () => (await configuration()).memberList() },
   { name: 'log-index', share: 100, load: async () => (await history()).logIndex() },
   { name: 'json-value', share: 100, load: async () => (await history()).jsonValue() },
+  { name: 'binary-value', share: 100, load: async () => (await history()).binaryValue() },
   { name: 'cons-answer', share: 100, load: async () => (await consAnswer()).consAnswer() },
   { name: 'backup-segment', share: 100, load: async () => (await backupSegment()).backupSegment() },
   { name: 'digest-response', share: 300, load: async () => (await identities()).digestResponse() },

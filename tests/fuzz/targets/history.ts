@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
+import { readableData } from '@meerkat/api/text';
 import { diffValues, memoryFile, revertKeys, selectSubtree } from '@meerkat/archive';
 import { adler32 } from '@meerkat/engine';
 import { JuteError } from '@meerkat/protocol';
 import { encodeIndex, IndexFile } from '#packages/archive/dist/history/index/index-file.js';
+import { applicationValues } from '../../support/admin/application-trees.ts';
 import type { Target } from '../target.ts';
 
 /** The index of a log, with a correct checksum of its head. */
@@ -33,6 +35,18 @@ export function jsonValue(): Target {
       if (reverted === null) return false;
       assert.deepEqual(JSON.parse(String(Buffer.from(reverted.data))), JSON.parse(String(before)));
       return true;
+    },
+  };
+}
+
+/** Binary data, as `show`, `locks` and the console read it. */
+export function binaryValue(): Target {
+  return {
+    seeds: [applicationValues.hbaseMaster, applicationValues.hdfsActive],
+    run(input) {
+      const readable = readableData(input);
+      if (readable?.form === 'protobuf') JSON.parse(readable.text);
+      return readable !== null;
     },
   };
 }

@@ -20,4 +20,12 @@ export const apiLimits = {
   contendersMax: 100,
   /** Length up to which the data of a lock node is shown as its label, bytes. */
   lockLabelBytesMax: 100,
+  /** Length up to which the data of a lock node is read, and that of a name in it, bytes. */
+  lockDataBytesMax: 1024,
+  /** Length up to which binary data is made readable, bytes. */
+  readableBytesMax: 256 * 1024,
+  /** Levels of inner messages of Protocol Buffers that are decoded. */
+  protobufDepthMax: 16,
+  /** Data with a higher number of a field is more likely no message of Protocol Buffers. */
+  protobufFieldNumberMax: 2047,
 } as const;

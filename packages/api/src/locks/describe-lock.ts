@@ -3,6 +3,7 @@ import { apiLimits } from '../base/limits.ts';
 import type { Contender, Lock } from '../schemas/locks.ts';
 import { explainLock } from '../text/locks.ts';
 import { apiWording } from '../text/wording.ts';
+import { ownerName, parseApplicationPath } from './applications.ts';
 import type { FoundLock, NamedLockNode } from './find-locks.ts';
 import { queuePathOf } from './held-since.ts';
 
@@ -53,6 +54,16 @@ export function describeLock(found: FoundLock, evidence: LockEvidence): Lock {
   return { ...lock, explanation: explainLock(lock, evidence.nowMs, apiWording) };
 }
 
+/** Returns the name that the owner of a lock node has given itself, or null. */
+export function labelOf(path: string, data: Uint8Array | null): string | null {
+  const application = parseApplicationPath(path);
+  if (application === null) return lockLabel(data);
+  const name = ownerName(application, path, data);
+  return name === null || name.length > apiLimits.lockDataBytesMax || hidden.test(name)
+    ? null
+    : name;
+}
+
 /**
  * Returns the data of a lock node if it is a short line of text, otherwise null. Curator stores the
  * address of its machine there, kazoo the `identifier`. A client can store anything.
@@ -60,8 +71,10 @@ export function describeLock(found: FoundLock, evidence: LockEvidence): Lock {
 export function lockLabel(data: Uint8Array | null): string | null {
   if (data === null || data.length === 0 || data.length > apiLimits.lockLabelBytesMax) return null;
   const text = decodeUtf8(data, 0, data.length);
-  return /[\p{C}\uFFFD]/u.test(text) ? null : text;
+  return hidden.test(text) ? null : text;
 }
+
+const hidden = /[\p{C}\uFFFD]/u;
 
 function modeOf({ role }: NamedLockNode, kind: Lock['kind']): Contender['mode'] {
   if (kind === 'semaphore') return 'lease';

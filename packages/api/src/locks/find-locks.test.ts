@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { describeLock, lockLabel } from './describe-lock.ts';
+import { describeLock, labelOf, lockLabel } from './describe-lock.ts';
 import { findLocks, type LockNode } from './find-locks.ts';
 import { grantingDeletion } from './held-since.ts';
 
@@ -78,4 +78,25 @@ test('a reader gets the lock from the last earlier writer, a writer from any ear
 test('only short text is a label', () => {
   const data = ['作业', 'a\nb', 'a'.repeat(101), '', [0xff]].map((each) => Buffer.from(each));
   assert.deepEqual(data.map(lockLabel), ['作业', null, null, null, null]);
+});
+
+test("standbys without a leader wait, and Hadoop's elector is HDFS only in its own folder", () => {
+  const at = (path: string) => ({ ...node('', 1), path });
+  assert.match(explain(at('/overseer_elect/election/1-a-n_0000000000')), /^No client holds/);
+  const layouts = ['/hadoop-ha/ns', '/yarn-leader-election/rm'].map(
+    (folder) => lockOf(at(`${folder}/ActiveStandbyElectorLock`)).layout,
+  );
+  assert.deepEqual(layouts, ['hdfs', 'hadoop']);
+});
+
+test('data that is not in the form of its application gives no label', () => {
+  const data = ['null', '{"brokerid":"x"}', '{"id":"1-a\\u202e-n_0000000000"}', '\x08\x01', ''];
+  for (const path of [
+    '/controller',
+    '/master',
+    '/overseer_elect/leader',
+    '/ActiveStandbyElectorLock',
+  ]) {
+    for (const each of data) assert.equal(labelOf(path, Buffer.from(each)), null, each);
+  }
 });

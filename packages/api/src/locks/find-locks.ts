@@ -1,5 +1,6 @@
 import type { Lock } from '../schemas/locks.ts';
-import { kazooQueueSuffix, type LockName, parseLockName } from './lock-name.ts';
+import { parseApplicationPath } from './applications.ts';
+import { kazooQueueSuffix, type LockName, parseLockName, splitPath } from './lock-name.ts';
 
 /** An ephemeral znode that may belong to a lock. */
 export interface LockNode {
@@ -8,7 +9,7 @@ export interface LockNode {
   readonly session: string;
   readonly czxid: number;
   readonly ctimeMs: number;
-  /** See `lockLabel`. */
+  /** See `labelOf`. */
   readonly label: string | null;
 }
 
@@ -25,7 +26,7 @@ export interface FoundLock extends Pick<Lock, 'path' | 'kind' | 'layout'> {
  * Groups ephemeral znodes into locks, and applies the rule of each recipe to its queue. Ignores
  * znodes with other names. Returns the locks with waiters first, then by path.
  *
- * @param exists whether there is a znode; called only with paths that end in `kazooQueueSuffix`
+ * @param exists whether there is a znode; called only with the results of `proofPathOf`
  */
 export function findLocks(
   nodes: Iterable<LockNode>,
@@ -33,16 +34,18 @@ export function findLocks(
 ): FoundLock[] {
   const queues = new Map<string, NamedLockNode[]>();
   const leases = new Map<string, NamedLockNode[]>();
+  const elections = new Map<string, NamedLockNode[]>();
   for (const node of nodes) {
     const [parent, name] = splitPath(node.path);
-    const parsed = parseLockName(name);
-    if (parsed === null) continue;
-    const groups = parsed.role === 'lease' ? leases : queues;
-    const group = groups.get(parent) ?? [];
-    group.push({ ...node, ...parsed });
-    groups.set(parent, group);
+    const recipe = parseLockName(name);
+    const application = recipe === null ? parseApplicationPath(node.path) : null;
+    if (recipe !== null) {
+      addTo(recipe.role === 'lease' ? leases : queues, parent, { ...node, ...recipe });
+    } else if (application && (application.proofPath === null || exists(application.proofPath))) {
+      addTo(elections, application.leaderPath, { ...node, ...application });
+    }
   }
-  for (const group of [...queues.values(), ...leases.values()]) group.sort(bySequence);
+  for (const [, group] of [...queues, ...leases, ...elections]) group.sort(bySequence);
   const locks: FoundLock[] = [];
   for (const [parent, group] of leases) {
     const isKazoo = group[0]?.layout === 'kazoo';
@@ -53,18 +56,21 @@ export function findLocks(
     queues.delete(queuePath);
   }
   for (const [path, queue] of queues) locks.push(orderedLock(path, queue));
+  for (const [path, group] of elections) locks.push(applicationElection(path, group));
   return locks.sort((a, b) => compareText(lockOrderKey(a), lockOrderKey(b)));
+}
+
+/** Returns the znode without which an ephemeral is no lock node; null if its path suffices. */
+export function proofPathOf(path: string): string | null {
+  const [parent, name] = splitPath(path);
+  const recipe = parseLockName(name);
+  if (recipe === null) return parseApplicationPath(path)?.proofPath ?? null;
+  return recipe.layout === 'kazoo' && recipe.role === 'lease' ? parent + kazooQueueSuffix : null;
 }
 
 /** Returns a text by which locks have the order of `findLocks`. */
 export function lockOrderKey({ path, kind, waiters }: FoundLock): string {
   return `${waiters.length > 0 ? 0 : 1}${path} ${kind}`;
-}
-
-/** Returns the parent and the name of a znode. */
-export function splitPath(path: string): [parent: string, name: string] {
-  const at = path.lastIndexOf('/');
-  return [path.slice(0, at) || '/', path.slice(at + 1)];
 }
 
 /**
@@ -96,14 +102,27 @@ function orderedLock(path: string, queue: NamedLockNode[]): FoundLock {
   };
 }
 
+/** The leader can have a znode among those of the standbys as well. */
+function applicationElection(path: string, nodes: NamedLockNode[]): FoundLock {
+  const holders = nodes.filter(({ role }) => role === 'leader');
+  const waiters = nodes.filter(({ session }) => session !== holders[0]?.session);
+  return { path, kind: 'election', layout: layoutOf(nodes), holders, waiters };
+}
+
+function addTo(groups: Map<string, NamedLockNode[]>, path: string, node: NamedLockNode): void {
+  const group = groups.get(path) ?? [];
+  group.push(node);
+  groups.set(path, group);
+}
+
 function kindOf(queue: readonly NamedLockNode[]): Lock['kind'] {
   if (queue.some(({ role }) => role === 'read' || role === 'write')) return 'read-write';
   return queue.every(({ role }) => role === 'latch') ? 'election' : 'mutex';
 }
 
 function layoutOf(nodes: readonly NamedLockNode[]): Lock['layout'] {
-  if (nodes.every(({ layout }) => layout === 'curator')) return 'curator';
-  return nodes.every(({ layout }) => layout === 'kazoo') ? 'kazoo' : 'mixed';
+  const first = nodes[0]?.layout ?? 'mixed';
+  return nodes.every(({ layout }) => layout === first) ? first : 'mixed';
 }
 
 function bySequence(a: NamedLockNode, b: NamedLockNode): number {

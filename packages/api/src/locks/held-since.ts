@@ -1,5 +1,5 @@
-import { type NamedLockNode, splitPath } from './find-locks.ts';
-import { parseLockName } from './lock-name.ts';
+import type { NamedLockNode } from './find-locks.ts';
+import { parseLockName, splitPath } from './lock-name.ts';
 
 /** The deletion of a znode, from the transaction log. */
 export interface Deletion {
@@ -14,6 +14,7 @@ export interface Deletion {
  * the lock since its node was created.
  */
 export function queuePathOf({ path, role, layout, sequence }: NamedLockNode): string | null {
+  if (role === 'leader') return null;
   const [parent] = splitPath(path);
   if (role !== 'lease') return Number(sequence) === 0 ? null : parent;
   return layout === 'kazoo' ? null : parent.replace(/leases$/, 'locks');

@@ -1,11 +1,13 @@
+import type { Lock } from '../schemas/locks.ts';
+
 /**
  * The meaning of the name of a lock node. It cannot tell Meerkat's recipes from Curator's, which
  * have the same names, nor an election of kazoo from its lock.
  */
 export interface LockName {
-  readonly layout: 'curator' | 'kazoo';
-  readonly role: 'lock' | 'latch' | 'read' | 'write' | 'lease';
-  /** Decides the order of the queue. The libraries compare it as text. Empty for kazoo's leases. */
+  readonly layout: Exclude<Lock['layout'], 'mixed'>;
+  readonly role: 'lock' | 'latch' | 'read' | 'write' | 'lease' | 'leader' | 'standby';
+  /** Decides the order of the queue. The libraries compare it as text. Empty without a queue. */
   readonly sequence: string;
 }
 
@@ -18,6 +20,12 @@ export function parseLockName(name: string): LockName | null {
   const known = markers.get(marker);
   if (known !== undefined) return { ...known, sequence };
   return kazooLease.test(name) ? { layout: 'kazoo', role: 'lease', sequence: '' } : null;
+}
+
+/** Returns the parent and the name of a znode. */
+export function splitPath(path: string): [parent: string, name: string] {
+  const at = path.lastIndexOf('/');
+  return [path.slice(0, at) || '/', path.slice(at + 1)];
 }
 
 /** kazoo keeps the queue of the semaphore `/a` in `/a-__lock__`, and never deletes that znode. */

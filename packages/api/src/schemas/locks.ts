@@ -9,7 +9,11 @@ export const Contender = Type.Object({
   mode: Type.Enum(['exclusive', 'read', 'write', 'lease']),
   session: HexId,
   ...Client.properties,
-  label: nullable(Type.String({ description: "The znode's data, if it is short text" })),
+  label: nullable(
+    Type.String({
+      description: "The znode's data, if it is short text; or the client's name in its application",
+    }),
+  ),
   token: HexId,
   sinceMs: TimeMs,
   isSinceExact: Type.Boolean({
@@ -25,8 +29,9 @@ export type Contender = Static<typeof Contender>;
 export const Lock = Type.Object({
   path: Type.String(),
   kind: Type.Enum(['mutex', 'read-write', 'semaphore', 'election']),
-  layout: Type.Enum(['curator', 'kazoo', 'mixed'], {
-    description: "The library whose names the znodes have. Meerkat's recipes use the same names",
+  layout: Type.Enum(['curator', 'kazoo', 'mixed', 'kafka', 'hbase', 'solr', 'hdfs', 'hadoop'], {
+    description:
+      "The library or application whose names the znodes have. Meerkat's recipes count as Curator",
   }),
   holderCount: Type.Integer(),
   waiterCount: Type.Integer(),
@@ -35,6 +40,9 @@ export const Lock = Type.Object({
   explanation: Type.String({ description: 'Holder and queue in English, times in UTC' }),
 });
 export type Lock = Static<typeof Lock>;
+
+/** The layouts of applications that elect a leader with code of their own. */
+export type ApplicationLayout = Exclude<Lock['layout'], 'curator' | 'kazoo' | 'mixed'>;
 
 /** The query of `GET /locks`. */
 export const LocksQuery = Type.Object({

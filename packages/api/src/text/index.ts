@@ -5,5 +5,6 @@ export type { Language } from './language.ts';
 export * from './locks.ts';
 export * from './members.ts';
 export * from './quantities.ts';
+export * from './readable-data.ts';
 export * from './sessions.ts';
 export * from './wording.ts';

@@ -1,4 +1,4 @@
-import type { Contender, Lock, LockList } from '../schemas/locks.ts';
+import type { ApplicationLayout, Contender, Lock, LockList } from '../schemas/locks.ts';
 import type { Language } from './language.ts';
 import { counted, elapsedText, paragraph, type Wording } from './wording.ts';
 
@@ -13,7 +13,12 @@ export function explainLock(lock: LockFacts, nowMs: number, wording: Wording): s
       ? { en: 'No client waits.', zh: '没有客户端在等待。' }
       : { en: `Waiting: ${waiting}.`, zh: `等待者：${waiting}。` };
   const holder = holderSentence(lock, nowMs, wording);
-  return paragraph([holder, queue[language], ...lockWarnings(lock, language)], language);
+  // The standbys of some applications only watch, and the tree does not show them.
+  const isQueueKnown = lock.waiterCount > 0 || !isApplication(lock.layout);
+  return paragraph(
+    [holder, isQueueKnown ? queue[language] : null, ...lockWarnings(lock, language)],
+    language,
+  );
 }
 
 /** Returns a sentence for each fact about a lock that needs attention. */
@@ -59,8 +64,9 @@ export function locksSummary(
   return `${counted(total, 'lock')}, ${withWaiters === 0 ? 'none' : withWaiters} with waiters.`;
 }
 
-/** Returns `Curator mutex`, `kazoo semaphore` and the like. */
+/** Returns `Curator mutex`, `Kafka controller` and the like. */
 export function lockKindText(lock: Pick<Lock, 'kind' | 'layout'>, language: Language): string {
+  if (isApplication(lock.layout)) return leaderTitles[lock.layout][language];
   const layout = { curator: 'Curator', kazoo: 'kazoo', mixed: 'Curator+kazoo' }[lock.layout];
   const zh = { mutex: '互斥锁', 'read-write': '读写锁', semaphore: '信号量', election: '选举' };
   return `${layout} ${language === 'en' ? lock.kind : zh[lock.kind]}`;
@@ -113,6 +119,13 @@ function holderSentence(lock: LockFacts, nowMs: number, wording: Wording): strin
   const since = isSinceExact
     ? `${wording.time(sinceMs)} (${elapsedText(nowMs - sinceMs, language)})`
     : sinceText(holders[0], nowMs, wording);
+  if (isApplication(lock.layout)) {
+    const { en, zh } = leaderTitles[lock.layout];
+    return {
+      en: `${names} has been the ${en} at ${path} since ${since}.`,
+      zh: `${path} 的 ${zh}：${names}，始于 ${since}。`,
+    }[language];
+  }
   const isElection = lock.kind === 'election';
   if (language === 'zh') {
     const role = isElection ? '领导者' : '持有者';
@@ -121,3 +134,15 @@ function holderSentence(lock: LockFacts, nowMs: number, wording: Wording): strin
   if (holderCount > 1) return `${names} hold ${path}, the first since ${since}.`;
   return `${names} has ${isElection ? 'led' : 'held'} ${path} since ${since}.`;
 }
+
+function isApplication(layout: Lock['layout']): layout is ApplicationLayout {
+  return layout in leaderTitles;
+}
+
+const leaderTitles: Record<ApplicationLayout, Record<Language, string>> = {
+  kafka: { en: 'Kafka controller', zh: 'Kafka 控制器' },
+  hbase: { en: 'HBase master', zh: 'HBase Master' },
+  solr: { en: 'Solr overseer', zh: 'Solr Overseer' },
+  hdfs: { en: 'HDFS active name node', zh: 'HDFS 活动 NameNode' },
+  hadoop: { en: 'Hadoop active node', zh: 'Hadoop 活动节点' },
+};

@@ -1,16 +1,16 @@
 import { counted } from '@meerkat/api/text';
-import type { Change, Fold, Revision, ValueDiff } from '@meerkat/archive';
+import type { Change, Fold, Revision } from '@meerkat/archive';
 import { maskedEntry } from '@meerkat/engine';
 import { type Acl, formatAcl, formatZxid, OpCode } from '@meerkat/protocol';
 import { cliLimits } from '../base/limits.ts';
 import { timeText } from '../base/time-text.ts';
 import { type Authorship, authorText, fullAuthorText } from './authorship.ts';
-import { diffTexts } from './data-diff.ts';
+import { type DataDiff, diffTexts } from './data-diff.ts';
 
 /** A change with everything that is printed about it. */
 export type DescribedChange = (Revision | Fold) & {
   readonly authorship: Authorship;
-  readonly diff: ValueDiff | null;
+  readonly diff: DataDiff | null;
 };
 
 /** Returns the line of `meerkat history`. */

@@ -1,3 +1,4 @@
+import { readableData } from '@meerkat/api/text';
 import {
   ArchiveError,
   blame,
@@ -88,7 +89,7 @@ function znodeLines(znode: PastZnode): string[] {
   const lifetime = `${kind}${owner ? ` of session ${owner}` : ''}${ttlMs ? ` ${ttlMs} ms` : ''}`;
   const plain = unpacked(data);
   const size = `${data?.length ?? 0} bytes${plain === data ? '' : ' of gzip'}`;
-  const text = valueText(plain) ?? '(binary: use --raw or --json)';
+  const text = valueText(plain) ?? binaryText(plain ?? new Uint8Array());
   return [
     `${path}  ${lifetime}, version ${znode.version}, ${size}`,
     `  created  ${stampText({ zxid: znode.czxid, timeMs: znode.ctime })}`,
@@ -96,6 +97,12 @@ function znodeLines(znode: PastZnode): string[] {
     `  ACL      ${aclTexts(znode.acl).join(',')}`,
     ...linesOf(text).map((line, at) => `  ${at === 0 ? 'data' : '    '}     ${line}`),
   ];
+}
+
+function binaryText(data: Uint8Array): string {
+  const readable = readableData(data);
+  if (readable === null) return '(binary: use --raw or --json)';
+  return `${readable.text}\n(binary, shown as ${readable.form}: use --raw or --json for the bytes)`;
 }
 
 const columns: readonly Column<{ key: string; value: string; change: Authorship | null }>[] = [

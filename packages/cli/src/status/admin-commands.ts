@@ -63,7 +63,8 @@ function statusCommand(): Command {
 }
 
 const locksHelp = `
-Shows the locks, semaphores and elections of Curator, kazoo and Meerkat.
+Shows the locks, semaphores and elections of Curator, kazoo and Meerkat, and the
+leaders of Kafka, HBase, Solr and HDFS.
 Exit status: 0 success, 1 no lock matches the path or --waiting, 3 no answer.
 
 Examples:

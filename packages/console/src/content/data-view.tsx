@@ -1,4 +1,5 @@
 import type { ZnodeData } from '@meerkat/api';
+import { readableData } from '@meerkat/api/text';
 import type { ComponentChildren } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { limits } from '../base/limits.ts';
@@ -20,10 +21,16 @@ export function DataView({ data, encoding, actions }: ZnodeData & { actions: Com
     () => ({ bytes: decode({ data, encoding }), hasJson: isJson(data ?? '') }),
     [data, encoding],
   );
+  const readable = useMemo(
+    () => (encoding === 'utf8' ? null : readableData(bytes)),
+    [bytes, encoding],
+  );
   if (!data) return <Empty icon="tree" title={t('This znode has no data.')} />;
 
   const views: [string, string][] = [['hex', t('Hex')]];
   views.splice(encoding === 'utf8' ? 0 : 1, 0, ['text', t('Text')]);
+  if (readable?.form === 'protobuf') views.unshift(['protobuf', 'Protobuf']);
+  if (readable?.form === 'strings') views.unshift(['strings', t('Strings')]);
   if (hasJson) views.unshift(['json', 'JSON']);
   if (isGzip(bytes)) views.unshift(['gzip', t('Unpacked gzip')]);
   const [view] = views.find(([name]) => name === wanted) ?? views[0] ?? ['hex'];
@@ -40,6 +47,8 @@ export function DataView({ data, encoding, actions }: ZnodeData & { actions: Com
       </div>
       {view === 'json' && <Code label={t('Data')} text={data} as="json" />}
       {view === 'text' && <Code label={t('Data')} text={new TextDecoder().decode(bytes)} />}
+      {view === 'protobuf' && <Code label={t('Data')} text={readable?.text ?? ''} as="json" />}
+      {view === 'strings' && <Code label={t('Data')} text={readable?.text ?? ''} />}
       {view === 'hex' && <Hex bytes={bytes} />}
       {view === 'gzip' && <Unpacked key={data} bytes={bytes} />}
     </div>

@@ -1,4 +1,5 @@
 import type { ZnodeData } from '@meerkat/api';
+import { readableData } from '@meerkat/api/text';
 import { diffLines } from 'diff';
 import { useMemo } from 'preact/hooks';
 import { limits } from '../base/limits.ts';
@@ -24,10 +25,19 @@ export function Difference({ label, from, to }: { label: string; from: string; t
   );
 }
 
-/** Data in a form that can be compared by lines: indented JSON, text, or a hex dump. */
+/**
+ * Data in a form that can be compared by lines: indented JSON, text, or a hex dump after what is
+ * readable in it.
+ */
 export function comparable(encoded: ZnodeData): string {
-  if (encoded.encoding === 'base64') return hexDump(decode(encoded));
-  const text = encoded.data ?? '';
+  if (encoded.encoding !== 'base64') return indented(encoded.data ?? '');
+  const bytes = decode(encoded);
+  const readable = readableData(bytes);
+  if (readable === null || readable.form === 'hex') return hexDump(bytes);
+  return `${indented(readable.text)}\n\n${hexDump(bytes)}`;
+}
+
+function indented(text: string): string {
   return isJson(text) ? indentJson(text) : text;
 }
 

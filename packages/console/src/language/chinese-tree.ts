@@ -21,6 +21,7 @@ export const treeTexts = {
   'This znode has no data.': '此节点没有数据。',
   'Show data as': '数据显示方式',
   Hex: '十六进制',
+  Strings: '字符串',
   Text: '文本',
   'Unpacked gzip': '解压 gzip',
   'Copy the data': '复制数据',

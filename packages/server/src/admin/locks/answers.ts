@@ -1,9 +1,11 @@
 import {
   apiLimits,
-  kazooQueueSuffix,
   type LockNode,
-  lockLabel,
+  labelOf,
+  mayBeApplicationNode,
+  parseApplicationPath,
   parseLockName,
+  proofPathOf,
 } from '@meerkat/api/locks';
 import { type NodeId, noNode } from '@meerkat/engine';
 import { formatLong } from '@meerkat/protocol';
@@ -26,7 +28,9 @@ export class LockAnswers {
     this.#context = context;
   }
 
-  /** The lock nodes whose paths start with `prefix`, and whose parents the visitor can read. */
+  /**
+   * The nodes of the locks whose paths start with `prefix`, if the visitor can read their parents.
+   */
   *lockNodes(visitor: Visitor, prefix: string): SlicedParts<LockNode[]> {
     const { access } = this.#context;
     access.requireAdmitted(visitor);
@@ -36,7 +40,7 @@ export class LockAnswers {
     let pathLengths = 0;
     for (const node of search.nodes) {
       const found = this.#isStillThere(node, search) ? this.#describe(visitor, node) : null;
-      if (found?.path.startsWith(prefix) === true) {
+      if (found !== null && isBelow(found.path, prefix)) {
         part.push(found);
         pathLengths += found.path.length;
       }
@@ -82,26 +86,40 @@ export class LockAnswers {
 
   #isLockNode(node: NodeId): boolean {
     const { znodes } = this.#context.replica.state.tree;
-    const name = parseLockName(znodes.nameOf(node));
-    if (name?.layout !== 'kazoo' || name.role !== 'lease') return name !== null;
-    return znodes.findString(znodes.pathOf(znodes.parentOf(node)) + kazooQueueSuffix) !== noNode;
+    const name = znodes.nameOf(node);
+    const recipe = parseLockName(name);
+    if (recipe === null) {
+      if (!mayBeApplicationNode(name, znodes.nameOf(znodes.parentOf(node)))) return false;
+      if (parseApplicationPath(znodes.pathOf(node)) === null) return false;
+    } else if (recipe.role !== 'lease') return true;
+    const proofPath = proofPathOf(znodes.pathOf(node));
+    return proofPath === null || znodes.findString(proofPath) !== noNode;
   }
 
   /** An unreadable node keeps its place in a readable queue, or a waiter would seem to hold. */
   #describe(visitor: Visitor, node: NodeId): LockNode | null {
     const { access, replica } = this.#context;
     const { znodes } = replica.state.tree;
-    if (!access.mayReadNode(visitor, znodes.parentOf(node))) return null;
+    const parent = znodes.parentOf(node);
+    if (!access.mayReadNode(visitor, parent)) return null;
+    const path = znodes.pathOf(node);
+    // Without the znode of their leader, standbys would seem to have none.
+    const isStandby = parseApplicationPath(path)?.role === 'standby';
+    if (isStandby && !access.mayReadNode(visitor, znodes.parentOf(parent))) return null;
     const hasLabel =
-      znodes.dataLength(node) <= apiLimits.lockLabelBytesMax && access.mayReadNode(visitor, node);
+      znodes.dataLength(node) <= apiLimits.lockDataBytesMax && access.mayReadNode(visitor, node);
     return {
-      path: znodes.pathOf(node),
+      path,
       session: formatLong(znodes.ownerHi(node), znodes.ownerLo(node)),
       czxid: znodes.czxid(node),
       ctimeMs: znodes.ctime(node),
-      label: hasLabel ? lockLabel(znodes.copyData(node)) : null,
+      label: hasLabel ? labelOf(path, znodes.copyData(node)) : null,
     };
   }
+}
+
+function isBelow(path: string, prefix: string): boolean {
+  return (parseApplicationPath(path)?.leaderPath ?? path).startsWith(prefix);
 }
 
 /** The lock nodes that existed at `zxid`. */

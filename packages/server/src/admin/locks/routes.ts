@@ -61,7 +61,7 @@ async function searchLocks(main: MainThread, visitor: Visitor, query: LocksQuery
   const isWanted = (lock: FoundLock): boolean =>
     isInSubtree(lock.path, path) &&
     (id === undefined || [...lock.holders, ...lock.waiters].some(({ session }) => session === id));
-  // The main thread leaves out the leases of kazoo that have no queue.
+  // The main thread leaves out the nodes whose `proofPathOf` does not exist.
   const locks = findLocks(await readLockNodes(main, visitor, path), () => true).filter(isWanted);
   const contended = locks.filter(({ waiters }) => waiters.length > 0);
   const page = pageOf(isSet(query.waiting) ? contended : locks, lockOrderKey, {
@@ -96,7 +96,7 @@ function unlessTooLarge(error: unknown): null {
 }
 
 const schema = {
-  summary: 'Lists the locks of Curator, kazoo and Meerkat with their holders and queues',
+  summary: 'Lists the locks of recipes and the leaders of applications, with their queues',
   description:
     '`path` selects a subtree, `session` the locks that it holds or waits for. `token` is the czxid of the znode, a fencing token. `sinceMs` is the start of holding or of waiting.',
   querystring: LocksQuery,

@@ -5,9 +5,12 @@ import {
   kazooQueueSuffix,
   type LockEvidence,
   type LockNode,
-  lockLabel,
+  labelOf,
+  parseApplicationPath,
   parseLockName,
+  proofPathOf,
 } from '@meerkat/api/locks';
+import { isInSubtree } from '@meerkat/protocol';
 import { hex, noOptions } from '@meerkat/shell';
 import { lockLines } from '../../../status/lock-lines.ts';
 import { asUnread } from '../base/client-tree.ts';
@@ -44,23 +47,24 @@ export const locksCommand: FriendlyCommand = {
 async function locksIn(root: string, context: FriendlyContext) {
   const { client } = context;
   const nodes: LockNode[] = [];
-  const queues = new Set<string>();
+  const statOf = (path: string) => client.exists(path).catch(asUnread);
   const collect = async (subtree: string): Promise<void> => {
     for await (const { path, name, stat } of walkSubtree(context, subtree)) {
-      if (path.endsWith(kazooQueueSuffix)) queues.add(path);
-      if (!stat?.ephemeralOwner || parseLockName(name) === null) continue;
+      if (!stat?.ephemeralOwner || !(parseLockName(name) ?? parseApplicationPath(path))) continue;
       const reply = await client.getData(path).catch(asUnread);
       if (typeof reply === 'string') continue;
       const { ephemeralOwner, czxid, ctimeMs } = stat;
-      const label = lockLabel(reply.data);
+      const label = labelOf(path, reply.data);
       nodes.push({ path, session: hex(ephemeralOwner), czxid: Number(czxid), ctimeMs, label });
     }
   };
   await collect(root);
-  // The queue of a kazoo semaphore is its sibling.
-  const queue = root + kazooQueueSuffix;
-  if (root !== '/' && (await client.exists(queue)) !== null) await collect(queue);
-  return findLocks(nodes, (path) => queues.has(path));
+  // The queue of a kazoo semaphore, or of an application's leader, is its sibling.
+  const queue = parseApplicationPath(root)?.standbysPath ?? root + kazooQueueSuffix;
+  if (root !== '/' && (await statOf(queue)) instanceof Object) await collect(queue);
+  const proofs = new Set(nodes.flatMap(({ path }) => proofPathOf(path) ?? []));
+  for (const path of proofs) if ((await statOf(path)) === null) proofs.delete(path);
+  return findLocks(nodes, (path) => proofs.has(path)).filter(({ path }) => isInSubtree(path, root));
 }
 
 /** Matches znodes by their zxids, because a chroot changes their paths. */
