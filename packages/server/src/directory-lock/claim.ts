@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { readdirSync, renameSync, rmSync, utimes, writeFileSync } from 'node:fs';
+import { closeSync, openSync, readdirSync, renameSync, rmSync, utimes, writeSync } from 'node:fs';
 import { createServer, type Server, type Socket } from 'node:net';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
@@ -13,6 +13,8 @@ import type { LockEnvironment } from './lock-environment.ts';
 export const claimPrefix = 'meerkat.lock.';
 /** Ends the name if the server may have mounted the directory from another machine. */
 export const sharedSuffix = '.shared';
+/** Ends the name if the claim is a plain file of a server that has the flock of the directory. */
+export const flockSuffix = '.flock';
 /** The prefix of a socket that does not listen yet and would look like a stale claim. */
 export const unpublishedPrefix = 'meerkat.lock-new.';
 
@@ -26,17 +28,16 @@ export class Claim {
   readonly name: string;
   readonly #directory: string;
   readonly #environment: LockEnvironment;
-  /** Null when the file system does not support sockets. */
+  /** Null when the claim is a plain file. */
   #server: Server | null = null;
   /** Connections of other servers that wait for the result. */
   readonly #waiting = new Set<Socket>();
   #state: 'undecided' | 'held' | 'released' = 'undecided';
   #heartbeat: NodeJS.Timeout | null = null;
 
-  private constructor(directory: string, environment: LockEnvironment) {
+  private constructor(directory: string, environment: LockEnvironment, suffix: string) {
     this.#directory = directory;
     this.#environment = environment;
-    const suffix = environment.isShared ? sharedSuffix : '';
     this.name = `${claimPrefix}${environment.kernel}.${randomBytes(8).toString('hex')}${suffix}`;
   }
 
@@ -45,10 +46,15 @@ export class Claim {
    *
    * @throws the system's error when the directory is not writable
    */
-  static async publish(directory: string, environment: LockEnvironment): Promise<Claim> {
-    const claim = new Claim(directory, environment);
-    claim.#server = await claim.#listen();
-    if (claim.#server === null) writeFileSync(claim.#path, '', { flag: 'wx' });
+  static async publish(
+    directory: string,
+    environment: LockEnvironment,
+    hasFlock: boolean,
+  ): Promise<Claim> {
+    const suffix = environment.isShared ? sharedSuffix : '';
+    const claim = new Claim(directory, environment, hasFlock ? flockSuffix : suffix);
+    if (!hasFlock) claim.#server = await claim.#listen();
+    if (claim.#server === null) claim.#createFile();
     // Also on a local file system, which this machine may export.
     claim.#scheduleHeartbeat(null);
     return claim;
@@ -79,6 +85,17 @@ export class Claim {
 
   get #path(): string {
     return join(this.#directory, this.name);
+  }
+
+  #createFile(): void {
+    const descriptor = openSync(this.#path, 'wx');
+    try {
+      writeSync(descriptor, ownerLine());
+    } catch {
+      // The line only improves a message, so a full disk does not prevent the lock.
+    } finally {
+      closeSync(descriptor);
+    }
   }
 
   /** Returns null when it cannot create a socket. A missing write permission is detected later. */
@@ -112,7 +129,7 @@ export class Claim {
     socket.on('error', () => {});
     socket.on('close', () => this.#waiting.delete(socket));
     socket.unref();
-    socket.write(`${JSON.stringify({ pid: process.pid, host: hostname() })}\n`);
+    socket.write(ownerLine());
     if (this.#state === 'held') this.#answer(socket);
     else this.#waiting.add(socket);
   }
@@ -141,10 +158,14 @@ export class Claim {
     try {
       const names = readdirSync(this.#directory);
       if (names.some((name) => name.startsWith(claimPrefix))) return false;
-      writeFileSync(this.#path, '', { flag: 'wx' });
+      this.#createFile();
     } catch {
       // The file server has failed; the next heartbeat tries again.
     }
     return true;
   }
+}
+
+function ownerLine(): string {
+  return `${JSON.stringify({ format: 1, pid: process.pid, host: hostname() })}\n`;
 }

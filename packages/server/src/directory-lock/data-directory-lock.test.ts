@@ -10,6 +10,7 @@ import { type LockEnvironment, lockEnvironmentOf } from './lock-environment.ts';
 
 const lockModule = new URL('./data-directory-lock.js', import.meta.url).href;
 const isLinux = process.platform === 'linux';
+const hasFlock = isLinux && spawnSync('flock', ['--version']).status === 0;
 
 /** A process that tries to lock a directory, prints the result, and runs until its input ends. */
 interface Contender {
@@ -99,7 +100,9 @@ test('a suspended process keeps its lock', {
   first.child.kill('SIGSTOP');
   const environment = { ...lockEnvironmentOf(directory), replyTimeoutMs: 1 };
   await assert.rejects(DataDirectoryLock.acquire(directory, {}, environment), {
-    message: /: another server uses it;/,
+    message: hasFlock
+      ? new RegExp(`process id ${first.child.pid} uses it;`)
+      : /another server uses it;/,
   });
 });
 
@@ -196,6 +199,54 @@ test('a copy of a locked directory is not locked', {
   await takeAndRelease(join(directory, 'copy'));
 });
 
+test('with flock, the directory has only plain files, and a server that ended is not waited for', {
+  skip: !hasFlock && 'needs flock',
+}, async (t) => {
+  const directory = temporaryDirectory(t);
+  const owner = contend(t, directory);
+  assert.equal(await owner.answer, 'taken');
+  const [name = '', ...more] = readdirSync(directory);
+  assert.deepEqual(more, []);
+  assert.match(
+    readFileSync(join(directory, name), 'utf8'),
+    new RegExp(`"pid":${owner.child.pid},`),
+  );
+  owner.child.kill('SIGKILL');
+  await owner.exited;
+  const onWait = (): void => assert.fail('the flock proves that the owner has ended');
+  (await DataDirectoryLock.acquire(directory, { onWait })).release();
+  assert.deepEqual(readdirSync(directory), []);
+});
+
+test('servers with flock and with sockets respect the locks of each other', {
+  skip: !hasFlock && 'needs flock',
+}, async (t) => {
+  const directory = temporaryDirectory(t);
+  const local = lockEnvironmentOf(directory);
+  const withFlock = { ...local, hasAbstractNames: false, heartbeatMs: 1, staleMs: longMs };
+  const withSocket = { ...withFlock, hasFlock: false };
+  for (const [first, second] of [
+    [withFlock, withSocket],
+    [withSocket, withFlock],
+    [withSocket, withSocket],
+    [withFlock, { ...withFlock, replyTimeoutMs: 1 }],
+  ]) {
+    const lock = await DataDirectoryLock.acquire(directory, {}, first);
+    await assert.rejects(takeAndRelease(directory, second), { name: 'DirectoryLockedError' });
+    lock.release();
+    await takeAndRelease(directory, second);
+  }
+});
+
+test('a script that runs the server under flock does not lock it out', {
+  skip: !hasFlock && 'needs flock',
+}, async (t) => {
+  const directory = temporaryDirectory(t);
+  const { child, answer } = contend(t, directory, ['flock', directory]);
+  assert.equal(await answer, 'taken');
+  child.stdin?.end();
+});
+
 test('lock files of earlier versions and of killed servers are removed', async (t) => {
   const directory = temporaryDirectory(t);
   for (const text of [`{"pid":${process.pid},"started":"1","boot":""}`, '{"pid":', 'null', '']) {
@@ -209,7 +260,8 @@ test('lock files of earlier versions and of killed servers are removed', async (
 test('a directory whose path is too long for a socket can be locked', async (t) => {
   const directory = join(temporaryDirectory(t), 'x'.repeat(120));
   mkdirSync(directory);
-  const lock = await DataDirectoryLock.acquire(directory);
+  const withSocket = { ...lockEnvironmentOf(directory), hasFlock: false };
+  const lock = await DataDirectoryLock.acquire(directory, {}, withSocket);
   assert.match(await contend(t, directory).answer, /uses it/);
   lock.release();
   assert.deepEqual(readdirSync(directory), []);
@@ -227,8 +279,10 @@ test('a server without free file descriptors keeps its lock', {
     setInterval(() => {}, 1000);`;
   const script = 'ulimit -n 60; exec "$@"';
   const command = [process.execPath, '--input-type=module', '-e', useUp, lockModule, directory];
-  const child = spawn('sh', ['-c', script, 'sh', ...command], {
+  const child = spawn('/bin/sh', ['-c', script, 'sh', ...command], {
     stdio: ['ignore', 'pipe', 'inherit'],
+    // Without the program flock, the claim is a socket.
+    env: { PATH: directory },
   });
   t.after(() => child.kill('SIGKILL'));
   const said = await new Promise<string>((resolve) => {
@@ -258,7 +312,7 @@ test('on a local file system, a claim from before the last boot is stale immedia
 /** A machine that shares only the file system with others. */
 function machine(kernel: string, staleMs: number): LockEnvironment {
   const environment = { kernel, isShared: true, hasAbstractNames: false, hasSockets: false };
-  return { ...environment, replyTimeoutMs: 1, heartbeatMs: 1, staleMs };
+  return { ...environment, hasFlock: false, replyTimeoutMs: 1, heartbeatMs: 1, staleMs };
 }
 
 const longMs = 3_600_000;

@@ -4,26 +4,36 @@
  * The kernel holds the lock, so it ends with its process, however that ends. Process ids would not
  * do: a zombie still has one, other PID namespaces use the same ones, and they are reused.
  *
- * - Each server publishes a claim in the directory, a socket that it listens on (`claim.ts`), and
- *   only then looks for other claims (`live-claims.ts`). Of two servers, the one that published
- *   later sees the other. This works across containers that share nothing but the directory.
+ * - Each server publishes a claim in the directory (`claim.ts`), and only then looks for other
+ *   claims (`live-claims.ts`). Of two servers, the one that published later sees the other. This
+ *   works across containers that share nothing but the directory.
+ * - Where a server can take the flock of the directory (`flock.ts`), that proves it alive, and its
+ *   claim is a plain file, which programs can copy. Elsewhere the claim is a socket that it listens
+ *   on.
  * - On Linux, the server first listens on a socket in the abstract namespace, with a name derived
  *   from the directory. This also works on file systems without sockets.
  * - Servers on other machines cannot be reached by sockets. They touch their claims periodically.
  */
-import { readdirSync, rmSync, statSync } from 'node:fs';
+import { closeSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Claim, unpublishedPrefix } from './claim.ts';
-import { findLiveClaim, findOwner, type LockOwner } from './live-claims.ts';
+import { tryFlock } from './flock.ts';
+import {
+  askSocket,
+  findFlockClaim,
+  findLiveClaim,
+  findOwner,
+  type LockOwner,
+} from './live-claims.ts';
 import { type LockEnvironment, lockEnvironmentOf } from './lock-environment.ts';
 
 /** The lock file of early versions. */
 const legacyFileName = 'meerkat.lock';
 
-/** Pause between attempts to listen on the abstract name. */
+/** Pause between attempts to take the abstract name or the flock. */
 const retryMs = 20;
 
 interface NamedOwner extends Partial<LockOwner> {
@@ -61,10 +71,13 @@ export interface LockEvents {
 export class DataDirectoryLock {
   readonly #claim: Claim;
   readonly #nameSocket: Server | null;
+  /** The descriptor that holds the flock. */
+  #flock: number | null;
 
-  private constructor(claim: Claim, nameSocket: Server | null) {
+  private constructor(claim: Claim, nameSocket: Server | null, flock: number | null) {
     this.#claim = claim;
     this.#nameSocket = nameSocket;
+    this.#flock = flock;
   }
 
   /**
@@ -83,15 +96,18 @@ export class DataDirectoryLock {
       ? await takeAbstractName(directory, environment)
       : null;
     let claim: Claim | null = null;
+    let flock: number | null = null;
     try {
-      claim = await Claim.publish(directory, environment);
+      if (environment.hasFlock) flock = await takeFlock(directory, environment);
+      claim = await Claim.publish(directory, environment, flock !== null);
       const other = await findLiveClaim(directory, claim.name, environment, events.onWait);
       if (other !== null) throw new DirectoryLockedError(directory, other.owner);
       claim.hold(() => events.onLost?.());
       removeLeftovers(directory);
-      return new DataDirectoryLock(claim, nameSocket);
+      return new DataDirectoryLock(claim, nameSocket, flock);
     } catch (error) {
       claim?.release();
+      if (flock !== null) closeSync(flock);
       nameSocket?.close();
       throw error;
     }
@@ -100,22 +116,27 @@ export class DataDirectoryLock {
   /** Releases the lock. Idempotent. */
   release(): void {
     this.#claim.release();
+    if (this.#flock !== null) closeSync(this.#flock);
+    this.#flock = null;
     this.#nameSocket?.close();
   }
 }
 
 /**
- * Listens on the abstract name of the directory. A killed process keeps the name until all its
- * threads have ended, so this waits while the owner does not reply.
+ * Listens on a name that consists of the directory's device and inode. A killed process keeps the
+ * name until all its threads have ended, so this waits while the owner does not reply.
  *
  * @throws DirectoryLockedError
  */
 async function takeAbstractName(directory: string, environment: LockEnvironment): Promise<Server> {
+  const { dev, ino } = statSync(directory, { bigint: true });
+  const name = `\0meerkat-data-directory-${dev}-${ino}`;
   const startMs = performance.now();
   for (;;) {
-    const socket = await bindAbstractName(directory);
+    const socket = await bindAbstractName(name);
     if (socket !== 'taken') return socket;
-    const owner = await findOwner(directory, environment);
+    const isLive = (await askSocket(name, environment.replyTimeoutMs)) !== null;
+    const owner = isLive ? await findOwner(directory, environment) : null;
     if (owner !== null || performance.now() - startMs >= environment.replyTimeoutMs) {
       throw new DirectoryLockedError(directory, owner);
     }
@@ -123,9 +144,26 @@ async function takeAbstractName(directory: string, environment: LockEnvironment)
   }
 }
 
-/** Listens on a name that consists of the directory's device and inode. */
-async function bindAbstractName(directory: string): Promise<Server | 'taken'> {
-  const { dev, ino } = statSync(directory, { bigint: true });
+/**
+ * Takes the flock of the directory, for which it waits as `takeAbstractName` does.
+ *
+ * @returns its descriptor; null when there is no flock, or a program other than a server has it
+ * @throws DirectoryLockedError
+ */
+async function takeFlock(directory: string, environment: LockEnvironment): Promise<number | null> {
+  const startMs = performance.now();
+  for (;;) {
+    const flock = tryFlock(directory);
+    if (flock !== 'taken') return flock;
+    if (performance.now() - startMs >= environment.replyTimeoutMs) break;
+    await delay(retryMs);
+  }
+  const other = findFlockClaim(directory);
+  if (other !== null) throw new DirectoryLockedError(directory, other.owner);
+  return null;
+}
+
+async function bindAbstractName(name: string): Promise<Server | 'taken'> {
   const server = createServer((socket) => socket.destroy());
   return await new Promise((resolve, reject) => {
     // The listener stays, so that a failure to accept a connection is not an uncaught error.
@@ -133,7 +171,7 @@ async function bindAbstractName(directory: string): Promise<Server | 'taken'> {
       if (error.code === 'EADDRINUSE') resolve('taken');
       else reject(error);
     });
-    server.listen({ path: `\0meerkat-data-directory-${dev}-${ino}`, exclusive: true }, () => {
+    server.listen({ path: name, exclusive: true }, () => {
       // The lock does not keep the process alive.
       server.unref();
       resolve(server);

@@ -1,9 +1,9 @@
-import { lstatSync, readdirSync, rmSync } from 'node:fs';
+import { lstatSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { withSocketPath } from '../base/socket-path.ts';
-import { claimPrefix, heldLine, sharedSuffix } from './claim.ts';
+import { claimPrefix, flockSuffix, heldLine, sharedSuffix } from './claim.ts';
 import type { LockEnvironment } from './lock-environment.ts';
 
 /** The process of a claim, as it describes itself. */
@@ -41,7 +41,7 @@ export async function findLiveClaim(
 ): Promise<LiveClaim | null> {
   const { replyTimeoutMs, staleMs } = environment;
   const claims = otherClaims(directory, own).map((name) => {
-    return { name, check: checkFor(directory, name, environment) };
+    return { name, check: checkFor(directory, name, own, environment) };
   });
   if (claims.some(({ check }) => check === 'heartbeat')) onWait?.(staleMs);
   const results = await Promise.all(
@@ -62,12 +62,23 @@ export async function findOwner(
   environment: LockEnvironment,
 ): Promise<LockOwner | null> {
   const names = otherClaims(directory, '').filter((name) => {
-    return checkFor(directory, name, environment) === 'connect';
+    return checkFor(directory, name, '', environment) === 'connect';
   });
   const claims = await Promise.all(
     names.map((name) => connectToClaim(directory, name, environment.replyTimeoutMs, false)),
   );
-  return claims.find((claim) => claim !== null)?.owner ?? null;
+  return (claims.find((claim) => claim !== null) ?? findFlockClaim(directory))?.owner ?? null;
+}
+
+/** Returns the claim of the last server that has had the flock. It may have ended since. */
+export function findFlockClaim(directory: string): LiveClaim | null {
+  const name = otherClaims(directory, '').find((other) => other.endsWith(flockSuffix));
+  if (name === undefined) return null;
+  try {
+    return { owner: parseOwner(readFileSync(join(directory, name), 'utf8')) };
+  } catch {
+    return { owner: null };
+  }
 }
 
 function otherClaims(directory: string, own: string): readonly string[] {
@@ -78,8 +89,11 @@ function otherClaims(directory: string, own: string): readonly string[] {
 function checkFor(
   directory: string,
   name: string,
+  own: string,
   environment: LockEnvironment,
 ): 'connect' | 'heartbeat' | null {
+  // Only one server has the flock.
+  if (own.endsWith(flockSuffix) && name.endsWith(flockSuffix)) return null;
   if (!name.startsWith(`${claimPrefix}${environment.kernel}.`)) {
     // If the file system is local for both, the claim is from this machine before its last reboot.
     return environment.isShared || name.endsWith(sharedSuffix) ? 'heartbeat' : null;
@@ -102,33 +116,42 @@ async function connectToClaim(
   timeoutMs: number,
   waitsForDecision: boolean,
 ): Promise<LiveClaim | null> {
-  const claim = await withSocketPath(directory, name, (path) => {
-    return new Promise<LiveClaim | null>((resolve) => {
-      let text = '';
-      const socket = connect(path);
-      const finish = (isLive: boolean): void => {
-        clearTimeout(deadline);
-        socket.destroy();
-        resolve(isLive ? { owner: parseOwner(text) } : null);
-      };
-      // The process listens, but is too busy to reply.
-      const deadline = setTimeout(() => finish(true), timeoutMs);
-      socket.setEncoding('latin1');
-      socket.on('data', (piece) => {
-        text += String(piece);
-        const isComplete = text.endsWith(heldLine) || text.length > replyCharactersMax;
-        if (isComplete || (!waitsForDecision && text.includes('\n'))) finish(true);
-      });
-      // A server that failed to get the lock has sent its first line. Without any data, the process
-      // has no free file descriptor.
-      socket.on('end', () => finish(text === ''));
-      socket.on('error', (error: NodeJS.ErrnoException) => {
-        finish(!['ECONNREFUSED', 'ENOENT', 'ECONNRESET', 'EPIPE'].includes(error.code ?? ''));
-      });
-    });
-  });
+  const claim = await withSocketPath(directory, name, (path) =>
+    askSocket(path, timeoutMs, waitsForDecision),
+  );
   // If the path is too long for a socket, assume that the server is running.
   return claim === false ? { owner: null } : claim;
+}
+
+/** Connects to a socket of a lock. Returns null when its process has ended. */
+export function askSocket(
+  path: string,
+  timeoutMs: number,
+  waitsForDecision = false,
+): Promise<LiveClaim | null> {
+  return new Promise<LiveClaim | null>((resolve) => {
+    let text = '';
+    const socket = connect(path);
+    const finish = (isLive: boolean): void => {
+      clearTimeout(deadline);
+      socket.destroy();
+      resolve(isLive ? { owner: parseOwner(text) } : null);
+    };
+    // The process listens, but is too busy to reply.
+    const deadline = setTimeout(() => finish(true), timeoutMs);
+    socket.setEncoding('latin1');
+    socket.on('data', (piece) => {
+      text += String(piece);
+      const isComplete = text.endsWith(heldLine) || text.length > replyCharactersMax;
+      if (isComplete || (!waitsForDecision && text.includes('\n'))) finish(true);
+    });
+    // A server that failed to get the lock has sent its first line. Without any data, the process
+    // has no free file descriptor.
+    socket.on('end', () => finish(text === ''));
+    socket.on('error', (error: NodeJS.ErrnoException) => {
+      finish(!['ECONNREFUSED', 'ENOENT', 'ECONNRESET', 'EPIPE'].includes(error.code ?? ''));
+    });
+  });
 }
 
 function parseOwner(text: string): LockOwner | null {

@@ -11,6 +11,8 @@ export interface LockEnvironment {
   readonly isShared: boolean;
   /** Whether sockets can have names outside the file system, as on Linux. */
   readonly hasAbstractNames: boolean;
+  /** Whether flock(2) excludes all servers of this kernel, as on a local file system of Linux. */
+  readonly hasFlock: boolean;
   /** Whether sockets can be files, as everywhere except on Windows. */
   readonly hasSockets: boolean;
   /** Time limit for a server to answer whether it has the lock, ms. */
@@ -32,9 +34,11 @@ const localFileSystems: ReadonlySet<number> = new Set([
 
 /** Returns the environment of a directory on this machine. */
 export function lockEnvironmentOf(directory: string): LockEnvironment {
+  const isLocal = process.platform === 'linux' && localFileSystems.has(statfsSync(directory).type);
   return {
     kernel: createHash('sha256').update(bootId()).digest('hex').slice(0, 16),
-    isShared: process.platform !== 'linux' || !localFileSystems.has(statfsSync(directory).type),
+    isShared: !isLocal,
+    hasFlock: isLocal,
     hasAbstractNames: process.platform === 'linux',
     hasSockets: process.platform !== 'win32',
     replyTimeoutMs: serverLimits.lockReplyTimeoutMs,
