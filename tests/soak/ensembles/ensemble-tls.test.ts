@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { connect } from '@meerkat/client';
 import { Ensemble } from '../../harness/ensemble.ts';
 import { peerTest } from '../../harness/peers.ts';
 import { freePort } from '../../harness/ports.ts';
+import { withClient } from '../../support/clients.ts';
 import { Load } from '../../support/load-client.ts';
 import {
   configure,
@@ -126,4 +128,26 @@ peerTest('over TLS, a leader is removed and joins again', ['openssl'], async (t)
   await zk.reconfig({ joining: `${joining};${removed.connectString}` });
   assert.match(await first.word('conf'), /^server\.3=/m);
   await zk.close();
+});
+
+peerTest('members with 0.0.0.0 in their own line use TLS and reconfig', ['openssl'], async (t) => {
+  const ensemble = await Ensemble.of(t, {
+    voters: ['meerkat', 'meerkat', 'meerkat'],
+    hasOwnHosts: true,
+    config: { sslQuorum: 'true', reconfigEnabled: 'true' },
+  });
+  issueCertificates(ensemble);
+  for (const member of ensemble.members) {
+    const text = readFileSync(member.configPath, 'utf8');
+    writeFileSync(member.configPath, text.replace(`=127.0.1.${member.id}:`, '=0.0.0.0:'));
+  }
+  await ensemble.start();
+  const first = await ensemble.leader();
+  // The list of the first leader is now in force everywhere.
+  await first.stop();
+  await first.restart();
+  await ensemble.untilServing();
+  await withClient(first, (zk) => zk.create('/back'));
+  await ensemble.untilEqual();
+  await assertSameTrees(ensemble);
 });

@@ -1,3 +1,4 @@
+import { isWildcardHost } from './host-text.ts';
 import type { MemberAddress, QuorumMember } from './member.ts';
 import { isVoter, type QuorumConfig } from './quorum-config.ts';
 import type { QuorumVerifier } from './quorum-verifier.ts';
@@ -13,15 +14,19 @@ export class QuorumView {
   readonly lastSeen: QuorumVerifier | null;
   /** The configuration before the current one, as far as this process knows. */
   readonly #former: QuorumConfig | null;
+  readonly #knownHosts: ReadonlyMap<number, string>;
 
+  /** @param knownHosts by id, for the lines that have a wildcard like `0.0.0.0` as their host */
   constructor(
     current: QuorumVerifier,
     lastSeen: QuorumVerifier | null = null,
     former: QuorumConfig | null = null,
+    knownHosts: ReadonlyMap<number, string> = new Map(),
   ) {
     this.current = current;
     this.lastSeen = lastSeen;
     this.#former = former;
+    this.#knownHosts = knownHosts;
   }
 
   /** The voters of both configurations. */
@@ -39,13 +44,14 @@ export class QuorumView {
 
   /** Returns a member by id, from the configuration in force if it is there. */
   member(id: number): QuorumMember | null {
-    return this.current.config.members.get(id) ?? this.lastSeen?.config.members.get(id) ?? null;
+    const member = this.current.config.members.get(id) ?? this.lastSeen?.config.members.get(id);
+    return member === undefined ? null : { ...member, addresses: this.#addressesOf(member) };
   }
 
   /** Returns the addresses of a member, those in force first. */
   addressesOf(id: number): readonly MemberAddress[] {
-    const inForce = this.current.config.members.get(id)?.addresses ?? [];
-    const proposed = this.lastSeen?.config.members.get(id)?.addresses ?? [];
+    const inForce = this.#addressesOf(this.current.config.members.get(id));
+    const proposed = this.#addressesOf(this.lastSeen?.config.members.get(id));
     const isNew = (address: MemberAddress): boolean =>
       !inForce.some((a) => a.host === address.host && a.electionPort === address.electionPort);
     return [...inForce, ...proposed.filter(isNew)];
@@ -71,8 +77,8 @@ export class QuorumView {
     ];
     return {
       id: id !== null && id >= 0 && Number.isSafeInteger(id) ? id : null,
-      hosts: hostsOf(members.filter((member) => member.id === id)),
-      memberHosts: hostsOf(members),
+      hosts: this.#hostsOf(members.filter((member) => member.id === id)),
+      memberHosts: this.#hostsOf(members),
     };
   }
 
@@ -82,23 +88,31 @@ export class QuorumView {
     const isPending = lastSeen !== null && lastSeen.config.version > current.config.version;
     return new QuorumTracker(isPending ? [current, lastSeen] : [current]);
   }
+
+  #addressesOf(member: QuorumMember | undefined): readonly MemberAddress[] {
+    if (member === undefined) return [];
+    const host = this.#knownHosts.get(member.id);
+    if (host === undefined) return member.addresses;
+    return member.addresses.map((own) => (isWildcardHost(own.host) ? { ...own, host } : own));
+  }
+
+  #hostsOf(members: readonly QuorumMember[]): string[] {
+    const hosts = members.flatMap((member) => this.#addressesOf(member)).map(({ host }) => host);
+    return [...new Set(hosts.filter((host) => !isWildcardHost(host)))];
+  }
 }
 
 /**
- * The server that a peer is taken for. The hosts come from the current and the proposed
- * configuration, never from the peer or from DNS.
+ * The server that a peer is taken for. The hosts come from the configurations of this server,
+ * never from the peer or from DNS.
  */
 export interface ServerClaim {
   /** Null for an observer without an id. */
   readonly id: number | null;
-  /** The hosts of this server; none if it is in no configuration. */
+  /** The hosts of this server; none if no configuration names one. */
   readonly hosts: readonly string[];
   /** The hosts of all members. */
   readonly memberHosts: readonly string[];
-}
-
-function hostsOf(members: readonly QuorumMember[]): string[] {
-  return [...new Set(members.flatMap(({ addresses }) => addresses.map(({ host }) => host)))];
 }
 
 /** Counts votes or acknowledgements in all configurations that matter (`SyncedLearnerTracker`). */

@@ -45,6 +45,23 @@ test('a proposed configuration counts at once, and is in a file for the next sta
   assert.equal(tracker.hasAllQuorums(), true);
 });
 
+test("a leader's list with 0.0.0.0 in its own line does not replace the host of that leader", () => {
+  const listOf = (id: number, version: number): QuorumConfig =>
+    parseQuorumConfig(`${textOf([1, 2, 3]).replace(`host${id}`, '0.0.0.0')}\nversion=${version}`);
+  const membership = membershipOf(new SmallFiles());
+  for (const step of ['propose', 'activate'] as const) {
+    membership[step](listOf(3, 20));
+    const { view } = membership;
+    const address = { host: 'host3', quorumPort: 2888, electionPort: 3888 };
+    assert.deepEqual([view.addressesOf(3), view.member(3)?.addresses], [[address], [address]]);
+    assert.deepEqual(view.claimOf(3).hosts, ['host3']);
+  }
+  // The own line says where to listen, and no certificate can have that host.
+  membership.activate(listOf(1, 30));
+  assert.equal(membership.view.member(1)?.addresses[0]?.host, '0.0.0.0');
+  assert.deepEqual(membership.view.claimOf(1).hosts, []);
+});
+
 test('the file of a configuration in force has the version in its name only', () => {
   const disk = new SmallFiles();
   const membership = membershipOf(disk);

@@ -8,6 +8,7 @@
 import { assert, utf8 } from '@meerkat/protocol';
 import type { EnsembleConfig } from '../../base/ensemble-config.ts';
 import type { Disk } from '../../base/ports.ts';
+import { isWildcardHost } from '../../quorum/host-text.ts';
 import { QuorumConfigError, type QuorumMember } from '../../quorum/member.ts';
 import {
   formatQuorumConfig,
@@ -34,6 +35,11 @@ export class Membership {
   #lastSeen: QuorumConfig;
   /** The previous configuration. Members that were away may still use its addresses. */
   #former: QuorumConfig | null = null;
+  /**
+   * The last host of each other member that was no wildcard. A member may have `0.0.0.0` in its own
+   * line, and as the first leader it puts that list in force on all members.
+   */
+  readonly #knownHosts = new Map<number, string>();
   #view: QuorumView;
 
   /** @param isChangeable `reconfigEnabled` */
@@ -110,11 +116,15 @@ export class Membership {
   }
 
   #newView(): QuorumView {
-    const { oracle } = this.#ensemble;
+    const { oracle, myId } = this.#ensemble;
+    for (const { id, addresses } of this.#current.members.values()) {
+      const named = addresses.find(({ host }) => !isWildcardHost(host));
+      if (named !== undefined && id !== myId) this.#knownHosts.set(id, named.host);
+    }
     const current = quorumVerifierOf(this.#current, oracle);
     const isPending = this.#lastSeen.version > this.#current.version;
     const lastSeen = isPending ? quorumVerifierOf(this.#lastSeen, oracle) : null;
-    return new QuorumView(current, lastSeen, this.#former);
+    return new QuorumView(current, lastSeen, this.#former, this.#knownHosts);
   }
 
   #write(suffix: string, text: string): void {

@@ -36,7 +36,7 @@ export function certificateRefusal(
     return `${lacks} a name of ssl.quorum.allowedNames, ${allowedNames.join(' or ')}`;
   }
   if (certificate.hasHost(address)) return null;
-  return `it is in no configuration, and ${lacks} its address ${address}; to admit it, set ssl.quorum.allowedNames`;
+  return `no configuration has a host for it, and ${lacks} its address ${address}; to admit it, set ssl.quorum.allowedNames`;
 }
 
 /**
