@@ -10,6 +10,8 @@ import { until } from './until.ts';
 export interface EnsembleOptions {
   /** The voters, which have the ids from 1. */
   readonly voters: readonly Target[];
+  /** Other ids, in the order of the members. */
+  readonly ids?: readonly number[];
   /** The observers, which have the ids after the voters. */
   readonly observers?: readonly Target[];
   /**
@@ -27,7 +29,7 @@ export interface EnsembleOptions {
 
 /** An ensemble of Java and Meerkat members on this machine. */
 export class Ensemble {
-  /** The members by id, from 1. */
+  /** The voters, then the observers. */
   readonly members: readonly ServerProcess[];
 
   protected constructor(members: readonly ServerProcess[]) {
@@ -40,7 +42,7 @@ export class Ensemble {
     const servers: Record<string, string> = {};
     const places: { id: number; target: Target; port: number }[] = [];
     for (const [index, target] of [...voters, ...observers].entries()) {
-      const [id, port] = [index + 1, await freePort()];
+      const [id, port] = [options.ids?.[index] ?? index + 1, await freePort()];
       const host = options.hasOwnHosts === true ? `127.0.1.${id}` : '127.0.0.1';
       const ports = `${await freePort(host)}:${await freePort(host)}`;
       const role = index < voters.length ? 'participant' : 'observer';
@@ -72,7 +74,7 @@ export class Ensemble {
 
   /** Returns the member with an id. */
   member(id: number): ServerProcess {
-    const member = this.members[id - 1];
+    const member = this.members.find((other) => other.id === id);
     if (member === undefined) throw new Error(`The ensemble has no member ${id}`);
     return member;
   }

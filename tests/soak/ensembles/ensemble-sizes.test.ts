@@ -103,3 +103,31 @@ peerTest(
     await assertSameTrees(ensemble);
   },
 );
+
+peerTest(
+  'members with ids above 254 serve beside a Java member, whichever leads',
+  ['java', 'zookeeper.jar'],
+  async (t) => {
+    const ensemble = await Ensemble.of(t, {
+      voters: ['meerkat', 'java', 'meerkat'],
+      ids: [255, 1001, 5_000_000_000],
+    });
+    await ensemble.start(5_000_000_000);
+    for (const round of [0, 1, 2]) {
+      const leader = await ensemble.leader();
+      await leader.stop();
+      await leader.restart();
+      await ensemble.untilServing();
+      for (const member of ensemble.members) {
+        const { id } = member;
+        await withClient(member, async (zk) => {
+          await zk.create(`/${id}`, '', { mode: 'ephemeral' });
+          await zk.create(`/${id}-${round}`);
+          assert.equal(BigInt.asUintN(64, BigInt(zk.sessionId ?? 0)) >> 56n, BigInt(id % 256));
+        });
+      }
+    }
+    await ensemble.untilEqual();
+    await assertSameTrees(ensemble);
+  },
+);

@@ -18,7 +18,7 @@ function firstOf(serverId: number, clockMs: number): string {
 }
 
 test('the first id has the server id and the low 40 bits of the clock, and later ids increase', () => {
-  for (const serverId of [0, 1, 5, 127, 128, 254]) {
+  for (const serverId of [0, 1, 5, 127, 128, 254, 255]) {
     for (const clockMs of [0, 1, 65_535, 65_536, 1_699_999_999_999, 2 ** 40 - 1, 2 ** 40 + 5]) {
       const first = firstOf(serverId, clockMs);
       if (/^(0+|80+)$/.test(first)) continue;
@@ -26,6 +26,12 @@ test('the first id has the server id and the low 40 bits of the clock, and later
       assert.deepEqual(idsOf(serverId, clockMs, 2), [first, second]);
     }
   }
+});
+
+test('servers whose ids end with the same byte create different ids at the same time', () => {
+  const ids = [1, 257, 513, 65_537, 2 ** 32 + 1].flatMap((id) => idsOf(id, 1_699_999_999_999, 1));
+  assert.equal(new Set(ids).size, 5);
+  assert.ok(ids.every((id) => id.startsWith('01')));
 });
 
 test('the id that marks containers is never used', () => {

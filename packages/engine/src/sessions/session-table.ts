@@ -41,7 +41,10 @@ export class SessionTable {
    */
   startIds(serverId: number, clockMs: number): void {
     const ms = Math.floor(clockMs);
-    const low40Hi = Math.floor(ms / 65536) % 0x1000000;
+    // Servers like 1 and 257 share the top byte. Their clocks are shifted against each other, so
+    // that they do not create the same ids when they start at the same time.
+    const shift = Math.imul(Math.floor(serverId / 256), 0x9e3779b1) >>> 8;
+    const low40Hi = (Math.floor(ms / 65536) + shift) % 0x1000000;
     this.#nextHi = (serverId << 24) | low40Hi;
     this.#nextLo = (ms % 65536) << 16;
     this.#skipContainerOwner();

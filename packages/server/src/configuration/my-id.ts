@@ -7,9 +7,10 @@ import { formatMemberIds } from './membership.ts';
 import { ConfigurationError, invalidValue } from './settings/configuration-error.ts';
 
 /**
- * The highest id that session ids and TTLs have room for (`EphemeralType.MAX_EXTENDED_SERVER_ID`).
+ * Session ids begin with the server's id, and with `extendedTypesEnabled`, a first byte of 255
+ * means a TTL (`EphemeralType.MAX_EXTENDED_SERVER_ID`).
  */
-const myIdMax = 254;
+const extendedTypesIdMax = 254;
 
 /** The number in `dataDir/myid`; null when the file is missing or has no number. */
 export function findMyId(dataDir: string): number | null {
@@ -22,7 +23,11 @@ export function findMyId(dataDir: string): number | null {
  *
  * @throws ConfigurationError when it is missing, invalid, or not the id of a member
  */
-export function readMyId(dataDir: string, members: ReadonlyMap<number, QuorumMember>): number {
+export function readMyId(
+  dataDir: string,
+  members: ReadonlyMap<number, QuorumMember>,
+  extendedTypesEnabled: boolean,
+): number {
   const path = join(dataDir, 'myid');
   const fail = (problem: string): never => {
     throw new ConfigurationError({ file: path, line: 0 }, problem);
@@ -44,9 +49,9 @@ export function readMyId(dataDir: string, members: ReadonlyMap<number, QuorumMem
     return fail(`Cannot read the id of this server: it ${message}`);
   }
   const id = Number(text);
-  if (id > myIdMax) {
+  if (extendedTypesEnabled && id > extendedTypesIdMax) {
     return fail(
-      `Cannot use the id of this server: it is ${id}, expected at most ${myIdMax}; change it here and in the server.N lines`,
+      `Cannot use the id of this server: it is ${id}, expected at most ${extendedTypesIdMax} with extendedTypesEnabled; remove that key, or change the id here and in the server.N lines`,
     );
   }
   if (!members.has(id)) {

@@ -133,7 +133,10 @@ test('errors about myid contain the valid ids', (t) => {
     /its id is 4, but the server\.N lines have 1, 2, 3/,
   );
   const far = 'server.255=d:2888:3888\n';
-  assert.match(errorOf(t, text + far, { myid: '255' }), /it is 255, expected at most 254/);
+  assert.match(
+    errorOf(t, `${text}${far}extendedTypesEnabled=true`, { myid: '255' }),
+    /it is 255, expected at most 254/,
+  );
 });
 
 test('an ensemble does not start without initLimit and syncLimit', (t) => {

@@ -38,7 +38,7 @@ export function resolveEnsemble(
   const proposed = reconfigEnabled ? proposedMembers(draft, file) : null;
   // A member that is being added is only in the proposed configuration, whose quorum may need it.
   const known = new Map([...(proposed?.members ?? []), ...members]);
-  const myId = readMyId(dataDir, known);
+  const myId = readMyId(dataDir, known, replica.extendedTypesEnabled);
   const own = known.get(myId) as QuorumMember;
   applyOwnClientAddress(draft, own, membership.place);
   const helloTimeoutMs =

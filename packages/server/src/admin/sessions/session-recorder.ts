@@ -154,11 +154,14 @@ export class SessionRecorder implements SessionObserver, TimerListener {
     return { silentMs, stalledMs: Math.round(stalls.totalMs) };
   }
 
-  /** The first byte of an id is the member that has opened the session. */
+  /** The first byte of a session's id is the last byte of the member that has opened it. */
   #lastMemberId(session: Session, client: Client): string | null {
     const { replica } = this.#context;
     const wasHere = client.address !== null || replica.member === null;
-    return learnerIdOf(session) ?? (wasHere ? ownMemberId(replica) : String(session.idHi >>> 24));
+    const byte = session.idHi >>> 24;
+    const members = [...(replica.member?.view.current.config.members.keys() ?? [])];
+    const opener = members.find((id) => id % 256 === byte) ?? byte;
+    return learnerIdOf(session) ?? (wasHere ? ownMemberId(replica) : String(opener));
   }
 
   #ephemeralsOf({ idHi, idLo }: Session): Pick<SessionEnd, 'ephemerals' | 'paths'> {
