@@ -30,7 +30,12 @@ export async function startServer(config: ServerConfig, serverLog: Log): Promise
   try {
     security = await loadSecurity(config, log);
     server = new Server(config, log, security, audit, locks);
-    checkRequiredSchemes(config, server.replica.state.schemes.keys(), security.clientSasl !== null);
+    checkRequiredSchemes(
+      config,
+      server.replica.state.schemes.keys(),
+      security.clientSasl !== null,
+      log,
+    );
     await audit?.open();
     await server.start();
     audit?.recordStart('success');

@@ -67,6 +67,15 @@ test("bob's password does not open the name super after bob has signed in", () =
     }
   }));
 
+test('a JAAS file gets values from the options of the server and from zoo.cfg', () => {
+  const file = jaasProperty(`Server { ${module} user_bob="\${first}\${zookeeper.second}"; };`);
+  const settings = { ...options({ ...file, second: 'secret' }), meerkatOptions: ['-Dfirst=bob'] };
+  return withServer(settings, async (server) => {
+    assert.equal(await signInWithClient(server.connectString, bob), 'bob');
+    assert.doesNotMatch(server.log, /secret/);
+  });
+});
+
 test('superPassword replaces the password of super, and is not logged', () =>
   withServer(
     options({ 'SASLAuthenticationProvider.superPassword': 'newsecret' }),
@@ -96,12 +105,24 @@ for (const config of [
     }));
 }
 
+test('with requireClientAuthScheme, a wrong password gets the error that Java sends', () =>
+  withServer(options({ requireClientAuthScheme: 'sasl' }), ({ port }) =>
+    replay(port, 'unknown-user'),
+  ));
+
+for (const [mistake, config] of [
+  ['a misspelt section Server', jaasProperty(`Servr { ${module} user_bob=bobsecret; };`)],
+  ['no JAAS file', { 'java.security.auth.login.config': '' }],
+] as const) {
+  test(`a server that requires SASL starts with ${mistake}, warns, and serves no client`, () =>
+    withServer(options({ ...required, ...config }), async (server) => {
+      await replay(server.port, 'required-no-sasl');
+      await assert.rejects(signInWithClient(server.connectString, bob));
+      assert.match(server.log, /required to sign in with SASL are refused/);
+    }));
+}
+
 for (const [mistake, config, message] of [
-  [
-    'a misspelt section Server',
-    jaasProperty(`Servr { ${module} user_a=b; };`),
-    /no section Server, only Servr/,
-  ],
   ['DIGEST-MD5 in fips-mode', { 'fips-mode': 'true' }, /fips-mode is true/],
   ['enforcement without schemes', { 'enforce.auth.enabled': 'true' }, /no scheme is listed/],
   ['a misspelt true', { sessionRequireClientSASLAuth: 'yes' }, /expected true or false/],
@@ -109,11 +130,6 @@ for (const [mistake, config, message] of [
     'an unknown required scheme',
     { 'enforce.auth.enabled': 'true', 'enforce.auth.schemes': 'sasl,ldap' },
     /sign in with ldap/,
-  ],
-  [
-    'required SASL without a JAAS file',
-    { ...required, 'java.security.auth.login.config': '' },
-    /sign in with sasl/,
   ],
   [
     'an invalid rule for principals',

@@ -56,9 +56,9 @@ export class CServers extends SuiteServers {
     const properties: Record<string, string | number> = { 'znode.container.checkIntervalMs': 100 };
     if (order === 'startRequireSASLAuth') {
       Object.assign(settings, saslSettings);
-      // One test writes this file without naming it. Meerkat would refuse to start without it.
-      const [jaasFile = 'Zookeeper_SASLAuth.jaas.conf'] = args;
-      properties['java.security.auth.login.config'] = join(this.#directory, jaasFile);
+      const [jaasFile] = args;
+      if (jaasFile !== undefined)
+        properties['java.security.auth.login.config'] = join(this.#directory, jaasFile);
     }
     if (order === 'startCleanReadOnly' || args[1] === 'true') {
       // One member of three has no quorum.

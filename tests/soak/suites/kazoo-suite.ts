@@ -39,7 +39,9 @@ export const withSasl: KazooMode = {
   clientOptions: { sasl_options: { mechanism: 'DIGEST-MD5', username: 'suite', password: 'word' } },
   secure(settings, jaasFile) {
     const jaas = readFileSync(jaasFile, 'utf8');
-    writeFileSync(jaasFile, jaas.replace('user_', 'user_suite="word" user_'));
+    // The file is empty, except in the suite's own tests of SASL.
+    const users = jaas || 'Server { DigestLoginModule required user_other="word"; };';
+    writeFileSync(jaasFile, users.replace('user_', 'user_suite="word" user_'));
     return { ...settings, clientPortAddress: '127.0.0.1', sessionRequireClientSASLAuth: 'true' };
   },
 };

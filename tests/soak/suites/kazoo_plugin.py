@@ -59,11 +59,6 @@ def with_options(init):
     return create
 
 
-def pytest_runtest_setup():
-    # The default is an empty JAAS file, with which Meerkat refuses to start.
-    os.environ["ZOOKEEPER_JAAS_AUTH"] = "digest"
-
-
 common.subprocess = types.SimpleNamespace(Popen=Server)
 common.ServerInfo = with_free_ports(common.ServerInfo)
 KazooClient.__init__ = with_options(KazooClient.__init__)

@@ -98,9 +98,12 @@ export class SaslRequests {
   #fail(connection: ClientConnection, xid: number, reason: string): void {
     this.forget(connection);
     this.#state.signIns.onSignInFailed(connection, 'sasl', reason);
-    const { requiredSchemes, allowSaslFailedClients } = this.#state.config.access;
+    const { requiredSchemes, isRequiredByOlderKey, allowSaslFailedClients } =
+      this.#state.config.access;
     let error: ErrorCode = allowSaslFailedClients ? ErrorCode.ok : ErrorCode.authFailed;
-    if (requiredSchemes.includes('sasl')) error = ErrorCode.sessionClosedRequireSaslAuth;
+    if (requiredSchemes.includes('sasl')) {
+      error = isRequiredByOlderKey ? ErrorCode.authFailed : ErrorCode.sessionClosedRequireSaslAuth;
+    }
     this.#reject(connection, xid, error, reason);
   }
 

@@ -19,6 +19,11 @@ export interface AccessConfig {
   readonly ensembleNames: readonly string[] | null;
   /** A client needs an identity of one of these schemes, if there are any. `enforce.auth.*`. */
   readonly requiredSchemes: readonly string[];
+  /**
+   * Whether they come from `requireClientAuthScheme`. Java ignores that key, so clients of such a
+   * server expect the usual error after a wrong password.
+   */
+  readonly isRequiredByOlderKey: boolean;
   /** Whether a client whose SASL fails stays connected. `allowSaslFailedClients`. */
   readonly allowSaslFailedClients: boolean;
 }
@@ -33,5 +38,6 @@ export const defaultAccessConfig: AccessConfig = {
   anySaslUserId: null,
   ensembleNames: null,
   requiredSchemes: [],
+  isRequiredByOlderKey: false,
   allowSaslFailedClients: false,
 };

@@ -1,4 +1,5 @@
 import type { Property } from '@meerkat/engine';
+import { Secret } from '@meerkat/protocol';
 import { withoutPrefix } from './key-table.ts';
 import { javaTrim } from './values/java-trim.ts';
 
@@ -10,4 +11,16 @@ export function withDefaults(properties: readonly Property[], defaults: Defaults
   const present = new Set(properties.map(({ key }) => withoutPrefix(javaTrim(key))));
   const missing = Object.entries(defaults).filter(([key]) => !present.has(withoutPrefix(key)));
   return [...missing.map(([key, value]) => ({ key, value, line: 0 })), ...properties];
+}
+
+/** Java's system properties: the options, and each key of zoo.cfg after `zookeeper.`. */
+export function systemPropertiesOf(
+  properties: readonly Property[],
+  defaults: Defaults,
+): Map<string, Secret> {
+  const all = new Map(Object.entries(defaults).map(([key, value]) => [key, new Secret(value)]));
+  for (const { key, value } of properties) {
+    all.set(`zookeeper.${javaTrim(key)}`, new Secret(javaTrim(value)));
+  }
+  return all;
 }

@@ -1,6 +1,6 @@
 import type { Property } from '@meerkat/engine';
 import { finishClientAddresses } from './client-addresses.ts';
-import { type Defaults, withDefaults } from './defaults.ts';
+import { type Defaults, systemPropertiesOf, withDefaults } from './defaults.ts';
 import { withPathsInUse } from './garbled-paths.ts';
 import { checkJavaFlags } from './java-flags.ts';
 import { findKey, withoutPrefix } from './key-table.ts';
@@ -48,6 +48,7 @@ export function readConfigurationFile(
   const reading = new ConfigurationReader(draft, path);
   const file = readPropertiesFile(path);
   draft.server.maskedText = maskedConfiguration(file.properties);
+  draft.server.sasl.properties = systemPropertiesOf(file.properties, defaults);
   const warnings: string[] = [];
   const properties = withPathsInUse(file, (warning) => warnings.push(warning));
   reading.applyAll(withDefaults(properties, defaults));
@@ -88,6 +89,7 @@ export function readConfigurationArguments(
   const reading = new ConfigurationReader(draft, place.file);
   const keys = ['clientPort', 'dataDir', 'tickTime', 'maxClientCnxns'];
   const given = args.map((value, at) => ({ key: keys[at] ?? '', value, line: 0 }));
+  draft.server.sasl.properties = systemPropertiesOf([], defaults);
   reading.applyAll(withDefaults(given, { maxClientCnxns: '0', ...defaults }));
   reading.checkFlags(environment);
   return { config: finishConfiguration(draft, place.file), notices: reading.notices() };
@@ -233,7 +235,7 @@ function finishConfiguration(draft: ConfigurationDraft, file: string): ServerCon
       `Cannot start: minSessionTimeout is ${replica.minSessionTimeoutMs} ms, expected at most maxSessionTimeout, which is ${replica.maxSessionTimeoutMs} ms; the defaults are 2 and 20 ticks`,
     );
   }
-  replica.access.requiredSchemes = resolveRequiredSchemes(draft.enforcement, fail);
+  Object.assign(replica.access, resolveRequiredSchemes(draft.enforcement, fail));
   scaleThrottle(replica.connectionThrottle);
   // The protocol has 32 bits for a timeout.
   if (replica.maxSessionTimeoutMs > int32Max) {

@@ -34,7 +34,7 @@ export class JaasFile {
    * directories, and the environment
    * @throws JaasError
    */
-  constructor(location: string, properties: ReadonlyMap<string, string> = new Map()) {
+  constructor(location: string, properties: ReadonlyMap<string, string | Secret> = new Map()) {
     this.path = JaasFile.pathOf(location);
     try {
       const stats = statSync(this.path);
@@ -43,7 +43,10 @@ export class JaasFile {
       }
       // Java reads UTF-8 here, so its clients too have U+FFFD for the other letters of a password.
       const text = plainBytes(readBytesSync(this.path, jaasBytesMax)).toString();
-      this.#sections = parseJaas(text, (name) => properties.get(name) ?? systemProperty(name));
+      this.#sections = parseJaas(text, (name) => {
+        const value = properties.get(name) ?? systemProperty(name);
+        return typeof value === 'object' ? value.reveal() : value;
+      });
     } catch (error) {
       throw this.error(errorText(error));
     }

@@ -4,6 +4,8 @@ import type { Secret } from '@meerkat/protocol';
 export interface SaslSettings {
   /** `java.security.auth.login.config`; null without SASL. */
   readonly jaasFile: string | null;
+  /** Java's system properties, for `${name}` in that file. */
+  readonly properties: ReadonlyMap<string, Secret>;
   /** The section for the client port. `sasl.serverconfig`. */
   readonly section: string;
   /** `SASLAuthenticationProvider.superPassword`. */
@@ -23,6 +25,7 @@ export interface SaslSettings {
 /** SASL is off by default. */
 export const defaultSaslSettings: SaslSettings = {
   jaasFile: null,
+  properties: new Map(),
   section: 'Server',
   superPassword: null,
   fipsMode: false,
@@ -48,11 +51,13 @@ export interface EnforcementKeys {
 export function resolveRequiredSchemes(
   keys: EnforcementKeys,
   fail: (problem: string) => never,
-): string[] {
+): { requiredSchemes: string[]; isRequiredByOlderKey: boolean } {
   const { requiresSasl, isEnabled, schemes, olderSchemes } = keys;
-  if (requiresSasl) return ['sasl'];
-  if (!isEnabled) return olderSchemes;
-  if (schemes.length > 0) return schemes;
+  if (requiresSasl) return { requiredSchemes: ['sasl'], isRequiredByOlderKey: false };
+  if (!isEnabled) {
+    return { requiredSchemes: olderSchemes, isRequiredByOlderKey: olderSchemes.length > 0 };
+  }
+  if (schemes.length > 0) return { requiredSchemes: schemes, isRequiredByOlderKey: false };
   return fail(
     'Cannot start: enforce.auth.enabled is true, but no scheme is listed; add a line like enforce.auth.schemes=sasl',
   );

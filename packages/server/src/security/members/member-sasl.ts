@@ -77,7 +77,7 @@ interface Logins {
 }
 
 function readLogins(sasl: typeof Sasl, path: string, config: ServerConfig): Logins {
-  const file = new sasl.JaasFile(path);
+  const file = new sasl.JaasFile(path, config.sasl.properties);
   const server = file.serverLogin(config.memberSecurity.serverSection);
   const learner = file.clientLogin(config.memberSecurity.learnerSection);
   if (server.mechanism === 'GSSAPI') sasl.checkKerberosServer(server);

@@ -88,12 +88,19 @@ test('passwords that all users can read cause a warning', {
   assert.match(lines.join(), /can read the passwords/);
 });
 
-test('the section Server may be missing only if members use all other sections', async (t) => {
+test('without the section Server there is no SASL, and a warning unless members use all sections', async (t) => {
   const members = ['QuorumServer', 'QuorumLearner'];
-  const text = 'QuorumServer {}; QuorumLearner {};';
-  assert.equal((await load(t, text, members)).sasl, null);
-  await assert.rejects(load(t, text), /no section Server/);
-  await assert.rejects(load(t, `${text} Servr {};`, members), /no section Server/);
+  const forMembers = 'QuorumServer {}; QuorumLearner {};';
+  for (const [text, sections, warning] of [
+    [forMembers, members, /^$/],
+    [forMembers, [], /no section Server/],
+    [`${forMembers} Servr {};`, members, /no section Server/],
+    ['', [], /no section Server/],
+  ] as const) {
+    const { sasl, lines } = await load(t, text, [...sections]);
+    assert.equal(sasl, null);
+    assert.match(lines.join(), warning);
+  }
 });
 
 test('a failed reload is logged once, and repeated without another change of the file', async (t) => {

@@ -27,7 +27,7 @@ export class ClientSasl {
    * Reads the JAAS file, now and after each change.
    *
    * @param memberSections the sections that SASL between members uses
-   * @returns null without a file, or with one that is meant only for members
+   * @returns null without a file, or with one that lacks the section for clients
    * @throws ConfigurationError
    */
   static async load(
@@ -35,7 +35,7 @@ export class ClientSasl {
     memberSections: readonly string[],
     environment: SecurityEnvironment,
   ): Promise<ClientSasl | null> {
-    const { jaasFile, kerberosConfig, section } = settings;
+    const { jaasFile, kerberosConfig, section, properties } = settings;
     if (jaasFile === null) return null;
     // The Kerberos library has no other way to receive it.
     if (kerberosConfig !== null) process.env.KRB5_CONFIG = kerberosConfig;
@@ -46,8 +46,16 @@ export class ClientSasl {
       () => loaded === null || loaded.#reload(jaasFile),
     );
     try {
-      const file = new sasl.JaasFile(jaasFile);
-      if (section === 'Server' && isOnlyForMembers(file, memberSections)) return null;
+      const file = new sasl.JaasFile(jaasFile, properties);
+      if (!file.sections.includes(section)) {
+        if (section !== 'Server' || !isOnlyForMembers(file, memberSections)) {
+          environment.log.warn(
+            `clients cannot sign in with SASL, because the JAAS file has no section ${section}; if they should, add it and restart`,
+            { file: file.path, sections: file.sections.join(', ') },
+          );
+        }
+        return null;
+      }
       loaded = new ClientSasl(sasl, settings, environment, file);
       return loaded;
     } catch (error) {
@@ -83,7 +91,9 @@ export class ClientSasl {
   /** Returns false to be called again: a missing keytab or file descriptor may appear later. */
   #reload(location: string): boolean {
     try {
-      this.#createMechanism = this.#read(new this.#sasl.JaasFile(location));
+      this.#createMechanism = this.#read(
+        new this.#sasl.JaasFile(location, this.#settings.properties),
+      );
       this.#reloadError = null;
       recordReload(this.#log, [location], 'success');
       return true;
@@ -165,6 +175,6 @@ export class ClientSasl {
 
 /** Whether every section has another known purpose, so that none can be a misspelt `Server`. */
 function isOnlyForMembers({ sections }: Sasl.JaasFile, memberSections: readonly string[]): boolean {
-  if (memberSections.length === 0 || sections.includes('Server')) return false;
+  if (memberSections.length === 0) return false;
   return sections.every((name) => name === 'Client' || memberSections.includes(name));
 }
