@@ -18,36 +18,23 @@ if [[ $configuration == "$ZOO_CONF_DIR/zoo.cfg" && ! -f $configuration ]]; then
 fi
 set -o noglob
 
-# Runs the server with the system properties that Java's server reads, without the flags of the JVM.
-start_foreground() {
-  local flag properties=()
-  for flag in $JAVA_TOOL_OPTIONS $JDK_JAVA_OPTIONS $SERVER_JVMFLAGS $JVMFLAGS; do
-    case $flag in
-      -Dzookeeper.*=* | -Djute.*=* | -Dznode.*=* | -Dfsync.*=* | -Dreadonlymode.enabled=* | \
-        -Djava.security.auth.login.config=* | -Djava.security.krb5.conf=*) properties+=("$flag") ;;
-    esac
-  done
-  exec meerkat server "${properties[@]}" "$configuration"
-}
+# In a clone of the repository, the command is not on the path.
+type meerkat &>/dev/null || PATH=$PATH:$(dirname "$0")/../../../node_modules/.bin
 
-# Prints the value of the key $1 in the file $2, by default in zoo.cfg.
-value_of() {
-  sed -n "s/^\s*$1\s*=\s*\(\S*\).*/\1/p" "${2:-$configuration}" | tail -n 1
-}
+# The system properties that Java's server reads, without the flags of the JVM.
+properties=()
+for flag in $JAVA_TOOL_OPTIONS $JDK_JAVA_OPTIONS $SERVER_JVMFLAGS $JVMFLAGS; do
+  case $flag in
+    -Dzookeeper.*=* | -Djute.*=* | -Dznode.*=* | -Dfsync.*=* | -Dreadonlymode.enabled=* | \
+      -Djava.security.auth.login.config=* | -Djava.security.krb5.conf=*) properties+=("$flag") ;;
+  esac
+done
 
-# Sets host and port from the key $1, or else from field $2 of this member's line, which has the form
-# "addresses;client port;secure client port". Fails if the server has no port of this kind.
+# Sets key, host and port to the first client port of the server, which is the one without TLS.
 find_port() {
-  local member
-  host=$(value_of "$1Address")
-  port=$(value_of "$1")
-  if [[ -z $port ]]; then
-    member=$(value_of "server\.$(<"$(value_of dataDir)/myid")" "$(value_of dynamicConfigFile)")
-    [[ $(cut -s -d ';' -f "$2" <<<"$member") =~ ^((.*):)?([0-9]+)$ ]] || return 1
-    host=${BASH_REMATCH[2]} port=${BASH_REMATCH[3]}
-  fi
-  host=${host//[][]/}
-  host=${host:-localhost}
+  local ports
+  ports=$(meerkat server --print-client-ports "${properties[@]}" "$configuration") || exit 1
+  read -r key host port <<<"$ports"
 }
 
 # Prints the reply to srvr, the one four-letter word that is always enabled.
@@ -57,7 +44,8 @@ ask_server() {
 
 # Prints the mode of the server. Fails unless the server serves clients.
 status() {
-  if ! find_port clientPort 2; then
+  find_port
+  if [[ $key != clientPort ]]; then
     echo "Cannot ask the server: $configuration has no client port without TLS. Use /health/ready."
     return 1
   fi
@@ -69,9 +57,10 @@ status() {
 # Succeeds if the server answers, even without a leader. Docker Swarm resolves only the names of
 # healthy containers, so members that needed a leader to be healthy would never find each other.
 live() {
-  if find_port clientPort 2; then
+  find_port
+  if [[ $key == clientPort ]]; then
     ask_server | grep . && return
-  elif find_port secureClientPort 3; then
+  elif [[ $key == secureClientPort ]]; then
     nc -z -w 10 "$host" "$port" && return
   fi
   echo "No server answers on the client port of $configuration."
@@ -79,7 +68,7 @@ live() {
 }
 
 case $1 in
-  start-foreground) start_foreground ;;
+  start-foreground) exec meerkat server "${properties[@]}" "$configuration" ;;
   status) status ;;
   live) live ;;
   version) exec meerkat --version ;;

@@ -86,8 +86,14 @@ function serverCommand(): Command {
         'default: warn for a standalone server with the format pretty, otherwise info',
       ).choices(['silent', 'fatal', 'error', 'warn', 'info', 'debug']),
     )
+    .addOption(new Option('--print-client-ports').hideHelp())
     .addHelpText('after', serverHelp)
-    .action(async (args: string[], options: RunServerOptions) => {
+    .action(async (args: string[], options: RunServerOptions & { printClientPorts?: true }) => {
+      if (options.printClientPorts) {
+        const { printClientPorts } = await import('./base/print-client-ports.ts');
+        process.exitCode = printClientPorts(args[0] ?? '', options.define);
+        return;
+      }
       const { runServer } = await import('@meerkat/server/run-server');
       process.exit(await runServer(args, { ...options, commandName }));
     });

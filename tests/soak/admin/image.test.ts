@@ -174,3 +174,14 @@ peerTest('ZOO_MY_ID and ZOO_SERVERS form an ensemble', peers, async (t) => {
   });
   assert.deepEqual((await Promise.all(modes)).sort(), ['Mode: follower\n', 'Mode: leader\n']);
 });
+
+peerTest('the health check reads zoo.cfg and myid as the server does', peers, async (t) => {
+  const port = await freePort();
+  const container = new Container({ ZOO_MY_ID: '001' });
+  const lines = `dataDir : ${container.root}/data\r\nadmin.enableServer false\r\n${await memberLine(1, port)}`;
+  writeFileSync(`${container.root}/conf/zoo.cfg`, `\ufeff${lines}`, 'utf16le');
+  const stop = await container.start(t, port);
+  assert.equal((await container.exec('zkServer.sh', 'live')).code, 0);
+  await stop();
+  assert.equal((await container.exec('zkServer.sh', 'live')).code, 1);
+});
