@@ -50,6 +50,8 @@ export const backupLimits = {
   segmentBytesMax: 4_000_000,
   /** Size of an object that is read into memory, before and after decompression. */
   objectBytesMax: 300_000_000,
+  /** Size of a JSON document, such as `repository.json`. */
+  documentBytesMax: 4_194_304,
   /** Number of segments that are fetched at the same time. */
   fetchesMax: 20,
   /** Size of the parts in which a member's files are read. */

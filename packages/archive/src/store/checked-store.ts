@@ -136,9 +136,12 @@ export class CheckedStore {
   }
 
   #collect(key: string, content: Chunks): Promise<Uint8Array> {
-    return collect(content, backupLimits.objectBytesMax).catch((cause: unknown) => {
-      throw this.damage(key, cause);
-    });
+    const { documentBytesMax, objectBytesMax } = backupLimits;
+    return collect(content, key.endsWith('.json') ? documentBytesMax : objectBytesMax).catch(
+      (cause: unknown) => {
+        throw this.damage(key, cause);
+      },
+    );
   }
 
   async #text(key: string): Promise<string> {

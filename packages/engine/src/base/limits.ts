@@ -52,7 +52,7 @@ export interface Limits extends Thresholds {
    * 100,000.
    */
   readonly multiOperationsMax: number;
-  /** Number of entries in an ACL. Not in ZooKeeper. */
+  /** Number of entries in the ACL of a request. Not in ZooKeeper. */
   readonly aclEntriesMax: number;
   /** Length of the ids in a stored ACL, characters, after `auth` was replaced. Not in ZooKeeper. */
   readonly aclCharactersMax: number;
@@ -161,7 +161,7 @@ export const defaultLimits: Limits & Required<Pick<Limits, 'setAsideBytesMax' | 
   deferredBytesMax: 4 * 1024 * 1024,
   multiOperationsMax: 1_000_000,
   signInTimeoutMs: 10_000,
-  aclEntriesMax: 100_000,
+  aclEntriesMax: 10_000,
   aclCharactersMax: 1024 * 1024,
   authIdsMax: 64,
   authIdBytesMax: 8 * 1024,
@@ -371,3 +371,6 @@ export const defaultEnsembleLimits: Required<EnsembleLimits> = {
   epochMax: 2 ** 21 - 2,
   followerWaitMsMax: 2000,
 };
+
+/** Number of names in the path of a new znode. Not in ZooKeeper. */
+export const pathDepthMax = 10_000;

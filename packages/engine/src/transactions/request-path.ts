@@ -2,7 +2,9 @@
  * Paths of requests, as ranges of bytes. Makes the few checks that ZooKeeper makes before it looks
  * up a path.
  */
+
 import { JuteError, type JuteReader } from '@meerkat/protocol';
+import { pathDepthMax } from '../base/limits.ts';
 import { PathRange } from '../base/path-range.ts';
 import { type NodeId, noNode, rootNode, type Tree } from '../tree/tree.ts';
 
@@ -47,6 +49,14 @@ export function lastSlash(bytes: Uint8Array, start: number, end: number): number
     else if (byte === 0) return -1;
   }
   return slash;
+}
+
+/** Whether a path has more than `pathDepthMax` names. Each takes at least two bytes. */
+export function isTooDeep(bytes: Uint8Array, start: number, end: number): boolean {
+  if (end - start <= 2 * pathDepthMax) return false;
+  let depth = 0;
+  for (let at = start; at < end; at++) if (bytes[at] === 0x2f) depth++;
+  return depth > pathDepthMax;
 }
 
 /** Returns the znode at a path. An invalid path has none, but the empty path is the root. */

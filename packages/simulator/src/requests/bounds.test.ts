@@ -14,6 +14,7 @@ import {
   onPathWith,
   readMultiResults,
   readStrings,
+  setAcl,
   setData,
 } from '../model/operations.ts';
 
@@ -344,4 +345,18 @@ test('operations that are not for clients are answered UNIMPLEMENTED, and the co
     assert.deepEqual(client.takeSummary(), ['#7!-6'], String(type));
     assert.ok(client.isClosed, String(type));
   }
+});
+
+test('a new path has at most 10,000 names, and a new ACL as many entries', () => {
+  const client = ScriptedClient.open(new InProcessServer().start());
+  assert.equal(client.call(...create('/a'.repeat(10_000))).err, ErrorCode.noNode);
+  assert.equal(client.call(...create('/a'.repeat(10_001))).err, ErrorCode.badArguments);
+  assert.equal(client.call(...create(`/${'a'.repeat(30_000)}`)).err, ErrorCode.ok);
+  const acl = Array.from({ length: 10_001 }, (_, i) => ({
+    perms: 31,
+    id: { scheme: 'digest', id: `user${i}:hash` },
+  }));
+  assert.equal(client.call(...create('/b', { acl })).err, ErrorCode.invalidAcl);
+  assert.equal(client.call(...setAcl('/', acl)).err, ErrorCode.invalidAcl);
+  assert.equal(client.call(...create('/b', { acl: acl.slice(1) })).err, ErrorCode.ok);
 });

@@ -3,7 +3,7 @@ import { fixupAcl, openAcl } from '../../access/access.ts';
 import { writeAclVector } from '../../access/acl-wire.ts';
 import type { ChangeRecord } from '../../transactions/change-record.ts';
 import type { WriteContext } from '../../transactions/replica-state.ts';
-import { isNull, lastSlash } from '../../transactions/request-path.ts';
+import { isNull, isTooDeep, lastSlash } from '../../transactions/request-path.ts';
 import { continueHash } from '../../tree/memory/path-index.ts';
 import { isDigestedPath, prefixStateAt } from '../../tree/znodes/digest.ts';
 import { containerOwner, isEphemeralOwner, ttlOwner } from '../../tree/znodes/ephemeral-type.ts';
@@ -28,7 +28,7 @@ export function prepareCreate(context: WriteContext, type: OpCode, counterMin?: 
   if (modeError !== ErrorCode.ok) return modeError;
   const { bytes } = context.reader;
   const slash = lastSlash(bytes, path.start, path.end);
-  if (slash === -1) return ErrorCode.badArguments;
+  if (slash === -1 || isTooDeep(bytes, path.start, path.end)) return ErrorCode.badArguments;
   const aclError = fixAcl(context, request);
   if (aclError !== ErrorCode.ok) return aclError;
   const { outstanding, config } = context.state;
