@@ -132,7 +132,7 @@ const layers = {
   api: 'base schemas text transfer locks',
   world: 'base ports standalone',
   archive: `
-    authors base source values subtree history/index history store restore archiver log node`,
+    base authors source values subtree history/index history store restore archiver log node`,
   security: 'tls/base tls/x509 tls/stores tls/revocation tls sasl/base sasl/gssapi sasl/jaas sasl',
   client: `
     base servers sasl node operations requests watches session znodes client recipes/primitives

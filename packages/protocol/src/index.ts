@@ -3,6 +3,7 @@ export { assert, InvariantError } from './base/assert.ts';
 export { errorText } from './base/error-text.ts';
 export * from './base/ids.ts';
 export { Secret } from './base/secret.ts';
+export * from './base/side-format.ts';
 export * from './connect.ts';
 export * from './errors.ts';
 export { FrameDecoder, type FrameReceiver } from './frame-decoder.ts';

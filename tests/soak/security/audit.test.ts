@@ -48,7 +48,11 @@ function jsonEvents(log: string): Record<string, unknown>[] {
   return log
     .trimEnd()
     .split('\n')
-    .map((line) => JSON.parse(line) as Record<string, unknown>);
+    .map((line) => {
+      const { format, ...event } = JSON.parse(line) as Record<string, unknown>;
+      assert.equal(format, 1);
+      return event;
+    });
 }
 
 /** The requests of the recording in testdata. */

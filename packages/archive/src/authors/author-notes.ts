@@ -1,4 +1,4 @@
-import { asZxid, decodeUtf8, type Zxid } from '@meerkat/protocol';
+import { asZxid, decodeUtf8, unknownFormatText, type Zxid } from '@meerkat/protocol';
 
 /** The client behind a transaction. The texts contain no control characters. */
 export interface Author {
@@ -15,14 +15,27 @@ export interface AuthorNote extends Author {
   readonly session: string;
 }
 
-/** Returns the notes of a file in their order. Skips damaged lines: the files are never synced. */
-export function parseAuthorNotes(bytes: Uint8Array): AuthorNote[] {
-  const lines = decodeUtf8(bytes, 0, bytes.length).split('\n');
-  return lines.flatMap((line) => parseNote(line) ?? []);
+/**
+ * Returns the notes of a file in their order. Skips damaged lines: the files are never synced.
+ *
+ * @param onUnknownFormat called for each line of a later release, which is skipped too
+ */
+export function parseAuthorNotes(
+  bytes: Uint8Array,
+  onUnknownFormat?: (problem: string) => void,
+): AuthorNote[] {
+  return decodeUtf8(bytes, 0, bytes.length)
+    .split('\n')
+    .flatMap((line) => {
+      const fields = parseFields(line);
+      const problem = unknownFormatText(fields.format);
+      if (problem === null) return parseNote(fields) ?? [];
+      onUnknownFormat?.(problem);
+      return [];
+    });
 }
 
-function parseNote(line: string): AuthorNote | null {
-  const { zxid, session, address, ids } = parseFields(line);
+function parseNote({ zxid, session, address, ids }: Record<string, unknown>): AuthorNote | null {
   if (!isHex(zxid) || !isHex(session) || (address !== null && !isText(address))) return null;
   if (!Array.isArray(ids) || !ids.every(isText)) return null;
   return {

@@ -1,5 +1,13 @@
 import { authorSpanOf, authorsFileName, leaderFileName } from '@meerkat/engine';
-import { asZxid, decodeUtf8, epochOf, type Zxid } from '@meerkat/protocol';
+import {
+  asZxid,
+  decodeUtf8,
+  epochOf,
+  formatOfText,
+  unknownFormatText,
+  type Zxid,
+} from '@meerkat/protocol';
+import { ArchiveError } from '../base/archive-error.ts';
 import { type Author, type AuthorNote, parseAuthorNotes } from './author-notes.ts';
 
 /**
@@ -18,6 +26,7 @@ export class Authors {
    * Returns the author of a transaction; null when these files do not have it.
    *
    * @param session the transaction's session id, as `formatLong` writes it
+   * @throws ArchiveError when a later release has written the notes
    */
   async find(zxid: number, session: string): Promise<Author | null> {
     const spanZxid = authorSpanOf(zxid);
@@ -29,20 +38,29 @@ export class Authors {
 
   /** Returns the id of the server that led at a transaction; null when it is unknown. */
   async leaderAt(zxid: number): Promise<number | null> {
-    const bytes = await this.#files.readLeader?.(epochOf(asZxid(zxid)));
+    const epoch = epochOf(asZxid(zxid));
+    const bytes = await this.#files.readLeader?.(epoch);
     const text = bytes ? decodeUtf8(bytes, 0, bytes.length) : '';
+    const problem = unknownFormatText(formatOfText(text));
+    if (problem !== null) refuse(leaderFileName(epoch), problem);
     return /^\d+\n$/.test(text) ? Number(text) : null;
   }
 
   async #read(spanZxid: Zxid): Promise<Map<string, AuthorNote[]>> {
     const bySession = new Map<string, AuthorNote[]>();
-    for (const note of (await this.#files.readAuthors(spanZxid)).flatMap(parseAuthorNotes)) {
+    const parse = (bytes: Uint8Array): AuthorNote[] =>
+      parseAuthorNotes(bytes, (problem) => refuse(authorsFileName(spanZxid), problem));
+    for (const note of (await this.#files.readAuthors(spanZxid)).flatMap(parse)) {
       const notes = bySession.get(note.session);
       if (notes === undefined) bySession.set(note.session, [note]);
       else notes.push(note);
     }
     return bySession;
   }
+}
+
+function refuse(name: string, problem: string): never {
+  throw new ArchiveError(`Cannot read the authors: ${name} ${problem}. Upgrade Meerkat.`);
 }
 
 /** The notes of leaders, in a directory or in a store. */

@@ -1,6 +1,6 @@
 /** The files of the archiver in a member's `dataDir`. */
 
-import { existsSync, readFileSync, realpathSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, realpathSync, renameSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import {
@@ -12,6 +12,9 @@ import {
   type Repository,
   type Shape,
 } from '@meerkat/archive';
+import { parseFields } from '@meerkat/engine';
+import { sideFormat, unknownFormatText } from '@meerkat/protocol';
+import { readText } from '@meerkat/protocol/node';
 
 /** The content of `backup.id`: the permission of one data directory to write to one store. */
 export interface BackupIdentity {
@@ -95,17 +98,19 @@ const identityShape: Shape<BackupIdentity> = {
 };
 
 function replaceFile(path: string, value: object, options: { flush: boolean }): void {
-  writeFileSync(`${path}.tmp`, `${JSON.stringify(value, null, 2)}\n`, options);
+  writeFileSync(
+    `${path}.tmp`,
+    `${JSON.stringify({ format: sideFormat, ...value }, null, 2)}\n`,
+    options,
+  );
   renameSync(`${path}.tmp`, path);
 }
 
+/** @throws ArchiveError when a later release has written the file */
 function readFile<T>(path: string, shape: Shape<T>): T | null {
   if (!existsSync(path)) return null;
-  const text = readFileSync(path, 'utf8');
-  try {
-    const value: unknown = JSON.parse(text);
-    return hasShape(value, shape) ? value : null;
-  } catch {
-    return null;
-  }
+  const { format, ...value } = parseFields(readText(path)) ?? {};
+  const problem = unknownFormatText(format);
+  if (problem !== null) throw new ArchiveError(`${path} ${problem}. Upgrade Meerkat.`);
+  return hasShape(value, shape) ? value : null;
 }

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileStore } from '@meerkat/client';
+import { sideFormat } from '@meerkat/protocol';
 import { decodeText, fileLimits, readBytes } from '@meerkat/protocol/node';
 import { InitError, reasonOf } from './init-error.ts';
 import { type Manifest, parseManifest, superuser } from './manifest.ts';
@@ -48,6 +49,7 @@ export class InitFolder {
       const bytes = await readBytes(this.#manifestPath, fileLimits.settingsBytesMax);
       return parseManifest(decodeText(bytes));
     } catch (error) {
+      if (error instanceof InitError) throw error;
       const remedy = this.hasManifest ? 'Correct it' : 'Name a folder that meerkat init created';
       throw new InitError(`Cannot read ${this.#manifestPath}: ${reasonOf(error)}. ${remedy}`);
     }
@@ -55,7 +57,8 @@ export class InitFolder {
 
   /** Replaces the manifest. */
   writeManifest(manifest: Manifest): Promise<void> {
-    return writePrivateFile(this.#manifestPath, `${JSON.stringify(manifest, null, 2)}\n`);
+    const text = JSON.stringify({ format: sideFormat, ...manifest }, null, 2);
+    return writePrivateFile(this.#manifestPath, `${text}\n`);
   }
 
   /** Changes some fields, and keeps what other commands have changed while this one waited. */

@@ -1,4 +1,5 @@
 import { isIP, isIPv6 } from 'node:net';
+import { unknownFormatText } from '@meerkat/protocol';
 import { InitError } from './init-error.ts';
 
 /** The content of `ensemble.json`: everything that later commands need to know. */
@@ -109,9 +110,15 @@ export function checkNewUsers(names: readonly string[], existing: readonly strin
   }
 }
 
-/** Parses `ensemble.json`, which operators may edit. @throws Error that names the invalid field */
+/**
+ * Parses `ensemble.json`, which operators may edit.
+ *
+ * @throws Error that names the invalid field; InitError when a later release has written it
+ */
 export function parseManifest(text: string): Manifest {
-  const { members, users, rotation } = fieldsOf(JSON.parse(text));
+  const { format, members, users, rotation } = fieldsOf(JSON.parse(text));
+  const problem = unknownFormatText(format);
+  if (problem !== null) throw new InitError(`ensemble.json ${problem}. Upgrade Meerkat`);
   const isValid = {
     members: Array.isArray(members) && members.length > 0 && members.every(isMember),
     users: Array.isArray(users) && users.every(isUserName),

@@ -10,6 +10,8 @@ import {
   type StoppedMember,
 } from '@meerkat/archive';
 import { temporaryFile } from '@meerkat/archive/node';
+import { readSideFile } from '@meerkat/engine';
+import { formatLine, utf8 } from '@meerkat/protocol';
 import { readConfigurationFile } from '@meerkat/server';
 import { adviceWithoutStore, continueBackup } from '../backup/continue-backup.ts';
 import { refusingUnverified } from '../source/unverified.ts';
@@ -194,18 +196,18 @@ class MemberRestore {
 function markClone({ config: { dataDir }, ports }: StoppedMember): void {
   const identity = join(dataDir, 'backup.id');
   if (existsSync(identity)) renameSync(identity, `${identity}.before-clone`);
-  ports.disk.replaceSmallFile(join(dataDir, markerName), new Uint8Array());
+  ports.disk.replaceSmallFile(join(dataDir, markerName), utf8(formatLine));
 }
 
 /** @throws ArchiveError when the member is a clone */
-function refuseClone({ config: { dataDir } }: StoppedMember): void {
+function refuseClone({ config: { dataDir }, ports }: StoppedMember): void {
   const path = join(dataDir, markerName);
-  if (!existsSync(path)) return;
+  if (readSideFile(ports.disk, path) === null) return;
   throw new ArchiveError(
     'Cannot restore: this member is a clone, and the backup would continue from it. ' +
       `Pass --clone, or remove ${path} if the store now belongs to this ensemble.`,
   );
 }
 
-/** An empty file in `dataDir`, which marks the result of `restore --clone`. */
+/** A file in `dataDir`, which marks the result of `restore --clone`. */
 const markerName = 'cloned';

@@ -6,10 +6,12 @@
  * ZooKeeper does not know the marker. Everything that it would replay on top of the snapshot is
  * therefore cut before the snapshot gets its name, if the remaining files lose nothing before it.
  */
-import { decodeUtf8, formatZxid, utf8, type Zxid } from '@meerkat/protocol';
+
+import { formatZxid, utf8, type Zxid } from '@meerkat/protocol';
 import type { Disk } from '../base/ports.ts';
 import type { DataDirectories } from './files/data-directories.ts';
 import { type DataFile, listLogs, listSnapshots, versionDirectory } from './files/file-names.ts';
+import { readSideFile } from './files/side-files.ts';
 import { StorageError } from './files/storage-error.ts';
 import { lastLoggedZxid, logsFrom } from './log/log-replay.ts';
 import { SetAside } from './set-aside.ts';
@@ -94,13 +96,12 @@ function isAhead(disk: Disk, { logs, snapshots }: DataDirectories, zxid: Zxid): 
  * Completes the replacement once the announced snapshot has its name: sets all other logs and
  * snapshots aside. Also called at the start, after a crash. Does nothing when none was announced.
  *
- * @throws DiskError
+ * @throws DiskError; StorageError `formatUnknown`
  */
 export function finishAdoption(disk: Disk, dataDir: string, dataLogDir: string): void {
   const snapshots = `${dataDir}/${versionDirectory}`;
-  const bytes = disk.readSmallFile(`${snapshots}/${marker}`);
-  if (bytes === null) return;
-  const text = decodeUtf8(bytes, 0, bytes.length);
+  const text = readSideFile(disk, `${snapshots}/${marker}`);
+  if (text === null) return;
   const zxid = /^0x[0-9a-f]{1,14}$/.test(text) ? Number.parseInt(text, 16) : Number.NaN;
   const files = listSnapshots(disk, snapshots);
   const adopted = files.find((file) => file.zxid === zxid && !isOutgoing(file));
@@ -117,6 +118,7 @@ function isOutgoing({ name }: DataFile): boolean {
   return name.includes(outgoing);
 }
 
+/** Format 1 has only the zxid: with a `formatLine`, earlier releases would mix two histories. */
 const marker = 'adopting';
 /** Follows the zxid in the name of a snapshot. Meerkat and ZooKeeper still recover from it. */
 const outgoing = '.old';

@@ -14,6 +14,7 @@ export * from './files/history-files.ts';
 export * from './files/history-id.ts';
 export * from './files/loss-markers.ts';
 export * from './files/restore-marker.ts';
+export { readSideFile } from './files/side-files.ts';
 export * from './files/storage-error.ts';
 export * from './log/log-file-reader.ts';
 export { fileHeaderBytes, follows, recordHeadBytes, writeLogHeader } from './log/log-format.ts';

@@ -1,5 +1,6 @@
 import { userName } from '@meerkat/engine';
 import type { Id } from '@meerkat/protocol';
+import { sideFormat } from '@meerkat/protocol';
 import type { AuditConfig } from '../configuration/settings/audit-config.ts';
 
 /**
@@ -79,7 +80,7 @@ const jsonFormat: LineFormat = {
   list(items) {
     return `[${items.map((item) => quoted(this, item)).join(',')}]`;
   },
-  end: '}\n',
+  end: `,"format":${sideFormat}}\n`,
 };
 
 /** The formats by their value of `audit.format`. */

@@ -9,7 +9,7 @@ import {
   type SessionAuthor,
   type TimerListener,
 } from '@meerkat/engine';
-import { formatLong, formatZxid, type Id, type Zxid } from '@meerkat/protocol';
+import { formatLong, formatZxid, type Id, sideFormat, type Zxid } from '@meerkat/protocol';
 import { serverLimits } from '../base/limits.ts';
 import type { Log } from '../logging/log.ts';
 import { errorCodeOf } from '../ports/disk-error.ts';
@@ -117,6 +117,7 @@ function formatLine(
     ids: authIds
       .filter(({ scheme }) => scheme !== 'ip')
       .map((id) => `${id.scheme}:${publicNameOf(id)}`),
+    format: sideFormat,
   };
   return `${JSON.stringify(note)}\n`;
 }

@@ -1,4 +1,4 @@
-import { childPath } from '@meerkat/protocol';
+import { childPath, sideFormat, unknownFormatText } from '@meerkat/protocol';
 import { type ConfigKeys, type ValidConfig, validateConfig } from './config-keys.ts';
 
 /** Stores the last valid values of a configuration. `fileStore` creates one for a file. */
@@ -41,6 +41,9 @@ export class ConfigFallback {
       const bytes = await this.#store.read();
       if (bytes === null) return good;
       const saved = JSON.parse(new TextDecoder().decode(bytes)) as Partial<SavedConfig>;
+      const problem = unknownFormatText(saved.format);
+      if (problem !== null)
+        throw new Error(`Cannot use the fallback: it ${problem}; upgrade the client`);
       if (saved.path !== this.#path) return good;
       for (const [name, { value, version }] of Object.entries(saved.values ?? {})) {
         const key = Object.hasOwn(keys, name) ? keys[name] : undefined;
@@ -66,7 +69,11 @@ export class ConfigFallback {
     const values = [...good].map(([name, { stored, version }]) => {
       return [name, { version, value: stored }] as const;
     });
-    const text = JSON.stringify({ path: this.#path, values: Object.fromEntries(values) });
+    const text = JSON.stringify({
+      format: sideFormat,
+      path: this.#path,
+      values: Object.fromEntries(values),
+    });
     if (text === (this.#next ?? this.#saved)) return;
     const isIdle = this.#next === null;
     this.#next = text;
@@ -93,6 +100,7 @@ export class ConfigFallback {
 }
 
 interface SavedConfig {
+  readonly format: number;
   readonly path: string;
   readonly values: Readonly<Record<string, { readonly value: unknown; readonly version: number }>>;
 }

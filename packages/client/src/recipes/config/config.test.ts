@@ -6,7 +6,7 @@ import { ZooKeeper } from '../../client/zookeeper.ts';
 import { outcome } from '../../testing/fake-client.ts';
 import { MemoryServer, serverAndClient, serverAndTwoClients } from '../../testing/memory-server.ts';
 import { ConfigCenter } from './config-center.ts';
-import type { FallbackStore } from './config-fallback.ts';
+import { ConfigFallback, type FallbackStore } from './config-fallback.ts';
 import type { StandardResult, StandardSchema } from './validate-value.ts';
 
 /** A Standard Schema validator, asynchronous on request. */
@@ -223,6 +223,13 @@ test('an unusable fallback is ignored and reported', async () => {
   await server.pass(5000);
   assert.equal(await starting, 'WaitTimeoutError');
   await away.close();
+});
+
+test('a fallback in a later format is not used, and the problem names the format', async () => {
+  const text = '{"format":2,"path":"/c","values":{"greeting":{"value":"hello","version":1}}}';
+  const fallback = new ConfigFallback(store(text), '/c');
+  assert.equal((await fallback.load(keys)).size, 0);
+  assert.match(fallback.problem?.message ?? '', /has format 2, but this release reads format 1/);
 });
 
 test('a configuration keeps its values after the session has ended', async () => {

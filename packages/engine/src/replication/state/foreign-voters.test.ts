@@ -47,6 +47,7 @@ test('a voter in a later epoch is foreign once a quorum confirms the running one
   assert.equal(voters.isForeign(candidate(2, 100, 0)), false);
   assert.deepEqual(found, ['1 of 100 in 3']);
   assert.equal(votersOn(disk).isForeign(ahead), true);
+  assert.deepEqual([...disk.files.values()], ['format 1\nserver 1 epoch 100 at 0x6400000000\n']);
 });
 
 test('a foreign voter is remembered after a restart, whatever its epoch is', () => {

@@ -13,10 +13,10 @@
  * when it returns with another one. This ensemble can reach the same zxid later, so a voter is also
  * removed when a leader has given it this ensemble's history id, which it lacked.
  */
-import { decodeUtf8, formatZxid, utf8 } from '@meerkat/protocol';
+import { formatLine, formatZxid, utf8 } from '@meerkat/protocol';
 import type { Disk } from '../../base/ports.ts';
 import type { Candidate } from '../../election/index.ts';
-import { lossCommand } from '../../storage/index.ts';
+import { lossCommand, readSideFile } from '../../storage/index.ts';
 
 /** The epoch that this member takes part in, as leader or follower. */
 export interface RunningEpoch {
@@ -58,12 +58,14 @@ export class ForeignVoters {
     this.#onFound = onFound;
   }
 
-  /** Reads the list at the start. Ignores lines that cannot be read. */
+  /**
+   * Reads the list at the start. Ignores lines that cannot be read.
+   *
+   * @throws StorageError `formatUnknown`
+   */
   load(directory: string): void {
     this.#file = `${directory}/${fileName}`;
-    const bytes = this.#disk.readSmallFile(this.#file);
-    if (bytes === null) return;
-    for (const line of decodeUtf8(bytes, 0, bytes.length).split('\n')) {
+    for (const line of readSideFile(this.#disk, this.#file)?.split('\n') ?? []) {
       const [, withoutId] = withoutIdPattern.exec(line) ?? [];
       if (withoutId !== undefined) this.#withoutId.add(Number(withoutId));
       const [, sid, epoch, zxid] = linePattern.exec(line) ?? [];
@@ -131,7 +133,8 @@ export class ForeignVoters {
       `server ${leader} epoch ${peerEpoch} at ${formatZxid(zxid)}`,
       ...(this.#withoutId.has(leader) ? [`server ${leader} lacks the history id`] : []),
     ]);
-    if (lines.length > 0) this.#disk.replaceSmallFile(this.#file, utf8(`${lines.join('\n')}\n`));
+    if (lines.length > 0)
+      this.#disk.replaceSmallFile(this.#file, utf8(`${formatLine}${lines.join('\n')}\n`));
     else this.#disk.remove(this.#file);
   }
 }

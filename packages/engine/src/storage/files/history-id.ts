@@ -2,11 +2,11 @@
  * The file `historyId`, in `version-2` of both data directories: which history the files beside it
  * belong to. It has one line of JSON and one with the CRC-32 of that line. ZooKeeper ignores it.
  */
-import { decodeUtf8, utf8 } from '@meerkat/protocol';
+import { decodeUtf8, sideFormat, utf8 } from '@meerkat/protocol';
 import { crc32 } from '../../base/checksums.ts';
 import type { Disk, Random } from '../../base/ports.ts';
 import type { DataDirectories } from './data-directories.ts';
-import { StorageError } from './storage-error.ts';
+import { requireKnownFormat } from './side-files.ts';
 
 /** The part of the file that a leader passes on to its learners. */
 export interface HistoryIdentity {
@@ -81,14 +81,7 @@ export function readHistoryRecord(
   const fields = checksum === checksumOf(line) ? parseFields(line) : null;
   if (fields === null) return null;
   const { version, epoch, address, durableZxids, fuzzyZxid, acceptedZxid } = fields;
-  if (version !== formatVersion) {
-    throw new StorageError(
-      'formatUnknown',
-      { file },
-      `The file has format ${JSON.stringify(version)}, but this release reads format ${formatVersion}`,
-      'Start the release that has written it.',
-    );
-  }
+  requireKnownFormat(file, version ?? null);
   const identity = identityIn(fields);
   if (identity === null || !isInteger(epoch) || !isIntegerList(durableZxids)) return null;
   if (typeof address !== 'string' || !isInteger(fuzzyZxid) || !isInteger(acceptedZxid)) return null;
@@ -104,7 +97,7 @@ export function writeHistoryRecord(
   { logs, snapshots }: Pick<DataDirectories, 'logs' | 'snapshots'>,
   record: HistoryRecord,
 ): void {
-  const line = JSON.stringify({ version: formatVersion, ...record });
+  const line = JSON.stringify({ version: sideFormat, ...record });
   const bytes = utf8(`${line}\n${checksumOf(line)}\n`);
   for (const directory of new Set([logs, snapshots])) {
     disk.replaceSmallFile(`${directory}/${historyIdFile}`, bytes);
@@ -141,8 +134,6 @@ export function identityIn(fields: object): HistoryIdentity | null {
   if (typeof isFinal !== 'boolean' || (isFinal && id === null)) return null;
   return { id, isFinal, formerId, joined, keepers };
 }
-
-const formatVersion = 1;
 
 function checksumOf(line: string): string {
   return (crc32(utf8(line)) >>> 0).toString(16);

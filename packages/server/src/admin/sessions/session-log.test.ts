@@ -54,3 +54,11 @@ test('a failed write is reported, and later lines are written', async (t) => {
   add('0x2');
   assert.deepEqual(await found('0x1', '0x2'), ['0x2']);
 });
+
+test('a line without a marker is read, and one of a later format is refused with a warning', async (t) => {
+  const { path, warnings, found } = setUp(t);
+  const client = '"address":"::1","port":1,"users":[]';
+  writeFileSync(path, `{"id":"0x1",${client}}\n{"id":"0x2",${client},"format":2}\n`);
+  assert.deepEqual(await found('0x1', '0x2'), ['0x1']);
+  assert.equal(warnings.length, 1);
+});

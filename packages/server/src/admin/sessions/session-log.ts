@@ -1,6 +1,8 @@
 import { createReadStream } from 'node:fs';
 import { appendFile, rename, stat } from 'node:fs/promises';
 import type { Client } from '@meerkat/api';
+import { parseFields } from '@meerkat/engine';
+import { sideFormat, unknownFormatText } from '@meerkat/protocol';
 import type { AdminLog } from '../base/admin-log.ts';
 import { adminLimits } from '../base/limits.ts';
 import { Sequence } from '../base/sequence.ts';
@@ -34,7 +36,8 @@ export class SessionLog {
     if (this.#unwritten.length > adminLimits.sessionLogBacklogMax)
       return this.#warn('it is too slow');
     for (const { id, timeMs, ...client } of clients) {
-      this.#unwritten += `${JSON.stringify({ id, time: new Date(timeMs), ...client })}\n`;
+      const fields = { id, time: new Date(timeMs), ...client, format: sideFormat };
+      this.#unwritten += `${JSON.stringify(fields)}\n`;
     }
     void this.flush();
   }
@@ -44,7 +47,10 @@ export class SessionLog {
     return this.#tasks.run(() => this.#write().catch((error) => this.#warn(String(error))));
   }
 
-  /** Returns the last line of each of these sessions. Skips damaged lines. */
+  /**
+   * Returns the last line of each of these sessions. Skips damaged lines, and stops with a warning
+   * at one of a later release.
+   */
   find(ids: ReadonlySet<string>): Promise<Map<string, Client>> {
     return this.#tasks.run(async () => {
       const found = new Map<string, Client>();
@@ -92,14 +98,11 @@ async function search(
 }
 
 function parseClient(line: string): Client | null {
-  try {
-    const { address, port, users } = JSON.parse(line) as Record<string, unknown>;
-    if (typeof address !== 'string' || typeof port !== 'number' || !Array.isArray(users))
-      return null;
-    return { address, port, users: users.map(String) };
-  } catch {
-    return null;
-  }
+  const { address, port, users, format } = parseFields(line) ?? {};
+  const problem = unknownFormatText(format);
+  if (problem !== null) throw new Error(`a line ${problem}; delete the file, or upgrade Meerkat`);
+  if (typeof address !== 'string' || typeof port !== 'number' || !Array.isArray(users)) return null;
+  return { address, port, users: users.map(String) };
 }
 
 const lineStart = '{"id":"';
