@@ -2,7 +2,6 @@
  * Java and earlier releases read a zoo.cfg in UTF-8 as ISO 8859-1, so they have created and used
  * files with garbled names. Those files stay in use.
  */
-import { isUtf8 } from 'node:buffer';
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Property, readProperties, versionDirectory } from '@meerkat/engine';
@@ -55,16 +54,10 @@ export function withPathsInUse(file: PropertiesFile, warn: (message: string) => 
     );
     names.set(line, garbled);
   }
-  const lines = file.javaText.split('\n');
-  return withResolvedPaths(file.properties, file.path).map(({ key, value, line }) => {
-    const isUtf8Line = isUtf8(Buffer.from(lines[line - 1] ?? '', 'latin1'));
-    if (!isUtf8Line && findKey(key)?.type === 'path' && !existsSync(javaTrim(value))) {
-      warn(
-        `${file.path}:${line}: ${key} is read as ${value}, which does not exist; the line is not in UTF-8, so save the file as UTF-8 if that name is garbled`,
-      );
-    }
-    return { key, value: names.get(line) ?? value, line };
-  });
+  return withResolvedPaths(file.properties, file.path).map((property) => ({
+    ...property,
+    value: names.get(property.line) ?? property.value,
+  }));
 }
 
 function isDataKey(key: string): boolean {

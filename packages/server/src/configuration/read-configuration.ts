@@ -11,6 +11,7 @@ import {
   membershipLine,
   readMembership,
 } from './membership.ts';
+import { misreadPathWarnings } from './misread-paths.ts';
 import { readPropertiesFile } from './properties-file.ts';
 import { peerTypeWarning, resolveEnsemble } from './resolve-ensemble.ts';
 import { ConfigurationError, ValueError } from './settings/configuration-error.ts';
@@ -49,7 +50,7 @@ export function readConfigurationFile(
   const file = readPropertiesFile(path);
   draft.server.maskedText = maskedConfiguration(file.properties);
   draft.server.sasl.properties = systemPropertiesOf(file.properties, defaults);
-  const warnings: string[] = [];
+  const warnings = misreadPathWarnings(file);
   const properties = withPathsInUse(file, (warning) => warnings.push(warning));
   reading.applyAll(withDefaults(properties, defaults));
   reading.checkFlags(environment);

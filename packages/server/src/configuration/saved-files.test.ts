@@ -72,6 +72,17 @@ test('a zoo.cfg in Latin-1 keeps its meaning, and a warning names the encoding o
   assert.match(dataDirOf(saved(t, cfg, latin1))[1], /:3: dataDir is read as .* not in UTF-8/);
 });
 
+test('a warning names the cause when a new path is probably not the one that was meant', (t) => {
+  const warningOf = (path: string): string =>
+    dataDirOf(saved(t, { 'zoo.cfg': `${relative}dataDir=${path}\n`, 'é/myid': '1' }))[1];
+  for (const path of ['"data"', 'data # mine'])
+    assert.match(warningOf(path), /quotes and a comment/);
+  assert.match(warningOf('zk\\data'), /read as .*zkdata, .* a backslash begins an escape/);
+  // The file systems of macOS do not tell the forms apart.
+  if (process.platform === 'linux') assert.match(warningOf('e\u0301'), /Unicode form NFC/);
+  for (const path of ['zk\\\\data', 'a#1', '\\u00e4']) assert.equal(warningOf(path), '');
+});
+
 test('a data directory under a garbled name is used if only it has data', (t) => {
   const choose = (...names: string[]): [string, string] => {
     const files = Object.fromEntries(names.map((name) => [name, '']));
