@@ -66,7 +66,7 @@ const files = await Promise.all([
     named,
   ),
   bundle('server', ['admin/admin-worker'], { ...split, external: optionalPackages }),
-  bundle('security', ['sasl/index', 'tls/index', 'tls/stores/index'], named),
+  bundle('security', ['sasl/index', 'tls/index', 'tls/stores/index', 'tls/trust/index'], named),
   ...libraries.map(bundleLibrary),
 ]);
 replaceFiles(commandModules, [

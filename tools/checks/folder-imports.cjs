@@ -133,7 +133,8 @@ const layers = {
   world: 'base ports standalone',
   archive: `
     base authors source values subtree history/index history store restore archiver log node`,
-  security: 'tls/base tls/x509 tls/stores tls/revocation tls sasl/base sasl/gssapi sasl/jaas sasl',
+  security: `
+    tls/base tls/x509 tls/stores tls/trust tls/revocation tls sasl/base sasl/gssapi sasl/jaas sasl`,
   client: `
     base servers sasl node operations requests watches session znodes client recipes/primitives
     recipes/barriers recipes/caches recipes/locks recipes/elections recipes/queues recipes/config

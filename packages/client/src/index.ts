@@ -13,5 +13,5 @@ export {
   type TlsOptions,
   type TlsStore,
 } from './node/tls-options.ts';
-export { tlsTransport } from './node/tls-transport.ts';
+export { type TlsDialer, tlsDialerOf, tlsTransport } from './node/tls-transport.ts';
 export { type RunOptions, runWithSession, type SessionWork } from './run-with-session.ts';

@@ -147,7 +147,9 @@ peerTest(
       ...'openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=a -keyout key -out cert'.split(' '),
     );
     await own.run(
-      ...'openssl pkcs12 -export -nokeys -in cert -passout pass:secret -out trust.p12'.split(' '),
+      ...'openssl pkcs12 -export -legacy -nokeys -in cert -passout pass:secret -out trust.p12'.split(
+        ' ',
+      ),
     );
     await bundle(own, 'optional-packages.mjs', { outfile: 'bundle.cjs' });
     const assertPrints = async (pattern: RegExp) => {

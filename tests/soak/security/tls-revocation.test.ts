@@ -8,8 +8,11 @@ import type { AddressInfo } from 'node:net';
 import { dirname, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
+import { pathToFileURL } from 'node:url';
 import { peerTest } from '../../harness/peers.ts';
 import { until } from '../../harness/until.ts';
+import { JavaVerifier } from '../../support/security/certificates/java-verifier.ts';
+import { LoneLeader } from '../../support/security/lone-leader.ts';
 import { expired, TestAuthority, type TestCertificate } from '../../support/security/pki.ts';
 import { ask, pki, putFile, TlsServer } from '../../support/security/tls-server.ts';
 
@@ -18,8 +21,10 @@ import { ask, pki, putFile, TlsServer } from '../../support/security/tls-server.
 /** Starts an HTTP server and returns its address. It stays silent if `answer` returns null. */
 async function serve(t: TestContext, answer: (body: Buffer) => Uint8Array | null): Promise<string> {
   const server = createServer((request, response) => {
+    // Java sends a short OCSP request in the path.
+    const inPath = Buffer.from(decodeURIComponent(request.url?.slice(1) ?? ''), 'base64');
     void buffer(request)
-      .then(answer)
+      .then((body) => answer(body.length > 0 ? body : inPath))
       .then((bytes) => bytes !== null && response.end(bytes));
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
@@ -213,6 +218,49 @@ peerTest(
     await local.admits(good.tls);
     t.mock.method(Date, 'now', () => Date.parse('2090-01-01'));
     await local.refuses(good.tls, /out of date/);
+  },
+);
+
+peerTest('a list in a file must be a regular file that exists', ['openssl'], async (t) => {
+  const server = await TlsServer.start(t, { 'ssl.crl': true });
+  const folder = pathToFileURL(dirname(putFile(''))).href;
+  await server.refuses(withList(folder).tls, /it is not a regular file/);
+  await server.refuses(withList(`${folder}/missing`).tls, /ENOENT/);
+  await server.refuses(withList(pathToFileURL(putFile(Buffer.alloc(9e6))).href).tls, /more than/);
+});
+
+peerTest(
+  "members check the lists and responses of ZooKeeper's QuorumSSLTest as Java does",
+  ['openssl', 'java', 'zookeeper.jar'],
+  async (t) => {
+    const { authority, server } = pki();
+    const member = (extension: string): TestCertificate =>
+      authority.issue('member', { hosts: ['zk3.example', '127.0.0.1'], extensions: [extension] });
+    const list = putFile('');
+    const inFile = `crlDistributionPoints=URI:${pathToFileURL(list).href}`;
+    const url = await serve(t, (request) => respond(request, authority, '-rmd', 'sha1'));
+    const bySha1 = `authorityInfoAccess=OCSP;URI:${url}`;
+    const cases = [
+      { keys: { crl: true }, good: member(inFile), lost: authority.revoke(member(inFile)) },
+      {
+        keys: { crl: true, ocsp: true },
+        good: member(bySha1),
+        lost: authority.revoke(member(bySha1)),
+      },
+    ];
+    putFile(readFileSync(authority.revocationList()), list);
+    const java = await JavaVerifier.start(t);
+    for (const { keys, good, lost } of cases) {
+      const settings = { ...server.settings(''), ...keys };
+      assert.equal(await java.asMember(settings, good.tls), 'accepted');
+      assert.match(await java.asMember(settings, lost.tls), /revoked/);
+      const own = Object.entries(settings).map(
+        ([key, value]) => [`ssl.quorum.${key}`, value] as const,
+      );
+      const leader = await LoneLeader.start(t, { sslQuorum: true, ...Object.fromEntries(own) });
+      await leader.assertAdmits(3, good.tls);
+      await leader.assertRefuses(3, lost.tls, /is revoked/);
+    }
   },
 );
 

@@ -4,10 +4,8 @@ import { runProgram, runProgramOk } from '../../harness/child-processes.ts';
 import { repositoryRoot, temporaryDirectory, zooKeeperSourcePath } from '../../harness/paths.ts';
 import { zooKeeperClassPath } from '../../harness/peers.ts';
 import { freePort } from '../../harness/ports.ts';
-import { TestAuthority } from '../../support/security/pki.ts';
 import { CServers } from './c-servers.ts';
 import type { SuiteRun } from './suite-results.ts';
-import type { Settings } from './suite-servers.ts';
 
 /**
  * ZooKeeper's C client with its own tests, built from Debian's source package, because Debian's
@@ -15,21 +13,17 @@ import type { Settings } from './suite-servers.ts';
  */
 export class CSuite {
   readonly #directory = temporaryDirectory('c-suite');
-  readonly #stores: Settings;
-  /** The second argument of `zookeeper_init_ssl`. */
-  readonly #certificates: string;
+  /** The folder of the suite's script for certificates, and of its results. */
+  readonly #ssl = join(this.#directory, 'ssl');
   readonly #tests: string[] = [];
-
-  constructor() {
-    const authority = new TestAuthority();
-    const client = authority.issue('client');
-    this.#stores = authority.issue('server').settings('ssl.');
-    this.#certificates = [authority.certPath, client.certPath, client.keyPath, 'none'].join(',');
-  }
 
   async build(): Promise<void> {
     const source = join(zooKeeperSourcePath, 'zookeeper-client/zookeeper-client-c');
     cpSync(source, this.#directory, { recursive: true });
+    await runProgramOk('bash', ['gencerts.sh', 'localhost'], {
+      cwd: this.#ssl,
+      timeoutMs: 300_000,
+    });
     for (const file of [...testFiles, 'ZooKeeperQuorumServer.cc']) {
       const path = join(this.#directory, 'tests', file);
       const text = readFileSync(path, 'latin1');
@@ -71,7 +65,10 @@ export class CSuite {
     symlinkSync(join(ownFolder, 'zkServer.sh'), join(cwd, 'bin/zkServer.sh'));
     const ports = await portVariables();
     const servers = new CServers(cwd, {
-      ...this.#stores,
+      'ssl.keyStore.location': join(this.#ssl, 'server.jks'),
+      'ssl.keyStore.password': 'password',
+      'ssl.trustStore.location': join(this.#ssl, 'servertrust.jks'),
+      'ssl.trustStore.password': 'password',
       clientPort: Number(ports.TO_22181),
       secureClientPort: Number(ports.TO_22281),
       'client.portUnification': String(overTls.test(test)),
@@ -79,7 +76,8 @@ export class CSuite {
     const env = {
       ...ports,
       ...(overTls.test(test) ? { OVER_TLS: 'true' } : {}),
-      CERTIFICATES: this.#certificates,
+      // The second argument of `zookeeper_init_ssl`.
+      CERTIFICATES: `${this.#ssl}/server.crt,${this.#ssl}/client.crt,${this.#ssl}/clientkey.pem,password`,
       ORDER_PORT: String(await servers.listen((words) => servers.onOrder(words))),
       ZKROOT: cwd,
       // The client would read all public authorities for each connection.

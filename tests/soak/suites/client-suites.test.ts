@@ -35,7 +35,7 @@ void describe('the suites of other clients pass with secured servers', {
 
   peerTest(
     "the C client's suite passes with OpenSSL and Cyrus SASL",
-    ['c-suite', 'openssl', 'java', 'zookeeper.jar'],
+    ['c-suite', 'openssl', 'keytool', 'java', 'zookeeper.jar'],
     async (context) => {
       const suite = new CSuite();
       await suite.build();

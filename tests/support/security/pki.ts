@@ -34,12 +34,22 @@ export interface CertificateOptions extends Validity {
   readonly subject?: string;
   /** Host names and addresses. Default: localhost and 127.0.0.1. */
   readonly hosts?: readonly string[];
-  /** Default: both. */
-  readonly usages?: readonly ('serverAuth' | 'clientAuth')[];
+  /** Extended key usages, by OpenSSL's names. Default: `serverAuth` and `clientAuth`. */
+  readonly usages?: readonly string[];
   /** P-256 (default) or RSA with 2,048 bits. */
   readonly keyType?: 'ec' | 'rsa';
+  /** An existing key in PEM, instead of a new one. */
+  readonly key?: string;
+  /** Further options of `openssl ca`, such as `-md sha1`. */
+  readonly signing?: string;
   /** In OpenSSL's syntax, such as `crlDistributionPoints=URI:http://127.0.0.1:8000/`. */
   readonly extensions?: readonly string[];
+}
+
+/** The content of an authority's certificate. Its extensions replace the usual ones. */
+export interface AuthorityOptions extends Omit<CertificateOptions, 'hosts' | 'usages' | 'subject'> {
+  /** Default: the authority is a root. */
+  readonly issuer?: TestAuthority;
 }
 
 /** A certificate authority. A second one issues foreign certificates. */
@@ -54,11 +64,13 @@ export class TestAuthority {
   /** The content of `certPath`. */
   readonly cert: string;
 
-  constructor(name = 'Test CA') {
+  constructor(name = 'Test CA', options: AuthorityOptions = {}) {
     writeFileSync(this.indexPath, '');
     writeFileSync(join(this.#directory, 'ca.cnf'), authorityConfiguration);
     const extensions = ['basicConstraints=critical,CA:true', 'keyUsage=keyCertSign,cRLSign'];
-    this.#sign(join(this.#directory, 'ca'), `/CN=${name}`, { extensions }, ['-selfsign']);
+    const { issuer = this } = options;
+    const flags = issuer === this ? ['-selfsign'] : [];
+    issuer.#sign(join(this.#directory, 'ca'), `/CN=${name}`, { extensions, ...options }, flags);
     this.cert = readFileSync(this.certPath, 'utf8');
   }
 
@@ -67,7 +79,7 @@ export class TestAuthority {
     const { hosts = ['localhost', '127.0.0.1'], usages = ['serverAuth', 'clientAuth'] } = options;
     const names = hosts.map((host) => `${isIP(host) === 0 ? 'DNS' : 'IP'}:${host}`);
     const extensions = [
-      `extendedKeyUsage=${usages.join(',')}`,
+      ...(usages.length === 0 ? [] : [`extendedKeyUsage=${usages.join(',')}`]),
       ...(names.length === 0 ? [] : [`subjectAltName=${names.join(',')}`]),
       ...(options.extensions ?? []),
     ];
@@ -101,18 +113,17 @@ export class TestAuthority {
   }
 
   #sign(stem: string, subject: string, options: CertificateOptions, flags: string[] = []): void {
-    const { privateKey } =
-      options.keyType === 'rsa'
-        ? generateKeyPairSync('rsa', { modulusLength: 2048 })
-        : generateKeyPairSync('ec', { namedCurve: 'P-256' });
-    const key = privateKey.export({ type: 'pkcs8', format: 'pem' });
+    const { key = newKey(options.keyType), extensions = [], signing } = options;
     writeFileSync(`${stem}.key`, key, { mode: 0o600 });
-    writeFileSync(`${stem}.ext`, (options.extensions ?? []).join('\n'));
+    writeFileSync(`${stem}.ext`, extensions.join('\n'));
     const request = `${stem}.csr`;
     openssl(['req', '-new', '-utf8', '-key', `${stem}.key`, '-subj', subject, '-out', request]);
     const [start, end] = timesOf(options);
-    const files = ['-in', request, '-extfile', `${stem}.ext`, '-out', `${stem}.pem`];
-    this.#runCa(['-notext', '-startdate', start, '-enddate', end, ...files, ...flags]);
+    // Without extensions, OpenSSL 3.0 writes version 1.
+    const extfile = extensions.length === 0 ? [] : ['-extfile', `${stem}.ext`];
+    const files = ['-in', request, ...extfile, '-out', `${stem}.pem`];
+    const more = [...flags, ...(signing?.split(' ') ?? [])];
+    this.#runCa(['-notext', '-startdate', start, '-enddate', end, ...files, ...more]);
   }
 
   #runCa(args: readonly string[]): void {
@@ -197,6 +208,14 @@ policy = policy
 ${subjectAttributes.map((name) => `${name} = optional`).join('\n')}
 `;
 
+function newKey(type: CertificateOptions['keyType']): string {
+  const { privateKey } =
+    type === 'rsa'
+      ? generateKeyPairSync('rsa', { modulusLength: 2048 })
+      : generateKeyPairSync('ec', { namedCurve: 'P-256' });
+  return privateKey.export({ type: 'pkcs8', format: 'pem' }).toString();
+}
+
 function storePath(stem: string, type: StoreType, password: string): string {
   const ending = { PEM: 'pem', PKCS12: 'p12', JKS: 'jks' }[type];
   return `${stem}-${hash('sha256', password).slice(0, 8)}.${ending}`;
@@ -209,10 +228,12 @@ function timesOf(validity: Validity): [string, string] {
   return [format(notBefore), format(notAfter)];
 }
 
-function openssl(args: readonly string[], cwd?: string): void {
-  execFileSync('openssl', args, { cwd, stdio: 'pipe' });
+/** Runs OpenSSL and returns its output. */
+export function openssl(args: readonly string[], cwd?: string): Buffer {
+  return execFileSync('openssl', args, { cwd, stdio: 'pipe' });
 }
 
-function keytool(args: readonly string[]): void {
+/** Runs keytool without questions. */
+export function keytool(args: readonly string[]): void {
   execFileSync('keytool', ['-J-XX:TieredStopAtLevel=1', ...args, '-noprompt'], { stdio: 'pipe' });
 }

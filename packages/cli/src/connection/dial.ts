@@ -1,4 +1,4 @@
-import { connect, isIP, type OnReadOpts, type Socket } from 'node:net';
+import { connect, type OnReadOpts, type Socket } from 'node:net';
 
 /** The address of one server in a connect string. */
 export interface HostAndPort {
@@ -40,14 +40,7 @@ export async function dialOf(clientConfiguration: string | undefined): Promise<D
   if (clientConfiguration === undefined) return dialPlain;
   // Imported here, because every command loads this file.
   const { Connection } = await import('./connection.ts');
-  const { socketOptionsOf } = await import('./socket-options.ts');
-  const { connect: connectTls } = await import('node:tls');
+  const { tlsDialerOf } = await import('@meerkat/client');
   const { tls } = new Connection({ clientConfiguration });
-  if (tls === undefined) return dialPlain;
-  const settings = await socketOptionsOf(tls);
-  return (server, onread) => {
-    const servername = isIP(server.host) === 0 ? server.host : '';
-    const options = { ...server, ...settings, servername, onread };
-    return connectTls(options).setNoDelay(true);
-  };
+  return tls === undefined ? dialPlain : await tlsDialerOf(tls);
 }

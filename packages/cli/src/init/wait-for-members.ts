@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
-import { connect } from 'node:tls';
+import { tlsDialerOf } from '@meerkat/client';
 import { decodeText, fileLimits, readBytes } from '@meerkat/protocol/node';
 import { askWord } from '@meerkat/server/members';
 import { parseProperties } from '@meerkat/shell';
@@ -82,17 +82,12 @@ async function findProblem(
 }
 
 async function askForSettings(folder: InitFolder, address: HostAndPort): Promise<string> {
-  const files = folder.superuserTls;
-  const own = await readPem(files.cert);
-  return askWord(connect({ ...address, ca: await readPem(files.ca), cert: own, key: own }), 'conf');
-}
-
-async function readPem(path: string): Promise<string> {
-  return decodeText(await readBytes(path, fileLimits.storeBytesMax));
+  const dial = await tlsDialerOf(folder.superuserTls);
+  return askWord(dial(address), 'conf');
 }
 
 async function fingerprintsOf(path: string): Promise<string> {
-  const text = await readPem(path);
+  const text = decodeText(await readBytes(path, fileLimits.storeBytesMax));
   const blocks = text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
   return blocks.map((block) => new X509Certificate(block).fingerprint256).join(',');
 }

@@ -1,12 +1,11 @@
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { ErrorBody } from '@meerkat/api';
-import type { TlsOptions } from '@meerkat/client';
+import { type TlsOptions, tlsDialerOf } from '@meerkat/client';
 import { errorText } from '@meerkat/protocol';
 import type { Static, TSchema } from 'typebox';
 import { Check } from 'typebox/schema';
 import { cliLimits } from '../base/limits.ts';
-import { socketOptionsOf } from '../connection/socket-options.ts';
 
 /** The admin servers of an ensemble. */
 export interface AdminTarget {
@@ -106,8 +105,11 @@ export class AdminClient {
     const isSecure = url.protocol === 'https:';
     const request = isSecure ? httpsRequest : httpRequest;
     // Read for each request, since `top` may run for longer than a certificate is valid.
-    const stores = isSecure && tls ? await socketOptionsOf(tls).catch(unusableSettings) : {};
-    const options = { ...stores, method, headers, signal, agent: false };
+    const dial = isSecure ? await tlsDialerOf(tls ?? {}).catch(unusableSettings) : null;
+    const server = { host: url.hostname.replace(/^\[|]$/g, ''), port: Number(url.port || 443) };
+    const connection =
+      dial === null ? { agent: false } : { createConnection: () => dial(server), defaultPort: 443 };
+    const options = { ...connection, method, headers, signal };
     try {
       const response = await new Promise<IncomingMessage>((resolve, reject) => {
         request(url, options, resolve).on('error', reject).end();
@@ -115,13 +117,16 @@ export class AdminClient {
       return { status: response.statusCode ?? 0, body: await readJson(response) };
     } catch (error) {
       const { message, code } = error as NodeJS.ErrnoException;
-      const reason = timeout.aborted ? `no answer in ${timeoutMs / 1000} s` : (code ?? message);
+      const isCertificate = message.startsWith('the server is refused');
+      const cause = isCertificate ? `${message} (${code})` : (code ?? message);
+      const reason = timeout.aborted ? `no answer in ${timeoutMs / 1000} s` : cause;
       throw new AdminError({
         code: 'CONNECTIONLOSS',
         message: `Cannot reach the admin server at ${url.origin}: ${reason}.`,
-        hint: /CERT|SIGNATURE/.test(reason)
-          ? "Pass --client-configuration with a client.properties of this ensemble, and use a name in the member's certificate."
-          : 'Check that the member runs, and that the URL has its admin.serverPort.',
+        hint:
+          isCertificate || /CERT|SIGNATURE/.test(reason)
+            ? "Pass --client-configuration with a client.properties of this ensemble, and use a name in the member's certificate."
+            : 'Check that the member runs, and that the URL has its admin.serverPort.',
       });
     }
   }

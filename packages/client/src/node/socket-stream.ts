@@ -22,7 +22,9 @@ export class SocketStream implements Stream {
   attach(socket: Socket, openEvent: 'connect' | 'secureConnect'): void {
     const handler = this.#handler;
     let failure: Error | null = null;
-    socket.on(openEvent, () => handler.onOpen());
+    socket.on(openEvent, () => {
+      if (!socket.destroyed) handler.onOpen();
+    });
     socket.on('data', (chunk: Buffer) => {
       // Views of a plain array are cheaper to create than those of a Buffer.
       handler.onBytes(new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.length));

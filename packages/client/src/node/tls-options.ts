@@ -1,8 +1,9 @@
-import { X509Certificate } from 'node:crypto';
-import { createSecureContext, type SecureContext } from 'node:tls';
+import type { X509Certificate } from 'node:crypto';
+import type { SecureContext } from 'node:tls';
 import { errorText } from '@meerkat/protocol';
 import { fileLimits, plainStore, readBytes, withPassword } from '@meerkat/protocol/node';
-import { readKeyStore, readTrustStore, StoreError } from '@meerkat/security/tls/stores';
+import { type KeyAndChain, readKeyStore, readTrustStore } from '@meerkat/security/tls/stores';
+import { Trust } from '@meerkat/security/tls/trust';
 import { BadArgumentsError } from '../base/errors.ts';
 
 /**
@@ -14,7 +15,7 @@ export type TlsFile = string | URL | Uint8Array;
 
 /**
  * A key store or trust store: PKCS#12, JKS or PEM, recognized by its content. JKS requires the
- * package `jks-js`.
+ * package `jks-js`, and PKCS#12 with the encryption of Java 8 requires `node-forge`.
  */
 export interface TlsStore {
   readonly store: TlsFile;
@@ -25,10 +26,7 @@ export interface TlsStore {
 export interface TlsOptions {
   /** The trusted certificate authorities, PEM. Default: those of Node. */
   readonly ca?: TlsFile | readonly TlsFile[];
-  /**
-   * The trusted authorities as a store, like Java's `ssl.trustStore.location`. PKCS#12 requires the
-   * package `node-forge`.
-   */
+  /** The trusted authorities as a store, like Java's `ssl.trustStore.location`. */
   readonly trustStore?: TlsStore;
   /** The client's certificate chain, PEM. Servers use it for the ACL scheme `x509`. */
   readonly cert?: TlsFile;
@@ -37,9 +35,8 @@ export interface TlsOptions {
   /** The passphrase of an encrypted `key`. */
   readonly passphrase?: string;
   /**
-   * Certificate and key as a store, like Java's `ssl.keyStore.location`. PKCS#12 with the
-   * encryption of Java 8 requires the package `node-forge`. Node also trusts the authorities in a
-   * PKCS#12 key store; use PEM or JKS if they must not sign servers.
+   * Certificate and key as a store, like Java's `ssl.keyStore.location`. The authorities in it are
+   * not trusted.
    */
   readonly keyStore?: TlsStore;
   /**
@@ -59,20 +56,31 @@ export interface TlsOptions {
 }
 
 /**
- * Reads the files of the options and checks that they fit together.
+ * Reads the files of the options and checks that they fit together. With the result, Node checks
+ * servers by its own rules; `tlsDialerOf` applies those of the client.
  *
  * @throws BadArgumentsError when a file cannot be read, a passphrase is wrong, or a key does not
  * belong to its certificate
  */
 export async function secureContextOf(options: TlsOptions): Promise<SecureContext> {
+  return (await loadTls(options)).secureContext;
+}
+
+/** As `secureContextOf`, with the authorities by which servers are checked. */
+export async function loadTls(
+  options: TlsOptions,
+): Promise<{ readonly trust: Trust; readonly secureContext: SecureContext }> {
   const { minVersion = 'TLSv1.2', ciphers } = options;
-  const material = await readMaterial(options);
+  const trusted = await readTrusted(options);
+  const trust = new Trust(trusted, trusted === null ? "Node's defaults" : 'the trust store');
+  const own = await readOwn(options);
   try {
-    return createSecureContext({
-      ...material,
+    const secureContext = trust.createContext({
+      ...(own === null ? {} : { key: own.key, cert: own.chain.join('') }),
       minVersion,
       ...(ciphers === undefined ? {} : { ciphers }),
     });
+    return { trust, secureContext };
   } catch (error) {
     throw unusableFile('tls', describeFiles(options), error);
   }
@@ -98,27 +106,29 @@ export function validateTls(options: TlsOptions): void {
   }
 }
 
-type Material = Partial<Record<'ca' | 'cert' | 'key', string | Buffer | string[] | Buffer[]>> & {
-  pfx?: Buffer;
-  passphrase?: string;
-};
+async function readTrusted(options: TlsOptions): Promise<readonly X509Certificate[] | null> {
+  const { ca, trustStore } = options;
+  if (trustStore !== undefined) return await readStore('trustStore', trustStore, readTrustStore);
+  if (ca === undefined) return null;
+  const files = isList(ca) ? ca : [ca];
+  const stores = files.map((store) => readStore('ca', { store }, readTrustStore));
+  return (await Promise.all(stores)).flat();
+}
 
-async function readMaterial(options: TlsOptions): Promise<Material> {
-  const { ca, trustStore, cert, key, passphrase, keyStore } = options;
-  const material: Material = {};
-  if (ca !== undefined) {
-    const files = isList(ca) ? ca : [ca];
-    material.ca = await Promise.all(files.map(readAuthority));
+async function readOwn(options: TlsOptions): Promise<KeyAndChain | null> {
+  const { cert, key, passphrase = '', keyStore } = options;
+  if (keyStore !== undefined) return await readStore('keyStore', keyStore, readKey);
+  if (cert === undefined || key === undefined) return null;
+  const parts = [await readTlsFile('cert', cert), await readTlsFile('key', key)];
+  try {
+    return await readKey(Buffer.concat(parts), passphrase);
+  } catch (error) {
+    throw unusableFile('tls', describeFiles({ cert, key }), error);
   }
-  if (cert !== undefined) material.cert = await readTlsFile('cert', cert);
-  if (key !== undefined) material.key = await readTlsFile('key', key);
-  if (passphrase !== undefined) material.passphrase = passphrase;
-  if (trustStore !== undefined) {
-    material.ca = (await readStore('trustStore', trustStore, readTrustStore)).map(String);
-  }
-  if (keyStore !== undefined)
-    Object.assign(material, await readStore('keyStore', keyStore, readKey));
-  return material;
+}
+
+function readKey(bytes: Buffer, passphrase: string): Promise<KeyAndChain> {
+  return readKeyStore(bytes, passphrase, 'client');
 }
 
 async function readStore<Content>(
@@ -132,32 +142,6 @@ async function readStore<Content>(
   } catch (error) {
     throw unusableFile(`tls.${name}`, describeFile(store), error);
   }
-}
-
-/** Node reads PKCS#12 without a package, unless it has the encryption of Java 8. */
-async function readKey(bytes: Buffer, passphrase: string): Promise<Material> {
-  try {
-    createSecureContext({ pfx: bytes, passphrase });
-    return { pfx: bytes, passphrase };
-  } catch (error) {
-    if (/mac verify/.test(String(error))) throw new StoreError('password', 'the password is wrong');
-    const { key, chain } = await readKeyStore(bytes, passphrase);
-    return { key, cert: chain.join('') };
-  }
-}
-
-/**
- * Parses the certificate here: Node silently ignores a malformed one, and then trusts no server.
- */
-async function readAuthority(file: TlsFile): Promise<Buffer> {
-  const bytes = await readTlsFile('ca', file);
-  try {
-    if (!isPem(bytes.toString())) throw new Error('the certificate is not in PEM format');
-    new X509Certificate(bytes);
-  } catch (error) {
-    throw unusableFile('tls.ca', describeFile(file), error);
-  }
-  return bytes;
 }
 
 async function readTlsFile(name: string, file: TlsFile): Promise<Buffer> {

@@ -1,8 +1,9 @@
-import { isIP } from 'node:net';
-import { connect, type TLSSocket } from 'node:tls';
+import type { OnReadOpts } from 'node:net';
+import type { TLSSocket } from 'node:tls';
+import { connectToServer } from '@meerkat/security/tls/trust';
 import type { HostPort, Stream, StreamHandler, Transport } from '../base/ports.ts';
 import { SocketStream } from './socket-stream.ts';
-import { secureContextOf, type TlsOptions, validateTls } from './tls-options.ts';
+import { loadTls, type TlsOptions, validateTls } from './tls-options.ts';
 
 /**
  * Connects to servers over TLS. The stream opens when the client has accepted the server's
@@ -16,28 +17,33 @@ export function tlsTransport(options: TlsOptions): Transport {
   return { dial: (server, handler) => dial(server, handler, options) };
 }
 
+/**
+ * Opens a socket. If the server's certificate is refused, the socket fails with the reason, and
+ * sends nothing that was written to it.
+ */
+export type TlsDialer = (server: HostPort, onread?: OnReadOpts) => TLSSocket;
+
+/**
+ * Reads the files of the options once, for connections that are not sessions, such as four-letter
+ * words. Servers are checked as for a session.
+ *
+ * @throws BadArgumentsError as `secureContextOf`
+ */
+export async function tlsDialerOf(options: TlsOptions): Promise<TlsDialer> {
+  const { trust, secureContext } = await loadTls(options);
+  const verifiesName = options.hostnameVerification !== false;
+  return ({ host, address = host, port }, onread) => {
+    const target = { host: address, port, name: options.servername ?? host, verifiesName, onread };
+    return connectToServer(target, trust, secureContext);
+  };
+}
+
 function dial(server: HostPort, handler: StreamHandler, options: TlsOptions): Stream {
   const stream = new SocketStream(handler);
-  secureContextOf(options)
-    .then((secureContext) => {
-      if (stream.isClosed) return;
-      const { address: host = server.host, port } = server;
-      // SNI does not allow addresses. The certificate is checked against the address nevertheless.
-      const servername = options.servername ?? (isIP(server.host) === 0 ? server.host : '');
-      const identity =
-        options.hostnameVerification === false ? { checkServerIdentity: acceptAnyName } : {};
-      const settings = { host, port, servername, secureContext, ...identity };
-      stream.attach(withoutDelay(connect(settings)), 'secureConnect');
+  tlsDialerOf(options)
+    .then((dialer) => {
+      if (!stream.isClosed) stream.attach(dialer(server), 'secureConnect');
     })
     .catch((error: unknown) => stream.fail(error as Error));
   return stream;
-}
-
-function withoutDelay(socket: TLSSocket): TLSSocket {
-  socket.setNoDelay(true);
-  return socket;
-}
-
-function acceptAnyName(): undefined {
-  return undefined;
 }

@@ -410,6 +410,7 @@ export const functions: Readonly<Record<string, Arguments>> = {
 /** Functions that do not use a session of the caller. */
 export const withoutSession: ReadonlySet<string> = new Set([
   'secureContextOf',
+  'tlsDialerOf',
   'bytes',
   'checked',
   'errorName',

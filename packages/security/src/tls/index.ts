@@ -8,5 +8,6 @@ export {
 export { opensslNames } from './cipher-names.ts';
 export { Revocation } from './revocation/revocation.ts';
 export { TlsContext, type TlsMaterial } from './tls-context.ts';
-export type { PeerVerification, Refusal } from './verify-peer.ts';
+export type { Refusal } from './trust/path-rules.ts';
+export type { PeerVerification } from './trust/trust.ts';
 export type { PeerCertificate } from './x509/peer-certificate.ts';

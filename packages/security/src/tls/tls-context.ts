@@ -3,7 +3,6 @@ import type { Duplex } from 'node:stream';
 import {
   type ConnectionOptions,
   connect,
-  createSecureContext,
   createServer,
   type SecureContext,
   type SecureContextOptions,
@@ -15,7 +14,8 @@ import { protocolOptions } from './protocol-options.ts';
 import type { Revocation } from './revocation/revocation.ts';
 import { type KeyAndChain, readKeyStore, readTrustStore } from './stores/index.ts';
 import { isReadableByAll, loadStore } from './stores/store-files.ts';
-import { hasInvalidChain, type PeerVerification, verifyPeer } from './verify-peer.ts';
+import { type PeerVerification, Trust } from './trust/trust.ts';
+import { verifyPeer } from './verify-peer.ts';
 import { isValidAt } from './x509/certificate-fields.ts';
 
 /** The key, certificates and protocol settings of a server, as they were when it was loaded. */
@@ -27,7 +27,9 @@ export class TlsContext {
   readonly #material: TlsMaterial;
   readonly #settings: TlsSettings;
   readonly #revocation: Revocation;
+  readonly #trust: Trust;
   readonly #secureContext: SecureContext;
+  readonly #clientContext: SecureContext;
   readonly #stapler: Server | undefined;
 
   /**
@@ -48,6 +50,12 @@ export class TlsContext {
     const needsTrust =
       prefix === 'ssl.quorum.' || clientAuth !== 'none' || trustStore.location !== null;
     const trusted = needsTrust ? await loadStore(settings, 'trustStore', readTrustStore) : [];
+    const asClient =
+      prefix === 'ssl.quorum.'
+        ? await loadStore(settings, 'keyStore', (bytes, text) =>
+            readKeyStore(bytes, text, 'client'),
+          )
+        : own;
     const setting = `${prefix}keyStore.location is ${keyStore.location}`;
     if (await isReadableByAll(keyStore.location ?? ''))
       warn(`${setting}, which all users of this machine can read; protect it with chmod o-r`);
@@ -57,6 +65,7 @@ export class TlsContext {
         key: own.key,
         chain: own.chain.map(String),
         trusted: trusted.map(String),
+        asClient: { key: asClient.key, cert: asClient.chain.join('') },
       });
     } catch (error) {
       throw new TlsSettingError(
@@ -65,9 +74,9 @@ export class TlsContext {
     }
   }
 
-  /** @throws the error of OpenSSL when it rejects the material */
+  /** @throws Error when OpenSSL rejects the material */
   constructor(settings: TlsSettings, revocation: Revocation, material: TlsMaterial) {
-    const { protocols, key, chain, trusted } = material;
+    const { protocols, key, chain, trusted, asClient } = material;
     const decode = (pem: string): X509Certificate => new X509Certificate(pem);
     this.chain = [decode(chain[0] ?? ''), ...chain.slice(1).map(decode)];
     this.trusted = trusted.map(decode);
@@ -75,13 +84,12 @@ export class TlsContext {
     this.#settings = settings;
     this.#revocation = revocation;
     const own = { key, cert: chain.join('') };
-    this.#secureContext = createSecureContext({
-      ...protocols,
-      ...own,
-      ca: [...trusted],
-      // As in Java, a trusted certificate does not have to be a root.
-      allowPartialTrustChain: true,
-    });
+    this.#trust = new Trust(this.trusted, `${settings.prefix}trustStore.location`);
+    this.#secureContext = this.#trust.createContext({ ...protocols, ...own });
+    this.#clientContext =
+      asClient.cert === own.cert
+        ? this.#secureContext
+        : this.#trust.createContext({ ...protocols, ...asClient });
     this.#stapler = settings.ocspStapling ? this.#createStapler(own) : undefined;
   }
 
@@ -129,9 +137,10 @@ export class TlsContext {
   connect(target: Pick<ConnectionOptions, 'socket' | 'host' | 'port' | 'servername'>): TLSSocket {
     const secured = connect({
       ...target,
-      secureContext: this.#secureContext,
+      secureContext: this.#clientContext,
       rejectUnauthorized: false,
     });
+    dialled.add(secured);
     // After a damaged record, Node leaves the socket open, though it never delivers a byte again.
     return secured.on('error', () => secured.destroy());
   }
@@ -141,12 +150,13 @@ export class TlsContext {
    * has ended. Never rejects.
    */
   verify(socket: TLSSocket): Promise<PeerVerification> {
-    return verifyPeer(socket, this.#settings, this.trusted, this.#revocation);
+    const role = dialled.has(socket) ? 'server' : 'client';
+    return verifyPeer(socket, role, this.#settings, this.#trust, this.#revocation);
   }
 
   /** Whether the peer has sent a whole, invalid chain. The handshake need not have ended. */
   hasInvalidChain(socket: TLSSocket): boolean {
-    return hasInvalidChain(socket);
+    return this.#trust.hasInvalidChain(socket);
   }
 
   /** Node asks a `tls.Server` for the response to staple. This one never listens. */
@@ -158,10 +168,15 @@ export class TlsContext {
   }
 }
 
+/** The sockets of `connect`. A reload may replace the context before they are verified. */
+const dialled = new WeakSet<TLSSocket>();
+
 /** The content of a context, as JSON can represent it. Key and certificates are in PEM. */
 export interface TlsMaterial {
   readonly protocols: SecureContextOptions;
   readonly key: string;
   readonly chain: readonly string[];
   readonly trusted: readonly string[];
+  /** For dialling. It differs only if a member's store has a key for each role. */
+  readonly asClient: { readonly key: string; readonly cert: string };
 }

@@ -2,6 +2,10 @@
 export const tlsLimits = {
   /** Number of certificates in a chain. */
   chainLengthMax: 10,
+  /** Number of iterations with which a store derives a key from its password, as in Java. */
+  passwordIterationsMax: 5_000_000,
+  /** Depth of nested values in a PKCS#12 store. */
+  berDepthMax: 32,
   /** Time limit for a revocation list or an OCSP response, ms. */
   downloadTimeoutMs: 5000,
   /** Minimum time between two requests for the same list or response, ms. */

@@ -1,6 +1,9 @@
 import { once } from 'node:events';
+import { createReadStream } from 'node:fs';
+import { stat } from 'node:fs/promises';
 import * as http from 'node:http';
 import * as https from 'node:https';
+import type { Readable } from 'node:stream';
 import { tlsLimits } from '../base/limits.ts';
 import { RevocationError } from './status.ts';
 
@@ -10,8 +13,8 @@ export class Downloader {
   readonly #httpsAgent = new https.Agent({ maxSockets: tlsLimits.downloadsMax });
 
   /**
-   * Returns the body from the first HTTP address that answers. The addresses share the time limit.
-   * Redirects are not followed.
+   * Returns the body from the first HTTP address that answers; a list may also be in a file. The
+   * addresses share the time limit. Redirects are not followed.
    *
    * @param ocspRequest the body of a POST; without it, the method is GET
    * @throws RevocationError with the reason for each address
@@ -21,13 +24,17 @@ export class Downloader {
     bytesMax: number,
     ocspRequest?: Buffer,
   ): Promise<Buffer> {
-    const urls = addresses.filter((address) => /^https?:/.test(address));
+    const schemes = ocspRequest === undefined ? /^(https?|file):/ : /^https?:/;
+    const urls = addresses.filter((address) => schemes.test(address));
     if (urls.length === 0) throw new RevocationError('the certificate has no HTTP address for it');
     const failures: string[] = [];
     for (const url of urls) {
       const signal = AbortSignal.timeout(Math.ceil(tlsLimits.downloadTimeoutMs / urls.length));
       try {
-        return await readBody(await this.#request(url, signal, ocspRequest), bytesMax);
+        const body = url.startsWith('file:')
+          ? await openFile(new URL(url), signal)
+          : await this.#request(url, signal, ocspRequest);
+        return await readBody(body, bytesMax);
       } catch (error) {
         failures.push(`${url}: ${signal.aborted ? 'no answer in time' : (error as Error).message}`);
       }
@@ -44,18 +51,22 @@ export class Downloader {
     // Errors after the headers also end the response.
     request.on('error', () => {}).end(body);
     const [response] = (await once(request, 'response', { signal })) as [http.IncomingMessage];
-    return response;
-  }
-}
-
-async function readBody(response: http.IncomingMessage, bytesMax: number): Promise<Buffer> {
-  if (response.statusCode !== 200) {
+    if (response.statusCode === 200) return response;
     response.destroy();
     throw new RevocationError(`HTTP status ${response.statusCode}`);
   }
+}
+
+async function openFile(url: URL, signal: AbortSignal): Promise<Readable> {
+  // Opening a pipe would block a thread forever.
+  if (!(await stat(url)).isFile()) throw new RevocationError('it is not a regular file');
+  return createReadStream(url, { signal });
+}
+
+async function readBody(body: Readable, bytesMax: number): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let length = 0;
-  for await (const chunk of response as AsyncIterable<Buffer>) {
+  for await (const chunk of body as AsyncIterable<Buffer>) {
     length += chunk.length;
     if (length > bytesMax) throw new RevocationError(`the answer has more than ${bytesMax} bytes`);
     chunks.push(chunk);

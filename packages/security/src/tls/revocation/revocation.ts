@@ -4,12 +4,7 @@ import { tlsLimits } from '../base/limits.ts';
 import { TlsSettingError, type TlsSettings } from '../base/tls-settings.ts';
 import type { KeyAndChain } from '../stores/index.ts';
 import { readSettingFile } from '../stores/store-files.ts';
-import {
-  isValidAt,
-  listAddressesOf,
-  responderAddressesOf,
-  subjectOf,
-} from '../x509/certificate-fields.ts';
+import { listAddressesOf, responderAddressesOf, subjectOf } from '../x509/certificate-fields.ts';
 import { isIssuedBy } from '../x509/signature.ts';
 import { Downloader } from './downloader.ts';
 import type { OcspAnswer } from './ocsp.ts';
@@ -73,30 +68,15 @@ export class Revocation {
   }
 
   /**
-   * Checks a certificate and its issuers up to a trusted one. Signatures are verified first, so
-   * only an authority can cause a request to an address.
+   * Checks a certificate and its issuers, except the trusted one at the end.
    *
-   * @param presented the issuers that the peer claims to have
+   * @param path with verified signatures, so that only an authority can cause a request to an
+   * address
    */
-  async check(
-    certificate: X509Certificate,
-    presented: readonly X509Certificate[],
-    trusted: readonly X509Certificate[],
-  ): Promise<Status> {
-    const candidates = [
-      ...trusted,
-      ...presented.filter((one) => one.ca && isValidAt(one, this.#wallMs())),
-    ];
-    const links: [X509Certificate, X509Certificate][] = [];
-    let last = certificate;
-    while (!trusted.some(({ raw }) => raw.equals(last.raw))) {
-      const issuer = candidates.find((candidate) => isIssuedBy(last, candidate));
-      if (issuer === undefined || links.length === tlsLimits.chainLengthMax)
-        return unknown(`the issuer of ${subjectOf(last)} is missing`);
-      links.push([last, issuer]);
-      last = issuer;
-    }
-    const all = await Promise.all(links.map((link) => this.#checkOne(...link)));
+  async check(path: readonly X509Certificate[]): Promise<Status> {
+    const all = await Promise.all(
+      path.slice(1).map((issuer, index) => this.#checkOne(path[index] as X509Certificate, issuer)),
+    );
     const bad = all.filter(({ kind }) => kind !== 'good');
     return bad.length === 0 ? { kind: 'good' } : combine(bad);
   }

@@ -1,6 +1,6 @@
 import { createHash, createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { DerValue } from '../x509/der.ts';
-import { importReader, type StoreContent, StoreError } from './store-content.ts';
+import { importReader, type StoreContent, wrongPassword } from './store-content.ts';
 
 /** Reads a JKS store. As in Java, its checksum is verified only if there is a password. */
 export async function readJks(bytes: Buffer, password: string): Promise<StoreContent> {
@@ -9,12 +9,13 @@ export async function readJks(bytes: Buffer, password: string): Promise<StoreCon
   const chains = entries.map((entry) =>
     ('chain' in entry ? entry.chain : [entry.cert]).map(({ value }) => new X509Certificate(value)),
   );
-  const key = entries.find((entry) => 'chain' in entry)?.protectedPrivateKey;
   return {
     certificates: chains.flat(),
     // Java trusts the certificate of a key, but not its issuers.
     trusted: chains.flatMap((chain) => chain.slice(0, 1)),
-    firstKey: () => (key === undefined ? null : decryptKey(key, password)),
+    keys: entries.flatMap((entry) =>
+      'chain' in entry ? () => decryptKey(entry.protectedPrivateKey, password) : [],
+    ),
   };
 }
 
@@ -39,8 +40,7 @@ function decryptKey(protectedKey: Buffer, password: string): KeyObject {
     if (at % digestBytes === 0) mask = digestOf(mask);
     key[at] = byte ^ mask.readUInt8(at % digestBytes);
   }
-  if (!digestOf(key).equals(content.subarray(-digestBytes)))
-    throw new StoreError('password', 'the password is wrong');
+  if (!digestOf(key).equals(content.subarray(-digestBytes))) throw wrongPassword();
   return createPrivateKey({ key, format: 'der', type: 'pkcs8' });
 }
 

@@ -1,140 +1,100 @@
-import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { importReader, type StoreContent, StoreError } from './store-content.ts';
+import { createHmac, createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
+import { fromBer } from '../x509/ber.ts';
+import { type DerValue, Tag } from '../x509/der.ts';
+import { digests } from '../x509/signature.ts';
+import {
+  decrypt,
+  decryptKey,
+  deriveBytes,
+  hmacDigests,
+  iterationsOf,
+  pbkdf2,
+  secretOf,
+} from './password-ciphers.ts';
+import { type StoreContent, unsupportedCipher, wrongPassword } from './store-content.ts';
 
 /**
- * Reads a PKCS#12 store. Node's option `pfx` cannot replace this: it reads neither trust stores nor
- * the encryption of Java 8, and it trusts all authorities in a key store.
+ * Reads a PKCS#12 store (RFC 7292). Other entries than keys and certificates are ignored.
+ *
+ * Node's option `pfx` cannot replace this: it reads neither trust stores nor the encryption of Java
+ * 8, and it trusts all authorities in a key store. Clients must not need a package for the others.
  */
-export async function readPkcs12(bytes: Buffer, password: string): Promise<StoreContent> {
-  const forge = (await importReader('node-forge', 'PKCS#12')) as ForgePackage;
-  const { asn1, pki } = forge;
-  // The package drops attributes for which it has no name.
-  pki.oids[javaTrustAttribute] = 'trustedKeyUsage';
-  const store = decrypt(forge, bytes, password);
-  const bags = store.safeContents.flatMap(({ safeBags }) => safeBags);
-  const derOf = (value: unknown): Buffer => Buffer.from(asn1.toDer(value).getBytes(), 'latin1');
-  const certificateOf = (bag: Bag): X509Certificate =>
-    new X509Certificate(derOf(bag.asn1 ?? withSignedAlgorithm(pki.certificateToAsn1(bag.cert))));
-  const certificateBags = bags.filter((bag) => 'cert' in bag);
-  const certificates = certificateBags.map(certificateOf);
-  const keyBag = bags.find((bag) => 'key' in bag);
-  if (keyBag === undefined) return { certificates, trusted: certificates, firstKey: () => null };
-  const key = derOf(keyBag.asn1 ?? pki.wrapRsaPrivateKey(pki.privateKeyToAsn1(keyBag.key)));
+export async function readPkcs12(bytes: Buffer, given: string): Promise<StoreContent> {
+  const [, content, mac] = fromBer(bytes);
+  const parts = content?.child(1).child(0).content ?? Buffer.alloc(0);
+  // Some programs leave out the final zero of an empty password.
+  const spellings = given === '' ? ['', '\0'] : [given];
+  const password = spellings.find((one) => mac === undefined || hasValidMac(mac, parts, one));
+  if (password === undefined) throw wrongPassword();
+  const bags: DerValue[] = [];
+  for (const part of fromBer(parts)) bags.push(...(await bagsOf(part, password)));
+  const keyBags = bags.filter((bag) => [plainKeyBag, encryptedKeyBag].includes(typeOf(bag)));
+  const entries = bags
+    .filter((bag) => typeOf(bag) === certificateBag && typeOf(innerOf(bag)) === x509Certificate)
+    .map((bag) => ({ bag, certificate: new X509Certificate(innerOf(innerOf(bag)).content) }));
   return {
-    certificates,
-    trusted: certificateBags.filter(isTrustedByJava).map(certificateOf),
-    firstKey: () => createPrivateKey({ key, format: 'der', type: 'pkcs8' }),
+    certificates: entries.map(({ certificate }) => certificate),
+    trusted: entries
+      .filter(({ bag }) => keyBags.length === 0 || isTrustedByJava(bag))
+      .map(({ certificate }) => certificate),
+    keys: keyBags.map((bag) => () => keyOf(bag, password)),
   };
 }
 
-/**
- * The MAC and older ciphers take the password as UTF-16, but AES takes UTF-8, to which the package
- * does not convert it. It also refuses secret keys. So a second attempt omits these and the MAC,
- * which the first one has verified.
- */
-function decrypt({ asn1, pkcs12 }: ForgePackage, bytes: Buffer, password: string): Store {
-  const store = asn1.fromDer(bytes.toString('latin1'));
-  const utf8 = Buffer.from(password).toString('latin1');
-  try {
-    return pkcs12.pkcs12FromAsn1(store, password);
-  } catch (error) {
-    if ((error as { oid?: string }).oid === secretBag)
-      return pkcs12.pkcs12FromAsn1(withoutSecrets(asn1, store), password);
-    if (utf8 === password || /mac/i.test(String(error))) throw error;
-  }
-  try {
-    return pkcs12.pkcs12FromAsn1(withoutSecrets(asn1, store), utf8);
-  } catch (cause) {
-    throw new StoreError(
-      'content',
-      'the store cannot be decrypted (with a password that is not ASCII, key and certificates need the same cipher)',
-      { cause },
-    );
-  }
+async function bagsOf(part: DerValue, password: string): Promise<DerValue> {
+  if (typeOf(part) === plainData) return fromBer(innerOf(part).content);
+  if (typeOf(part) !== encryptedData) throw unsupportedCipher(typeOf(part));
+  const info = innerOf(part).child(1);
+  const data = info.child(2);
+  const pieces = data.tag === Tag.field0 ? [...data] : [data];
+  const encrypted = Buffer.concat(pieces.map(({ content }) => content));
+  return fromBer(await decrypt(info.child(1), encrypted, password));
 }
 
-/**
- * Removes the MAC and the secret keys of `keytool -genseckey`, which TLS does not use. Java writes
- * them into a part that is not encrypted as a whole (RFC 7292, 4.1).
- */
-function withoutSecrets(asn1: ForgePackage['asn1'], store: Sequence): Sequence {
-  const oidOf = ({ value: [oid] }: Sequence): string => asn1.derToOid(oid?.value);
-  /** Changes the list that a ContentInfo of the type `data` has in its octet string. */
-  const edit = (info: Sequence | undefined, change: (list: Sequence) => void): void => {
-    const octets = info?.value[1]?.value[0] as { value: unknown } | undefined;
-    if (info === undefined || oidOf(info) !== plainData || typeof octets?.value !== 'string')
-      return;
-    const list = asn1.fromDer(octets.value);
-    change(list);
-    octets.value = asn1.toDer(list).getBytes();
-  };
-  edit(store.value[1], (parts) => {
-    for (const part of parts.value) {
-      edit(part, (bags) => {
-        bags.value = bags.value.filter((bag) => oidOf(bag) !== secretBag);
-      });
-    }
-  });
-  return { ...store, value: store.value.slice(0, 2) };
+async function keyOf(bag: DerValue, password: string): Promise<KeyObject> {
+  if (typeOf(bag) === encryptedKeyBag) return await decryptKey(innerOf(bag), password);
+  return createPrivateKey({ key: innerOf(bag).bytes, format: 'der', type: 'pkcs8' });
+}
+
+function hasValidMac(mac: DerValue, content: Buffer, password: string): boolean {
+  const algorithm = mac.child(0).child(0);
+  const isPbmac1 = typeOf(algorithm) === pbmac1;
+  const oid = typeOf(isPbmac1 ? algorithm.child(1).child(1) : algorithm);
+  const digest = (isPbmac1 ? hmacDigests : digests).get(oid);
+  if (digest === undefined) throw unsupportedCipher(oid);
+  const expected = mac.child(0).child(1).content;
+  const fits = (key: Buffer): boolean =>
+    createHmac(digest, key).update(content).digest().equals(expected);
+  if (isPbmac1) return fits(pbkdf2(algorithm.child(1).child(0), password, expected.length));
+  const derivation = { digest, salt: mac.child(1).content, iterations: iterationsOf(mac) };
+  const length = createHmac(digest, '').digest().length;
+  return fits(deriveBytes({ ...derivation, secret: secretOf(password) }, 3, length));
+}
+
+/** Java trusts marked certificates and the certificate of a key, but not its issuers. */
+function isTrustedByJava(bag: DerValue): boolean {
+  const attributes = [...(bag.find(Tag.set) ?? [])];
+  return attributes.some((one) => [javaTrustAttribute, localKeyId].includes(typeOf(one)));
+}
+
+/** Parts, bags, certificates and attributes begin with their type. */
+function typeOf(value: DerValue): string {
+  return value.child(0).oid();
+}
+
+function innerOf(value: DerValue): DerValue {
+  return value.child(1).child(0);
 }
 
 const plainData = '1.2.840.113549.1.7.1';
-const secretBag = '1.2.840.113549.1.12.10.1.5';
-
-/** Java trusts marked certificates and the certificate of a key, but not its issuers. */
-function isTrustedByJava({ attributes }: Bag): boolean {
-  return 'trustedKeyUsage' in attributes || 'localKeyId' in attributes;
-}
-
-/**
- * The package encodes the signature algorithm anew, and that of RSA-PSS differently, which makes
- * the certificate invalid. The original is the first sequence of the signed part (RFC 5280,
- * 4.1.1.2).
- */
-function withSignedAlgorithm(certificate: Sequence): Sequence {
-  const algorithm = certificate.value[0]?.value.find(({ type }) => type === sequenceType);
-  if (algorithm !== undefined) certificate.value[1] = algorithm;
-  return certificate;
-}
-
-const sequenceType = 16;
+const encryptedData = '1.2.840.113549.1.7.6';
+const plainKeyBag = '1.2.840.113549.1.12.10.1.1';
+const encryptedKeyBag = '1.2.840.113549.1.12.10.1.2';
+const certificateBag = '1.2.840.113549.1.12.10.1.3';
+const x509Certificate = '1.2.840.113549.1.9.22.1';
+const localKeyId = '1.2.840.113549.1.9.21';
+/** The MAC of RFC 9579. */
+const pbmac1 = '1.2.840.113549.1.5.14';
 
 /** The mark of `keytool -importcert`. */
 const javaTrustAttribute = '2.16.840.1.113894.746875.1.1';
-
-/** The used part of `node-forge`. */
-interface ForgePackage {
-  readonly asn1: {
-    fromDer(bytes: string): Sequence;
-    derToOid(bytes: unknown): string;
-    toDer(value: unknown): { getBytes(): string };
-  };
-  readonly pkcs12: {
-    pkcs12FromAsn1(value: unknown, password: string): Store;
-  };
-  readonly pki: {
-    readonly oids: Record<string, string>;
-    certificateToAsn1(certificate: unknown): Sequence;
-    privateKeyToAsn1(key: unknown): unknown;
-    wrapRsaPrivateKey(key: unknown): unknown;
-  };
-}
-
-/** A decrypted store of the package. */
-interface Store {
-  readonly safeContents: { safeBags: Bag[] }[];
-}
-
-/** A constructed ASN.1 value of the package. */
-interface Sequence {
-  readonly type: number;
-  value: Sequence[];
-}
-
-/** A key or certificate. The package decodes those with RSA, and leaves others in `asn1`. */
-interface Bag {
-  readonly attributes: object;
-  readonly cert?: unknown;
-  readonly key?: unknown;
-  readonly asn1?: unknown;
-}

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { createPrivateKey } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { DerValue } from '../x509/der.ts';
 import { readKeyStore } from './read-store.ts';
 
 function storeOf(name: string): Buffer {
@@ -26,6 +27,21 @@ for (const [name, type] of Object.entries({
       });
   });
 }
+
+test('a PKCS#12 store may have an indefinite length', async () => {
+  const { content } = new DerValue(storeOf('with-secret.p12'));
+  const store = Buffer.concat([Buffer.of(0x30, 0x80), content, Buffer.of(0, 0)]);
+  assert.equal((await readKeyStore(store, 'password')).chain[0].subject, 'CN=server');
+});
+
+test('a PKCS#12 store may ask for only so many iterations', async () => {
+  const store = storeOf('with-secret.p12');
+  const [version, content, mac] = [...new DerValue(store)] as [DerValue, DerValue, DerValue];
+  const hex = [version, content].map(({ bytes }) => bytes.toString('hex')).join('');
+  const salted = Buffer.concat([mac.child(0).bytes, mac.child(1).bytes]).toString('hex');
+  const changed = Buffer.from(`3080${hex}3080${salted}02047fffffff00000000`, 'hex');
+  await assert.rejects(readKeyStore(changed, 'password'), /more than 5000000 iterations/);
+});
 
 test('a store with a secret key is refused if it was changed', async () => {
   const store = storeOf('with-secret.p12');

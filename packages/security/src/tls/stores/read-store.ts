@@ -1,9 +1,11 @@
-import type { X509Certificate } from 'node:crypto';
+import type { KeyObject, X509Certificate } from 'node:crypto';
 import { errorText } from '@meerkat/protocol';
+import { hasPurpose, isValidAt } from '../x509/certificate-fields.ts';
+import { isIssuedBy } from '../x509/signature.ts';
 import { readJks } from './jks.ts';
 import { readPem } from './pem.ts';
 import { readPkcs12 } from './pkcs12.ts';
-import { type StoreContent, StoreError } from './store-content.ts';
+import { type StoreContent, StoreError, wrongPassword } from './store-content.ts';
 
 /** A private key with its certificates. */
 export interface KeyAndChain {
@@ -14,20 +16,30 @@ export interface KeyAndChain {
 }
 
 /**
- * Reads the first key of a PEM, PKCS#12 or JKS store.
+ * Reads a key of a PEM, PKCS#12 or JKS store. Like Java, it prefers one whose certificate is for
+ * the role, and then one whose certificate is valid now.
  *
  * @throws StoreError
  */
-export function readKeyStore(bytes: Buffer, password: string): Promise<KeyAndChain> {
-  return readStore(bytes, password, (content) => {
-    const key = content.firstKey();
-    if (key === null) throw new StoreError('content', 'the store contains no private key');
-    const own = content.certificates.find((certificate) => certificate.checkPrivateKey(key));
-    if (own === undefined)
+export function readKeyStore(
+  bytes: Buffer,
+  password: string,
+  role: 'client' | 'server' = 'server',
+): Promise<KeyAndChain> {
+  return readStore(bytes, password, async (content) => {
+    const { certificates } = content;
+    const rankOf = (own: X509Certificate): number =>
+      (hasPurpose(own, role) ? 0 : 2) + (isValidAt(own, Date.now()) ? 0 : 1);
+    const [best] = (await keysOf(content))
+      .flatMap((key) =>
+        certificates.filter((own) => own.checkPrivateKey(key)).map((own) => ({ key, own })),
+      )
+      .sort((one, other) => rankOf(one.own) - rankOf(other.own));
+    if (best === undefined)
       throw new StoreError('content', 'no certificate in the store belongs to its private key');
     return {
-      key: key.export({ type: 'pkcs8', format: 'pem' }).toString(),
-      chain: [own, ...issuersOf(own, content.certificates)],
+      key: best.key.export({ type: 'pkcs8', format: 'pem' }).toString(),
+      chain: withIssuers(best.own, certificates),
     };
   });
 }
@@ -50,16 +62,15 @@ export function readTrustStore(
 async function readStore<Result>(
   bytes: Buffer,
   password: string,
-  select: (content: StoreContent) => Result,
+  select: (content: StoreContent) => Result | Promise<Result>,
 ): Promise<Result> {
   try {
-    return select(await readContent(bytes, password));
+    return await select(await readContent(bytes, password));
   } catch (cause) {
     if (cause instanceof StoreError) throw cause;
     const reason = errorText(cause);
     // The libraries have no error codes.
-    if (/password|cannot recover key/i.test(reason))
-      throw new StoreError('password', 'the password is wrong', { cause });
+    if (/password|cannot recover key/i.test(reason)) throw wrongPassword(cause);
     throw new StoreError('content', `the store is damaged or in an unknown format (${reason})`, {
       cause,
     });
@@ -77,11 +88,29 @@ async function readContent(bytes: Buffer, password: string): Promise<StoreConten
 const jksMagic = 0xfeedfeed;
 const derSequence = 0x30;
 
-function issuersOf(
-  certificate: X509Certificate,
+/** As in Java, keys with another password are skipped. */
+async function keysOf({ keys }: StoreContent): Promise<KeyObject[]> {
+  const results = await Promise.allSettled(keys.map(async (decrypt) => await decrypt()));
+  const usable = results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []));
+  if (usable.length > 0) return usable;
+  if (results[0]?.status === 'rejected') throw results[0].reason;
+  throw new StoreError('content', 'the store contains no private key');
+}
+
+/**
+ * An issuer can have several certificates, from different roots. Expired ones are a last resort.
+ */
+function withIssuers(
+  own: X509Certificate,
   candidates: readonly X509Certificate[],
-): X509Certificate[] {
-  const others = candidates.filter((other) => !other.raw.equals(certificate.raw));
-  const issuer = others.find((other) => certificate.checkIssued(other));
-  return issuer === undefined ? [] : [issuer, ...issuersOf(issuer, others)];
+): KeyAndChain['chain'] {
+  const chain: [X509Certificate, ...X509Certificate[]] = [own];
+  for (const certificate of chain) {
+    const issuers = candidates.filter((candidate) => isIssuedBy(certificate, candidate));
+    const valid = issuers.filter((issuer) => isValidAt(issuer, Date.now()));
+    for (const issuer of valid.length > 0 ? valid : issuers) {
+      if (!chain.some(({ raw }) => raw.equals(issuer.raw))) chain.push(issuer);
+    }
+  }
+  return chain;
 }

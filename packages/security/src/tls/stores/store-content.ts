@@ -2,8 +2,8 @@ import type { KeyObject, X509Certificate } from 'node:crypto';
 
 /** The entries of a store in any format. */
 export interface StoreContent {
-  /** Decrypts the first private key; null if there is none. */
-  firstKey(): KeyObject | null;
+  /** A function for each private key, which decrypts it. */
+  readonly keys: readonly (() => KeyObject | Promise<KeyObject>)[];
   readonly certificates: readonly X509Certificate[];
   /** The certificates that count in a trust store. */
   readonly trusted: readonly X509Certificate[];
@@ -19,6 +19,19 @@ export class StoreError extends Error {
     super(message, options);
     this.kind = kind;
   }
+}
+
+/** The error for a password that does not open a store or a key. */
+export function wrongPassword(cause?: unknown): StoreError {
+  return new StoreError('password', 'the password is wrong', { cause });
+}
+
+/** The error for a store or a key that no password can open here. */
+export function unsupportedCipher(name: string): StoreError {
+  return new StoreError(
+    'content',
+    `it is protected with the unsupported algorithm ${name} (encrypt it again with AES)`,
+  );
 }
 
 /**

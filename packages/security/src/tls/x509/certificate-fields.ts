@@ -1,12 +1,29 @@
 import type { X509Certificate } from 'node:crypto';
 import { DerValue, Tag } from './der.ts';
-import { formatX500Name } from './x500-name.ts';
+import { commonNamesIn, formatX500Name } from './x500-name.ts';
 
 /* The parts of a certificate that Node does not expose (RFC 5280, 4). All throw `DerError`. */
 
 /** The subject as Java prints it. */
-export function subjectOf(certificate: Pick<X509Certificate, 'raw'>): string {
+export function subjectOf(certificate: Encoded): string {
   return formatX500Name(fieldOf(certificate, 4).bytes);
+}
+
+/** The values of `CN` in the subject. */
+export function commonNamesOf(certificate: Encoded): string[] {
+  return commonNamesIn(fieldOf(certificate, 4));
+}
+
+/** Whether a certificate has the first version of the format, which has no extensions. */
+export function isVersion1(certificate: Encoded): boolean {
+  return new DerValue(certificate.raw).child(0).child(0).tag !== Tag.field0;
+}
+
+/** Whether the extended key usage, if there is one, allows a side of TLS. */
+export function hasPurpose(certificate: Encoded, role: 'client' | 'server'): boolean {
+  const purposes = extensionOf(certificate, Oid.extendedKeyUsage);
+  const allowed: readonly string[] = [Oid[`${role}Auth`], Oid.anyExtendedKeyUsage];
+  return purposes === undefined || [...purposes].some((one) => allowed.includes(one.oid()));
 }
 
 /** The encoded serial number in hexadecimal. */
@@ -21,7 +38,7 @@ export function isValidAt(certificate: X509Certificate, ms: number): boolean {
 
 /** The addresses of the revocation lists for a certificate. */
 export function listAddressesOf(certificate: X509Certificate): string[] {
-  return [...(extensionOf(certificate, crlDistributionPoints) ?? [])].flatMap(addressesOfPoint);
+  return [...(extensionOf(certificate, Oid.crlDistributionPoints) ?? [])].flatMap(addressesOfPoint);
 }
 
 /** The addresses in a distribution point of a certificate or a revocation list. */
@@ -31,8 +48,8 @@ export function addressesOfPoint(point: DerValue): string[] {
 
 /** The addresses of the OCSP responders for a certificate. */
 export function responderAddressesOf(certificate: X509Certificate): string[] {
-  const services = [...(extensionOf(certificate, authorityInfoAccess) ?? [])];
-  return services.filter((service) => service.child(0).oid() === ocspService).flatMap(urisOf);
+  const services = [...(extensionOf(certificate, Oid.authorityInfoAccess) ?? [])];
+  return services.filter((service) => service.child(0).oid() === Oid.ocspService).flatMap(urisOf);
 }
 
 /** An extension of a certificate or a revocation list. */
@@ -55,19 +72,39 @@ export function readExtensions(field: DerValue | undefined): Extension[] {
   });
 }
 
-const crlDistributionPoints = '2.5.29.31';
-const authorityInfoAccess = '1.3.6.1.5.5.7.1.1';
-const ocspService = '1.3.6.1.5.5.7.48.1';
-
-/** @param index the position after the optional version */
-function fieldOf(certificate: Pick<X509Certificate, 'raw'>, index: number): DerValue {
-  const body = new DerValue(certificate.raw).child(0);
-  return body.child(body.child(0).tag === Tag.field0 ? index + 1 : index);
+/** All extensions of a certificate. */
+export function extensionsOf(certificate: Encoded): Extension[] {
+  return readExtensions(new DerValue(certificate.raw).child(0).find(Tag.field3));
 }
 
-function extensionOf(certificate: X509Certificate, oid: string): DerValue | undefined {
-  const extensions = readExtensions(new DerValue(certificate.raw).child(0).find(Tag.field3));
+/** The value of an extension. */
+export function extensionOf(certificate: Encoded, oid: string): DerValue | undefined {
+  const extensions = extensionsOf(certificate);
   return extensions.find((extension) => extension.oid === oid)?.wrapper.child(0);
+}
+
+/** Identifiers of extensions, and of values in them. */
+export const Oid = {
+  keyUsage: '2.5.29.15',
+  subjectAltName: '2.5.29.17',
+  basicConstraints: '2.5.29.19',
+  crlDistributionPoints: '2.5.29.31',
+  certificatePolicies: '2.5.29.32',
+  extendedKeyUsage: '2.5.29.37',
+  anyExtendedKeyUsage: '2.5.29.37.0',
+  authorityInfoAccess: '1.3.6.1.5.5.7.1.1',
+  serverAuth: '1.3.6.1.5.5.7.3.1',
+  clientAuth: '1.3.6.1.5.5.7.3.2',
+  ocspService: '1.3.6.1.5.5.7.48.1',
+  netscapeType: '2.16.840.1.113730.1.1',
+} as const;
+
+type Encoded = Pick<X509Certificate, 'raw'>;
+
+/** @param index the position after the optional version */
+function fieldOf(certificate: Encoded, index: number): DerValue {
+  const body = new DerValue(certificate.raw).child(0);
+  return body.child(body.child(0).tag === Tag.field0 ? index + 1 : index);
 }
 
 function urisOf(names: Iterable<DerValue>): string[] {

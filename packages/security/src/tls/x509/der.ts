@@ -74,6 +74,14 @@ export class DerValue {
     return arcs.join('.');
   }
 
+  /** Decodes an integer that is not negative. */
+  integer(): number {
+    const { content } = this;
+    if (this.tag !== Tag.integer || (content[0] ?? 0x80) >= 0x80)
+      throw new DerError('a number is invalid');
+    return content.reduce((number, byte) => number * 256 + byte, 0);
+  }
+
   /** Decodes a time (RFC 5280, 4.1.2.5) to ms since 1970. */
   timeMs(): number {
     let text = this.content.toString('latin1');
@@ -94,6 +102,7 @@ export class DerError extends Error {
 export const Tag = {
   boolean: 0x01,
   integer: 0x02,
+  octetString: 0x04,
   oid: 0x06,
   utf8String: 0x0c,
   printableString: 0x13,
@@ -103,7 +112,10 @@ export const Tag = {
   generalString: 0x1b,
   bmpString: 0x1e,
   sequence: 0x30,
+  set: 0x31,
+  dnsName: 0x82,
   uri: 0x86,
+  ipAddress: 0x87,
   field0: 0xa0,
   field3: 0xa3,
 } as const;

@@ -12,6 +12,14 @@ export function formatX500Name(der: Buffer): string {
   return parts.reverse().join(',');
 }
 
+/** The values of the attribute `CN` in a distinguished name. */
+export function commonNamesIn(name: DerValue): string[] {
+  const attributes = [...name].flatMap((set) => [...set]);
+  return attributes
+    .filter((attribute) => keywords.get(attribute.child(0).oid()) === 'CN')
+    .flatMap((attribute) => textOf(attribute.child(1)) ?? []);
+}
+
 const keywords: ReadonlyMap<string, string> = new Map([
   ['2.5.4.3', 'CN'],
   ['2.5.4.6', 'C'],

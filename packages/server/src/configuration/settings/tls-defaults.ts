@@ -17,7 +17,8 @@ export function defaultTlsSettings(prefix: TlsSettings['prefix']): TlsSettings {
     crlSoftFail: false,
     ocsp: false,
     ocspStapling: false,
-    handshakeTimeoutMs: 5000,
+    // Java has the limit of Netty on the port for clients.
+    handshakeTimeoutMs: prefix === 'ssl.' ? 10_000 : 5000,
     handshakeBytesMax: 12_288,
     reload: true,
   };

@@ -25,11 +25,10 @@ export function certificateRefusal(
   const { certificate, address } = peer;
   if (!verifiesHosts && allowedNames.length === 0) return null;
   if (certificate === null) return 'it has presented no certificate';
-  const { subject, x509 } = certificate;
-  const lacks = `its certificate ${subject} (${x509.subjectAltName ?? 'no alternative names'}) lacks`;
+  const lacks = `its certificate ${certificate.describe()} lacks`;
   if (verifiesHosts && claim.hosts.length > 0) {
     if (claim.hosts.some((host) => certificate.hasHost(host))) return null;
-    return `${lacks} ${claim.hosts.join(' or ')}, the host of server.${claim.id}; issue one with that name, or correct its id`;
+    return `${lacks} ${claim.hosts.join(' or ')}, the host of server.${claim.id}; issue one with that name, correct its id, or put a name of the certificate into that line, because reverse DNS is not used`;
   }
   if (allowedNames.length > 0) {
     if (allowedNames.some((name) => hasAllowedName(certificate, name))) return null;

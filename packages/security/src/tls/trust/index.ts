@@ -1,0 +1,2 @@
+export { connectToServer, type ServerTarget } from './connect-to-server.ts';
+export { Trust } from './trust.ts';

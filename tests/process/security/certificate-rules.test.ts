@@ -1,0 +1,104 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { type AddressInfo, createServer, type Socket } from 'node:net';
+import type { TestContext } from 'node:test';
+import { createServer as createTlsServer, type TLSSocket } from 'node:tls';
+import { tlsDialerOf } from '@meerkat/client';
+import { errorText, Secret } from '@meerkat/protocol';
+import { Revocation, TlsContext, type TlsSettings } from '@meerkat/security/tls';
+import { defaultTlsSettings } from '#packages/server/dist/configuration/settings/tls-defaults.js';
+import { peerTest } from '../../harness/peers.ts';
+import { chainRows } from '../../support/security/certificates/chain-rows.ts';
+import {
+  clientOptionsOf,
+  dialAsPeer,
+  listenAsPeer,
+} from '../../support/security/certificates/parties.ts';
+import { opensslStoreRows } from '../../support/security/certificates/store-rows.ts';
+import { outcomeOf, type SetUp, setUpOf } from '../../support/security/certificates/table.ts';
+import { pki } from '../../support/security/tls-server.ts';
+
+/* The table of certificates against the TLS code alone. The soak adds Java and whole programs. */
+
+function loadContext(setUp: SetUp): Promise<TlsContext> {
+  const store = (location: string, password: string): TlsSettings['keyStore'] => ({
+    location,
+    password: new Secret(password),
+    passwordPath: null,
+  });
+  const settings = {
+    ...defaultTlsSettings('ssl.quorum.'),
+    keyStore: store(setUp.keyStore, setUp.keyPassword),
+    trustStore: store(setUp.trustStore, setUp.trustPassword),
+  };
+  return TlsContext.load(settings, new Revocation(settings, Date.now), () => {});
+}
+
+async function verify(t: TestContext, context: TlsContext, socket: TLSSocket): Promise<string> {
+  t.after(() => socket.destroy());
+  await once(socket, 'secure');
+  const { refusal } = await context.verify(socket);
+  return refusal?.reason ?? 'accepted';
+}
+
+async function accept(t: TestContext, setUp: SetUp): Promise<string> {
+  const context = await loadContext(setUp);
+  const server = createServer().listen(0, '127.0.0.1');
+  t.after(() => server.close());
+  await once(server, 'listening');
+  dialAsPeer((server.address() as AddressInfo).port, setUp.peer).resume();
+  const [plain] = (await once(server, 'connection')) as [Socket];
+  const socket = context.accept(plain);
+  const outcome = await verify(t, context, socket);
+  assert.equal(context.hasInvalidChain(socket), outcome !== 'accepted', 'only refusals count');
+  return outcome;
+}
+
+async function dialAsMember(t: TestContext, setUp: SetUp, port: number): Promise<string> {
+  const context = await loadContext(setUp);
+  return await verify(t, context, context.connect({ host: '127.0.0.1', port }));
+}
+
+async function dialAsClient(setUp: SetUp, port: number, name?: string): Promise<string> {
+  const dial = await tlsDialerOf(clientOptionsOf(setUp, name));
+  return String(await once(dial({ host: '127.0.0.1', port }), 'data'));
+}
+
+for (const row of [...chainRows, ...opensslStoreRows]) {
+  const verb = row.refusal === undefined ? 'accept' : 'refuse';
+  peerTest(`servers, members and clients ${verb} ${row.name}`, ['openssl'], async (t) => {
+    const setUp = setUpOf(row);
+    const port = await listenAsPeer(t, setUp.peer, (socket) => socket.end('accepted'));
+    const ofServer = outcomeOf(row, 'server');
+    assert.match(await accept(t, setUp).catch(errorText), outcomeOf(row, 'client'));
+    assert.match(await dialAsClient(setUp, port, row.host).catch(errorText), ofServer);
+    if (row.host === undefined)
+      assert.match(await dialAsMember(t, setUp, port).catch(errorText), ofServer);
+  });
+}
+
+for (const maxVersion of ['TLSv1.2', 'TLSv1.3'] as const) {
+  peerTest(
+    `a refused server of ${maxVersion} gets no byte of the client`,
+    ['openssl'],
+    async (t) => {
+      const { authority, server: own, alice } = pki();
+      let received = '';
+      const server = createTlsServer({ ...own.tls, maxVersion }, (socket) => {
+        socket.on('error', () => {}).on('data', (bytes) => (received += bytes));
+      });
+      t.after(() => server.close());
+      await once(server.listen(0, '127.0.0.1'), 'listening');
+      const target = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
+      for (const tls of [{}, { ca: alice.certPath }, { ca: authority.cert, servername: 'other' }]) {
+        const socket = (await tlsDialerOf(tls))(target);
+        socket.write('secret');
+        const failed = once(socket, 'error');
+        const [plain] = (await once(server, 'connection')) as [Socket];
+        await once(plain, 'close');
+        assert.match(String(await failed), /the server is refused/);
+      }
+      assert.equal(received, '');
+    },
+  );
+}
