@@ -10,13 +10,18 @@ import type { MemberContext } from './state/member-context.ts';
 
 export class ElectionWait implements TimerListener {
   readonly #context: MemberContext;
+  readonly #isEpochAgreed: () => boolean;
   readonly #onDecision: () => void;
   #timer = 0;
   #loggedText: string | null = null;
 
-  /** @param onDecision called when `takeDecision` has something to take */
-  constructor(context: MemberContext, onDecision: () => void) {
+  /**
+   * @param isEpochAgreed whether a quorum has elected a leader and begun its epoch
+   * @param onDecision called when `takeDecision` has something to take
+   */
+  constructor(context: MemberContext, isEpochAgreed: () => boolean, onDecision: () => void) {
     this.#context = context;
+    this.#isEpochAgreed = isEpochAgreed;
     this.#onDecision = onDecision;
   }
 
@@ -141,6 +146,8 @@ export class ElectionWait implements TimerListener {
   }
 
   #lostText(): string | null {
+    // The election is over, and a voter that has claimed to be empty may just have joined.
+    if (this.#isEpochAgreed()) return null;
     const { claims, view, config } = this.#context;
     const lost = view.voters.filter((sid) => claims.isLost(sid));
     if (lost.length === 0 || claims.isLossAccepted) return null;

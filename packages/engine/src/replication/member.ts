@@ -71,7 +71,8 @@ export class Member implements RoleEvents, TimerListener {
     const limitTicks = Math.max(ensemble.initLimitTicks, ensemble.syncLimitTicks) + 1;
     this.#foreignDisk = new ForeignDisk(limitTicks * config.tickTimeMs);
     this.#readOnlyMode = new ReadOnlyMode(this.context);
-    this.#wait = new ElectionWait(this.context, () => {
+    const isEpochAgreed = (): boolean => this.phase === 'synchronization';
+    this.#wait = new ElectionWait(this.context, isEpochAgreed, () => {
       // Otherwise the next election takes the operator's decision.
       if (this.#isElecting) this.#lookForLeader(this.#reason);
     });

@@ -51,6 +51,21 @@ test('a quorum of new members serves at once, and all get one final id in both d
   }
 });
 
+test('no member of a new ensemble reports lost data while it is synchronised', () => {
+  // With one slow link, a member hears that another has joined, and still has its claim to be
+  // empty.
+  for (const link of ['12', '13', '21', '23', '31', '32']) {
+    const cluster = new ScriptedCluster({ config: autocreate });
+    const hostAt = (index: number): string => cluster.member(Number(link[index])).host;
+    cluster.fabric.setSlow(hostAt(0), hostAt(1), 20);
+    for (const member of cluster.members) member.start();
+    cluster.until(() => {
+      for (const id of [1, 2, 3]) assert.equal(waitText(cluster, id), '');
+      return cluster.members.every(({ isServing }) => isServing);
+    });
+  }
+});
+
 test('a crash at any step of the first epoch leaves one id', () => {
   for (let steps = 1; steps < 60; steps++) {
     const cluster = new ScriptedCluster({ config: autocreate, seed: steps });
