@@ -10,7 +10,7 @@ import { ArchiveError } from '../base/archive-error.ts';
 import { backupLimits } from '../base/limits.ts';
 import { readAclList } from '../base/transaction.ts';
 import { contradictsLog } from '../source/digests.ts';
-import { readSnapshotFile } from '../source/load-snapshot.ts';
+import { isOfNewEnsemble, readSnapshotFile } from '../source/load-snapshot.ts';
 import type { FullBackup } from '../store/documents.ts';
 import type { Line } from '../store/line.ts';
 import { type ArchivedMember, type MemberProgress, memberSource } from './member.ts';
@@ -52,7 +52,10 @@ function committedEnd(
   if (loaded.coveredZxid > progress.zxid) return null;
   // The first snapshot of a server is written before its first transaction.
   const isEndKnown =
-    loaded.zxid === 0 || loaded.digest !== null || loaded.coveredZxid > loaded.zxid;
+    loaded.zxid === 0 ||
+    isOfNewEnsemble(loaded) ||
+    loaded.digest !== null ||
+    loaded.coveredZxid > loaded.zxid;
   const boundZxid = isEndKnown ? loaded.coveredZxid : progress.zxid;
   let lastZxid = loaded.zxid;
   const end = new MemberLog(member).walk({ zxid: lastZxid, record: null }, progress, ({ zxid }) => {

@@ -105,7 +105,7 @@ export function readSnapshotFile(
  * Whether a snapshot is the one that a new ensemble sends to a late member. It has only the four
  * znodes of every tree, and no session that could have changed them meanwhile.
  */
-function isOfNewEnsemble({ zxid, nodeCount, sessionCount }: LoadedSnapshot): boolean {
+export function isOfNewEnsemble({ zxid, nodeCount, sessionCount }: LoadedSnapshot): boolean {
   return counterOf(zxid) === 0 && nodeCount === 4 && sessionCount === 0;
 }
 

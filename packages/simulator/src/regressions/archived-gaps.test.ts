@@ -196,6 +196,19 @@ test('a lost first log is noticed by the tree of a snapshot without a digest', a
   await assert.rejects(subtreeAt(source, '/c', firstZxid), /lacks transactions between 0x\w*0 and/);
 });
 
+test('a backup of a member that joined a new ensemble late proves its elections', async () => {
+  const { cluster, lastZxid } = await setUp(create('/a/b'), create('/c'));
+  const { leader, clock } = cluster;
+  // ZooKeeper's leader sends such a member the empty tree, without a digest.
+  const pathOf = (name: string): string => `${leader.snapshotDirectory}/${name}`;
+  leader.disk.rename(pathOf('snapshot.0'), pathOf('snapshot.100000000'));
+  const { line, openRepository } = await scriptedBackup();
+  await new Archiver({ member: archivedMember(leader, false), clock, openRepository }).archiveNow();
+  const source = await lineSource(line, stageInMemory);
+  assert.equal(await checkElection(source, { lastZxid: lastZxid + 1, firstZxid }), 'proved');
+  assert.equal((await subtreeAt(source, '/a', lastZxid)).size, 1);
+});
+
 /** Runs `act` while the tree of a member has a digest that its log does not lead to. */
 function withWrongDigest(t: TestContext, member: EnsembleMember, act: () => void): void {
   const digest = member.replica?.state.tree.digest ?? assert.fail();
