@@ -1,0 +1,94 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { NoNodeError } from '@meerkat/client';
+import type { Ensemble } from '../../harness/ensemble.ts';
+import { runMeerkatOk } from '../../harness/meerkat.ts';
+import { temporaryDirectory } from '../../harness/paths.ts';
+import { until } from '../../harness/until.ts';
+import { backup } from '../archive/backup-commands.ts';
+import { withClient } from '../clients.ts';
+import { applicationPatienceMs } from './programs.ts';
+
+/** The session of each child of a znode, such as the registrations of brokers. */
+export function ownersOf(ensemble: Ensemble, path: string): Promise<Map<string, unknown>> {
+  return withClient(ensemble, async (zk) => {
+    await zk.sync(path);
+    const owners = new Map<string, unknown>();
+    for (const name of await zk.getChildren(path)) {
+      owners.set(name, (await zk.exists(`${path}/${name}`))?.ephemeralOwner);
+    }
+    return owners;
+  });
+}
+
+/** Waits until a znode has this number of children. */
+export async function untilChildren(
+  ensemble: Ensemble,
+  path: string,
+  count: number,
+): Promise<void> {
+  await withClient(ensemble, (zk) =>
+    until(
+      `${path} has ${count} children`,
+      async () => (await zk.exists(path))?.numChildren === count,
+      {
+        deadlineMs: applicationPatienceMs,
+      },
+    ),
+  );
+}
+
+/** Waits until `pick` finds something in the text of a znode, and returns that. */
+export function untilValue<T>(
+  ensemble: Ensemble,
+  path: string,
+  pick: (text: string) => T | false | undefined,
+): Promise<T> {
+  return withClient(ensemble, (zk) => {
+    const read = async (): Promise<T | false | undefined> => {
+      try {
+        return pick(Buffer.from((await zk.getData(path)).data ?? []).toString());
+      } catch (error) {
+        if (error instanceof NoNodeError) return false;
+        throw error;
+      }
+    };
+    return until(`${path} has the expected value`, read, { deadlineMs: applicationPatienceMs });
+  });
+}
+
+/**
+ * Takes a backup, deletes a subtree and restores it, with the commands of docs/recovery.md.
+ *
+ * @param whileGone is called before the restore
+ */
+export async function deleteAndRestore(
+  ensemble: Ensemble,
+  path: string,
+  whileGone: () => Promise<void>,
+): Promise<void> {
+  const folder = temporaryDirectory('backup');
+  const [store, server] = [join(folder, 'store'), ['--server', ensemble.connectString]];
+  const { configPath } = await ensemble.leader();
+  await backup(['now', configPath, '--store', store]);
+  await runMeerkatOk(['shell', ...server, 'deleteall', path]);
+  await withClient(ensemble, async (zk) => {
+    await zk.sync(path);
+    assert.equal(await zk.exists(path), null);
+  });
+  await whileGone();
+  // An archiver would have stored the deletion by itself.
+  await backup(['now', configPath, '--store', store]);
+  const history = await runMeerkatOk([
+    'history',
+    '-r',
+    path,
+    '--only',
+    'delete',
+    '--source',
+    store,
+  ]);
+  const [zxid = ''] = /0x[0-9a-f]+/.exec(history.stdout) ?? [];
+  const restore = ['restore', '--path', path, '--before', zxid, '--source', store, ...server];
+  await runMeerkatOk([...restore, '--journal', join(folder, 'journal'), '--apply']);
+}
