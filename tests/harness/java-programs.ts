@@ -1,18 +1,19 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ProgramOptions, type ProgramResult, runProgramOk } from './child-processes.ts';
-import { programsDirectory, temporaryDirectory } from './paths.ts';
+import { applicationPath, programsDirectory, temporaryDirectory } from './paths.ts';
 import { curatorClassPath, zooKeeperClassPath } from './peers.ts';
 
 /** Class paths of the programs compiled by this process. */
 const compiled = new Map<string, Promise<string>>();
 
 /** The class path for compiling and running a program. */
-export type JavaLibraries = 'zookeeper' | 'curator';
+export type JavaLibraries = 'zookeeper' | 'curator' | 'curator-5.9';
 
 const classPaths: Record<JavaLibraries, string> = {
   zookeeper: zooKeeperClassPath,
   curator: curatorClassPath,
+  'curator-5.9': join(applicationPath('curator'), '*'),
 };
 
 /**
@@ -20,10 +21,11 @@ const classPaths: Record<JavaLibraries, string> = {
  * to run it.
  */
 export function compileJava(name: string, libraries: JavaLibraries = 'zookeeper'): Promise<string> {
-  let classPath = compiled.get(name);
+  const key = `${libraries} ${name}`;
+  let classPath = compiled.get(key);
   if (classPath === undefined) {
     classPath = compile(name, libraries);
-    compiled.set(name, classPath);
+    compiled.set(key, classPath);
   }
   return classPath;
 }

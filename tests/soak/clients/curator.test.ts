@@ -3,6 +3,7 @@ import { javaArguments } from '../../harness/java-programs.ts';
 import { peerTest } from '../../harness/peers.ts';
 import { withServer } from '../../harness/server-process.ts';
 import { assertChecks } from '../../support/checks.ts';
+import { curatorChecks } from '../../support/curator/curator-checks.ts';
 
 /* Tests the recipes of Curator with two clients on one server. */
 
@@ -14,25 +15,7 @@ peerTest(
     const systemProperties = { 'zookeeper.extendedTypesEnabled': 'true' };
     await withServer({ systemProperties, movesConnections: true }, async (server) => {
       const result = await runProgram('java', [...args, server.connectString]);
-      assertChecks(result, [
-        'nodes',
-        'transactions',
-        'mutex',
-        'readWriteLock',
-        'semaphore',
-        'leaderLatch',
-        'leaderSelector',
-        'queue',
-        'cache',
-        'persistentNode',
-        'persistentTtlNode',
-        'persistentWatcher',
-        'barriers',
-        'sharedCount',
-        'atomicLong',
-        'groupMember',
-        'expiry',
-      ]);
+      assertChecks(result, curatorChecks);
     });
   },
 );

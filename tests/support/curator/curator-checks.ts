@@ -1,0 +1,20 @@
+/** The checks of programs/CuratorRecipes.java, in their order. */
+export const curatorChecks: readonly string[] = [
+  'nodes',
+  'transactions',
+  'mutex',
+  'readWriteLock',
+  'semaphore',
+  'leaderLatch',
+  'leaderSelector',
+  'queue',
+  'cache',
+  'persistentNode',
+  'persistentTtlNode',
+  'persistentWatcher',
+  'barriers',
+  'sharedCount',
+  'atomicLong',
+  'groupMember',
+  'expiry',
+];
