@@ -129,7 +129,7 @@ const engine = {
 
 /** The folders of the other packages, lowest first. A folder may import those before it. */
 const layers = {
-  api: 'base schemas text transfer locks',
+  api: 'base time schemas text transfer locks',
   world: 'base ports standalone',
   archive: `
     base authors source values subtree history/index history store restore archiver log node`,

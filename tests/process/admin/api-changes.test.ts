@@ -125,7 +125,17 @@ describe('events and changes', () => {
       await changes(`path=/f&from=${set.time}&to=${new Date(set.time).toISOString()}`),
       all.filter(({ time }) => time === set.time),
     );
-    await refused(api.send('GET', '/changes?from=yesterday'), 400, 'BADARGUMENTS');
+    const spaced = encodeURIComponent(new Date(set.time).toISOString().replace('T', ' '));
+    for (const from of ['2020-11-30', '-1h', spaced]) {
+      assert.deepEqual((await changes(`from=${from}&to=${set.zxid}`)).at(-1), set, from);
+    }
+    for (const url of [
+      'changes?from=yesterday',
+      'changes?from=2020-11-31',
+      'past/point?at=2099-02-30T00:00Z',
+    ]) {
+      await refused(api.send('GET', `/${url}`), 400, 'BADARGUMENTS');
+    }
   });
 
   test('a change has the address of its client', async () => {

@@ -34,7 +34,8 @@ export type EndEvent = Static<typeof EndEvent>;
 
 /** A zxid or a time. */
 export const Bound = Type.String({
-  description: 'Inclusive: a zxid (0x…), milliseconds since 1970, or an ISO 8601 time',
+  description:
+    'Inclusive: a zxid (0x…), milliseconds since 1970, a time with its zone, or a time ago (-15m)',
 });
 
 /** The parameters of `GET /changes`. */

@@ -6,6 +6,7 @@ test('a point is a zxid, a time ago, a time with its zone, or the end', () => {
   assert.deepEqual(parsePoint('0x5000A1f14', 0), { kind: 'zxid', zxid: 0x5000a1f14 });
   assert.deepEqual(parsePoint('-1h30m', 5_400_007), { kind: 'time', timeMs: 7 });
   assert.deepEqual(parsePoint('1970-01-01T08:01+08:00', 0), { kind: 'time', timeMs: 60_000 });
+  assert.deepEqual(parsePoint('1970-01-01 08:00:01+08', 0), { kind: 'time', timeMs: 1000 });
   assert.deepEqual(parsePoint('latest', 0), { kind: 'latest' });
 });
 

@@ -1,4 +1,5 @@
-// Loaded at every start of the command: imports only types from other packages.
+// Loaded at every start of the command: imports only types and small modules from other packages.
+import { parseDuration, parseTime } from '@meerkat/api/time';
 import type { Point } from '@meerkat/archive';
 import type { Zxid } from '@meerkat/protocol';
 import { type Command, InvalidArgumentError, Option } from 'commander';
@@ -6,7 +7,7 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 /** Explains points, for the help of a command. */
 export const pointHelp: string =
   'A point is a zxid (0x5000a1f14), a time ago (-90s, -15m, -2h, -7d), a time with its zone\n' +
-  '(2026-12-17T03:00Z, 2026-12-17T11:00+08:00), or latest.';
+  '(2026-12-17T03:00Z, "2026-12-17 11:00:00+08:00"), or latest.';
 
 /** Returns the option `--source`, whose value is for `openSource`. */
 export function sourceOption(): Option {
@@ -40,18 +41,12 @@ export function pointArgument(text: string): Point {
   return parsePoint(text, Date.now());
 }
 
-/** Parses a point. A time needs its zone, since those of servers and operators often differ. */
+/** Parses a point. */
 export function parsePoint(text: string, nowMs: number): Point {
   if (text === 'latest') return { kind: 'latest' };
   if (/^0x/i.test(text)) return { kind: 'zxid', zxid: zxidArgument(text) };
-  if (text.startsWith('-'))
-    return { kind: 'time', timeMs: nowMs - durationArgument(text.slice(1)) };
-  const day = isoTime.exec(text)?.[1];
-  const timeMs = Date.parse(text);
-  // Date.parse takes 30 February for a day in March.
-  if (day !== undefined && !Number.isNaN(timeMs) && new Date(day).toISOString().startsWith(day)) {
-    return { kind: 'time', timeMs };
-  }
+  const timeMs = parseTime(text, nowMs);
+  if (timeMs !== undefined) return { kind: 'time', timeMs };
   throw new InvalidArgumentError(pointHelp);
 }
 
@@ -70,17 +65,10 @@ export function zxidArgument(text: string): Zxid {
 
 /** Parses a duration such as `35d` or `1h30m`, and returns it in ms. */
 export function durationArgument(text: string): number {
-  if (!/^(\d{1,7}(ms|[smhd])){1,5}$/.test(text)) {
-    throw new InvalidArgumentError('Expected a duration, as in 90s, 15m, 1h30m or 7d.');
-  }
-  return [...text.matchAll(/(\d+)(\D+)/g)].reduce(
-    (sumMs, [, count, unit]) => sumMs + Number(count) * unitsMs[unit as keyof typeof unitsMs],
-    0,
-  );
+  const durationMs = parseDuration(text);
+  if (durationMs !== undefined) return durationMs;
+  throw new InvalidArgumentError('Expected a duration, as in 90s, 15m, 1h30m or 7d.');
 }
-
-const unitsMs = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
-const isoTime = /^(\d{4}-\d\d-\d\d)T\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:?\d\d)$/;
 
 /** Returns `--unverified-is-fine`, for the commands that write a past state. */
 export function unverifiedOption(): Option {

@@ -1,4 +1,5 @@
 import { type ChangesQuery, isSet } from '@meerkat/api';
+import { parseTime } from '@meerkat/api/time';
 import type { Transaction } from '@meerkat/archive';
 import type { Block } from '@meerkat/archive/log';
 import { formatZxid, isInSubtree } from '@meerkat/protocol';
@@ -74,12 +75,12 @@ export function parseBound(name: string, text: string | undefined): Partial<Boun
   if (text === undefined) return {};
   if (/^0x[0-9a-f]{1,16}$/i.test(text)) return { zxid: Number(text) };
   if (/^\d{1,16}$/.test(text)) return { timeMs: Number(text) };
-  // A time without a zone would be the server's local time.
-  const timeMs = /^\d{4}-\d\d-\d\d(T.*(Z|[+-]\d\d:\d\d))?$/.test(text) ? Date.parse(text) : NaN;
-  if (!Number.isNaN(timeMs)) return { timeMs };
+  // In this API, a date alone is the start of its day in UTC.
+  const timeMs = parseTime(text.replace(/^\d{4}-\d\d-\d\d$/, '$&T00:00Z'), Date.now());
+  if (timeMs !== undefined) return { timeMs };
   throw new ApiError(
     'BADARGUMENTS',
-    `Cannot search the log: ${name} is ${JSON.stringify(text)}, expected a zxid or a time.`,
-    'Examples: 0x100000005, 1767225600000, 2026-01-01T00:00Z.',
+    `Cannot search the log: ${name} is ${JSON.stringify(text)}, expected a zxid or an existing time with its zone.`,
+    'Examples: 0x100000005, 1767225600000, 2026-01-01T00:00Z, -15m. In a URL, write + as %2B.',
   );
 }
