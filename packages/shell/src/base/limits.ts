@@ -2,6 +2,8 @@
 export const shellLimits = {
   /** Reads in flight while a subtree is walked. */
   concurrentReadsMax: 100,
+  /** Size of a multi of `deleteall`: half the default `jute.maxbuffer`, with room for a chroot. */
+  deleteBatchBytesMax: 524_288,
   /** Memory for a subtree that is copied, compared or exported, and size of an imported file. */
   subtreeBytesMax: 268_435_456,
   /** Candidates that Tab lists. */

@@ -121,6 +121,23 @@ test('create passes the mode and the TTL to the client', async (t) => {
   );
 });
 
+test('deleteall deletes long names and deep paths', async () => {
+  const script = await ShellScript.start();
+  const wide = Array.from({ length: 400 }, (_, at) => `/t/${'节'.repeat(1000)}${at}`);
+  const deep = Array.from({ length: 700 }, (_, at) => `/u${'/level'.repeat(at)}`);
+  for (const path of ['/t', ...wide, ...deep]) await script.client.create(path);
+  const { out, err } = await script.run('deleteall /t', 'deleteall /u', 'ls /');
+  assert.deepEqual([out, err], ['[zookeeper]\n', '']);
+});
+
+test('deleteall fails with advice when a batch costs the connection', async () => {
+  const script = await ShellScript.start();
+  script.failNext('multi', ErrorCode.connectionLoss);
+  const { err, exitCode } = await script.run(...makeT, 'deleteall /t');
+  assert.match(err, /\nFailed to delete .* ConnectionLoss.* jute.maxbuffer.* -b/);
+  assert.equal(exitCode, 1);
+});
+
 test('deleteall deletes in batches and reports a failed one', async (t) => {
   const script = await ShellScript.start();
   const { mock } = t.mock.method(script.client, 'multi');

@@ -1,5 +1,7 @@
-import { CliError, isCodedError } from '../base/cli-error.ts';
+import { ErrorCode, utf8Bytes } from '@meerkat/protocol';
+import { CliError, type CodedError, describeError, isCodedError } from '../base/cli-error.ts';
 import { intOption, parseWhole, type ShellClient, type ShellCommand } from '../base/command.ts';
+import { shellLimits } from '../base/limits.ts';
 import { listSubtree } from '../base/subtree.ts';
 import { checkPath } from '../base/znode-path.ts';
 
@@ -40,37 +42,65 @@ export const deleteAllCommand: ShellCommand = {
     tree.reverse();
     if (batchSize <= 0) {
       for (const each of tree) await client.delete(each, { signal });
-    } else if (!(await deleteInBatches(client, tree, batchSize, signal))) {
-      err('Failed to delete some node(s) in the subtree!');
+      return;
     }
+    const failure = await deleteInBatches(client, batchesOf(tree, batchSize), signal);
+    if (failure === null) return;
+    const message = 'Failed to delete some node(s) in the subtree!';
+    // As in zkCli, a znode that the server refuses to delete leaves the exit status at 0.
+    if (failure.code !== ErrorCode.connectionLoss) return err(message);
+    // A server answers a request that is too large by closing the connection.
+    throw new CliError(
+      `${message} ${describeError(failure)}. A batch may exceed jute.maxbuffer: try again with a smaller -b.`,
+    );
   },
 };
 
-/** Deletes znodes in concurrent transactions. Stops after the first failure and returns false. */
+/** Deletes znodes in concurrent transactions. Stops after the first failure and returns it. */
 async function deleteInBatches(
   client: ShellClient,
-  paths: readonly string[],
-  batchSize: number,
+  batches: Iterable<readonly string[]>,
   signal: AbortSignal,
-): Promise<boolean> {
-  let succeeded = true;
+): Promise<CodedError | null> {
+  const failures: CodedError[] = [];
   const running = new Set<Promise<void>>();
-  for (let start = 0; start < paths.length && succeeded; start += batchSize) {
+  for (const paths of batches) {
+    if (failures.length > 0) break;
     signal.throwIfAborted();
-    const operations = paths
-      .slice(start, start + batchSize)
-      .map((path) => ({ op: 'delete' as const, path }));
+    const operations = paths.map((path) => ({ op: 'delete' as const, path }));
     const batch: Promise<void> = client.multi(operations).then(
       () => void running.delete(batch),
       (error: unknown) => {
         running.delete(batch);
         if (!isCodedError(error)) throw error;
-        succeeded = false;
+        failures.push(error);
       },
     );
     running.add(batch);
     if (running.size >= concurrentBatches) await Promise.race(running);
   }
   await Promise.all(running);
-  return succeeded;
+  return failures[0] ?? null;
 }
+
+/** Unlike in zkCli, long paths make a batch end before it has `countMax` of them. */
+function* batchesOf(paths: readonly string[], countMax: number): Generator<string[]> {
+  let batch: string[] = [];
+  let batchBytes = 0;
+  for (const path of paths) {
+    const bytes = deleteFieldsBytes + utf8Bytes(path);
+    const isFull =
+      batch.length === countMax || batchBytes + bytes > shellLimits.deleteBatchBytesMax;
+    if (isFull && batch.length > 0) {
+      yield batch;
+      batch = [];
+      batchBytes = 0;
+    }
+    batch.push(path);
+    batchBytes += bytes;
+  }
+  yield batch;
+}
+
+/** The header of an operation in a multi, the length of its path, and its version. */
+const deleteFieldsBytes = 17;

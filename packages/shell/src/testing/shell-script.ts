@@ -50,7 +50,11 @@ export class ShellScript {
   }
 
   /** Makes the next call of a method of the client fail with an error code. */
-  failNext(method: 'create' | 'getChildrenWithStat' | 'reconfig', code: number, path = ''): void {
+  failNext(
+    method: 'create' | 'getChildrenWithStat' | 'multi' | 'reconfig',
+    code: number,
+    path = '',
+  ): void {
     mock.method(this.client, method, () => Promise.reject(errorOf(code, { path })), { times: 1 });
   }
 
