@@ -2,10 +2,12 @@
 import { render } from 'preact';
 import { App } from './app.tsx';
 import { languagePreference } from './base/preferences.ts';
+import { escapeDirectionControls } from './base/text-direction.ts';
 import { followTheme } from './base/theme.ts';
 import { chooseLanguage } from './language/choose-language.ts';
 import { language, setLanguage } from './language/translate.ts';
 
+escapeDirectionControls();
 followTheme();
 languagePreference.subscribe(() => void applyLanguage());
 void applyLanguage().finally(() =>

@@ -66,6 +66,7 @@ test('the history commands explain the files of a running server', async (suite)
       stderr,
       /does not exist at .* `npx meerkat history \/billing --source \S+zoo.cfg`/,
     );
+    assert.match((await run('show /$(id)')).stderr, /meerkat history '\/\$\(id\)' --source/);
   });
 
   await suite.test('diff and blame name keys and authors, also within gzip', async () => {

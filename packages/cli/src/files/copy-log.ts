@@ -35,13 +35,15 @@ export async function recoverLog(
     for (const { bytes, body, isSound } of log.records()) {
       const copy = Buffer.from(bytes);
       if (!isSound) {
-        await terminal.write(`CRC ${options.yes ? 'FIXED' : 'ERROR'} - ${transactionText(body)}`);
+        await terminal.write(
+          `CRC ${options.yes ? 'FIXED' : 'ERROR'} - ${transactionText(body, terminal)}`,
+        );
         if (options.yes || (await isAccepted(terminal))) {
           copy.writeBigUInt64BE(BigInt(adler32(body, 0, body.length)));
           fixedCount++;
         }
       }
-      if (options.verbose) await terminal.write(transactionText(body));
+      if (options.verbose) await terminal.write(transactionText(body, terminal));
       append(copy);
       count++;
     }

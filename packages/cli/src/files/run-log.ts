@@ -76,7 +76,7 @@ async function dumpLogs(
     needsTitle = false;
     try {
       for (const record of log.records()) {
-        const text = recordText(record, filter, isText);
+        const text = recordText(record, filter, isText, terminal);
         if (text === null) continue;
         await terminal.write(text);
         count++;
@@ -95,6 +95,7 @@ function recordText(
   { body, isSound }: RawRecord,
   filter: LogFilter,
   isText: boolean,
+  terminal: ToolTerminal,
 ): string | null {
   try {
     const transaction = decodeTransaction(body, 0, body.length);
@@ -105,6 +106,6 @@ function recordText(
     if (!(error instanceof JuteError)) throw error;
     if (!isText) return `${JSON.stringify({ damage: error.message })}\n`;
   }
-  const text = transactionText(body);
+  const text = transactionText(body, terminal);
   return isSound ? text : `CRC ERROR - ${text}${text}`;
 }

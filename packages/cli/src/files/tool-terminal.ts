@@ -34,6 +34,11 @@ export class ToolTerminal {
     if (this.#pending.length >= cliLimits.outputLengthMax) await this.flush();
   }
 
+  /** Returns the text of a client for `write`, in which a line break would begin a new record. */
+  quote(text: string): string {
+    return process.stdout.isTTY ? printable(text) : text;
+  }
+
   /** Prints text and a newline. */
   line(text: string): Promise<void> {
     return this.write(`${text}\n`);

@@ -13,14 +13,15 @@ import {
 } from '@meerkat/protocol';
 import { escapeJute, formatList } from '@meerkat/shell';
 import { logDate } from './java-dates.ts';
+import type { ToolTerminal } from './tool-terminal.ts';
 
 /** Formats the body of a log record like zkTxnLogToolkit of ZooKeeper 3.8, with a newline. */
-export function transactionText(body: Uint8Array): string {
+export function transactionText(body: Uint8Array, terminal: ToolTerminal): string {
   try {
     const transaction = decodeTransaction(body, 0, body.length);
     const { timeMs, session, cxid, zxid, type } = transaction;
     const ids = `session ${session} cxid ${formatLong(cxid >> 31, cxid)} zxid ${formatZxid(zxid)}`;
-    const details = detailsOf(transaction, afterHeader(body));
+    const details = detailsOf(transaction, afterHeader(body), terminal);
     const text = `${logDate(timeMs)} ${ids} ${transactionNames[type]} ${details}`;
     return text.endsWith('\n') ? text : `${text}\n`;
   } catch (error) {
@@ -55,7 +56,13 @@ export function afterHeader(body: Uint8Array): JuteReader {
   return reader;
 }
 
-function detailsOf({ type, changes }: Transaction, record: JuteReader): string {
+function detailsOf(
+  { type, changes }: Transaction,
+  record: JuteReader,
+  terminal: ToolTerminal,
+): string {
+  const textOf = (data: Uint8Array | null): string =>
+    data === null ? '' : terminal.quote(decodeUtf8(data, 0, data.length));
   if (type === OpCode.multi) {
     // Java prints the encoded operations as if they were text.
     return (readMultiTxn(record).txns ?? [])
@@ -71,7 +78,7 @@ function detailsOf({ type, changes }: Transaction, record: JuteReader): string {
   if (change === undefined) return String(record.readInt());
   switch (change.type) {
     case 'create':
-      return creationText(change);
+      return creationText(change, textOf(change.data));
     case 'set':
       return `${change.path},${textOf(change.data)},${change.version}`;
     case 'setAcl': {
@@ -83,8 +90,11 @@ function detailsOf({ type, changes }: Transaction, record: JuteReader): string {
   }
 }
 
-function creationText({ path, data, acl, kind, ttlMs, parentCreateCounter }: CreateChange): string {
-  const start = `${path},${textOf(data)},${formatList(acl.map((one) => `${entryText(one)}\n`))}`;
+function creationText(
+  { path, acl, kind, ttlMs, parentCreateCounter }: CreateChange,
+  data: string,
+): string {
+  const start = `${path},${data},${formatList(acl.map((one) => `${entryText(one)}\n`))}`;
   if (kind === 'container') return `${start},${parentCreateCounter}`;
   if (kind === 'ttl') return `${start},${parentCreateCounter},${ttlMs}`;
   return `${start},${kind === 'ephemeral'},${parentCreateCounter}`;
@@ -96,8 +106,4 @@ function entryText({ perms, id }: Acl): string {
 
 function quoted(text: string): string {
   return `'${escapeJute(text)}`;
-}
-
-function textOf(data: Uint8Array | null): string {
-  return data === null ? '' : decodeUtf8(data, 0, data.length);
 }
