@@ -27,10 +27,10 @@ test('the tools understand the trees of Kafka, HBase, Solr and HDFS', async (sui
 
   await suite.test('leaders and standbys have their own names, also below a chroot', async () => {
     const expected = [
-      '/hbase/master|hbase|m1:16000|m2:16000',
-      '/overseer_elect/leader|solr|127.0.0.1:8983_solr|solr-1:8983_solr',
+      '/hbase/master|hbase|localhost:14210|localhost:14213',
+      '/overseer_elect/leader|solr|127.0.0.1:24310_solr|solr-1:8983_solr',
       '/controller|kafka|broker 1|',
-      '/hadoop-ha/ns/ActiveStandbyElectorLock|hdfs|nn1, h1:8020|',
+      '/hadoop-ha/ns/ActiveStandbyElectorLock|hdfs|nn1, localhost:27315|',
     ];
     const below = expected.map((line) => `/prod${line}`);
     assert.deepEqual(await locks('/prod'), below);
@@ -46,7 +46,7 @@ test('the tools understand the trees of Kafka, HBase, Solr and HDFS', async (sui
       assert.match(table, new RegExp(kind));
     }
     assert.match(await shell('/controller'), /\(broker 1\) has been the Kafka controller/);
-    assert.match(await shell('/hbase/master'), /holds .*m1:16000.*\nwaits .*m2:16000/);
+    assert.match(await shell('/hbase/master'), /holds .*localhost:14210.*\nwaits .*:14213/);
   });
 
   await suite.test('znodes of other programs with these names are no leaders', async () => {
@@ -69,10 +69,20 @@ test('the tools understand the trees of Kafka, HBase, Solr and HDFS', async (sui
 
   await suite.test('show, history and diff print the fields of binary values', async () => {
     await leader.setData('/hbase/master', applicationValues.hbaseBackup);
+    await leader.setData('/hbase/master', applicationValues.hbaseNextMaster);
     const past = (...args: string[]) =>
       output(...args, '/hbase/master', '--source', join(server.directory, 'zoo.cfg'));
-    assert.match(await past('show'), /data +\{"1":\{"1":"m2","2":16000,.*\n +\(binary, shown as/);
-    assert.match(await past('history'), /"m1" -> "m2".*\n.*binary; \+ \{"1":\{"1":"m1"/);
-    assert.match(await past('diff', '--json'), /"kind":"binary".*"readable":\{"kind":"json".*m2/);
+    assert.match(
+      await past('show'),
+      /data +\{"1":\{"1":"localhost","2":14213,.*\n +\(binary, shown as/,
+    );
+    assert.match(
+      await past('history'),
+      /the readable part is the same\n.*1\.2: 14210 -> 14213.*\n.*binary; \+ \{"1":\{"1":"localhost"/,
+    );
+    assert.match(
+      await past('diff', '--json'),
+      /"kind":"binary".*"readable":\{"kind":"json".*14213/,
+    );
   });
 });

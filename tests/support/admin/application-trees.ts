@@ -1,18 +1,26 @@
 import type { TestContext } from 'node:test';
 import { openClient } from './session-api.ts';
 
-/** Values of the applications' leaders and standbys. */
+/** Values that Kafka, HBase, Solr and HDFS have written in runs of `npm run soak applications`. */
 export const applicationValues = {
   kafkaController:
-    '{"version":2,"brokerid":1,"timestamp":"1798326000000","kraftControllerEpoch":-1}',
-  hbaseMaster: hex('ff000000046d00ff01504255460a0d0a026d3110807d18c0843d20011000'),
-  hbaseBackup: hex('ff000000046d00ff01504255460a0d0a026d3210807d18c0843d20011000'),
-  solrLeader: '{"id":"72057594037927936-127.0.0.1:8983_solr-n_0000000000"}',
-  hdfsActive: hex('0a026e7312036e6e311a02683120d43e28d33e'),
+    '{"version":2,"brokerid":1,"timestamp":"1798326667237","kraftControllerEpoch":-1}',
+  hbaseMaster: bytes(
+    '/wAAABRtYXN0ZXI6MTQyMTC3jPiXP96+7VBCVUYKFQoJbG9jYWxob3N0EIJvGJfKh6WrNBAAGP////8P',
+  ),
+  hbaseBackup: bytes(
+    '/wAAABRtYXN0ZXI6MTQyMTOpV0NI9eHK8VBCVUYKFQoJbG9jYWxob3N0EIVvGIfHiKWrNBAAGP////8P',
+  ),
+  /** The same fields as `hbaseBackup`, behind another header. */
+  hbaseNextMaster: bytes(
+    '/wAAABRtYXN0ZXI6MTQyMTNpPc7AuiKYI1BCVUYKFQoJbG9jYWxob3N0EIVvGIfHiKWrNBAAGP////8P',
+  ),
+  solrLeader: '{\n  "id":"261970343692992513-127.0.0.1:24310_solr-n_0000000000"}',
+  hdfsActive: bytes('CgdjbHVzdGVyEgNubjEaCWxvY2FsaG9zdCCz1QEotdUB'),
 };
 
-function hex(text: string): Buffer {
-  return Buffer.from(text, 'hex');
+function bytes(base64: string): Buffer {
+  return Buffer.from(base64, 'base64');
 }
 
 /** Creates the znodes with which the four applications elect their leaders, below `chroot`. */
@@ -27,7 +35,7 @@ export async function electLeaders(t: TestContext, servers: string, chroot: stri
   for (const [zk, path, data] of [
     [leader, '/controller', values.kafkaController],
     [leader, '/hbase/master', values.hbaseMaster],
-    [standby, '/hbase/backup-masters/m2,16000,1', values.hbaseBackup],
+    [standby, '/hbase/backup-masters/localhost,14213,1798326854535', values.hbaseBackup],
     [leader, `/overseer_elect/election/${id}`, null],
     [leader, '/overseer_elect/leader', values.solrLeader],
     [standby, '/overseer_elect/election/-7205759403792793-solr-1:8983_solr-n_0000000001', null],

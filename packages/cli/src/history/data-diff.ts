@@ -23,8 +23,7 @@ export function dataDiff({ change, before }: Revision, isFull = false): DataDiff
   if (diff.kind !== 'binary') return diff;
   const [olderText, newerText] = [older, newer].map(readableText);
   if (olderText === undefined || newerText === undefined) return diff;
-  const readable = diffValues(utf8(olderText), utf8(newerText), Infinity);
-  return readable.kind === 'equal' ? diff : { ...diff, readable };
+  return { ...diff, readable: diffValues(utf8(olderText), utf8(newerText), Infinity) };
 }
 
 function readableText(value: Value): string | undefined {
@@ -36,7 +35,9 @@ export function diffTexts(diff: DataDiff): string[] {
   if (diff.kind === 'equal') return ['the same data'];
   if ('offset' in diff) {
     const sizes = `${diff.beforeBytes} -> ${diff.afterBytes} bytes`;
-    if (diff.readable !== undefined) return [`${sizes}, binary`, ...diffTexts(diff.readable)];
+    const { readable } = diff;
+    if (readable?.kind === 'equal') return [`${sizes}, binary; the readable part is the same`];
+    if (readable !== undefined) return [`${sizes}, binary`, ...diffTexts(readable)];
     const rest =
       diff.kind === 'large' ? '--full compares them' : `first difference at ${diff.offset}`;
     return [`${sizes}, ${rest}`];
