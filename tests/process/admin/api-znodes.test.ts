@@ -192,7 +192,9 @@ describe('znodes over HTTP', () => {
     const { text } = await api.send('GET', '/export?path=/from');
     assert.ok(text.endsWith('{"end":{"znodes":51,"ephemerals":1,"unreadable":0}}\n'));
     const plan = await accepted<ImportReport>(api.import('path=/to&dryRun', text));
-    await refused(api.import('path=/to', text.slice(0, -60)), 400, 'BADARGUMENTS');
+    for (const body of [text.slice(0, -60), '', '\r\n']) {
+      await refused(api.import('path=/to', body), 400, 'BADARGUMENTS');
+    }
     await refused(api.send('GET', '/export?path=/to'), 404, 'NONODE');
     assert.deepEqual(await accepted(api.import('path=/to', text)), { ...plan, applied: true });
     await zk.setData('/to/n3', 'other');

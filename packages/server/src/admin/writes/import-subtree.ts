@@ -22,8 +22,13 @@ export function importedZnodes(body: unknown, lineCharactersMax: number): Export
     const message = 'The body is not JSON lines in UTF-8.';
     throw new ApiError('BADCONTENTTYPE', message, `Send an export as ${linesType}.`);
   }
+  const text = body.toString();
+  if (text.trim() === '') {
+    const hint = 'Check that the export has succeeded, and send it with curl --data-binary @file.';
+    throw new ApiError('BADARGUMENTS', 'Cannot import: the body is empty.', hint);
+  }
   try {
-    return parseExport(body.toString(), {
+    return parseExport(text, {
       znodesMax: adminLimits.importZnodesMax,
       lineCharactersMax,
     });
