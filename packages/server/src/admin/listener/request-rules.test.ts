@@ -23,6 +23,17 @@ test('only host names that an attacker cannot register are accepted', () => {
   for (const host of foreign.split(' ')) assert.equal(status(rules, '/ui/', host), 421, host);
 });
 
+test('under an unknown host name, only the commands of probes answer', () => {
+  const rules = new RequestRules('admin', options);
+  const statusOf = (name: string) => status(rules, `/commands/${name}`, 'zookeeper.kafka:8080');
+  for (const name of ['ruok', 'isro', 'monitor', 'srvr?a']) assert.equal(statusOf(name), 200, name);
+  for (const name of ['', 'conf', 'cons', 'stat', 'dump', 'srst', 'snapshot', 'ruok/../conf']) {
+    assert.equal(statusOf(name), 421, name);
+  }
+  const certified = new RequestRules('admin', { ...options, openTo: 'certificates' });
+  assert.equal(status(certified, '/commands/ruok', 'zookeeper.kafka'), 401);
+});
+
 test('other machines reach only commands, health and metrics, however a path is spelt', () => {
   const rules = new RequestRules('admin', options);
   const open = new RequestRules('admin', { ...options, openTo: 'all' });

@@ -45,9 +45,11 @@ export class RequestRules {
     if (isRead && path === '/metrics') return null;
     if (this.#kind === 'metrics') return onlyMetrics();
     if (isRead && /^\/health\/[a-z-]+$/.test(path)) return null;
-    if (!this.#isKnownHost(headers.host ?? '')) return unknownHost(headers.host ?? '');
-    if (!isRead && isFromOtherOrigin(headers)) return otherOrigin();
     const { commandPath, openTo } = this.#options;
+    const { host = '' } = headers;
+    const isProbe = isRead && probeCommands.some((name) => path === `${commandPath}/${name}`);
+    if (!isProbe && !this.#isKnownHost(host)) return unknownHost(host);
+    if (!isRead && isFromOtherOrigin(headers)) return otherOrigin();
     const isLocal = addresses.every(isLoopback);
     // `meerkat status` works for every user of the machine, who cannot read the member's keys.
     const isLocalStatus = isLocal && isRead && path === '/api/v1/cluster';
@@ -77,6 +79,12 @@ export type RequestHead = Pick<IncomingMessage, 'method' | 'url' | 'headers'>;
 
 /** The content types of bodies that routes receive as bytes. */
 export const binaryTypes: readonly string[] = ['application/octet-stream', 'application/x-ndjson'];
+
+/**
+ * Probes and exporters send these under names like Kubernetes's `zookeeper.kafka`. They change
+ * nothing, and show the kind of figures that `/metrics` shows under every name.
+ */
+const probeCommands = ['ruok', 'isro', 'is_read_only', 'mntr', 'monitor', 'srvr', 'server_stats'];
 
 const bodyTypes = ['application/json', ...binaryTypes];
 

@@ -9,7 +9,7 @@ const visitors = new WeakMap<IncomingMessage, Visitor>();
  * Determines the sender of a request.
  *
  * @param peer the other end of the connection, with the identity of its certificate
- * @param usesForwardedFor whether the first address of `X-Forwarded-For` replaces the peer's
+ * @param usesForwardedFor whether the last address of `X-Forwarded-For` replaces the peer's
  */
 export function recordVisitor(
   request: IncomingMessage,
@@ -40,8 +40,11 @@ export function plainAddress(address: string): string {
   return address.replace(/^::ffff:(?=\d+\.)/, '');
 }
 
-/** A header without an address must not result in the address, and the rights, of the proxy. */
+/**
+ * A proxy appends the address that it sees to those that the visitor claims. A header without an
+ * address must not result in the address, and the rights, of the proxy.
+ */
 function forwardedAddress(header: string): string {
-  const first = header.split(',', 1)[0]?.trim() ?? '';
-  return isIP(first) === 0 ? '0.0.0.0' : plainAddress(first);
+  const last = header.slice(header.lastIndexOf(',') + 1).trim();
+  return isIP(last) === 0 ? '0.0.0.0' : plainAddress(last);
 }

@@ -143,7 +143,7 @@ export const adminKeys: readonly ConfigurationKey[] = [
     'usesForwardedFor',
     flag,
     'false',
-    "takes a visitor's address from `X-Forwarded-For`; safe only behind a proxy that replaces this header",
+    "takes a visitor's address from the end of `X-Forwarded-For`; safe only behind a proxy that sets this header",
   ),
   ...ignored('HTTP/1.0 and HTTP/1.1 are always accepted', { 'admin.httpVersion': '11' }),
 ];
