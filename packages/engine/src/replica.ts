@@ -108,6 +108,7 @@ export class Replica implements TimerListener {
     this.intake.counters.reset();
     this.intake.replies.reset();
     this.applier.digestMismatches = 0;
+    Object.assign(this.state.tree.ttlCounts, { created: 0, deleted: 0 });
     for (const summary of Object.values(this.state.watches.firedCounts)) summary.reset();
     this.log?.syncTime.reset();
     this.log?.groupSizes.reset();

@@ -16,6 +16,7 @@ import { ConfigurationError } from './configuration/settings/configuration-error
 import type { ServerConfig } from './configuration/settings/server-config.ts';
 import { DirectoryLockedError } from './directory-lock/data-directory-lock.ts';
 import { ExitCode } from './exit-codes.ts';
+import { BackupCounters } from './four-letter-words/backup-counters.ts';
 import { formatAddress } from './listener/listening-socket.ts';
 import { createLog, type LogFormat, type LogLevel } from './logging/create-log.ts';
 import { type Log, silentLog } from './logging/log.ts';
@@ -65,8 +66,9 @@ export async function runServer(
     for (const { level, message } of notices) log[level](message);
     const signal = stopSignal();
     process.once('uncaughtException', (error) => exitOnError(error, log));
+    const backups = new BackupCounters();
     for (;;) {
-      const server = await startServer(config, log);
+      const server = await startServer(config, log, backups);
       // After the start, because a changed flag invalidates the code cache of Node's modules.
       raiseHeapGrowth();
       announce(server, config, format, log, options.commandName);

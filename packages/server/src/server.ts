@@ -9,6 +9,7 @@ import type { ServerConfig } from './configuration/settings/server-config.ts';
 import { ConnectionThrottle } from './connection-throttle.ts';
 import type { DataDirectoryLock } from './directory-lock/data-directory-lock.ts';
 import { ExitCode } from './exit-codes.ts';
+import type { BackupCounters } from './four-letter-words/backup-counters.ts';
 import { FourLetterWords } from './four-letter-words/four-letter-words.ts';
 import { ReplicaView } from './four-letter-words/replica-view.ts';
 import type { WordContext } from './four-letter-words/word-context.ts';
@@ -75,6 +76,7 @@ export class Server implements RunningServer {
     security: Security,
     audit: AuditLog | null,
     locks: readonly DataDirectoryLock[],
+    backups: BackupCounters,
   ) {
     this.#config = config;
     this.#log = log;
@@ -101,7 +103,7 @@ export class Server implements RunningServer {
       security.members,
     );
     this.replica = this.#createReplica();
-    this.#view = new ReplicaView(this.replica, this.#clock);
+    this.#view = new ReplicaView(this.replica, this.#clock, backups);
     const words = this.#createWordContext();
     this.#words = new FourLetterWords(words, log);
     const desk = new InquiryDesk(this.#peers, words);

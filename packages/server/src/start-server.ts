@@ -1,6 +1,7 @@
 import { createAuditLog } from './audit/create-audit-log.ts';
 import type { ServerConfig } from './configuration/settings/server-config.ts';
 import { lockDataDirectories } from './directory-lock/lock-directories.ts';
+import { BackupCounters } from './four-letter-words/backup-counters.ts';
 import { loadSecurity, type Security } from './load-security.ts';
 import { type Log, withAudit } from './logging/log.ts';
 import type { RunningServer } from './running-server.ts';
@@ -14,7 +15,11 @@ import { Server } from './server.ts';
  * @throws ConfigurationError, DirectoryLockedError, StorageError, DiskError, or the system's error
  *   when the client port cannot be opened
  */
-export async function startServer(config: ServerConfig, serverLog: Log): Promise<RunningServer> {
+export async function startServer(
+  config: ServerConfig,
+  serverLog: Log,
+  backups: BackupCounters = new BackupCounters(),
+): Promise<RunningServer> {
   const audit = createAuditLog(config, serverLog);
   const log = audit === null ? serverLog : withAudit(serverLog, audit);
   let server: Server | null = null;
@@ -29,7 +34,7 @@ export async function startServer(config: ServerConfig, serverLog: Log): Promise
   let security: Security | null = null;
   try {
     security = await loadSecurity(config, log);
-    server = new Server(config, log, security, audit, locks);
+    server = new Server(config, log, security, audit, locks, backups);
     checkRequiredSchemes(
       config,
       server.replica.state.schemes.keys(),

@@ -125,6 +125,36 @@ test('a backup needs all permissions on the root by name, and has a rate limit',
   assert.deepEqual(statuses, ['401 401', '403 403', '403 403', '200 503', '429 503']);
 });
 
+test("a wrong password is refused although the visitor's address has all permissions", async (t) => {
+  const { server, url } = await start(t);
+  const acl = [{ scheme: 'ip', id: '127.0.0.1', perms: parsePerms('cdrwa') }];
+  await withClients(server, 1, (zk) => zk.setAcl('/', acl));
+  const statuses = [];
+  for (const authorization of ['digest super:wrong', 'Basic YTpi', 'ip']) {
+    statuses.push((await snapshot(url, { authorization })).status);
+  }
+  assert.deepEqual(statuses, [403, 403, 200]);
+});
+
+test('mntr counts failed and rate-limited backups, also across a restore', async (t) => {
+  const started = await start(t);
+  const { url } = started;
+  const { bytes } = await snapshot(url);
+  await snapshot(url);
+  await restore(url, bytes.subarray(0, -20));
+  await restoreAndWait(started, bytes);
+  await restore(url, bytes);
+  const names = `snapshot_rate_limited_count restore_error_count restore_rate_limited_count
+    cnt_restore_time`.split(/\s+/);
+  const counts = async () => {
+    const metrics = (await request(`${url}/commands/mntr`)).json();
+    return names.map((name) => metrics[name]);
+  };
+  assert.deepEqual(await counts(), [1, 1, 1, 1]);
+  await request(`${url}/commands/srst`);
+  assert.deepEqual(await counts(), [0, 0, 0, 0]);
+});
+
 test('restored members wait for a restart, and a member that was down takes their data', async (t) => {
   await checkRestoredEnsemble(t, () => {});
 });

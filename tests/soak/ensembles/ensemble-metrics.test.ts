@@ -18,8 +18,8 @@ const withoutCounterpart = new Set(
   skip_learner_request_to_next_processor_count stale_replies stale_requests
   tls_handshake_exceeded unsuccessful_handshake`.split(/\s+/),
 );
-/** Counters of the admin commands of 3.9 that Meerkat lacks: docs/differences.md. */
-const notReported = /^(restore_error|restore_rate_limited|snapshot_rate_limited)_count$/;
+/** Metrics that Java has only from 3.9 on, or after it. */
+const newer = /^(op_count_|ttl_node_|restore_|snapshot_rate_limited_)|_restore_time$/;
 /** Metrics that Java 3.8 does not have: those of 3.9, those of versions before 3.5, and our own. */
 const beside = new Set(['snapshot_error_count', 'followers', 'current_epoch', 'log_unbroken_from']);
 const isSummary = (name: string): boolean => /^(?:avg|min|max|cnt|sum|p\d+)_/.test(name);
@@ -60,18 +60,18 @@ peerTest(
       assert.ok(ours !== undefined && theirs !== undefined, [...said.keys()].join());
       assert.deepEqual(
         [...ours.keys()].filter(
-          (name) => !theirs.has(name) && !beside.has(name) && !name.startsWith('meerkat_'),
+          (name) =>
+            !theirs.has(name) &&
+            !beside.has(name) &&
+            !newer.test(name) &&
+            !name.startsWith('meerkat_'),
         ),
         [],
         `a ${role} names what Java does not`,
       );
       assert.deepEqual(
         [...theirs.keys()].filter(
-          (name) =>
-            !ours.has(name) &&
-            !isSummary(name) &&
-            !withoutCounterpart.has(name) &&
-            !notReported.test(name),
+          (name) => !ours.has(name) && !isSummary(name) && !withoutCounterpart.has(name),
         ),
         [],
         `a ${role} leaves out what it could know`,

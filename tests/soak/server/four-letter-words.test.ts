@@ -58,12 +58,8 @@ const withoutCounterpart = new Set(
   revalidate_count skip_learner_request_to_next_processor_count snap_count stale_replies stale_requests
   sync_processor_request_queued tls_handshake_exceeded unsuccessful_handshake`.split(/\s+/),
 );
-/** Counters of the admin commands `snapshot` and `restore` that Meerkat does not report yet. */
-const notYet = new Set([
-  'restore_error_count',
-  'restore_rate_limited_count',
-  'snapshot_rate_limited_count',
-]);
+/** Metrics that ZooKeeper has only after 3.9. */
+const isOfTrunk = (key: string): boolean => /^zk_(op_count|ttl_node)_/.test(key);
 /** Meerkat's own metrics. */
 const own = [
   'zk_meerkat_fair_service_waits',
@@ -77,7 +73,7 @@ const own = [
 /** Summaries that a standalone Meerkat also has. */
 const summaries = new Set(
   `latency client_response_size file_descriptor_count dbinittime fsynctime node_changed_watch_count
-  node_children_watch_count node_created_watch_count node_deleted_watch_count readlatency snapshottime
+  node_children_watch_count node_created_watch_count node_deleted_watch_count readlatency restore_time snapshottime
   startup_snap_load_time startup_txns_load_time startup_txns_loaded sync_processor_batch_size updatelatency`.split(
     /\s+/,
   ),
@@ -91,7 +87,7 @@ peerTest('mntr has only metrics of Java, and all that apply', peers, () =>
     const expected = keys(await say(java, 'mntr'), '\t');
     const actual = keys(await say(subject, 'mntr'), '\t');
     assert.deepEqual(
-      actual.filter((key) => !expected.includes(key) && !own.includes(key)),
+      actual.filter((key) => !expected.includes(key) && !own.includes(key) && !isOfTrunk(key)),
       [],
     );
     const missing = expected
@@ -99,7 +95,6 @@ peerTest('mntr has only metrics of Java, and all that apply', peers, () =>
       .map((key) => key.slice('zk_'.length));
     assert.deepEqual(
       missing.filter((name) => {
-        if (notYet.has(name)) return false;
         const summary = summaryOf(name);
         return summary === null ? !withoutCounterpart.has(name) : summaries.has(summary);
       }),

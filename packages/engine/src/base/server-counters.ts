@@ -1,3 +1,4 @@
+import { OpCode } from '@meerkat/protocol';
 import { LatencySummary, Summary } from './summary.ts';
 
 /** Counters for the four-letter words. */
@@ -50,6 +51,17 @@ export class ServerCounters {
   readonly replayTime: Summary = new Summary();
   /** Transactions replayed at the start. */
   readonly replayedTransactions: Summary = new Summary();
+  /** By operation code, from the lowest. */
+  readonly #operations = new Float64Array(OpCode.whoAmI - OpCode.closeSession + 1);
+
+  /** Counts a read with any result, or a write that has succeeded (`op_count_*`). */
+  countOperation(type: OpCode): void {
+    this.#operations[type - OpCode.closeSession] = this.operationCount(type) + 1;
+  }
+
+  operationCount(type: OpCode): number {
+    return this.#operations[type - OpCode.closeSession] ?? 0;
+  }
 
   /** Counts a request that was answered after `latencyMs`. */
   answeredAfter(latencyMs: number, isWrite: boolean): void {
@@ -93,6 +105,7 @@ export class ServerCounters {
     this.skippedWatchReplays = 0;
     this.snapshotFailures = 0;
     this.slowSyncs = 0;
+    this.#operations.fill(0);
     for (const summary of this.#summaries()) summary.reset();
   }
 

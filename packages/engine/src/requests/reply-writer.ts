@@ -34,6 +34,8 @@ export class ReplyWriter {
   readonly #pool: OutboxPool;
   /** Bytes of events and of answers to writes since the last flush. */
   #collectedBytes = 0;
+  /** The error code of the last reply. */
+  #lastError: ErrorCode = ErrorCode.ok;
   #speaking: ClientConnection[] = [];
   #flushing: ClientConnection[] = [];
   readonly #host: ReplyHost;
@@ -88,6 +90,7 @@ export class ReplyWriter {
     writer.view.setInt32(frame, length);
     writer.view.setInt32(frame + 16, sent);
     this.#count(length);
+    this.#lastError = sent;
     return sent;
   }
 
@@ -113,6 +116,7 @@ export class ReplyWriter {
     const latencyMs = this.#host.clock.nowMs > receivedMs ? this.#host.clock.nowMs - receivedMs : 0;
     const { counters } = this.#host;
     counters.answeredAfter(latencyMs, isWrite(type));
+    if (this.#lastError === ErrorCode.ok || !isWrite(type)) counters.countOperation(type);
     if (type !== OpCode.ping) counters.responseBytes += this.sizes.last;
     const { stats } = connection;
     stats.sent++;

@@ -92,6 +92,7 @@ export class SessionOpening {
         ? sessions.createLocal(sessionTimeoutMs, nowMs)
         : sessions.create(sessionTimeoutMs, nowMs);
     sessions.setCreator(session, address);
+    this.#host.counters.countOperation(OpCode.createSession);
     this.#host.connections.attach(connection, session);
     session.owner = this.#dispatcher.pipeline;
     // A local session is known to this member only.

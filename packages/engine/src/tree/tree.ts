@@ -11,7 +11,7 @@ import { TreeLoader } from './tree-loader.ts';
 import type { TreeObserver } from './tree-observer.ts';
 import { TreeWalks } from './walks/tree-walks.ts';
 import { AclTable, openAclId } from './znodes/acl-table.ts';
-import type { EphemeralTypeOptions } from './znodes/ephemeral-type.ts';
+import { type EphemeralTypeOptions, NodeKind } from './znodes/ephemeral-type.ts';
 import { lastSlash } from './znodes/path-bytes.ts';
 import { ZnodeChange } from './znodes/znode-change.ts';
 import { ZnodeEncoder } from './znodes/znode-encoder.ts';
@@ -43,6 +43,8 @@ export class Tree {
   readonly quotas: Quotas;
   readonly expiring: ExpiringZnodes;
   readonly walks: TreeWalks;
+  /** TTL znodes that transactions have created and deleted. */
+  readonly ttlCounts = { created: 0, deleted: 0 };
   /** The znode of the last successful `createNode`, `setData` or `setAcl`. */
   changedNode: NodeId = noNode;
   observer: TreeObserver | null = null;
@@ -131,6 +133,7 @@ export class Tree {
     nodes.setStamp(node, Stamp.modified, change.zxid, change.timeMs);
     this.digest.dataChanged(node, change);
     this.quotas.created(bytes, start, end, node, change.dataBytes);
+    if (this.#store.kind(node) === NodeKind.ttl) this.ttlCounts.created++;
     this.changedNode = node;
     return ErrorCode.ok;
   }
@@ -155,6 +158,7 @@ export class Tree {
     const node = index.find(continueHash(parentHash, path, slashAt, end), path, start, end);
     if (node === noNode) return ErrorCode.noNode;
     this.observer?.beforeDeletion(node, parent, zxid);
+    if (this.#store.kind(node) === NodeKind.ttl) this.ttlCounts.deleted++;
     if (this.znodes.childCount(node) > 0) this.#removeDescendants(node);
     this.#remove(node, path, start, end);
     return ErrorCode.ok;

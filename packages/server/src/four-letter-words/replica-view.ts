@@ -9,7 +9,9 @@ import {
   type Tree,
 } from '@meerkat/engine';
 import { EventType } from '@meerkat/protocol';
+import type { BackupCounters } from './backup-counters.ts';
 import { MemberView } from './member-view.ts';
+import { operationCounts } from './operation-counts.ts';
 import type {
   ConnectionStatistics,
   ExpiringSessions,
@@ -24,13 +26,15 @@ import type {
 /** Reads the values of four-letter words from a replica, and resets its counters. */
 export class ReplicaView implements ServerView {
   readonly member: MemberView | null;
+  readonly backups: BackupCounters;
   readonly #replica: Replica;
   readonly #clock: Clock;
   readonly #startedMs: number;
   /** True from the end of the start until the shutdown. */
   isUp = false;
 
-  constructor(replica: Replica, clock: Clock) {
+  constructor(replica: Replica, clock: Clock, backups: BackupCounters) {
+    this.backups = backups;
     this.#replica = replica;
     this.#clock = clock;
     this.#startedMs = clock.monotonicMs();
@@ -78,6 +82,7 @@ export class ReplicaView implements ServerView {
 
   resetStatistics(): void {
     this.#replica.resetCounters();
+    this.backups.reset();
   }
 
   onWordReceived(): void {
@@ -176,6 +181,7 @@ export class ReplicaView implements ServerView {
 
   counters(): Iterable<readonly [string, number]> {
     const { counters, replies } = this.#replica.intake;
+    const { ttlCounts } = this.#replica.state.tree;
     return [
       ['digest_mismatches_count', this.#replica.applier.digestMismatches],
       ['last_client_response_size', replies.sizes.last],
@@ -197,6 +203,12 @@ export class ReplicaView implements ServerView {
       ['meerkat_skipped_watch_replays', counters.skippedWatchReplays],
       ['sync_processor_request_queued', this.#replica.log?.groupSizes.sum ?? 0],
       ['snapshot_error_count', counters.snapshotFailures],
+      ['snapshot_rate_limited_count', this.backups.rateLimited.snapshot],
+      ['restore_error_count', this.backups.restoreFailures],
+      ['restore_rate_limited_count', this.backups.rateLimited.restore],
+      ['ttl_node_created_count', ttlCounts.created],
+      ['ttl_node_deleted_count', ttlCounts.deleted],
+      ...operationCounts((type) => counters.operationCount(type)),
       // Java counts threads that ended with an error; here such an error stops the process.
       ['unrecoverable_error_count', 0],
     ];
@@ -215,6 +227,7 @@ export class ReplicaView implements ServerView {
     yield ['startup_snap_load_time', wholeMs(counters.snapshotLoadTime)];
     yield ['dbinittime', wholeMs(counters.databaseTime)];
     yield ['snapshottime', wholeMs(counters.snapshotTime)];
+    yield ['restore_time', wholeMs(this.backups.restoreTime)];
     if (log !== null) {
       yield ['fsynctime', wholeMs(log.syncTime)];
       yield ['sync_processor_batch_size', log.groupSizes];

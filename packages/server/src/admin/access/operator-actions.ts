@@ -6,16 +6,21 @@ import type { AdminContext } from './admin-context.ts';
 /**
  * Checks that the ACL of `/` gives a visitor all permissions by name. Java also accepts
  * `world:anyone`, so that any made-up password downloads or replaces a database with an open root.
+ * As in Java, the address and the certificate count only if the request names their scheme, so that
+ * they do not hide a wrong password.
  *
  * @throws ApiError
  */
 export function requireOperator(context: AdminContext, visitor: Visitor, command: string): void {
-  if (context.access.isGrantedByName(visitor, Perms.all)) return;
+  const ids = visitor.ids.filter(
+    ({ scheme }) => scheme === visitor.scheme || (scheme !== 'ip' && scheme !== 'x509'),
+  );
+  if (context.access.isGrantedByName(visitor, Perms.all, ids)) return;
   auditCommand(context, visitor, command, 'failure');
   throw new ApiError(
     'NOAUTH',
     `${command} needs all permissions on /, and world:anyone does not count.`,
-    'Use the credential of the superuser, or of a user that the ACL of / names.',
+    'Check the password of the superuser, or of a user that the ACL of / names. For an address or a certificate, send "Authorization: ip" or "Authorization: x509".',
   );
 }
 
@@ -32,14 +37,14 @@ export function requireServing({ view }: AdminContext): void {
 /** Records a command that changes something in the audit log. */
 export function auditCommand(
   { log }: AdminContext,
-  { ids, ...peer }: Visitor,
+  { address, port, secure, ids }: Visitor,
   command: string,
   result: 'success' | 'failure',
 ): void {
   log.audit?.record('admin', {
     operation: 'adminCommand',
     result,
-    client: { ...peer, authIds: ids, session: null },
+    client: { address, port, secure, authIds: ids, session: null },
     isLimited: result === 'failure',
     details: { command },
   });

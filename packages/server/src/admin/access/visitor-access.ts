@@ -107,17 +107,19 @@ export class VisitorAccess implements TreeObserver {
   /**
    * Whether the visitor is a superuser, or has all of `perms` on `/` from entries that name it.
    * Neither `world:anyone` nor `skipACL` counts.
+   *
+   * @param ids those of its identities that entries can name
    */
-  isGrantedByName(visitor: Visitor, perms: number): boolean {
+  isGrantedByName(visitor: Visitor, perms: number, ids: Visitor['ids'] = visitor.ids): boolean {
     if (this.refusalOf(visitor) !== null) return false;
     if (isSuperuser(visitor)) return true;
     if (!this.commits.areAclsCommitted) return false;
-    const entries = this.aclOf(rootNode).filter((entry) => this.names(entry, visitor));
+    const entries = this.aclOf(rootNode).filter((entry) => this.names(entry, { ids }));
     return (entries.reduce((sum, entry) => sum | entry.perms, 0) & perms) === perms;
   }
 
   /** Whether an entry applies to one of the visitor's own identities. */
-  names({ id: aclId }: Acl, { ids }: Visitor): boolean {
+  names({ id: aclId }: Acl, { ids }: Pick<Visitor, 'ids'>): boolean {
     const rules = this.#state.schemes.get(aclId.scheme);
     if (rules === undefined) return false;
     return ids.some(

@@ -66,6 +66,8 @@ export class BackupAnswers {
   async takeSnapshot(isDownload: boolean): Promise<DataFile> {
     const run = this.#current();
     const { replica, clock } = this.#context;
+    const { counters } = replica.intake;
+    const failures = counters.snapshotFailures;
     try {
       let file = await this.#writeSnapshot(run);
       const throughZxid = replica.state.lastProcessedZxid;
@@ -78,6 +80,8 @@ export class BackupAnswers {
       run.hasSucceeded = true;
       return file;
     } catch (error) {
+      // The replica has counted a failure of its own.
+      if (counters.snapshotFailures === failures) counters.snapshotFailures++;
       throw failure('SYSTEMERROR', 'Cannot write the snapshot', error, seeLog);
     }
   }
@@ -85,7 +89,8 @@ export class BackupAnswers {
   /** Stops serving, and replaces the database by the file at `uploadPath`. */
   async restore(): Promise<{ zxid: number; needsRestart: boolean }> {
     const run = this.#current();
-    const { config, clock, log, replica } = this.#context;
+    const { config, clock, log, replica, view } = this.#context;
+    const startMs = clock.monotonicMs();
     const path = join(run.directory, uploadName);
     const file = await this.#copy(run, { kind: 'upload', path }).catch((error: unknown) => {
       const hint = 'Nothing was changed. Send an uncompressed snapshot: curl --data-binary @file.';
@@ -105,6 +110,7 @@ export class BackupAnswers {
       throw failure('SYSTEMERROR', 'Cannot replace the files of the database', error, seeLog);
     }
     run.hasSucceeded = true;
+    view.backups.restoreTime.add(clock.monotonicMs() - startMs);
     const needsRestart = config.replica.ensemble !== null;
     if (needsRestart) {
       run.restartsServer = false;
@@ -119,6 +125,8 @@ export class BackupAnswers {
     if (run === null) return;
     this.#run = null;
     run.ended.abort();
+    if (run.command === 'restore' && !run.hasSucceeded)
+      this.#context.view.backups.restoreFailures++;
     auditCommand(this.#context, run.visitor, run.command, run.hasSucceeded ? 'success' : 'failure');
     void rm(run.directory, { recursive: true, force: true })
       .catch((error: unknown) => {
@@ -134,17 +142,20 @@ export class BackupAnswers {
 
   #checkLimits(command: Run['command']): void {
     const { admin } = this.#context.config;
+    const { rateLimited } = this.#context.view.backups;
     if (!admin[`${command}Enabled`]) {
       const hint = `Set admin.${command}.enabled=true in zoo.cfg.`;
       throw new ApiError('FORBIDDEN', `${command} is disabled.`, hint, { status: 503 });
     }
     if (this.#run !== null) {
+      rateLimited[command]++;
       throw new ApiError('THROTTLEDOP', `A ${this.#run.command} is running.`, 'Try again later.');
     }
     const lastMs =
       command === 'snapshot' ? this.#lastSnapshotMs : lastRestoreMs(this.#disk, this.#dataDir);
     const waitMs = admin.rateLimiterIntervalMs - Math.abs(this.#context.clock.wallMs() - lastMs);
     if (waitMs <= 0) return;
+    rateLimited[command]++;
     throw new ApiError(
       'THROTTLEDOP',
       `The last ${command} is too recent.`,

@@ -9,6 +9,8 @@ export interface Visitor {
   readonly secure: boolean;
   /** The identities for ACLs. The first one is the address. */
   readonly ids: readonly Id[];
+  /** The scheme of the credential that the request has brought, if any. */
+  readonly scheme?: string;
 }
 
 /** The part of a past znode that a visitor may see. */

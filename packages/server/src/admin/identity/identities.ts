@@ -31,7 +31,8 @@ export class Identities {
   async prove(request: FastifyRequest, credential: Credential | null): Promise<Visitor> {
     const peer = visitorOf(request.raw);
     if (credential === null && peer.ids.length === 1) return peer;
-    return { ...peer, ids: await this.#admin.main.ask('identify', peer, credential) };
+    const ids = await this.#admin.main.ask('identify', peer, credential);
+    return { ...peer, ids, ...(credential !== null && { scheme: credential.scheme }) };
   }
 
   /** Returns the credential that a connection needs to get the identities of a request. */

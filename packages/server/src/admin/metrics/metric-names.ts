@@ -1,6 +1,6 @@
 /** Whether a metric only grows. ZooKeeper's counters have no suffix that would tell. */
 export function isCounter(name: string): boolean {
-  return name.endsWith('_total') || counters.has(name);
+  return name.endsWith('_total') || name.startsWith('op_count_') || counters.has(name);
 }
 
 /** Returns the description of a metric. ZooKeeper describes its metrics by their names. */
@@ -14,6 +14,8 @@ const counters = new Set(
   large_requests_rejected learner_commit_received_count learner_proposal_received_count
   looking_count proposal_count quit_leading_due_to_disloyal_voter request_throttle_wait_count
   response_bytes revalidate_count sessionless_connections_expired snap_count snapshot_error_count
+  restore_error_count restore_rate_limited_count snapshot_rate_limited_count
+  ttl_node_created_count ttl_node_deleted_count
   stale_requests_dropped stale_sessions_expired sync_processor_request_queued throttled_ops
   tls_handshake_exceeded unrecoverable_error_count unsuccessful_handshake watch_bytes`.split(/\s+/),
 );
