@@ -8,7 +8,8 @@ test('mntr counts all reads, the writes that succeed, and TTL znodes', async (t)
   const { server, url } = await startAdminServer({ extendedTypesEnabled: 'true' });
   t.after(() => server.stop());
   await withClients(server, 1, async (zk) => {
-    for (const path of ['/a', '/b']) await zk.create(path, '', { ttlMs: 600_000 });
+    for (const path of ['/a', '/b'])
+      await zk.create(path, '', { mode: 'persistentWithTtl', ttlMs: 600_000 });
     await zk.create('/c');
     await assert.rejects(zk.create('/c'));
     await assert.rejects(zk.getData('/missing'));

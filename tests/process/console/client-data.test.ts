@@ -23,7 +23,7 @@ peerTest('the console makes the data of clients readable', ['chromium'], async (
     const path = await zk.create('/a\u2067b', 'c\u202ed');
     for (const [route, text] of [
       ['clients', 'eve\\u202e'],
-      ['changes', 'eve\\u202e'],
+      ['changes', '/a\\u2067b'],
       [`tree?path=${encodeURIComponent(path)}`, 'c\\u202ed'],
     ] as const) {
       await visit(page, route);

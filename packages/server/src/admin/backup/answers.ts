@@ -80,7 +80,7 @@ export class BackupAnswers {
       run.hasSucceeded = true;
       return file;
     } catch (error) {
-      // The replica has counted a failure of its own.
+      // The replica counts only the failures of its own writing, not those of the copy.
       if (counters.snapshotFailures === failures) counters.snapshotFailures++;
       throw failure('SYSTEMERROR', 'Cannot write the snapshot', error, seeLog);
     }
