@@ -102,7 +102,10 @@ export class SaslRequests {
       this.#state.config.access;
     let error: ErrorCode = allowSaslFailedClients ? ErrorCode.ok : ErrorCode.authFailed;
     if (requiredSchemes.includes('sasl')) {
-      error = isRequiredByOlderKey ? ErrorCode.authFailed : ErrorCode.sessionClosedRequireSaslAuth;
+      error =
+        isRequiredByOlderKey === true
+          ? ErrorCode.authFailed
+          : ErrorCode.sessionClosedRequireSaslAuth;
     }
     this.#reject(connection, xid, error, reason);
   }

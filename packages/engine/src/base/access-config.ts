@@ -23,7 +23,7 @@ export interface AccessConfig {
    * Whether they come from `requireClientAuthScheme`. Java ignores that key, so clients of such a
    * server expect the usual error after a wrong password.
    */
-  readonly isRequiredByOlderKey: boolean;
+  readonly isRequiredByOlderKey?: boolean;
   /** Whether a client whose SASL fails stays connected. `allowSaslFailedClients`. */
   readonly allowSaslFailedClients: boolean;
 }

@@ -98,7 +98,7 @@ export class DataDirectoryLock {
     let claim: Claim | null = null;
     let flock: number | null = null;
     try {
-      if (environment.hasFlock) flock = await takeFlock(directory, environment);
+      if (environment.hasFlock === true) flock = await takeFlock(directory, environment);
       claim = await Claim.publish(directory, environment, flock !== null);
       const other = await findLiveClaim(directory, claim.name, environment, events.onWait);
       if (other !== null) throw new DirectoryLockedError(directory, other.owner);

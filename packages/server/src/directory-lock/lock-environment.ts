@@ -12,7 +12,7 @@ export interface LockEnvironment {
   /** Whether sockets can have names outside the file system, as on Linux. */
   readonly hasAbstractNames: boolean;
   /** Whether flock(2) excludes all servers of this kernel, as on a local file system of Linux. */
-  readonly hasFlock: boolean;
+  readonly hasFlock?: boolean;
   /** Whether sockets can be files, as everywhere except on Windows. */
   readonly hasSockets: boolean;
   /** Time limit for a server to answer whether it has the lock, ms. */

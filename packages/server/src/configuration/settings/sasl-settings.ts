@@ -5,7 +5,7 @@ export interface SaslSettings {
   /** `java.security.auth.login.config`; null without SASL. */
   readonly jaasFile: string | null;
   /** Java's system properties, for `${name}` in that file. */
-  readonly properties: ReadonlyMap<string, Secret>;
+  readonly properties?: ReadonlyMap<string, Secret>;
   /** The section for the client port. `sasl.serverconfig`. */
   readonly section: string;
   /** `SASLAuthenticationProvider.superPassword`. */
