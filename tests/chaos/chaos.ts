@@ -55,7 +55,8 @@ const { values } = parseArgs({
 
 if (values.help) process.stdout.write(usage);
 else if (values.check !== undefined) process.exitCode = await check(values.check);
-else process.exitCode = await main();
+// After an error, clients may still try to reconnect.
+else process.exit(await main());
 
 async function check(folder: string): Promise<number> {
   const path = statSync(folder).isDirectory() ? join(folder, 'history.jsonl') : folder;

@@ -26,7 +26,12 @@ export class SmallDisk {
   /** Fills the disk. */
   fill(): void {
     const { bavail, bsize } = statfsSync(this.#directory);
-    writeFileSync(this.#filler, Buffer.alloc(Math.max(0, bavail * bsize)));
+    try {
+      writeFileSync(this.#filler, Buffer.alloc(Math.max(0, bavail * bsize)));
+    } catch (error) {
+      // The member has taken some of the space meanwhile.
+      if ((error as NodeJS.ErrnoException).code !== 'ENOSPC') throw error;
+    }
   }
 
   /** Frees the space. */
