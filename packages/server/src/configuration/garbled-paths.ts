@@ -50,7 +50,7 @@ export function withPathsInUse(file: PropertiesFile, warn: (message: string) => 
       );
     }
     warn(
-      `${file.path}:${line}: ${key} is ${written}, but ${garbled} is used, because it exists and ${cause}; rename it while the server is stopped`,
+      `${file.path}:${line}: ${key} is ${written}, but ${garbled} is used, because it exists and ${cause}; rename it while the server is stopped, and write the line with \\u escapes so that they find it too`,
     );
     names.set(line, garbled);
   }
