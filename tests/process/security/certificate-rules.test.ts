@@ -16,6 +16,7 @@ import {
 } from '../../support/security/certificates/parties.ts';
 import { opensslStoreRows } from '../../support/security/certificates/store-rows.ts';
 import { outcomeOf, type SetUp, setUpOf } from '../../support/security/certificates/table.ts';
+import { openssl, TestAuthority } from '../../support/security/pki.ts';
 import { pki } from '../../support/security/tls-server.ts';
 
 /* The table of certificates against the TLS code alone. The soak adds Java and whole programs. */
@@ -102,3 +103,12 @@ for (const maxVersion of ['TLSv1.2', 'TLSv1.3'] as const) {
     },
   );
 }
+
+peerTest('a client trusts no authority that is marked for clients only', ['openssl'], async (t) => {
+  const { authority, server } = pki();
+  const port = await listenAsPeer(t, server.tls, (socket) => socket.end('accepted'));
+  const marked = openssl(['x509', '-in', authority.certPath, '-addtrust', 'clientAuth']);
+  const dial = await tlsDialerOf({ ca: marked.toString() + new TestAuthority('Other').cert });
+  const [error] = (await once(dial({ host: '127.0.0.1', port }), 'error')) as [Error];
+  assert.match(error.message, /is not signed by an authority in/);
+});

@@ -108,10 +108,10 @@ export function validateTls(options: TlsOptions): void {
 
 async function readTrusted(options: TlsOptions): Promise<readonly X509Certificate[] | null> {
   const { ca, trustStore } = options;
-  if (trustStore !== undefined) return await readStore('trustStore', trustStore, readTrustStore);
+  if (trustStore !== undefined) return await readStore('trustStore', trustStore, readAuthorities);
   if (ca === undefined) return null;
   const files = isList(ca) ? ca : [ca];
-  const stores = files.map((store) => readStore('ca', { store }, readTrustStore));
+  const stores = files.map((store) => readStore('ca', { store }, readAuthorities));
   return (await Promise.all(stores)).flat();
 }
 
@@ -125,6 +125,10 @@ async function readOwn(options: TlsOptions): Promise<KeyAndChain | null> {
   } catch (error) {
     throw unusableFile('tls', describeFiles({ cert, key }), error);
   }
+}
+
+function readAuthorities(bytes: Buffer, password: string): Promise<readonly X509Certificate[]> {
+  return readTrustStore(bytes, password, 'server');
 }
 
 function readKey(bytes: Buffer, passphrase: string): Promise<KeyAndChain> {

@@ -2,8 +2,8 @@ import type { TLSSocket } from 'node:tls';
 import type { TlsSettings } from './base/tls-settings.ts';
 import type { Revocation } from './revocation/revocation.ts';
 import { unknown } from './revocation/status.ts';
-import type { Role } from './trust/path-rules.ts';
 import { noCertificate, type PeerVerification, type Trust, unreadable } from './trust/trust.ts';
+import type { Role } from './x509/certificate-fields.ts';
 
 /** Adds a server's settings to `Trust.verify`. Every error results in a refusal. */
 export async function verifyPeer(

@@ -180,6 +180,16 @@ const refused: readonly Row[] = [
     refusal: /its authority CN=Level 1 has expired/,
   },
   {
+    name: 'an authority that is commented out',
+    make: () => ({
+      trustStore: trustStoreOf(
+        { cert: pki().authority.cert.replace(/^(?=.)/gm, '# ') },
+        new TestAuthority('Other'),
+      ),
+    }),
+    refusal: foreign,
+  },
+  {
     name: 'a user as an authority',
     make: () => chain([{}, { extensions: ['basicConstraints=CA:false'] }]),
     refusal: /CN=Level 1 may not sign certificates/,
@@ -339,6 +349,18 @@ const names: readonly Row[] = [
     }),
     java: 'accepts',
   },
+  {
+    ...nameRow('an address as common name outside constraints', '127.0.0.1', false, {}),
+    make: () =>
+      chain(
+        [{}, { extensions: [ca, 'nameConstraints=critical,permitted;IP:10.0.0.0/255.0.0.0'] }],
+        {
+          subject: '/CN=127.0.0.1',
+          hosts: [],
+        },
+      ),
+  },
+  nameRow('two wildcards', 'a.b.example', false, { hosts: ['*.*.example'] }),
 ];
 
 /** The rows about the certificates of peers. They need only OpenSSL. */

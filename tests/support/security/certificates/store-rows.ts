@@ -39,6 +39,11 @@ export const opensslStoreRows: readonly Row[] = [
     name: `a PEM key with the cipher ${cipher}`,
     make: () => encryptedPem(`pkcs8 -topk8 -v1 PBE-${cipher} ${legacy}`),
   })),
+  {
+    name: 'a PEM key with Camellia',
+    make: () => encryptedPem('pkcs8 -topk8 -v2 camellia256'),
+    java: 'refuses',
+  },
   { name: 'a PEM key with AES', make: () => encryptedPem('pkcs8 -topk8'), java: 'refuses' },
   {
     name: "a PEM key in OpenSSL's old format",

@@ -1,17 +1,22 @@
 import { createPrivateKey, getCiphers, type KeyObject, X509Certificate } from 'node:crypto';
+import type { Role } from '../x509/certificate-fields.ts';
 import { Oid } from '../x509/certificate-fields.ts';
 import { DerValue, Tag } from '../x509/der.ts';
 import { decryptKey } from './password-ciphers.ts';
 import { type StoreContent, unsupportedCipher, wrongPassword } from './store-content.ts';
 
-/** Reads certificates and keys in any order. As in Java, a block need not begin a line. */
-export function readPem(bytes: Buffer, password: string): StoreContent {
+/**
+ * Reads certificates and keys in any order. As in Java, a block need not begin a line.
+ *
+ * @param role the only kind of peer that the certificates vouch for; default: both
+ */
+export function readPem(bytes: Buffer, password: string, role?: Role): StoreContent {
   const blocks = pemBlocks(bytes, '(?:X509 |TRUSTED )?CERTIFICATE');
   const certificates = blocks.map((der) => new X509Certificate(new DerValue(der).bytes));
-  const keys = bytes.toString('latin1').matchAll(keyBlock);
+  const keys = withoutComments(bytes).matchAll(keyBlock);
   return {
     certificates,
-    trusted: certificates.filter((_, index) => isForTls(blocks[index] as Buffer)),
+    trusted: certificates.filter((_, index) => isForTls(blocks[index] as Buffer, role)),
     keys: Array.from(keys, ([, label = '', body = '']) => {
       return () => readKey(label, body, password);
     }),
@@ -23,8 +28,13 @@ export function readPem(bytes: Buffer, password: string): StoreContent {
  * parser fails.
  */
 export function pemBlocks(bytes: Buffer, label: string): Buffer[] {
-  const blocks = bytes.toString('latin1').matchAll(new RegExp(`-BEGIN ${label}-+([^-]*)`, 'g'));
+  const blocks = withoutComments(bytes).matchAll(new RegExp(`-BEGIN ${label}-+([^-]*)`, 'g'));
   return Array.from(blocks, ([, base64 = '']) => Buffer.from(base64, 'base64'));
+}
+
+/** People retire an authority by putting `#` before its lines. */
+function withoutComments(bytes: Buffer): string {
+  return bytes.toString('latin1').replace(/^[ \t]*#.*/gm, '');
 }
 
 /** The body may have headers with single hyphens. */
@@ -47,11 +57,15 @@ async function readKey(label: string, body: string, passphrase: string): Promise
 /**
  * `openssl x509 -trustout` appends the purposes for which a certificate is trusted and rejected.
  */
-function isForTls(block: Buffer): boolean {
+function isForTls(block: Buffer, role?: Role): boolean {
   const { length } = new DerValue(block).bytes;
   if (block[length] !== Tag.sequence) return true;
   const settings = new DerValue(block, length);
-  const tls: readonly string[] = [Oid.serverAuth, Oid.clientAuth, Oid.anyExtendedKeyUsage];
+  const tls: readonly string[] = [
+    ...(role === 'client' ? [] : [Oid.serverAuth]),
+    ...(role === 'server' ? [] : [Oid.clientAuth]),
+    Oid.anyExtendedKeyUsage,
+  ];
   const hasTls = (tag: number): boolean | undefined => {
     const purposes = settings.find(tag);
     return purposes && [...purposes].some((one) => tls.includes(one.oid()));

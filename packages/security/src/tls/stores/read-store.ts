@@ -1,5 +1,6 @@
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import { errorText } from '@meerkat/protocol';
+import type { Role } from '../x509/certificate-fields.ts';
 import { hasPurpose, isValidAt } from '../x509/certificate-fields.ts';
 import { isIssuedBy } from '../x509/signature.ts';
 import { readJks } from './jks.ts';
@@ -52,20 +53,27 @@ export function readKeyStore(
 export function readTrustStore(
   bytes: Buffer,
   password: string,
+  role?: Role,
 ): Promise<readonly X509Certificate[]> {
-  return readStore(bytes, password, ({ trusted }) => {
-    if (trusted.length > 0) return trusted;
-    throw new StoreError('content', 'the store contains no trusted certificate');
-  });
+  return readStore(
+    bytes,
+    password,
+    ({ trusted }) => {
+      if (trusted.length > 0) return trusted;
+      throw new StoreError('content', 'the store contains no trusted certificate');
+    },
+    role,
+  );
 }
 
 async function readStore<Result>(
   bytes: Buffer,
   password: string,
   select: (content: StoreContent) => Result | Promise<Result>,
+  role?: Role,
 ): Promise<Result> {
   try {
-    return await select(await readContent(bytes, password));
+    return await select(await readContent(bytes, password, role));
   } catch (cause) {
     if (cause instanceof StoreError) throw cause;
     const reason = errorText(cause);
@@ -77,10 +85,10 @@ async function readStore<Result>(
   }
 }
 
-async function readContent(bytes: Buffer, password: string): Promise<StoreContent> {
+async function readContent(bytes: Buffer, password: string, role?: Role): Promise<StoreContent> {
   if (bytes.length >= 4 && bytes.readUInt32BE(0) === jksMagic)
     return await readJks(bytes, password);
-  if (bytes.includes('-----BEGIN')) return readPem(bytes, password);
+  if (bytes.includes('-----BEGIN')) return readPem(bytes, password, role);
   if (bytes[0] === derSequence) return await readPkcs12(bytes, password);
   throw new StoreError('content', 'the file is neither a PKCS#12 store, a JKS store nor PEM');
 }

@@ -9,6 +9,7 @@ import {
   hasPurpose,
   isVersion1,
   Oid,
+  type Role,
   subjectOf,
 } from '../x509/certificate-fields.ts';
 import { DerValue, Tag } from '../x509/der.ts';
@@ -22,9 +23,6 @@ export interface Refusal {
   /** For the log: `its certificate has expired`. */
   readonly reason: string;
 }
-
-/** The side of a connection that a peer has: the client has dialled. */
-export type Role = 'client' | 'server';
 
 /**
  * Returns the first rule that a path breaks, or null.
@@ -147,9 +145,16 @@ function checkExtensions(certificate: X509Certificate, { isTrusted, opensslError
   return null;
 }
 
+/** Whether an authority of a path limits the names below it. */
+export function hasNameConstraints(path: Path): boolean {
+  return path.some((certificate) => extensionOf(certificate, nameConstraints) !== undefined);
+}
+
+const nameConstraints = '2.5.29.30';
+
 /** On names, policies, addresses, autonomous systems and proxies. Only OpenSSL evaluates them. */
 const constraints = [
-  '2.5.29.30',
+  nameConstraints,
   '2.5.29.36',
   '1.3.6.1.5.5.7.1.7',
   '1.3.6.1.5.5.7.1.8',

@@ -6,10 +6,10 @@ import {
   type TLSSocket,
 } from 'node:tls';
 import { errorText } from '@meerkat/protocol';
-import { isValidAt } from '../x509/certificate-fields.ts';
+import { isValidAt, type Role } from '../x509/certificate-fields.ts';
 import { PeerCertificate } from '../x509/peer-certificate.ts';
 import { findPaths, type Path } from './find-path.ts';
-import { type Refusal, type Role, refusalOf } from './path-rules.ts';
+import { hasNameConstraints, type Refusal, refusalOf } from './path-rules.ts';
 import { chainOf, hasChainWithError, opensslErrorOf, withoutCircles } from './socket-chain.ts';
 
 /** The result of checking the other end of a connection. */
@@ -73,7 +73,7 @@ export class Trust {
       const error = opensslErrorOf(socket);
       const [own] = chainOf(socket, false);
       if (own === undefined) return { certificate, refusal: noCertificate };
-      certificate = new PeerCertificate(own);
+      certificate = new PeerCertificate(own, () => this.#isUnconstrained(socket));
       return { certificate, refusal: error && this.#checkAgain(socket, role, error) };
     } catch (error) {
       return { certificate, refusal: unreadable(error) };
@@ -110,6 +110,14 @@ export class Trust {
         code: error.code,
         reason: `its certificate ${problem} signed by an authority in ${this.#storeName} (${error.reason})`,
       }
+    );
+  }
+
+  /** False as well once the socket is closed, when its chain is gone. */
+  #isUnconstrained(socket: TLSSocket): boolean {
+    if (socket.destroyed) return false;
+    return (
+      this.#trusted === null || this.#pathsOf(socket).some((path) => !hasNameConstraints(path))
     );
   }
 

@@ -110,3 +110,6 @@ function fieldOf(certificate: Encoded, index: number): DerValue {
 function urisOf(names: Iterable<DerValue>): string[] {
   return [...names].filter(({ tag }) => tag === Tag.uri).map(({ content }) => content.toString());
 }
+
+/** The side of a connection that a peer has: the client has dialled. */
+export type Role = 'client' | 'server';

@@ -22,6 +22,7 @@ test('a star covers no dot and no missing label, and odd names match nothing', (
     ['*.example', '*.example'],
     ['*', 'a.example'],
     ['ab*ba.example', 'aba.example'],
+    ['*.*.*', 'zk.prod.example'],
     ['a**.example', 'ab.example'],
     ['zk.example\0.other.example', 'zk.example'],
     ['z\u212a.example', 'zk.example'],

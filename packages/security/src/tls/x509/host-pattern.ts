@@ -1,9 +1,10 @@
 /**
- * Whether a name in a certificate stands for a host name. As in Java, a label may have one `*`,
+ * Whether a name in a certificate stands for a host name. As in Java, it may have one `*`,
  * which matches any characters but a dot: `*.zk-headless`, `zk-*.example`.
  */
 export function matchesHost(pattern: string, host: string): boolean {
-  if (!/^\w[\w-]*(\.[\w-]+)*\.?$/.test(host) || !/^[\w.*-]+$/.test(pattern)) return false;
+  if (!/^\w[\w-]*(\.[\w-]+)*\.?$/.test(host) || !/^[\w.-]*(\*[\w.-]*)?$/.test(pattern))
+    return false;
   const [patterns, labels] = [labelsOf(pattern), labelsOf(host)];
   return (
     patterns.length === labels.length &&

@@ -10,14 +10,17 @@ export class PeerCertificate {
   readonly subject: string;
   readonly #raw: X509Certificate['raw'];
   readonly #alternativeNames: readonly DerValue[];
+  readonly #isUnconstrained: () => boolean;
   #x509: X509Certificate | null = null;
 
   /**
    * @param raw a certificate that OpenSSL has decoded before
+   * @param isUnconstrained whether its authorities may certify any name
    * @throws DerError when the subject or the alternative names are malformed
    */
-  constructor(raw: X509Certificate['raw']) {
+  constructor(raw: X509Certificate['raw'], isUnconstrained: () => boolean = () => true) {
     this.#raw = raw;
+    this.#isUnconstrained = isUnconstrained;
     this.subject = subjectOf({ raw });
     this.#alternativeNames = [...(extensionOf({ raw }, Oid.subjectAltName) ?? [])];
   }
@@ -31,23 +34,24 @@ export class PeerCertificate {
   /**
    * Whether the certificate is for a host name or an IP address. DNS is never asked. As in Java,
    * the common name counts only without alternative DNS names, and for an address only without
-   * addresses too.
+   * addresses too. OpenSSL does not compare an address or a wildcard in a common name with the
+   * constraints of an authority, so these count only if there are none.
    */
   hasHost(host: string): boolean {
     const encoded = { raw: this.#raw };
     const names = this.#alternativeNames;
     const dnsNames = names.filter(({ tag }) => tag === Tag.dnsName);
+    if (isIP(host) === 0 && dnsNames.length > 0)
+      return dnsNames.some(({ content }) => matchesHost(content.toString('latin1'), host));
     if (isIP(host) === 0) {
-      const patterns =
-        dnsNames.length > 0
-          ? dnsNames.map(({ content }) => content.toString('latin1'))
-          : commonNamesOf(encoded);
-      return patterns.some((pattern) => matchesHost(pattern, host));
+      return commonNamesOf(encoded).some(
+        (name) => matchesHost(name, host) && (!name.includes('*') || this.#isUnconstrained()),
+      );
     }
     const address = host.replace(/%.*/, '');
     if (dnsNames.length > 0 || names.some(({ tag }) => tag === Tag.ipAddress))
       return this.x509.checkIP(address) !== undefined;
-    return commonNamesOf(encoded).includes(address);
+    return commonNamesOf(encoded).includes(address) && this.#isUnconstrained();
   }
 
   /** The subject and the alternative names, for a message. */
