@@ -2,11 +2,12 @@ import assert from 'node:assert/strict';
 import { applicationTest } from '../../support/applications/application-test.ts';
 import { restartMembers } from '../../support/applications/disturbance.ts';
 import { Kafka, topic } from '../../support/applications/kafka.ts';
+import { assertNamed, withAdminServers } from '../../support/applications/named-leaders.ts';
 import { deleteAndRestore, ownersOf } from '../../support/applications/znodes.ts';
 
 applicationTest(
   'a running Kafka is migrated from ZooKeeper and back, and a deleted topic is restored',
-  { application: 'kafka', firstTarget: 'java' },
+  { application: 'kafka', firstTarget: 'java', ensemble: withAdminServers },
   async (t, ensemble, target) => {
     const kafka = await Kafka.start(t, ensemble);
     await kafka.withLoad(100, async (load) => {
@@ -21,6 +22,8 @@ applicationTest(
       await kafka.changeController();
       await load.untilProgress();
       await load.assertNothingLost();
+      const leader = `broker ${await kafka.controller()}`;
+      await assertNamed(ensemble, { layout: 'kafka', leader, standbys: [] });
 
       await deleteAndRestore(ensemble, `/brokers/topics/${topic}`, () => kafka.killAll());
       await kafka.startAll();

@@ -1,12 +1,16 @@
 import assert from 'node:assert/strict';
 import { applicationTest } from '../../support/applications/application-test.ts';
 import { disturb } from '../../support/applications/disturbance.ts';
+import { assertNamed, withAdminServers } from '../../support/applications/named-leaders.ts';
 import { overseerOf, type SolrNode, withSolr } from '../../support/applications/solr.ts';
 import { ownersOf } from '../../support/applications/znodes.ts';
 
 applicationTest(
   'Solr keeps every document when its overseer and the members fail',
-  { application: 'solr', ensemble: () => ({ hasClientAddresses: true }) },
+  {
+    application: 'solr',
+    ensemble: async (target) => ({ ...(await withAdminServers(target)), hasClientAddresses: true }),
+  },
   (t, ensemble) =>
     withSolr(t, ensemble, async (nodes, load) => {
       await load.untilProgress();
@@ -24,6 +28,8 @@ applicationTest(
       t.diagnostic(await load.assertNothingLost());
       assert.deepEqual(await ownersOf(ensemble, '/live_nodes'), sessions);
       await assertGreen(successor);
+      const standbys = [overseer.name];
+      await assertNamed(ensemble, { layout: 'solr', leader: successor.name, standbys });
     }),
 );
 
