@@ -104,7 +104,7 @@ peerTest(
         /not signed by an authority in ssl.trustStore.*CN=eve/,
       ],
       [authority.revoke(authority.issue('lost')).tls, /is revoked.*CN=lost/],
-      [authority.issue('web', { usages: ['serverAuth'] }).tls, /certificate purpose.*CN=web/],
+      [authority.issue('web', { usages: ['serverAuth'] }).tls, /key usage clientAuth.*CN=web/],
     ] as const;
     const server = await TlsServer.start(t, { 'ssl.crlFile': authority.revocationList() });
     const frames = t.mock.method(server.running.replica, 'onClientBytes');

@@ -20,6 +20,8 @@ export function systemPropertiesOf(
 ): Map<string, Secret> {
   const all = new Map(Object.entries(defaults).map(([key, value]) => [key, new Secret(value)]));
   for (const { key, value } of properties) {
+    // A word without a value may be a password that has slipped into a line of its own.
+    if (/^=*$/.test(javaTrim(value))) continue;
     all.set(`zookeeper.${javaTrim(key)}`, new Secret(javaTrim(value)));
   }
   return all;
