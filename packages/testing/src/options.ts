@@ -114,6 +114,8 @@ function ensembleOf(memberIndex: number, addresses: readonly string[]): Ensemble
     members: parseQuorumConfig(lines.join('\n')),
     // Messages take no time here: a member without a reply after two ticks has asked the wrong one.
     initLimitTicks: 2,
+    // Tests stop the leader to disconnect their clients.
+    electionHoldMs: 0,
     // All votes arrive at once, so there is no better one to wait for.
     election: { ...defaultEnsembleConfig.election, finalizeWaitMs: 10 },
   };

@@ -67,7 +67,7 @@ export class AuditTrail {
   }
 
   /** The write route has accepted a request. `request` is positioned at its record. */
-  onSubmitted(client: SessionClient, type: OpCode, request: JuteReader): void {
+  onSubmitted(client: Writer, type: OpCode, request: JuteReader): void {
     if (!isAudited(type) || !this.#isServing) return;
     if (client.authIds !== this.#newestIds) {
       this.#newestIds = client.authIds;
@@ -170,7 +170,7 @@ export class AuditTrail {
     return at;
   }
 
-  #encode({ session, authIds }: SessionClient): Uint8Array {
+  #encode({ session, authIds }: Writer): Uint8Array {
     const known = this.#encodedClients.get(authIds);
     if (known !== undefined) return known;
     assert(session !== null, 'a client that writes has a session');
@@ -183,6 +183,8 @@ export class AuditTrail {
     return encoded;
   }
 }
+
+type Writer = Pick<SessionClient, 'session' | 'authIds'>;
 
 /** Whether a request that goes through the write route can change znodes by itself. */
 function isAudited(type: OpCode): boolean {

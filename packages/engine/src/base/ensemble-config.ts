@@ -64,6 +64,11 @@ export interface EnsembleConfig {
   readonly epochWaitMs: number;
   /** Pause between two attempts to reach the leader, ms. `leaderConnectDelayDuringRetryMs`. */
   readonly redialDelayMs: number;
+  /**
+   * Time for which a member without a leader keeps its connections, ms. 0 closes them at once, and
+   * gives ZooKeeper's behaviour at a stop as well. `electionHoldMs`. Absent means 0.
+   */
+  readonly electionHoldMs?: number;
   /** Whether to listen for other members on every interface. `quorumListenOnAllIPs`. */
   readonly listenOnAllIps: boolean;
   readonly election: ElectionConfig;
@@ -139,6 +144,7 @@ export const defaultEnsembleConfig: Omit<EnsembleConfig, 'myId' | 'members'> = {
   connectLimitTicks: 0,
   epochWaitMs: -1,
   redialDelayMs: 100,
+  electionHoldMs: 2000,
   listenOnAllIps: false,
   election: {
     connectTimeoutMs: 5000,

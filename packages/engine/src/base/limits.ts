@@ -341,6 +341,10 @@ export interface EnsembleLimits {
   readonly epochMax: number;
   /** Time that a leader waits for the logs of Java followers before it ends their links, ms. */
   readonly followerWaitMsMax?: number;
+  /** Time that a leader waits for its successor, ms. Then the members elect one. */
+  readonly handoverMsMax?: number;
+  /** Time that a stopping member waits for the answers to the writes of its clients, ms. */
+  readonly stopWaitMsMax?: number;
 }
 
 /** The defaults. */
@@ -370,6 +374,8 @@ export const defaultEnsembleLimits: Required<EnsembleLimits> = {
   epochsAheadMax: 1000,
   epochMax: 2 ** 21 - 2,
   followerWaitMsMax: 2000,
+  handoverMsMax: 500,
+  stopWaitMsMax: 500,
 };
 
 /** Number of names in the path of a new znode. Not in ZooKeeper. */

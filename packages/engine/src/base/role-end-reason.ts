@@ -40,7 +40,9 @@ export type LearnerEndReason =
   /** A reconfiguration whose text cannot be parsed. */
   | { readonly code: 'configurationInvalid' }
   /** A reconfiguration has changed the leader or this member's role. */
-  | { readonly code: 'membersChanged' };
+  | { readonly code: 'membersChanged' }
+  /** The leader has named its successor. */
+  | { readonly code: 'handedOver'; readonly leader: number; readonly successor: number };
 
 /** Why a member stopped leading, or never began to serve. */
 export type LeaderEndReason =
@@ -68,6 +70,8 @@ export type LeaderEndReason =
   | { readonly code: 'treeDifferent'; readonly zxid: number }
   /** A reconfiguration has designated another leader. */
   | { readonly code: 'resigned' }
+  /** An operator has asked for another leader. */
+  | { readonly code: 'steppedDown' }
   /** The epoch's 32-bit counter is used up: an election begins the next epoch. */
   | { readonly code: 'zxidsExhausted' }
   | { readonly code: 'epochsExhausted' };

@@ -74,6 +74,7 @@ export class ConnectionTable {
    */
   attach(connection: ClientConnection, session: Session): void {
     connection.session = session;
+    session.hasMoved = false;
     this.#bySession.set(session, connection);
   }
 

@@ -111,6 +111,17 @@ export class DeferredRequests {
     if (this.#head === this.#tail) this.#reset();
   }
 
+  /**
+   * Lets the requests wait for the same writes in another route.
+   *
+   * @param sequences the new sequence numbers by the old ones. Other writes are answered.
+   */
+  renumber(sequences: ReadonlyMap<number, number>): void {
+    for (let at = this.#head; at < this.#tail; at = this.#behind(at)) {
+      this.#view.setFloat64(at, sequences.get(this.#view.getFloat64(at)) ?? 0);
+    }
+  }
+
   #fill(request: ClientRequest, at: number): ClientRequest {
     request.reset(this.#bytes, at + headerBytes, this.#behind(at), this.#view.getFloat64(at + 8));
     request.wasDeferred = true;

@@ -52,6 +52,34 @@ export interface EnsembleEvents {
   onEnsembleFailed(exitCode: number, failure: MemberFailure): void;
   /** Another configuration is in force: `text` is that of the config node, `version` its zxid. */
   onMembersChanged(text: string, version: number): void;
+  /** The member has lost its leader while it had connections, and has kept or closed them all. */
+  onHoldEnded?(report: HoldReport): void;
+}
+
+/** Why a connection was not kept through an election. */
+export type HoldEndReason =
+  /** No leader served within `electionHoldMs`, or a third of the session's timeout. */
+  | 'timeout'
+  /** The member has had to cut, replace or reload its history. */
+  | 'history'
+  /** The member has returned to the same leader, or an epoch has passed without it. */
+  | 'epoch'
+  /** The election has put another configuration in force. */
+  | 'configuration'
+  /** The lost leader did not log moves: it ran ZooKeeper, an earlier release, or without a hold. */
+  | 'leader'
+  /** The session has ended or moved, its client has left, or its replies exceeded a limit. */
+  | 'session'
+  /** The client was still connecting or signing in. */
+  | 'connecting'
+  /** The member stops, enters read-only mode, or leads with `leaderServes=no`. */
+  | 'notServing';
+
+/** The fate of the connections of a member in one election. */
+export interface HoldReport {
+  readonly kept: number;
+  readonly closed: Readonly<Partial<Record<HoldEndReason, number>>>;
+  readonly durationMs: number;
 }
 
 /** Details of a role. */

@@ -1,7 +1,7 @@
 /**
  * A replica as a member of an ensemble (`QuorumPeer.java`). It looks for a leader, leads, follows
  * or observes, one role after the other.
- * Between two roles it closes all client connections and settles its history.
+ * Between two roles it holds or closes its client connections, and settles its history.
  */
 import type { Zxid } from '@meerkat/protocol';
 import { DiskError, type Ports, type TimerListener } from '../base/ports.ts';
@@ -21,6 +21,8 @@ import type { QuorumView } from '../quorum/quorum-view.ts';
 import type { RecoveryReport } from '../storage/index.ts';
 import { ElectionWait } from './election-wait.ts';
 import { ForeignDisk, foreignDiskText } from './foreign-disk.ts';
+import { LastWrites } from './last-writes.ts';
+import type { HandoverRefusal } from './leader/handover.ts';
 import { Leader } from './leader/leader.ts';
 import { Learner } from './learner/learner.ts';
 import { ObserverMasterChoice } from './learner/observer-master-choice.ts';
@@ -40,12 +42,13 @@ export class Member implements RoleEvents, TimerListener {
   readonly #observerMasters: ObserverMasterChoice;
   readonly #foreignDisk: ForeignDisk;
   readonly #wait: ElectionWait;
+  readonly #lastWrites: LastWrites;
   #observerMasterId: number | null = null;
   #leader: Leader | null = null;
   #learner: Learner | null = null;
   #role: MemberRole = 'looking';
   #leaderId: number | null = null;
-  /** The leader that a committed reconfiguration has designated; null when an election decides. */
+  /** The leader that the former one has designated; null when an election decides. */
   #nextLeader: number | null = null;
   /** Why the last role ended; null before the first. */
   #reason: RoleEndReason | null = null;
@@ -71,6 +74,7 @@ export class Member implements RoleEvents, TimerListener {
     const limitTicks = Math.max(ensemble.initLimitTicks, ensemble.syncLimitTicks) + 1;
     this.#foreignDisk = new ForeignDisk(limitTicks * config.tickTimeMs);
     this.#readOnlyMode = new ReadOnlyMode(this.context);
+    this.#lastWrites = new LastWrites(this.context);
     const isEpochAgreed = (): boolean => this.phase === 'synchronization';
     this.#wait = new ElectionWait(this.context, isEpochAgreed, () => {
       // Otherwise the next election takes the operator's decision.
@@ -203,16 +207,36 @@ export class Member implements RoleEvents, TimerListener {
     this.#lookForLeader(null);
   }
 
-  /** Leaves the ensemble, then calls `done`. A leader first lets its followers finish. */
+  /**
+   * Leaves the ensemble, then calls `done`. The writes of its clients are answered first, and a
+   * leader lets its followers finish.
+   */
   stop(done: () => void): void {
     this.#onStopped = done;
-    if (this.#leader === null) this.close();
-    else this.#leader.finish(() => this.close());
+    this.#lastWrites.wait(() => {
+      if (this.#leader === null) this.close();
+      else this.#leader.stop(() => this.close());
+    });
+  }
+
+  /**
+   * Hands the leadership over, and then follows.
+   *
+   * @param successor null for the follower that has all proposals first
+   * @returns null when the handover has begun. If it fails, the members elect any leader.
+   */
+  stepDown(successor: number | null): HandoverRefusal | null {
+    if (this.#leader === null || this.#onStopped !== null) return 'notLeader';
+    const refusal = this.#leader.handOver(successor);
+    this.context.endTurn();
+    return refusal;
   }
 
   /** Leaves the ensemble at once. */
   close(): void {
     this.#isClosed = true;
+    this.#lastWrites.close();
+    this.context.hold.abandon('notServing');
     this.#readOnlyMode.stop();
     this.#wait.stop();
     this.#elector.close();
@@ -237,6 +261,7 @@ export class Member implements RoleEvents, TimerListener {
 
   /** Sends packets to other members at the end of a turn. */
   flush(): void {
+    this.#lastWrites.check();
     this.#leader?.flush();
     this.#learner?.flush();
   }
@@ -262,6 +287,7 @@ export class Member implements RoleEvents, TimerListener {
     const { localSessionsEnabled } = this.context.ensemble;
     if (this.#leader === null && localSessionsEnabled) this.context.duties.startForLocalSessions();
     this.#reportRole(detail.sync);
+    this.context.hold.onServing(detail.epoch);
   }
 
   /** See `RoleEvents`. */
@@ -291,7 +317,7 @@ export class Member implements RoleEvents, TimerListener {
     this.#reason = reason;
     this.#reportRole('none');
     this.context.duties.stop();
-    this.context.intake.stopServing();
+    this.context.hold.begin();
     settleHistory(this.context, mustReload, {
       isClosed: () => this.#isClosed,
       onSettled: () => this.#pauseThenLook(),

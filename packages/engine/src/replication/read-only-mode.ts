@@ -41,6 +41,7 @@ export class ReadOnlyMode implements TimerListener {
     // A leader may have been elected while this process was paused.
     if (this.#lateTimer.mustWait(clock.monotonicMs())) return this.#startTimer();
     this.#isActive = true;
+    this.#context.hold.abandon('notServing');
     intake.usePipeline(new ReadOnlyRoute());
     intake.isServing = true;
     duties.startForLocalSessions();

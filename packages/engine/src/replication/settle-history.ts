@@ -37,6 +37,7 @@ export interface SettleEvents {
 }
 
 function reload(context: MemberContext): void {
+  context.hold.abandon('history');
   context.storage.reload();
   // A leader's snapshot can become durable after the role has ended. In the older epoch of a lost
   // disk, this member would rank below older histories and could help to elect one of them.
@@ -48,11 +49,13 @@ function reload(context: MemberContext): void {
  * Applies all proposals: they are part of this member's history, committed or not
  * (`ZKDatabase.fastForwardDataBase`).
  */
-function applyProposals({ recent, applier }: MemberContext): void {
+function applyProposals({ recent, applier, hold }: MemberContext): void {
   while (recent.outstandingCount > 0) {
     const number = recent.committedEnd;
     const block = recent.blockOf(number);
     recent.commitNext();
-    applier.apply(block, recent.bodyStart(number), recent.bodyEnd(number), null);
+    const [start, end] = [recent.bodyStart(number), recent.bodyEnd(number)];
+    if (hold.route === null) applier.apply(block, start, end, null);
+    else hold.route.apply(block, start, end);
   }
 }

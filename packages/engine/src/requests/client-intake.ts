@@ -60,6 +60,8 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
   readonly requiredIdentity: RequiredIdentity;
   /** Whether sessions are accepted. A member without a leader accepts none. */
   isServing = false;
+  /** Whether the open connections are held through an election: they run and get nothing. */
+  isHolding = false;
   readonly #state: ReplicaState;
   readonly #host: IntakeHost;
   readonly #sessionReader = new JuteReader();
@@ -106,25 +108,65 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
   usePipeline(pipeline: WriteRoute): void {
     this.#isReadOnly = pipeline.isReadOnly;
     this.#dispatcher.usePipeline(pipeline);
+    if (!this.isHolding) this.#dispatcher.writes.resubmit([]);
     this.#state.audit?.start();
+  }
+
+  /** Whether a write of a client is unanswered. Known only if connections can be held. */
+  get hasPendingWrites(): boolean {
+    return this.#dispatcher.writes.submitted?.isEmpty === false;
   }
 
   /**
    * Closes all connections and drops their pending requests. Sessions stay, except for those whose
    * createSession is not committed.
+   *
+   * @param kept exceptions
    */
-  stopServing(): void {
+  stopServing(kept: ReadonlySet<ClientConnection> = noConnections): void {
     this.isServing = false;
     this.#state.audit?.stop();
     this.touchedSessions.clear();
-    for (const connection of Array.from(this.connections.all())) this.close(connection);
+    for (const connection of Array.from(this.connections.all())) {
+      if (!kept.has(connection)) this.close(connection);
+    }
+    this.#resetSessions();
+  }
+
+  /** Stops serving, but holds some connections. Their pending writes go to `route`. */
+  hold(kept: ReadonlySet<ClientConnection>, route: WriteRoute): void {
+    this.stopServing(kept);
+    this.isHolding = true;
+    this.#dispatcher.usePipeline(route);
+    this.#dispatcher.writes.resubmit([...kept]);
+  }
+
+  /** Continues with the held connections that are left, on the present route. */
+  endHold(): void {
+    this.isHolding = false;
+    this.clock.refresh();
+    this.#resetSessions();
+    const held = Array.from(this.connections.all()).filter(({ session }) => session !== null);
+    for (const connection of held) {
+      const session = connection.session as Session;
+      session.owner = this.#dispatcher.pipeline;
+      // The client will take its replies as a sign that the session was extended.
+      if (connection.outbox !== null || connection.pendingWrites > 0) {
+        this.#dispatcher.touchSession(connection, session);
+      }
+    }
+    this.#dispatcher.writes.resubmit(held);
+  }
+
+  #resetSessions(): void {
     const { sessions } = this.#state;
     for (const session of Array.from(sessions.all())) {
       session.wasTouched = false;
       session.newestPendingSequence = 0;
       session.owner = null;
       session.heardMs = Number.NaN;
-      if (!session.committed) sessions.remove(session.idHi, session.idLo);
+      const isNeeded = session.committed || this.connections.bySession(session) !== undefined;
+      if (!isNeeded) sessions.remove(session.idHi, session.idLo);
     }
   }
 
@@ -194,6 +236,7 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
     if (this.#state.identityConnections.excess.size > 0) this.#closeExcess();
     this.#state.audit?.flush();
     this.#flow.endTurn();
+    this.#dispatcher.writes.submitted?.removeAnswered();
     const { longLists } = this.#state;
     if (longLists.size > 0)
       longLists.prune(this.clock.nowMs, this.#dispatcher.waiting.stalled.size > 0);
@@ -303,10 +346,11 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
     this.close(connection, detail);
   }
 
-  /** Closes a connection after sending its pending replies. */
+  /** Closes a connection after sending its pending replies. Those of a hold are dropped. */
   close(connection: ClientConnection, reason: string | null = null): void {
     if (connection.phase === ConnectionPhase.closed) return;
-    this.replies.sendNow(connection);
+    if (this.isHolding) this.replies.forget(connection);
+    else this.replies.sendNow(connection);
     this.#host.network.close(connection.id);
     this.onClosed(connection.id, 'member', reason);
   }
@@ -325,4 +369,5 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
   }
 }
 
+const noConnections: ReadonlySet<ClientConnection> = new Set();
 const none = new Uint8Array(0);

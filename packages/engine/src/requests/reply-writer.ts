@@ -12,6 +12,9 @@ import { isWrite } from './operations.ts';
 export interface ReplyHost {
   readonly clock: TurnClock;
   readonly counters: ServerCounters;
+  /** Whether the replies may show uncommitted transactions, and must wait. */
+  readonly isHolding: boolean;
+  close(connection: ClientConnection): void;
   /** The network has not taken all replies of a connection. */
   onSlowClient(connection: ClientConnection): void;
 }
@@ -189,6 +192,8 @@ export class ReplyWriter {
     const writer = connection.outbox;
     if (writer === null) return;
     if (writer.length === 0) return this.forget(connection);
+    // During a hold, only a limit of memory asks for this.
+    if (this.#host.isHolding) return this.#host.close(connection);
     connection.outbox = null;
     const reusable = this.#network.send(connection.id, writer.bytes, 0, writer.length);
     if (reusable) this.#pool.release(writer);

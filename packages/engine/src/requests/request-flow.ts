@@ -14,6 +14,8 @@ import type { SessionOpening } from './session-opening.ts';
 
 /** Services of `ClientIntake` that `RequestFlow` uses. */
 export interface FlowHost extends DispatchHost {
+  /** Whether the open connections are held through an election. */
+  readonly isHolding: boolean;
   /** Removes a connection that has ended. */
   onClosed(id: ConnectionId, by: 'member', reason: string): void;
 }
@@ -75,10 +77,13 @@ export class RequestFlow implements FrameReceiver {
   receive(connection: ClientConnection, bytes: Uint8Array, start: number, end: number): void {
     this.#host.clock.refresh();
     const { backlog } = connection;
-    const at =
-      backlog !== null || connection.isHeld ? start : this.#decode(connection, bytes, start, end);
+    const awaitsLeader = this.#host.isHolding && connection.phase === ConnectionPhase.open;
+    const mustWait = backlog !== null || connection.isHeld || awaitsLeader;
+    const at = mustWait ? start : this.#decode(connection, bytes, start, end);
     if (at === end) return;
     connection.backlog ??= new Backlog(connection, this.#host.clock.nowMs, this.#state.limits);
+    // Reading shows when the client leaves.
+    if (awaitsLeader) connection.backlog.mayGrow = true;
     connection.backlog.append(bytes.subarray(at, end));
     this.#backlogged.add(connection);
     if (!connection.backlog.mayGrow) this.#backpressure.pause(connection);
@@ -96,12 +101,14 @@ export class RequestFlow implements FrameReceiver {
   /** Sends the replies of this turn, and resumes connections that have caught up. */
   endTurn(): void {
     const { waiting, reads } = this.#dispatcher;
-    if (this.#throttle.size > 0) this.#runThrottled();
-    this.#host.replies.flush();
+    const { isHolding } = this.#host;
+    if (this.#throttle.size > 0 && !isHolding) this.#runThrottled();
+    if (!isHolding) this.#host.replies.flush();
     waiting.beginTurn();
     this.#needsTurn = this.#hasReleased;
     this.#hasReleased = false;
     reads.isPreparing = false;
+    if (isHolding) return;
     if (waiting.stalled.size > 0) this.#resumeStalled();
     if (this.#backlogged.size > 0) this.#resumeBacklogs();
     this.#backpressure.resume();

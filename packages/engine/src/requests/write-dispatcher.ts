@@ -1,5 +1,5 @@
-import { ErrorCode, JuteError, JuteReader, JuteWriter, OpCode } from '@meerkat/protocol';
-import type { ClientConnection } from '../connections/client-connection.ts';
+import { ErrorCode, type Id, JuteError, JuteReader, JuteWriter, OpCode } from '@meerkat/protocol';
+import { type ClientConnection, ConnectionPhase } from '../connections/client-connection.ts';
 import type { ClientRequest } from '../connections/client-request.ts';
 import type { Session } from '../sessions/session.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
@@ -7,10 +7,13 @@ import type { DispatchHost, RequestOrder } from './dispatch-host.ts';
 import { writtenCost } from './operations.ts';
 import { eagerRefusal } from './writes/eager-refusal.ts';
 import { createsEphemeral } from './writes/local-session-rules.ts';
+import { readerOf, type SubmittedWrite, SubmittedWrites } from './writes/submitted-writes.ts';
 import { newWriteRequest, type WriteRequest } from './writes/write-route.ts';
 
 /** Passes writes to the write route, and answers those that need no transaction. */
 export class WriteDispatcher {
+  /** Null unless the connections can be held through an election. */
+  readonly submitted: SubmittedWrites | null;
   readonly #state: ReplicaState;
   readonly #host: DispatchHost;
   readonly #order: RequestOrder;
@@ -20,6 +23,43 @@ export class WriteDispatcher {
     this.#state = state;
     this.#host = host;
     this.#order = order;
+    const canHold = (state.config.ensemble?.electionHoldMs ?? 0) > 0;
+    this.submitted = canHold ? new SubmittedWrites(state.limits.logGroupBytesMax) : null;
+  }
+
+  /**
+   * Passes the unanswered writes of the former route to the present one, in their order. Those of
+   * closed connections are dropped: their clients may have found out by now that they have failed.
+   */
+  resubmit(connections: readonly ClientConnection[]): void {
+    for (const connection of connections) {
+      connection.pendingWrites = 0;
+      connection.newestPendingSequence = 0;
+    }
+    const sequences = new Map<number, number>();
+    for (const write of this.submitted?.takeAll(this.#order.pipeline.pending) ?? []) {
+      const { connection } = write;
+      if (connection.phase === ConnectionPhase.closed) continue;
+      if (this.#submitAgain(write)) sequences.set(write.sequence, connection.newestPendingSequence);
+      else this.#host.close(connection);
+    }
+    for (const { deferred } of connections) deferred?.renumber(sequences);
+  }
+
+  /** Returns false for an invalid write that only the former route could answer in its order. */
+  #submitAgain(write: SubmittedWrite): boolean {
+    const { connection, xid, type, receivedMs, authIds } = write;
+    const { session } = connection;
+    const isLocal = session?.isLocal === true && type !== OpCode.multi;
+    if (isLocal && createsEphemeral(type, readerOf(write))) return false;
+    try {
+      this.submit(connection, session, xid, type, readerOf(write), receivedMs, authIds);
+    } catch (error) {
+      if (!(error instanceof JuteError)) throw error;
+      return false;
+    }
+    this.#state.audit?.onSubmitted({ session, authIds }, type, readerOf(write));
+    return true;
   }
 
   /** Submits a client's write, or stores it behind the connection's waiting requests. */
@@ -156,12 +196,13 @@ export class WriteDispatcher {
     type: OpCode,
     reader: JuteReader,
     receivedMs: number = this.#host.clock.nowMs,
+    authIds: readonly Id[] = connection?.authIds ?? [],
   ): void {
     const write = this.#write;
     write.connection = connection;
     write.sessionHi = session?.idHi ?? 0;
     write.sessionLo = session?.idLo ?? 0;
-    write.authIds = connection?.authIds ?? [];
+    write.authIds = authIds;
     write.xid = xid;
     write.type = type;
     write.receivedMs = receivedMs;
@@ -169,6 +210,8 @@ export class WriteDispatcher {
     const isLarge =
       largeRequestThresholdBytes >= 0 && reader.remaining > largeRequestThresholdBytes;
     write.largeBytes = isLarge ? reader.remaining : 0;
-    this.#order.pipeline.prepare(write, reader, this.#host.clock.wallMs);
+    const { bytes, position, end } = reader;
+    const sequence = this.#order.pipeline.prepare(write, reader, this.#host.clock.wallMs);
+    this.submitted?.add(write, sequence, bytes, position, end);
   }
 }

@@ -24,6 +24,8 @@ export class Session {
    * when unknown.
    */
   owner: object | null = null;
+  /** Whether the history has a move of it that is later than its connection to this replica. */
+  hasMoved = false;
   /** The address that created it; null unless that happened at this replica. */
   creator: string | null = null;
   /**
@@ -40,3 +42,6 @@ export class Session {
     this.timeoutMs = timeoutMs;
   }
 }
+
+/** The cxid of the transaction with SESSIONMOVED that logs a move. No client library uses it. */
+export const moveXid = -65;

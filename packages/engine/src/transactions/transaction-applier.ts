@@ -1,5 +1,6 @@
 import { ErrorCode, JuteError, JuteReader, JuteWriter, OpCode, type Zxid } from '@meerkat/protocol';
 import { skipAclVector, skipOpenAcl } from '../access/acl-wire.ts';
+import { moveXid } from '../sessions/session.ts';
 import { DigestHistory, isNotedInHistory } from '../tree/digest-history.ts';
 import { type KnownChange, ZnodeChange } from '../tree/tree.ts';
 import { openAclId } from '../tree/znodes/acl-table.ts';
@@ -81,7 +82,7 @@ export class TransactionApplier {
     const reader = this.#reader.reset(bytes, start, end);
     this.#sessionHi = reader.readInt();
     this.#sessionLo = reader.readInt();
-    reader.readInt();
+    const xid = reader.readInt();
     const zxid = reader.readSafeLong() as Zxid;
     change.zxid = zxid;
     change.timeMs = reader.readSafeLong();
@@ -89,6 +90,7 @@ export class TransactionApplier {
     this.#watches.beginTransaction();
     const error = this.#applyRecord(type, reply);
     const state = this.#state;
+    if (xid === moveXid && error === ErrorCode.sessionMoved) this.#noteMove();
     // Set last: a snapshot that starts meanwhile must not be named after an incomplete transaction.
     if (zxid > state.lastProcessedZxid) state.lastProcessedZxid = zxid;
     if (state.config.digestEnabled && reader.remaining >= digestBytes) this.#compareDigest(zxid);
@@ -133,6 +135,11 @@ export class TransactionApplier {
   /** Whether the tree differs from the last digest in its log, and is not just ahead of it. */
   get isContradicted(): boolean {
     return this.differingZxid !== 0 && !this.isFuzzy;
+  }
+
+  #noteMove(): void {
+    const session = this.#state.sessions.get(this.#sessionHi, this.#sessionLo);
+    if (session !== undefined) session.hasMoved = true;
   }
 
   #applyRecord(type: TransactionCode, reply: JuteWriter | null): ErrorCode {

@@ -50,6 +50,9 @@ const texts: {
   commitsMissing: () => 'the leader sent too many proposals without a commit',
   configurationInvalid: () => 'the leader proposed a configuration that cannot be parsed',
   membersChanged: () => 'a reconfiguration changed the leader or the role of this server',
+  handedOver: ({ leader, successor }) =>
+    `the leader, server ${leader}, has handed over to server ${successor}`,
+  steppedDown: () => 'an operator has asked for another leader',
   epochTimeout: () => 'no quorum of servers connected within initLimit',
   syncTimeout: () => 'no quorum of servers was in sync within initLimit',
   quorumLost: () => 'this leader lost its quorum: too few followers are in sync',

@@ -9,7 +9,8 @@
 import {
   assert,
   counterOf,
-  type ErrorCode,
+  ErrorCode,
+  JuteReader,
   type JuteWriter,
   makeZxid,
   OpCode,
@@ -17,6 +18,8 @@ import {
   type Zxid,
 } from '@meerkat/protocol';
 import { type ProposalListener, WritePipeline } from '../../requests/writes/write-pipeline.ts';
+import { newWriteRequest } from '../../requests/writes/write-route.ts';
+import { moveXid } from '../../sessions/session.ts';
 import { int32At, typeIn } from '../../transactions/transaction-bytes.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
 import type { LearnerHandlers } from '../learner-master/learner-handlers.ts';
@@ -108,7 +111,13 @@ export class LeaderBroadcast implements ProposalListener {
     this.#hasResigned = leader !== ensemble.myId || this.#membership.hasMoved;
     state.outstanding.clear();
     this.#pipeline = new WritePipeline(state, log, applier, intake, this);
-    this.#requests = new LearnerRequests(this.#context, this.#links, this.#pipeline, this.#rounds);
+    this.#requests = new LearnerRequests(
+      this.#context,
+      this.#links,
+      this.#pipeline,
+      this.#rounds,
+      this,
+    );
     intake.usePipeline(this.#pipeline);
     intake.isServing = ensemble.leaderServes;
     duties.start();
@@ -145,6 +154,17 @@ export class LeaderBroadcast implements ProposalListener {
   /** See `ProposalListener`. */
   get outstandingBytes(): number {
     return this.#context.recent.outstandingBytes;
+  }
+
+  /** See `ProposalListener`. Every release, and ZooKeeper, takes it for a failed write. */
+  logMove(sessionHi: number, sessionLo: number): void {
+    const { hold, state, ensemble, clock } = this.#context;
+    const session = state.sessions.get(sessionHi, sessionLo);
+    // A local session of a learner can be upgraded before the answer.
+    const mayLive = session === undefined ? ensemble.localSessionsEnabled : !session.closing;
+    if (!hold.areMovesLogged || !mayLive) return;
+    const request = { ...newWriteRequest(), sessionHi, sessionLo, xid: moveXid };
+    this.#pipeline?.prepare(request, new JuteReader(), clock.wallMs(), ErrorCode.sessionMoved);
   }
 
   /** See `ProposalListener`. */

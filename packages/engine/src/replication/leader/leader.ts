@@ -23,6 +23,7 @@ import type { ReceivedPacket } from '../wire/quorum-packet.ts';
 import { AcknowledgementTimes } from './acknowledgement-times.ts';
 import { EpochAgreement } from './epoch-agreement.ts';
 import { FollowerWait } from './follower-wait.ts';
+import { Handover, type HandoverRefusal } from './handover.ts';
 import { LaterEpochClaims } from './later-epoch-claims.ts';
 import { LeaderBroadcast } from './leader-broadcast.ts';
 import { LeaderHistory } from './leader-history.ts';
@@ -43,6 +44,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
   readonly #history: LeaderHistory;
   readonly #laterEpochs: LaterEpochClaims;
   readonly #followers: FollowerWait;
+  #handover: Handover | null = null;
   #phase: Phase = 'epoch';
   /** Called when the followers have finished; null while the leader proposes and commits. */
   #onFinished: (() => void) | null = null;
@@ -111,7 +113,8 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
 
   /** Listens for learners and starts to agree on an epoch. */
   start(): void {
-    const { ensemble, clock, config, epochs } = this.#context;
+    const { ensemble, clock, config, epochs, hold } = this.#context;
+    hold.areMovesLogged = hold.limitMs > 0;
     this.#master.listen(null);
     this.#timer = clock.startTimer(config.tickTimeMs / 2, this, 0);
     this.#agreement.addAcceptedEpoch(ensemble.myId, epochs.acceptedEpoch, true);
@@ -120,17 +123,45 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
 
   /**
    * Stops proposing and committing, and calls `onFinished` when the followers have logged all
-   * proposals (`FollowerWait`), possibly at once. Replaces the callback of an earlier call. It is
+   * proposals (`FollowerWait`) and a successor has taken over, possibly at once. Replaces the callback of an earlier call. It is
    * not called after `close`.
    */
-  finish(onFinished: () => void): void {
-    const { recent, duties, intake } = this.#context;
-    if (this.#phase !== 'broadcast' || !this.#followers.mustWait(recent.newestZxid)) {
-      return onFinished();
-    }
+  #finish(onFinished: () => void): void {
+    if (this.#phase !== 'broadcast' || !this.#mustWait()) return onFinished();
     this.#onFinished = onFinished;
-    duties.stop();
-    intake.stopServing();
+    this.#stopServing();
+    // A successor may have been named.
+    this.#master.flush();
+  }
+
+  /** Closes the connections of clients, and calls `onFinished` when this member may stop. */
+  stop(onFinished: () => void): void {
+    const { hold, intake } = this.#context;
+    if (this.#isActive && hold.limitMs > 0) {
+      intake.stopServing();
+      this.#handover = new Handover(this.#context, this.#learners, null, false);
+    }
+    this.#finish(onFinished);
+  }
+
+  /** See `Member.stepDown`. */
+  handOver(successor: number | null): HandoverRefusal | null {
+    if (!this.#isActive || this.#broadcast.hasResigned) return 'notLeader';
+    const handover = new Handover(this.#context, this.#learners, successor, true);
+    if (handover.refusal !== null) return handover.refusal;
+    this.#handover = handover;
+    this.#stepDown({ code: 'steppedDown' });
+    return null;
+  }
+
+  #mustWait(): boolean {
+    if (this.#followers.mustWait(this.#context.recent.newestZxid)) return true;
+    return this.#handover?.mustWait() === true;
+  }
+
+  #stopServing(): void {
+    this.#context.duties.stop();
+    this.#context.hold.begin();
   }
 
   /** Disconnects all learners. */
@@ -141,6 +172,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     clock.cancelTimer(this.#timer);
     duties.stop();
     this.#followers.close();
+    this.#handover?.close();
     this.#master.close();
   }
 
@@ -162,11 +194,11 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     if (this.#phase === 'broadcast')
       this.ackTimes.update(this.#context, this.learners, this.epochZxid);
     this.#master.flush();
-    if (this.#broadcast.hasResigned && !this.#isResigning) this.#resignSoon();
+    this.#resignIfReplaced();
   }
 
   #flushWhileFinishing(onFinished: () => void): void {
-    if (this.#followers.mustWait(this.#context.recent.newestZxid)) this.#master.flush();
+    if (this.#mustWait()) this.#master.flush();
     else onFinished();
   }
 
@@ -179,16 +211,21 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
    * Closes after the learners and clients were notified. The next leader needs this member's vote.
    * Java waits for the next tick.
    */
-  #resignSoon(): void {
-    const { clock } = this.#context;
+  #resignIfReplaced(): void {
+    if (!this.#broadcast.hasResigned || this.#isResigning) return;
+    const { clock, hold } = this.#context;
     this.#isResigning = true;
+    // Later proposals would reach no follower, and this member would have to cut them.
+    if (hold.limitMs > 0) this.#stopServing();
     clock.cancelTimer(this.#timer);
     this.#timer = clock.startTimer(resigningMs, this, 0);
   }
 
   /** Counts this member's own acknowledgement: its log is durable. */
   onDurable(): void {
-    if (this.#isActive) this.#broadcast.commitAgreed();
+    if (!this.#isActive) return;
+    this.#broadcast.commitAgreed();
+    this.#resignIfReplaced();
   }
 
   /** See `RunningEpoch`. */
@@ -225,6 +262,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     if (!this.#isActive) return;
     this.#broadcast.commitAgreed();
     this.#broadcast.onRoundAnswered();
+    this.#resignIfReplaced();
   }
 
   onDisconnected(): void {}
@@ -290,8 +328,8 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
   /** Acknowledgements are counted in `onPacketsHandled`. */
   onAck(): void {}
 
-  onTouch(_link: LearnerHandler, sessionHi: number, sessionLo: number, timeoutMs: number): void {
-    this.#broadcast.requests?.touch(sessionHi, sessionLo, timeoutMs);
+  onTouch(link: LearnerHandler, sessionHi: number, sessionLo: number, timeoutMs: number): void {
+    this.#broadcast.requests?.touch(link, sessionHi, sessionLo, timeoutMs);
   }
 
   onRevalidate(
@@ -300,7 +338,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     sessionLo: number,
     timeoutMs: number,
   ): void {
-    if (this.#onFinished !== null) return;
+    if (this.#onFinished !== null || this.#isResigning) return;
     this.#context.counters.revalidations++;
     const { requests } = this.#broadcast;
     const refusal = requests?.revalidate(link, sessionHi, sessionLo, timeoutMs) ?? null;
@@ -308,7 +346,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
   }
 
   onRequest(link: LearnerHandler, packet: ReceivedPacket): void {
-    if (this.#onFinished !== null) return;
+    if (this.#onFinished !== null || this.#isResigning) return;
     const refusal = this.#broadcast.requests?.handleRequest(link, packet) ?? null;
     if (refusal !== null) this.#master.disconnect(link, refusal);
   }
@@ -507,13 +545,13 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
 
   /** Ends the role although a quorum follows. */
   #stepDown(reason: LeaderEndReason): void {
-    if (this.#onFinished === null) this.finish(() => this.#end(reason));
+    if (this.#onFinished === null) this.#finish(() => this.#end(reason));
   }
 
   #end(reason: LeaderEndReason): void {
     if (this.#phase === 'ended') return;
     this.close();
-    this.#events.onRoleEnded(reason, this.#broadcast.nextLeader);
+    this.#events.onRoleEnded(reason, this.#handover?.successor ?? this.#broadcast.nextLeader);
   }
 }
 

@@ -41,7 +41,9 @@ class World {
       prepare: (_request: unknown, _reader: unknown, _wallMs: number, error: ErrorCode) =>
         this.failed.push(error),
     } as unknown as WritePipeline;
-    this.requests = new LearnerRequests(context, links, pipeline, new QuorumRounds());
+    this.requests = new LearnerRequests(context, links, pipeline, new QuorumRounds(), {
+      logMove() {},
+    });
   }
 
   take(type: OpCode, isCut = false): string | null {

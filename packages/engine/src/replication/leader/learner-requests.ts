@@ -5,7 +5,7 @@
  */
 import { ErrorCode, JuteReader, OpCode, type Zxid } from '@meerkat/protocol';
 import { Queue } from '../../base/queue.ts';
-import type { WritePipeline } from '../../requests/writes/write-pipeline.ts';
+import type { ProposalListener, WritePipeline } from '../../requests/writes/write-pipeline.ts';
 import { newWriteRequest, type WriteRequest } from '../../requests/writes/write-route.ts';
 import { RevalidationQueue } from '../../sessions/revalidation-queue.ts';
 import {
@@ -35,6 +35,7 @@ export class LearnerRequests {
   readonly #request: WriteRequest;
   readonly #ids = new PacketIds();
   readonly #rounds: QuorumRounds;
+  readonly #proposals: Pick<ProposalListener, 'logMove'>;
   /** Answers to learners that wait for transactions or a round, in order. */
   readonly #waiting: Queue<WaitingAnswer> = new Queue();
   /** Learners that ask about sessions whose closeSession is not committed yet. */
@@ -45,7 +46,9 @@ export class LearnerRequests {
     links: LearnerHandlers,
     pipeline: WritePipeline,
     rounds: QuorumRounds,
+    proposals: Pick<ProposalListener, 'logMove'>,
   ) {
+    this.#proposals = proposals;
     this.#rounds = rounds;
     this.#context = context;
     this.#links = links;
@@ -54,12 +57,14 @@ export class LearnerRequests {
   }
 
   /** Touches a session that was active at a learner. */
-  touch(sessionHi: number, sessionLo: number, timeoutMs: number): void {
+  touch(link: LearnerHandler, sessionHi: number, sessionLo: number, timeoutMs: number): void {
     const { state, clock } = this.#context;
     const session = state.sessions.get(sessionHi, sessionLo);
     if (session === undefined || session.closing || session.isLocal || timeoutMs <= 0) return;
     state.sessions.expiry.touch(session, clock.monotonicMs(), this.#negotiatedTimeoutMs(timeoutMs));
     session.heardMs = clock.monotonicMs();
+    // A connection that was held through the election has not been revalidated.
+    session.owner ??= link;
   }
 
   /**
@@ -88,6 +93,7 @@ export class LearnerRequests {
         this.#negotiatedTimeoutMs(timeoutMs),
       );
     }
+    this.#proposals.logMove(sessionHi, sessionLo);
     return this.#answerWhenConfirmed(link, {
       sessionHi,
       sessionLo,

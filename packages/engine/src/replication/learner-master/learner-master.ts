@@ -181,7 +181,8 @@ export class LearnerMaster implements PeerStreamEvents {
     if (learner.claim === null) return;
     const outbox = this.learners.outboxOf(learner);
     const packet = beginPacket(outbox, claimPacketType, 0);
-    writeClaim(outbox, this.#context.claims.own);
+    const { claims, hold } = this.#context;
+    writeClaim(outbox, { ...claims.own, logsMoves: hold.areMovesLogged });
     if (configText !== undefined) outbox.writeString(configText);
     endPacket(outbox, packet, null);
   }

@@ -76,7 +76,7 @@ class World {
     writer.writeLongFromDouble(1);
     writer.writeLongFromDouble(1);
     writer.writeInt(type);
-    this.route.applyCommitted(writer.bytes, 0, writer.length);
+    this.route.applyCommitted(writer.bytes, 0, writer.length, null);
   }
 }
 

@@ -18,6 +18,7 @@ import type { EnsembleLimits } from '../../base/limits.ts';
 import { Queue } from '../../base/queue.ts';
 import type { ClientConnection } from '../../connections/client-connection.ts';
 import type { ClientIntake } from '../../requests/client-intake.ts';
+import type { HeldRoute } from '../../requests/writes/held-route.ts';
 import { PendingTransactions } from '../../requests/writes/pending-transactions.ts';
 import type { WriteRequest, WriteRoute } from '../../requests/writes/write-route.ts';
 import { RevalidationQueue } from '../../sessions/revalidation-queue.ts';
@@ -273,13 +274,16 @@ export class ForwardedWrites implements WriteRoute {
   /**
    * Applies a committed transaction, `bytes[start, end)`, and answers the client if it came from
    * here.
+   *
+   * @param held has the pending writes until this member serves, if it holds its connections
    */
-  applyCommitted(bytes: Uint8Array, start: number, end: number): void {
+  applyCommitted(bytes: Uint8Array, start: number, end: number, held: HeldRoute | null): void {
     const sessionHi = int32At(bytes, start);
     const sessionLo = int32At(bytes, start + 4);
     const xid = int32At(bytes, start + 8);
     const endsSession = typeIn(bytes, start) === OpCode.closeSession;
     if (endsSession) reportSessionEnd(this.#sessions, bytes, start);
+    if (held !== null) return held.apply(bytes, start, end);
     // The xid of an expiry or of an operator's close can also be that of a client's write.
     const isOldest = this.#isOldest(sessionHi, sessionLo, xid);
     if (!isOldest || (endsSession && this.pending.type !== OpCode.closeSession)) {

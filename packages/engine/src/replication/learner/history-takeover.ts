@@ -157,6 +157,7 @@ export class HistoryTakeover {
   /** Closes the log, then continues with `next`. */
   #closeLog(next: () => void): void {
     this.#stage = 'clearing';
+    this.#context.hold.abandon('history');
     this.#context.storage.close((error) => {
       if (this.#stage !== 'clearing') return;
       if (error !== null) return this.#fail({ code: 'historyNotWritten', cause: error.message });

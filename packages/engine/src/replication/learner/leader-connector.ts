@@ -17,6 +17,8 @@ export class LeaderConnector implements TimerListener {
   readonly #dialler: LeaderConnectorEvents;
   #open = new Set<PeerStreamId>();
   #attempts = 0;
+  /** The pause before the next early attempt, which does not count, ms. */
+  #earlyDelayMs = 1;
   #startMs = 0;
   #timer = 0;
   #isOver = false;
@@ -63,7 +65,14 @@ export class LeaderConnector implements TimerListener {
   /** Handles a failed attempt. */
   onClosed(stream: PeerStreamId, reason: string): void {
     if (!this.#open.delete(stream) || this.#isOver || this.#open.size > 0) return;
-    const { clock, ensemble } = this.#context;
+    const { clock, ensemble, hold } = this.#context;
+    // A new leader listens a moment after its election, and clients of this member may be waiting.
+    if (hold.route !== null && this.#earlyDelayMs < ensemble.redialDelayMs) {
+      this.#attempts--;
+      this.#timer = clock.startTimer(this.#earlyDelayMs, this, 0);
+      this.#earlyDelayMs *= 2;
+      return;
+    }
     if (this.#attempts >= attemptsMax || this.#leftMs() <= ensemble.redialDelayMs) {
       this.#isOver = true;
       return this.#dialler.onUnreachable(reason);

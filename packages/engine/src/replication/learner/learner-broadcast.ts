@@ -132,7 +132,7 @@ export class LearnerBroadcast {
     const end = recent.bodyEnd(number);
     this.#context.countAge(this.#context.counters.propagationLatency, block, start);
     recent.commitNext();
-    this.#route.applyCommitted(block, start, end);
+    this.#route.applyCommitted(block, start, end, this.#context.hold.route);
     this.observerMaster?.onCommitted(block, start, end, zxid, leader);
     this.#committedCount++;
     this.#committedBytes += end - start;

@@ -25,7 +25,12 @@ import { identityOf } from '../../storage/files/history-id.ts';
 import { zabVersion } from '../learner-master/learner-handler.ts';
 import type { RunningEpoch } from '../state/foreign-voters.ts';
 import type { MemberContext, RoleEvents } from '../state/member-context.ts';
-import { claimPacketType, readClaim, writeClaim } from '../wire/history-claim.ts';
+import {
+  claimPacketType,
+  handoverPacketType,
+  readClaim,
+  writeClaim,
+} from '../wire/history-claim.ts';
 import { PacketReader, type PacketReceiver } from '../wire/packet-reader.ts';
 import {
   beginPacket,
@@ -156,6 +161,7 @@ export class Learner
   start(): void {
     const { clock, config } = this.#context;
     this.#timer = clock.startTimer(config.tickTimeMs / 2, this, 0);
+    this.#context.hold.areMovesLogged = false;
     this.#connector.start();
   }
 
@@ -319,7 +325,7 @@ export class Learner
     writeSchemeList(this.#outbox, schemeList(this.#context.state));
     const { own } = this.#context.claims;
     this.#takeover.identity = own;
-    writeClaim(this.#outbox, own);
+    writeClaim(this.#outbox, { ...own, takesHandover: true });
     endPacket(this.#outbox, packet, null);
   }
 
@@ -328,6 +334,7 @@ export class Learner
     const claim = readClaim(dataReader(packet, this.#data));
     if (claim === null) return this.refuse(packet);
     this.#takeover.identity = claim;
+    this.#context.hold.areMovesLogged = claim.logsMoves === true;
     if (this.#data.remaining > 0) this.#takeover.configText = this.#data.readString();
     if (this.#phase !== 'synced' && this.#phase !== 'serving') return;
     this.#context.storage.history.update(identityOf(claim));
@@ -418,6 +425,10 @@ export class Learner
       case PacketType.sync:
         if (!this.#forwardedWrites.answerSync()) this.refuse(packet);
         return;
+      case handoverPacketType: {
+        const successor = dataReader(packet, this.#data).readLongAsDouble();
+        return this.disconnect({ code: 'handedOver', leader: this.#leader, successor }, successor);
+      }
       default:
         return this.refuse(packet);
     }

@@ -13,7 +13,7 @@ import type { ReplicaConfig } from '../../base/replica-config.ts';
 import type { ListenFailure, MemberFailure, RoleEndReason } from '../../base/role-end-reason.ts';
 import type { Summary } from '../../base/summary.ts';
 import type { Database } from '../../database/database.ts';
-import type { ReplicaEvents } from '../../database/replica-events.ts';
+import type { HoldReport, ReplicaEvents } from '../../database/replica-events.ts';
 import type { ReplicaStorage } from '../../database/replica-storage.ts';
 import { formatQuorumConfig } from '../../quorum/quorum-config.ts';
 import type { QuorumView } from '../../quorum/quorum-view.ts';
@@ -30,6 +30,7 @@ import type { ReplicaState } from '../../transactions/replica-state.ts';
 import type { TransactionApplier } from '../../transactions/transaction-applier.ts';
 import { timeIn } from '../../transactions/transaction-bytes.ts';
 import type { LearnerHandlerLimits } from '../wire/packet-reader.ts';
+import { ElectionHold } from './election-hold.ts';
 import { EpochStore } from './epoch-store.ts';
 import { ForeignVoters, foreignVoterText } from './foreign-voters.ts';
 import { HistoryClaims } from './history-claims.ts';
@@ -53,6 +54,7 @@ export class MemberContext {
   readonly random: Random;
   readonly epochs: EpochStore;
   readonly claims: HistoryClaims = new HistoryClaims(this);
+  readonly hold: ElectionHold = new ElectionHold(this);
   readonly foreignVoters: ForeignVoters;
   readonly recent: RecentTransactions;
   readonly packetLimits: LearnerHandlerLimits;
@@ -179,6 +181,11 @@ export class MemberContext {
     this.#parts.events.ensemble?.onEnsembleNotice(kind, peer, text);
   }
 
+  /** Reports the end of a hold. */
+  reportHold(report: HoldReport): void {
+    this.#parts.events.ensemble?.onHoldEnded?.(report);
+  }
+
   /** Reports an own address that cannot be listened on. */
   onListenFailed(failure: ListenFailure): void {
     this.#parts.events.ensemble?.onListenFailed(failure);
@@ -244,7 +251,7 @@ export interface RoleEvents {
   /**
    * The role has ended.
    *
-   * @param nextLeader the leader that a reconfiguration has designated; else null
+   * @param nextLeader the leader that the former one has designated; else null
    */
   onRoleEnded(reason: RoleEndReason, nextLeader: number | null): void;
   /** Another configuration is in force, and in the tree or about to be. */

@@ -1,4 +1,5 @@
 import { Summary } from '../../base/summary.ts';
+import type { HoldEndReason } from '../../database/replica-events.ts';
 
 /** Counters of a member since the start of the process, for `mntr` (`ServerMetrics.java`). */
 export class MemberCounters {
@@ -21,6 +22,19 @@ export class MemberCounters {
    * `quit_leading_due_to_disloyal_voter`.
    */
   disloyalVoters = 0;
+  /** Connections that were kept through an election. */
+  connectionsKept = 0;
+  /** Connections that were closed in an election, by reason. Not counted without a hold. */
+  readonly connectionsNotKept: Record<HoldEndReason, number> = {
+    timeout: 0,
+    history: 0,
+    epoch: 0,
+    configuration: 0,
+    leader: 0,
+    session: 0,
+    connecting: 0,
+    notServing: 0,
+  };
   /** Age of proposals at their arrival, ms: `proposal_latency`. */
   readonly proposalLatency: Summary = new Summary();
   /** Age of transactions when they are applied, ms: `propagation_latency`. */

@@ -15,10 +15,16 @@ export interface HistoryClaim extends HistoryIdentity {
   readonly epoch: number;
   /** Whether voters that have lost their data may count, because this member's data is enough. */
   readonly acceptsLoss: boolean;
+  /** From a learner: it understands the packet of a handover. */
+  readonly takesHandover?: true;
+  /** To a learner: the leader logs the moves of sessions (`ElectionHold`). */
+  readonly logsMoves?: boolean;
 }
 
 /** The packet with a leader's claim, for learners that have sent theirs. Not in ZooKeeper. */
 export const claimPacketType = 101;
+/** The packet with the id of a leader's successor. Not in ZooKeeper. */
+export const handoverPacketType = 102;
 
 /** Parses a claim. Returns null when there is none, or it is not valid. */
 export function parseClaim(text: string | undefined): HistoryClaim | null {
@@ -28,7 +34,14 @@ export function parseClaim(text: string | undefined): HistoryClaim | null {
   const { epoch, acceptsLoss, files: given } = fields;
   const files = fileKinds.find((kind) => kind === given);
   if (files === undefined || typeof epoch !== 'number') return null;
-  return { ...identity, files, epoch, acceptsLoss: acceptsLoss === true };
+  return {
+    ...identity,
+    files,
+    epoch,
+    acceptsLoss: acceptsLoss === true,
+    ...(fields.takesHandover === true && { takesHandover: true }),
+    ...(fields.logsMoves === true && { logsMoves: true }),
+  };
 }
 
 /** Appends a claim to a packet. */

@@ -52,6 +52,8 @@ export interface ProposalListener {
    * @returns its number
    */
   requestRound(): number;
+  /** Proposes a transaction which says that a session has a new connection (`ElectionHold`). */
+  logMove(sessionHi: number, sessionLo: number): void;
   /** Size of the uncommitted proposals, bytes. */
   readonly outstandingBytes: number;
   /**
@@ -274,6 +276,7 @@ export class WritePipeline implements WriteRoute {
     const session = this.#state.sessions.get(sessionHi, sessionLo);
     // Requests that arrive through a learner from now on belong to an older connection.
     if (session !== undefined) session.owner = this;
+    this.#proposals?.logMove(sessionHi, sessionLo);
     const round = this.#proposals?.requestRound() ?? 0;
     this.#syncs.addRevalidation(connection, sessionHi, sessionLo, round);
     if (round === 0) this.#answerSyncs(0);

@@ -1,0 +1,121 @@
+/**
+ * Passes the leadership to a follower, without an election. The leader has stopped proposing. It
+ * waits until a follower has logged all proposals, and names it to all learners, who then join it as
+ * after a reconfiguration. The successor checks the histories of its quorum like any leader, so a
+ * wrong choice only causes an election.
+ */
+import { defaultEnsembleLimits } from '../../base/limits.ts';
+import type { TimerListener } from '../../base/ports.ts';
+import { isVoter } from '../../quorum/quorum-config.ts';
+import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
+import type { LearnerHandlers } from '../learner-master/learner-handlers.ts';
+import type { MemberContext } from '../state/member-context.ts';
+import { handoverPacketType } from '../wire/history-claim.ts';
+import { beginPacket, endPacket } from '../wire/quorum-packet.ts';
+
+/** Why a member cannot hand its leadership over. */
+export type HandoverRefusal =
+  /** It does not lead, or is about to end. */
+  | 'notLeader'
+  /** A reconfiguration is pending, or a follower is not in the leader's list. */
+  | 'membersChanging'
+  /** A follower runs ZooKeeper, or a release without handovers. */
+  | 'olderFollower'
+  /** The remaining voters are no quorum. */
+  | 'noQuorum'
+  /** The wanted member, or any member, is no voter that follows. */
+  | 'noSuccessor';
+
+export class Handover implements TimerListener {
+  /** The member that the learners were told; null before. */
+  successor: number | null = null;
+  readonly #context: MemberContext;
+  readonly #learners: LearnerHandlers;
+  readonly #wanted: number | null;
+  readonly #isStaying: boolean;
+  #timer = 0;
+  #isOverdue = false;
+
+  /**
+   * @param wanted null for the follower that has all proposals first
+   * @param isStaying whether this member will follow, or stops
+   */
+  constructor(
+    context: MemberContext,
+    learners: LearnerHandlers,
+    wanted: number | null,
+    isStaying: boolean,
+  ) {
+    this.#context = context;
+    this.#learners = learners;
+    this.#wanted = wanted;
+    this.#isStaying = isStaying;
+  }
+
+  /** Why there can be no handover now; null when there can. */
+  get refusal(): HandoverRefusal | null {
+    const { view, ensemble } = this.#context;
+    const followers = this.#followers();
+    const isListed = followers.every(({ sid }) => isVoter(view.current.config, sid));
+    if (view.lastSeen !== null || !isListed) return 'membersChanging';
+    if (followers.some(({ claim }) => claim?.takesHandover !== true)) return 'olderFollower';
+    if (this.#candidates().length === 0) return 'noSuccessor';
+    const tracker = view.newTracker();
+    for (const { sid } of followers) tracker.addAck(sid);
+    if (this.#isStaying) tracker.addAck(ensemble.myId);
+    return tracker.hasAllQuorums() ? null : 'noQuorum';
+  }
+
+  /**
+   * Takes the next step. Returns false when the successor has left this leader, when there is none,
+   * or after `handoverMsMax`.
+   */
+  mustWait(): boolean {
+    const { clock, ensemble, recent } = this.#context;
+    const { handoverMsMax = defaultEnsembleLimits.handoverMsMax } = ensemble.limits;
+    if (this.#isOverdue) return false;
+    if (this.#timer === 0) this.#timer = clock.startTimer(handoverMsMax, this, 0);
+    if (this.successor !== null) return this.#followers().some(({ sid }) => sid === this.successor);
+    if (this.refusal !== null) return false;
+    const ready = this.#candidates().find(
+      ({ ackedZxid, syncedZxid }) => Math.max(ackedZxid, syncedZxid) >= recent.newestZxid,
+    );
+    if (ready !== undefined) this.#announce(ready.sid);
+    return true;
+  }
+
+  close(): void {
+    this.#context.clock.cancelTimer(this.#timer);
+  }
+
+  onTimer(): void {
+    this.#isOverdue = true;
+    this.#context.endTurn();
+  }
+
+  #followers(): LearnerHandler[] {
+    const all = this.#learners.all();
+    return all.filter(
+      ({ stage, type }) => stage === LearnerStage.serving && type === 'participant',
+    );
+  }
+
+  /** As in elections, a member with the weight 0 does not lead. */
+  #candidates(): LearnerHandler[] {
+    const { current } = this.#context.view;
+    return this.#followers().filter(
+      ({ sid }) => (this.#wanted ?? sid) === sid && current.weightOf(sid) > 0,
+    );
+  }
+
+  #announce(successor: number): void {
+    this.successor = successor;
+    for (const link of this.#learners.all()) {
+      if (link.stage !== LearnerStage.serving || link.claim?.takesHandover !== true) continue;
+      const outbox = this.#learners.outboxOf(link);
+      const packet = beginPacket(outbox, handoverPacketType, 0);
+      outbox.writeLongFromDouble(successor);
+      endPacket(outbox, packet, null);
+    }
+  }
+}

@@ -1,0 +1,158 @@
+/**
+ * Keeps the connections of a member through an election, so that its clients see only a pause.
+ *
+ * While it holds them, the member runs no new request and sends nothing. It still applies
+ * transactions: its own uncommitted proposals, then the DIFF of the new leader. Their events, the
+ * replies to pending writes among them (`HeldRoute`), and the reads that waited for these collect in
+ * the outboxes. When the member serves again, it sends them, and submits the other writes again.
+ *
+ * This is safe because of five rules:
+ *
+ * 1. **Nothing uncommitted is seen.** The outboxes are sent only if the member serves with a history
+ *    that extends everything it has applied. A TRUNC, a SNAP or a reload closes all connections.
+ * 2. **Each write takes effect once.** The member has to serve in a later epoch. The history of the
+ *    old one is final then, and a write that is not in it can never be committed.
+ * 3. **No write of an abandoned connection comes late.** A client may have moved to another member
+ *    without this one noticing. So a leader logs each move before the client gets its answer
+ *    (`LeaderBroadcast.logMove`), and a move in the history closes the held connection. A move that
+ *    is later than the synchronisation makes the leader refuse the write as usual. Therefore the
+ *    lost leader must be one that logs moves, and no unknown leader may come between it and the new
+ *    one: the epoch has to be the next.
+ * 4. **No session is told a lie.** The end of a session is in the history too, so the
+ *    synchronisation confirms all held sessions. A client takes each reply as a sign of life of its
+ *    session, and gives up after two thirds of the timeout, so a hold lasts at most one third.
+ * 5. **No event is missed.** Only the znode of the configuration changes without a transaction, so
+ *    another configuration closes all connections.
+ */
+import type { TimerListener } from '../../base/ports.ts';
+import { type ClientConnection, ConnectionPhase } from '../../connections/client-connection.ts';
+import type { HoldEndReason } from '../../database/replica-events.ts';
+import { HeldRoute } from '../../requests/writes/held-route.ts';
+import type { MemberContext } from './member-context.ts';
+
+export class ElectionHold implements TimerListener {
+  /** Whether the leader of the present role logs the moves of sessions. */
+  areMovesLogged = false;
+  readonly #context: MemberContext;
+  #route: HeldRoute | null = null;
+  /** The held connections. The last one has the earliest deadline. */
+  #held: ClientConnection[] = [];
+  #closed: Partial<Record<HoldEndReason, number>> = {};
+  #sinceMs = 0;
+  #timer = 0;
+  /** The epoch in which the member has served last, and the configuration at its end. */
+  #epoch = 0;
+  #configVersion = 0;
+
+  constructor(context: MemberContext) {
+    this.#context = context;
+  }
+
+  /** The longest hold, ms. With 0, members behave like ZooKeeper's. */
+  get limitMs(): number {
+    return this.#context.ensemble.electionHoldMs ?? 0;
+  }
+
+  /** Applies transactions during a hold; null at other times. */
+  get route(): HeldRoute | null {
+    return this.#route;
+  }
+
+  /** Stops serving. Holds the connections for which that is safe, and closes the others. */
+  begin(): void {
+    const { intake, applier, clock, membership } = this.#context;
+    if (this.#route !== null) return;
+    if (this.limitMs === 0 || !intake.isServing) return intake.stopServing();
+    intake.replies.flush();
+    this.#sinceMs = clock.monotonicMs();
+    this.#configVersion = membership.current.version;
+    for (const connection of intake.connections.all()) {
+      const reason = this.#obstacleOf(connection);
+      if (reason === null) this.#held.push(connection);
+      else this.#count(reason);
+    }
+    this.#held.sort((a, b) => b.sessionTimeoutMs - a.sessionTimeoutMs);
+    this.#route = new HeldRoute(applier, intake);
+    intake.hold(new Set(this.#held), this.#route);
+    this.#closeOverdue();
+  }
+
+  /** Continues with the held connections. The member has its new write route. */
+  onServing(epoch: number): void {
+    const { intake, membership } = this.#context;
+    const isNext = epoch === this.#epoch + 1;
+    this.#epoch = epoch;
+    if (this.#route === null) return;
+    if (!isNext) return this.abandon('epoch');
+    if (membership.current.version !== this.#configVersion) return this.abandon('configuration');
+    if (!intake.isServing) return this.abandon('notServing');
+    // The timer is late if this process has paused.
+    this.#closeOverdue();
+    if (this.#route !== null) this.#end();
+  }
+
+  /** Closes all held connections. */
+  abandon(reason: HoldEndReason): void {
+    if (this.#route === null) return;
+    while (this.#held.length > 0) this.#closeLast(reason);
+    this.#end();
+  }
+
+  onTimer(): void {
+    this.#closeOverdue();
+    this.#context.endTurn();
+  }
+
+  #obstacleOf(connection: ClientConnection): HoldEndReason | null {
+    const { session } = connection;
+    if (session === null || connection.phase !== ConnectionPhase.open || connection.awaitsSasl) {
+      return 'connecting';
+    }
+    if (!this.areMovesLogged) return 'leader';
+    return session.hasMoved || session.closing || connection.isExpiring ? 'session' : null;
+  }
+
+  #closeOverdue(): void {
+    const { clock } = this.#context;
+    clock.cancelTimer(this.#timer);
+    const elapsedMs = clock.monotonicMs() - this.#sinceMs;
+    for (let last = this.#held.at(-1); last !== undefined; last = this.#held.at(-1)) {
+      const leftMs = Math.min(this.limitMs, Math.floor(last.sessionTimeoutMs / 3)) - elapsedMs;
+      if (leftMs > 0) {
+        this.#timer = clock.startTimer(Math.ceil(leftMs), this, 0);
+        return;
+      }
+      this.#closeLast('timeout');
+    }
+    this.#end();
+  }
+
+  #closeLast(reason: HoldEndReason): void {
+    const connection = this.#held.pop() as ClientConnection;
+    this.#count(connection.phase === ConnectionPhase.closed ? 'session' : reason);
+    this.#context.intake.close(connection);
+  }
+
+  #end(): void {
+    const { intake, clock, counters } = this.#context;
+    clock.cancelTimer(this.#timer);
+    this.#route = null;
+    intake.endHold();
+    let kept = 0;
+    for (const { phase } of this.#held) {
+      if (phase === ConnectionPhase.closed) this.#count('session');
+      else kept++;
+    }
+    const closed = this.#closed;
+    this.#held = [];
+    this.#closed = {};
+    counters.connectionsKept += kept;
+    if (kept + Object.keys(closed).length === 0) return;
+    this.#context.reportHold({ kept, closed, durationMs: clock.monotonicMs() - this.#sinceMs });
+  }
+
+  #count(reason: HoldEndReason): void {
+    this.#closed[reason] = (this.#closed[reason] ?? 0) + 1;
+    this.#context.counters.connectionsNotKept[reason]++;
+  }
+}
