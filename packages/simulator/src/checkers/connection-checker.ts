@@ -220,8 +220,9 @@ export class ConnectionChecker implements ConnectionTap {
       const { isGreedy, moves } = this.session;
       const isBehindFollower = this.#host.isBehindFollower(this.serverHost);
       const mayHaveMoved = (): boolean => this.serverHost === '' || moves.mayHaveMovedFrom(this);
+      const isAbandoned = (): boolean => this.serverHost !== '' && moves.hasLeft(this);
       const sent = { write, caller, sentMs: nowMs, isGreedy, isBehindFollower, mayHaveMoved };
-      this.#host.history.noteSent(name, xid, sent);
+      this.#host.history.noteSent(name, xid, { ...sent, isAbandoned });
     } else if ('end' in request) {
       this.session.isClosing = true;
     } else if (request.read.kind === 'setWatches' && !this.#host.isPredicted) {

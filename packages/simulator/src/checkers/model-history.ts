@@ -1,3 +1,4 @@
+import { moveXid } from '@meerkat/engine';
 import {
   asZxid,
   ErrorCode,
@@ -63,6 +64,8 @@ export interface SentWrite {
   readonly isBehindFollower: boolean;
   /** Whether its session may have moved from the member that it was sent to. */
   readonly mayHaveMoved: () => boolean;
+  /** Whether its client is connected again by now, and may have looked for its effect. */
+  readonly isAbandoned?: () => boolean;
   /** The last committed transaction when the request was sent. */
   readonly afterZxid: number;
 }
@@ -309,6 +312,10 @@ export class ModelHistory {
     const sent = this.#sent.get(session)?.get(cxid);
     const isError = header.type === OpCode.error;
     const txnErr = isError ? reader.readInt() : 0;
+    // A leader logs that a session has a new connection.
+    if (cxid === moveXid && txnErr === ErrorCode.sessionMoved) {
+      return unchanged(before, header, session);
+    }
     demand(sent !== undefined, 'every transaction was asked for', () => {
       return `${formatZxid(zxid)} is of type ${header.type} by ${session} #${cxid}, which sent no such write`;
     });
@@ -347,6 +354,11 @@ export class ModelHistory {
     });
     if (!isError) {
       this.#checkOrder(session, cxid, what);
+      demand(
+        sent.isAbandoned?.() !== true,
+        'no write happens after its client has reconnected',
+        what,
+      );
       this.#checkSequence(write, outcome.body, what);
     }
     const made = isReconfig ? withTextOf(reader, outcome, what) : outcome;

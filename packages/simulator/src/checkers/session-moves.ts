@@ -35,6 +35,11 @@ export class SessionMoves {
     this.#arrived.push(connection);
   }
 
+  /** Whether a member has accepted the session on a later connection, as its client knows. */
+  hasLeft({ askedMs }: AskingConnection): boolean {
+    return this.#arrived.some((other) => other.askedMs > askedMs && other.establishedMs < Infinity);
+  }
+
   /**
    * Whether the session may have moved away from a connection: another member was asked to take it,
    * and had not answered when the member of this connection was asked.

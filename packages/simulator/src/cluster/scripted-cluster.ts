@@ -32,6 +32,8 @@ export interface ScriptedClusterOptions extends Partial<EnsembleSettings> {
   /** Overrides the settings that are specific to ensemble members. */
   readonly ensemble?: (id: number) => Partial<EnsembleConfig>;
   readonly seed?: number;
+  /** Time until a member notices that another one has crashed, ms. Default: up to a second. */
+  readonly resetMs?: number;
 }
 
 /**
@@ -56,10 +58,14 @@ export class ScriptedCluster {
 
   constructor(options: ScriptedClusterOptions = {}) {
     const settings = { ...quietSettings, systemBytesMax: 1e6, ...options };
-    const { voters, observers, latencyMs, systemBytesMax } = settings;
+    const { voters, observers, latencyMs, systemBytesMax, resetMs } = settings;
     this.tickTimeMs = settings.tickTimeMs;
     const random = new SeededRandom(options.seed ?? 1);
-    this.fabric = new PeerFabric(this.clock, random, { latencyMs, systemBytesMax });
+    this.fabric = new PeerFabric(this.clock, random, {
+      latencyMs,
+      systemBytesMax,
+      ...(resetMs !== undefined && { resetMs }),
+    });
     this.clientClock = new ProcessClock(this.clock);
     this.#clients = this.fabric.networkOf('clients', this.clientClock);
     const ids = Array.from({ length: voters + observers }, (_, i) => i + 1);

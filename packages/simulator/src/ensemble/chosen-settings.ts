@@ -26,6 +26,7 @@ const plainEnsemble: Partial<EnsembleSettings> = {
   voters: 3,
   spares: 0,
   javaIds: [],
+  electionHoldMs: 0,
   firstId: 1,
   clients: 3,
   tickTimeMs: 500,

@@ -9,6 +9,7 @@ import { GreedyWorkload, smallWrite } from '../clients/greedy-workload.ts';
 import type { SimulatedClient } from '../clients/simulated-client.ts';
 import { Workload } from '../clients/workload.ts';
 import { checkNothingLeft } from '../deadlines/leftovers.ts';
+import { electionFaults } from '../faults/election-faults.ts';
 import type { FaultHost } from '../faults/fault.ts';
 import { FaultSchedule } from '../faults/fault-schedule.ts';
 import { javaFaults } from '../faults/java-faults.ts';
@@ -18,6 +19,7 @@ import { drawLimits } from '../members/drawn-limits.ts';
 import { drawStorage, plainStorage } from '../members/drawn-storage.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import {
+  drawHoldMs,
   drawJavaIds,
   drawSettings,
   drawSpares,
@@ -60,6 +62,7 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost, Aime
   readonly #actionRandom: SeededRandom;
   readonly #faults: FaultSchedule;
   readonly #javaFaults: FaultSchedule;
+  readonly #electionFaults: FaultSchedule;
   readonly #workload: Workload;
   /** Draws client actions other than requests. */
   readonly #variety: SeededRandom;
@@ -87,6 +90,12 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost, Aime
     this.#variety = new SeededRandom(random.below(2 ** 32));
     this.#faults = new FaultSchedule(new SeededRandom(random.below(2 ** 32)), this);
     this.#javaFaults = new FaultSchedule(new SeededRandom(seed + javaSeed + 1), this, javaFaults);
+    const ofElections = (this.settings.electionHoldMs ?? 0) > 0 ? electionFaults : {};
+    this.#electionFaults = new FaultSchedule(
+      new SeededRandom(seed + holdSeed + 1),
+      this,
+      ofElections,
+    );
     const changes = new SeededRandom(seed + changesSeed);
     this.#changes = new MembershipChanges(changes, this, (member) => {
       this.#startLater(member, 4 * this.tickTimeMs);
@@ -127,6 +136,7 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost, Aime
       faults: new Map([
         ...this.#faults.counts,
         ...this.#javaFaults.counts,
+        ...this.#electionFaults.counts,
         ...this.#changes.counts,
         ...this.#replacedDisks.counts,
         ...this.#aimed.counts,
@@ -150,6 +160,7 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost, Aime
       this.#aimed.cancel();
       this.inject(() => this.#faults.injectFault());
       this.inject(() => this.#javaFaults.injectFault());
+      this.inject(() => this.#electionFaults.injectFault());
       this.inject(() => this.#replacedDisks.act());
     }
   }
@@ -234,6 +245,7 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost, Aime
     this.#isStorm = false;
     this.#faults.stop();
     this.#javaFaults.stop();
+    this.#electionFaults.stop();
     this.#changes.stop();
     this.#replacedDisks.stop();
     for (const member of this.members) {
@@ -388,7 +400,8 @@ function drawnSettings(
   // written meanwhile [ZOOKEEPER-3145].
   const { snapshotSliceBytes, snapshotDelayMs } = plainStorage;
   const atOnce = members.closeSessionTxnEnabled ? {} : { snapshotSliceBytes, snapshotDelayMs };
-  const settings = { ...members, ...storage, ...atOnce, ...limits, ...overrides };
+  const electionHoldMs = drawHoldMs(new SeededRandom(seed + holdSeed));
+  const settings = { ...members, ...storage, ...atOnce, ...limits, electionHoldMs, ...overrides };
   const drawn = drawSpares(new SeededRandom(seed + changesSeed), settings.voters);
   const spares = overrides.spares ?? drawn;
   const javaIds =
@@ -406,6 +419,7 @@ const storageSeed = 11_000_003;
 const limitsSeed = 17_000_003;
 const aimedSeed = 23_000_003;
 const javaSeed = 29_000_003;
+const holdSeed = 31_000_003;
 
 /** The default quota of 256 units takes about a millisecond. */
 const unitMs = 0.004;

@@ -53,6 +53,8 @@ export interface EnsembleSettings extends DrawnRoles, DrawnStorage, DrawnLimits 
   readonly javaIds?: readonly number[];
   /** `repairJavaFollowers`. Default: true. */
   readonly repairJavaFollowers?: boolean;
+  /** `electionHoldMs` of the members that run Meerkat. Default: 0. */
+  readonly electionHoldMs?: number;
 }
 
 /** Three voters on a fast network, with no clients and no faults. */
@@ -86,6 +88,12 @@ export const quietSettings: EnsembleSettings = {
 /** Draws the reconfiguration settings separately, so that they do not affect the other draws. */
 export function drawSpares(random: SeededRandom, voters: number): number {
   return voters >= 3 && random.percent(35) ? 1 + random.below(3) : 0;
+}
+
+/** Draws `electionHoldMs`: none, the default, or a time that often ends within an election. */
+export function drawHoldMs(random: SeededRandom): number {
+  if (random.percent(40)) return 0;
+  return random.percent(70) ? (defaultEnsembleConfig.electionHoldMs ?? 0) : 1 + random.below(600);
 }
 
 /** Draws the Java members: a fifth of the ensembles have some, and at least one of Meerkat. */
@@ -181,6 +189,7 @@ export function memberConfig(settings: EnsembleSettings, id: number): ReplicaCon
             commitLogCount: settings.commitLogCount,
             snapshotSizeFactor: sendsNoLogs(settings, id) ? -1 : settings.snapshotSizeFactor,
             repairJavaFollowers: settings.repairJavaFollowers ?? true,
+            electionHoldMs: settings.javaIds?.includes(id) ? 0 : (settings.electionHoldMs ?? 0),
             epochTransactionsMax: settings.epochTransactionsMax,
             limits: { ...defaultEnsembleLimits, ...settings.ensembleLimits },
             dynamicFile:

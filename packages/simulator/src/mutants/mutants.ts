@@ -3,6 +3,7 @@ import { boundMutants } from './bound-mutants.ts';
 import { deadlineMutants } from './deadline-mutants.ts';
 import { endlessMutants } from './endless-mutants.ts';
 import { historyMutants } from './history-mutants.ts';
+import { holdMutants } from './hold-mutants.ts';
 import { javaMutants } from './java-mutants.ts';
 import { membershipMutants } from './membership-mutants.ts';
 import type { Mutant } from './mutant.ts';
@@ -217,7 +218,7 @@ export const mutants: readonly Mutant[] = [
     fault: 'the leader ignores the active sessions that its learners report',
     detectedBy: { seed: 1 },
     file: 'engine/replication/leader/learner-requests.js',
-    find: 'touch(sessionHi, sessionLo, timeoutMs) {',
+    find: 'touch(link, sessionHi, sessionLo, timeoutMs) {',
     replace: 'touch() {\n        return;',
   },
   {
@@ -293,6 +294,7 @@ export const mutants: readonly Mutant[] = [
     replace: 'if (!rearmWatches)',
   },
   ...historyMutants,
+  ...holdMutants,
   ...javaMutants,
   ...boundMutants,
   ...deadlineMutants,

@@ -1,0 +1,45 @@
+import type { Mutant } from './mutant.ts';
+
+/** Faults of members that hold their connections through an election. */
+export const holdMutants: readonly Mutant[] = [
+  {
+    name: 'held-write-applied-twice',
+    fault: 'a pending write is submitted again although it is in the history',
+    detectedBy: { seed: 1 },
+    file: 'engine/replication/settle-history.js',
+    find: 'if (hold.route === null)',
+    replace: 'if (true)',
+  },
+  {
+    name: 'held-write-dropped',
+    fault: 'a pending write that is not in the history is forgotten',
+    detectedBy: { seed: 1 },
+    file: 'engine/requests/write-dispatcher.js',
+    find: 'if (connection.phase === ConnectionPhase.closed)',
+    replace: 'if (connection.phase === ConnectionPhase.closed || write.type === OpCode.setData)',
+  },
+  {
+    name: 'held-event-missed',
+    fault: 'the transactions of a synchronisation cause no events for held connections',
+    detectedBy: { seed: 1 },
+    file: 'engine/requests/event-delivery.js',
+    find: 'if (connection === null || connection.phase !== ConnectionPhase.open)',
+    replace: 'if (connection?.phase !== ConnectionPhase.open || this.#host.isHolding)',
+  },
+  {
+    name: 'held-replies-sent-at-once',
+    fault: 'a held connection gets the replies to proposals that are not committed',
+    detectedBy: { script: 'election-hold.test.ts' },
+    file: 'engine/requests/client-intake.js',
+    find: 'this.isHolding = true;',
+    replace: '',
+  },
+  {
+    name: 'move-not-logged',
+    fault: 'a write is submitted again after its client has moved to another member',
+    detectedBy: { script: 'election-hold.test.ts' },
+    file: 'engine/replication/leader/leader-broadcast.js',
+    find: 'if (!hold.areMovesLogged || !mayLive)',
+    replace: 'if (true)',
+  },
+];
