@@ -20,6 +20,7 @@ import type { Security } from './load-security.ts';
 import type { Log } from './logging/log.ts';
 import { Inquirer } from './members/inquirer.ts';
 import { InquiryDesk } from './members/inquiry-desk.ts';
+import { stepDown } from './members/step-down.ts';
 import { withDiskAdvice } from './messages/disk-advice.ts';
 import { logEnsemble } from './messages/ensemble-log.ts';
 import { logReplica } from './messages/replica-log.ts';
@@ -106,7 +107,9 @@ export class Server implements RunningServer {
     this.#view = new ReplicaView(this.replica, this.#clock, backups);
     const words = this.#createWordContext();
     this.#words = new FourLetterWords(words, log);
-    const desk = new InquiryDesk(this.#peers, words);
+    const desk = new InquiryDesk(this.#peers, words, (order) =>
+      stepDown(this.replica.member, log, order),
+    );
     this.#peers.onInquiry = (stream) => desk.accept(stream);
     this.#admin = AdminServer.create({
       config,

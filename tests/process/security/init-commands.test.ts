@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { runMeerkat, runMeerkatOk } from '../../harness/meerkat.ts';
 import { temporaryDirectory } from '../../harness/paths.ts';
+import { until } from '../../harness/until.ts';
 import { InitEnsemble } from '../../support/security/init-ensemble.ts';
 
 /* The commands on an ensemble of `meerkat init`, with its files as they were written. */
@@ -47,4 +48,24 @@ test('backup and doctor need only the zoo.cfg, and the doctor is content', async
     assert.match(stdout, new RegExp(`^ok +${check} `, 'm'));
     assert.doesNotMatch(stdout, new RegExp(`^(?!ok)\\w+ +${check} `, 'm'));
   }
+});
+
+test("step-down works in a member's directory, but not for an ordinary user", async () => {
+  const refused = await runMeerkat(['step-down', ...asOrders], { cwd: elsewhere });
+  assert.equal(refused.code, 3);
+  assert.match(refused.stderr, /only a superuser may, and x509:CN=orders is none/);
+  // Member 1 is asked as a follower and as the leader.
+  for (const to of ['2', '1', '3']) {
+    const { stdout, stderr } = await runMeerkat(['step-down', '--to', to], {
+      cwd: ensemble.machine(1),
+    });
+    assert.match(stdout, /leads now|leads already|have elected/, stderr);
+    await until('all members serve', async () => {
+      return /All 3 members serve/.test(
+        (await runMeerkat(['status'], { cwd: ensemble.machine(1) })).stdout,
+      );
+    });
+  }
+  const logs = [...ensemble.members.values()].map(({ output }) => output).join('');
+  assert.match(logs, /asked this leader to step down.*x509:CN=admin/);
 });

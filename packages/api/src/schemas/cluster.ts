@@ -1,5 +1,5 @@
 import { type Static, Type } from 'typebox';
-import { flag, nullable, TimeMs } from './common.ts';
+import { flag, noOtherFields, nullable, TimeMs } from './common.ts';
 import { ClusterMember } from './members.ts';
 
 /** The urgency of a finding. */
@@ -73,3 +73,29 @@ export const Cluster = Type.Object({
   events: Type.Array(ClusterEvent, { description: 'The last 20, newest first' }),
 });
 export type Cluster = Static<typeof Cluster>;
+
+/** The body of `POST /cluster/step-down`. */
+export const StepDownBody = Type.Object(
+  {
+    to: Type.Optional(
+      Type.Union([Type.String({ maxLength: 255 }), Type.Integer()], {
+        description: 'The id or name of the next leader. Default: the first follower that is ready',
+      }),
+    ),
+  },
+  noOtherFields,
+);
+export type StepDownBody = Static<typeof StepDownBody>;
+
+/** The answer to `POST /cluster/step-down`. */
+export const LeaderChange = Type.Object({
+  formerLeaderId: Type.String(),
+  wantedId: nullable(Type.String(), 'The member that `to` has named'),
+  leaderId: Type.String({ description: 'The leader that serves now' }),
+  asWanted: Type.Boolean({
+    description: 'The wanted member leads; without `to`, any member but the former leader',
+  }),
+  durationMs: Type.Number({ description: 'Until the answering member served with that leader' }),
+  explanation: Type.String({ description: 'The result in English' }),
+});
+export type LeaderChange = Static<typeof LeaderChange>;

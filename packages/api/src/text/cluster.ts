@@ -1,4 +1,10 @@
-import type { Cluster, ClusterEvent, ClusterHealth, ClusterLimit } from '../schemas/cluster.ts';
+import type {
+  Cluster,
+  ClusterEvent,
+  ClusterHealth,
+  ClusterLimit,
+  LeaderChange,
+} from '../schemas/cluster.ts';
 import type { Language } from './language.ts';
 import { isServing, memberHint, namesText, slowText } from './members.ts';
 import { bytesText, countText, latencyText } from './quantities.ts';
@@ -165,4 +171,38 @@ export function eventText(
   if (count === 1) return text;
   const more = countText(count - 1);
   return { en: `${text} (and ${more} more)`, zh: `${text}（另有 ${more} 次）` }[language];
+}
+
+/** Says who leads after a step-down, and whether that was the wish. */
+export function leaderChangeText(
+  change: Omit<LeaderChange, 'explanation'>,
+  members: readonly { id: string; name: string }[],
+  language: Language,
+): string {
+  const [former, wanted, leader] = [change.formerLeaderId, change.wantedId, change.leaderId].map(
+    (id) => members.find((member) => member.id === id)?.name ?? `server.${id}`,
+  );
+  if (change.wantedId === change.formerLeaderId) {
+    return {
+      en: `${leader} leads already. Nothing has changed.`,
+      zh: `${leader} 已经是领导者，未做任何更改。`,
+    }[language];
+  }
+  if (change.asWanted) {
+    const took = countText(change.durationMs);
+    return {
+      en: `${leader} leads now, in place of ${former}. The change took ${took} ms.`,
+      zh: `${leader} 已接替 ${former} 成为领导者，耗时 ${took} 毫秒。`,
+    }[language];
+  }
+  if (change.wantedId === null) {
+    return {
+      en: `The handover failed, and the members have elected ${former} again. Their logs tell why.`,
+      zh: `交接失败，成员们再次选出了 ${former}。原因请查看各成员的日志。`,
+    }[language];
+  }
+  return {
+    en: `${wanted} has not become the leader: the members have elected ${leader}. The log of ${wanted} tells why.`,
+    zh: `${wanted} 未能成为领导者：成员们选出了 ${leader}。原因请查看 ${wanted} 的日志。`,
+  }[language];
 }

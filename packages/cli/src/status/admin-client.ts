@@ -41,18 +41,33 @@ export class AdminClient {
     schema: Schema,
     query: Query = {},
   ): Promise<Static<Schema>> {
-    const { body } = await this.#request('GET', path, query);
+    const { body } = await this.#request({ method: 'GET' }, path, query);
+    if (!Check(schema, body)) throw foreignAnswer(this.url, 'unexpected content');
+    return body;
+  }
+
+  /** Like `get`, for a POST. One that may have arrived is not sent to a further member. */
+  async post<Schema extends TSchema>(
+    path: string,
+    schema: Schema,
+    content: object,
+  ): Promise<Static<Schema>> {
+    const { body } = await this.#request(
+      { method: 'POST', json: JSON.stringify(content) },
+      path,
+      {},
+    );
     if (!Check(schema, body)) throw foreignAnswer(this.url, 'unexpected content');
     return body;
   }
 
   /** Sends a DELETE that has no answer. */
   async delete(path: string): Promise<void> {
-    const { status } = await this.#request('DELETE', path, {});
+    const { status } = await this.#request({ method: 'DELETE' }, path, {});
     if (status !== 204) throw foreignAnswer(this.url, `status ${status}`);
   }
 
-  async #request(method: string, path: string, query: Query): Promise<Answer> {
+  async #request(call: Call, path: string, query: Query): Promise<Answer> {
     const failures: AdminError[] = [];
     for (const origin of new Set([this.url, ...this.#target.urls])) {
       const url = new URL(`/api/v1${path}`, origin);
@@ -60,7 +75,7 @@ export class AdminClient {
         if (value !== undefined) url.searchParams.set(name, String(value));
       }
       try {
-        return await this.#requestWithCertificate(method, url);
+        return await this.#requestWithCertificate(call, url);
       } catch (error) {
         if (!isAbsence(error)) throw error;
         failures.push(error);
@@ -72,21 +87,21 @@ export class AdminClient {
   }
 
   /** A port that has both HTTP and HTTPS sees the certificate only with the latter. */
-  async #requestWithCertificate(method: string, url: URL): Promise<Answer> {
+  async #requestWithCertificate(call: Call, url: URL): Promise<Answer> {
     try {
-      return await this.#requestAt(method, url);
+      return await this.#requestAt(call, url);
     } catch (error) {
       const isRefused = error instanceof AdminError && error.code === 'NOTSIGNEDIN';
       if (!isRefused || url.protocol !== 'http:' || this.#target.tls === undefined) throw error;
       const secure = Object.assign(new URL(url), { protocol: 'https:', port: url.port || '80' });
-      return this.#requestAt(method, secure).catch((second: unknown) => {
+      return this.#requestAt(call, secure).catch((second: unknown) => {
         throw isAbsence(second) && second.message.includes('EPROTO') ? error : second;
       });
     }
   }
 
-  async #requestAt(method: string, url: URL): Promise<Answer> {
-    const answer = await this.#exchange(method, url);
+  async #requestAt(call: Call, url: URL): Promise<Answer> {
+    const answer = await this.#exchange(call, url);
     if (answer.status < 300) {
       this.url = url.origin;
       return answer;
@@ -95,13 +110,15 @@ export class AdminClient {
     throw foreignAnswer(url.origin, `status ${answer.status}`);
   }
 
-  async #exchange(method: string, url: URL): Promise<Answer> {
+  async #exchange({ method, json }: Call, url: URL): Promise<Answer> {
     const { auth, tls, timeoutMs = 10_000, signal: outer } = this.#target;
     const timeout = AbortSignal.timeout(timeoutMs);
     const signal = outer === undefined ? timeout : AbortSignal.any([timeout, outer]);
     // Node.js writes each character of a header as one byte.
-    const headers =
-      auth === undefined ? {} : { authorization: Buffer.from(auth).toString('latin1') };
+    const headers = {
+      ...(auth !== undefined && { authorization: Buffer.from(auth).toString('latin1') }),
+      ...(json !== undefined && { 'content-type': 'application/json' }),
+    };
     const isSecure = url.protocol === 'https:';
     const request = isSecure ? httpsRequest : httpRequest;
     // Read for each request, since `top` may run for longer than a certificate is valid.
@@ -110,9 +127,12 @@ export class AdminClient {
     const connection =
       dial === null ? { agent: false } : { createConnection: () => dial(server), defaultPort: 443 };
     const options = { ...connection, method, headers, signal };
+    let isSent = false;
     try {
       const response = await new Promise<IncomingMessage>((resolve, reject) => {
-        request(url, options, resolve).on('error', reject).end();
+        request(url, options, resolve)
+          .on('error', reject)
+          .end(json, () => (isSent = true));
       });
       return { status: response.statusCode ?? 0, body: await readJson(response) };
     } catch (error) {
@@ -120,6 +140,7 @@ export class AdminClient {
       const isCertificate = message.startsWith('the server is refused');
       const cause = isCertificate ? `${message} (${code})` : (code ?? message);
       const reason = timeout.aborted ? `no answer in ${timeoutMs / 1000} s` : cause;
+      if (isSent && method === 'POST') throw unknownOutcome(url.origin, reason);
       throw new AdminError({
         code: 'CONNECTIONLOSS',
         message: `Cannot reach the admin server at ${url.origin}: ${reason}.`,
@@ -162,6 +183,19 @@ function foreignAnswer(origin: string, detail: string): AdminError {
     message: `${origin} does not answer like Meerkat's API: ${detail}.`,
     hint: 'Use the admin port of a Meerkat member. Java members do not have this API.',
   });
+}
+
+function unknownOutcome(origin: string, reason: string): AdminError {
+  return new AdminError({
+    code: 'OPERATIONTIMEOUT',
+    message: `The admin server at ${origin} has not answered the request: ${reason}.`,
+    hint: 'It may have taken effect. Check with meerkat status before you try again.',
+  });
+}
+
+interface Call {
+  readonly method: 'GET' | 'POST' | 'DELETE';
+  readonly json?: string;
 }
 
 interface Answer {

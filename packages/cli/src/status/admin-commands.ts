@@ -11,13 +11,15 @@ import {
   type LocksOptions,
   type SessionsOptions,
   type StatusOptions,
+  type StepDownOptions,
   sessionOrders,
   type TopOptions,
 } from './options.ts';
 
-/** Returns the commands that ask a member's admin server: status, locks, sessions and top. */
+/** Returns the commands that ask a member's admin server. */
 export function adminCommands(): Command[] {
-  return [statusCommand(), locksCommand(), sessionsCommand(), topCommand()].map((command) =>
+  const views = [statusCommand(), locksCommand(), sessionsCommand(), topCommand()];
+  return [...views, stepDownCommand()].map((command) =>
     command
       .addOption(
         new Option(
@@ -31,7 +33,13 @@ export function adminCommands(): Command[] {
       .option('--server <host:port,...>', 'members by their client addresses')
       .addOption(clientConfigurationOption())
       .option('--json', 'print the answer of the API')
-      .option('--timeout <seconds>', 'time limit of a request', wholeNumber(1, 3600), 10)
+      // A step-down includes the wait for an election.
+      .option(
+        '--timeout <seconds>',
+        'time limit of a request',
+        wholeNumber(1, 3600),
+        views.includes(command) ? 10 : 30,
+      )
       .addHelpText('after', signInHelp)
       .hook('preAction', dropUntypedAddresses)
       // A script must not take a wrong option for the answer "no".
@@ -130,6 +138,28 @@ function topCommand(): Command {
     .action(async (options: TopOptions) => {
       const { runTop } = await import('./run-top.ts');
       await runTop(options);
+    });
+}
+
+const stepDownHelp = `
+Needs a superuser. Any member can be asked. The former leader becomes a follower, and the clients
+of all members stay connected, unless electionHoldMs is 0.
+Exit status: 0 the wanted member leads, or without --to a new one, 1 the members have elected
+another one, 3 no answer or refused.
+
+Examples:
+  meerkat step-down
+  meerkat step-down --to 2 --url zk1
+`;
+
+function stepDownCommand(): Command {
+  return new Command('step-down')
+    .description('Have the leader hand over to a follower, and wait for the new leader')
+    .option('--to <member>', 'the next leader, by id or name; default: the first that is ready')
+    .addHelpText('after', stepDownHelp)
+    .action(async (options: StepDownOptions) => {
+      const { printReport, stepDownReport } = await import('./reports.ts');
+      await printReport(options, (client) => stepDownReport(client, options));
     });
 }
 

@@ -19,6 +19,11 @@ export interface StatusOptions extends AdminOptions {
   readonly canStop?: string | true;
 }
 
+/** The options of `meerkat step-down`. */
+export interface StepDownOptions extends AdminOptions {
+  readonly to?: string;
+}
+
 /** The options of `meerkat locks`. */
 export interface LocksOptions extends AdminOptions {
   readonly waiting?: true;

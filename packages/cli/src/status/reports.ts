@@ -1,4 +1,11 @@
-import { AnySession, Cluster, EndedSessionList, LockList, SessionList } from '@meerkat/api';
+import {
+  AnySession,
+  Cluster,
+  EndedSessionList,
+  LeaderChange,
+  LockList,
+  SessionList,
+} from '@meerkat/api';
 import { stopText } from '@meerkat/api/text';
 import { Connection } from '../connection/connection.ts';
 import { printable } from '../terminal/printable.ts';
@@ -12,6 +19,7 @@ import {
   type LocksOptions,
   type SessionsOptions,
   type StatusOptions,
+  type StepDownOptions,
 } from './options.ts';
 import { endedSessionLines, sessionDetailLines, sessionLines } from './session-lines.ts';
 import { statusLines } from './status-lines.ts';
@@ -101,6 +109,19 @@ function stopReport({ members }: Cluster, wanted: string): Report {
     exitStatus: safe ? ExitStatus.ok : ExitStatus.no,
     lines: (display) =>
       proseLines(stopText(member, 'en').sentence, display, safe ? 'green' : 'red'),
+  };
+}
+
+/** `meerkat step-down`. */
+export async function stepDownReport(
+  client: AdminClient,
+  { to }: StepDownOptions,
+): Promise<Report> {
+  const change = await client.post('/cluster/step-down', LeaderChange, { to });
+  return {
+    json: change,
+    exitStatus: change.asWanted ? ExitStatus.ok : ExitStatus.no,
+    lines: (display) => proseLines(change.explanation, display, change.asWanted ? 'green' : 'red'),
   };
 }
 

@@ -115,6 +115,8 @@ export interface ServerLimits {
   readonly inquiriesPerMemberMax: number;
   /** Number of inquiries of all other members. The oldest is closed. */
   readonly acceptedInquiriesMax: number;
+  /** Length of an operator's name in the log of a leader that steps down. */
+  readonly operatorLengthMax: number;
   /** Length of a question, and of an answer. */
   readonly questionBytesMax: number;
   readonly answerBytesMax: number;
@@ -224,6 +226,7 @@ export const serverLimits: ServerLimits = {
   inquiryPauseMs: 300_000,
   inquiriesPerMemberMax: 12,
   acceptedInquiriesMax: 200,
+  operatorLengthMax: 200,
   questionBytesMax: 1_048_576,
   answerBytesMax: 48_000_000,
   peerHandshakeIntervalMs: 10,

@@ -5,6 +5,7 @@ import { mntr } from '../four-letter-words/monitor-word.ts';
 import { srvr } from '../four-letter-words/status-words.ts';
 import { answerText, type WordContext } from '../four-letter-words/word-context.ts';
 import { Inquiry, noAnswer } from './inquiry.ts';
+import { type StepDownAnswer, type StepDownOrder, stepDownOrderOf } from './step-down.ts';
 
 /**
  * Answers the questions of other members. The main thread answers those about its state by itself:
@@ -15,12 +16,18 @@ export class InquiryDesk {
   answerLater: (question: string) => Promise<string | null> = () => Promise.resolve(null);
   readonly #network: PeerNetwork;
   readonly #words: WordContext;
+  readonly #stepDown: (order: StepDownOrder) => StepDownAnswer;
   /** Oldest first. */
   readonly #inquiries = new Set<Inquiry>();
 
-  constructor(network: PeerNetwork, words: WordContext) {
+  constructor(
+    network: PeerNetwork,
+    words: WordContext,
+    stepDown: (order: StepDownOrder) => StepDownAnswer,
+  ) {
     this.#network = network;
     this.#words = words;
+    this.#stepDown = stepDown;
   }
 
   /** Takes the stream of a member that the engine has admitted. */
@@ -40,6 +47,8 @@ export class InquiryDesk {
       const words = wordsByQuestion.get(question);
       if (words !== undefined)
         return inquiry.send(words.map((word) => answerText(word, this.#words)).join(''));
+      const order = stepDownOrderOf(question);
+      if (order !== null) return inquiry.send(this.#stepDown(order));
       isWorking = true;
       inquiry.send('');
       void this.answerLater(question).then((answer) => {

@@ -1,8 +1,8 @@
 /**
  * Passes the leadership to a follower, without an election. The leader has stopped proposing. It
- * waits until a follower has logged all proposals, and names it to all learners, who then join it as
- * after a reconfiguration. The successor checks the histories of its quorum like any leader, so a
- * wrong choice only causes an election.
+ * waits until a follower has logged all proposals, and names it to all learners, who then join it
+ * as after a reconfiguration. The successor checks the histories of its quorum like any leader, so
+ * a wrong choice only causes an election.
  */
 import { defaultEnsembleLimits } from '../../base/limits.ts';
 import type { TimerListener } from '../../base/ports.ts';

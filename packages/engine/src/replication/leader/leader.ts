@@ -123,8 +123,8 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
 
   /**
    * Stops proposing and committing, and calls `onFinished` when the followers have logged all
-   * proposals (`FollowerWait`) and a successor has taken over, possibly at once. Replaces the callback of an earlier call. It is
-   * not called after `close`.
+   * proposals (`FollowerWait`) and a successor has taken over, possibly at once. Replaces the
+   * callback of an earlier call. It is not called after `close`.
    */
   #finish(onFinished: () => void): void {
     if (this.#phase !== 'broadcast' || !this.#mustWait()) return onFinished();

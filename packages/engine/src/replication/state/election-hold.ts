@@ -3,13 +3,14 @@
  *
  * While it holds them, the member runs no new request and sends nothing. It still applies
  * transactions: its own uncommitted proposals, then the DIFF of the new leader. Their events, the
- * replies to pending writes among them (`HeldRoute`), and the reads that waited for these collect in
- * the outboxes. When the member serves again, it sends them, and submits the other writes again.
+ * replies to pending writes among them (`HeldRoute`), and the reads that waited for these collect
+ * in the outboxes. When the member serves again, it sends them, and submits the other writes again.
  *
  * This is safe because of five rules:
  *
- * 1. **Nothing uncommitted is seen.** The outboxes are sent only if the member serves with a history
- *    that extends everything it has applied. A TRUNC, a SNAP or a reload closes all connections.
+ * 1. **Nothing uncommitted is seen.** The outboxes are sent only if the member serves with a
+ *    history that extends everything it has applied. A TRUNC, a SNAP or a reload closes all
+ *    connections.
  * 2. **Each write takes effect once.** The member has to serve in a later epoch. The history of the
  *    old one is final then, and a write that is not in it can never be committed.
  * 3. **No write of an abandoned connection comes late.** A client may have moved to another member

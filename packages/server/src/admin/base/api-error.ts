@@ -58,6 +58,7 @@ const statusByCode: Readonly<Record<string, number>> = {
   TOOSLOW: 408,
   NODEEXISTS: 409,
   NOTEMPTY: 409,
+  NOHANDOVER: 409,
   TOOOLD: 410,
   BADVERSION: 412,
   TOOLARGE: 413,

@@ -183,6 +183,8 @@ export const adminLimits = {
   sessionLogBacklogMax: 4_000_000,
   /** Time that an operator waits for the end of a session, ms. */
   closeSessionMs: 10_000,
+  /** Time that an operator waits for the next leader after a step-down, ms. */
+  stepDownMs: 15_000,
   /** Total length of the paths after which a list in a response is cut. */
   listedPathBytesMax: 1_000_000,
   /** Number of unanswered requests for locks. More are answered with 429. */

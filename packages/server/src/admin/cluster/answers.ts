@@ -1,16 +1,23 @@
+import { publicName } from '../../base/public-name.ts';
 import { conf } from '../../four-letter-words/machine-words.ts';
 import { srvr } from '../../four-letter-words/status-words.ts';
 import { answerText } from '../../four-letter-words/word-context.ts';
 import type { AdminContext } from '../access/admin-context.ts';
+import { auditCommand } from '../access/operator-actions.ts';
+import { isSuperuser } from '../access/visitor-access.ts';
 import type { MemberFacts } from '../base/sample.ts';
 import type { Visitor } from '../base/visitor.ts';
+import { LeaderChanger, type NewLeader } from './change-leader.ts';
+import { noSuperuser } from './step-down-errors.ts';
 
 /** Answers the queries about this member of the cluster. */
 export class ClusterAnswers {
   readonly #context: AdminContext;
+  readonly #changer: LeaderChanger;
 
   constructor(context: AdminContext) {
     this.#context = context;
+    this.#changer = new LeaderChanger(context);
   }
 
   /** The current facts, the answer to `srvr`, and the figures that `mntr` has for members. */
@@ -36,5 +43,29 @@ export class ClusterAnswers {
     return list !== null && access.mayReadNode(visitor, list.node)
       ? znodes.pathOf(list.node)
       : null;
+  }
+
+  /** Throws unless the visitor is a superuser, and returns its name. */
+  admitToStepDown(visitor: Visitor): string {
+    const { access, replica } = this.#context;
+    const id = visitor.ids.findLast(({ scheme }) => scheme !== 'ip' && scheme !== 'super');
+    const name = id && `${id.scheme}:${publicName(replica.state, id)}`;
+    const refusal = access.refusalOf(visitor) ?? (isSuperuser(visitor) ? null : noSuperuser(name));
+    if (refusal === null) return name ?? visitor.address;
+    auditCommand(this.#context, visitor, 'step-down', 'failure');
+    throw refusal;
+  }
+
+  /** Has the leader step down for a superuser, and records the result in the audit log. */
+  async stepDown(visitor: Visitor, to: string | undefined): Promise<NewLeader> {
+    const operator = this.admitToStepDown(visitor);
+    try {
+      const change = await this.#changer.change(to, operator);
+      auditCommand(this.#context, visitor, 'step-down', 'success');
+      return change;
+    } catch (error) {
+      auditCommand(this.#context, visitor, 'step-down', 'failure');
+      throw error;
+    }
   }
 }

@@ -1,5 +1,16 @@
-import { Cluster, ClusterQuery, ClusterSettings, isSet, MemberStorage } from '@meerkat/api';
-import { healthText, stopText } from '@meerkat/api/text';
+import {
+  Cluster,
+  ClusterQuery,
+  ClusterSettings,
+  isSet,
+  LeaderChange,
+  MemberStorage,
+  noOtherFields,
+  StepDownBody,
+} from '@meerkat/api';
+import { healthText, leaderChangeText, stopText } from '@meerkat/api/text';
+import type { FastifyRequest } from 'fastify';
+import { Type } from 'typebox';
 import { askMember } from '../../members/ask-member.ts';
 import { compareSettings } from '../../members/compare-settings.ts';
 import { memberPlaces } from '../../members/member-places.ts';
@@ -7,6 +18,7 @@ import { SharedRuns } from '../base/shared-runs.ts';
 import type { Visitor } from '../base/visitor.ts';
 import type { Admin } from '../channel/admin.ts';
 import type { Api } from '../http/api.ts';
+import { requireWriter } from '../identity/require-writer.ts';
 import type { OtherMembers } from '../inquiries/other-members.ts';
 import { machineFigures } from '../metrics/machine-figures.ts';
 import type { SampleFeed } from '../metrics/sample-feed.ts';
@@ -62,6 +74,20 @@ export class ClusterRoutes {
       snapshots: storageDirectory(dataDir, 'snapshot'),
       logs: storageDirectory(dataLogDir, 'log'),
     }));
+    api.post('/cluster/step-down', { schema: schemas.stepDown }, (request) =>
+      this.#stepDown(request, request.body),
+    );
+  }
+
+  async #stepDown(request: FastifyRequest, { to }: StepDownBody): Promise<LeaderChange> {
+    const { main } = this.#admin;
+    // The advice of `requireWriter` would be to sign in as any user.
+    await main.ask('admitToStepDown', request.visitor);
+    await requireWriter(this.#admin, request);
+    const change = await main.ask('stepDown', request.visitor, to?.toString());
+    const places = memberPlaces(this.#feed.latest().facts);
+    const members = places.map(({ id, name }) => ({ id: String(id), name }));
+    return { ...change, explanation: leaderChangeText(change, members, 'en') };
   }
 
   async #largestParent(visitor: Visitor): Promise<string | null> {
@@ -111,4 +137,12 @@ const schemas = {
   },
   settings: { summary: 'The settings of all members', response: { 200: ClusterSettings } },
   storage: { summary: 'The snapshots and logs of this member', response: { 200: MemberStorage } },
+  stepDown: {
+    summary: 'Has the leader hand over to a follower, and waits until a new leader serves',
+    description: 'Needs a superuser. Any member can be asked. NOHANDOVER: nothing has changed.',
+    // With `?to=2` ignored, any member would become the leader.
+    querystring: Type.Object({}, noOtherFields),
+    body: StepDownBody,
+    response: { 200: LeaderChange },
+  },
 };

@@ -1,0 +1,120 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import type { LeaderChange } from '@meerkat/api';
+import { runMeerkat } from '../../harness/meerkat.ts';
+import { freePort } from '../../harness/ports.ts';
+import { until } from '../../harness/until.ts';
+import { startAdminEnsemble, startAdminServer } from '../../support/admin/admin-servers.ts';
+import { ApiUser, accepted, refused } from '../../support/admin/api-user.ts';
+import { asSuperuser, superuserKey } from '../../support/admin/superuser.ts';
+
+function post(url: string, json: object = {}, headers: Record<string, string> = asSuperuser) {
+  return new ApiUser(url).send('POST', '/cluster/step-down', { json, headers });
+}
+
+function command(url: string, ...args: string[]) {
+  const env = { MEERKAT_AUTH: asSuperuser.authorization };
+  return runMeerkat(['step-down', '--url', url, ...args], { env });
+}
+
+test('a superuser changes the leader through any member', async (t) => {
+  const { ensemble, urlOf } = await startAdminEnsemble(t, {
+    observers: ['meerkat'],
+    config: { ...superuserKey, syncLimit: 240, 'audit.enable': 'true', 'audit.format': 'json' },
+  });
+  const leaderId = async (): Promise<number> => {
+    await ensemble.untilServing();
+    return (await ensemble.leader()).id;
+  };
+
+  await t.test('others are refused, and so are members that cannot lead', async () => {
+    await refused(post(urlOf(1), {}, {}), 401, 'NOTSIGNEDIN');
+    await refused(post(urlOf(1), {}, { authorization: 'digest super:wrong' }), 403, 'NOAUTH');
+    await refused(post(urlOf(1), { too: 2 }), 400, 'BADARGUMENTS');
+    const inQuery = { json: {}, headers: asSuperuser };
+    const user = new ApiUser(urlOf(1));
+    await refused(user.send('POST', '/cluster/step-down?to=2', inQuery), 400, 'BADARGUMENTS');
+    assert.match(
+      (await refused(post(urlOf(1), { to: 4 }), 400, 'BADARGUMENTS')).message,
+      /observer/,
+    );
+    const { code, stderr } = await command(urlOf(1), '--to', '9');
+    assert.equal(code, 3);
+    assert.match(stderr, /no such member\.\nName one of the voters: 1 \(server\.1\), 2/);
+  });
+
+  await t.test('naming the leader changes nothing', async () => {
+    const { code, stdout } = await command(urlOf(4), '--to', `server.${await leaderId()}`);
+    assert.equal(code, 0);
+    assert.match(stdout, /leads already/);
+  });
+
+  await t.test('the leader, a follower and an observer each report the new leader', async () => {
+    for (const askedOf of [(id: number) => id, (id: number) => (id % 3) + 1, () => 4]) {
+      const former = await leaderId();
+      const to = ((former + 1) % 3) + 1;
+      const change = await accepted<LeaderChange>(post(urlOf(askedOf(former)), { to }));
+      assert.equal(change.formerLeaderId, String(former));
+      assert.equal(change.leaderId, String(await leaderId()));
+      assert.equal(change.asWanted, change.leaderId === String(to));
+      assert.match(ensemble.member(former).log, /asked this leader to step down.*digest:super/);
+    }
+  });
+
+  await t.test('the command skips a member that is down', async () => {
+    const former = await leaderId();
+    const { code, stdout } = await command(`127.0.0.1:${await freePort()},${urlOf(4)}`, '--json');
+    const change = JSON.parse(stdout) as LeaderChange;
+    assert.equal(change.formerLeaderId, String(former));
+    assert.equal(code, change.leaderId === String(former) ? 1 : 0);
+  });
+
+  await t.test('the audit log has refusals and successes', async () => {
+    const has = (id: number, result: string): boolean =>
+      readFileSync(join(ensemble.member(id).dataDirectory, 'audit/zookeeper_audit.log'), 'utf8')
+        .split('\n')
+        .some((line) => line.includes('"step-down"') && line.includes(result));
+    await until('both are written', async () => has(1, 'failure') && has(4, 'success'));
+  });
+
+  await t.test('a successor that is down is refused, and the leader stays', async () => {
+    const former = await leaderId();
+    const down = ensemble.member((former % 3) + 1);
+    await down.kill();
+    await until('the leader has noticed', async () => {
+      return (await ensemble.member(former).monitored('zk_synced_followers')) === 1;
+    });
+    const { message } = await refused(post(urlOf(4), { to: down.id }), 409, 'NOHANDOVER');
+    assert.match(message, new RegExp(`server.${down.id} does not follow server.${former}`));
+    assert.equal(await leaderId(), former);
+  });
+});
+
+test('a standalone server says that it has no leader to change', async (t) => {
+  const { server, url } = await startAdminServer(superuserKey);
+  t.after(() => server.kill());
+  const { code, stderr } = await command(url);
+  assert.equal(code, 3);
+  assert.match(stderr, /this server is standalone/);
+});
+
+test('the command does not repeat a request that may have arrived', async (t) => {
+  let requests = 0;
+  const urls: string[] = [];
+  while (urls.length < 2) {
+    const server = createServer(({ socket }) => {
+      requests++;
+      socket.destroy();
+    });
+    t.after(() => server.close());
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    urls.push(`127.0.0.1:${(server.address() as AddressInfo).port}`);
+  }
+  assert.match((await command(urls.join())).stderr, /It may have taken effect/);
+  assert.equal(requests, 1);
+});
