@@ -287,7 +287,10 @@ export class Member implements RoleEvents, TimerListener {
     const { localSessionsEnabled } = this.context.ensemble;
     if (this.#leader === null && localSessionsEnabled) this.context.duties.startForLocalSessions();
     this.#reportRole(detail.sync);
-    this.context.hold.onServing(detail.epoch);
+    this.context.hold.onServing(
+      detail.epoch,
+      this.#role === 'observing' && this.#observerMasterId !== null,
+    );
   }
 
   /** See `RoleEvents`. */

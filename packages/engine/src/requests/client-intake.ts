@@ -255,7 +255,7 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
 
   /** Closes a session on behalf of the server: it has expired, or an operator asked for it. */
   closeSession(session: Session, xid: number = CloseXid.expired): void {
-    if (session.closing) return;
+    if (session.closing || this.isHolding) return;
     this.clock.refresh();
     const connection = this.connections.bySession(session) ?? null;
     if (session.isLocal) {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ErrorCode, OpCode, SpecialXid } from '@meerkat/protocol';
+import { ScriptedClient } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import {
   create,
@@ -312,4 +313,53 @@ test('if the successor does not get the proposals, the members elect a leader', 
   assert.equal(leader.replica?.member?.stepDown(near.id), null);
   assert.equal(client.call(...create('/b')).err, ErrorCode.ok);
   assert.notEqual(cluster.leader, near);
+});
+
+test('a follower that is cut off does not become the successor', () => {
+  for (const index of [0, 1, 2, 3]) {
+    const { cluster, leader } = running({ voters: 5 });
+    const client = open(cluster, leader);
+    cluster.isolate(cluster.members.filter((each) => each !== leader)[index] as EnsembleMember);
+    assert.equal(leader.replica?.member?.stepDown(null), null);
+    client.send(...create('/a'));
+    cluster.advance(50);
+    assert.deepEqual([client.takeSummary(), leader.role], [['#1'], 'following']);
+  }
+});
+
+test("an observer's held write does not follow its client's move to the observer's follower", () => {
+  const afterStepDown = () => {
+    const { cluster, leader } = running({ observers: 1, observerMasters: true, diskLatencyMs: 3 });
+    const observer = cluster.first('observing');
+    const old = cluster.open(observer);
+    cluster.advance(50);
+    const master = cluster.member(observer.replica?.member?.learnerMasterId ?? 0);
+    cluster.fabric.setBlocked(observer.host, master.host, true);
+    old.send(...create('/late'));
+    cluster.advance(10);
+    const { epoch } = leader;
+    leader.replica?.member?.stepDown(null);
+    cluster.advance(5);
+    cluster.fabric.heal();
+    return { cluster, observer, old, epoch };
+  };
+  const first = afterStepDown();
+  let servesAfterMs = 0;
+  for (; !first.observer.isServing || first.observer.epoch === first.epoch; servesAfterMs++) {
+    first.cluster.advance(1);
+  }
+  const masterId = first.observer.replica?.member?.learnerMasterId ?? 0;
+  const outcomes = new Set<number | undefined>();
+  // The client moves at each moment around the one at which the observer submits the write again.
+  for (let ms = servesAfterMs - 10; ms <= servesAfterMs + 2; ms++) {
+    const { cluster, old } = afterStepDown();
+    cluster.advance(ms);
+    const moved = new ScriptedClient(cluster.server(cluster.member(masterId)));
+    moved.sendHandshake({ session: old.session });
+    const { err } = moved.call(...exists('/late'));
+    cluster.advance(200);
+    assert.equal(moved.call(...exists('/late')).err, err, `after ${ms} ms`);
+    outcomes.add(err);
+  }
+  assert.deepEqual(outcomes, new Set([ErrorCode.noNode, ErrorCode.ok]));
 });

@@ -1,6 +1,6 @@
 /**
  * Passes the leadership to a follower, without an election. The leader has stopped proposing. It
- * waits until a follower has logged all proposals, and names it to all learners, who then join it
+ * waits until a follower has logged all proposals and answered a new PING, and names it to all learners, who then join it
  * as after a reconfiguration. The successor checks the histories of its quorum like any leader, so
  * a wrong choice only causes an election.
  */
@@ -78,7 +78,8 @@ export class Handover implements TimerListener {
     if (this.successor !== null) return this.#followers().some(({ sid }) => sid === this.successor);
     if (this.refusal !== null) return false;
     const ready = this.#candidates().find(
-      ({ ackedZxid, syncedZxid }) => Math.max(ackedZxid, syncedZxid) >= recent.newestZxid,
+      ({ ackedZxid, syncedZxid, askedRound, answeredRound }) =>
+        answeredRound === askedRound && Math.max(ackedZxid, syncedZxid) >= recent.newestZxid,
     );
     if (ready !== undefined) this.#announce(ready.sid);
     return true;

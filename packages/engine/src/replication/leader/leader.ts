@@ -140,6 +140,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     if (this.#isActive && hold.limitMs > 0) {
       intake.stopServing();
       this.#handover = new Handover(this.#context, this.#learners, null, false);
+      this.#broadcast.ping();
     }
     this.#finish(onFinished);
   }
@@ -150,6 +151,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     const handover = new Handover(this.#context, this.#learners, successor, true);
     if (handover.refusal !== null) return handover.refusal;
     this.#handover = handover;
+    this.#broadcast.ping();
     this.#stepDown({ code: 'steppedDown' });
     return null;
   }

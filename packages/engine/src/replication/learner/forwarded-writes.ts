@@ -140,6 +140,9 @@ export class ForwardedWrites implements WriteRoute {
 
   /** See `WriteRoute`. The answer arrives in `onRevalidated`. */
   revalidate(connection: ClientConnection, sessionHi: number, sessionLo: number): void {
+    const session = this.#sessions.get(sessionHi, sessionLo);
+    // Requests that arrive through an observer from now on belong to an older connection.
+    if (session !== undefined) session.owner = this;
     this.#sendRevalidate(connection, sessionHi, sessionLo, connection.sessionTimeoutMs);
   }
 

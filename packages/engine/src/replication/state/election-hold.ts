@@ -78,13 +78,19 @@ export class ElectionHold implements TimerListener {
     this.#closeOverdue();
   }
 
-  /** Continues with the held connections. The member has its new write route. */
-  onServing(epoch: number): void {
+  /**
+   * Continues with the held connections. The member has its new write route.
+   *
+   * @param isBehindFollower whether it observes through a follower. That one has to refuse the
+   *   writes of moved sessions in the leader's place, which ZooKeeper does not do.
+   */
+  onServing(epoch: number, isBehindFollower: boolean): void {
     const { intake, membership } = this.#context;
     const isNext = epoch === this.#epoch + 1;
     this.#epoch = epoch;
     if (this.#route === null) return;
     if (!isNext) return this.abandon('epoch');
+    if (isBehindFollower && !this.areMovesLogged) return this.abandon('leader');
     if (membership.current.version !== this.#configVersion) return this.abandon('configuration');
     if (!intake.isServing) return this.abandon('notServing');
     // The timer is late if this process has paused.
