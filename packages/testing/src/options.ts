@@ -40,6 +40,11 @@ export interface TestEnsembleOptions {
   /** The maximum session timeout, ms. Default 60,000, or 20 ticks if that is more. */
   readonly maxSessionTimeoutMs?: number;
   /**
+   * Time for which members keep their connections without a leader, ms; a server has 2000.
+   * Default 0: as in ZooKeeper, an election disconnects all clients.
+   */
+  readonly electionHoldMs?: number;
+  /**
    * Other settings of the members, by their names in the engine. By default TTL znodes are enabled,
    * `initLimit` is 2 ticks, and `syncLimit` is 5.
    */
@@ -72,6 +77,10 @@ export function validateOptions(options: TestEnsembleOptions): void {
     if (value === undefined || (Number.isInteger(value) && value > 0)) continue;
     throw invalidOption(name, value, 'a whole number of ms, at least 1');
   }
+  const { electionHoldMs = 0 } = options;
+  if (!Number.isInteger(electionHoldMs) || electionHoldMs < 0) {
+    throw invalidOption('electionHoldMs', electionHoldMs, 'a whole number of ms, at least 0');
+  }
 }
 
 /** Creates the configuration of one member. */
@@ -97,8 +106,12 @@ export function configOf(
       limits: { ...defaultReplicaConfig.limits, quotaUnits: 0 },
     }),
   };
+  const config = applyReplicaSettings(base, options.config ?? {});
+  // Tests stop the leader to disconnect their clients. `config.ensemble` has a server's defaults.
+  const electionHoldMs = options.electionHoldMs ?? options.config?.ensemble?.electionHoldMs ?? 0;
   return {
-    ...applyReplicaSettings(base, options.config ?? {}),
+    ...config,
+    ensemble: config.ensemble && { ...config.ensemble, electionHoldMs },
     dataDir: dataDirectory,
     dataLogDir: dataDirectory,
   };
@@ -114,8 +127,6 @@ function ensembleOf(memberIndex: number, addresses: readonly string[]): Ensemble
     members: parseQuorumConfig(lines.join('\n')),
     // Messages take no time here: a member without a reply after two ticks has asked the wrong one.
     initLimitTicks: 2,
-    // Tests stop the leader to disconnect their clients.
-    electionHoldMs: 0,
     // All votes arrive at once, so there is no better one to wait for.
     election: { ...defaultEnsembleConfig.election, finalizeWaitMs: 10 },
   };

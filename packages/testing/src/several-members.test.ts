@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { ConnectionLossError, connect, type ZooKeeper } from '@meerkat/client';
+import { parseQuorumConfig } from '@meerkat/engine';
 import { TestEnsemble, type TestEnsembleOptions } from './index.ts';
+import { configOf } from './options.ts';
 
 /** Starts an ensemble that is closed after the test. */
 async function start(t: TestContext, options: TestEnsembleOptions): Promise<TestEnsemble> {
@@ -143,4 +145,39 @@ test('sessions of all members can be listed, expired and kept alive', async (t) 
   const mine = await ensemble.client();
   await ensemble.expireSession(mine);
   assert.deepEqual(mine.state, { status: 'expired', by: 'server' });
+});
+
+for (const [options, isKept] of [
+  [{}, false],
+  [{ electionHoldMs: 2000 }, true],
+] as const) {
+  for (const clock of ['real', 'manual'] as const) {
+    test(`with ${JSON.stringify(options)} an election ${isKept ? 'keeps' : 'closes'} connections, clock ${clock}`, async (t) => {
+      const ensemble = await start(t, { members: 3, clock, ...options });
+      const follower = ensemble.members.find(({ role }) => role === 'follower');
+      const zk = await connect(follower?.address ?? '', { ports: ensemble.ports });
+      t.after(() => zk.close());
+      const states: string[] = [];
+      zk.onState(({ status }) => states.push(status));
+      await ensemble.kill(await ensemble.leader());
+      const created = zk.create('/during').catch((error: unknown) => error);
+      await ensemble.leader();
+      await ensemble.advanceTime(3000);
+      assert.equal(states.includes('disconnected'), !isKept);
+      if (isKept) assert.equal(await created, '/during');
+    });
+  }
+}
+
+test("settings of an ensemble do not bring a server's hold with them", () => {
+  const ensemble = { myId: 1, members: parseQuorumConfig('server.1=a:2888:3888') };
+  const config = configOf({ config: { ensemble } }, 0, ['127.0.0.1:1'], '/data');
+  assert.equal(config.ensemble?.electionHoldMs, 0);
+});
+
+test('a negative hold is refused', async () => {
+  await assert.rejects(
+    TestEnsemble.start({ electionHoldMs: -1 }),
+    /electionHoldMs is -1, expected/,
+  );
 });

@@ -5,12 +5,15 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import type { LeaderChange } from '@meerkat/api';
+import type { Cluster, LeaderChange, Session } from '@meerkat/api';
 import { runMeerkat } from '../../harness/meerkat.ts';
 import { freePort } from '../../harness/ports.ts';
 import { until } from '../../harness/until.ts';
 import { startAdminEnsemble, startAdminServer } from '../../support/admin/admin-servers.ts';
 import { ApiUser, accepted, refused } from '../../support/admin/api-user.ts';
+import { untilCluster } from '../../support/admin/cluster-answers.ts';
+import { request } from '../../support/admin/http.ts';
+import { getApi, openClient, openSilent, untilEnded } from '../../support/admin/session-api.ts';
 import { asSuperuser, superuserKey } from '../../support/admin/superuser.ts';
 
 function post(url: string, json: object = {}, headers: Record<string, string> = asSuperuser) {
@@ -25,7 +28,13 @@ function command(url: string, ...args: string[]) {
 test('a superuser changes the leader through any member', async (t) => {
   const { ensemble, urlOf } = await startAdminEnsemble(t, {
     observers: ['meerkat'],
-    config: { ...superuserKey, syncLimit: 240, 'audit.enable': 'true', 'audit.format': 'json' },
+    config: {
+      ...superuserKey,
+      syncLimit: 240,
+      electionHoldMs: 10_000,
+      'audit.enable': 'true',
+      'audit.format': 'json',
+    },
   });
   const leaderId = async (): Promise<number> => {
     await ensemble.untilServing();
@@ -66,6 +75,32 @@ test('a superuser changes the leader through any member', async (t) => {
     }
   });
 
+  await t.test('metrics, events, the log and the sessions show a kept connection', async (t) => {
+    const home = ensemble.member(await leaderId());
+    const { zk, id } = await openClient(t, home.connectString);
+    await zk.create('/kept', '', { mode: 'ephemeral' });
+    await accepted(post(urlOf(home.id)));
+    await zk.sync();
+    assert.equal(await home.monitored('zk_meerkat_election_connections_kept'), 1);
+    assert.equal(await home.monitored('zk_meerkat_election_connections_closed_not_serving'), 0);
+    await home.until('it logs the hold', async () => /has kept 1 of 1 connections/.test(home.log));
+    await until('Prometheus has the counters', async () => {
+      const { text } = await request(`${urlOf(home.id)}/metrics`);
+      assert.match(text, /^meerkat_election_connections_closed_total\{reason="timeout"\} 0$/m);
+      return /^meerkat_election_connections_kept_total 1$/m.test(text);
+    });
+    const { events } = await new ApiUser(urlOf(home.id)).get<Cluster>('/cluster?fresh');
+    const lost = events.find(({ kind }) => kind === 'leaderLost');
+    assert.deepEqual([lost?.handedOver, lost?.connections], [true, { kept: 1, closed: [] }]);
+    await ensemble.untilServing();
+    for (const member of ensemble.members) {
+      const session = await getApi<Session>(urlOf(member.id), `/sessions/${id}`);
+      assert.deepEqual([session.state, session.memberId], ['connected', String(home.id)]);
+    }
+    await zk.close();
+    assert.equal((await untilEnded(urlOf(home.id), id)).disconnection, null);
+  });
+
   await t.test('the command skips a member that is down', async () => {
     const former = await leaderId();
     const { code, stdout } = await command(`127.0.0.1:${await freePort()},${urlOf(4)}`, '--json');
@@ -93,6 +128,24 @@ test('a superuser changes the leader through any member', async (t) => {
     assert.match(message, new RegExp(`server.${down.id} does not follow server.${former}`));
     assert.equal(await leaderId(), former);
   });
+});
+
+test('a client that leaves during a hold is not said to be closed by the election', async (t) => {
+  const { ensemble, urlOf } = await startAdminEnsemble(t, {
+    voters: ['meerkat', 'meerkat'],
+    config: { ...superuserKey, electionHoldMs: 60_000, maxSessionTimeout: 180_000 },
+  });
+  const [leader, home] = [await ensemble.leader(), await ensemble.follower()];
+  const { raw, id } = await openSilent(t, home.port, 180_000);
+  await leader.kill();
+  await untilCluster(urlOf(home.id), ({ health }) => health.state === 'noLeader');
+  await refused(post(urlOf(home.id)), 503, 'NOTSERVING');
+  raw.destroy();
+  leader.start();
+  await ensemble.untilServing();
+  const superuser = new ApiUser(urlOf(home.id), { headers: asSuperuser });
+  assert.equal((await superuser.send('DELETE', `/sessions/${id}`)).status, 204);
+  assert.equal((await untilEnded(urlOf(home.id), id)).disconnection?.by, 'client');
 });
 
 test('a standalone server says that it has no leader to change', async (t) => {

@@ -67,5 +67,5 @@ test("step-down works in a member's directory, but not for an ordinary user", as
     });
   }
   const logs = [...ensemble.members.values()].map(({ output }) => output).join('');
-  assert.match(logs, /asked this leader to step down.*x509:CN=admin/);
+  assert.match(logs, /"operator":"x509:CN=admin".*asked this leader to step down/);
 });

@@ -29,6 +29,26 @@ export const ClusterLimit = Type.Object({
 });
 export type ClusterLimit = Static<typeof ClusterLimit>;
 
+/** Why a member has closed a connection in an election. */
+export const HoldEndReason = Type.Enum([
+  'timeout',
+  'history',
+  'epoch',
+  'configuration',
+  'leader',
+  'session',
+  'connecting',
+  'notServing',
+]);
+export type HoldEndReason = Static<typeof HoldEndReason>;
+
+/** The fate of a member's connections in an election. */
+export const HeldConnections = Type.Object({
+  kept: Type.Integer(),
+  closed: Type.Array(Type.Object({ reason: HoldEndReason, count: Type.Integer() })),
+});
+export type HeldConnections = Static<typeof HeldConnections>;
+
 /** An event that the answering member has seen. */
 export const ClusterEvent = Type.Object({
   kind: Type.Enum([
@@ -48,6 +68,9 @@ export const ClusterEvent = Type.Object({
   member: nullable(Type.String(), 'The id of the member that the event is about'),
   session: nullable(Type.String()),
   durationMs: nullable(Type.Number(), 'Of the election, sync or stall; the longest of a burst'),
+  // The commands of earlier releases refuse unknown kinds, but not unknown fields.
+  handedOver: Type.Optional(Type.Boolean({ description: 'Of leaderLost: the change was planned' })),
+  connections: Type.Optional(HeldConnections),
 });
 export type ClusterEvent = Static<typeof ClusterEvent>;
 

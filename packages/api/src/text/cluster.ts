@@ -3,12 +3,14 @@ import type {
   ClusterEvent,
   ClusterHealth,
   ClusterLimit,
+  HeldConnections,
+  HoldEndReason,
   LeaderChange,
 } from '../schemas/cluster.ts';
 import type { Language } from './language.ts';
 import { isServing, memberHint, namesText, slowText } from './members.ts';
 import { bytesText, countText, latencyText } from './quantities.ts';
-import { elapsedText, paragraph } from './wording.ts';
+import { counted, elapsedText, paragraph } from './wording.ts';
 
 type Ensemble = Pick<Cluster, 'health' | 'members' | 'nowMs'>;
 
@@ -159,7 +161,9 @@ export function eventText(
       en: `${name} leads, election took ${took}`,
       zh: `${name} 成为领导者，选举耗时 ${took}`,
     },
-    leaderLost: { en: `leader ${name} was lost`, zh: `失去领导者 ${name}` },
+    leaderLost: event.handedOver
+      ? { en: `leader ${name} stepped down`, zh: `领导者 ${name} 已退位` }
+      : { en: `leader ${name} was lost`, zh: `失去领导者 ${name}` },
     memberJoined: { en: `${name} joined`, zh: `${name} 已加入` },
     memberLost: { en: `${name} disconnected`, zh: `${name} 已断开` },
     membersChanged: { en: 'the membership changed', zh: '成员配置已变更' },
@@ -168,10 +172,42 @@ export function eventText(
     stall: { en: `this server stalled for ${took}`, zh: `本服务器停顿了 ${took}` },
     snapshotFailed: { en: 'a snapshot could not be written', zh: '快照写入失败' },
   }[event.kind][language];
+  if (event.connections !== undefined) {
+    return `${text}${language === 'en' ? ', ' : '，'}${heldText(event.connections, language)}`;
+  }
   if (count === 1) return text;
   const more = countText(count - 1);
   return { en: `${text} (and ${more} more)`, zh: `${text}（另有 ${more} 次）` }[language];
 }
+
+/** Says how many connections a member has kept through an election, and why it closed others. */
+function heldText({ kept, closed }: HeldConnections, language: Language): string {
+  const parts = closed.map(
+    ({ reason, count }) =>
+      ({
+        en: `${countText(count)} closed (${closingReasons[reason].en})`,
+        zh: `关闭 ${countText(count)} 个（${closingReasons[reason].zh}）`,
+      })[language],
+  );
+  return {
+    en: [`${counted(kept, 'connection')} kept`, ...parts].join(', '),
+    zh: [`保持 ${countText(kept)} 个连接`, ...parts].join('，'),
+  }[language];
+}
+
+const closingReasons: Readonly<Record<HoldEndReason, Record<Language, string>>> = {
+  timeout: { en: 'no leader in time', zh: '未能及时选出领导者' },
+  history: { en: 'the history was cut or replaced', zh: '历史被截断或替换' },
+  epoch: { en: 'the leader is not of the next epoch', zh: '接任的不是下一个纪元的领导者' },
+  configuration: { en: 'the membership changed', zh: '成员配置已变更' },
+  leader: { en: 'the former leader did not hold connections', zh: '原领导者不支持保持连接' },
+  session: {
+    en: 'the client left or was too slow, or its session ended',
+    zh: '客户端已离开或过慢，或会话已结束',
+  },
+  connecting: { en: 'still connecting', zh: '尚未完成连接' },
+  notServing: { en: 'this member stopped serving', zh: '本成员已停止服务' },
+};
 
 /** Says who leads after a step-down, and whether that was the wish. */
 export function leaderChangeText(

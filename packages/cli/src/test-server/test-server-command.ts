@@ -27,6 +27,7 @@ interface ParsedOptions {
   readonly storage: 'memory' | 'directory';
   readonly clock: 'real' | 'manual';
   readonly tickTime: number;
+  readonly electionHold: number;
   readonly sessionTimeout?: { readonly minMs: number; readonly maxMs: number };
   readonly controlPort: number;
   readonly parent?: number;
@@ -53,6 +54,12 @@ export function testServerCommand(): Command {
       'allowed session timeouts, ms (default: 2 ticks to 60000)',
       range,
     )
+    .option(
+      '--election-hold <ms>',
+      'electionHoldMs; with 0, an election disconnects all clients',
+      integer(0),
+      0,
+    )
     .option('--control-port <port>', 'HTTP port; 0 chooses a free one', integer(0), 0)
     .option('--parent <pid>', 'also exit when this process exits', integer(1))
     .addHelpText('after', help)
@@ -71,6 +78,7 @@ function optionsOf(parsed: ParsedOptions): TestServerOptions {
       storage,
       clock,
       tickTimeMs: tickTime,
+      electionHoldMs: parsed.electionHold,
       ...(sessionTimeout === undefined
         ? {}
         : {

@@ -7,6 +7,13 @@ export const clusterTexts = {
   'Try this on a copy': '在模拟集群上试一试',
   'Simulates as many voters and observers in your browser, without their data.':
     '在浏览器中模拟相同数量的投票成员和 Observer，不包含数据。',
+  'Step down': '移交领导权',
+  'To change the leader, sign in as a superuser.': '要更换领导者，请以超级用户身份登录。',
+  'The leader hands over and becomes a follower. Clients see a short pause and stay connected, unless electionHoldMs is 0.':
+    '领导者交出领导权并成为跟随者。客户端只会感到短暂停顿，连接不会断开（electionHoldMs 为 0 时除外）。',
+  'Next leader': '下一任领导者',
+  'Any follower': '任一跟随者',
+  'The leader has not changed.': '领导者未更换。',
   'Stop now?': '现在能停止吗？',
   here: '当前',
   slow: '较慢',

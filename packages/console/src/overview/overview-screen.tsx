@@ -11,6 +11,7 @@ import { EnsembleDiagram } from './ensemble-diagram.tsx';
 import { Events, RecentElection } from './events.tsx';
 import { Limits } from './limits.tsx';
 import { MembersTable } from './members-table.tsx';
+import { StepDown } from './step-down.tsx';
 
 /** The health of the ensemble in one sentence, and then the evidence for it. */
 export function OverviewScreen({ cluster }: { cluster: Cluster }) {
@@ -35,7 +36,10 @@ export function OverviewScreen({ cluster }: { cluster: Cluster }) {
           <EnsembleDiagram members={cluster.members} />
         </div>
         <MembersTable members={cluster.members} />
-        <TryOnCopy members={cluster.members} />
+        <div class="controls end">
+          <TryOnCopy members={cluster.members} />
+          <StepDown cluster={cluster} />
+        </div>
       </div>
       {cluster.limits
         .filter((limit) => limit.level !== 'ok')

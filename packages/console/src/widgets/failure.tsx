@@ -19,6 +19,10 @@ const titles: Readonly<Record<number, PlainText>> = {
   503: 'This member cannot answer now.',
 };
 
+const titlesByCode: Readonly<Record<string, PlainText>> = {
+  NOHANDOVER: 'The leader has not changed.',
+};
+
 /** Says what failed, why, and what to do. Shows nothing without an error. */
 export function Failure({
   error,
@@ -29,7 +33,7 @@ export function Failure({
 }) {
   if (error === undefined) return null;
   const { status, body } = error;
-  const title = body.code === undefined ? undefined : titles[status];
+  const title = body.code === undefined ? undefined : (titlesByCode[body.code] ?? titles[status]);
   const signIn = <Button onClick={() => openDialog.set('signIn')}>{t('Sign in')}</Button>;
   return (
     <Notice

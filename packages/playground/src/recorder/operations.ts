@@ -1,3 +1,4 @@
+import { moveXid } from '@meerkat/engine';
 import { formatLong, type JuteReader, OpCode, readTxnHeader } from '@meerkat/protocol';
 
 /** An operation of a request or a transaction. */
@@ -22,8 +23,11 @@ export function readOperation(code: number, record: JuteReader): Operation {
  * @throws JuteError
  */
 export function readTransaction(reader: JuteReader): Operation & { readonly sessionId: string } {
-  const { type, clientIdHi, clientIdLo } = readTxnHeader(reader);
-  return { ...readOperation(type, reader), sessionId: formatLong(clientIdHi, clientIdLo) };
+  const { type, cxid, clientIdHi, clientIdLo } = readTxnHeader(reader);
+  // A leader logs the move of a session as a failed write.
+  const isMove = type === OpCode.error && cxid === moveXid;
+  const operation = isMove ? { operation: 'moveSession' } : readOperation(type, reader);
+  return { ...operation, sessionId: formatLong(clientIdHi, clientIdLo) };
 }
 
 /** Whether a request with this operation becomes a transaction. */

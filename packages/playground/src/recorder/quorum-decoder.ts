@@ -1,6 +1,7 @@
 import {
   claimPacketType,
   dataReader,
+  handoverPacketType,
   PacketReader,
   type PacketReceiver,
   PacketType,
@@ -81,7 +82,7 @@ class Direction implements PacketReceiver {
 /** The path "/" and the signature, each after its length. The first byte occurs only once. */
 const snapshotEnd = utf8('\x01/\0\0\0\x0aBenWasHere');
 const sessionAndXidBytes = 12;
-const packetNames = namesByCode(PacketType);
+const packetNames = namesByCode({ ...PacketType, handover: handoverPacketType });
 const packetLimits = {
   dataBytesMax: limits.messageBytesMax,
   authIdsMax: limits.messageBytesMax,

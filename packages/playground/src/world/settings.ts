@@ -19,5 +19,7 @@ export function settingsOf(scenario: Scenario): EnsembleSettings {
     snapshotSizeFactor: scenario.snapshotSizeFactor ?? -1,
     preAllocSizeKb: 0,
     containerCheckMs: 10_000,
+    // The lessons show ZooKeeper's elections, which close all connections.
+    electionHoldMs: 0,
   };
 }

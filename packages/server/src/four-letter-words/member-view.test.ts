@@ -46,8 +46,10 @@ const counted = {
   commitsReceived: 6,
   revalidations: 7,
   disloyalVoters: 8,
+  connectionsKept: 9,
+  connectionsNotKept: { timeout: 10, notServing: 11 },
 };
-/** The counters with Java's names. */
+/** The counters with their names in `mntr`. */
 const countedLines = {
   proposal_count: 1,
   commit_count: 2,
@@ -57,6 +59,9 @@ const countedLines = {
   learner_commit_received_count: 6,
   revalidate_count: 7,
   quit_leading_due_to_disloyal_voter: 8,
+  meerkat_election_connections_kept: 9,
+  meerkat_election_connections_closed_timeout: 10,
+  meerkat_election_connections_closed_not_serving: 11,
 };
 const learner = { type: 'participant', isServing: true, isSynchronising: false } as const;
 

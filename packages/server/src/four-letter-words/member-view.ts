@@ -83,6 +83,7 @@ export class MemberView implements EnsembleMemberView {
       ['current_epoch', this.#member.epoch],
       ['log_unbroken_from', this.#member.unbrokenFrom],
       ...this.#counters(),
+      ...this.#heldConnections(),
     ];
     if (role === 'observing') lines.push(['observer_master_id', learnerMasterId ?? -1]);
     return role === 'leading' ? [...lines, ...this.#leading()] : lines;
@@ -101,6 +102,15 @@ export class MemberView implements EnsembleMemberView {
       ['revalidate_count', counters.revalidations],
       ['quit_leading_due_to_disloyal_voter', counters.disloyalVoters],
     ];
+  }
+
+  #heldConnections(): readonly (readonly [string, number])[] {
+    const { connectionsKept, connectionsNotKept } = this.#member.counters;
+    const closed = Object.entries(connectionsNotKept).map(([reason, count]) => {
+      const name = reason.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
+      return [`meerkat_election_connections_closed_${name}`, count] as const;
+    });
+    return [['meerkat_election_connections_kept', connectionsKept], ...closed];
   }
 
   proposalLine(): string {

@@ -1,4 +1,4 @@
-import type { EnsembleEvents, MemberRole, RoleDetail } from '@meerkat/engine';
+import type { EnsembleEvents, HoldReport, MemberRole, RoleDetail } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
 import { serverLimits } from '../base/limits.ts';
 import type { Log } from '../logging/log.ts';
@@ -41,6 +41,7 @@ export function logEnsemble(log: Log, myId: number, listener: EnsembleListener):
       log.fatal(`the server stops: ${reasonText(failure)}`, { exitCode, reason });
       listener.onEnsembleFailed(exitCode);
     },
+    onHoldEnded: (report) => logHold(log, myId, report),
     onMembersChanged(text, version) {
       const members = text.split('\n').filter((line) => line.startsWith('server.'));
       log.info('the members of the ensemble have changed', {
@@ -91,6 +92,17 @@ function logRole(log: Log, myId: number, role: MemberRole, detail: RoleDetail): 
       sync,
     });
   }
+}
+
+/** Clients that leave or connect during an election are no reason for a warning. */
+function logHold(log: Log, myId: number, { kept, closed, durationMs }: HoldReport): void {
+  const total = Object.values(closed).reduce((sum, count) => sum + count, 0);
+  const isRoutine = total === (closed.session ?? 0) + (closed.connecting ?? 0);
+  const text = `server ${myId} has kept ${kept} of ${kept + total} connections through the election`;
+  log[isRoutine ? 'info' : 'warn'](text, {
+    ...(total > 0 && { closed }),
+    durationMs: Math.round(durationMs),
+  });
 }
 
 /** Adds what to do to a notice that an operator has to act on. */

@@ -118,7 +118,7 @@ export const leaderDiesLesson: Lesson = {
     },
   },
   javaNote: {
-    en: 'Java compares votes in the same way, but always waits 200 ms for a better one. Meerkat does not wait for a member that refuses connections.',
-    zh: 'Java 版比较选票的规则相同，但总会多等 200 毫秒。Meerkat 不会等待拒绝连接的成员。',
+    en: 'Java compares votes in the same way, but always waits 200 ms for a better one. Meerkat does not wait for a member that refuses connections. Here, as in Java, an election disconnects every client; a Meerkat server keeps them connected for up to two seconds (`electionHoldMs`), so they see only a pause.',
+    zh: 'Java 版比较选票的规则相同，但总会多等 200 毫秒。Meerkat 不会等待拒绝连接的成员。这里与 Java 版一样，选举会断开所有客户端；真实的 Meerkat 服务器会把连接保持最多两秒（`electionHoldMs`），客户端只会感到短暂停顿。',
   },
 };

@@ -164,7 +164,7 @@ export const partitionLesson: Lesson = {
     },
   },
   javaNote: {
-    en: 'An idle Java leader answers `sync` at once, so a leader that is cut off can still return old data. Meerkat first checks that it has a majority.',
-    zh: 'Java 版的 Leader 空闲时会立即回答 `sync`，因此被隔离的 Leader 仍可能返回旧数据。Meerkat 会先确认自己仍有过半支持。',
+    en: 'An idle Java leader answers `sync` at once, so a leader that is cut off can still return old data. Meerkat first checks that it has a majority. A Meerkat server that loses its leader also waits up to two seconds (`electionHoldMs`) before it closes connections, and answers nothing meanwhile.',
+    zh: 'Java 版的 Leader 空闲时会立即回答 `sync`，因此被隔离的 Leader 仍可能返回旧数据。Meerkat 会先确认自己仍有过半支持。此外，真实的 Meerkat 服务器失去 Leader 后会先等待最多两秒（`electionHoldMs`）再断开连接，期间不作任何响应。',
   },
 };

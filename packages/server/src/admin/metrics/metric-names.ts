@@ -29,6 +29,9 @@ const descriptions: Readonly<Record<string, string>> = {
   meerkat_certificate_expires_seconds: 'Time until the first certificate of the server expires.',
   meerkat_disk_free_bytes: 'Free space for a data directory.',
   meerkat_disk_size_bytes: 'Used and free space of the file system of a data directory.',
+  meerkat_election_connections_closed_total:
+    'Connections that could not be kept through an election, by the reason.',
+  meerkat_election_connections_kept_total: 'Connections that were kept through an election.',
   meerkat_epoch_transactions_left: 'Transactions until the end of the epoch forces an election.',
   meerkat_epoch_transactions_max: 'Transactions that an epoch can have.',
   meerkat_watch_replays_total: 'Times that persistent watches got all events that they had missed.',

@@ -1,8 +1,18 @@
-import type { ClusterEvent } from '@meerkat/api';
-import type { Clock, EnsembleEvents, MemberRole, ReplicaEvents, RoleDetail } from '@meerkat/engine';
+import type { ClusterEvent, HeldConnections } from '@meerkat/api';
+import type {
+  Clock,
+  EnsembleEvents,
+  HoldEndReason,
+  HoldReport,
+  MemberRole,
+  ReplicaEvents,
+  RoleDetail,
+} from '@meerkat/engine';
 import { adminLimits } from '../base/limits.ts';
 
-type Details = Partial<Pick<ClusterEvent, 'member' | 'session' | 'durationMs'>>;
+type Details = Partial<
+  Pick<ClusterEvent, 'member' | 'session' | 'durationMs' | 'handedOver' | 'connections'>
+>;
 
 /** Keeps the last events that matter to an operator. */
 export class LastEvents {
@@ -15,6 +25,10 @@ export class LastEvents {
   readonly #clock: Clock;
   /** The learners that have joined and are still connected. */
   readonly #learners = new Set<number>();
+  /** The monotonic time at which it has last begun to serve. */
+  #servingSinceMs = 0;
+  /** The result of a hold that has ended before the role: a leader holds while it hands over. */
+  #earlyHold: Pick<Details, 'connections'> = {};
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -73,6 +87,10 @@ export class LastEvents {
         if (peer !== null && peer >= 0) this.#onNotice(kind, peer);
         events.onEnsembleNotice(kind, peer, text);
       },
+      onHoldEnded: (report) => {
+        this.#onHoldEnded(report);
+        events.onHoldEnded?.(report);
+      },
       onMembersChanged: (text, version) => {
         if (this.leaderId !== null) this.add('membersChanged');
         events.onMembersChanged(text, version);
@@ -80,16 +98,32 @@ export class LastEvents {
     };
   }
 
-  #onRole(role: MemberRole, { leader, electionMs, syncMs }: RoleDetail): void {
+  #onRole(role: MemberRole, { leader, electionMs, syncMs, reason }: RoleDetail): void {
     if (role !== 'looking') {
+      this.#servingSinceMs = this.#clock.monotonicMs();
       this.add('leaderElected', { member: String(leader), durationMs: electionMs + syncMs });
     } else {
       this.#learners.clear();
       if (this.leaderId === null) return;
       this.leaderLostMs = this.#clock.wallMs();
-      this.add('leaderLost', { member: String(this.leaderId) });
+      const handedOver = reason?.code === 'handedOver' || reason?.code === 'steppedDown';
+      this.add('leaderLost', { member: String(this.leaderId), handedOver, ...this.#earlyHold });
+      this.#earlyHold = {};
     }
     this.leaderId = leader;
+  }
+
+  /** Adds the fate of the connections to the loss of the leader that has caused the hold. */
+  #onHoldEnded({ kept, closed, durationMs }: HoldReport): void {
+    const counts = Object.entries(closed) as [HoldEndReason, number][];
+    const connections: HeldConnections = {
+      kept,
+      closed: counts.map(([reason, count]) => ({ reason, count })),
+    };
+    const beganMs = this.#clock.monotonicMs() - durationMs;
+    const lost = this.list.find(({ kind }) => kind === 'leaderLost');
+    if (this.leaderId !== null && beganMs > this.#servingSinceMs) this.#earlyHold = { connections };
+    else if (lost !== undefined) lost.connections = connections;
   }
 
   /** A learner that is refused again and again has never joined, and causes no events. */

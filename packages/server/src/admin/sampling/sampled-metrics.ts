@@ -19,8 +19,7 @@ export function sampledNumbers(
   const numbers: Record<string, number> = {};
   for (const [name, text] of serverMetrics(words)) {
     const value = Number(text);
-    if (Number.isFinite(value))
-      numbers[ownCounters.includes(name) ? `${name}_total` : name] = value;
+    if (Number.isFinite(value)) numbers[seriesOf(name)] = value;
   }
   const descriptorsMax = numbers.max_file_descriptor_count ?? -1;
   if (descriptorsMax > 0) numbers.process_max_fds = descriptorsMax;
@@ -83,8 +82,16 @@ function inSeconds({ count, sum }: Total): Total {
   return { count, sum: sum / 1000 };
 }
 
+/** `mntr` has no labels, so a reason is the end of a name there. */
+function seriesOf(name: string): string {
+  const [, family, reason] = /^(meerkat_election_connections_closed)_(.+)/.exec(name) ?? [];
+  if (family !== undefined) return `${family}_total{reason="${reason}"}`;
+  return ownCounters.includes(name) ? `${name}_total` : name;
+}
+
 /** The counters of `mntr` that ZooKeeper does not have. They get Prometheus's suffix. */
 const ownCounters = [
+  'meerkat_election_connections_kept',
   'meerkat_fair_service_waits',
   'meerkat_watch_replays',
   'meerkat_skipped_watch_replays',

@@ -70,7 +70,9 @@ export class SessionRecorder implements SessionObserver, TimerListener {
   /** See `SessionObserver`. */
   onDisconnected(session: Session, side: ClosingSide, reason: string | null): void {
     const { replica, clock } = this.#context;
-    const by = replica.isServing ? side : 'election';
+    // A client can leave during a hold, and a hold can fail when the member serves again.
+    const isElection = side === 'member' && (!replica.isServing || replica.intake.isHolding);
+    const by = isElection ? 'election' : side;
     const shortReason = reason?.slice(0, adminLimits.closeReasonLengthMax) ?? null;
     this.#note(session, { disconnection: { atMs: clock.wallMs(), by, reason: shortReason } });
   }

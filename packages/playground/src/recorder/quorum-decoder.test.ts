@@ -1,0 +1,16 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { handoverPacketType } from '@meerkat/engine';
+import { JuteWriter } from '@meerkat/protocol';
+import { QuorumDecoder } from './quorum-decoder.ts';
+
+test('the packet that names a successor has a name', () => {
+  const packet = new JuteWriter(32);
+  // The type, the zxid, eight bytes with the successor, and no identities.
+  packet.writeInt(handoverPacketType);
+  packet.writeLongFromDouble(0);
+  packet.writeInt(8);
+  packet.writeLongFromDouble(2);
+  packet.writeInt(-1);
+  assert.equal(new QuorumDecoder().decode(packet.toBytes(), false)[0]?.type, 'HANDOVER');
+});

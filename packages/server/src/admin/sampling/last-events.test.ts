@@ -1,0 +1,43 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { eventText } from '@meerkat/api/text';
+import type { EnsembleEvents, ReplicaEvents, RoleDetail } from '@meerkat/engine';
+import { ManualClock } from '../../testing/manual-clock.ts';
+import { LastEvents } from './last-events.ts';
+
+test('the fate of the connections belongs to the loss of the leader that has caused the hold', () => {
+  const clock = new ManualClock();
+  const last = new LastEvents(clock);
+  const listener = { ensemble: { onRole() {} } } as unknown as ReplicaEvents;
+  const events = last.observe(listener).ensemble as Required<EnsembleEvents>;
+  const follow = (leader: number | null, code: string | null = null): void => {
+    clock.advance(100);
+    const detail = { leader, electionMs: 1, syncMs: 1, reason: code && { code } } as RoleDetail;
+    events.onRole(leader === null ? 'looking' : 'following', detail);
+  };
+
+  follow(1);
+  follow(null, 'streamEnded');
+  follow(2);
+  events.onHoldEnded({ kept: 1200, closed: { connecting: 2 }, durationMs: 100 });
+  follow(null, 'streamEnded');
+  events.onHoldEnded({ kept: 0, closed: { timeout: 7 }, durationMs: 0 });
+  follow(3);
+  // Without connections there is no report.
+  follow(null, 'handedOver');
+  follow(4);
+  clock.advance(100);
+  events.onHoldEnded({ kept: 0, closed: { connecting: 1 }, durationMs: 0 });
+  follow(null, 'steppedDown');
+
+  const losses = last.list.filter(({ kind }) => kind === 'leaderLost').reverse();
+  assert.deepEqual(
+    losses.map((event) => eventText(event, { members: [] }, 'en')),
+    [
+      'leader server.1 was lost, 1,200 connections kept, 2 closed (still connecting)',
+      'leader server.2 was lost, 0 connections kept, 7 closed (no leader in time)',
+      'leader server.3 stepped down',
+      'leader server.4 stepped down, 0 connections kept, 1 closed (still connecting)',
+    ],
+  );
+});
