@@ -191,6 +191,10 @@ export class RawConnection {
     this.#socket.pause();
   }
 
+  resume(): void {
+    this.#socket.resume();
+  }
+
   /** Closes the socket, but not the session. */
   destroy(): void {
     this.#socket.destroy();

@@ -176,12 +176,12 @@ export class Server implements RunningServer {
   }
 
   #stopServing(): Promise<void> {
-    this.#stopped ??= new Promise((resolve) => {
+    this.#stopped ??= new Promise<void>((resolve) => {
       this.#setUp(false);
       this.#listener.close();
       this.#purge?.close();
-      this.replica.close(() => resolve(this.#closePorts()));
-    });
+      this.replica.close(() => resolve(this.#network.closeAll()));
+    }).then(() => this.#closePorts());
     return this.#stopped;
   }
 

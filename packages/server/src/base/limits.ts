@@ -4,6 +4,8 @@ export interface ServerLimits {
   readonly readBufferBytes: number;
   /** Time limit for sending the remaining data of a connection that is being closed, ms. */
   readonly closeTimeoutMs: number;
+  /** The same for all connections of a server that stops, ms. */
+  readonly lastRepliesTimeoutMs: number;
   /** File descriptors that clients cannot use: for logs, snapshots and operators. */
   readonly reservedDescriptors: number;
   /**
@@ -174,6 +176,7 @@ export interface ServerLimits {
 export const serverLimits: ServerLimits = {
   readBufferBytes: 64 * 1024,
   closeTimeoutMs: 5000,
+  lastRepliesTimeoutMs: 1000,
   reservedDescriptors: 64,
   listenBacklog: 4096,
   tlsHelloBytesMax: 17 * 1024,

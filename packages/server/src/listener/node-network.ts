@@ -70,6 +70,7 @@ export class NodeNetwork implements Network, ConnectionEvents {
   readonly #closings: DeadlineQueue<ClientConnection>;
   readonly #longAnswers: LongAnswers;
   #lastId = 0;
+  #onAllClosed: (() => void) | null = null;
 
   constructor(options: NodeNetworkOptions) {
     this.#options = options;
@@ -138,6 +139,24 @@ export class NodeNetwork implements Network, ConnectionEvents {
     connection.stream.setReading(reading);
   }
 
+  /**
+   * Closes all connections, those of clients after their unsent replies. TLS and I/O threads can
+   * have some even if the client keeps up. Resolves at the latest after `lastRepliesTimeoutMs`.
+   */
+  async closeAll(): Promise<void> {
+    for (const connection of this.#connections.values()) {
+      if (connection.isKnownToReplica) this.#closeAfterSending(connection);
+      else this.destroy(connection.id);
+    }
+    if (this.#connections.size === 0) return;
+    let timer: NodeJS.Timeout | undefined;
+    await new Promise<void>((resolve) => {
+      this.#onAllClosed = resolve;
+      timer = setTimeout(resolve, serverLimits.lastRepliesTimeoutMs);
+    });
+    clearTimeout(timer);
+  }
+
   /** Closes all connections immediately and discards unsent bytes. */
   destroyAll(): void {
     this.#handshakes.clear();
@@ -179,6 +198,7 @@ export class NodeNetwork implements Network, ConnectionEvents {
     const known = this.#connections.delete(connection.id);
     assert(known, 'a connection is closed once', connection.id);
     this.#options.onClosed(connection);
+    if (this.#connections.size === 0) this.#onAllClosed?.();
     if (!connection.isKnownToReplica) return;
     this.#options.turn.scheduleEnd();
     this.#options.events.onClientClosed(connection.id);
