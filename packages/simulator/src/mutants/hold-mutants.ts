@@ -21,7 +21,7 @@ export const holdMutants: readonly Mutant[] = [
   {
     name: 'held-event-missed',
     fault: 'the transactions of a synchronisation cause no events for held connections',
-    detectedBy: { seed: 1 },
+    detectedBy: { seed: 3 },
     file: 'engine/requests/event-delivery.js',
     find: 'if (connection === null || connection.phase !== ConnectionPhase.open)',
     replace: 'if (connection?.phase !== ConnectionPhase.open || this.#host.isHolding)',
