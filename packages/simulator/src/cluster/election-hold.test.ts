@@ -363,3 +363,16 @@ test("an observer's held write does not follow its client's move to the observer
   }
   assert.deepEqual(outcomes, new Set([ErrorCode.noNode, ErrorCode.ok]));
 });
+
+test('the leaders of epochs without writes keep their clients, and warn of no lost learner', () => {
+  const { cluster } = running();
+  const clients = cluster.members.map((member) => open(cluster, member));
+  cluster.takeNotices();
+  for (const id of [1, 2, 3, 1, 3]) {
+    assert.equal(cluster.leader.replica?.member?.stepDown(id), null);
+    cluster.advance(100);
+    assert.equal(cluster.leader.id, id);
+  }
+  for (const client of clients) assert.equal(client.call(...sequential('/s')).err, ErrorCode.ok);
+  assert.doesNotMatch(cluster.notices.join('\n'), /SNAP|learner lost/);
+});

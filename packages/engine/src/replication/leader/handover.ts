@@ -1,8 +1,8 @@
 /**
  * Passes the leadership to a follower, without an election. The leader has stopped proposing. It
- * waits until a follower has logged all proposals and answered a new PING, and names it to all learners, who then join it
- * as after a reconfiguration. The successor checks the histories of its quorum like any leader, so
- * a wrong choice only causes an election.
+ * waits until a follower has logged all proposals and answered a new PING, and names it to all
+ * learners, who then join it as after a reconfiguration. The successor checks the histories of its
+ * quorum like any leader, so a wrong choice only causes an election.
  */
 import { defaultEnsembleLimits } from '../../base/limits.ts';
 import type { TimerListener } from '../../base/ports.ts';
@@ -113,6 +113,7 @@ export class Handover implements TimerListener {
     this.successor = successor;
     for (const link of this.#learners.all()) {
       if (link.stage !== LearnerStage.serving || link.claim?.takesHandover !== true) continue;
+      link.isSentAway = true;
       const outbox = this.#learners.outboxOf(link);
       const packet = beginPacket(outbox, handoverPacketType, 0);
       outbox.writeLongFromDouble(successor);

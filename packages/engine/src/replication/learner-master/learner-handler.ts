@@ -163,6 +163,8 @@ export class LearnerHandler implements PacketReceiver {
   sharedTaken = 0;
   /** The half tick in which it last sent something. */
   lastHeardHalfTick = 0;
+  /** Whether it was told to follow a successor, so that the end of its link is no loss. */
+  isSentAway = false;
   /** Whether reading from it is paused. */
   isPaused = false;
   readonly isRaw = false;

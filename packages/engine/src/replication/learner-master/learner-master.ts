@@ -231,7 +231,7 @@ export class LearnerMaster implements PeerStreamEvents {
     this.#sync.javaLogs.onDisconnected(learner);
     this.#role.onDisconnected(learner);
     const text = `${learnerText(learner)} is disconnected: ${reason}`;
-    this.#context.notice('learner lost', learner.sid, text);
+    if (!learner.isSentAway) this.#context.notice('learner lost', learner.sid, text);
     learner.close();
   }
 }

@@ -158,10 +158,22 @@ export class LearnerSync {
     if (link.isLost || this.javaLogs.needsSnapshot(link)) return asZxid(-1);
     const { type, sid, peerLastZxid } = link;
     const { state, view } = this.#context;
+    if (this.#hasLedIdleEpoch(link)) return asZxid(state.lastProcessedZxid);
     // A Java observer acknowledges a DIFF before it is on disk. Where its acknowledgement counts,
     // it gets a snapshot.
     const isCounted = type === 'observer' && view.isVoter(sid);
     return isCounted && peerLastZxid !== state.lastProcessedZxid ? asZxid(-1) : peerLastZxid;
+  }
+
+  /**
+   * Whether a learner is at the start of an epoch that has had no transaction since. Meerkat gets
+   * there only when a quorum has the history, so it is this member's. A snapshot would cost the
+   * learner the connections that it holds.
+   */
+  #hasLedIdleEpoch({ claim, peerLastZxid }: LearnerHandler): boolean {
+    const { hold, recent } = this.#context;
+    if (hold.limitMs === 0 || claim?.takesHandover !== true || !recent.hasCommitted) return false;
+    return counterOf(peerLastZxid) === 0 && peerLastZxid > recent.zxidOf(recent.committedEnd - 1);
   }
 
   /**
