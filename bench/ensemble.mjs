@@ -1,16 +1,10 @@
-// Compares three members with three Java members: operations per second, and the time of a
-// failover.
+// Compares three members with three Java members: operations per second.
 
-import { performance } from 'node:perf_hooks';
-import { setTimeout as delay } from 'node:timers/promises';
-import { ConnectionLossError, connect } from '@meerkat/client';
 import { measure } from './load.mjs';
 import { withEnsemble } from './servers.mjs';
-import { median, milliseconds, printTable, targetResult, whole } from './table.mjs';
+import { milliseconds, printTable, targetResult, whole } from './table.mjs';
 import { targetsOf } from './targets.mjs';
 import { wipedMember } from './wiped-member.mjs';
-
-/** @import { Ensemble } from '../tests/dist/harness/ensemble.js' */
 
 /** The workloads with the required ratio to Java. */
 const workloads = [
@@ -20,15 +14,8 @@ const workloads = [
   { name: 'getData, 50 pipelined', mix: 'get', depth: 50, ratio: 8 },
   { name: '70 % reads, 20 pipelined', mix: 'mix70', depth: 20, ratio: 5 },
 ];
-/** Required failover time: as a ratio to Java's, and in ms. */
-const failoverRatio = 0.7;
-const failoverMs = 300;
 
-/**
- * @typedef {object} EnsembleResult
- * @property {Map<string, import('./load.mjs').Measured>} loads
- * @property {number[]} failoversMs
- */
+/** @typedef {Map<string, import('./load.mjs').Measured>} EnsembleResult by workload */
 
 /** @param {import('./run.mjs').BenchSettings} settings */
 export async function ensemble(settings) {
@@ -50,7 +37,7 @@ function measureAll(target, settings) {
     const { connections, seconds, warmUpSeconds } = settings;
     const load = { address: members.connectString, connections, seconds, warmUpSeconds };
     /** @type {EnsembleResult} */
-    const result = { loads: new Map(), failoversMs: [] };
+    const result = new Map();
     await measure({ ...load, mix: 'mix50', depth: 20, seconds: warmUpSeconds, warmUpSeconds: 0 });
     for (const { name, mix, depth } of workloads) {
       const measured = await measure({ ...load, mix, depth });
@@ -59,72 +46,22 @@ function measureAll(target, settings) {
       console.error(
         `  ${target}, ${name}: ${whole(operationsPerSecond)}/s, p99.9 ${milliseconds(p999Us)}${wrong}`,
       );
-      result.loads.set(name, measured);
+      result.set(name, measured);
     }
-    for (let times = 0; times < settings.failovers; times++) {
-      result.failoversMs.push(await failover(members));
-    }
-    const each = result.failoversMs.map((ms) => Math.round(ms)).join(', ');
-    console.error(`  ${target}, failovers: ${each} ms`);
     return result;
   });
-}
-
-/**
- * Measures the time from the SIGKILL of the leader to the next acknowledged write, ms. The client
- * retries without a delay, so that only the ensemble is measured.
- * @param {Ensemble} members
- */
-async function failover(members) {
-  const leader = await members.leader();
-  const others = members.without(leader).map(({ connectString }) => connectString);
-  const zk = await connect(others.join(), {
-    sessionTimeoutMs: 30_000,
-    retryDelayMs: 5,
-    reconnectJitterMs: 1,
-  });
-  const path = '/meerkat-failover';
-  await zk.create(path).catch(() => {});
-  await zk.setData(path, 'before');
-  const startMs = performance.now();
-  const killed = leader.kill();
-  // The first write may have been acknowledged by the killed leader, so the second one is measured.
-  for (let isDone = false; !isDone; ) {
-    isDone = await written(zk, path);
-    if (!isDone) await delay(1);
-  }
-  const ms = performance.now() - startMs;
-  await zk.close();
-  await killed;
-  leader.start();
-  await members.untilServing();
-  return ms;
-}
-
-/**
- * @param {import('@meerkat/client').ZooKeeper} zk
- * @param {string} path
- */
-async function written(zk, path) {
-  try {
-    await zk.setData(path, 'after', { timeoutMs: 30_000 });
-    return true;
-  } catch (error) {
-    if (error instanceof ConnectionLossError) return false;
-    throw error;
-  }
 }
 
 /**
  * @param {Map<string, EnsembleResult>} results
  * @param {import('./run.mjs').BenchSettings} settings
  */
-function report(results, { connections, seconds, failovers }) {
+function report(results, { connections, seconds }) {
   const java = results.get('java');
   const ours = results.get('meerkat');
   const rows = workloads.map(({ name, ratio }) => {
-    const theirs = java?.loads.get(name)?.operationsPerSecond ?? Number.NaN;
-    const mine = ours?.loads.get(name)?.operationsPerSecond ?? Number.NaN;
+    const theirs = java?.get(name)?.operationsPerSecond ?? Number.NaN;
+    const mine = ours?.get(name)?.operationsPerSecond ?? Number.NaN;
     const isKnown = Number.isFinite(mine / theirs);
     return [
       name,
@@ -133,8 +70,8 @@ function report(results, { connections, seconds, failovers }) {
       isKnown ? `${(mine / theirs).toFixed(1)} x` : '-',
       `${ratio} x`,
       isKnown ? targetResult(mine / theirs >= ratio) : '-',
-      milliseconds(java?.loads.get(name)?.p999Us ?? Number.NaN),
-      milliseconds(ours?.loads.get(name)?.p999Us ?? Number.NaN),
+      milliseconds(java?.get(name)?.p999Us ?? Number.NaN),
+      milliseconds(ours?.get(name)?.p999Us ?? Number.NaN),
     ];
   });
   printTable(
@@ -142,22 +79,5 @@ function report(results, { connections, seconds, failovers }) {
       `forceSync on, ${seconds} s each`,
     ['workload', 'Java', 'Meerkat', 'ratio', 'target', '', 'p99.9 Java', 'p99.9 Meerkat'],
     rows,
-  );
-  const theirs = median(java?.failoversMs ?? []);
-  const mine = median(ours?.failoversMs ?? []);
-  const isKnown = Number.isFinite(mine / theirs);
-  printTable(
-    `From kill -9 of the leader to the next write through a survivor: median of ${failovers}, tickTime 2000`,
-    ['', 'Java', 'Meerkat', 'ratio', 'target', ''],
-    [
-      [
-        'failover',
-        milliseconds(theirs * 1000),
-        milliseconds(mine * 1000),
-        isKnown ? `${(mine / theirs).toFixed(2)} x` : '-',
-        `${failoverRatio} x, ${failoverMs} ms`,
-        isKnown ? targetResult(mine <= failoverRatio * theirs && mine <= failoverMs) : '-',
-      ],
-    ],
   );
 }

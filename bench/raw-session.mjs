@@ -1,5 +1,5 @@
 // A session with little overhead, for tests with ten thousand sessions: it can ping, watch,
-// disconnect and reconnect.
+// write, disconnect and reconnect.
 import { connect } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { connect as connectTls } from 'node:tls';
@@ -10,6 +10,7 @@ import {
   openAclUnsafe,
   readConnectResponse,
   writeCreateRequest,
+  writeSetDataRequest,
 } from '@meerkat/protocol';
 import { connectFrame, requestFrame } from './frames.mjs';
 
@@ -54,7 +55,8 @@ export class RawSession {
   }
 
   /** Opens the session, or reconnects it. @returns {Promise<void>} */
-  connect() {
+  connect(port = this.#port) {
+    this.#port = port;
     return new Promise((resolve, reject) => {
       this.#onConnected = resolve;
       this.#isConnected = false;
@@ -80,9 +82,14 @@ export class RawSession {
     });
   }
 
+  /** Waits until the connection is closed. */
+  closed() {
+    return new Promise((resolve) => this.#socket?.once('close', resolve));
+  }
+
   /** Waits until the server closes the connection, then connects until it has an answer. */
   async reconnectWhenClosed() {
-    await new Promise((resolve) => this.#socket?.once('close', resolve));
+    await this.closed();
     for (;;) {
       try {
         return await this.connect();
@@ -118,6 +125,13 @@ export class RawSession {
       const data = new Uint8Array(0);
       writeCreateRequest(writer, { path, data, acl: openAclUnsafe, flags: CreateFlag.ephemeral });
     });
+  }
+
+  /** Sets the data of a znode. @param {string} path @param {Uint8Array} data */
+  setData(path, data) {
+    return this.#call(OpCode.setData, (writer) =>
+      writeSetDataRequest(writer, { path, data, version: -1 }),
+    );
   }
 
   /** Sets data watches again after a reconnection. @param {readonly string[]} paths */

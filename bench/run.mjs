@@ -36,7 +36,8 @@ Scenarios (default: throughput):
   tail        p99.9 of reads during snapshots, purges and other long work, beside Java
   sessions    many sessions: bytes each, watches, all reconnecting, all expiring
   client      the client library beside the C client and npm's, locks, a tree cache
-  ensemble    three members beside three Java members: operations per second, failover
+  ensemble    three members beside three Java members: operations per second
+  elections   clients that are disconnected, and the longest write, when a leader goes; beside Java
   streams     latency of a client with and without idle event streams of the HTTP API
   audit       writes with and without an audit log, in short alternating windows
   write-path  the same with and without authors, the changes for watches, and the archiver
@@ -67,12 +68,12 @@ Options:
   --warm-up <s>        before that (3)
   --connections <n>    of the load (50)
   --generator <path>   load for throughput from this program, which takes zkload's arguments
-  --only <server>      throughput of java or meerkat alone
+  --only <server>      measures java or meerkat alone
   --data <directory>   where the servers keep their data (the system's folder for temporary files)
   --znodes <n>         of memory and restart (1100000)
   --sessions <n>       of sessions (10000); each takes a descriptor in two processes: see ulimit -n
   --report-parts <a,b> measures only these parts of report, and keeps the others of the same day
-  --failovers <n>      how often the leader of an ensemble is killed (10)
+  --failovers <n>      rounds of elections (10)
   --log-files <n>      of history, with 77,000 transactions each; at least 2 (130)
   --floods <a,b>       large-writes, long-lists, reads, writes, multis, watches, connections (all)
   --quota <n>          fairServiceQuota during floods; 0 turns fair service off
@@ -134,6 +135,7 @@ async function runScenarios(names) {
   const { sessions } = await import('./sessions.mjs');
   const { executableStartup, startup } = await import('./startup.mjs');
   const { ensemble } = await import('./ensemble.mjs');
+  const { elections } = await import('./elections.mjs');
   const { restore } = await import('./restore.mjs');
   const { archiver, fullBackup } = await import('./backup.mjs');
   const { flood } = await import('./flood.mjs');
@@ -169,6 +171,7 @@ async function runScenarios(names) {
     backup: fullBackup,
     flood,
     ensemble,
+    elections,
     history,
     client,
     console: webConsole,

@@ -75,13 +75,17 @@ function withTlsEnsemble(parent, use) {
   return withDirectory(parent, async (directory) => {
     const { config, user } = createTlsFiles(directory);
     const ports = [await freePort(), await freePort(), await freePort()];
-    const configOf = (/** @type {number} */ id) => ({ ...config, secureClientPort: ports[id - 1] });
+    const configOf = (/** @type {number} */ id) => ({
+      ...config,
+      secureClientPort: ports[id - 1],
+      electionHoldMs: 0,
+    });
     return withEnsemble(directory, { configOf }, (ensemble) => use(ensemble, user, ports));
   });
 }
 
 /**
- * Kills the leader, which makes the followers close all connections.
+ * Kills the leader. With `electionHoldMs=0`, the followers close all connections.
  * @param {Ensemble} ensemble
  * @param {number} warmUpSeconds
  * @param {() => Promise<Herd>} untilOver resolves at the end of the period to measure

@@ -16,7 +16,7 @@ const timeoutMs = 600_000;
 
 /** @param {import('./run.mjs').BenchSettings} settings */
 export async function watchReplay({ data, watchers }) {
-  const configOf = () => ({ maxSessionTimeout: timeoutMs });
+  const configOf = () => ({ maxSessionTimeout: timeoutMs, electionHoldMs: 0 });
   const rows = [];
   for (const subtrees of [1000, 10]) {
     const { events, doneMs, readMs } = await withEnsemble(data, { configOf }, (ensemble) =>

@@ -1,0 +1,124 @@
+// Measures what the clients of the other members notice when a leader steps down, stops or dies.
+import { freePort } from '../tests/dist/harness/ports.js';
+import { adminKeys } from '../tests/dist/support/admin/admin-servers.js';
+import { request } from '../tests/dist/support/admin/http.js';
+import { asSuperuser, superuserKey } from '../tests/dist/support/admin/superuser.js';
+import { writeIntervalMs, writerCount, writeThrough } from './election-writers.mjs';
+import { withEnsemble } from './servers.mjs';
+import { median, printTable, targetResult, whole } from './table.mjs';
+import { alternate, targetsOf } from './targets.mjs';
+
+/** @import { Ensemble } from '../tests/dist/harness/ensemble.js' */
+/** @import { ServerProcess, Target } from '../tests/dist/harness/server-process.js' */
+
+/** @typedef {{ target: Target, cause: Cause, disconnected: number, longestMs: number }} Trial */
+
+/**
+ * @typedef {object} Cause
+ * @property {string} name
+ * @property {(leader: ServerProcess, adminPort: number) => Promise<void>} end
+ * @property {number} medianMsMax the target for the longest write
+ * @property {number} [worstMsMax]
+ */
+
+/** @type {Cause[]} */
+const causes = [
+  { name: 'step-down', end: (_, adminPort) => stepDown(adminPort), medianMsMax: 50 },
+  { name: 'SIGTERM', end: (leader) => leader.stop(), medianMsMax: 50 },
+  { name: 'kill -9', end: (leader) => leader.kill(), medianMsMax: 150, worstMsMax: 300 },
+];
+
+/** @param {import('./run.mjs').BenchSettings} settings */
+export async function elections(settings) {
+  const { data, only, failovers } = settings;
+  if (!Number.isInteger(failovers) || failovers < 1) {
+    throw new Error(`Cannot measure: --failovers is ${failovers}, expected a whole number from 1`);
+  }
+  const targets = targetsOf(only);
+  const adminPorts = [await freePort(), await freePort(), await freePort()];
+  /** @type {Trial[]} */
+  const trials = [];
+  await withEnsembles(data, targets, adminPorts, async (ensembles) => {
+    for (const target of alternate({ ...settings, rounds: failovers })) {
+      const ensemble = /** @type {Ensemble} */ (ensembles[targets.indexOf(target)]);
+      for (const cause of causesOf(target)) {
+        trials.push({ target, cause, ...(await measure(ensemble, cause, adminPorts)) });
+      }
+    }
+  });
+  printTable(
+    `Three members, ${whole(writerCount)} connections that write every ${writeIntervalMs} ms: the ` +
+      `clients of the members that keep running, median and worst of ${failovers}`,
+    ['', 'disconnected', 'worst', 'longest write, ms', 'worst', 'target', ''],
+    targets.flatMap((target) => causesOf(target).map((cause) => rowOf(trials, target, cause))),
+  );
+}
+
+/** ZooKeeper cannot step down. @param {Target} target */
+function causesOf(target) {
+  return causes.filter(({ name }) => target === 'meerkat' || name !== 'step-down');
+}
+
+/**
+ * Calls `use` with an ensemble of each target. One is idle while the other is measured.
+ * @param {string} data
+ * @param {readonly Target[]} targets
+ * @param {number[]} adminPorts of Meerkat's members
+ * @param {(ensembles: Ensemble[]) => Promise<void>} use
+ * @returns {Promise<void>}
+ */
+function withEnsembles(data, [target, ...others], adminPorts, use) {
+  if (target === undefined) return use([]);
+  const configOf = (/** @type {number} */ id) =>
+    target === 'java' ? {} : { ...adminKeys(adminPorts[id - 1] ?? 0), ...superuserKey };
+  return withEnsemble(data, { target, configOf }, (first) =>
+    withEnsembles(data, others, adminPorts, (rest) => use([first, ...rest])),
+  );
+}
+
+/**
+ * @param {Ensemble} ensemble
+ * @param {Cause} cause
+ * @param {number[]} adminPorts
+ */
+async function measure(ensemble, cause, adminPorts) {
+  const leader = await ensemble.leader();
+  const all = await writeThrough(ensemble.members, () =>
+    cause.end(leader, adminPorts[leader.id - 1] ?? 0),
+  );
+  if ((await ensemble.leader()) === leader) {
+    throw new Error(`Cannot measure: ${leader.name} still leads after ${cause.name}`);
+  }
+  const counted = all.filter(({ member }) => member.isRunning);
+  const disconnected = counted.filter(({ wasDisconnected }) => wasDisconnected).length;
+  const longestMs = Math.max(...counted.map((writer) => writer.longestMs));
+  console.error(`  ${cause.name}: ${disconnected} disconnected, ${whole(longestMs)} ms`);
+  if (!leader.isRunning) await leader.restart();
+  return { disconnected, longestMs };
+}
+
+/** @param {number} adminPort */
+async function stepDown(adminPort) {
+  const url = `http://127.0.0.1:${adminPort}/api/v1/cluster/step-down`;
+  const { status, text } = await request(url, { method: 'POST', headers: asSuperuser, json: {} });
+  if (status >= 300) throw new Error(`Cannot measure: the leader does not step down: ${text}`);
+}
+
+/**
+ * @param {Trial[]} trials
+ * @param {Target} target
+ * @param {Cause} cause
+ */
+function rowOf(trials, target, cause) {
+  const own = trials.filter((trial) => trial.target === target && trial.cause === cause);
+  const counts = own.map(({ disconnected }) => disconnected);
+  const times = own.map(({ longestMs }) => longestMs);
+  const [worstCount, worstMs] = [Math.max(...counts), Math.max(...times)];
+  const figures = [median(counts), worstCount, median(times), worstMs].map(whole);
+  if (target === 'java') return [`Java, ${cause.name}`, ...figures];
+  const { name, medianMsMax, worstMsMax } = cause;
+  const isMet =
+    worstCount === 0 && median(times) <= medianMsMax && worstMs <= (worstMsMax ?? Infinity);
+  const goal = `0, ${medianMsMax} ms${worstMsMax === undefined ? '' : `, worst ${worstMsMax}`}`;
+  return [`Meerkat, ${name}`, ...figures, goal, targetResult(isMet)];
+}
