@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -56,6 +57,9 @@ public final class CuratorPartner {
 
     public static void main(String[] arguments) throws Exception {
         client = CuratorFrameworkFactory.newClient(arguments[0], 10_000, 10_000, new RetryNTimes(5, 100));
+        List<String> states = new CopyOnWriteArrayList<>();
+        client.getConnectionStateListenable().addListener((framework, state) -> states.add(state.name()));
+        COMMANDS.put("states", w -> String.join(",", states));
         client.start();
         client.blockUntilConnected();
         locks();
