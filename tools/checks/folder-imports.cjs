@@ -65,11 +65,13 @@ const engine = {
   ],
   'replication/state': [
     'base',
+    'connections',
     'database',
     'election',
     'quorum',
     'replication/wire',
     'requests',
+    'requests/writes',
     'storage',
     'storage/log',
     'transactions',

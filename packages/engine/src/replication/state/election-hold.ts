@@ -25,16 +25,33 @@
  * 5. **No event is missed.** Only the znode of the configuration changes without a transaction, so
  *    another configuration closes all connections.
  */
-import type { TimerListener } from '../../base/ports.ts';
+
+import type { EnsembleConfig } from '../../base/ensemble-config.ts';
+import type { Clock, TimerListener } from '../../base/ports.ts';
 import { type ClientConnection, ConnectionPhase } from '../../connections/client-connection.ts';
-import type { HoldEndReason } from '../../database/replica-events.ts';
+import type { HoldEndReason, HoldReport } from '../../database/replica-events.ts';
+import type { ClientIntake } from '../../requests/client-intake.ts';
 import { HeldRoute } from '../../requests/writes/held-route.ts';
-import type { MemberContext } from './member-context.ts';
+import type { TransactionApplier } from '../../transactions/transaction-applier.ts';
+import type { MemberCounters } from './member-counters.ts';
+import type { Membership } from './membership.ts';
+
+/** The parts of `MemberContext` that a hold uses. */
+interface Holder {
+  readonly ensemble: EnsembleConfig;
+  readonly clock: Clock;
+  readonly intake: ClientIntake;
+  readonly applier: TransactionApplier;
+  readonly membership: Membership;
+  readonly counters: MemberCounters;
+  reportHold(report: HoldReport): void;
+  endTurn(): void;
+}
 
 export class ElectionHold implements TimerListener {
   /** Whether the leader of the present role logs the moves of sessions. */
   areMovesLogged = false;
-  readonly #context: MemberContext;
+  readonly #context: Holder;
   #route: HeldRoute | null = null;
   /** The held connections. The last one has the earliest deadline. */
   #held: ClientConnection[] = [];
@@ -45,7 +62,7 @@ export class ElectionHold implements TimerListener {
   #epoch = 0;
   #configVersion = 0;
 
-  constructor(context: MemberContext) {
+  constructor(context: Holder) {
     this.#context = context;
   }
 
