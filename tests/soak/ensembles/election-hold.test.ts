@@ -87,10 +87,11 @@ peerTest(
     await Partner.with('java', args, async (curator) => {
       await curator.ask('latch', '/latch', 'first');
       assert.equal(await curator.ask('leads', '/latch', 60_000), 'true');
-      for (let election = 0; election < 20; election++) {
+      for (let election = 0, turn = 0; election < 20; election++) {
         const leader = await ensemble.leader();
-        if (leader === home || election % 3 === 0) await stepDown();
-        else await (election % 3 === 1 ? leader.stop() : leader.kill());
+        const way =
+          leader === home ? 'stepDown' : (['stop', 'kill', 'stepDown'] as const)[turn++ % 3];
+        await (way === 'stop' || way === 'kill' ? leader[way]() : stepDown());
         assert.equal(await curator.ask('candidates', '/latch'), 'first');
         assert.equal(await curator.ask('leads', '/latch', 0), 'true');
         if (!leader.isRunning) await leader.restart();
