@@ -33,6 +33,7 @@ class World {
       ensemble: { ...defaultEnsembleConfig, connectLimitTicks },
       view: new QuorumView(quorumVerifierOf(parseQuorumConfig(members))),
       peers,
+      hold: { route: null },
     } as unknown as MemberContext;
     this.dial = new LeaderConnector(context, leader, port, {
       onPeerOpened: () => {},

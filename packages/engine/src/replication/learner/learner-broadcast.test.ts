@@ -25,6 +25,7 @@ class World {
     const context = {
       ensemble: { limits: defaultEnsembleLimits },
       counters: {},
+      hold: { route: null },
       countAge: () => {},
       storage: { log, committed: () => {} },
       recent: new Proxy(recent, {
