@@ -36,6 +36,8 @@ export async function adminPort(): Promise<Target> {
       'Origin: a\r\n',
       'null',
       '1e99',
+      // A standalone server refuses this route, so it has no seed.
+      'POST /api/v1/cluster/step-down',
     ],
     async run(input) {
       const line = await statusLine(url, input);
@@ -70,7 +72,6 @@ const seeds = [
   seed('GET /api/v1/watches?path=/zookeeper'),
   seed('GET /api/v1/history?seconds=60'),
   seed('GET /api/v1/export?path=/zookeeper', ['Authorization: digest ann:secret']),
-  seed('POST /api/v1/cluster/step-down', [json], '{"to":"2"}'),
   seed('PUT /api/v1/znodes/', [json, 'If-Match: *'], '{"data":"YQ==","encoding":"base64"}'),
   seed(
     'POST /api/v1/multi',
