@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { build } from 'esbuild';
+import { minifySync } from 'oxc-minify';
 import { replaceFiles } from './built-files.mjs';
 import { buildSeedWorkers } from './seeds/build-seed-workers.mjs';
 import { root } from './set-up.mjs';
@@ -26,7 +27,18 @@ const { outputFiles } = await build({
   outdir,
 });
 replaceFiles(outdir, [
-  ...outputFiles,
-  ...(await buildSeedWorkers(outdir, values)),
+  ...[...outputFiles, ...(await buildSeedWorkers(outdir, values))].map(minifiedAgain),
   { path: join(outdir, 'licenses.txt'), contents: licenses() },
 ]);
+
+/**
+ * Oxc's minifier saves another two percent after esbuild's.
+ * @param {{ path: string, contents: Uint8Array | string }} file
+ */
+function minifiedAgain({ path, contents }) {
+  if (!path.endsWith('.js')) return { path, contents };
+  const options = { module: true, compress: { target: pageOptions.target } };
+  const { code, errors } = minifySync(path, Buffer.from(contents).toString(), options);
+  if (errors.length > 0) throw new Error(`Cannot minify ${path}: ${errors[0]?.message}`);
+  return { path, contents: code };
+}
