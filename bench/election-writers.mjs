@@ -101,10 +101,11 @@ class Writer {
 /**
  * Lets sessions on all members write before, during and after `disturb`.
  * @param {readonly ServerProcess[]} members
+ * @param {number} warmUpSeconds of writes before `disturb`. A member may just have started.
  * @param {() => Promise<unknown>} disturb
  * @returns {Promise<{ member: ServerProcess, wasDisconnected: boolean, longestMs: number }[]>}
  */
-export async function writeThrough(members, disturb) {
+export async function writeThrough(members, warmUpSeconds, disturb) {
   const writers = Array.from(
     { length: writerCount },
     (_, i) => new Writer(/** @type {ServerProcess} */ (members[i % members.length]), `/w-${i}`),
@@ -120,6 +121,7 @@ export async function writeThrough(members, disturb) {
     for (; turn < due; turn++) writers[turn % writerCount]?.write();
   }, 1);
   try {
+    await delay(warmUpSeconds * 1000);
     await untilAllHaveWritten(writers);
     for (const writer of writers) writer.longestMs = 0;
     await disturb();
@@ -134,8 +136,8 @@ export async function writeThrough(members, disturb) {
 }
 
 /**
- * Waits until each session has the reply to a write that it begins from now on. @param {Writer[]}
- * writers
+ * Waits until each session has the reply to a write that it begins from now on.
+ * @param {Writer[]} writers
  */
 function untilAllHaveWritten(writers) {
   const nowMs = performance.now();

@@ -17,12 +17,19 @@ import { alternate, targetsOf } from './targets.mjs';
  * @typedef {object} Cause
  * @property {string} name
  * @property {(leader: ServerProcess, adminPort: number) => Promise<void>} end
- * @property {number} medianMsMax the target for the longest write
+ * @property {number} [medianMsMax] the target for the longest write
  * @property {number} [worstMsMax]
  */
 
+/**
+ * The floor: the longest write under the same load while the leader stays.
+ * @type {Cause}
+ */
+const noElection = { name: 'no election', end: () => Promise.resolve() };
+
 /** @type {Cause[]} */
 const causes = [
+  noElection,
   { name: 'step-down', end: (_, adminPort) => stepDown(adminPort), medianMsMax: 50 },
   { name: 'SIGTERM', end: (leader) => leader.stop(), medianMsMax: 50 },
   { name: 'kill -9', end: (leader) => leader.kill(), medianMsMax: 150, worstMsMax: 300 },
@@ -42,7 +49,8 @@ export async function elections(settings) {
     for (const target of alternate({ ...settings, rounds: failovers })) {
       const ensemble = /** @type {Ensemble} */ (ensembles[targets.indexOf(target)]);
       for (const cause of causesOf(target)) {
-        trials.push({ target, cause, ...(await measure(ensemble, cause, adminPorts)) });
+        const result = await measure(ensemble, cause, adminPorts, settings.warmUpSeconds);
+        trials.push({ target, cause, ...result });
       }
     }
   });
@@ -80,13 +88,14 @@ function withEnsembles(data, [target, ...others], adminPorts, use) {
  * @param {Ensemble} ensemble
  * @param {Cause} cause
  * @param {number[]} adminPorts
+ * @param {number} warmUpSeconds
  */
-async function measure(ensemble, cause, adminPorts) {
+async function measure(ensemble, cause, adminPorts, warmUpSeconds) {
   const leader = await ensemble.leader();
-  const all = await writeThrough(ensemble.members, () =>
+  const all = await writeThrough(ensemble.members, warmUpSeconds, () =>
     cause.end(leader, adminPorts[leader.id - 1] ?? 0),
   );
-  if ((await ensemble.leader()) === leader) {
+  if (cause !== noElection && (await ensemble.leader()) === leader) {
     throw new Error(`Cannot measure: ${leader.name} still leads after ${cause.name}`);
   }
   const counted = all.filter(({ member }) => member.isRunning);
@@ -115,8 +124,9 @@ function rowOf(trials, target, cause) {
   const times = own.map(({ longestMs }) => longestMs);
   const [worstCount, worstMs] = [Math.max(...counts), Math.max(...times)];
   const figures = [median(counts), worstCount, median(times), worstMs].map(whole);
-  if (target === 'java') return [`Java, ${cause.name}`, ...figures];
   const { name, medianMsMax, worstMsMax } = cause;
+  if (target === 'java') return [`Java, ${name}`, ...figures];
+  if (medianMsMax === undefined) return [`Meerkat, ${name}`, ...figures];
   const isMet =
     worstCount === 0 && median(times) <= medianMsMax && worstMs <= (worstMsMax ?? Infinity);
   const goal = `0, ${medianMsMax} ms${worstMsMax === undefined ? '' : `, worst ${worstMsMax}`}`;
