@@ -312,7 +312,8 @@ export interface EnsembleLimits {
   readonly endedSessionsMax: number;
   /**
    * Bytes that may wait to be sent to a learner. Above it, the learner is disconnected and has to
-   * synchronise again.
+   * synchronise again. Until a learner that reports progress has caught up, half of the history
+   * that it was sent is added.
    */
   readonly learnerBytesMax: number;
   /** Size of the committed transactions in memory, bytes (`commitLogCount` of them). */

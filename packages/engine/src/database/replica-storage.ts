@@ -237,6 +237,11 @@ export class ReplicaStorage {
     return this.#snapshots?.isBusy === true;
   }
 
+  /** Size of the snapshot that is being written, so far; 0 when there is none. */
+  get snapshotBytes(): number {
+    return this.#snapshots?.writtenBytes ?? 0;
+  }
+
   /** Starts a snapshot. Returns false when one is being written. */
   beginSnapshot(): boolean {
     return this.#canSnapshot && (this.#snapshots?.begin() ?? false);

@@ -65,6 +65,11 @@ export class SnapshotSchedule {
     return this.#writer.busy;
   }
 
+  /** See `SnapshotWriter`. */
+  get writtenBytes(): number {
+    return this.#writer.writtenBytes;
+  }
+
   /**
    * Counts committed transactions.
    *

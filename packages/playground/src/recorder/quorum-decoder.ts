@@ -5,6 +5,7 @@ import {
   PacketReader,
   type PacketReceiver,
   PacketType,
+  progressPacketType,
   type ReceivedPacket,
 } from '@meerkat/engine';
 import { JuteReader, utf8 } from '@meerkat/protocol';
@@ -64,8 +65,10 @@ class Direction implements PacketReceiver {
 
   onPacket(packet: ReceivedPacket): void {
     this.isRaw = packet.type === PacketType.snap;
-    // The lessons explain ZooKeeper's protocol, which has no history ids.
-    if (packet.type !== claimPacketType) this.#messages.push(this.#describe(packet));
+    // The lessons explain ZooKeeper's protocol, which has no history ids and no reports of
+    // progress.
+    if (packet.type === claimPacketType || packet.type === progressPacketType) return;
+    this.#messages.push(this.#describe(packet));
   }
 
   onRaw(bytes: Uint8Array, start: number, end: number): number {

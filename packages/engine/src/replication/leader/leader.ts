@@ -375,6 +375,10 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     if (this.#phase === 'broadcast') {
       if (isWholeTick && !this.#hasQuorum()) return this.#end({ code: 'quorumLost' });
       this.#broadcast.ping();
+    } else if (this.#phase === 'sync' && this.#hasQuorum(true)) {
+      // Learners that have the history wait for the others, and must hear something meanwhile. An
+      // answer to a PING could be counted for a later round.
+      this.#master.announceHistory();
     } else if (this.#deadlines.tick >= this.#context.ensemble.initLimitTicks) {
       return this.#end({ code: this.#phase === 'epoch' ? 'epochTimeout' : 'syncTimeout' });
     }
@@ -528,9 +532,13 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     this.#deadlines.beginPace(link);
   }
 
-  #hasQuorum(): boolean {
+  /** @param countsProgress whether learners count that are still getting the history */
+  #hasQuorum(countsProgress = false): boolean {
     const tracker = this.#context.view.newTracker();
     for (const sid of this.#syncedVoters()) tracker.addAck(sid);
+    for (const { sid, progressReports } of this.#learners.all()) {
+      if (countsProgress && progressReports > 0) tracker.addAck(sid);
+    }
     return tracker.hasAllQuorums();
   }
 

@@ -1,7 +1,7 @@
 /**
  * The deadlines of learners (`LearnerHandler.tickOfNextAckDeadline`, `SyncLimitCheck`). A learner
  * has initLimit to get the history. From then on it must send something within syncLimit, and
- * acknowledge a proposal within syncLimit.
+ * acknowledge a proposal within syncLimit. Each report of progress starts these times again.
  */
 import type { Zxid } from '@meerkat/protocol';
 import type { EnsembleConfig } from '../../base/ensemble-config.ts';

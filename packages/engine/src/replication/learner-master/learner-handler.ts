@@ -22,7 +22,7 @@ import { WaitingTime } from '../../base/waiting-time.ts';
 import type { LearnerType } from '../../quorum/member.ts';
 import { StorageError } from '../../storage/index.ts';
 import type { TreeDigest } from '../../transactions/transaction-bytes.ts';
-import { type HistoryClaim, readClaim } from '../wire/history-claim.ts';
+import { type HistoryClaim, progressPacketType, readClaim } from '../wire/history-claim.ts';
 import {
   type LearnerHandlerLimits,
   PacketReader,
@@ -91,7 +91,7 @@ export interface LearnerHandlerEvents {
 export interface SyncStream {
   /**
    * Writes the next piece.
-   * @returns false when there is none
+   * @returns false when there is none, also in all later calls
    */
   writeNext(outbox: JuteWriter): boolean;
   close(): void;
@@ -137,6 +137,8 @@ export class LearnerHandler implements PacketReceiver {
   ackedZxid: Zxid = 0 as Zxid;
   /** The tick by which it has to send something. */
   deadlineTick = 0;
+  /** Number of its reports of progress. ZooKeeper's learners send none. */
+  progressReports = 0;
   /**
    * The last round of PINGs that it was sent. `answeredRound` is the last one that it has answered.
    */
@@ -182,6 +184,11 @@ export class LearnerHandler implements PacketReceiver {
   #syncStream: SyncStream | null = null;
   /** Packets that have to wait for the end of the stream. */
   #queuedPackets: JuteWriter | null = null;
+  /** The older ones of them, in pieces, so that a long queue is never copied or sent at once. */
+  readonly #queuedPieces: Uint8Array[] = [];
+  #queuedPiecesBytes = 0;
+  /** Size of the stream so far; 0 again when the learner has caught up. */
+  #streamedBytes = 0;
 
   constructor(
     stream: PeerStreamId,
@@ -232,7 +239,7 @@ export class LearnerHandler implements PacketReceiver {
     return this.#queuedPackets ?? this.#outbox;
   }
 
-  /** Whether a stream is being sent. */
+  /** Whether a stream is being sent, or the packets that have waited for it. */
   get isStreaming(): boolean {
     return this.#syncStream !== null;
   }
@@ -259,6 +266,11 @@ export class LearnerHandler implements PacketReceiver {
   onPacket(packet: ReceivedPacket): void {
     if (this.stage === LearnerStage.closed) return;
     this.traffic.packets++;
+    const mayReport = this.stage >= LearnerStage.syncing && this.claim !== null;
+    if (packet.type === progressPacketType && mayReport) {
+      this.progressReports++;
+      return;
+    }
     switch (this.stage) {
       case LearnerStage.hello:
         return this.#onFollowerInfo(packet);
@@ -298,6 +310,12 @@ export class LearnerHandler implements PacketReceiver {
    */
   flush(): boolean {
     if (this.stage === LearnerStage.closed) return true;
+    const queued = this.#queuedPackets;
+    if (queued !== null && queued.length >= this.#streamAheadBytes) {
+      this.#queuedPieces.push(queued.toBytes());
+      this.#queuedPiecesBytes += queued.length;
+      queued.clear();
+    }
     if (this.#syncStream !== null && this.#slices.begin()) this.#stream();
     if (this.#isClosed) return true;
     const outbox = this.#outbox;
@@ -306,11 +324,17 @@ export class LearnerHandler implements PacketReceiver {
       if (isTaken) outbox.clear();
       else this.#outbox = new JuteWriter(outboxBytes);
     }
-    return this.unsentBytes <= this.#unsentBytesMax;
+    const { unsentBytes } = this;
+    if (unsentBytes === 0 && this.stage === LearnerStage.serving) this.#streamedBytes = 0;
+    // More writes queue up behind a larger snapshot. With a fixed limit, a learner of a large and
+    // busy tree would start again for ever.
+    const extraBytes = this.progressReports > 0 ? this.#streamedBytes / 2 : 0;
+    return unsentBytes <= this.#unsentBytesMax + extraBytes;
   }
 
   get unsentBytes(): number {
-    return this.#peers.unsentBytes(this.stream) + (this.#queuedPackets?.length ?? 0);
+    const queuedBytes = this.#queuedPiecesBytes + (this.#queuedPackets?.length ?? 0);
+    return this.#peers.unsentBytes(this.stream) + queuedBytes;
   }
 
   /** Continues the stream after the network has sent everything, or after a pause. */
@@ -333,7 +357,7 @@ export class LearnerHandler implements PacketReceiver {
   #stream(): void {
     const stream = this.#syncStream;
     while (stream !== null && this.#peers.unsentBytes(this.stream) < this.#streamAheadBytes) {
-      const hasMore = this.#writeNext(stream);
+      const hasMore = this.#writeNext(stream) || this.#writeQueuedPiece();
       if (this.#isClosed) return;
       if (!hasMore) {
         const behind = this.#queuedPackets;
@@ -362,13 +386,24 @@ export class LearnerHandler implements PacketReceiver {
 
   #writeNext(stream: SyncStream): boolean {
     try {
-      return stream.writeNext(this.#outbox);
+      const before = this.#outbox.length;
+      const hasMore = stream.writeNext(this.#outbox);
+      this.#streamedBytes += this.#outbox.length - before;
+      return hasMore;
     } catch (error) {
       const isOfDisk = error instanceof StorageError || error instanceof DiskError;
       if (!isOfDisk && !(error instanceof JuteError)) throw error;
       this.#events.onStreamFailed(this, error.message);
       return true;
     }
+  }
+
+  #writeQueuedPiece(): boolean {
+    const piece = this.#queuedPieces.shift();
+    if (piece === undefined) return false;
+    this.#queuedPiecesBytes -= piece.length;
+    this.#outbox.writeBytes(piece, 0, piece.length);
+    return true;
   }
 
   #onFollowerInfo(packet: ReceivedPacket): void {

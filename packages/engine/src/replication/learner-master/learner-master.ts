@@ -98,7 +98,13 @@ export class LearnerMaster implements PeerStreamEvents {
     if (learner === undefined || this.#isClosed) return;
     this.deadlines.onHeard(learner);
     this.#context.intake.beginCommit();
+    const { progressReports } = learner;
     this.#context.attempt(() => learner.received(bytes, start, end));
+    if (learner.progressReports > progressReports) {
+      this.deadlines.extend(learner);
+      // It acknowledges nothing before it has worked through the packets in front of UPTODATE.
+      this.deadlines.beginPace(learner);
+    }
     this.#role.onPacketsHandled();
   }
 
@@ -106,7 +112,8 @@ export class LearnerMaster implements PeerStreamEvents {
     const learner = this.learners.get(stream);
     if (learner === undefined || this.#isClosed) return;
     // A long snapshot may take time, as long as the learner keeps reading.
-    if (learner.isStreaming) this.deadlines.extend(learner);
+    if (learner.isStreaming && learner.stage === LearnerStage.syncing)
+      this.deadlines.extend(learner);
     learner.onDrained();
   }
 
@@ -169,7 +176,7 @@ export class LearnerMaster implements PeerStreamEvents {
     );
   }
 
-  /** Tells the learners that the identity of the history has changed. */
+  /** Tells the learners the identity of the history. */
   announceHistory(): void {
     for (const learner of this.learners.all()) {
       if (learner.stage >= LearnerStage.syncing) this.#sendHistory(learner);
@@ -182,7 +189,7 @@ export class LearnerMaster implements PeerStreamEvents {
     const outbox = this.learners.outboxOf(learner);
     const packet = beginPacket(outbox, claimPacketType, 0);
     const { claims, hold } = this.#context;
-    writeClaim(outbox, { ...claims.own, logsMoves: hold.areMovesLogged });
+    writeClaim(outbox, { ...claims.own, logsMoves: hold.areMovesLogged, takesProgress: true });
     if (configText !== undefined) outbox.writeString(configText);
     endPacket(outbox, packet, null);
   }

@@ -5,7 +5,7 @@ import type { Clock, TimerListener } from '../../base/ports.ts';
  * learner that reads quickly would get a whole snapshot in one turn, while all clients wait.
  *
  * On a saturated leader, a pause lasts a whole turn. The next slice then takes half as long as the
- * pause, so that the learner still finishes within `initLimit`.
+ * pause, so that a Java learner still finishes within `initLimit`.
  */
 export class StreamSlices implements TimerListener {
   readonly #clock: Clock;

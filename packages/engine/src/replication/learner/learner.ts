@@ -28,6 +28,7 @@ import type { MemberContext, RoleEvents } from '../state/member-context.ts';
 import {
   claimPacketType,
   handoverPacketType,
+  progressPacketType,
   readClaim,
   writeClaim,
 } from '../wire/history-claim.ts';
@@ -94,6 +95,12 @@ export class Learner
    * this process has paused: packets that arrived during the pause are read after the call.
    */
   #silentHalfTicks = 0;
+  /** Whether the leader understands reports of progress. */
+  #mayReport = false;
+  /** Whether bytes have arrived or the log has advanced since the last timer call. */
+  #hasProgressed = false;
+  /** `ReplicaStorage.snapshotBytes` at that call. */
+  #snapshotBytes = 0;
   #epoch = 0;
   #hasReportedDifference = false;
   /**
@@ -197,6 +204,7 @@ export class Learner
 
   /** Acknowledges proposals that are durable. */
   onDurable(zxid: Zxid): void {
+    this.#hasProgressed = true;
     if (this.#phase !== 'serving' || this.#isObserver) return;
     this.#broadcast.acknowledge(zxid);
   }
@@ -220,6 +228,7 @@ export class Learner
   onPeerBytes(stream: PeerStreamId, bytes: Uint8Array, start: number, end: number): void {
     if (stream !== this.#stream || this.#phase === 'ended') return;
     this.#silentHalfTicks = 0;
+    this.#hasProgressed = true;
     this.#context.intake.beginCommit();
     this.#guard(() => this.#reader.push(bytes, start, end));
     if (this.isHeld && !this.isOver) this.#context.peers.setReading(stream, false);
@@ -248,7 +257,20 @@ export class Learner
     else this.#silentHalfTicks++;
     if (this.#silentHalfTicks > 2 * ticks) {
       this.disconnect({ code: 'leaderSilent', leader: this.#leader, ticks });
-    }
+    } else if (this.#mayReport && this.#phase !== 'serving') this.#reportProgress();
+  }
+
+  /**
+   * Tells the leader that this member has received or stored more of the history, so that its time
+   * limits begin again. A member whose disk hangs reads nothing, and so reports nothing.
+   */
+  #reportProgress(): void {
+    const { snapshotBytes } = this.#context.storage;
+    if (!this.#hasProgressed && snapshotBytes === this.#snapshotBytes) return;
+    this.#hasProgressed = false;
+    this.#snapshotBytes = snapshotBytes;
+    endPacket(this.#outbox, beginPacket(this.#outbox, progressPacketType, 0), null);
+    this.#context.endTurn();
   }
 
   /** See `PacketReceiver`: a snapshot does not consist of packets. */
@@ -335,6 +357,7 @@ export class Learner
     if (claim === null) return this.refuse(packet);
     this.#takeover.identity = claim;
     this.#context.hold.areMovesLogged = claim.logsMoves === true;
+    this.#mayReport = claim.takesProgress === true;
     if (this.#data.remaining > 0) this.#takeover.configText = this.#data.readString();
     if (this.#phase !== 'synced' && this.#phase !== 'serving') return;
     this.#context.storage.history.update(identityOf(claim));

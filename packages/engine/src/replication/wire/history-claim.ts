@@ -19,12 +19,16 @@ export interface HistoryClaim extends HistoryIdentity {
   readonly takesHandover?: true;
   /** To a learner: the leader logs the moves of sessions (`ElectionHold`). */
   readonly logsMoves?: boolean;
+  /** To a learner: the leader understands the packet that reports progress. */
+  readonly takesProgress?: true;
 }
 
 /** The packet with a leader's claim, for learners that have sent theirs. Not in ZooKeeper. */
 export const claimPacketType = 101;
 /** The packet with the id of a leader's successor. Not in ZooKeeper. */
 export const handoverPacketType = 102;
+/** The packet with which a learner reports progress until it serves. Not in ZooKeeper. */
+export const progressPacketType = 103;
 
 /** Parses a claim. Returns null when there is none, or it is not valid. */
 export function parseClaim(text: string | undefined): HistoryClaim | null {
@@ -41,6 +45,7 @@ export function parseClaim(text: string | undefined): HistoryClaim | null {
     acceptsLoss: acceptsLoss === true,
     ...(fields.takesHandover === true && { takesHandover: true }),
     ...(fields.logsMoves === true && { logsMoves: true }),
+    ...(fields.takesProgress === true && { takesProgress: true }),
   };
 }
 

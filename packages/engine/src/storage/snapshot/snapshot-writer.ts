@@ -65,6 +65,11 @@ export class SnapshotWriter implements TimerListener {
     return this.#run !== null;
   }
 
+  /** Size of the slices of the current snapshot so far; 0 when there is none. */
+  get writtenBytes(): number {
+    return this.#run?.position ?? 0;
+  }
+
   /**
    * Starts a snapshot of `source`, named after its last transaction. Returns false when one is
    * being written; the request is dropped then, as in Java.
