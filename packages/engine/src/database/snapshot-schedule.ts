@@ -93,9 +93,12 @@ export class SnapshotSchedule {
     return this.#writer.start(this.#options.database);
   }
 
-  /** Starts a snapshot while the log is closed. Returns false when one is being written. */
+  /**
+   * Starts a snapshot while the log is closed, so that no client is served. Returns false when one
+   * is being written.
+   */
   beginWithoutLog(): boolean {
-    return !this.#writer.busy && this.#writer.start(this.#options.database);
+    return !this.#writer.busy && this.#writer.start(this.#options.database, false);
   }
 
   /** Cancels the current snapshot. No other one starts before `done`. */

@@ -90,6 +90,19 @@ test('a follower that stores a snapshot for longer than initLimit joins at its f
   assertJoinsAtOnce(cluster);
 });
 
+test('a follower stores its snapshot without pauses between the slices', () => {
+  const cluster = withoutFirst();
+  const member = cluster.member(1);
+  member.diskDelayMs = 5;
+  member.start();
+  cluster.until(() => member.replica?.isWritingSnapshot === true);
+  const startMs = cluster.clock.monotonicMs();
+  cluster.until(() => member.replica?.isWritingSnapshot === false);
+  // A pause would add a millisecond to each of the 100 slices.
+  const elapsedMs = cluster.clock.monotonicMs() - startMs;
+  assert.ok(elapsedMs >= 500 && elapsedMs < 600, `${elapsedMs}`);
+});
+
 for (const voters of [3, 5]) {
   test(`a new leader of ${voters} waits for the follower that it needs while that stores a snapshot`, () => {
     const cluster = withoutFirst({ voters });

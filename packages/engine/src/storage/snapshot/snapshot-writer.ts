@@ -38,6 +38,7 @@ export class SnapshotWriter implements TimerListener {
   #run: SnapshotRun | null = null;
   /** Size of the last snapshot, bytes. */
   #lastBytes = 0;
+  #hasPauses = true;
   #closeDone: DiskDone | null = null;
 
   readonly #onSliceWritten = (error: DiskError | null): void => this.#endSlice(error);
@@ -73,8 +74,10 @@ export class SnapshotWriter implements TimerListener {
   /**
    * Starts a snapshot of `source`, named after its last transaction. Returns false when one is
    * being written; the request is dropped then, as in Java.
+   *
+   * @param hasPauses false when no client is served meanwhile
    */
-  start(source: SnapshotSource): boolean {
+  start(source: SnapshotSource, hasPauses = true): boolean {
     if (this.#run !== null) return false;
     const zxid = source.lastZxid();
     const { directory, compression } = this.#options;
@@ -93,6 +96,7 @@ export class SnapshotWriter implements TimerListener {
     }
     const startMs = this.#clock.monotonicMs();
     this.#run = new SnapshotRun(zxid, source, path, file, startMs);
+    this.#hasPauses = hasPauses;
     this.#slice.clear();
     this.#run.writeHead(this.#slice);
     this.#writeSlice(this.#run, startMs);
@@ -132,7 +136,8 @@ export class SnapshotWriter implements TimerListener {
   #endSlice(error: DiskError | null): void {
     const run = this.#current();
     if (error !== null || this.#closeDone !== null) return this.#discard(run, error);
-    if (!run.ended) this.#clock.startTimer(run.restMs, this, 0);
+    if (!run.ended && this.#hasPauses) this.#clock.startTimer(run.restMs, this, 0);
+    else if (!run.ended) this.onTimer();
     else this.#options.beforeNaming(this.#onLogDurable);
   }
 
