@@ -30,6 +30,27 @@ test('the open ACL and null have the number -1 and no entry', () => {
   assert.equal(table.fromWire(nullVector, 0, 4), openAclId);
 });
 
+test('numbers begin again after 2^31, without those that are in use or were just released', () => {
+  const aclOf = (perms: number): Acl[] => [{ perms, id: { scheme: 'ip', id: '10.0.0.1' } }];
+  const table = new AclTable();
+  for (const [perms, id] of [1, 2, 3, 2 ** 31 - 2].entries()) {
+    const writer = new JuteWriter();
+    writer.writeLongFromDouble(id);
+    const wire = toWire(aclOf(perms));
+    writer.writeBytes(wire, 0, wire.length);
+    table.load(new JuteReader(writer.toBytes()));
+    table.addUsage(id);
+  }
+  assert.deepEqual([table.convertAcls(aclOf(10)), table.convertAcls(aclOf(11))], [2 ** 31 - 1, 4]);
+  assert.deepEqual([table.get(1), table.get(4)], [aclOf(0), aclOf(11)]);
+  const writer = new JuteWriter();
+  table.serialize(writer);
+  const loaded = new AclTable();
+  loaded.deserialize(new JuteReader(writer.toBytes()));
+  loaded.removeUsage(2);
+  assert.equal(loaded.convertAcls(aclOf(12)), 5);
+});
+
 test('equal ACLs share a number while they are used, and get another one later', () => {
   const table = new AclTable();
   const id = table.convertAcls(ipAcl);

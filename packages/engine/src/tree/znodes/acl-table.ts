@@ -1,6 +1,5 @@
 import {
   type Acl,
-  assert,
   JuteError,
   JuteReader,
   JuteWriter,
@@ -60,8 +59,8 @@ export class AclTable {
     }
     const acls = decode(bytes, start, end);
     if (acls === null) return openAclId;
-    assert(this.#lastId < idMax, 'ACL numbers are left', this.#lastId);
-    this.#lastId++;
+    do this.#lastId = (this.#lastId % idMax) + 1;
+    while (this.#byId.has(this.#lastId));
     this.#put({ id: this.#lastId, acls, bytes: bytes.slice(start, end), hash, uses: 1 });
     return this.#lastId;
   }
@@ -160,7 +159,7 @@ export class AclTable {
     });
   }
 
-  /** Removes all ACLs. Numbers are not reused. */
+  /** Removes all ACLs. Their numbers are reused only after all others. */
   clear(): void {
     this.#byId.clear();
     this.#byHash.clear();
@@ -176,6 +175,8 @@ export class AclTable {
 
   #forget(entry: AclEntry): void {
     this.#byId.delete(entry.id);
+    // A running snapshot and `RecentChanges` still know the number, so it must not return soon.
+    if ((entry.id - this.#lastId + idMax) % idMax < idGap) this.#lastId = entry.id;
     const rest = this.#byHash.get(entry.hash)?.filter((other) => other !== entry) ?? [];
     if (rest.length === 0) this.#byHash.delete(entry.hash);
     else this.#byHash.set(entry.hash, rest);
@@ -206,6 +207,8 @@ export const openAclBytes: Uint8Array = encode(31);
 const emptyAcl: readonly Acl[] = [{ perms: 0, id: { scheme: 'world', id: 'anyone' } }];
 const emptyAclBytes: Uint8Array = encode(0);
 const idMax = 0x7fff_ffff;
+/** A released number is skipped if fewer than so many come before it. */
+const idGap = 1 << 20;
 const scratch = new JuteWriter();
 
 function encode(perms: number): Uint8Array {
