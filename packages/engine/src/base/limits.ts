@@ -4,7 +4,7 @@ import { defaultThresholds, type Thresholds } from './thresholds.ts';
  * The limits of a replica, with their units, defaults and configuration keys. A limit without a key
  * does not exist in ZooKeeper. Every queue and buffer has a limit.
  */
-export interface Limits extends Thresholds {
+export interface Limits extends Thresholds, Partial<TreeCapacity> {
   /**
    * Size of a client's frame, bytes. `jute.maxbuffer`. A longer one closes the connection
    * (`NIOServerCnxn.readLength`).
@@ -146,6 +146,29 @@ export interface Limits extends Thresholds {
   /** Size of a slice of a snapshot, bytes. Not in ZooKeeper. */
   readonly snapshotSliceBytes: number;
 }
+
+/**
+ * The capacity of the tree. The leader refuses writes that need more, with QUOTAEXCEEDED. Those
+ * that it has accepted are applied in any case. Not in ZooKeeper.
+ */
+export interface TreeCapacity {
+  /** Memory for the names and data of znodes that have up to 16 KiB of them, bytes. */
+  readonly treeBytesMax: number;
+  /** Number of znodes. */
+  readonly znodesMax: number;
+  /** Number of distinct ACLs. */
+  readonly aclsMax: number;
+}
+
+/** The defaults, which are also the largest values. The counts leave room for pending writes. */
+export const defaultTreeCapacity: TreeCapacity = {
+  // The address of a block has 31 bits, in units of 16 bytes.
+  treeBytesMax: 2 ** 35,
+  // A table has 2^30 rows.
+  znodesMax: 1e9,
+  // A Map of V8 that entries are deleted from may fail to grow beyond 2^23.
+  aclsMax: 6e6,
+};
 
 /** The defaults. `packages/server` replaces them with values from zoo.cfg. */
 export const defaultLimits: Limits & Required<Pick<Limits, 'setAsideBytesMax' | 'setAsideMax'>> = {

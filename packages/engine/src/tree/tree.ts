@@ -1,4 +1,5 @@
 import { type Acl, assert, decodeUtf8, ErrorCode, utf8 } from '@meerkat/protocol';
+import { defaultTreeCapacity, type TreeCapacity } from '../base/limits.ts';
 import { defaultThresholds, type Thresholds } from '../base/thresholds.ts';
 import { DigestTracker } from './digest-tracker.ts';
 import { ExpiringZnodes } from './expiring-znodes.ts';
@@ -49,13 +50,14 @@ export class Tree {
   changedNode: NodeId = noNode;
   observer: TreeObserver | null = null;
   readonly #store: ZnodeStore;
-  readonly #limits: Thresholds;
+  readonly #limits: Thresholds & TreeCapacity;
 
   /** Creates the tree of a new server: the root, /zookeeper, and its quota and config. */
   constructor(options: TreeOptions) {
     this.hashSeed = (options.hashSeed ?? 0) | 0;
-    this.#limits = { ...defaultThresholds, ...options.limits };
-    const store = new ZnodeStore(this.hashSeed, options, this.#limits.largeParentChildrenMin);
+    this.#limits = { ...defaultThresholds, ...defaultTreeCapacity, ...options.limits };
+    const { largeParentChildrenMin, treeBytesMax } = this.#limits;
+    const store = new ZnodeStore(this.hashSeed, options, largeParentChildrenMin, treeBytesMax);
     this.#store = store;
     this.znodes = new ZnodeReader(store);
     this.encoder = new ZnodeEncoder(store, this.znodes);
@@ -86,6 +88,25 @@ export class Tree {
   /** Returns the memory used for znodes. */
   memory(): TreeMemory {
     return this.#store.memory();
+  }
+
+  /**
+   * Returns the limit that a write would exceed, as a text; null when there is room.
+   *
+   * @param bytes size of the name and data that need new memory; 0 for none
+   * @param acl the ACL that a znode gets; null for none
+   */
+  exceededLimit(isNew: boolean, bytes: number, acl: readonly Acl[] | null): string | null {
+    const { treeBytesMax, znodesMax, aclsMax } = this.#limits;
+    const { acls } = this;
+    if (bytes > 0 && !this.#store.slab.canAllocate(bytes)) return `${treeBytesMax / 2 ** 30} GiB`;
+    if (isNew && this.znodes.count >= znodesMax) return `${znodesMax} znodes`;
+    const { size } = acls;
+    if (size < aclsMax) return null;
+    const id = acls.convertAcls(acl);
+    const isUnknown = acls.size > size;
+    acls.removeUsage(id);
+    return isUnknown ? `${aclsMax} distinct ACLs` : null;
   }
 
   /** Resets the tree to that of a new server. */
@@ -358,8 +379,8 @@ export interface TreeOptions extends EphemeralTypeOptions {
   readonly digestEnabled: boolean;
   /** Seed for the hashes of paths, unknown to clients. Default: 0. */
   readonly hashSeed?: number;
-  /** Default: `defaultThresholds`. */
-  readonly limits?: Partial<Thresholds>;
+  /** Default: `defaultThresholds` and `defaultTreeCapacity`. */
+  readonly limits?: Partial<Thresholds & TreeCapacity>;
 }
 
 /** ZooKeeper's `READ_ACL_UNSAFE`: `world:anyone` may read. */

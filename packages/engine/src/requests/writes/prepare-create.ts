@@ -8,7 +8,7 @@ import { continueHash } from '../../tree/memory/path-index.ts';
 import { isDigestedPath, prefixStateAt } from '../../tree/znodes/digest.ts';
 import { containerOwner, isEphemeralOwner, ttlOwner } from '../../tree/znodes/ephemeral-type.ts';
 import { CreateRequest } from './create-request.ts';
-import { exceedsQuota } from './quota-check.ts';
+import { exceedsCapacity, exceedsQuota } from './quota-check.ts';
 
 /**
  * Prepares create, create2, createContainer and createTTL
@@ -48,6 +48,10 @@ export function prepareCreate(context: WriteContext, type: OpCode, counterMin?: 
   }
   const dataBytes = Math.max(0, request.dataLength);
   if (exceedsQuota(context.state, name.bytes, name.start, name.end, dataBytes, 1)) {
+    return ErrorCode.quotaExceeded;
+  }
+  const nameBytes = name.end - name.start - (slash + 1 - path.start);
+  if (exceedsCapacity(context.state, true, nameBytes + dataBytes, request.acl)) {
     return ErrorCode.quotaExceeded;
   }
   const isRaised = counterMin !== undefined && counterMin > parent.createCounter;

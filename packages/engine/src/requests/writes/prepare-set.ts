@@ -2,9 +2,9 @@ import { type Acl, checkPath, ErrorCode, Perms } from '@meerkat/protocol';
 import { fixupAcl, openAcl } from '../../access/access.ts';
 import { readAclVector, writeAclVector } from '../../access/acl-wire.ts';
 import type { WriteContext } from '../../transactions/replica-state.ts';
-import { isNull, readNullablePath } from '../../transactions/request-path.ts';
+import { isNull, lastSlash, readNullablePath } from '../../transactions/request-path.ts';
 import { prefixStateAt } from '../../tree/znodes/digest.ts';
-import { exceedsQuota } from './quota-check.ts';
+import { exceedsCapacity, exceedsQuota } from './quota-check.ts';
 
 /**
  * Prepares setData (`PrepRequestProcessor.pRequest2Txn`).
@@ -33,6 +33,10 @@ export function prepareSetData(context: WriteContext, versionMin?: number): Erro
   const growth = Math.max(0, dataLength) - Math.max(0, record.dataLength);
   if (exceedsQuota(state, bytes, start, end, growth, 0)) return ErrorCode.quotaExceeded;
   if (version !== -1 && version !== record.version) return ErrorCode.badVersion;
+  if (growth > 0) {
+    const nameBytes = end - lastSlash(bytes, start, end) - 1;
+    if (exceedsCapacity(state, false, nameBytes + dataLength, null)) return ErrorCode.quotaExceeded;
+  }
   const isRaised = versionMin !== undefined && versionMin > record.version;
   const nextVersion = isRaised ? versionMin : versionAfter(record.version);
   // The transaction begins like the request.
@@ -79,6 +83,7 @@ export function prepareSetAcl(context: WriteContext): ErrorCode {
     return ErrorCode.noAuth;
   }
   if (version !== -1 && version !== record.aversion) return ErrorCode.badVersion;
+  if (exceedsCapacity(state, false, 0, acl)) return ErrorCode.quotaExceeded;
   const nextVersion = versionAfter(record.aversion);
   writer.writeInt(end - start);
   writer.writeBytes(bytes, start, end);

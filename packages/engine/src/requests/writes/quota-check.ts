@@ -1,4 +1,4 @@
-import { decodeUtf8 } from '@meerkat/protocol';
+import { type Acl, decodeUtf8 } from '@meerkat/protocol';
 import type { ReplicaState } from '../../transactions/replica-state.ts';
 
 /**
@@ -29,6 +29,24 @@ export function exceedsQuota(
     state.onSoftQuotaExceeded(decodeUtf8(root.path, 0, root.path.length));
   }
   return countHit === 'hard' || bytesHit === 'hard';
+}
+
+/**
+ * Whether the tree has no room for a write; see `Tree.exceededLimit`. Like quotas, this uses the
+ * applied state.
+ */
+export function exceedsCapacity(
+  state: ReplicaState,
+  isNew: boolean,
+  bytes: number,
+  acl: readonly Acl[] | null,
+): boolean {
+  const limit = state.tree.exceededLimit(isNew, bytes, acl);
+  if (limit === null) return false;
+  state.onWriteRefused(
+    `the tree has reached its limit of ${limit}. Delete znodes, or move them to another ensemble`,
+  );
+  return true;
 }
 
 function isOver(

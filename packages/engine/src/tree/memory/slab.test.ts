@@ -27,6 +27,28 @@ const size = fc.oneof(
   { weight: 1, arbitrary: fc.nat({ max: 100_000 }) },
 );
 
+test('a full slab has no room for small blocks, but still allocates them', () => {
+  const slab = new Slab(1024 * 1024);
+  const held: Held[] = [];
+  const add = (bytes: number): void => {
+    held.push({ block: slab.allocate(bytes), bytes, mark: held.length % 256 });
+  };
+  while (slab.canAllocate(1024)) add(1024);
+  assert.deepEqual([slab.canAllocate(16), slab.canAllocate(sharedBytesMax + 1)], [false, true]);
+  const inPages = held.length;
+  for (let i = 0; i < 1000; i++) add(1000);
+  // A block is reused for all sizes of its class.
+  for (const each of held) fill(slab, { ...each, bytes: 1024 });
+  for (const each of held) assertFilled(slab, { ...each, bytes: 1024 });
+  const release = ({ block, bytes }: Held): void => slab.release(block, bytes);
+  held.splice(0, 1).forEach(release);
+  assert.equal(slab.canAllocate(1024), false, 'the blocks outside of pages count');
+  held.splice(inPages - 1).forEach(release);
+  assert.deepEqual([slab.canAllocate(1024), slab.canAllocate(16)], [true, false]);
+  held.forEach(release);
+  assert.deepEqual([slab.canAllocate(16), slab.usedBytes], [true, 0]);
+});
+
 test('blocks never overlap for any sequence of calls', () => {
   const steps = fc.array(fc.tuple(size, fc.nat(), fc.boolean()), { maxLength: 300 });
   fc.assert(

@@ -7,6 +7,9 @@ import { assert } from '@meerkat/protocol';
  * A segment is an array of 1 MiB; the first ones are smaller. A page has 64 KiB and contains blocks
  * of one size class. An empty page can be used for any class again, so a burst of one size does not
  * take memory from the others. Blocks larger than `sharedBytesMax` are separate arrays.
+ *
+ * So are small blocks when no page is left. Members differ in how well their pages are filled, and
+ * each must be able to apply a write that the leader had room for.
  */
 export class Slab {
   readonly #segments: Uint8Array[] = [];
@@ -20,8 +23,13 @@ export class Slab {
   readonly #freeLarge: number[] = [];
   #largeBytes = 0;
   #usedBytes = 0;
+  /** The part of `#largeBytes` that belongs to small blocks. */
+  #spilledBytes = 0;
+  readonly #bytesMax: number;
 
-  constructor() {
+  /** @param bytesMax limit for the addresses of pages, bytes */
+  constructor(bytesMax: number = addressBytesMax) {
+    this.#bytesMax = Math.min(bytesMax, addressBytesMax);
     this.#addSegment();
   }
 
@@ -35,17 +43,27 @@ export class Slab {
     return this.#segmentsBytes + this.#largeBytes;
   }
 
+  /** Whether a block of `bytes` bytes, at least one, is within the limit. Large ones always are. */
+  canAllocate(bytes: number): boolean {
+    if (bytes > sharedBytesMax) return true;
+    if (this.#usedBytes + this.#spilledBytes >= this.#bytesMax) return false;
+    return this.#hasPage || this.#roomy[classOf(bytes)] !== none;
+  }
+
   /** Allocates a block of at least `bytes` bytes with arbitrary content; `noBlock` for 0 bytes. */
   allocate(bytes: number): BlockRef {
     assert(bytes >= 0, 'a block has no negative size', bytes);
     if (bytes === 0) return noBlock;
     if (bytes > sharedBytesMax) return this.#allocateLarge(bytes);
     const sizeClass = classOf(bytes);
+    const size = sizeOfClass(sizeClass);
     let page = this.#roomy[sizeClass] as number;
-    if (page === none) page = this.#takePage(sizeClass);
+    if (page === none) {
+      if (!this.#hasPage) return this.#allocateLarge(size);
+      page = this.#takePage(sizeClass);
+    }
     const pages = this.#pages;
     const at = page * pageFields;
-    const size = sizeOfClass(sizeClass);
     let block = pages[at + freeBlockField] as number;
     if (block !== noBlock) {
       pages[at + freeBlockField] = this.viewOf(block).getInt32(this.offsetOf(block), true);
@@ -117,6 +135,11 @@ export class Slab {
     return block < 0 ? 0 : (block & segmentUnitMask) << unitShift;
   }
 
+  /** Whether there is an empty page, or room for another segment. */
+  get #hasPage(): boolean {
+    return this.#freePage !== none || this.#segments.length * segmentBytes < this.#bytesMax;
+  }
+
   #hasRoom(page: number, size: number): boolean {
     const at = page * pageFields;
     if ((this.#pages[at + freeBlockField] as number) !== noBlock) return true;
@@ -162,7 +185,6 @@ export class Slab {
 
   #addSegment(): void {
     const number = this.#segments.length;
-    assert(number < segmentsMax, 'the slab is full', number);
     // A small tree takes little memory: pages that a small segment lacks are never used.
     const pages = number < smallSegments ? segmentPages >> (smallSegments - number) : segmentPages;
     const buffer = new ArrayBuffer(pages * pageBytes);
@@ -182,6 +204,7 @@ export class Slab {
   #allocateLarge(bytes: number): BlockRef {
     const array = new Uint8Array(bytes);
     this.#largeBytes += bytes;
+    if (bytes <= sharedBytesMax) this.#spilledBytes += bytes;
     const index = this.#freeLarge.pop() ?? this.#large.length;
     this.#large[index] = { array, view: new DataView(array.buffer) };
     return ~index;
@@ -192,6 +215,7 @@ export class Slab {
     const array = this.#large[index]?.array;
     assert(array !== undefined, 'a released block is in use', block);
     this.#largeBytes -= array.length;
+    if (array.length <= sharedBytesMax) this.#spilledBytes -= array.length;
     this.#large[index] = undefined;
     this.#freeLarge.push(index);
   }
@@ -226,10 +250,11 @@ const smallSegments = 3;
 const segmentUnitShift = 16;
 const segmentUnitMask = 0xffff;
 const pageBytes = 1 << 16;
+const segmentBytes = segmentPages * pageBytes;
 const pageUnitShift = 12;
 const pageUnits = 1 << pageUnitShift;
 /** 2^31 units of 16 bytes: 32 GiB. */
-const segmentsMax = 1 << 15;
+const addressBytesMax = 2 ** 35;
 
 /** End of a list of pages. */
 const none = -1;

@@ -22,8 +22,8 @@ import type { ZnodeChange } from './znode-change.ts';
  */
 export class ZnodeStore {
   nodes: NodeTable = new NodeTable();
-  slab: Slab = new Slab();
-  index: PathIndex = new PathIndex(this.nodes, this.slab);
+  slab: Slab;
+  index: PathIndex;
   largeParents: LargeParents;
   childOrder: ChildOrder = this.#newChildOrder();
   ephemerals: Ephemerals = new Ephemerals(this.nodes);
@@ -34,9 +34,21 @@ export class ZnodeStore {
   readonly #lastParent = new LastParent();
   readonly #hashSeed: number;
   readonly #ephemeralTypes: EphemeralTypeOptions;
+  readonly #bytesMax: number | undefined;
 
-  /** @param largeChildrenMin see `Thresholds.largeParentChildrenMin` */
-  constructor(hashSeed: number, ephemeralTypes: EphemeralTypeOptions, largeChildrenMin: number) {
+  /**
+   * @param largeChildrenMin see `Thresholds.largeParentChildrenMin`
+   * @param bytesMax see `TreeCapacity.treeBytesMax`
+   */
+  constructor(
+    hashSeed: number,
+    ephemeralTypes: EphemeralTypeOptions,
+    largeChildrenMin: number,
+    bytesMax?: number,
+  ) {
+    this.#bytesMax = bytesMax;
+    this.slab = new Slab(bytesMax);
+    this.index = new PathIndex(this.nodes, this.slab);
     this.largeParents = new LargeParents(this.nodes, largeChildrenMin);
     this.#hashSeed = hashSeed;
     this.#ephemeralTypes = ephemeralTypes;
@@ -189,7 +201,7 @@ export class ZnodeStore {
   /** Removes all znodes, including the root. */
   clear(): void {
     this.nodes = new NodeTable();
-    this.slab = new Slab();
+    this.slab = new Slab(this.#bytesMax);
     this.index = new PathIndex(this.nodes, this.slab);
     this.childOrder = this.#newChildOrder();
     this.largeParents = new LargeParents(this.nodes, this.largeParents.childrenMin);
