@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { ErrorCode, OpCode, SpecialXid } from '@meerkat/protocol';
 import { ScriptedClient } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
+import { behaveLikeJava } from '../members/java-member.ts';
 import {
   create,
   ephemeral,
@@ -192,7 +193,7 @@ for (const [name, options] of [
 ] as const) {
   test(`connections are closed at once when the lost leader ${name}`, () => {
     const cluster = new ScriptedCluster({ electionHoldMs: 2000, resetMs: 1, ...options });
-    cluster.member(3).isJava = 'javaIds' in options;
+    if ('javaIds' in options) cluster.member(3).java = behaveLikeJava;
     const { leader } = cluster.start();
     assert.equal(leader.id, 3);
     const client = open(cluster, cluster.member(1));

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { progressPacketType } from '@meerkat/engine';
 import { ErrorCode } from '@meerkat/protocol';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
+import { behaveLikeJava } from '../members/java-member.ts';
 import { create, setData } from '../model/operations.ts';
 import { ackEpoch, HostilePeer, hello, packet } from '../testing/hostile-peer.ts';
 import { assertDisconnected, servingCluster } from '../testing/hostile-scripts.ts';
@@ -27,7 +28,7 @@ function withoutFirst(options: ScriptedClusterOptions = {}): ScriptedCluster {
     resetMs: 1,
     ...options,
   });
-  for (const id of options.javaIds ?? []) cluster.member(id).isJava = true;
+  for (const id of options.javaIds ?? []) cluster.member(id).java = behaveLikeJava;
   cluster.start();
   cluster.until(() => cluster.members.every(({ isServing }) => isServing));
   assert.notEqual(cluster.leader.id, 1);

@@ -29,6 +29,7 @@ import { SteadinessChecker } from '../deadlines/steadiness-checker.ts';
 import { describeReason } from '../members/describe-reason.ts';
 import { clientPort, type EnsembleMember } from '../members/ensemble-member.ts';
 import { type EnsembleSettings, membersText } from '../members/ensemble-settings.ts';
+import { behaveLikeJava } from '../members/java-member.ts';
 import { MemberWorld } from '../members/member-world.ts';
 import { isKnownToAll } from './data-files.ts';
 import { RecoveryChecker } from './recovery-checker.ts';
@@ -94,7 +95,8 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
       this.#newMember(firstId + i),
     );
     const { firstEpoch, javaIds = [] } = settings;
-    for (const member of this.members) member.isJava = javaIds.includes(member.id);
+    for (const member of this.members)
+      if (javaIds.includes(member.id)) member.java = behaveLikeJava;
     if (firstEpoch > 0 && voters > 1) for (const member of this.members) member.beginIn(firstEpoch);
     this.#recovery = new RecoveryChecker(this.history);
     this.#durability = new DurabilityChecker(this.members, this.configurations);

@@ -26,7 +26,7 @@ import {
 import { ClientPort } from './client-port.ts';
 import { ConfigurationFiles } from './configuration-files.ts';
 import { describeReason } from './describe-reason.ts';
-import { behaveLikeJava } from './java-member.ts';
+import type { behaveLikeJava } from './java-member.ts';
 
 /** How a member crashes: a power failure, which loses unsynced data, or only its process. */
 export type EndOfLife = 'power' | 'kill';
@@ -131,8 +131,11 @@ export class EnsembleMember {
    * Digest mismatches during recovery from a damaged disk. The member does not serve that state.
    */
   mismatchesOnDamagedDisk = 0;
-  /** Whether it starts as ZooKeeper 3.8 (`java-member.ts`), unless its disk is damaged. */
-  isJava = false;
+  /**
+   * `behaveLikeJava` if it starts as ZooKeeper 3.8, unless its disk is damaged. It is not imported
+   * here, so that the lessons of the playground do not load it.
+   */
+  java: typeof behaveLikeJava | null = null;
   /** Whether it does so in this life. */
   runsJava = false;
   /** Whether it is recovering from its disk. */
@@ -213,6 +216,10 @@ export class EnsembleMember {
     return `${this.config.dataLogDir}/version-2`;
   }
 
+  get isJava(): boolean {
+    return this.java !== null;
+  }
+
   get isUp(): boolean {
     return this.#replica !== null;
   }
@@ -268,7 +275,7 @@ export class EnsembleMember {
     this.#replica = replica;
     // ZooKeeper serves whatever a damaged disk has, which no other member can prevent.
     this.runsJava = this.isJava && !this.isDamaged && !this.hasDamagedFiles;
-    if (this.runsJava) behaveLikeJava(replica, peers, (text) => this.#note(text));
+    if (this.runsJava) this.java?.(replica, peers, (text) => this.#note(text));
     this.#tap(replica);
     this.isStarting = true;
     try {
