@@ -9,6 +9,7 @@ import {
   openDataDirectories,
   type RecoveryReport,
   removeLeftovers,
+  type SnapshotSource,
   StorageError,
   snapshotBytes,
   snapshotFileName,
@@ -237,11 +238,6 @@ export class ReplicaStorage {
     return this.#snapshots?.isBusy === true;
   }
 
-  /** Size of the snapshot that is being written, so far; 0 when there is none. */
-  get snapshotBytes(): number {
-    return this.#snapshots?.writtenBytes ?? 0;
-  }
-
   /** Starts a snapshot. Returns false when one is being written. */
   beginSnapshot(): boolean {
     return this.#canSnapshot && (this.#snapshots?.begin() ?? false);
@@ -317,8 +313,20 @@ export class ReplicaStorage {
   }
 
   /**
-   * Replaces all files by the database in memory: writes a snapshot and sets newer files aside. The
-   * log is closed before, and open afterwards.
+   * Starts to write a leader's snapshot, under a name that no server reads. The log is closed.
+   *
+   * @param onFailed called, possibly at once, if the disk fails before `adopt`
+   */
+  receive(source: SnapshotSource, onFailed: DiskDone): void {
+    this.#snapshots ??= this.#newSchedule(this.#mustHaveDirectories());
+    this.#adoption = onFailed;
+    const hasBegun = this.#snapshots.beginWithoutLog(source);
+    assert(hasBegun, 'no other snapshot is being written');
+  }
+
+  /**
+   * Replaces all files by the snapshot of `receive`, whose source may end after this call. Sets
+   * newer files aside, and opens the log.
    *
    * @param sharedZxid the last transaction of the files that the new history has too: 0 if they are
    *   another history; null if they are not known to differ
@@ -329,8 +337,6 @@ export class ReplicaStorage {
     const { disk } = this.#ports;
     const { dataDir, dataLogDir } = this.#config;
     const directories = this.#mustHaveDirectories();
-    const snapshots = this.#snapshots ?? this.#newSchedule(directories);
-    this.#snapshots = snapshots;
     const zxid = asZxid(this.#state.lastProcessedZxid);
     const isOther = this.isDistrusted || sharedZxid === 0;
     if (!isOther) this.history.beforeCut(zxid);
@@ -348,8 +354,6 @@ export class ReplicaStorage {
       this.open();
       done(null);
     };
-    const hasBegun = snapshots.beginWithoutLog();
-    assert(hasBegun, 'no other snapshot is being written');
   }
 
   #newSchedule(directories: DataDirectories): SnapshotSchedule {

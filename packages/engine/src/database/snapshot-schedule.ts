@@ -65,11 +65,6 @@ export class SnapshotSchedule {
     return this.#writer.busy;
   }
 
-  /** See `SnapshotWriter`. */
-  get writtenBytes(): number {
-    return this.#writer.writtenBytes;
-  }
-
   /**
    * Counts committed transactions.
    *
@@ -97,8 +92,8 @@ export class SnapshotSchedule {
    * Starts a snapshot while the log is closed, so that no client is served. Returns false when one
    * is being written.
    */
-  beginWithoutLog(): boolean {
-    return !this.#writer.busy && this.#writer.start(this.#options.database, false);
+  beginWithoutLog(source: SnapshotSource): boolean {
+    return !this.#writer.busy && this.#writer.start(source, false);
   }
 
   /** Cancels the current snapshot. No other one starts before `done`. */

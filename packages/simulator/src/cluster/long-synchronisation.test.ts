@@ -13,16 +13,25 @@ import { ScriptedCluster, type ScriptedClusterOptions } from './scripted-cluster
 
 const tickTimeMs = 200;
 const initLimitMs = 10 * tickTimeMs;
+/** The leader sends a kilobyte when the last one was read. */
 const slowLink = {
   systemBytesMax: 10,
   ensembleLimits: { streamPieceBytes: 1000, streamAheadBytes: 1 },
 };
 
-/** Member 1 is down, and needs a snapshot of 100 KB that has a slice for each of its znodes. */
+/** The leader sends 20 bytes per millisecond, and never waits for the network. */
+const slowLeader = {
+  systemBytesMax: 1e6,
+  limits: { sliceMs: Number.MIN_VALUE },
+  ensembleLimits: { streamPieceBytes: 20 },
+};
+
+/** Member 1 is down, and needs a snapshot of 100 KB. */
 function withoutFirst(options: ScriptedClusterOptions = {}): ScriptedCluster {
   const cluster = new ScriptedCluster({
     tickTimeMs,
-    snapshotSliceBytes: 1000,
+    limits: { snapshotUnsyncedBytesMax: 1000 },
+    ...slowLink,
     commitLogCount: 5,
     snapshotSizeFactor: -1,
     resetMs: 1,
@@ -61,10 +70,20 @@ function assertJoinsAtOnce(cluster: ScriptedCluster, meanwhile = (): void => {})
     since.filter((line) => /lost|looking/.test(line)),
     [],
   );
-  const [own, leaders] = [member, cluster.leader].map(
-    ({ replica }) => replica?.state.tree.digest.lo,
-  );
-  assert.equal(own, leaders);
+  assert.equal(digestOf(member), digestOf(cluster.leader));
+}
+
+function digestOf({ replica }: EnsembleMember): number {
+  return replica?.state.tree.digest.lo ?? assert.fail('the member is up');
+}
+
+function znodesOf({ replica }: EnsembleMember): number {
+  return replica?.state.tree.znodes.count ?? assert.fail('the member is up');
+}
+
+function unfinishedBytes({ disk, snapshotDirectory }: EnsembleMember): number {
+  const name = disk.list(snapshotDirectory).find((each) => each.startsWith('unfinished-'));
+  return name === undefined ? 0 : disk.sizeBytes(`${snapshotDirectory}/${name}`);
 }
 
 /** Leaves a bare majority with member 1, which has to elect a leader. */
@@ -76,7 +95,7 @@ function crashLeaderAndSpares(cluster: ScriptedCluster): void {
 
 /** Stops the disk of a member in the middle of its snapshot. */
 function hangWhileStoring(cluster: ScriptedCluster, member: EnsembleMember): void {
-  member.diskDelayMs = 50;
+  member.diskDelayMs = 100;
   member.start();
   cluster.until(() => member.replica?.isWritingSnapshot === true);
   cluster.advance(1.5 * initLimitMs);
@@ -87,34 +106,67 @@ function hangWhileStoring(cluster: ScriptedCluster, member: EnsembleMember): voi
 
 test('a follower that stores a snapshot for longer than initLimit joins at its first attempt', () => {
   const cluster = withoutFirst();
-  cluster.member(1).diskDelayMs = 50;
+  cluster.member(1).diskDelayMs = 150;
   assertJoinsAtOnce(cluster);
 });
 
-test('a follower stores its snapshot without pauses between the slices', () => {
+test('a follower that reads a long snapshot without delay joins at its first attempt', () => {
+  assertJoinsAtOnce(withoutFirst(slowLeader));
+});
+
+test('a follower stores a snapshot while it arrives, and recovers the same tree from it', () => {
   const cluster = withoutFirst();
   const member = cluster.member(1);
-  member.diskDelayMs = 5;
+  cluster.fabric.setSlow(cluster.leader.host, 'host1', 10);
   member.start();
-  cluster.until(() => member.replica?.isWritingSnapshot === true);
-  const startMs = cluster.clock.monotonicMs();
-  cluster.until(() => member.replica?.isWritingSnapshot === false);
-  // A pause would add a millisecond to each of the 100 slices.
-  const elapsedMs = cluster.clock.monotonicMs() - startMs;
-  assert.ok(elapsedMs >= 500 && elapsedMs < 600, `${elapsedMs}`);
+  cluster.until(() => unfinishedBytes(member) > 50_000);
+  assert.ok(znodesOf(member) < 60);
+  cluster.until(() => member.isServing);
+  member.crash('power');
+  cluster.isolate(member);
+  member.start();
+  assert.equal(digestOf(member), digestOf(cluster.leader));
 });
+
+test('a follower reads no more of a snapshot while its disk is behind', () => {
+  const cluster = withoutFirst();
+  const member = cluster.member(1);
+  hangWhileStoring(cluster, member);
+  cluster.advanceTicks(5);
+  assert.ok(znodesOf(member) < unfinishedBytes(member) / 1000 + 10);
+});
+
+for (const cause of ['its leader', 'its power', 'the space on its disk']) {
+  test(`a follower that loses ${cause} within a snapshot keeps its history, and joins later`, () => {
+    const cluster = withoutFirst();
+    const member = cluster.member(1);
+    cluster.fabric.setSlow(cluster.leader.host, 'host1', 10);
+    member.start();
+    const before = digestOf(member);
+    cluster.until(() => unfinishedBytes(member) > 50_000);
+    if (cause === 'its leader') cluster.fabric.cutAllOf(member.host);
+    else if (cause === 'its power') member.crash('power');
+    else member.diskFault = ({ kind }) => (kind === 'write' ? 'ENOSPC' : null);
+    if (!member.isUp) member.start();
+    cluster.until(() => member.role === 'looking' && digestOf(member) === before, 100);
+    assert.equal(unfinishedBytes(member), 0);
+    member.diskFault = () => null;
+    cluster.until(() => member.isServing);
+    assert.equal(digestOf(member), digestOf(cluster.leader));
+  });
+}
 
 for (const voters of [3, 5]) {
   test(`a new leader of ${voters} waits for the follower that it needs while that stores a snapshot`, () => {
     const cluster = withoutFirst({ voters });
     crashLeaderAndSpares(cluster);
-    cluster.member(1).diskDelayMs = 50;
+    cluster.member(1).diskDelayMs = 150;
     assertJoinsAtOnce(cluster);
   });
 }
 
 test('a new leader waits for the follower that it needs while that receives a snapshot', () => {
-  const cluster = withoutFirst(slowLink);
+  const cluster = withoutFirst();
   crashLeaderAndSpares(cluster);
   for (const { host } of cluster.members) cluster.fabric.setSlow(host, 'host1', 50);
   assertJoinsAtOnce(cluster);
@@ -151,27 +203,27 @@ test('a new leader does not wait for a follower that cannot complete its quorum'
   assert.match(cluster.takeNotices().join('\n'), /looking.*syncTimeout/);
 });
 
-/** Writes 10 KB in each tick in which member 1 stores its snapshot, `count` times in all. */
+/** Writes `count` times 10 KB as soon as member 1 has got four fifths of its snapshot. */
 function writingWhileStoring(cluster: ScriptedCluster, count: number): () => void {
-  const client = cluster.open(cluster.leader);
   const member = cluster.member(1);
-  member.diskDelayMs = 50;
+  member.diskDelayMs = 150;
   let left = count;
   return () => {
-    if (member.replica?.isWritingSnapshot !== true) return;
-    cluster.advanceTicks(1);
-    if (left-- > 0) client.send(...setData('/n0', new Uint8Array(10_000)));
+    if (znodesOf(member) < 85 || left === 0) return;
+    const client = cluster.open(cluster.leader);
+    for (; left > 0; left--) {
+      assert.equal(client.call(...setData('/n0', new Uint8Array(10_000))).err, ErrorCode.ok);
+    }
   };
 }
 
 const shortQueue = {
-  ...slowLink,
   ensembleLimits: { ...slowLink.ensembleLimits, learnerBytesMax: 20_000 },
 };
 
 test('half the size of its snapshot may wait for a follower, besides the usual limit', () => {
   const cluster = withoutFirst(shortQueue);
-  assertJoinsAtOnce(cluster, writingWhileStoring(cluster, 6));
+  assertJoinsAtOnce(cluster, writingWhileStoring(cluster, 5));
   // The follower has caught up, so the usual limit applies.
   cluster.fabric.setBlocked(cluster.leader.host, 'host1', true);
   const client = cluster.open(cluster.leader);
@@ -181,15 +233,15 @@ test('half the size of its snapshot may wait for a follower, besides the usual l
 
 test('a follower is disconnected when more than that waits for it', () => {
   const cluster = withoutFirst(shortQueue);
-  const write = writingWhileStoring(cluster, 9);
+  const write = writingWhileStoring(cluster, 7);
   cluster.member(1).start();
-  cluster.until(() => cluster.member(1).replica?.isWritingSnapshot === true);
-  for (let i = 0; i < 10; i++) write();
+  cluster.until(() => znodesOf(cluster.member(1)) >= 85);
+  write();
   assert.match(cluster.takeNotices().join('\n'), /follower 1 is disconnected: it reads too slowly/);
 });
 
 test('a follower may take longer than syncLimit for the writes behind its snapshot', () => {
-  const cluster = withoutFirst(slowLink);
+  const cluster = withoutFirst();
   const client = cluster.open(cluster.leader);
   cluster.fabric.setSlow(cluster.leader.host, 'host1', 50);
   let count = 0;
@@ -202,8 +254,7 @@ test('a follower may take longer than syncLimit for the writes behind its snapsh
 
 for (const javaIds of [[1], [2, 3]]) {
   test(`initLimit holds for a slow snapshot if ZooKeeper runs on ${javaIds.join(' and ')}`, () => {
-    const cluster = withoutFirst({ javaIds });
-    cluster.member(1).diskDelayMs = 50;
+    const cluster = withoutFirst({ ...slowLeader, javaIds });
     cluster.member(1).start();
     cluster.until(() => cluster.notices.some((line) => /follower 1 is disconnected/.test(line)));
     assert.match(

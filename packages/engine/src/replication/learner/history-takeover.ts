@@ -4,12 +4,14 @@
  * SNAP replaces everything.
  *
  * Owns the changes to disk and memory until proposals follow. Nothing is read from the leader while
- * the disk works. Memory may hold a mixture of both histories meanwhile. Refuses to add to a
+ * the disk is behind. Memory may hold a mixture of both histories meanwhile. Refuses to add to a
  * history that is not trusted, and snapshots beyond a size or time limit.
  */
 import { assert, asZxid, counterOf, JuteReader, type Zxid } from '@meerkat/protocol';
+import type { TimerListener } from '../../base/ports.ts';
 import type { RoleEndReason } from '../../base/role-end-reason.ts';
 import { type HistoryIdentity, identityOf, noIdentity } from '../../storage/files/history-id.ts';
+import { ReceivedSnapshot, streamEndBytes } from '../../storage/snapshot/received-snapshot.ts';
 import type { TreeDigest } from '../../transactions/transaction-bytes.ts';
 import type { MemberContext } from '../state/member-context.ts';
 import { readConfigText } from '../state/membership.ts';
@@ -33,12 +35,13 @@ type Stage =
   | 'awaited'
   /** Closes the log before a cut or a snapshot. */
   | 'clearing'
+  /** Loads a snapshot, and writes it to disk. */
   | 'receiving'
-  /** Writes the received snapshot to disk. */
+  /** Completes the file of the snapshot, and replaces the others by it. */
   | 'adopting'
   | 'over';
 
-export class HistoryTakeover {
+export class HistoryTakeover implements TimerListener {
   /** The identity to store with the history: the leader's, or the own one if it sends none. */
   identity: HistoryIdentity = noIdentity;
   /** The configuration of NEWLEADER, if the leader has sent it in advance. Java does not. */
@@ -48,6 +51,7 @@ export class HistoryTakeover {
   #stage: Stage = 'awaited';
   #kind: 'none' | 'DIFF' | 'TRUNC' | 'SNAP' = 'none';
   #snapshot: SnapshotReceiver | null = null;
+  #file: ReceivedSnapshot | null = null;
   /** The zxid of the snapshot. */
   #snapshotZxid: Zxid = asZxid(0);
   #snapshotSinceMs = 0;
@@ -79,6 +83,7 @@ export class HistoryTakeover {
 
   /** Whether the disk works, so that nothing may be read. */
   get isDiskBusy(): boolean {
+    if (this.isReceiving) return this.#isTooMuch(this.#file?.waiting.length ?? 0);
     return this.#stage === 'clearing' || this.#stage === 'adopting';
   }
 
@@ -132,10 +137,25 @@ export class HistoryTakeover {
    */
   receive(bytes: Uint8Array, start: number, end: number): number {
     const snapshot = this.#snapshot;
-    assert(snapshot !== null, 'a snapshot is being received');
+    const file = this.#file;
+    assert(snapshot !== null && file !== null, 'a snapshot is being received');
     const taken = snapshot.push(bytes, start, end);
-    if (snapshot.isDone) this.#adopt();
+    file.waiting.writeBytes(bytes, start, start + taken);
+    if (snapshot.isDone) {
+      this.#adopt();
+      file.end(snapshot.nodeCount);
+    }
     return taken;
+  }
+
+  /** Resumes reading after the disk has taken the waiting bytes. */
+  onTimer(): void {
+    if (this.isReceiving) this.#events.onDiskReady();
+  }
+
+  /** Whether so many waiting bytes pause reading. Until then, loading continues during a sync. */
+  #isTooMuch(bytes: number): boolean {
+    return bytes > streamEndBytes + this.#context.config.limits.snapshotUnsyncedBytesMax;
   }
 
   #addTo(ownZxid: Zxid): void {
@@ -185,7 +205,7 @@ export class HistoryTakeover {
   }
 
   #receive(zxid: Zxid): void {
-    const { database, config, clock, ensemble } = this.#context;
+    const { database, config, clock, ensemble, storage } = this.#context;
     const itemBytesMax = config.limits.frameBytesMax + config.limits.extraBytesMax;
     this.#isMemoryStale = true;
     this.#snapshot = new SnapshotReceiver(
@@ -198,7 +218,14 @@ export class HistoryTakeover {
     this.#snapshotZxid = zxid;
     this.#snapshotSinceMs = clock.monotonicMs();
     this.#stage = 'receiving';
-    this.#events.onDiskReady();
+    this.#file = new ReceivedSnapshot(zxid, database, (bytes) => {
+      if (this.#isTooMuch(bytes)) clock.startTimer(1, this, 0);
+    });
+    storage.receive(this.#file, (error) => {
+      assert(error !== null, 'a snapshot gets no name before it is adopted');
+      if (this.isReceiving) this.#fail({ code: 'historyNotWritten', cause: error.message });
+    });
+    if (this.isReceiving) this.#events.onDiskReady();
   }
 
   /** Replaces the old history on disk with the complete snapshot. */
@@ -206,6 +233,7 @@ export class HistoryTakeover {
     const { storage, recent, state } = this.#context;
     const zxid = this.#snapshotZxid;
     this.#snapshot = null;
+    this.#file = null;
     this.#stage = 'adopting';
     recent.clear();
     assert(state.lastProcessedZxid === zxid, 'a snapshot ends at the zxid of SNAP');

@@ -99,8 +99,6 @@ export class Learner
   #mayReport = false;
   /** Whether bytes have arrived or the log has advanced since the last timer call. */
   #hasProgressed = false;
-  /** `ReplicaStorage.snapshotBytes` at that call. */
-  #snapshotBytes = 0;
   #epoch = 0;
   #hasReportedDifference = false;
   /**
@@ -265,10 +263,8 @@ export class Learner
    * limits begin again. A member whose disk hangs reads nothing, and so reports nothing.
    */
   #reportProgress(): void {
-    const { snapshotBytes } = this.#context.storage;
-    if (!this.#hasProgressed && snapshotBytes === this.#snapshotBytes) return;
+    if (!this.#hasProgressed) return;
     this.#hasProgressed = false;
-    this.#snapshotBytes = snapshotBytes;
     endPacket(this.#outbox, beginPacket(this.#outbox, progressPacketType, 0), null);
     this.#context.endTurn();
   }

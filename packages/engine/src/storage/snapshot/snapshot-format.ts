@@ -69,8 +69,11 @@ export interface SnapshotSource {
 export interface SnapshotCursor {
   /**
    * Writes path and DataNode of the next znode. Returns false at the end, when nothing was written.
+   * A `ReceivedSnapshot` writes all bytes that have arrived, which may be none.
    */
   writeNext(writer: JuteWriter): boolean;
+  /** Number of znodes in the end, if it is not that of the calls. */
+  readonly nodeCount?: number | undefined;
   /** Ends the walk. May be called before its end. */
   close(): void;
 }

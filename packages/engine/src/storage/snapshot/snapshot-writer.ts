@@ -33,7 +33,7 @@ export class SnapshotWriter implements TimerListener {
   readonly #clock: Clock;
   readonly #options: SnapshotWriterOptions;
   readonly #listener: SnapshotListener;
-  readonly #slice: JuteWriter;
+  #slice: JuteWriter = new JuteWriter();
 
   #run: SnapshotRun | null = null;
   /** Size of the last snapshot, bytes. */
@@ -58,17 +58,11 @@ export class SnapshotWriter implements TimerListener {
     this.#clock = clock;
     this.#options = options;
     this.#listener = listener;
-    this.#slice = new JuteWriter(Math.min(2 * options.sliceBytes, firstSliceBytes));
   }
 
   /** Whether a snapshot is being written. */
   get busy(): boolean {
     return this.#run !== null;
-  }
-
-  /** Size of the slices of the current snapshot so far; 0 when there is none. */
-  get writtenBytes(): number {
-    return this.#run?.position ?? 0;
   }
 
   /**
@@ -97,7 +91,8 @@ export class SnapshotWriter implements TimerListener {
     const startMs = this.#clock.monotonicMs();
     this.#run = new SnapshotRun(zxid, source, path, file, startMs);
     this.#hasPauses = hasPauses;
-    this.#slice.clear();
+    // The slices of a received snapshot may have made the last buffer large.
+    this.#slice = new JuteWriter();
     this.#run.writeHead(this.#slice);
     this.#writeSlice(this.#run, startMs);
     return true;
@@ -122,6 +117,11 @@ export class SnapshotWriter implements TimerListener {
   #writeSlice(run: SnapshotRun, startMs: number): void {
     run.fillSlice(this.#slice, this.#clock, startMs, this.#options);
     const length = this.#slice.length;
+    if (length === 0) {
+      // The leader has sent nothing since the last slice.
+      this.#clock.startTimer(1, this, 0);
+      return;
+    }
     const start = run.position;
     run.position += length;
     run.unsyncedBytes += length;
@@ -176,7 +176,8 @@ export class SnapshotWriter implements TimerListener {
     this.#run = null;
     this.#lastBytes = run.position;
     const elapsedMs = this.#clock.monotonicMs() - run.startMs;
-    const { zxid, position, nodeCount } = run;
+    const { zxid, position } = run;
+    const { nodeCount = run.nodeCount } = run.cursor;
     this.#listener.onSnapshotWritten({ zxid, bytes: position, nodeCount, elapsedMs });
     this.#finishClosing();
   }
@@ -277,9 +278,6 @@ export interface WrittenSnapshot {
  */
 const pauseFactor = 3;
 
-/** Initial buffer size for a slice. */
-const firstSliceBytes = 16 * 1024;
-
 /** Number of znodes between two readings of the clock. */
 const nodesPerClockCheck = 32;
 
@@ -334,8 +332,10 @@ class SnapshotRun {
       if (looked % nodesPerClockCheck === nodesPerClockCheck - 1) {
         if (clock.monotonicMs() - startMs >= options.sliceMs) break;
       }
+      const { length } = writer;
       more = this.cursor.writeNext(writer);
-      if (more) this.nodeCount++;
+      if (writer.length === length) break;
+      this.nodeCount++;
     }
     if (!more) this.#writeTail(writer, options.withLastZxid);
     this.#sum(writer);
