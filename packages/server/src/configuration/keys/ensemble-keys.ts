@@ -28,7 +28,7 @@ export const ensembleKeys: readonly ConfigurationKey[] = [
     'initLimit',
     ticks,
     null,
-    'time within which a learner must connect to the leader and synchronise; required in an ensemble',
+    'time within which a learner must connect to the leader and synchronise, or between Meerkat members make progress; required in an ensemble',
     (draft, value) => {
       draft.initLimitTicks = value === 0 ? null : value;
     },
