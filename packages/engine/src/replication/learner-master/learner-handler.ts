@@ -327,7 +327,7 @@ export class LearnerHandler implements PacketReceiver {
     const { unsentBytes } = this;
     if (unsentBytes === 0 && this.stage === LearnerStage.serving) this.#streamedBytes = 0;
     // More writes queue up behind a larger snapshot. With a fixed limit, a learner of a large and
-    // busy tree would start again for ever.
+    // busy tree would start again forever.
     const extraBytes = this.progressReports > 0 ? this.#streamedBytes / 2 : 0;
     return unsentBytes <= this.#unsentBytesMax + extraBytes;
   }
