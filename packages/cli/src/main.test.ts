@@ -128,3 +128,19 @@ test('bench prints its result as JSON', async () => {
   assert.equal(refused.code, 1);
   assert.match(refused.err, /^Connection to 127\.0\.0\.1:1 failed: /);
 });
+
+test('bench refuses an option that its workload does not use', async () => {
+  await withServer(async (address) => {
+    for (const [mix, option] of [
+      ['kafka', '--size'],
+      ['watchers', '--depth'],
+    ] as const) {
+      const { code, err } = await meerkat(['bench', '-s', address, '--mix', mix, option, '2']);
+      assert.equal(code, 1);
+      assert.equal(
+        err,
+        `Cannot generate load: ${option} does not apply to --mix ${mix}. Leave it out\n`,
+      );
+    }
+  });
+});

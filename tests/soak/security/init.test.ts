@@ -92,6 +92,10 @@ test('the shell and the load generator use the properties of a user', async () =
   const target = ['--server', ensemble.address(1), '--client-configuration', 'client.properties'];
   const load = '--json -c 2 -d 20 -k 10 -w 0 -t 1'.split(' ');
   assert.match(await meerkat('bench', ...target, ...load), /"errorCount": 0,/);
+  for (const mix of ['kafka -k 10', 'solr -k 10', 'dubbo -k 10', 'watchers']) {
+    const workload = `--json -c 4 -w 0 -t 0.5 -m ${mix}`.split(' ');
+    assert.match(await meerkat('bench', ...target, ...workload), /"errorCount": 0,/);
+  }
 });
 
 test('undo works with the properties and the rights of a user', async () => {

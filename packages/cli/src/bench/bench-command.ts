@@ -7,12 +7,18 @@ import {
   dropUntypedAddresses,
 } from '../connection/connection-options.ts';
 import { dialOf, parseHosts } from '../connection/dial.ts';
-import { type BenchOptions, parseMix } from './bench-options.ts';
+import { type BenchOptions, parseMix, workloadNameOf } from './bench-options.ts';
 import { formatProgress, formatResult } from './report.ts';
 
 const examples = `
 --mix is one operation (get, exists, set, create, children, multi), mixN (N % get, the rest
-set), or weights such as get:80,set:15,create:5.
+set), or weights such as get:80,set:15,create:5. It can also be:
+
+  kafka, solr, dubbo  the requests, sizes and watches of that application, on --keys copies of
+                      its znodes
+  watchers            all connections watch one znode, and read it when one more connection
+                      changes it. Latency counts from the change. The servers' maxClientCnxns
+                      must allow the connections
 
 Each connection keeps --depth requests in flight and sends the next request when a reply
 arrives. A slow server therefore gets less load: compare latencies at equal throughput.
@@ -20,6 +26,8 @@ arrives. A slow server therefore gets less load: compare latencies at equal thro
 Examples:
   meerkat bench                                  50 connections, one read in flight on each
   meerkat bench --mix set --depth 50             pipelined durable writes
+  meerkat bench --mix kafka --depth 10           Kafka's requests, in its bursts of up to 10
+  meerkat bench --mix watchers -c 10000          each change wakes 10,000 watchers
   meerkat bench --server a:2181,b:2181 --mix mix90 --json
   meerkat bench --server a:2281 --client-configuration client.properties
 `;
@@ -88,7 +96,7 @@ export function benchCommand(): Command {
     .action(runBench);
 }
 
-async function runBench(parsed: ParsedOptions): Promise<void> {
+async function runBench(parsed: ParsedOptions, command: Command): Promise<void> {
   const { runLoad } = await import('./load.ts');
   const { Connection } = await import('../connection/connection.ts');
   const stop = new AbortController();
@@ -97,6 +105,7 @@ async function runBench(parsed: ParsedOptions): Promise<void> {
   const isTerminal = process.stderr.isTTY === true;
   const eraseLine = '\r\u001b[K';
   try {
+    refuseUnusedOptions(parsed, command);
     const { server, file } = new Connection({ clientConfiguration: parsed.clientConfiguration });
     const hosts = parsed.server ?? parseHosts(server ?? 'localhost');
     if (parsed.server === undefined && server !== undefined) {
@@ -118,6 +127,21 @@ async function runBench(parsed: ParsedOptions): Promise<void> {
     if (isTerminal) process.stderr.write(eraseLine);
     process.stderr.write(`${errorText(error)}\n`);
     process.exitCode = 1;
+  }
+}
+
+/** @throws Error when an option is given that the workload sets itself */
+function refuseUnusedOptions({ mix }: ParsedOptions, command: Command): void {
+  const workload = workloadNameOf(mix);
+  if (workload === undefined) return;
+  const unused = ['multi-size', ...(workload === 'watchers' ? ['depth', 'keys'] : ['size'])];
+  for (const option of command.options) {
+    const isGiven = command.getOptionValueSource(option.attributeName()) === 'cli';
+    if (isGiven && unused.includes(option.name())) {
+      throw new Error(
+        `Cannot generate load: ${option.long} does not apply to --mix ${workload}. Leave it out`,
+      );
+    }
   }
 }
 

@@ -6,9 +6,16 @@ export const operationNames = ['get', 'exists', 'set', 'create', 'children', 'mu
 /** An operation of a workload. */
 export type OperationName = (typeof operationNames)[number];
 
+/** Mixes that have their own znodes, and cannot be combined with others. */
+export const workloadNames = ['kafka', 'solr', 'dubbo', 'watchers'] as const;
+
+/** A mix that has its own znodes. */
+export type WorkloadName = (typeof workloadNames)[number];
+
 /** An operation and its share of the workload. */
 export interface MixPart {
-  readonly operation: OperationName;
+  /** The name of a workload is the only part of its mix. */
+  readonly operation: OperationName | WorkloadName;
   /** Relative to the sum over all parts. */
   readonly weight: number;
 }
@@ -22,7 +29,10 @@ export interface BenchOptions {
   /** Requests in flight per connection. */
   readonly depth: number;
   readonly payloadBytes: number;
-  /** Number of znodes that all operations but create choose from at random. */
+  /**
+   * Number of znodes that all operations but create choose from at random. For the mix of an
+   * application: the number of copies of each of its znodes.
+   */
   readonly keys: number;
   readonly durationMs: number;
   readonly warmUpMs: number;
@@ -36,12 +46,14 @@ export interface BenchOptions {
 }
 
 /**
- * Parses a mix: one operation (`get`), `mix90` (90 % get, 10 % set), or weights
- * (`get:80,set:15,create:5`).
+ * Parses a mix: one operation (`get`), `mix90` (90 % get, 10 % set), weights
+ * (`get:80,set:15,create:5`), or the name of a workload (`kafka`).
  *
  * @throws Error when the text is not a mix
  */
 export function parseMix(text: string): MixPart[] {
+  const workload = workloadNames.find((name) => name === text);
+  if (workload !== undefined) return [{ operation: workload, weight: 1 }];
   const percentOfReads = /^mix(\d{1,3})$/.exec(text)?.[1];
   const parts =
     percentOfReads === undefined
@@ -51,7 +63,8 @@ export function parseMix(text: string): MixPart[] {
   if (parts.includes(undefined) || usable.length === 0) {
     throw new Error(
       `Cannot generate load: --mix is "${text}", expected one of ${operationNames.join(', ')}, ` +
-        'mixN (N % get, the rest set), or weights such as get:80,set:15,create:5',
+        'mixN (N % get, the rest set), weights such as get:80,set:15,create:5, ' +
+        `or one of ${workloadNames.join(', ')} alone`,
     );
   }
   return usable;
@@ -62,6 +75,11 @@ export function formatMix(mix: readonly MixPart[]): string {
   const [only] = mix;
   if (mix.length === 1 && only !== undefined) return only.operation;
   return mix.map(({ operation, weight }) => `${operation}:${weight}`).join(',');
+}
+
+/** The workload that a mix names; undefined for a mix of operations. */
+export function workloadNameOf(mix: readonly MixPart[]): WorkloadName | undefined {
+  return workloadNames.find((name) => name === mix[0]?.operation);
 }
 
 function mixOfReads(percent: number): (MixPart | undefined)[] {

@@ -4,12 +4,13 @@ import {
   JuteWriter,
   OpCode,
   readConnectResponse,
+  SpecialXid,
   writeConnectRequest,
 } from '@meerkat/protocol';
 import { type Dial, dialPlain, type HostAndPort } from '../connection/dial.ts';
 import type { Recorder } from './recorder.ts';
 import type { RequestSource } from './request-source.ts';
-import { closeSessionTemplate } from './request-template.ts';
+import { closeSessionTemplate, pingTemplate } from './request-template.ts';
 
 /** The size of one read; longer replies are assembled from several reads. */
 const readBytesMax = 256 * 1024;
@@ -22,6 +23,7 @@ const reconnectDelayMs = 1_000;
 
 /** Shared by all sockets: Node calls back for each read before it starts the next one. */
 const readBuffer = Buffer.allocUnsafe(readBytesMax);
+const ping = pingTemplate().bytes;
 
 /** Parameters of one run on one connection. */
 export interface ConnectionLoad {
@@ -49,6 +51,11 @@ export class LoadConnection {
   #onHandshake: ((failure?: Error) => void) | undefined;
   /** Ring buffer with the send time of each request in flight, in ms. */
   #sentAtMs: Float64Array = new Float64Array(1);
+  /** Parallel to `#sentAtMs`. */
+  #expectedCodes: Int32Array = new Int32Array(1);
+  #lastWriteMs = 0;
+  /** A third of the session timeout that the server has granted. */
+  #pingAfterMs = 0;
   #oldest = 0;
   #inFlight = 0;
   #nextXid = 1;
@@ -89,7 +96,8 @@ export class LoadConnection {
   run(load: ConnectionLoad): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#load = load;
-      if (this.#sentAtMs.length !== load.depth) this.#sentAtMs = new Float64Array(load.depth);
+      this.#sentAtMs = new Float64Array(load.depth);
+      this.#expectedCodes = new Int32Array(load.depth);
       this.#oldest = 0;
       this.#finish = (failure) => {
         this.#load = undefined;
@@ -100,6 +108,18 @@ export class LoadConnection {
       if (this.#socket !== undefined) this.#sendRequests(load);
       else this.#onClosed();
     });
+  }
+
+  /** Asks the source again, after it has had no request. */
+  resume(): void {
+    if (this.#load !== undefined && this.hasSession) this.#sendRequests(this.#load);
+  }
+
+  /** Sends a ping if the connection has been idle for a third of the session timeout. */
+  keepAlive(nowMs: number): void {
+    if (!this.hasSession || nowMs - this.#lastWriteMs < this.#pingAfterMs) return;
+    this.#lastWriteMs = nowMs;
+    this.#socket?.write(ping);
   }
 
   /** Closes the session. Resolves when the server has closed the connection. */
@@ -122,6 +142,11 @@ export class LoadConnection {
    */
   destroy(): void {
     this.#socket?.destroy();
+  }
+
+  /** Whether the connection is open and has its session. */
+  get hasSession(): boolean {
+    return this.#socket !== undefined && this.#onHandshake === undefined;
   }
 
   #open(): void {
@@ -178,13 +203,16 @@ export class LoadConnection {
         this.#nextXid = this.#nextXid === 0x7fffffff ? 1 : this.#nextXid + 1;
         let slot = this.#oldest + this.#inFlight;
         if (slot >= depth) slot -= depth;
-        this.#sentAtMs[slot] = nowMs;
+        this.#sentAtMs[slot] = source.causedAtMs ?? nowMs;
+        this.#expectedCodes[slot] = source.expectedCode ?? 0;
         this.#inFlight++;
         length = end;
       }
-      if (length > 0) this.#socket?.write(output.subarray(0, length));
+      if (length === 0) break;
+      this.#lastWriteMs = nowMs;
+      this.#socket?.write(output.subarray(0, length));
     }
-    if (!more && this.#inFlight === 0) this.#finish?.();
+    if (this.#inFlight === 0 && source.isExhausted) this.#finish?.();
   }
 
   /** Returns a buffer that no pending write uses. */
@@ -207,7 +235,7 @@ export class LoadConnection {
       at += 4 + length;
     }
     if (at < readLength) this.#addToPartial(at, readLength);
-    if (this.#load !== undefined && this.#onHandshake === undefined) this.#sendRequests(this.#load);
+    this.resume();
   }
 
   /** Appends received bytes to the incomplete frame. Returns the offset of the next frame. */
@@ -255,29 +283,37 @@ export class LoadConnection {
       return;
     }
     const xid = readInt(bytes, at);
+    const load = this.#load;
+    // The reply to closeSession arrives after the load.
+    if (load === undefined) return;
+    const { recorder, source } = load;
+    if (xid === SpecialXid.notification) {
+      recorder.watchEvents++;
+      source.onEvent?.();
+    }
     if (xid <= 0) return;
     if (this.#inFlight === 0 || xid !== this.#expectedXid) {
-      // The reply to closeSession, or a reply without a request.
-      if (this.#load !== undefined)
-        this.#fail(`the server replied to request ${xid} before ${this.#expectedXid}`);
+      this.#fail(`the server replied to request ${xid} before ${this.#expectedXid}`);
       return;
     }
-    const recorder = this.#load?.recorder;
-    recorder?.latencies.record((nowMs - (this.#sentAtMs[this.#oldest] as number)) * 1000);
+    const slot = this.#oldest;
+    recorder.latencies.record((nowMs - (this.#sentAtMs[slot] as number)) * 1000);
     this.#expectedXid = xid === 0x7fffffff ? 1 : xid + 1;
-    this.#oldest = this.#oldest + 1 === this.#sentAtMs.length ? 0 : this.#oldest + 1;
+    this.#oldest = slot + 1 === this.#sentAtMs.length ? 0 : slot + 1;
     this.#inFlight--;
-    const errorCode = readInt(bytes, at + 12);
-    if (errorCode !== 0) recorder?.countError(errorCode);
-    else if (this.#load?.source.hasTransactions === true) {
-      const failure = transactionFailure(bytes, at + 16, at + length);
-      if (failure !== 0) recorder?.countError(failure);
+    let errorCode = readInt(bytes, at + 12);
+    if (errorCode === 0 && source.hasTransactions) {
+      errorCode = transactionFailure(bytes, at + 16, at + length);
     }
+    if (errorCode !== 0 && errorCode !== this.#expectedCodes[slot]) recorder.countError(errorCode);
+    source.onReply?.(errorCode);
   }
 
   #onConnectResponse(bytes: Buffer, at: number, length: number): void {
     try {
       const response = readConnectResponse(new JuteReader(bytes, at, at + length));
+      this.#pingAfterMs = response.timeOut / 3;
+      this.#lastWriteMs = performance.now();
       if (response.timeOut > 0) this.#onHandshake?.();
       else this.#fail('the server refused the session');
     } catch {
@@ -303,6 +339,7 @@ export class LoadConnection {
     load.recorder.countLoss(this.#inFlight, failure.message);
     this.#inFlight = 0;
     this.#oldest = 0;
+    load.source.onLoss?.();
     if (load.reconnects) this.#reconnectLater(load);
     else this.#finish?.(failure);
   }

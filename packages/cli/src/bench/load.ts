@@ -1,14 +1,13 @@
 import type { Dial, HostAndPort } from '../connection/dial.ts';
-import { type BenchOptions, formatMix } from './bench-options.ts';
+import { ApplicationWorkload } from './application-workload.ts';
+import { applications } from './applications.ts';
+import { type BenchOptions, formatMix, workloadNameOf } from './bench-options.ts';
 import { LoadConnection } from './load-connection.ts';
 import { Recorder } from './recorder.ts';
-import { MixSource, type Names, SequenceSource } from './request-source.ts';
-import {
-  createPathTemplate,
-  createTemplate,
-  deletePathTemplate,
-  deleteTemplate,
-} from './request-template.ts';
+import { type Names, type RequestSource, SequenceSource } from './request-source.ts';
+import { createPathTemplate, deletePathTemplate } from './request-template.ts';
+import { WatchersWorkload } from './watchers-workload.ts';
+import { KeysWorkload, type Workload } from './workload.ts';
 
 /** Requests in flight while znodes are created and deleted. */
 const setupDepth = 200;
@@ -16,6 +15,8 @@ const setupDepth = 200;
 const concurrentConnects = 40;
 /** Time to wait for the last replies after the load. */
 const drainTimeoutMs = 10_000;
+/** Interval in which idle connections are looked for. */
+const keepAliveIntervalMs = 250;
 
 /** The percentiles of latency in a result. */
 export const percentiles = [50, 90, 95, 99, 99.9, 99.99] as const;
@@ -26,6 +27,7 @@ export interface LoadResult {
   readonly mix: string;
   readonly connections: number;
   readonly depth: number;
+  /** For the mix of an application: the size of its largest value. */
   readonly payloadBytes: number;
   readonly keys: number;
   /** From the end of the warm-up to the end of the load. */
@@ -40,6 +42,8 @@ export interface LoadResult {
     /** By percentile: `"99.9": 1234`. */
     readonly percentiles: Readonly<Record<string, number>>;
   };
+  /** Number of watch events. Only for a mix with watches. */
+  readonly watchEvents?: number;
   readonly errorCount: number;
   /** Number of error replies by ZooKeeper's error name. */
   readonly errors: Readonly<Record<string, number>>;
@@ -82,7 +86,11 @@ export async function runLoad(
   const run = new LoadRun(options, control);
   try {
     await run.prepare();
-    await run.connect();
+    await run.connect().catch(async (error: unknown) => {
+      // The failure to connect is the one to report.
+      await run.removeZnodes().catch(() => {});
+      throw error;
+    });
     await run.measure();
     await run.removeZnodes();
   } finally {
@@ -94,11 +102,12 @@ export async function runLoad(
 class LoadRun {
   readonly #options: BenchOptions;
   readonly #control: LoadControl;
-  readonly #names: Names;
-  readonly #source: MixSource;
+  readonly #workload: Workload;
   readonly #recorder: Recorder = new Recorder();
   readonly #connections: LoadConnection[] = [];
   readonly #startMs: number = performance.now();
+  /** Sessions are idle while thousands of others are opened, and while they wait for an event. */
+  readonly #pings: NodeJS.Timeout;
   #phase: LoadProgress['phase'] = 'preparing';
   #operationsReported = 0;
   #reportedAtMs: number = performance.now();
@@ -110,13 +119,17 @@ class LoadRun {
     // Concurrent runs, and runs after a crashed one, must not create the same names.
     const runName = Math.floor(Math.random() * 2 ** 32).toString(16);
     const root = options.root === '/' ? '' : options.root;
-    this.#names = { keyPrefix: `${root}/k`, createdPrefix: `${root}/c${runName}-` };
-    this.#source = new MixSource(options, this.#names, Math.random() * 2 ** 31);
+    const names = { keyPrefix: `${root}/k`, createdPrefix: `${root}/c${runName}-` };
+    this.#workload = workloadOf(options, names);
+    this.#pings = setInterval(() => {
+      const nowMs = performance.now();
+      for (const connection of this.#connections) connection.keepAlive(nowMs);
+    }, keepAliveIntervalMs);
   }
 
   /** Opens the first connection and creates the root and the keys. */
   async prepare(): Promise<void> {
-    const { hosts, sessionTimeoutMs, root, keys, payloadBytes, mix } = this.#options;
+    const { hosts, sessionTimeoutMs, root } = this.#options;
     const connection = new LoadConnection(
       hosts[0] as HostAndPort,
       sessionTimeoutMs,
@@ -127,15 +140,13 @@ class LoadRun {
     for (const path of ancestorsAndSelf(root)) {
       await this.#runToEnd(connection, new SequenceSource(createPathTemplate(path), 1));
     }
-    if (mix.every(({ operation }) => operation === 'create')) return;
-    const payload = new Uint8Array(payloadBytes).fill(0x78);
-    const template = createTemplate(this.#names.keyPrefix, payload);
-    await this.#runToEnd(connection, new SequenceSource(template, keys));
+    for (const source of this.#workload.creations()) await this.#runToEnd(connection, source);
   }
 
   /** Opens the remaining connections. */
   async connect(): Promise<void> {
-    const { hosts, connections, sessionTimeoutMs } = this.#options;
+    const { hosts, sessionTimeoutMs } = this.#options;
+    const { connections } = this.#workload;
     this.#phase = 'connecting';
     while (this.#connections.length < connections) {
       const first = this.#connections.length;
@@ -152,10 +163,13 @@ class LoadRun {
   /** Generates load on all connections, for the warm-up and then for the measurement. */
   async measure(): Promise<void> {
     const { depth, warmUpMs, durationMs } = this.#options;
-    const load = { source: this.#source, depth, recorder: this.#recorder, reconnects: true };
+    const load = { depth, recorder: this.#recorder, reconnects: true };
     this.#phase = 'warming up';
     const reports = setInterval(() => this.#report(), 1000);
-    const ends = this.#connections.map((connection) => connection.run(load));
+    const ends = this.#connections.map((connection, index) => {
+      const source = this.#workload.sourceOf(index, () => connection.resume());
+      return connection.run({ ...load, source });
+    });
     if (warmUpMs > 0) {
       await this.#wait(warmUpMs);
       this.#recorder.clear();
@@ -165,7 +179,8 @@ class LoadRun {
     const measuringSinceMs = performance.now();
     await this.#wait(durationMs);
     this.#result = this.#summary(performance.now() - measuringSinceMs);
-    this.#source.stop();
+    this.#workload.stop();
+    for (const connection of this.#connections) connection.resume();
     clearInterval(reports);
     const drained = setTimeout(() => {
       for (const connection of this.#connections) connection.destroy();
@@ -176,16 +191,12 @@ class LoadRun {
 
   /** Deletes the znodes of the run, unless `keep` is set. */
   async removeZnodes(): Promise<void> {
-    const { keep, keys, root, mix } = this.#options;
-    const [connection] = this.#connections;
+    const { keep, root } = this.#options;
+    const connection =
+      this.#connections.find(({ hasSession }) => hasSession) ?? this.#connections[0];
     if (keep || connection === undefined) return;
     this.#phase = 'removing znodes';
-    const { created } = this.#source;
-    const { keyPrefix, createdPrefix } = this.#names;
-    await this.#runToEnd(connection, new SequenceSource(deleteTemplate(createdPrefix), created));
-    if (mix.some(({ operation }) => operation !== 'create')) {
-      await this.#runToEnd(connection, new SequenceSource(deleteTemplate(keyPrefix), keys));
-    }
+    for (const source of this.#workload.deletions()) await this.#runToEnd(connection, source);
     if (root !== '/') {
       await this.#runToEnd(connection, new SequenceSource(deletePathTemplate(root), 1));
     }
@@ -193,6 +204,7 @@ class LoadRun {
 
   /** Closes all sessions. */
   async close(): Promise<void> {
+    clearInterval(this.#pings);
     await Promise.all(this.#connections.map((connection) => connection.close()));
   }
 
@@ -203,7 +215,7 @@ class LoadRun {
     return this.#result;
   }
 
-  async #runToEnd(connection: LoadConnection, source: SequenceSource): Promise<void> {
+  async #runToEnd(connection: LoadConnection, source: RequestSource): Promise<void> {
     const recorder = new Recorder();
     await connection.run({ source, depth: setupDepth, recorder, reconnects: false });
     const harmless = new Set(['NODEEXISTS', 'NONODE', 'NOTEMPTY']);
@@ -247,7 +259,8 @@ class LoadRun {
 
   #summary(measuredMs: number): LoadResult {
     const { latencies, connectionsLost, requestsLost, lastLoss, errorCount } = this.#recorder;
-    const { hosts, mix, connections, depth, payloadBytes, keys } = this.#options;
+    const { hosts, mix, connections, depth } = this.#options;
+    const { payloadBytes, keys } = this.#workload;
     const valueAt = (percent: number) => [String(percent), latencies.percentileUs(percent)];
     return {
       servers: hosts.map(({ host, port }) => `${host}:${port}`),
@@ -265,6 +278,7 @@ class LoadRun {
         max: latencies.maxUs,
         percentiles: Object.fromEntries(percentiles.map(valueAt)) as Record<string, number>,
       },
+      ...(workloadNameOf(mix) !== undefined && { watchEvents: this.#recorder.watchEvents }),
       errorCount,
       errors: this.#recorder.errorsByName(),
       connectionsLost,
@@ -272,6 +286,13 @@ class LoadRun {
       lastLoss,
     };
   }
+}
+
+function workloadOf(options: BenchOptions, names: Names): Workload {
+  const name = workloadNameOf(options.mix);
+  if (name === undefined) return new KeysWorkload(options, names);
+  if (name === 'watchers') return new WatchersWorkload(options, names);
+  return new ApplicationWorkload(applications[name], options, names);
 }
 
 /** `/a/b` -> `/a`, `/a/b`. */

@@ -11,6 +11,8 @@ export class Recorder {
   requestsLost = 0;
   /** The reason for which the last connection was lost. */
   lastLoss = '';
+  /** Watch events received. */
+  watchEvents = 0;
   readonly #errors = new Map<number, number>();
 
   /** Counts an error reply. */
@@ -42,6 +44,7 @@ export class Recorder {
     this.latencies.clear();
     this.connectionsLost = 0;
     this.requestsLost = 0;
+    this.watchEvents = 0;
     this.#errors.clear();
   }
 }

@@ -2,14 +2,16 @@ import type { LoadProgress, LoadResult } from './load.ts';
 
 /** Formats a result as text. */
 export function formatResult(result: LoadResult): string {
-  const { latencyUs } = result;
+  const { latencyUs, watchEvents } = result;
+  const upTo = watchEvents === undefined || result.mix === 'watchers' ? '' : 'up to ';
   const lines = [
     `${result.mix}: ${count(result.connections, 'connection')} to ${result.servers.join(', ')}, ` +
-      `${result.depth} in flight on each, ${result.payloadBytes} bytes per value, ` +
+      `${result.depth} in flight on each, ${upTo}${result.payloadBytes} bytes per value, ` +
       `${count(result.keys, 'key')}`,
     '',
     `  ${whole(result.operationsPerSecond)} operations/s ` +
       `(${whole(result.operations)} in ${(result.measuredMs / 1000).toFixed(1)} s)`,
+    ...(watchEvents === undefined ? [] : [`  ${count(watchEvents, 'watch event')}`]),
     '',
     '  latency',
     ...Object.entries(latencyUs.percentiles).map(([percent, us]) => latency(`p${percent}`, us)),

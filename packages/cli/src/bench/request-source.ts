@@ -1,10 +1,11 @@
-import type { BenchOptions, OperationName } from './bench-options.ts';
+import type { BenchOptions, MixPart } from './bench-options.ts';
 import {
   childrenTemplate,
   createTemplate,
   existsTemplate,
   getTemplate,
   multiTemplate,
+  payloadOf,
   type RequestTemplate,
   setTemplate,
 } from './request-template.ts';
@@ -18,10 +19,20 @@ export interface RequestSource {
   /** Whether there are no more requests. */
   readonly isExhausted: boolean;
   /**
-   * Encodes the next request to `target[at…]`. Returns its end, or -1 when there are no more
-   * requests.
+   * Encodes the next request to `target[at…]`. Returns its end, or -1 when there is no request at
+   * present.
    */
   encode(target: Uint8Array, at: number, xid: number): number;
+  /** A reply with this code to the last encoded request is not an error. Default: none. */
+  readonly expectedCode?: number;
+  /** The start of the latency of the last encoded request. Default: the time of sending. */
+  readonly causedAtMs?: number | undefined;
+  /** Called for each reply, with its error code or 0. */
+  onReply?(errorCode: number): void;
+  /** Called for each watch event. */
+  onEvent?(): void;
+  /** Called when the connection is lost, and with it the session and its watches. */
+  onLoss?(): void;
 }
 
 /** Path prefixes of the znodes of a run. */
@@ -117,19 +128,16 @@ export class SequenceSource implements RequestSource {
 
   encode(target: Uint8Array, at: number, xid: number): number {
     if (this.isExhausted) return -1;
-    const end = this.#template.copyTo(target, at, xid);
-    if (this.#template.names > 0) this.#template.setName(target, at, 0, this.#next);
-    this.#next++;
-    return end;
+    return this.#template.copyNumbered(target, at, xid, this.#next++);
   }
 }
 
 function templateOf(
-  operation: OperationName,
+  operation: MixPart['operation'],
   options: BenchOptions,
   names: Names,
 ): RequestTemplate {
-  const payload = new Uint8Array(options.payloadBytes).fill(0x78);
+  const payload = payloadOf(options.payloadBytes);
   switch (operation) {
     case 'get':
       return getTemplate(names.keyPrefix);
@@ -143,5 +151,7 @@ function templateOf(
       return childrenTemplate(options.root);
     case 'multi':
       return multiTemplate(names.keyPrefix, payload, options.multiOperations);
+    default:
+      throw new Error(`Cannot generate load: the mix has ${operation}, expected only operations`);
   }
 }

@@ -1,8 +1,12 @@
 import {
+  AddWatchMode,
   CreateFlag,
   JuteWriter,
   OpCode,
   Perms,
+  SpecialXid,
+  writeAddWatchRequest,
+  writeCheckVersionRequest,
   writeCreateRequest,
   writeDeleteRequest,
   writeExistsRequest,
@@ -11,6 +15,7 @@ import {
   writeMultiHeader,
   writeRequestHeader,
   writeSetDataRequest,
+  writeSyncRequest,
 } from '@meerkat/protocol';
 
 /** Digits at the end of the znode names in templates. */
@@ -18,6 +23,22 @@ export const nameDigits = 10;
 
 const zeros = '0'.repeat(nameDigits);
 const worldAll = [{ perms: Perms.all, id: { scheme: 'world', id: 'anyone' } }];
+
+/** A request, or a part of a multi. A check expects version 0; addWatch is recursive. */
+export interface Operation {
+  readonly type: OpCode;
+  /**
+   * The path after a prefix. `%` stands for the number of the request, and `#` for the key: that
+   * number modulo the number of keys.
+   */
+  readonly path: string;
+  /** Size of the data of a create or setData. */
+  readonly bytes: number;
+  /** The `CreateFlag` of a create. */
+  readonly flags: number;
+  /** Whether a read sets a watch. */
+  readonly watch: boolean;
+}
 
 /**
  * An encoded request frame. Each request is a copy in which only the xid and the numbers in the
@@ -28,8 +49,11 @@ export class RequestTemplate {
   readonly bytes: Uint8Array;
   /** Offsets of the numbers in the frame. */
   readonly #digitsAt: readonly number[];
+  /** For each number in the frame, the modulus in `copyNumbered`; 0 or absent for none. */
+  readonly #moduli: readonly number[];
 
-  constructor(bytes: Uint8Array, digitsAt: readonly number[]) {
+  constructor(bytes: Uint8Array, digitsAt: readonly number[], moduli: readonly number[] = []) {
+    this.#moduli = digitsAt.map((_, name) => moduli[name] ?? 0);
     this.bytes = bytes;
     this.#digitsAt = digitsAt;
   }
@@ -52,6 +76,16 @@ export class RequestTemplate {
     return at + length;
   }
 
+  /** Like `copyTo`, and sets the number in all znode names. */
+  copyNumbered(target: Uint8Array, at: number, xid: number, value: number): number {
+    const end = this.copyTo(target, at, xid);
+    for (let name = 0; name < this.#moduli.length; name++) {
+      const modulus = this.#moduli[name] as number;
+      this.setName(target, at, name, modulus === 0 ? value : value % modulus);
+    }
+    return end;
+  }
+
   /** Sets the number in one znode name of the request at `target[at…]`. */
   setName(target: Uint8Array, at: number, name: number, value: number): void {
     let rest = value;
@@ -64,10 +98,15 @@ export class RequestTemplate {
   }
 }
 
+/** The data of a znode. */
+export function payloadOf(bytes: number): Uint8Array {
+  return new Uint8Array(bytes).fill(0x78);
+}
+
 /** getData of a numbered znode. */
-export function getTemplate(prefix: string): RequestTemplate {
+export function getTemplate(prefix: string, watch = false): RequestTemplate {
   return build(OpCode.getData, prefix, (writer) => {
-    writeGetDataRequest(writer, { path: prefix + zeros, watch: false });
+    writeGetDataRequest(writer, { path: prefix + zeros, watch });
   });
 }
 
@@ -123,6 +162,13 @@ export function closeSessionTemplate(): RequestTemplate {
   return build(OpCode.closeSession, null, () => {});
 }
 
+/** ping, with its xid. */
+export function pingTemplate(): RequestTemplate {
+  const template = build(OpCode.ping, null, () => {});
+  template.copyTo(template.bytes, 0, SpecialXid.ping);
+  return template;
+}
+
 /** multi with `operations` setData requests of numbered znodes. */
 export function multiTemplate(
   prefix: string,
@@ -141,6 +187,57 @@ export function multiTemplate(
   writeMultiHeader(writer, { type: -1, done: true, err: -1 });
   writer.endFrame(start);
   return new RequestTemplate(writer.toBytes(), digitsAt);
+}
+
+/** An operation, or a multi of several, on paths that begin with `prefix`. */
+export function operationTemplate(
+  request: Operation | readonly Operation[],
+  prefix: string,
+  keys: number,
+): RequestTemplate {
+  const writer = new JuteWriter();
+  const digitsAt: number[] = [];
+  const moduli: number[] = [];
+  const isMulti = !('type' in request);
+  const start = writer.beginFrame();
+  writeRequestHeader(writer, { xid: 0, type: isMulti ? OpCode.multi : request.type });
+  for (const operation of isMulti ? request : [request]) {
+    if (isMulti) writeMultiHeader(writer, { type: operation.type, done: false, err: -1 });
+    let path = prefix;
+    for (const character of operation.path) {
+      const isNumber = character === '#' || character === '%';
+      if (isNumber) {
+        digitsAt.push(writer.length + 4 + Buffer.byteLength(path));
+        moduli.push(character === '#' ? keys : 0);
+      }
+      path += isNumber ? zeros : character;
+    }
+    writeOperation(writer, { ...operation, path });
+  }
+  if (isMulti) writeMultiHeader(writer, { type: -1, done: true, err: -1 });
+  writer.endFrame(start);
+  return new RequestTemplate(writer.toBytes(), digitsAt, moduli);
+}
+
+function writeOperation(writer: JuteWriter, { type, path, bytes, flags, watch }: Operation): void {
+  switch (type) {
+    case OpCode.create:
+    case OpCode.create2:
+      return writeCreateRequest(writer, { path, data: payloadOf(bytes), acl: worldAll, flags });
+    case OpCode.setData:
+      return writeSetDataRequest(writer, { path, data: payloadOf(bytes), version: -1 });
+    case OpCode.delete:
+      return writeDeleteRequest(writer, { path, version: -1 });
+    case OpCode.check:
+      return writeCheckVersionRequest(writer, { path, version: 0 });
+    case OpCode.sync:
+      return writeSyncRequest(writer, { path });
+    case OpCode.addWatch:
+      return writeAddWatchRequest(writer, { path, mode: AddWatchMode.persistentRecursive });
+    default:
+      // exists and getChildren have the same record.
+      return writeGetDataRequest(writer, { path, watch });
+  }
 }
 
 /** Encodes a frame. In all these records the path is the first field. */
