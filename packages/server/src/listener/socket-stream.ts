@@ -2,6 +2,7 @@ import type { Socket } from 'node:net';
 import type { Id } from '@meerkat/protocol';
 import type { ClientStream, StreamReceiver } from '../base/client-stream.ts';
 import { startReading, usesStaticBuffer } from '../runtime/static-buffer-socket.ts';
+import { writeAtOnce } from '../runtime/write-at-once.ts';
 
 /** A stream over a socket of this thread. */
 export class SocketStream implements ClientStream {
@@ -34,7 +35,9 @@ export class SocketStream implements ClientStream {
   send(bytes: Buffer): boolean {
     const socket = this.#socket;
     if (socket.destroyed) return true;
-    socket.write(bytes);
+    const at = writeAtOnce(socket, bytes, 0, bytes.length);
+    if (at === bytes.length) return true;
+    socket.write(at === 0 ? bytes : bytes.subarray(at));
     // Node writes immediately and buffers only the bytes that the kernel does not accept.
     return socket.writableLength === 0;
   }

@@ -12,6 +12,8 @@ import type {
   ServerClaim,
 } from '@meerkat/engine';
 import { serverLimits } from '../base/limits.ts';
+import { shareReadBuffer, startReading } from '../runtime/static-buffer-socket.ts';
+import { writeAtOnce } from '../runtime/write-at-once.ts';
 import { HostNames } from './host-names.ts';
 import type { AuthenticatedPeer, PeerSecurity } from './peer-security.ts';
 
@@ -123,10 +125,9 @@ export class NodePeerNetwork implements PeerNetwork {
     const { socket } = stream;
     // OpenSSL copies the first write at once, but Node counts it as unsent until the next turn.
     const isCopied = stream.peer?.isTls === true && socket.writableLength === 0;
-    socket.write(
-      Buffer.from(bytes.buffer, bytes.byteOffset + start, end - start),
-      stream.onWritten,
-    );
+    const at = writeAtOnce(socket, bytes, start, end);
+    if (at === end && start < end) return true;
+    socket.write(Buffer.from(bytes.buffer, bytes.byteOffset + at, end - at), stream.onWritten);
     // Node writes immediately and buffers only the bytes that the kernel does not accept.
     stream.isDrainAwaited = socket.writableLength > 0;
     return isCopied || !stream.isDrainAwaited;
@@ -206,12 +207,15 @@ export class NodePeerNetwork implements PeerNetwork {
     if (stream.isClosed) return;
     stream.peer = peer;
     if (peer !== null && peer.socket !== stream.socket) this.#watch(stream, peer.socket);
-    const deliver = (bytes: Uint8Array): void => {
+    const deliver = (bytes: Uint8Array, end = bytes.length): void => {
       if (stream.isClosed) return;
       this.#onEvent();
-      stream.events?.onPeerBytes(stream.id, bytes, 0, bytes.length);
+      stream.events?.onPeerBytes(stream.id, bytes, 0, end);
     };
-    stream.socket.on('data', deliver).resume();
+    // TLS delivers bytes after a pause, and a handshake may have read ahead: both need Node's queue.
+    const needsQueue = peer?.isTls === true || stream.socket.readableLength > 0;
+    const socket = needsQueue ? stream.socket : shareReadBuffer(stream.socket);
+    startReading(socket, { onBytes: deliver, onDrain() {}, onClose() {} });
     // The handshake has written the hello, and the first vote waits until that is sent.
     if (stream.socket.writableLength > 0) this.send(stream.id, new Uint8Array(0), 0, 0);
     this.#onEvent();

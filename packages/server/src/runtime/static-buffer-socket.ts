@@ -44,9 +44,9 @@ export function socketOver(handle: StreamHandle): Socket {
 }
 
 /**
- * Makes a TLS socket decrypt into the shared buffer. Node ignores `onread` for a TLS socket around
- * another socket, so this sets the same private properties. If a version of Node does not have
- * them, the socket stays as it is.
+ * Makes an existing socket read or decrypt into the shared buffer. Node ignores `onread` for a TLS
+ * socket around another socket, so this sets the same private properties. If a version of Node does
+ * not have them, the socket stays as it is.
  */
 export function shareReadBuffer(socket: Socket): Socket {
   const handle = (socket as ReadingSocket)._handle;
