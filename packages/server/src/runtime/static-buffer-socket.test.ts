@@ -2,9 +2,11 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import test, { type TestContext } from 'node:test';
+import { TLSSocket } from 'node:tls';
 import { silentLog } from '../logging/log.ts';
 import { Fallbacks } from './fallbacks.ts';
 import { adoptSocket, startReading } from './static-buffer-socket.ts';
+import { writeAtOnce } from './write-at-once.ts';
 
 /** Returns an accepted socket that has not been read from, and its peer. */
 async function acceptOne(t: TestContext): Promise<{ accepted: Socket; peer: Socket }> {
@@ -55,6 +57,34 @@ test('adoptSocket() returns the accepted socket if Node does not support user bu
   Object.defineProperty(handle, 'useUserBuffer', { value: undefined });
   assert.equal(adoptSocket(accepted), accepted);
   await readsAndEnds(accepted, peer);
+});
+
+test('writeAtOnce() keeps the order of bytes when the kernel takes only a part', async (t) => {
+  const { accepted, peer } = await acceptOne(t);
+  const bytes = Buffer.alloc(32 << 20, 'no multiple of a page');
+  const at = writeAtOnce(accepted, bytes, 1, bytes.length);
+  assert.ok(at > 1 && at < bytes.length, `${at}`);
+  accepted.write(bytes.subarray(at, -1));
+  await once(peer, 'readable');
+  assert.equal(writeAtOnce(accepted, bytes, 0, 1), 0);
+  accepted.end(bytes.subarray(-1));
+  assert.ok(Buffer.concat(await peer.toArray()).equals(bytes.subarray(1)));
+});
+
+test('writeAtOnce() writes nothing to a socket that is encrypted, ending or closed', async (t) => {
+  const bytes = Buffer.from('secret');
+  const changes = [
+    (socket: Socket) => new TLSSocket(socket, { isServer: true }),
+    (socket: Socket) => socket.end(),
+    (socket: Socket) => socket.destroy(),
+  ];
+  for (const change of changes) {
+    const { accepted, peer } = await acceptOne(t);
+    const socket = change(accepted);
+    assert.equal(writeAtOnce(socket, bytes, 0, bytes.length), 0);
+    socket.destroy();
+    assert.deepEqual(await peer.toArray(), []);
+  }
 });
 
 test('this Node.js needs no fallback, and one that does is logged once for each', async (t) => {
