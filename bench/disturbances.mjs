@@ -1,5 +1,6 @@
 // Makes a server do long work, for tail.mjs. Each function fails if the work has not happened.
-import { execFile } from 'node:child_process';
+import { execFile, fork } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { rename } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -7,7 +8,6 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { childrenTemplate } from '@meerkat/cli';
 import { zooKeeperClassPath } from '../tests/dist/harness/peers.js';
-import { Herd } from './herd.mjs';
 import { repeatUntil, snapshotsIn, withSession, writeUntil } from './large-tree.mjs';
 
 /** @import { ServerProcess } from '../tests/dist/harness/server-process.js' */
@@ -87,24 +87,23 @@ export function purge({ server, readDuring }) {
 
 /** Lets sessions expire that have an ephemeral znode each. @param {Trial} trial */
 export async function expiry({ server, settings, readDuring }) {
-  const herd = new Herd();
   const timeoutMs = 15_000;
+  const args = [server.port, settings.sessions, timeoutMs].map(String);
+  const herd = fork(new URL('session-herd.mjs', import.meta.url), args);
+  const ended = once(herd, 'exit');
   try {
-    await herd.ask('open', {
-      port: server.port,
-      count: settings.sessions,
-      timeoutMs,
-      ephemerals: 1,
-    });
+    const [first] = await Promise.race([once(herd, 'message'), ended]);
+    if (first !== 'open') throw new Error('Cannot measure: the sessions have not opened');
     // A paused process keeps its connections open. Each had a ping in the last third of the
     // timeout.
-    herd.signal('SIGSTOP');
+    herd.kill('SIGSTOP');
     await delay((timeoutMs * 2) / 3);
     // The timeouts end in the next tick of two seconds.
     const areGone = async () => (await server.monitored('zk_ephemerals_count')) === 0;
     await readDuring(delay(timeoutMs / 3 + 2000).then(() => until('the expiry', areGone)));
   } finally {
-    await herd.end();
+    herd.kill('SIGKILL');
+    await ended;
   }
 }
 

@@ -4,7 +4,7 @@ import { adminKeys } from '../tests/dist/support/admin/admin-servers.js';
 import { request } from '../tests/dist/support/admin/http.js';
 import { asSuperuser, superuserKey } from '../tests/dist/support/admin/superuser.js';
 import { writeIntervalMs, writerCount, writeThrough } from './election-writers.mjs';
-import { withEnsemble } from './servers.mjs';
+import { withEnsembles } from './servers.mjs';
 import { median, printTable, targetResult, whole } from './table.mjs';
 import { alternate, targetsOf } from './targets.mjs';
 
@@ -45,7 +45,12 @@ export async function elections(settings) {
   const adminPorts = [await freePort(), await freePort(), await freePort()];
   /** @type {Trial[]} */
   const trials = [];
-  await withEnsembles(data, targets, adminPorts, async (ensembles) => {
+  const configOf = (/** @type {number} */ id) => ({
+    ...adminKeys(adminPorts[id - 1] ?? 0),
+    ...superuserKey,
+  });
+  const variants = targets.map((target) => (target === 'java' ? { target } : { target, configOf }));
+  await withEnsembles(data, variants, async (ensembles) => {
     for (const target of alternate({ ...settings, rounds: failovers })) {
       const ensemble = /** @type {Ensemble} */ (ensembles[targets.indexOf(target)]);
       for (const cause of causesOf(target)) {
@@ -65,23 +70,6 @@ export async function elections(settings) {
 /** ZooKeeper cannot step down. @param {Target} target */
 function causesOf(target) {
   return causes.filter(({ name }) => target === 'meerkat' || name !== 'step-down');
-}
-
-/**
- * Calls `use` with an ensemble of each target. One is idle while the other is measured.
- * @param {string} data
- * @param {readonly Target[]} targets
- * @param {number[]} adminPorts of Meerkat's members
- * @param {(ensembles: Ensemble[]) => Promise<void>} use
- * @returns {Promise<void>}
- */
-function withEnsembles(data, [target, ...others], adminPorts, use) {
-  if (target === undefined) return use([]);
-  const configOf = (/** @type {number} */ id) =>
-    target === 'java' ? {} : { ...adminKeys(adminPorts[id - 1] ?? 0), ...superuserKey };
-  return withEnsemble(data, { target, configOf }, (first) =>
-    withEnsembles(data, others, adminPorts, (rest) => use([first, ...rest])),
-  );
 }
 
 /**

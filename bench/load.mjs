@@ -13,6 +13,7 @@ import { meerkatPath } from '../tests/dist/harness/paths.js';
  * @property {number} seconds
  * @property {number} warmUpSeconds
  * @property {number} [keys]
+ * @property {number} [bytes] of a value. Default: 100
  */
 
 /**
@@ -36,36 +37,24 @@ export async function measure(load, generator) {
 }
 
 /** @param {Load} load */
-async function measureOurselves({
-  address,
-  mix,
-  connections,
-  depth,
-  seconds,
-  warmUpSeconds,
-  keys = 1000,
-}) {
-  const { stdout: text } = await promisify(execFile)(process.execPath, [
-    meerkatPath,
-    'bench',
-    '--json',
-    '--server',
-    address,
-    '--mix',
+async function measureOurselves(load) {
+  const { address, mix, connections, depth, seconds, warmUpSeconds, keys, bytes } = load;
+  const options = {
+    server: address,
     mix,
-    '--connections',
-    `${connections}`,
-    '--depth',
-    `${depth}`,
-    '--duration',
-    `${seconds}`,
-    '--warm-up',
-    `${warmUpSeconds}`,
-    '--keys',
-    `${keys}`,
-    '--size',
-    '100',
-  ]);
+    connections,
+    duration: seconds,
+    'warm-up': warmUpSeconds,
+    // The mixes that have their own znodes refuse these.
+    depth: depth === 1 ? undefined : depth,
+    keys,
+    size: bytes,
+  };
+  const args = Object.entries(options).flatMap(([name, value]) =>
+    value === undefined ? [] : [`--${name}`, `${value}`],
+  );
+  const command = [meerkatPath, 'bench', '--json', ...args];
+  const { stdout: text } = await promisify(execFile)(process.execPath, command);
   const result = /** @type {import('@meerkat/cli').LoadResult} */ (JSON.parse(text));
   const { percentiles, max } = result.latencyUs;
   return {
@@ -84,7 +73,7 @@ async function measureOurselves({
  */
 async function measureWith(
   generator,
-  { address, mix, connections, depth, seconds, warmUpSeconds, keys = 1000 },
+  { address, mix, connections, depth, seconds, warmUpSeconds, keys = 1000, bytes = 100 },
 ) {
   const { stdout: text } = await promisify(execFile)(generator, [
     address,
@@ -99,7 +88,7 @@ async function measureWith(
     '-m',
     mix,
     '-s',
-    '100',
+    `${bytes}`,
     '-k',
     `${keys}`,
   ]);

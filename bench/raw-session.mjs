@@ -38,8 +38,6 @@ export class RawSession {
   #lastZxid = 0;
   /** @type {(() => void) | undefined} */
   #onConnected;
-  /** Called for each watch event. @type {() => void} */
-  onEvent = () => {};
   /** Whether the session has expired. */
   hasExpired = false;
   /** Makes connections use TLS. @type {import('node:tls').ConnectionOptions | undefined} */
@@ -134,31 +132,6 @@ export class RawSession {
     );
   }
 
-  /** Sets data watches again after a reconnection. @param {readonly string[]} paths */
-  rearm(paths) {
-    const done = this.#answer();
-    this.#send(-8, OpCode.setWatches, (writer) => {
-      writer.writeLongFromDouble(this.#lastZxid);
-      writer.writeInt(0);
-      // The second list is for watches set by `exists` on missing znodes.
-      writer.writeInt(paths.length);
-      for (const path of paths) writer.writeString(path);
-      writer.writeInt(0);
-    });
-    return done;
-  }
-
-  /** Sets a recursive watch again after a reconnection. @param {string} path */
-  rearmRecursive(path) {
-    const done = this.#answer();
-    this.#send(-8, OpCode.setWatches2, (writer) => {
-      writer.writeLongFromDouble(this.#lastZxid);
-      for (const count of [0, 0, 0, 0, 1]) writer.writeInt(count);
-      writer.writeString(path);
-    });
-    return done;
-  }
-
   /** Closes the session. */
   close() {
     this.#send(this.#xid++, OpCode.closeSession, () => {});
@@ -224,7 +197,7 @@ export class RawSession {
     const xid = reader.readInt();
     const zxid = reader.readLongAsDouble();
     if (zxid > 0) this.#lastZxid = zxid;
-    if (xid === -1) this.onEvent();
-    else if (xid !== -2) this.#waiting.shift()?.(reader.readInt());
+    // Events and pings have negative xids.
+    if (xid >= 0) this.#waiting.shift()?.(reader.readInt());
   }
 }

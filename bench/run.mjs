@@ -13,15 +13,12 @@ import { buildAll, installWhenNeeded } from '../tools/set-up.mjs';
  * @property {number} warmUpSeconds
  * @property {number} connections
  * @property {number} sessions
- * @property {number} ephemerals of each session that expires
  * @property {number} znodes
  * @property {number} failovers
- * @property {number} logFiles
  * @property {string[] | undefined} floods
  * @property {string | undefined} quota
  * @property {string[] | undefined} threadParts
  * @property {number} tlsClients
- * @property {number} watchers
  * @property {string | undefined} generator
  * @property {'java' | 'meerkat' | undefined} only
  */
@@ -29,41 +26,34 @@ import { buildAll, installWhenNeeded } from '../tools/set-up.mjs';
 const usage = `npm run bench [-- [scenario...] [options]]
 
 Scenarios (default: throughput):
-  throughput  operations per second beside the Java server, in alternating rounds
+  throughput  operations per second of a standalone server beside Java, in alternating rounds
   memory      a large tree: bytes per znode, a full collection, restart, reads during snapshots
   restart     the same without the reads
   engine      time per request of the engine alone, without sockets and disk
   tail        p99.9 of reads during snapshots, purges and other long work, beside Java
-  sessions    many sessions: bytes each, watches, all reconnecting, all expiring
   client      the client library beside the C client and npm's, locks, a tree cache
   ensemble    three members beside three Java members: operations per second
   elections   clients that are disconnected, and the longest write, when a leader goes; beside Java
-  streams     latency of a client with and without idle event streams of the HTTP API
   audit       writes with and without an audit log, in short alternating windows
   write-path  the same with and without authors, the changes for watches, and the archiver
   write-tail  the 99.9th percentile of writes with and without these
-  replay      recursive watches get the events of 10,000 transactions after a change of leader
   monitoring  the cost of a scrape per second and three open pages, for 5 times --seconds
   archiver    its processor time and memory at 5,000 writes per second, for --rounds uploads
   backup      latency of reads during a full backup of --znodes
   flood       latency of 20 clients while another one floods a server, or a follower
-  history     the first line of meerkat history over 10 million transactions (2 GB in --data)
-  console     the web console in Chromium: start, 100,000 children, a change of the leader
-  playground  the playground in Chromium: first drawing, first leader, time of a frame
   threads     processor time per request with and without I/O threads (Linux)
   tls-speed   reads and handshakes over TLS beside the Java server and beside plain reads
   tls-storm   many TLS clients return after a change of leader: the delay for plain clients
   tls-chains  forged certificate chains on client and member ports: the delay for clients
   tls         these three
-  show        time and memory of meerkat show --at in a tree of --znodes
   restore     restore and drill of --znodes znodes and as many transactions, from a folder
   startup     from the start of node to the first answer
   executable  the same for the single executable, which is built first (Linux)
   all         all of these
-  report      writes docs/performance.md: throughput, costs, tail and footprint beside Java (Linux)
+  report      writes docs/performance.md: ensembles, throughput, floor, costs, tail, footprint (Linux)
 
 Options:
-  --rounds <n>         rounds of throughput and of restarts (3)
+  --rounds <n>         rounds of each measurement (3)
   --seconds <s>        measured in each (8)
   --warm-up <s>        before that (3)
   --connections <n>    of the load (50)
@@ -71,16 +61,13 @@ Options:
   --only <server>      measures java or meerkat alone
   --data <directory>   where the servers keep their data (the system's folder for temporary files)
   --znodes <n>         of memory and restart (1100000)
-  --sessions <n>       of sessions (10000); each takes a descriptor in two processes: see ulimit -n
+  --sessions <n>       that expire in tail (10000); each takes a descriptor in two processes: see ulimit -n
   --report-parts <a,b> measures only these parts of report, and keeps the others of the same day
   --failovers <n>      rounds of elections (10)
-  --log-files <n>      of history, with 77,000 transactions each; at least 2 (130)
   --floods <a,b>       large-writes, long-lists, reads, writes, multis, watches, connections (all)
   --quota <n>          fairServiceQuota during floods; 0 turns fair service off
-  --watchers <n>       of replay (1000)
   --thread-parts <a,b> of threads: plain, tls, fed, alone, saturated, idle (all)
   --tls-clients <n>    of tls-storm (2000)
-  --ephemerals <n>     of each session that expires (1)
 
 The load runs on the same machine, so leave it alone meanwhile. The Java server is that of the tests
 (.ci/install-peers gate), or the class path in ZOOKEEPER_CLASSPATH.
@@ -99,12 +86,9 @@ const { values, positionals } = parseArgs({
     data: { type: 'string', default: tmpdir() },
     znodes: { type: 'string', default: '1100000' },
     sessions: { type: 'string', default: '10000' },
-    ephemerals: { type: 'string', default: '1' },
     failovers: { type: 'string', default: '10' },
-    'log-files': { type: 'string', default: '130' },
     floods: { type: 'string' },
     quota: { type: 'string' },
-    watchers: { type: 'string', default: '1000' },
     'thread-parts': { type: 'string' },
     'tls-clients': { type: 'string', default: '2000' },
     help: { type: 'boolean', short: 'h', default: false },
@@ -123,27 +107,20 @@ if (values.help) {
 async function runScenarios(names) {
   // Imported after the build, which they depend on.
   const { throughput } = await import('./throughput.mjs');
-  const { eventStreams } = await import('./event-streams.mjs');
   const { audit } = await import('./audit.mjs');
   const { writePath, writeTail } = await import('./write-path.mjs');
-  const { watchReplay } = await import('./watch-replay.mjs');
   const { monitoring } = await import('./monitoring.mjs');
   const { memory, restart } = await import('./memory.mjs');
   const { engine } = await import('./engine.mjs');
   const { report } = await import('./report/report.mjs');
   const { tail } = await import('./tail.mjs');
-  const { sessions } = await import('./sessions.mjs');
   const { executableStartup, startup } = await import('./startup.mjs');
   const { ensemble } = await import('./ensemble.mjs');
   const { elections } = await import('./elections.mjs');
   const { restore } = await import('./restore.mjs');
   const { archiver, fullBackup } = await import('./backup.mjs');
   const { flood } = await import('./flood.mjs');
-  const { history } = await import('./history.mjs');
-  const { show } = await import('./show.mjs');
   const { client } = await import('./client.mjs');
-  const { webConsole } = await import('./console.mjs');
-  const { playground } = await import('./playground.mjs');
   const { threads } = await import('./threads.mjs');
   const { tlsSpeed } = await import('./tls-speed.mjs');
   const { tlsStorm } = await import('./tls-storm.mjs');
@@ -155,28 +132,21 @@ async function runScenarios(names) {
     startup,
     executable: executableStartup,
     throughput,
-    streams: eventStreams,
     audit,
     'write-path': writePath,
     'write-tail': writeTail,
-    replay: watchReplay,
     monitoring,
     memory,
     restart,
     engine,
     tail,
-    sessions,
     restore,
     archiver,
     backup: fullBackup,
     flood,
     ensemble,
     elections,
-    history,
     client,
-    console: webConsole,
-    playground,
-    show,
     threads,
     ...tls,
   };
@@ -203,12 +173,9 @@ function readSettings() {
     warmUpSeconds: Number(values['warm-up']),
     connections: Number(values.connections),
     sessions: Number(values.sessions),
-    ephemerals: Number(values.ephemerals),
     failovers: Number(values.failovers),
-    watchers: Number(values.watchers),
     tlsClients: Number(values['tls-clients']),
     znodes: Number(values.znodes),
-    logFiles: Number(values['log-files']),
     floods: values.floods?.split(','),
     threadParts: values['thread-parts']?.split(','),
     quota: values.quota,

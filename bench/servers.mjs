@@ -134,6 +134,21 @@ export function withEnsemble(parent, { target = 'meerkat', configOf }, use) {
 }
 
 /**
+ * Like `withEnsemble`, with an ensemble for each variant.
+ * @template T
+ * @param {string} parent
+ * @param {readonly Parameters<typeof withEnsemble>[1][]} variants
+ * @param {(ensembles: Ensemble[]) => Promise<T>} use
+ * @returns {Promise<T>}
+ */
+export function withEnsembles(parent, [variant, ...others], use) {
+  if (variant === undefined) return use([]);
+  return withEnsemble(parent, variant, (first) =>
+    withEnsembles(parent, others, (rest) => use([first, ...rest])),
+  );
+}
+
+/**
  * Replaces the harness's settings for quick tests by the defaults of the servers.
  * @param {ServerOptions} options
  * @returns {import('../tests/dist/harness/server-process.js').ServerOptions}

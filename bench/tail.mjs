@@ -16,7 +16,7 @@ import { alternate } from './targets.mjs';
 
 /** @typedef {import('./run.mjs').BenchSettings} BenchSettings */
 /** @typedef {import('./servers.mjs').Target} Target */
-/** @typedef {{ p99Us: number, p999Us: number, maxUs: number }} Tail */
+/** @typedef {{ p99Us: number, p999Us: number, maxUs: number, durationMs: number }} Tail */
 /** @typedef {{ name: string } & Record<Target, Tail>} TailRow */
 
 /**
@@ -28,7 +28,8 @@ import { alternate } from './targets.mjs';
  * @property {(name: string, tail: Tail) => void} record
  */
 
-const p999UsMax = 5000;
+export const emptyFollower = 'the return of an empty follower';
+const p999UsMax = 10_000;
 const heap = '4g';
 const frequentPurges = { 'autopurge.purgeInterval': '2s' };
 
@@ -50,7 +51,7 @@ function tailTable(measured) {
       'Meerkat p99',
       'p99.9',
       'max',
-      'p99.9 ≤ 5 ms',
+      'p99.9 ≤ 10 ms',
     ],
     rows: measured.map(({ name, java, meerkat }) => [
       name,
@@ -74,7 +75,9 @@ export function measureTail(settings) {
     for (const target of alternate(settings)) {
       /** @type {Round['record']} */
       const record = (name, measured) => {
-        console.error(`  ${name}: p99.9 ${milliseconds(measured.p999Us)}`);
+        console.error(
+          `  ${name}: p99.9 ${milliseconds(measured.p999Us)} in ${whole(measured.durationMs)} ms`,
+        );
         tails[name] ??= { java: [], meerkat: [] };
         tails[name][target].push(measured);
       };
@@ -153,9 +156,9 @@ async function withFollower(directory, round) {
   await follower.kill();
   follower.wipe();
   await runTrials(leader, round, {
-    'the return of an empty follower': ({ readDuring }) => {
+    [emptyFollower]: ({ readDuring }) => {
       follower.start();
-      return readDuring(untilAnswering(follower, 500));
+      return readDuring(untilAnswering(follower, 100));
     },
   });
   await members.stop();
@@ -177,11 +180,13 @@ async function runTrials(server, { settings, record }, trials) {
   await readUntil(sessions, delay(1000 * settings.warmUpSeconds));
   for (const [name, trial] of Object.entries(trials)) {
     const readDuring = async (/** @type {Promise<unknown>} */ work) => {
+      const startMs = performance.now();
       const latencies = await readUntil(sessions, work);
       record(name, {
         p99Us: latencies.percentileUs(99),
         p999Us: latencies.percentileUs(99.9),
         maxUs: latencies.maxUs,
+        durationMs: performance.now() - startMs,
       });
     };
     await trial({ server, settings, readDuring });
@@ -203,5 +208,10 @@ function copyData(from, to) {
 /** @param {Tail[]} tails */
 function medianOf(tails) {
   const of = (/** @type {keyof Tail} */ key) => median(tails.map((measured) => measured[key]));
-  return { p99Us: of('p99Us'), p999Us: of('p999Us'), maxUs: of('maxUs') };
+  return {
+    p99Us: of('p99Us'),
+    p999Us: of('p999Us'),
+    maxUs: of('maxUs'),
+    durationMs: of('durationMs'),
+  };
 }

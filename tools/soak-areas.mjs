@@ -76,6 +76,7 @@ export function soakAreas(seed) {
     },
     mutants: { parts: ['series/mutants.'], environment: { MUTANTS: 'all' } },
     branches: { program: ['packages/simulator/dist/branches/simulate-branches.js'] },
+    speed: { program: ['bench/release.mjs'] },
     fuzz: { ...folder('fuzz'), environment: { FUZZ_SEED: `${seed}` } },
     chaos: { program: ['tests/dist/chaos/chaos.js', '--minutes', '3', '--seed', `${seed}`] },
   };

@@ -1,6 +1,7 @@
 // Turns the results of a report into Markdown and a picture. The pages are written by hand, except
 // for the blocks between `<!--name-->` and `<!--/name-->`.
 import { fixed, formatTable, megabytes, whole } from '../table.mjs';
+import { emptyFollower } from '../tail.mjs';
 import { drawChart } from './chart.mjs';
 
 /** @typedef {import('./report.mjs').Results} Results */
@@ -13,7 +14,7 @@ const pages = {
   'README.md': { report: headlines },
   'README.zh-CN.md': { report: chineseHeadlines },
   'docs/sizing.md': { report: memoryOfLargeTree },
-  'docs/performance.md': { method, behind, throughput, costs, tail, footprint },
+  'docs/performance.md': { method, behind, ensembles, throughput, floor, costs, tail, footprint },
 };
 
 /**
@@ -26,8 +27,8 @@ export function renderFiles(results, read) {
   /** @type {Record<string, string>} */
   const files = {
     'docs/images/performance-throughput.svg': drawChart(
-      'Measured requests per second',
-      speeds(results),
+      'Requests per second of three members',
+      speeds(results.ensembles),
     ),
   };
   for (const [path, blocks] of Object.entries(pages)) {
@@ -46,13 +47,13 @@ export function renderFiles(results, read) {
 
 /** @param {Results} results */
 function headlines(results) {
-  const { connections } = results.throughput.settings;
+  const { connections } = results.ensembles.settings;
   const table = headlineTable(results, [
     'Reads per second',
     'Durable writes per second',
     `Memory with ${whole(results.footprint.settings.znodes)} znodes`,
   ]);
-  return `Measured on a standalone server, with ${connections} connections that send one request at a time:
+  return `Measured on three members, with ${connections} connections that send one request at a time:
 ${results.machine}.
 
 ${table}
@@ -62,13 +63,13 @@ Ten million znodes of 100 bytes need about **${tenMillion(results)}** on each me
 
 /** @param {Results} results */
 function chineseHeadlines(results) {
-  const { connections } = results.throughput.settings;
+  const { connections } = results.ensembles.settings;
   const table = headlineTable(results, [
     '每秒读请求',
     '每秒持久化写请求',
     `${whole(results.footprint.settings.znodes)} 个 znode 占用的内存`,
   ]);
-  return `以下为单机实测结果，${connections} 个连接，每个连接一次发送一个请求。测试环境：
+  return `以下为三个成员的实测结果，${connections} 个连接，每个连接一次发送一个请求。测试环境：
 ${results.machine}。
 
 ${table}
@@ -82,7 +83,7 @@ ${table}
  */
 function headlineTable(results, [reads, writes, memory]) {
   const speedOf = (/** @type {string} */ workload) => {
-    const pair = speeds(results).find(({ name }) => name === workload);
+    const pair = speeds(results.ensembles).find(({ name }) => name === workload);
     if (pair === undefined) throw new Error(`Cannot write the report: "${workload}" is missing`);
     return [pair.java, pair.meerkat].map(whole);
   };
@@ -105,22 +106,26 @@ from a [measured tree](performance.md#restart-and-memory) of ${whole(results.foo
 
 /** @param {Results} results */
 function method(results) {
-  const parts = [results.throughput, results.costs, results.tail, results.footprint];
-  return `These commands measured the next four sections on ${results.date}, with
-${results.machine}:
+  const { date, machine, ...parts } = results;
+  return `These commands measured the next six sections on ${date}, with
+${machine}:
 
 \`\`\`sh
-${[...new Set(parts.map(({ command }) => command))].join('\n')}
+${[...new Set(Object.values(parts).map(({ command }) => command))].join('\n')}
 \`\`\``;
 }
 
 /** @param {Results} results */
 function behind(results) {
-  const slower = speeds(results)
+  const measured = [
+    ...results.ensembles.measured,
+    ...results.throughput.measured.map((row) => ({ ...row, name: `standalone ${row.name}` })),
+  ];
+  const slower = speeds({ measured })
     .filter(({ java, meerkat }) => meerkat < clearFactor * java)
     .map(({ name }) => `the throughput of ${name}`);
   const latencies = [
-    ...results.throughput.measured.map(({ name, java, meerkat }) => ({
+    ...measured.map(({ name, java, meerkat }) => ({
       name: `the p99.9 of ${name}`,
       java: java.p999Us,
       meerkat: meerkat.p999Us,
@@ -140,15 +145,38 @@ function behind(results) {
 }
 
 /** @param {Results} results */
-function throughput({ throughput: { measured, settings } }) {
+function ensembles(results) {
+  return speedTable('three members', results.ensembles);
+}
+
+/** @param {Results} results */
+function throughput(results) {
+  return speedTable('a standalone server', results.throughput);
+}
+
+/**
+ * @param {string} subject
+ * @param {Results['ensembles' | 'throughput']} part
+ */
+function speedTable(subject, { measured, settings }) {
   const rows = measured.map(({ name, java, meerkat }) => [
     name,
     ...[java.perSecond, meerkat.perSecond].map(whole),
+    fixed(meerkat.perSecond / java.perSecond, 1),
     ...[java.p999Us, meerkat.p999Us].map(asMs),
   ]);
-  return `Requests per second of a standalone server with ${settings.connections} connections, and the p99.9 of their latency in ms:
+  return `Requests per second of ${subject} with ${settings.connections} connections, and the p99.9 of their latency in ms:
 
-${formatTable(['Workload', 'Java', 'Meerkat', 'Java p99.9', 'Meerkat p99.9'], rows)}`;
+${formatTable(['Workload', 'Java', 'Meerkat', 'Ratio', 'Java p99.9', 'Meerkat p99.9'], rows)}`;
+}
+
+/** @param {Results} results */
+function floor({ floor: { measured } }) {
+  const { single, pipelined } = measured.perSecond;
+  const { sync, read, write } = measured.us;
+  return `A server in C that does no work answers ${whole(single)} reads per second one at a time, and ${whole(pipelined)} pipelined.
+An \`fdatasync\` takes ${whole(sync)} µs, and one client's read from a standalone Meerkat ${whole(read)} µs. Its write takes ${whole(write)} µs,
+which is ${fixed(write / (sync + read), 2)} times their sum.`;
 }
 
 /** @param {Results} results */
@@ -186,8 +214,8 @@ function footprint(results) {
   return formatTable(['', 'Java', 'Meerkat'], rows);
 }
 
-/** @param {Results} results */
-function speeds({ throughput: { measured } }) {
+/** @param {{ measured: import('../workloads.mjs').SpeedRow[] }} part */
+function speeds({ measured }) {
   return measured.map(({ name, java, meerkat }) => ({
     name,
     java: java.perSecond,
@@ -196,17 +224,21 @@ function speeds({ throughput: { measured } }) {
 }
 
 /** @param {Results} results */
-function footprintRows({ footprint: { measured, settings } }) {
+function footprintRows({ footprint: { measured, settings }, tail: tails }) {
   const tree = `${whole(settings.znodes)} znodes`;
   const both = (/** @type {'restartMs' | 'idleBytes' | 'loadedBytes'} */ key) => ({
     java: measured.java[key],
     meerkat: measured.meerkat[key],
   });
+  const follower = tails.measured.find(({ name }) => name === emptyFollower);
+  const format = (/** @type {number} */ ms) => `${whole(ms)} ms`;
   return [
+    { name: `restart with ${tree}`, ...both('restartMs'), format },
     {
-      name: `restart with ${tree}`,
-      ...both('restartMs'),
-      format: (/** @type {number} */ ms) => `${whole(ms)} ms`,
+      name: `an empty follower serves ${whole(tails.settings.znodes)} znodes after`,
+      java: follower?.java.durationMs ?? Number.NaN,
+      meerkat: follower?.meerkat.durationMs ?? Number.NaN,
+      format,
     },
     { name: `resident memory with ${tree}`, ...both('loadedBytes'), format: megabytes },
     { name: 'resident memory when idle', ...both('idleBytes'), format: megabytes },

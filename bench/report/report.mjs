@@ -6,14 +6,18 @@ import { availableParallelism, cpus, totalmem } from 'node:os';
 import { join } from 'node:path';
 import { hasPeer, zooKeeperClassPath } from '../../tests/dist/harness/peers.js';
 import { root } from '../../tools/set-up.mjs';
+import { measureEnsembles } from '../ensemble.mjs';
 import { measureFootprint } from '../footprint.mjs';
 import { measureTail } from '../tail.mjs';
 import { measureThroughput } from '../throughput.mjs';
 import { measureCosts } from './costs.mjs';
+import { measureFloor } from './floor.mjs';
 import { renderFiles } from './page.mjs';
 
 const parts = {
+  ensembles: measureEnsembles,
   throughput: measureThroughput,
+  floor: measureFloor,
   costs: measureCosts,
   tail: measureTail,
   footprint: measureFootprint,
