@@ -131,7 +131,13 @@ export class StreamEnd {
   /** @param arrival the message that these bytes complete; null while part of it is in flight */
   received(bytes: Uint8Array, arrival: Arrival | null): void {
     const { id } = this;
-    this.network.notify(this, (events) => events.onPeerBytes(id, bytes, 0, bytes.length), arrival);
+    const deliver = (events: PeerStreamEvents): void => {
+      const copy = new Uint8Array(bytes);
+      events.onPeerBytes(id, copy, 0, copy.length);
+      // The server reads all streams into one buffer.
+      copy.fill(0xaa);
+    };
+    this.network.notify(this, deliver, arrival);
   }
 
   drained(): void {
