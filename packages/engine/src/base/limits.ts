@@ -335,10 +335,15 @@ export interface EnsembleLimits {
   readonly endedSessionsMax: number;
   /**
    * Bytes that may wait to be sent to a learner. Above it, the learner is disconnected and has to
-   * synchronise again. Until a learner that reports progress has caught up, half of the history
-   * that it was sent is added.
+   * synchronise again.
    */
   readonly learnerBytesMax: number;
+  /**
+   * Further bytes that may wait for all learners of a leader, in equal shares. A learner that
+   * reports progress has its share until it has caught up, but at most half of the history that it
+   * was sent.
+   */
+  readonly catchUpBytesMax?: number;
   /** Size of the committed transactions in memory, bytes (`commitLogCount` of them). */
   readonly recentBytesMax: number;
   /** Size of the logs that are always sent instead of a snapshot, bytes. */
@@ -388,6 +393,7 @@ export const defaultEnsembleLimits: Required<EnsembleLimits> = {
   forwardedQuestionsMax: 10_000,
   endedSessionsMax: 100_000,
   learnerBytesMax: 256 * 1024 * 1024,
+  catchUpBytesMax: 2 ** 31,
   recentBytesMax: 64 * 1024 * 1024,
   diskDiffBytesMin: 1024 * 1024,
   searchSliceBytes: 512 * 1024,

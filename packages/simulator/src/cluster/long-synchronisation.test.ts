@@ -231,14 +231,22 @@ test('half the size of its snapshot may wait for a follower, besides the usual l
   assert.match(cluster.takeNotices().join('\n'), /follower 1 is disconnected: it reads too slowly/);
 });
 
-test('a follower is disconnected when more than that waits for it', () => {
-  const cluster = withoutFirst(shortQueue);
-  const write = writingWhileStoring(cluster, 7);
-  cluster.member(1).start();
-  cluster.until(() => znodesOf(cluster.member(1)) >= 85);
-  write();
-  assert.match(cluster.takeNotices().join('\n'), /follower 1 is disconnected: it reads too slowly/);
-});
+for (const [what, writes, limits] of [
+  ['that', 7, {}],
+  ['its share of the memory for all learners', 5, { catchUpBytesMax: 40_000 }],
+] as const) {
+  test(`a follower is disconnected when more than ${what} waits for it`, () => {
+    const cluster = withoutFirst({ ensembleLimits: { ...shortQueue.ensembleLimits, ...limits } });
+    const write = writingWhileStoring(cluster, writes);
+    cluster.member(1).start();
+    cluster.until(() => znodesOf(cluster.member(1)) >= 85);
+    write();
+    assert.match(
+      cluster.takeNotices().join('\n'),
+      /follower 1 is disconnected: it reads too slowly/,
+    );
+  });
+}
 
 test('a follower may take longer than syncLimit for the writes behind its snapshot', () => {
   const cluster = withoutFirst();

@@ -7,6 +7,7 @@
  * history than this member.
  */
 import { asZxid, epochOf, JuteWriter, makeZxid, type Zxid } from '@meerkat/protocol';
+import { defaultEnsembleLimits } from '../../base/limits.ts';
 import type { TimerListener } from '../../base/ports.ts';
 import type { LeaderEndReason, ListenFailure } from '../../base/role-end-reason.ts';
 import type { Candidate } from '../../election/index.ts';
@@ -71,6 +72,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
       toFollowers: new JuteWriter(64 * 1024),
       toObservers: new JuteWriter(1024),
       unsentBytesMax: ensemble.limits.learnerBytesMax,
+      catchUpBytesMax: ensemble.limits.catchUpBytesMax ?? defaultEnsembleLimits.catchUpBytesMax,
       initLimitTicks: ensemble.initLimitTicks,
     });
     this.#learners = this.#master.learners;

@@ -307,8 +307,10 @@ export class LearnerHandler implements PacketReceiver {
   /**
    * Sends the written packets.
    * @returns false when the learner reads too slowly
+   *
+   * @param catchUpBytesMax its share of the further bytes that may wait
    */
-  flush(): boolean {
+  flush(catchUpBytesMax = 0): boolean {
     if (this.stage === LearnerStage.closed) return true;
     const queued = this.#queuedPackets;
     if (queued !== null && queued.length >= this.#streamAheadBytes) {
@@ -329,7 +331,7 @@ export class LearnerHandler implements PacketReceiver {
     // More writes queue up behind a larger snapshot. With a fixed limit, a learner of a large and
     // busy tree would start again forever.
     const extraBytes = this.progressReports > 0 ? this.#streamedBytes / 2 : 0;
-    return unsentBytes <= this.#unsentBytesMax + extraBytes;
+    return unsentBytes <= this.#unsentBytesMax + Math.min(extraBytes, catchUpBytesMax);
   }
 
   get unsentBytes(): number {

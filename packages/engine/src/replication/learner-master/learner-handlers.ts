@@ -7,11 +7,12 @@ import type { NetworkAddress, PeerStreamId } from '../../base/ports.ts';
 import type { MemberContext } from '../state/member-context.ts';
 import { LearnerHandler, type LearnerHandlerEvents, LearnerStage } from './learner-handler.ts';
 
-/** Buffers for packets to many learners, and the bound for one learner. */
+/** Buffers for packets to many learners, and the bounds for those that wait. */
 interface LearnerBuffers {
   readonly toFollowers: JuteWriter;
   readonly toObservers: JuteWriter;
   readonly unsentBytesMax: number;
+  readonly catchUpBytesMax?: number;
 }
 
 export class LearnerHandlers {
@@ -22,19 +23,21 @@ export class LearnerHandlers {
   /** INFORM packets of this turn, for all observers. */
   readonly toObservers: JuteWriter;
   readonly #unsentBytesMax: number;
+  readonly #catchUpBytesMax: number;
   readonly #byStream = new Map<PeerStreamId, LearnerHandler>();
   #all: LearnerHandler[] = [];
 
   constructor(
     context: MemberContext,
     events: LearnerHandlerEvents,
-    { toFollowers, toObservers, unsentBytesMax }: LearnerBuffers,
+    { toFollowers, toObservers, unsentBytesMax, catchUpBytesMax = 0 }: LearnerBuffers,
   ) {
     this.#context = context;
     this.#events = events;
     this.toFollowers = toFollowers;
     this.toObservers = toObservers;
     this.#unsentBytesMax = unsentBytesMax;
+    this.#catchUpBytesMax = catchUpBytesMax;
   }
 
   get count(): number {
@@ -117,7 +120,7 @@ export class LearnerHandlers {
       if (link.stage === LearnerStage.closed) continue;
       this.#catchUp(link);
       link.sharedTaken = 0;
-      if (!link.flush()) slow.push(link);
+      if (!link.flush(this.#catchUpBytesMax / this.count)) slow.push(link);
     }
     this.toFollowers.clear();
     this.toObservers.clear();

@@ -37,6 +37,8 @@ export interface LearnerMasterOptions {
   readonly toObservers: JuteWriter;
   /** Bytes that may wait to be sent to one learner. */
   readonly unsentBytesMax: number;
+  /** See `EnsembleLimits`. Default: 0. */
+  readonly catchUpBytesMax?: number;
   /** Ticks until a new learner has to have the history. */
   readonly initLimitTicks: number;
 }
