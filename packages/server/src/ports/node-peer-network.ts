@@ -212,7 +212,8 @@ export class NodePeerNetwork implements PeerNetwork {
       this.#onEvent();
       stream.events?.onPeerBytes(stream.id, bytes, 0, end);
     };
-    // TLS delivers bytes after a pause, and a handshake may have read ahead: both need Node's queue.
+    // TLS delivers bytes after a pause, and a handshake may have read ahead: both need Node's
+    // queue.
     const needsQueue = peer?.isTls === true || stream.socket.readableLength > 0;
     const socket = needsQueue ? stream.socket : shareReadBuffer(stream.socket);
     startReading(socket, { onBytes: deliver, onDrain() {}, onClose() {} });

@@ -36,7 +36,7 @@ const explanations: Readonly<Record<number, (path: string, command?: string) => 
   [ErrorCode.invalidAcl]: (path) =>
     `The ACL for ${path} is not valid. Write it like world:anyone:r, or auth::cdrwa after addauth.`,
   [ErrorCode.quotaExceeded]: (path) =>
-    `${path} would exceed a quota. See the quotas with: tree /zookeeper/quota`,
+    `${path} would exceed a quota, or the tree is full. See the quotas with: tree /zookeeper/quota`,
   [ErrorCode.notReadOnly]: () =>
     'This server has no leader and only serves reads. Try again later.',
 };
