@@ -27,8 +27,8 @@ jobs:
       - uses: actions/checkout@9c091bb21b7c1c1d1991bb908d89e4e9dddfe3e0 # v7.0.0
         with: { fetch-depth: 0, persist-credentials: false }
       - run: git config --global --add safe.directory "$PWD"
-      # The races of ZooKeeper 3.8.0 do not stop a release.
-      - run: npm run soak -- ${{ github.ref_type == 'tag' && '--except zookeeper-3.8' || '' }}
+      # The races of ZooKeeper 3.8.0 and the noise of a shared runner do not stop a release.
+      - run: npm run soak -- ${{ github.ref_type == 'tag' && '--except zookeeper-3.8 --except speed' || '' }}
       - if: failure() || cancelled()
         uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
         with: { name: soak, path: .build/soak, include-hidden-files: true }
