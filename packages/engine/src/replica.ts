@@ -241,6 +241,7 @@ export class Replica implements TimerListener {
         if (this.member === null) this.#commit(bytes, start, end, count);
         else this.member.onDurable(lastZxid);
       },
+      isConfigBehind: () => this.member?.isConfigBehind === true,
       onLogFailed: (error: DiskError) => this.#events.onLogFailed(error),
       onSlowSync: (elapsedMs) => {
         counters.slowSyncs++;

@@ -31,6 +31,10 @@ export interface ReplicaStorageListener extends TransactionLogListener {
   onDistrusted(error: StorageError): void;
   /** Files were set aside, removed or accepted. */
   onNotice(kind: string, text: string): void;
+  /**
+   * Whether the znode of the configuration is older than the history. No replay would repair that.
+   */
+  isConfigBehind?(): boolean;
 }
 
 /**
@@ -249,7 +253,8 @@ export class ReplicaStorage {
    */
   get #canSnapshot(): boolean {
     const isLogging = this.#log !== null && this.#closing === null && !this.#areFilesBehind;
-    return isLogging && !this.#database.isFuzzy && this.#state.lastProcessedZxid >= 0;
+    const isExact = !this.#database.isFuzzy && this.#listener.isConfigBehind?.() !== true;
+    return isLogging && isExact && this.#state.lastProcessedZxid >= 0;
   }
 
   /** Calls `done` when the log is durable; at once when it is closed. */

@@ -137,6 +137,15 @@ export class Member implements RoleEvents, TimerListener {
     return this.#role === 'looking' ? this.#wait.text : null;
   }
 
+  /**
+   * Whether this member has applied a reconfiguration that only its next leader can put in force.
+   */
+  get isConfigBehind(): boolean {
+    const { membership, state } = this.context;
+    const isApplied = membership.lastSeen.version <= state.lastProcessedZxid;
+    return this.#role === 'looking' && membership.isChanging && isApplied;
+  }
+
   /** The zxid after which the logs have no gap. */
   get unbrokenFrom(): number {
     return this.context.storage.unbrokenFrom;

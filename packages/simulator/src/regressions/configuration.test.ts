@@ -59,6 +59,23 @@ test('ZOOKEEPER-4708: a leader with unchanged host and ports keeps leading when 
   ensemble.finish();
 });
 
+test('no snapshot begins while the znode of the configuration is older than the history', () => {
+  const ensemble = new ScriptedMembership({ voters: 3, spares: 1 }).begin();
+  const leader = ensemble.theLeader();
+  const [follower] = ensemble.theFollowers();
+  const until = (what: string, isSo: () => boolean): number =>
+    ensemble.runUntil(isSo, 60_000, what, () => `member ${follower.id}`);
+  ensemble.propose(ensemble.adminAt(leader), joining(leader, 'participant'));
+  until('the proposal arrives', () => follower.replica?.member?.view.lastSeen !== null);
+  const others = ensemble.belonging.filter((member) => member !== follower);
+  ensemble.crashAll(others);
+  until('the proposal is applied', () => follower.replica?.member?.proposal !== null);
+  assert.equal(follower.replica?.beginSnapshot(), false);
+  ensemble.begin(others).untilServing();
+  assert.equal(follower.replica?.beginSnapshot(), true);
+  ensemble.finish();
+});
+
 /** Returns the configuration in a member's `/zookeeper/config`. */
 function membersInTree({ replica }: EnsembleMember): string {
   const tree = replica?.state.tree;

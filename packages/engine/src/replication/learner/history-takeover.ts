@@ -11,7 +11,7 @@ import { assert, asZxid, counterOf, JuteReader, type Zxid } from '@meerkat/proto
 import type { TimerListener } from '../../base/ports.ts';
 import type { RoleEndReason } from '../../base/role-end-reason.ts';
 import { type HistoryIdentity, identityOf, noIdentity } from '../../storage/files/history-id.ts';
-import { ReceivedSnapshot, streamEndBytes } from '../../storage/snapshot/received-snapshot.ts';
+import { ReceivedSnapshot, streamEndBytes } from '../../storage/index.ts';
 import type { TreeDigest } from '../../transactions/transaction-bytes.ts';
 import type { MemberContext } from '../state/member-context.ts';
 import { readConfigText } from '../state/membership.ts';
