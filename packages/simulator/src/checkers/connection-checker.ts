@@ -135,6 +135,9 @@ export class ConnectionChecker implements ConnectionTap {
     return this.#expected.length;
   }
 
+  /** Number of its reconfigurations so far. */
+  reconfigCount = 0;
+
   /** When the oldest request without an answer was sent; `Infinity` when there is none. */
   get oldestRequestMs(): number {
     return this.#expected[0]?.sentMs ?? Number.POSITIVE_INFINITY;
@@ -216,6 +219,7 @@ export class ConnectionChecker implements ConnectionTap {
     this.#expected.push(expected);
     if ('write' in request) {
       const { write } = request;
+      if (write.kind === 'reconfig') this.reconfigCount++;
       const { caller, name } = this.session;
       const { isGreedy, moves } = this.session;
       const isBehindFollower = this.#host.isBehindFollower(this.serverHost);

@@ -1,3 +1,4 @@
+import { fairServiceLimits } from '@meerkat/engine';
 import { demand } from '@meerkat/world';
 import type { ConnectionChecker } from '../checkers/connection-checker.ts';
 import { manyMax } from '../clients/greedy-workload.ts';
@@ -50,12 +51,23 @@ export class AnswerDeadlines {
       const { oldestRequestMs } = connection;
       const isQueued = this.#isBehindGreedySyncs(connection);
       const isCalm = oldestRequestMs > servedSinceMs && !connection.session.isGreedy && !isQueued;
-      const boundMs = (isCalm ? calmTicks : stormTicks) * this.#tickTimeMs;
+      const stormMs = stormTicks * this.#tickTimeMs;
+      const calmMs = calmTicks * this.#tickTimeMs + this.#debtMs(connection);
+      const boundMs = isCalm ? Math.min(calmMs, stormMs) : stormMs;
       demand(nowMs - oldestRequestMs <= boundMs, 'every request is answered', () => {
         return `${connection.name} waits for ${nowMs - oldestRequestMs} ms`;
       });
       if (nowMs > servedSinceMs) this.#checkEvents(connection, nowMs);
     }
+  }
+
+  /** Fair service holds a connection for its reconfigurations, for seconds if the quota is tiny. */
+  #debtMs(connection: ConnectionChecker): number {
+    const limits = this.#memberOf(connection)?.config.limits;
+    if (connection.reconfigCount === 0 || limits === undefined || limits.quotaUnits === 0) return 0;
+    const longUnits = Math.max(0, reconfigUnits - limits.longRequestUnits);
+    const eachMs = (longUnits * fairServiceLimits.lightDivisor) / limits.quotaUnits;
+    return connection.reconfigCount * eachMs;
   }
 
   #isBehindGreedySyncs(own: ConnectionChecker): boolean {
@@ -78,6 +90,8 @@ export class AnswerDeadlines {
   }
 }
 
+/** The cost of a reconfiguration in `operations.ts`. */
+const reconfigUnits = 256;
 const calmTicks = 2;
 /** Four network hops, each with the longest delay that a link tolerates, and a paused member. */
 const stormTicks = 30;
