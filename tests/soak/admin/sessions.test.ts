@@ -190,7 +190,7 @@ test('sessions.log names the client of a change after a restart, and has no secr
   await zk.close();
   await own.server.stop();
   const log = readFileSync(join(own.server.dataDirectory, 'sessions.log'), 'utf8');
-  assert.ok(log.endsWith('"users":["digest:ann","digest:***"]}\n'), log);
+  assert.ok(log.endsWith('"users":["digest:ann","digest:***"],"format":1}\n'), log);
   await own.server.restart();
   const { changes } = await getApi<ChangesPage>(own.url, '/changes?path=/logged');
   assert.equal(changes[0]?.address, '127.0.0.1');

@@ -95,7 +95,9 @@ peerTest('the syntax of zoo.cfg is parsed like in Java', java, async () => {
     const keys = after.includes('server.1=') ? ['server.1'] : [];
     return before + fileWith(directory, keys, null) + after;
   });
-  const answers = await askJava(directory, files, `shared ${wanted.join(' ')}`);
+  // Meerkat reads a file like Java reads it without its byte order mark.
+  const clean = files.map((file) => file.replace(/^\u00ef\u00bb\u00bf/, ''));
+  const answers = await askJava(directory, clean, `shared ${wanted.join(' ')}`);
   for (const [at, file] of files.entries()) {
     const config = configOf(directory, file);
     const ours =

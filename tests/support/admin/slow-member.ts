@@ -26,6 +26,13 @@ const socketWrites: Delayed = [];
 
 if (isMainThread) {
   fs.write = delayed(fs.write, fileWrites, () => true);
+  // A server that cannot write to the descriptor of a socket uses `Socket.write`.
+  fs.writeSync = new Proxy(fs.writeSync, {
+    apply(call, target, args: [number, ...unknown[]]): unknown {
+      if (args[0] > 2 && fs.fstatSync(args[0]).isSocket()) throw new Error('EAGAIN');
+      return Reflect.apply(call, target, args);
+    },
+  });
   syncBuiltinESMExports();
   const isToLeader = (socket: unknown): boolean =>
     handicap.leaderPort !== undefined && (socket as Socket).remotePort === handicap.leaderPort;
