@@ -92,8 +92,8 @@ export async function expiry({ server, settings, readDuring }) {
   const herd = fork(new URL('session-herd.mjs', import.meta.url), args);
   const ended = once(herd, 'exit');
   try {
-    const [first] = await Promise.race([once(herd, 'message'), ended]);
-    if (first !== 'open') throw new Error('Cannot measure: the sessions have not opened');
+    await Promise.race([once(herd, 'message'), ended]);
+    if (!herd.connected) throw new Error('Cannot measure: the sessions have not opened');
     // A paused process keeps its connections open. Each had a ping in the last third of the
     // timeout.
     herd.kill('SIGSTOP');

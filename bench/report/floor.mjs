@@ -43,7 +43,10 @@ export function measureFloor(settings) {
  */
 async function compare(settings, directory, canned, meerkat) {
   const { seconds, connections } = settings;
-  /** @type {(address: string, mix: string, clients: number, depth?: number) => ReturnType<typeof measure>} */
+  /**
+   * @type {(address: string, mix: string, clients: number, depth?: number) => ReturnType<typeof
+   * measure>}
+   */
   const load = (address, mix, clients, depth = 1) =>
     measure({ address, mix, connections: clients, depth, seconds, warmUpSeconds: 1, keys: 10 });
   const subjects = [
