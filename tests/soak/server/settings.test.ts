@@ -95,8 +95,10 @@ peerTest('the syntax of zoo.cfg is parsed like in Java', java, async () => {
     const keys = after.includes('server.1=') ? ['server.1'] : [];
     return before + fileWith(directory, keys, null) + after;
   });
-  // Meerkat reads a file like Java reads it without its byte order mark.
-  const clean = files.map((file) => file.replace(/^\u00ef\u00bb\u00bf/, ''));
+  // Meerkat also reads UTF-8, so Java gets the file without a byte order mark, and with escapes.
+  const clean = files.map((file) =>
+    file.replace(/^\u00ef\u00bb\u00bf/, '').replace('\u00c3\u00a9', '\\u00e9'),
+  );
   const answers = await askJava(directory, clean, `shared ${wanted.join(' ')}`);
   for (const [at, file] of files.entries()) {
     const config = configOf(directory, file);
