@@ -118,15 +118,15 @@ ${[...new Set(Object.values(parts).map(({ command }) => command))].join('\n')}
 /** @param {Results} results */
 function behind(results) {
   const measured = [
-    ...results.ensembles.measured,
-    ...results.throughput.measured.map((row) => ({ ...row, name: `standalone ${row.name}` })),
+    ...results.ensembles.measured.map((row) => ({ ...row, name: `three members: ${row.name}` })),
+    ...results.throughput.measured.map((row) => ({ ...row, name: `standalone: ${row.name}` })),
   ];
   const slower = speeds({ measured })
     .filter(({ java, meerkat }) => meerkat < clearFactor * java)
-    .map(({ name }) => `the throughput of ${name}`);
+    .map(({ name }) => `the throughput, ${name}`);
   const latencies = [
     ...measured.map(({ name, java, meerkat }) => ({
-      name: `the p99.9 of ${name}`,
+      name: `the p99.9, ${name}`,
       java: java.p999Us,
       meerkat: meerkat.p999Us,
     })),
