@@ -54,7 +54,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'archive-ignores-lost-race',
     fault: 'the archiver continues after its own segment although the store has refused it',
-    detectedBy: { seed: 436 },
+    detectedBy: { script: 'archived-gaps.test.ts' },
     file: 'archive/store/chain.js',
     find: 'isStored ? segment : await this.read(key)',
     replace: 'segment',

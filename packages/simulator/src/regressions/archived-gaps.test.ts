@@ -31,7 +31,7 @@ import {
   setAcl,
   setData,
 } from '../model/operations.ts';
-import { scriptedBackup } from '../testing/scripted-backup.ts';
+import { ScriptedMember, scriptedBackup } from '../testing/scripted-backup.ts';
 
 const firstZxid = makeZxid(2, 1);
 
@@ -156,6 +156,22 @@ test('the archiver of another member stores the transactions that one log lacks'
   assert.equal((await line.chains()).length, 1);
   const tree = await subtreeAt(await lineSource(line, stageInMemory), '/lost', firstZxid);
   assert.equal(tree.size, 1);
+});
+
+test('an archiver that loses the race for a segment continues behind that of the winner', async () => {
+  const chainWith = async (member: ScriptedMember) => {
+    const backup = await scriptedBackup();
+    await backup.archiverOf(member).archiveNow();
+    const [chain] = await backup.line.chains();
+    assert.ok(chain !== undefined);
+    return { ...backup, chain };
+  };
+  const { chain, archiverOf } = await chainWith(new ScriptedMember());
+  const shorter = await (await chainWith(new ScriptedMember().log(1, 2))).chain.segments(0).next();
+  assert.ok(shorter.done !== true);
+  await archiverOf(new ScriptedMember().log(1, 2, 3)).archiveNow();
+  assert.equal(await chain.append(shorter.value), false);
+  assert.equal((await chain.end()).zxid, 3);
 });
 
 test('readers refuse the states in and after a hidden gap, and give those before it', async () => {
