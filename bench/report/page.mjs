@@ -107,7 +107,7 @@ from a [measured tree](performance.md#restart-and-memory) of ${whole(results.foo
 /** @param {Results} results */
 function method(results) {
   const { date, machine, ...parts } = results;
-  return `These commands measured the next six sections on ${date}, with
+  return `The next six sections were measured on ${date}, with
 ${machine}:
 
 \`\`\`sh
@@ -123,16 +123,16 @@ function behind(results) {
   ];
   const slower = speeds({ measured })
     .filter(({ java, meerkat }) => meerkat < clearFactor * java)
-    .map(({ name }) => `the throughput, ${name}`);
+    .map(({ name }) => `throughput, ${name}`);
   const latencies = [
     ...measured.map(({ name, java, meerkat }) => ({
-      name: `the p99.9, ${name}`,
+      name: `p99.9, ${name}`,
       java: java.p999Us,
       meerkat: meerkat.p999Us,
     })),
     ...results.tail.measured.flatMap(({ name, java, meerkat }) => [
-      { name: `the p99 of reads during ${name}`, java: java.p99Us, meerkat: meerkat.p99Us },
-      { name: `the p99.9 of reads during ${name}`, java: java.p999Us, meerkat: meerkat.p999Us },
+      { name: `p99 during ${name}`, java: java.p99Us, meerkat: meerkat.p99Us },
+      { name: `p99.9 during ${name}`, java: java.p999Us, meerkat: meerkat.p999Us },
     ]),
   ];
   const larger = [...latencies, ...footprintRows(results)]
@@ -146,26 +146,23 @@ function behind(results) {
 
 /** @param {Results} results */
 function ensembles(results) {
-  return speedTable('three members', results.ensembles);
+  return speedTable(results.ensembles);
 }
 
 /** @param {Results} results */
 function throughput(results) {
-  return speedTable('a standalone server', results.throughput);
+  return speedTable(results.throughput);
 }
 
-/**
- * @param {string} subject
- * @param {Results['ensembles' | 'throughput']} part
- */
-function speedTable(subject, { measured, settings }) {
+/** @param {Results['ensembles' | 'throughput']} part */
+function speedTable({ measured, settings }) {
   const rows = measured.map(({ name, java, meerkat }) => [
     name,
     ...[java.perSecond, meerkat.perSecond].map(whole),
     fixed(meerkat.perSecond / java.perSecond, 1),
     ...[java.p999Us, meerkat.p999Us].map(asMs),
   ]);
-  return `Requests per second of ${subject} with ${settings.connections} connections, and the p99.9 of their latency in ms:
+  return `Requests per second with ${settings.connections} connections, and their p99.9 in ms:
 
 ${formatTable(['Workload', 'Java', 'Meerkat', 'Ratio', 'Java p99.9', 'Meerkat p99.9'], rows)}`;
 }
@@ -196,9 +193,9 @@ ${formatTable(['Request', 'Java', 'Meerkat, `ioThreads=0`', 'Meerkat, one I/O th
 function tail({ tail: { measured, settings } }) {
   const rows = measured.map(({ name, java, meerkat }) => [
     name,
-    ...[java, meerkat].flatMap(({ p99Us, p999Us, maxUs }) => [p99Us, p999Us, maxUs].map(asMs)),
+    ...[java, meerkat].flatMap(({ p99Us, p999Us }) => [p99Us, p999Us].map(asMs)),
   ]);
-  const head = ['Reads during', 'Java p99', 'p99.9', 'max', 'Meerkat p99', 'p99.9', 'max'];
+  const head = ['Reads during', 'Java p99', 'p99.9', 'Meerkat p99', 'p99.9'];
   return `Latency in ms. The tree has ${whole(settings.znodes)} znodes, except for the expiry.
 
 ${formatTable(head, rows)}`;
