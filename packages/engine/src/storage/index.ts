@@ -24,7 +24,6 @@ export * from './log/transaction-log.ts';
 export * from './purge.ts';
 export * from './recover.ts';
 export * from './set-aside.ts';
-export * from './snapshot/received-snapshot.ts';
 export type {
   SnapshotCursor,
   SnapshotDigest,

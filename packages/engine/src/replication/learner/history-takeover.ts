@@ -11,11 +11,11 @@ import { assert, asZxid, counterOf, JuteReader, type Zxid } from '@meerkat/proto
 import type { TimerListener } from '../../base/ports.ts';
 import type { RoleEndReason } from '../../base/role-end-reason.ts';
 import { type HistoryIdentity, identityOf, noIdentity } from '../../storage/files/history-id.ts';
-import { ReceivedSnapshot, streamEndBytes } from '../../storage/index.ts';
 import type { TreeDigest } from '../../transactions/transaction-bytes.ts';
 import type { MemberContext } from '../state/member-context.ts';
 import { readConfigText } from '../state/membership.ts';
 import { dataReader, PacketType, type ReceivedPacket } from '../wire/quorum-packet.ts';
+import { ReceivedSnapshot, streamEndBytes } from '../wire/received-snapshot.ts';
 import { SnapshotReceiver } from '../wire/snapshot-stream.ts';
 import { areDifferent, readDigest } from '../wire/tree-digest.ts';
 

@@ -1,5 +1,9 @@
 import { JuteWriter, type Zxid } from '@meerkat/protocol';
-import type { SnapshotCursor, SnapshotDigest, SnapshotSource } from './snapshot-format.ts';
+import type {
+  SnapshotCursor,
+  SnapshotDigest,
+  SnapshotSource,
+} from '../../storage/snapshot/snapshot-format.ts';
 
 /**
  * Passes the bytes of a leader's snapshot to a `SnapshotWriter` while they arrive. Sessions, ACLs
