@@ -148,8 +148,8 @@ class SimulatedStream implements Stream, PeerStreamEvents {
 
   onPeerBytes(_stream: PeerStreamId, bytes: Uint8Array, start: number, end: number): void {
     if (this.#isOver) return;
-    // The bytes from the network have no other user.
-    const own = bytes.subarray(start, end);
+    // A client owns the bytes that it receives.
+    const own = bytes.slice(start, end);
     this.#tap.onReceived(own);
     this.#handler.onBytes(own);
   }
