@@ -30,6 +30,7 @@ const slowLeader = {
 function withoutFirst(options: ScriptedClusterOptions = {}): ScriptedCluster {
   const cluster = new ScriptedCluster({
     tickTimeMs,
+    snapshotSliceBytes: 1000,
     limits: { snapshotUnsyncedBytesMax: 1000 },
     ...slowLink,
     commitLogCount: 5,
@@ -134,6 +135,24 @@ test('a follower reads no more of a snapshot while its disk is behind', () => {
   hangWhileStoring(cluster, member);
   cluster.advanceTicks(5);
   assert.ok(znodesOf(member) < unfinishedBytes(member) / 1000 + 10);
+});
+
+test('a follower with a slow disk stores a whole znode with one write, however it arrives', () => {
+  const cluster = withoutFirst({
+    snapshotSliceBytes: 50,
+    limits: { snapshotUnsyncedBytesMax: 50 },
+    ensembleLimits: { streamPieceBytes: 20, streamAheadBytes: 1 },
+  });
+  const member = cluster.member(1);
+  let writes = 0;
+  member.diskDelayMs = 150;
+  member.diskFault = ({ kind }) => {
+    if (kind === 'write') writes++;
+    return null;
+  };
+  member.start();
+  cluster.until(() => member.isServing, 60_000);
+  assert.ok(writes > 50 && writes < 150, `${writes} writes for 100 znodes`);
 });
 
 for (const cause of ['its leader', 'its power', 'the space on its disk']) {

@@ -153,9 +153,14 @@ export class HistoryTakeover implements TimerListener {
     if (this.isReceiving) this.#events.onDiskReady();
   }
 
-  /** Whether so many waiting bytes pause reading. Until then, loading continues during a sync. */
+  /**
+   * Whether so many waiting bytes pause reading. Until then, loading continues during a sync. As in
+   * the member's own snapshots, one write can take a whole slice, and the znode that ends it.
+   */
   #isTooMuch(bytes: number): boolean {
-    return bytes > streamEndBytes + this.#context.config.limits.snapshotUnsyncedBytesMax;
+    const { snapshotUnsyncedBytesMax, snapshotSliceBytes } = this.#context.config.limits;
+    const wholeBytes = bytes - streamEndBytes - (this.#snapshot?.heldBytes ?? 0);
+    return wholeBytes > Math.max(snapshotUnsyncedBytesMax, snapshotSliceBytes);
   }
 
   #addTo(ownZxid: Zxid): void {

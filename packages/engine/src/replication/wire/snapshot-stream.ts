@@ -154,6 +154,11 @@ export class SnapshotReceiver {
     return this.#takenBytes > snapshotStreamBytesMax || elapsedMs > snapshotStreamMsMax;
   }
 
+  /** Size of the start of an item that is not complete yet, bytes. */
+  get heldBytes(): number {
+    return this.#heldBytes;
+  }
+
   /** Number of znodes received so far. */
   get nodeCount(): number {
     return this.#body.nodeCount;
