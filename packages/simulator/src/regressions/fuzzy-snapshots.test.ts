@@ -36,6 +36,29 @@ test('snapshots written while znodes are created, changed and deleted can be rec
   ensemble.finish();
 });
 
+test('a snapshot continues behind deleted znodes, and their replay reaches the parent', () => {
+  const ensemble = new ScriptedEnsemble({ snapshotSliceBytes: 1, snapshotDelayMs: 20 }).begin();
+  const leader = ensemble.theLeader();
+  const client = ensemble.client(1, leader);
+  const [follower] = ensemble.theFollowers();
+  const children = Array.from({ length: 40 }, (_, i) => `/parent/n${i}`);
+  // The walk reaches newer znodes first.
+  ensemble.ask(client, ...['/last', '/parent', ...children].map((path) => create(path)));
+  ensemble.runFor(100);
+  assert.equal(follower.replica?.beginSnapshot(), true);
+  ensemble.runFor(200);
+  ensemble.ask(client, ...children.toReversed().map((path) => remove(path)));
+  untilSnapshotWritten(ensemble, follower);
+  ensemble.crash(follower, 'power');
+  ensemble.begin([follower]);
+  const [recovered, original] = [follower, leader].map(({ replica }) => {
+    const { znodes } = replica?.state.tree ?? assert.fail('the member is up');
+    return { count: znodes.count, pzxid: znodes.pzxid(znodes.findString('/parent')) };
+  });
+  assert.deepEqual(recovered, original);
+  ensemble.finish();
+});
+
 test('a snapshot gets its name only when the log has all transactions in it', () => {
   const ensemble = new ScriptedEnsemble({
     separateLogs: true,
