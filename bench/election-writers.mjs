@@ -103,7 +103,8 @@ class Writer {
  * @param {readonly ServerProcess[]} members
  * @param {number} warmUpSeconds of writes before `disturb`. A member may just have started.
  * @param {() => Promise<unknown>} disturb
- * @returns {Promise<{ member: ServerProcess, wasDisconnected: boolean, longestMs: number }[]>}
+ * @returns {Promise<{ disconnected: number, longestMs: number }>} of the sessions whose member
+ * still runs
  */
 export async function writeThrough(members, warmUpSeconds, disturb) {
   const writers = Array.from(
@@ -126,9 +127,11 @@ export async function writeThrough(members, warmUpSeconds, disturb) {
     for (const writer of writers) writer.longestMs = 0;
     await disturb();
     await untilAllHaveWritten(writers);
-    return writers.map(({ member, wasDisconnected, longestMs }) => {
-      return { member, wasDisconnected, longestMs };
-    });
+    const counted = writers.filter(({ member }) => member.isRunning);
+    return {
+      disconnected: counted.filter(({ wasDisconnected }) => wasDisconnected).length,
+      longestMs: Math.max(...counted.map(({ longestMs }) => longestMs)),
+    };
   } finally {
     clearInterval(timer);
     await Promise.all(writers.map((writer) => writer.close()));

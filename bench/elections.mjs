@@ -80,15 +80,12 @@ function causesOf(target) {
  */
 async function measure(ensemble, cause, adminPorts, warmUpSeconds) {
   const leader = await ensemble.leader();
-  const all = await writeThrough(ensemble.members, warmUpSeconds, () =>
+  const { disconnected, longestMs } = await writeThrough(ensemble.members, warmUpSeconds, () =>
     cause.end(leader, adminPorts[leader.id - 1] ?? 0),
   );
   if (cause !== noElection && (await ensemble.leader()) === leader) {
     throw new Error(`Cannot measure: ${leader.name} still leads after ${cause.name}`);
   }
-  const counted = all.filter(({ member }) => member.isRunning);
-  const disconnected = counted.filter(({ wasDisconnected }) => wasDisconnected).length;
-  const longestMs = Math.max(...counted.map((writer) => writer.longestMs));
   console.error(`  ${cause.name}: ${disconnected} disconnected, ${whole(longestMs)} ms`);
   if (!leader.isRunning) await leader.restart();
   return { disconnected, longestMs };

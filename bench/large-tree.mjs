@@ -1,5 +1,6 @@
 // Fills a server with many znodes of 100 bytes, and sends light loads to it.
-import { readdirSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { cpSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import {
@@ -80,6 +81,17 @@ export async function withSession(server, use) {
     throw new Error(`Cannot measure: requests failed: ${JSON.stringify(recorder.errorsByName())}`);
   });
   await connection.close();
+}
+
+/**
+ * Copies the snapshots and logs of a data directory.
+ * @param {string} from
+ * @param {string} to
+ */
+export function copyData(from, to) {
+  cpSync(join(from, 'version-2'), join(to, 'version-2'), { recursive: true });
+  // Otherwise the system writes the copy during a measurement.
+  execFileSync('sync');
 }
 
 /** @param {string} dataDirectory */

@@ -1,12 +1,9 @@
 // Measures a restore and a drill from a folder store, with a snapshot of a large tree and as many
 // transactions after it as the tree has znodes.
-import { execFile } from 'node:child_process';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { setTemplate } from '@meerkat/cli';
-import { meerkatPath } from '../tests/dist/harness/paths.js';
 import { createZnodes, withSession } from './large-tree.mjs';
-import { startServer, withDirectory } from './servers.mjs';
+import { runCommand, startServer, withDirectory } from './servers.mjs';
 import { printTable, targetResult, whole } from './table.mjs';
 
 /** @import { ServerProcess } from '../tests/dist/harness/server-process.js' */
@@ -22,15 +19,15 @@ export function restore({ data, znodes }) {
     const file = server.configPath;
     try {
       await createZnodes(server, znodes);
-      await run('backup', 'now', file, '--store', store);
-      await run('drill', '--source', store);
+      await runCommand('backup', 'now', file, '--store', store);
+      await runCommand('drill', '--source', store);
       await changeZnodes(server, znodes);
-      await run('backup', 'now', file, '--store', store);
+      await runCommand('backup', 'now', file, '--store', store);
     } finally {
       await server.stop();
     }
-    const drilled = await run('drill', '--source', store, '--no-save');
-    const restored = await run(
+    const drilled = await runCommand('drill', '--source', store, '--no-save');
+    const restored = await runCommand(
       'restore',
       file,
       '--source',
@@ -47,25 +44,14 @@ export function restore({ data, znodes }) {
       [
         [
           'restore, all numbers raised',
-          `${restored.toFixed(1)} s`,
+          `${(restored.elapsedMs / 1000).toFixed(1)} s`,
           `${targetSeconds} s`,
-          targetResult(restored <= targetSeconds),
+          targetResult(restored.elapsedMs <= 1000 * targetSeconds),
         ],
-        ['drill, without saving', `${drilled.toFixed(1)} s`, '', ''],
+        ['drill, without saving', `${(drilled.elapsedMs / 1000).toFixed(1)} s`, '', ''],
       ],
     );
   });
-}
-
-/**
- * Runs a command of Meerkat, and returns its duration in seconds.
- * @param {string[]} args
- */
-async function run(...args) {
-  const startMs = performance.now();
-  const { stdout } = await promisify(execFile)(process.execPath, [meerkatPath, ...args]);
-  console.error(stdout.trimEnd());
-  return (performance.now() - startMs) / 1000;
 }
 
 /**

@@ -47,6 +47,7 @@ Scenarios (default: throughput):
   tls-chains  forged certificate chains on client and member ports: the delay for clients
   tls         these three
   restore     restore and drill of --znodes znodes and as many transactions, from a folder
+  sizing      one server with --znodes; then three lose a disk and their leader, and are restored
   startup     from the start of node to the first answer
   executable  the same for the single executable, which is built first (Linux)
   all         all of these
@@ -60,7 +61,7 @@ Options:
   --generator <path>   load for throughput from this program, which takes zkload's arguments
   --only <server>      measures java or meerkat alone
   --data <directory>   where the servers keep their data (the system's folder for temporary files)
-  --znodes <n>         of memory and restart (1100000)
+  --znodes <n>         of memory, restart and sizing (1100000)
   --sessions <n>       that expire in tail (10000); each takes a descriptor in two processes: see ulimit -n
   --report-parts <a,b> measures only these parts of report, and keeps the others of the same day
   --failovers <n>      rounds of elections (10)
@@ -118,6 +119,7 @@ async function runScenarios(names) {
   const { ensemble } = await import('./ensemble.mjs');
   const { elections } = await import('./elections.mjs');
   const { restore } = await import('./restore.mjs');
+  const { sizing } = await import('./sizing.mjs');
   const { archiver, fullBackup } = await import('./backup.mjs');
   const { flood } = await import('./flood.mjs');
   const { client } = await import('./client.mjs');
@@ -141,6 +143,7 @@ async function runScenarios(names) {
     engine,
     tail,
     restore,
+    sizing,
     archiver,
     backup: fullBackup,
     flood,

@@ -1,8 +1,9 @@
 // Starts the servers of the tests' harness as they run in production, and measures their processes.
-import { execFileSync } from 'node:child_process';
+import { execFile, execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { OpCode, writeExistsRequest } from '@meerkat/protocol';
 import { Ensemble } from '../tests/dist/harness/ensemble.js';
 import { meerkatPath } from '../tests/dist/harness/paths.js';
@@ -188,6 +189,17 @@ export function untilAnswering(server, attemptEveryMs = 5) {
       });
     }, attemptEveryMs);
   });
+}
+
+/**
+ * Runs a command of Meerkat, and shows its output.
+ * @param {string[]} args
+ */
+export async function runCommand(...args) {
+  const startMs = performance.now();
+  const { stdout } = await promisify(execFile)(process.execPath, [meerkatPath, ...args]);
+  console.error(stdout.trimEnd());
+  return { stdout, elapsedMs: performance.now() - startMs };
 }
 
 /**

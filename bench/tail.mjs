@@ -1,10 +1,8 @@
 // Measures the slowest reads while a server does long work, beside the Java server.
-import { execFileSync } from 'node:child_process';
-import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import * as disturbances from './disturbances.mjs';
-import { createParent, createZnodes, withSession } from './large-tree.mjs';
+import { copyData, createParent, createZnodes, withSession } from './large-tree.mjs';
 import { measure } from './load.mjs';
 import { RawSession } from './raw-session.mjs';
 import { startEnsemble, startServer, untilAnswering, withDirectory } from './servers.mjs';
@@ -193,16 +191,6 @@ async function runTrials(server, { settings, record }, trials) {
   }
   clearInterval(pings);
   for (const session of sessions) session.close();
-}
-
-/**
- * @param {string} from
- * @param {string} to
- */
-function copyData(from, to) {
-  cpSync(join(from, 'version-2'), join(to, 'version-2'), { recursive: true });
-  // Otherwise the system writes the copy during a measurement.
-  execFileSync('sync');
 }
 
 /** @param {Tail[]} tails */
