@@ -128,6 +128,21 @@ test('a member does not wait for a voter that cannot be reached', () => {
   assert.equal(other.elected, `${leading} 2 @1 by 1,2`);
 });
 
+test('a member dials a voter whose link ends after the first vote, instead of waiting for it', () => {
+  const before = member(2);
+  before.election.onPeerLost(3);
+  before.hear(1, { leader: 2 });
+  assert.equal(before.connects, 1);
+  const after = member(2).hear(1, { leader: 2 });
+  after.connects = 0;
+  after.election.onPeerLost(3);
+  assert.equal(after.connects, 1);
+  after.clock.advance(199);
+  assert.equal(after.elected, null);
+  after.clock.advance(1);
+  assert.equal(after.elected, `${leading} 2 @1 by 1,2`);
+});
+
 test('a voter that cannot be reached does not count towards a quorum', () => {
   const two = member(2);
   two.unreachable.add(1).add(3);

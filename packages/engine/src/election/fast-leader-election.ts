@@ -205,7 +205,8 @@ export class FastLeaderElection implements TimerListener {
 
   /** Handles a lost link. The last message may be lost, so it is sent again soon. */
   onPeerLost(sid: number): void {
-    if (this.#phase !== 'waiting' || !this.#view.isVoter(sid)) return;
+    if (!this.#isLooking || !this.#view.isVoter(sid)) return;
+    if (this.#phase === 'finalizing') return this.#outputs.connectAll();
     this.#startTimer(Math.min(this.#intervalMs, this.#timing.notificationIntervalMinMs));
   }
 
@@ -431,6 +432,8 @@ export class FastLeaderElection implements TimerListener {
     } else if (this.#phase !== 'finalizing') {
       this.#phase = 'finalizing';
       this.#startTimer(this.#timing.finalizeWaitMs);
+      // The link to a dead leader may have outlived the first vote. A failed dial ends the wait.
+      this.#outputs.connectAll();
     }
   }
 
