@@ -360,7 +360,10 @@ const names: readonly Row[] = [
         },
       ),
   },
-  nameRow('two wildcards', 'a.b.example', false, { hosts: ['*.*.example'] }),
+  {
+    ...nameRow('two wildcards', 'a.b.example', false, { hosts: ['*.*.example'] }),
+    java: 'accepts',
+  },
 ];
 
 /** The rows about the certificates of peers. They need only OpenSSL. */
