@@ -141,9 +141,7 @@ export class Member implements RoleEvents, TimerListener {
    * Whether this member has applied a reconfiguration that only its next leader can put in force.
    */
   get isConfigBehind(): boolean {
-    const { membership, state } = this.context;
-    const isApplied = membership.lastSeen.version <= state.lastProcessedZxid;
-    return this.#role === 'looking' && membership.isChanging && isApplied;
+    return this.#role === 'looking' && this.context.isConfigBehind;
   }
 
   /** The zxid after which the logs have no gap. */

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { listSnapshots } from '@meerkat/engine';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { memberLine } from '../members/ensemble-settings.ts';
 import { configPath } from '../model/model-reconfig.ts';
@@ -74,6 +75,30 @@ test('no snapshot begins while the znode of the configuration is older than the 
   ensemble.begin(others).untilServing();
   assert.equal(follower.replica?.beginSnapshot(), true);
   ensemble.finish();
+});
+
+test('a new leader sends a snapshot with the reconfiguration that it has applied', () => {
+  const ensemble = new ScriptedMembership({ snapshotSizeFactor: -1, commitLogCount: 2 }).begin();
+  const leader = ensemble.theLeader();
+  const [follower, behind] = ensemble.theFollowers();
+  const admin = ensemble.adminAt(leader);
+  const until = (what: string, isSo: () => boolean): number =>
+    ensemble.runUntil(isSo, 60_000, what, () => `member ${follower.id}`);
+  ensemble.crashAll([behind]);
+  ensemble.write(admin, 'missed', 10);
+  leader.diskDelayMs = 500;
+  ensemble.propose(admin, joining(leader, 'participant', 10));
+  until('the proposal arrives', () => follower.replica?.member?.view.lastSeen !== null);
+  ensemble.crashAll([leader]);
+  until('the proposal is applied', () => follower.replica?.member?.isConfigBehind === true);
+  ensemble.begin([behind]);
+  const { disk, snapshotDirectory } = behind;
+  const snapshots = listSnapshots(disk, snapshotDirectory);
+  const bytes = Buffer.from(disk.durableContent(snapshots.at(-1)?.path ?? '') ?? []);
+  assert.ok(bytes.includes('/missed9'));
+  assert.ok(bytes.includes(memberLine(leader.id, 'participant', 10)));
+  leader.diskDelayMs = 0;
+  ensemble.begin([leader]).finish();
 });
 
 /** Returns the configuration in a member's `/zookeeper/config`. */

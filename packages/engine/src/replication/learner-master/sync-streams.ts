@@ -96,6 +96,9 @@ export class SnapshotStream implements SyncStream {
 
   constructor(context: MemberContext) {
     this.#context = context;
+    // A new leader is about to activate it. The learner stores these bytes, and no replay would
+    // repair the znode there.
+    if (context.isConfigBehind) context.writeConfigNode(context.membership.lastSeen);
     this.#sender = new SnapshotSender(context.database);
   }
 

@@ -15,7 +15,7 @@ import type { Summary } from '../../base/summary.ts';
 import type { Database } from '../../database/database.ts';
 import type { HoldReport, ReplicaEvents } from '../../database/replica-events.ts';
 import type { ReplicaStorage } from '../../database/replica-storage.ts';
-import { formatQuorumConfig } from '../../quorum/quorum-config.ts';
+import { formatQuorumConfig, type QuorumConfig } from '../../quorum/quorum-config.ts';
 import type { QuorumView } from '../../quorum/quorum-view.ts';
 import type { ClientIntake } from '../../requests/client-intake.ts';
 import type { LeaderDuties } from '../../requests/leader-duties.ts';
@@ -206,10 +206,15 @@ export class MemberContext {
     }
   }
 
-  /** Writes the configuration in force into the tree. */
-  writeConfigNode(): void {
-    const { current } = this.membership;
-    this.state.tree.setConfig(formatQuorumConfig(current), current.version, this.clock.wallMs());
+  /** Whether the history has a reconfiguration that is applied, but not in force. */
+  get isConfigBehind(): boolean {
+    const { isChanging, lastSeen } = this.membership;
+    return isChanging && lastSeen.version <= this.state.lastProcessedZxid;
+  }
+
+  /** Writes a configuration into the tree, by default the one in force. */
+  writeConfigNode(config: QuorumConfig = this.membership.current): void {
+    this.state.tree.setConfig(formatQuorumConfig(config), config.version, this.clock.wallMs());
   }
 
   /**
