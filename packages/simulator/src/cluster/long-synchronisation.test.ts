@@ -250,9 +250,15 @@ test('half the size of its snapshot may wait for a follower, besides the usual l
   assert.match(cluster.takeNotices().join('\n'), /follower 1 is disconnected: it reads too slowly/);
 });
 
+test('learners that have caught up take no share of the memory for catching up', () => {
+  const ensembleLimits = { ...shortQueue.ensembleLimits, catchUpBytesMax: 50_000 };
+  const cluster = withoutFirst({ ensembleLimits });
+  assertJoinsAtOnce(cluster, writingWhileStoring(cluster, 5));
+});
+
 for (const [what, writes, limits] of [
   ['that', 7, {}],
-  ['its share of the memory for all learners', 5, { catchUpBytesMax: 40_000 }],
+  ['its share of the memory for all learners', 5, { catchUpBytesMax: 20_000 }],
 ] as const) {
   test(`a follower is disconnected when more than ${what} waits for it`, () => {
     const cluster = withoutFirst({ ensembleLimits: { ...shortQueue.ensembleLimits, ...limits } });

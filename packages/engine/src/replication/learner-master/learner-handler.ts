@@ -330,8 +330,13 @@ export class LearnerHandler implements PacketReceiver {
     if (unsentBytes === 0 && this.stage === LearnerStage.serving) this.#streamedBytes = 0;
     // More writes queue up behind a larger snapshot. With a fixed limit, a learner of a large and
     // busy tree would start again forever.
-    const extraBytes = this.progressReports > 0 ? this.#streamedBytes / 2 : 0;
+    const extraBytes = this.isCatchingUp ? this.#streamedBytes / 2 : 0;
     return unsentBytes <= this.#unsentBytesMax + Math.min(extraBytes, catchUpBytesMax);
+  }
+
+  /** Whether the learner reports its progress, and has not read all that followed its history. */
+  get isCatchingUp(): boolean {
+    return this.progressReports > 0 && this.#streamedBytes > 0;
   }
 
   get unsentBytes(): number {

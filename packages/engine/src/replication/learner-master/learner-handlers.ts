@@ -116,11 +116,14 @@ export class LearnerHandlers {
    */
   flush(): LearnerHandler[] {
     const slow: LearnerHandler[] = [];
+    let sharers = 0;
+    for (const link of this.#all) if (link.isCatchingUp) sharers++;
+    const shareBytes = this.#catchUpBytesMax / Math.max(1, sharers);
     for (const link of this.#all) {
       if (link.stage === LearnerStage.closed) continue;
       this.#catchUp(link);
       link.sharedTaken = 0;
-      if (!link.flush(this.#catchUpBytesMax / this.count)) slow.push(link);
+      if (!link.flush(shareBytes)) slow.push(link);
     }
     this.toFollowers.clear();
     this.toObservers.clear();
