@@ -18,6 +18,8 @@ export class LeadershipChecker {
   readonly #committedBefore = new Map<number, number>();
   /** The newest epoch that each member served in, until its disk is lost. */
   readonly #servedIn = new Map<number, number>();
+  /** The voters that have elected the leaders whose history ended with `lastZxid`. */
+  #electors = { lastZxid: -1, ids: new Set<number>() };
 
   constructor(history: AgreedHistory, configurations: Configurations) {
     this.#history = history;
@@ -55,12 +57,20 @@ export class LeadershipChecker {
 
   /**
    * Records that a member starts to lead.
-   * @param wasVoter whether it was a voter before the initial history of its epoch was committed:
-   *   it may activate a configuration that excludes it, and then step down
+   * It may activate a configuration that excludes it, and then step down. So may a later one, if
+   * the leader that has activated it has crashed before any transaction or learner showed that.
+   *
+   * @param voters those before the initial history of its epoch was committed
    * @throws Violation when it is not a voter
    */
-  checkVote({ id, epoch }: EnsembleMember, wasVoter: boolean): void {
-    demand(wasVoter || this.#configurations.isVoter(id), 'a leader is a voter', () => {
+  checkVote({ id, epoch, historyZxid }: EnsembleMember, voters: ReadonlySet<number>): void {
+    const lastZxid = this.lastBefore(historyZxid);
+    if (lastZxid === -1 || lastZxid !== this.#electors.lastZxid) {
+      this.#electors = { lastZxid, ids: new Set() };
+    }
+    for (const voter of voters) this.#electors.ids.add(voter);
+    const isVoter = this.#electors.ids.has(id) || this.#configurations.isVoter(id);
+    demand(isVoter, 'a leader is a voter', () => {
       return `${id} leads in epoch ${epoch}, voters are ${[...this.#configurations.voters].join()}`;
     });
   }

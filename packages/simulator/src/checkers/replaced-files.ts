@@ -12,6 +12,12 @@ import type { LinkListener } from './member-wire.ts';
  */
 export class ReplacedFiles {
   readonly #distrusted = new Map<EnsembleMember, readonly HistoryFile[]>();
+  readonly #lastBefore: (zxid: number) => number;
+
+  /** @param lastBefore see `LeadershipChecker.lastBefore` */
+  constructor(lastBefore: (zxid: number) => number) {
+    this.#lastBefore = lastBefore;
+  }
 
   /** Records that a member does not trust its present files. */
   onDistrusted(member: EnsembleMember): void {
@@ -45,7 +51,9 @@ export class ReplacedFiles {
     });
     if (cutZxid === Number.POSITIVE_INFINITY) return;
     for (const { path } of before.filter(isLeft)) {
-      demand(lastZxidOf(member, path) <= cutZxid, rule, () => {
+      const endZxid = lastZxidOf(member, path);
+      // A snapshot of the start of an epoch is the state at the transaction before it.
+      demand(endZxid <= cutZxid || this.#lastBefore(endZxid) === cutZxid, rule, () => {
         return `${member.id} still has ${path}, which goes beyond ${formatZxid(cutZxid)}`;
       });
     }

@@ -4,7 +4,7 @@ import type { EnsembleMember } from '../members/ensemble-member.ts';
 import type { Configurations } from './configurations.ts';
 import { type LinkListener, MemberWire } from './member-wire.ts';
 import { checkVote, LinkPromises } from './promise-checker.ts';
-import { ReplacedFiles } from './replaced-files.ts';
+import type { ReplacedFiles } from './replaced-files.ts';
 import { SyncQuorums } from './sync-quorums.ts';
 
 /** A message by which a member binds itself. */
@@ -12,16 +12,18 @@ export type Pledge = 'vote' | 'accepted epoch' | 'acknowledged history';
 
 /** Connects the rules about the messages between members to the network. */
 export class WireRules {
-  readonly files: ReplacedFiles = new ReplacedFiles();
+  readonly files: ReplacedFiles;
   readonly syncs: SyncQuorums;
   readonly #onPledge: (member: EnsembleMember, pledge: Pledge) => void;
 
   constructor(
     members: readonly EnsembleMember[],
     configurations: Configurations,
+    files: ReplacedFiles,
     fabric: PeerFabric,
     onPledge: (member: EnsembleMember, pledge: Pledge) => void,
   ) {
+    this.files = files;
     this.syncs = new SyncQuorums(members, configurations);
     this.#onPledge = onPledge;
     const wire = new MemberWire(members, {

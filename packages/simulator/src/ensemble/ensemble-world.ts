@@ -15,6 +15,7 @@ import { IsolationChecker } from '../checkers/isolation-checker.ts';
 import { LeadershipChecker } from '../checkers/leadership-checker.ts';
 import { MembershipChecker } from '../checkers/membership-checker.ts';
 import { ModelHistory } from '../checkers/model-history.ts';
+import { ReplacedFiles } from '../checkers/replaced-files.ts';
 import type { ReplayReach } from '../checkers/replay-checker.ts';
 import { ServiceChecker } from '../checkers/service-checker.ts';
 import { SessionChecker } from '../checkers/session-checker.ts';
@@ -101,9 +102,16 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     this.#recovery = new RecoveryChecker(this.history);
     this.#durability = new DurabilityChecker(this.members, this.configurations);
     this.#heard = new TouchedSessions(this.members, tickTimeMs);
-    this.#wire = new WireRules(this.members, configurations, this.fabric, (member, pledge) => {
-      this.onMoment(member, pledge);
-    });
+    const files = new ReplacedFiles((zxid) => this.leadership.lastBefore(zxid));
+    this.#wire = new WireRules(
+      this.members,
+      configurations,
+      files,
+      this.fabric,
+      (member, pledge) => {
+        this.onMoment(member, pledge);
+      },
+    );
     this.fabric.onArrived = (arrival) => this.#arrived(arrival);
     this.sessions = new SessionChecker(this.history, this.clock, this.#heard, tickTimeMs);
     this.clients = Array.from({ length: settings.clients }, (_, i) => this.#newClient(i + 1));
@@ -400,12 +408,12 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
       this.#service.begin(this.nowMs());
     }
     if (role !== 'looking') {
-      const wasVoter = this.configurations.isVoter(member.id);
+      const { voters } = this.configurations;
       const last = this.leadership.lastBefore(member.historyZxid);
       if (last !== -1) this.agreed.served(`member ${member.id}`, last);
       checkOrdersOf(member);
       this.#membership.onServing(member, role === 'leading' ? detail.epoch : 0);
-      if (role === 'leading') this.leadership.checkVote(member, wasVoter);
+      if (role === 'leading') this.leadership.checkVote(member, voters);
       member.isDamaged = false;
       member.isEmpty = false;
       member.isGivenMembers = false;
