@@ -152,7 +152,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'stale-follower-serves',
     fault: 'a follower with a silent leader keeps serving',
-    detectedBy: { seed: 19 },
+    detectedBy: { script: 'ended-sessions.test.ts' },
     file: 'engine/replication/learner/learner.js',
     find: 'this.#silentHalfTicks > 2 * ticks',
     replace: 'this.#silentHalfTicks > 2000 * ticks',
