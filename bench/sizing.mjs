@@ -68,7 +68,7 @@ async function measureOneServer(dataDirectory, znodes, record) {
   const sizes = [...snapshotsIn(dataDirectory)].map(
     (name) => statSync(join(dataDirectory, 'version-2', name)).size,
   );
-  record('last snapshot', megabytes(Math.max(...sizes)));
+  record('largest snapshot', megabytes(Math.max(...sizes)));
   return withServer({ target: 'meerkat', dataDirectory }, async (server) => {
     const bytes = residentBytes(server);
     record('restart', seconds(server.startMs));

@@ -83,7 +83,7 @@ export interface Thresholds {
   readonly readWindowBytes: number;
   /** Number of records of a log that are verified one by one, before the others in runs. */
   readonly logScalarRecords: number;
-  /** Number of written bytes after which a snapshot is synced. As many received ones may wait. */
+  /** Number of written bytes after which a snapshot is synced. See also `HistoryTakeover`. */
   readonly snapshotUnsyncedBytesMax: number;
   /** Step in which an incomplete item of a leader's snapshot is extended, bytes. */
   readonly snapshotHeldStepBytes: number;

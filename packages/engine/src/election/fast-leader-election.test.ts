@@ -137,9 +137,9 @@ test('a member dials a voter whose link ends after the first vote, instead of wa
   after.connects = 0;
   after.election.onPeerLost(3);
   assert.equal(after.connects, 1);
-  after.clock.advance(199);
   assert.equal(after.elected, null);
-  after.clock.advance(1);
+  after.unreachable.add(3);
+  after.election.onPeerUnreachable();
   assert.equal(after.elected, `${leading} 2 @1 by 1,2`);
 });
 
