@@ -13,7 +13,6 @@ const clearFactor = 1.2;
 const pages = {
   'README.md': { report: headlines },
   'README.zh-CN.md': { report: chineseHeadlines },
-  'docs/sizing.md': { report: memoryOfLargeTree },
   'docs/performance.md': { method, behind, ensembles, throughput, floor, costs, tail, footprint },
 };
 
@@ -56,9 +55,7 @@ function headlines(results) {
   return `Measured on three members, with ${connections} connections that send one request at a time:
 ${results.machine}.
 
-${table}
-
-Ten million znodes of 100 bytes need about **${tenMillion(results)}** on each member. That figure is extrapolated.`;
+${table}`;
 }
 
 /** @param {Results} results */
@@ -72,9 +69,7 @@ function chineseHeadlines(results) {
   return `以下为三个成员的实测结果，${connections} 个连接，每个连接一次发送一个请求。测试环境：
 ${results.machine}。
 
-${table}
-
-一千万个 100 字节的 znode 在每个成员上约需 **${tenMillion(results)}** 内存。该数字为推算值，未经实测。`;
+${table}`;
 }
 
 /**
@@ -96,12 +91,6 @@ function headlineTable(results, [reads, writes, memory]) {
       [memory, megabytes(java.loadedBytes), megabytes(meerkat.loadedBytes)],
     ],
   );
-}
-
-/** @param {Results} results */
-function memoryOfLargeTree(results) {
-  return `**Ten million znodes with 100 bytes of data need about ${tenMillion(results)} on each member.** This is extrapolated
-from a [measured tree](performance.md#restart-and-memory) of ${whole(results.footprint.settings.znodes)} znodes, at ${whole(bytesPerZnode(results))} bytes for each.`;
 }
 
 /** @param {Results} results */
@@ -240,17 +229,6 @@ function footprintRows({ footprint: { measured, settings }, tail: tails }) {
     { name: `resident memory with ${tree}`, ...both('loadedBytes'), format: megabytes },
     { name: 'resident memory when idle', ...both('idleBytes'), format: megabytes },
   ];
-}
-
-/** @param {Results} results */
-function bytesPerZnode({ footprint: { measured, settings } }) {
-  return (measured.meerkat.loadedBytes - measured.meerkat.idleBytes) / settings.znodes;
-}
-
-/** Extrapolates the resident memory to ten million znodes. @param {Results} results */
-function tenMillion(results) {
-  const bytes = results.footprint.measured.meerkat.idleBytes + 1e7 * bytesPerZnode(results);
-  return `${fixed(bytes / 1e9, 1)} GB`;
 }
 
 /** @param {number} us */
