@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, writeFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { runMeerkatOk } from '../../harness/meerkat.ts';
@@ -46,7 +47,7 @@ test('one command for each member restores a secure ensemble, and its archivers 
   for (const id of [2, 3]) {
     const data = join(ensemble.machine(id), 'data');
     for (const name of readdirSync(data).filter((each) => !/^myid$|\.tmp$/.test(each)))
-      rmSync(join(data, name), { recursive: true, force: true });
+      await rm(join(data, name), { recursive: true, force: true, maxRetries: 5 });
   }
 
   const restore = ['restore', 'zoo.cfg', '--at', 'latest'];
