@@ -121,6 +121,14 @@ test('hierarchical quorums can only be replaced as a whole', () => {
   );
 });
 
+test('a whole configuration is refused if two members have one quorum or election address', () => {
+  const outcomeWith = (third: string) =>
+    outcomeOf({ newMembers: `server.1=a:1:2;v:9,server.2=b:1:2,${third}` });
+  assert.equal(outcomeWith('server.3=a:1:3'), 'BADARGUMENTS');
+  assert.equal(outcomeWith('server.3=b:3:2:observer'), 'BADARGUMENTS');
+  assert.match(outcomeWith('server.3=a:3:4;v:9'), /server\.3=a:3:4/);
+});
+
 test('two members cannot share an address, except for wildcards and loopback', () => {
   const members = parseQuorumConfig(
     'server.1=10.0.0.1:1:2;10.0.0.1:2181\nserver.2=b:1:2;2181\nserver.3=localhost:1:2;2181\n' +

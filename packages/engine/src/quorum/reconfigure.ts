@@ -141,6 +141,8 @@ class Refused extends Error {
   }
 }
 
+const noClientPorts = { client: null, secureClient: null };
+
 /** Returns a completely new configuration. Its entries are separated by commas or newlines. */
 function replaced(newMembers: string, options: ReconfigOptions): QuorumConfig {
   const config = parseQuorumConfig(newMembers.replaceAll(',', '\n'));
@@ -156,6 +158,9 @@ function replaced(newMembers: string, options: ReconfigOptions): QuorumConfig {
       'The new configuration has one voter and observers, which needs standaloneEnabled=false',
     );
   }
+  // Java checks only joining members. A server with the addresses of two would vote for both.
+  const peers = [...config.members.values()].map((member) => ({ ...member, ...noClientPorts }));
+  for (const peer of peers) for (const other of peers) checkAddresses(peer, other);
   return config;
 }
 
