@@ -10,15 +10,15 @@ export const compiledWatPath = join(root, 'packages/engine/src/simd/generated.ts
 
 /** Returns the text of the generated module. */
 export async function compileWat() {
-  const text = readFileSync(join(root, 'packages/engine/src/simd/adler32.wat'), 'utf8');
-  const module = (await loadWabt()).parseWat('adler32.wat', text, { simd: true });
+  const text = readFileSync(join(root, 'packages/engine/src/simd/checksums.wat'), 'utf8');
+  const module = (await loadWabt()).parseWat('checksums.wat', text, { simd: true });
   module.validate();
   const hex = Buffer.from(module.toBinary({}).buffer).toString('hex');
   return [
-    '// Generated from adler32.wat by `npm run generate`. Do not edit.',
+    '// Generated from checksums.wat by `npm run generate`. Do not edit.',
     '',
     '/** The compiled module. */',
-    'export const adler32ModuleHex: string = `',
+    'export const checksumsModuleHex: string = `',
     ...(hex.match(/.{1,96}/g) ?? []),
     '`;',
     '',

@@ -3,13 +3,14 @@ import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
 import { crc32 as crc32OfNode, deflateSync } from 'node:zlib';
 import fc from 'fast-check';
-import { SimdAdler32 } from '../simd/simd-adler32.ts';
+import { SimdChecksums } from '../simd/simd-checksums.ts';
 import {
   adler32,
   crc32,
   crc32Finish,
   crc32Initial,
   crc32Update,
+  crc32UpdateFolded,
   crc32UpdateInt,
   crc32UpdateLong,
   scalarAdler32,
@@ -37,7 +38,7 @@ test('the largest possible sums stay exact', () => {
 });
 
 test('WebAssembly and JavaScript continue the largest sums alike', () => {
-  const simd = new SimdAdler32();
+  const simd = new SimdChecksums();
   const bytes = new Uint8Array(200_000).fill(255);
   const seed = 0xfff0_fff0;
   for (const end of [0, 1, 15, 16, 17, 4095, 4096, 4111, 4112, 65_535, 65_536, 65_537, 200_000]) {
@@ -46,12 +47,28 @@ test('WebAssembly and JavaScript continue the largest sums alike', () => {
   }
 });
 
+test('WebAssembly continues a CRC-32 like zlib, at every length around its blocks and windows', () => {
+  const simd = new SimdChecksums();
+  const bytes = new Uint8Array(140_000).map((_, i) => Math.imul(i * i, 0x9e3779b1) >>> 24);
+  const view = new DataView(bytes.buffer, 3);
+  for (const around of [768, 1024, 65_000, 65_768, 130_000]) {
+    for (let length = around - 17; length <= around + 17; length++) {
+      // Both checksums use the same memory.
+      simd.sum(bytes, 0, length, 1);
+      const register = crc32UpdateFolded(~length, view, 5, 5 + length, simd);
+      assert.equal(crc32Finish(register), crc32OfNode(bytes.subarray(8, 8 + length), length));
+    }
+  }
+});
+
 test('checksums are right in a process without WebAssembly', () => {
   const program = `delete globalThis.WebAssembly;
-    const { adler32 } = await import('${import.meta.resolve('./checksums.js')}');
-    console.log(String(adler32(new Uint8Array(2e6).fill(9))));`;
+    const { adler32, crc32 } = await import('${import.meta.resolve('./checksums.js')}');
+    const bytes = new Uint8Array(2e6).fill(9);
+    console.log([adler32(bytes), crc32(bytes)].join());`;
   const output = execFileSync(process.execPath, ['--input-type=module', '-e', program]);
-  assert.equal(Number(output), adler32OfNode(new Uint8Array(2e6).fill(9)));
+  const bytes = new Uint8Array(2e6).fill(9);
+  assert.equal(String(output), `${adler32OfNode(bytes)},${crc32OfNode(bytes)}\n`);
 });
 
 test('random bytes have the checksums of zlib, whole and in two parts', () => {

@@ -3,7 +3,7 @@
  * (`java.util.zip.Adler32`), CRC-32 for tree digests (`java.util.zip.CRC32`). Both can be computed
  * in parts.
  */
-import { simdFor } from '../simd/simd-adler32.ts';
+import { foldBytesMax, foldBytesMin, type SimdChecksums, simdFor } from '../simd/simd-checksums.ts';
 
 const adlerModulus = 65521;
 
@@ -116,6 +116,30 @@ export function crc32UpdateView(
   start: number,
   end: number,
 ): number {
+  const simd = end - start < foldBytesMin ? null : simdFor(end - start);
+  if (simd === null) return lookUpRange(register, view, start, end);
+  return crc32UpdateFolded(register, view, start, end, simd);
+}
+
+/** `crc32UpdateView` for long inputs, which WebAssembly shortens first. */
+export function crc32UpdateFolded(
+  register: number,
+  view: DataView,
+  start: number,
+  end: number,
+  simd: SimdChecksums,
+): number {
+  let crc = register;
+  let at = start;
+  while (end - at >= foldBytesMin) {
+    const next = Math.min(end, at + foldBytesMax);
+    crc = lookUpRange(0, simd.view, 0, simd.foldCrc(crc, view, at, next));
+    at = next;
+  }
+  return lookUpRange(crc, view, at, end);
+}
+
+function lookUpRange(register: number, view: DataView, start: number, end: number): number {
   let crc = register;
   let at = start;
   for (const wide = end - 7; at < wide; at += 8) {

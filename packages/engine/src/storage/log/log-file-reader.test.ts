@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { JuteWriter } from '@meerkat/protocol';
 import { adler32Seed, scalarAdler32 } from '../../base/checksums.ts';
-import { simdFor } from '../../simd/simd-adler32.ts';
+import { simdFor } from '../../simd/simd-checksums.ts';
 import { LogFileReader } from './log-file-reader.ts';
 import { fileVersion, logMagic, recordEnd } from './log-format.ts';
 

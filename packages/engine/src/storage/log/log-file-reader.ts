@@ -2,7 +2,7 @@ import { assert, asZxid, type Zxid } from '@meerkat/protocol';
 import { adler32 } from '../../base/checksums.ts';
 import type { Disk, ReadableFile } from '../../base/ports.ts';
 import { defaultThresholds, type Thresholds } from '../../base/thresholds.ts';
-import { simdFor } from '../../simd/simd-adler32.ts';
+import { simdFor } from '../../simd/simd-checksums.ts';
 import {
   bodyBytesMin,
   fileHeaderBytes,

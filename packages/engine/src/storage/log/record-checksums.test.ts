@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { deflateSync } from 'node:zlib';
 import { JuteWriter } from '@meerkat/protocol';
-import { SimdAdler32 } from '../../simd/simd-adler32.ts';
+import { SimdChecksums } from '../../simd/simd-checksums.ts';
 import { recordEnd } from './log-format.ts';
 import { writeRecordChecksums } from './record-checksums.ts';
 
-const simd = new SimdAdler32();
+const simd = new SimdChecksums();
 
 /** Compares both ways with zlib, which ends its stream with the Adler-32 of the content. */
 function checkGroup(lengths: readonly number[]): void {

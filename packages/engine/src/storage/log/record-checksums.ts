@@ -1,6 +1,6 @@
 import { assert, type JuteWriter } from '@meerkat/protocol';
 import { adler32 } from '../../base/checksums.ts';
-import { type SimdAdler32, simdFor } from '../../simd/simd-adler32.ts';
+import { type SimdChecksums, simdFor } from '../../simd/simd-checksums.ts';
 import { recordHeadBytes } from './log-format.ts';
 
 /**
@@ -11,7 +11,7 @@ export function writeRecordChecksums(
   { bytes, view }: JuteWriter,
   start: number,
   end: number,
-  simd: SimdAdler32 | null = simdFor(end - start),
+  simd: SimdChecksums | null = simdFor(end - start),
 ): void {
   let at = start;
   while (at < end) {

@@ -1,22 +1,25 @@
-import { adler32ModuleHex } from './generated.ts';
+import { checksumsModuleHex } from './generated.ts';
 
 /**
- * Computes Adler-32 with the vector instructions of WebAssembly (`adler32.wat`). The input is
+ * Computes checksums with the vector instructions of WebAssembly (`checksums.wat`). The input is
  * copied to the module's memory in windows of 64 KB, which costs little if it is long.
  */
-export class SimdAdler32 {
+export class SimdChecksums {
+  /** Has the result of `foldCrc`. */
+  readonly view: DataView;
   readonly #exports: ModuleExports;
   readonly #window: Uint8Array;
 
   /** @throws Error when WebAssembly or its vector instructions are not available */
   constructor() {
-    const digits = adler32ModuleHex.match(/\w\w/g) ?? [];
+    const digits = checksumsModuleHex.match(/\w\w/g) ?? [];
     const code = Uint8Array.from(digits, (pair) => Number.parseInt(pair, 16));
     this.#exports = new WebAssembly.Instance(new WebAssembly.Module(code)).exports;
     this.#window = new Uint8Array(this.#exports.memory.buffer);
+    this.view = new DataView(this.#window.buffer);
   }
 
-  /** Continues the checksum `seed` over `bytes[start, end)`. The result is unsigned. */
+  /** Continues the Adler-32 `seed` over `bytes[start, end)`. The result is unsigned. */
   sum(bytes: Uint8Array, start: number, end: number, seed: number): number {
     let checksum = seed;
     for (let at = start; at < end; at += this.#window.length) {
@@ -45,6 +48,18 @@ export class SimdAdler32 {
     return start + this.#exports.verifyRecords(this.#load(bytes, start, end));
   }
 
+  /**
+   * Shortens `input[start, end)`, which has `foldBytesMin` to `foldBytesMax` bytes, to the first
+   * bytes of `view`. They take the CRC-32 register 0 where the input takes `register`.
+   *
+   * @returns their number
+   */
+  foldCrc(register: number, input: DataView, start: number, end: number): number {
+    const bytes = new Uint8Array(input.buffer, input.byteOffset + start, end - start);
+    this.#window.set(bytes, foldOffset);
+    return this.#exports.foldCrc(foldOffset + bytes.length, register);
+  }
+
   #load(bytes: Uint8Array, start: number, end: number): number {
     const length = Math.min(end - start, this.#window.length);
     this.#window.set(bytes.subarray(start, start + length));
@@ -57,28 +72,33 @@ export class SimdAdler32 {
  * gives the same results. The module is compiled only after a megabyte of long inputs, so that an
  * idle server does not need the compiler's memory.
  */
-export function simdFor(inputBytes: number): SimdAdler32 | null {
+export function simdFor(inputBytes: number): SimdChecksums | null {
   if (inputBytes < inputBytesMin) return null;
   if (bytesUntilCompiled <= 0) return shared;
   bytesUntilCompiled -= inputBytes;
   if (bytesUntilCompiled > 0) return null;
   try {
-    shared = new SimdAdler32();
+    shared = new SimdChecksums();
   } catch {
     // An old processor, `node --jitless`, or a limit for the address space.
   }
   return shared;
 }
 
+/** Below this length, the tables alone are as fast. */
+export const foldBytesMin = 768;
+export const foldBytesMax = 65_000;
+const foldOffset = 304;
 const inputBytesMin = 512;
 let bytesUntilCompiled = 1024 * 1024;
-let shared: SimdAdler32 | null = null;
+let shared: SimdChecksums | null = null;
 
 interface ModuleExports {
   readonly memory: { readonly buffer: ArrayBuffer };
   sum(start: number, end: number, seed: number): number;
   sumRecords(end: number): number;
   verifyRecords(end: number): number;
+  foldCrc(end: number, register: number): number;
 }
 
 declare const WebAssembly: {

@@ -1,10 +1,11 @@
-;; Adler-32 (RFC 1950), 16 bytes at a time. `npm run generate` compiles this file to generated.ts.
+;; Adler-32 (RFC 1950) and CRC-32, 16 bytes at a time. `npm run generate` compiles this file to
+;; generated.ts.
 (module
   ;; The memory never grows: growing detaches its buffer, and after the first detached buffer V8
   ;; adds a check to every access to any typed array.
   (memory (export "memory") 1 1)
 
-  ;; Returns the checksum of [at, end). The seed is the checksum of the bytes before.
+  ;; Returns the Adler-32 of [at, end). The seed is the checksum of the bytes before.
   (func $sum (export "sum") (param $at i32) (param $end i32) (param $seed i32) (result i32)
     (local $low i32) (local $high i32) (local $runBytes i32) (local $runEnd i32)
     (local $block v128)
@@ -93,6 +94,35 @@
         (local.set $at (i32.add (local.get $body) (i32.add (local.get $length) (i32.const 1))))
         (br $records)))
     (local.get $at))
+
+  ;; Replaces the input [304, end), at least 640 bytes, by 300 to 315 bytes at offset 0 that take the
+  ;; CRC-32 register 0 where the input takes $register. Returns their number.
+  ;;
+  ;; The polynomial of CRC-32 divides x^300 + x^155 + x^117 + x^89 + 1, and so its eighth power
+  ;; (Russell, "Chorba", 2024). So a byte can be replaced by zero if it is added to those that come
+  ;; 145, 183, 211 and 300 bytes later. WebAssembly has no carry-less multiplication.
+  (func (export "foldCrc") (param $end i32) (param $register i32) (result i32)
+    (local $at i32) (local $rest i32) (local $from i32) (local $block v128)
+    (memory.fill (i32.const 0) (i32.const 0) (i32.const 304))
+    (i32.store (i32.const 304) (i32.xor (i32.load (i32.const 304)) (local.get $register)))
+    (local.set $rest (i32.and (i32.sub (local.get $end) (i32.const 300)) (i32.const -16)))
+    (local.set $at (i32.const 304))
+    (loop $blocks
+      (local.set $from (i32.sub (local.get $at) (i32.const 300)))
+      (local.set $block (v128.xor
+        (v128.xor (v128.load (local.get $at)) (v128.load align=1 (local.get $from)))
+        (v128.xor (v128.load offset=89 align=1 (local.get $from))
+          (v128.xor (v128.load offset=117 align=1 (local.get $from))
+            (v128.load offset=155 align=1 (local.get $from))))))
+      (if (i32.lt_u (local.get $at) (local.get $rest))
+        (then (v128.store (local.get $at) (local.get $block)))
+        (else
+          ;; These bytes stay, so they are added to no others.
+          (v128.store (i32.sub (local.get $at) (local.get $rest)) (local.get $block))
+          (v128.store (local.get $at) (v128.const i64x2 0 0))))
+      (local.set $at (i32.add (local.get $at) (i32.const 16)))
+      (br_if $blocks (i32.lt_u (local.get $at) (local.get $end))))
+    (i32.sub (local.get $end) (local.get $rest)))
 
   (func $addLanes (param $lanes v128) (result i32)
     (i32.add
