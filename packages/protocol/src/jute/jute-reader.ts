@@ -129,16 +129,20 @@ export class JuteReader {
 
   #take(length: number): number {
     const at = this.position;
-    if (at + length > this.end) {
-      throw new JuteError(`Cannot read ${length} bytes: only ${this.end - at} are left`);
-    }
+    if (at + length > this.end) throw this.#lengthError(length);
     this.position = at + length;
     return at;
   }
 
   #takeCounted(length: number): number {
-    if (length < 0) throw new JuteError(`Cannot read a buffer: the length is ${length}`);
+    if (length < 0) throw this.#lengthError(length);
     return this.#take(length);
+  }
+
+  /** If both callers formatted the length, V8 would do it ahead of their checks, for every read. */
+  #lengthError(length: number): JuteError {
+    if (length < 0) return new JuteError(`Cannot read a buffer: the length is ${length}`);
+    return new JuteError(`Cannot read ${length} bytes: only ${this.end - this.position} are left`);
   }
 }
 
