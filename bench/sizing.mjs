@@ -65,10 +65,6 @@ async function measureOneServer(dataDirectory, znodes, record) {
     record('resident memory after the creates', megabytes(residentBytes(server)));
     return server.monitored('zk_znode_count');
   });
-  const sizes = [...snapshotsIn(dataDirectory)].map(
-    (name) => statSync(join(dataDirectory, 'version-2', name)).size,
-  );
-  record('largest snapshot', megabytes(Math.max(...sizes)));
   return withServer({ target: 'meerkat', dataDirectory }, async (server) => {
     const bytes = residentBytes(server);
     record('restart', seconds(server.startMs));
@@ -96,6 +92,11 @@ async function loseMembers(ensemble, warmUpSeconds, record) {
   });
   record('clients meanwhile', describeWriters(duringReturn));
   record('resident memory of that follower', megabytes(residentBytes(follower)));
+  // The snapshots that were written during the creates have only a part of the tree.
+  const sizes = [...snapshotsIn(follower.dataDirectory)].map(
+    (name) => statSync(join(follower.dataDirectory, 'version-2', name)).size,
+  );
+  record('its snapshot', megabytes(Math.max(...sizes)));
   const leader = await ensemble.leader();
   const duringElection = await writeThrough(ensemble.members, warmUpSeconds, () => leader.kill());
   record('clients of the others when the leader dies', describeWriters(duringElection));
