@@ -58,7 +58,8 @@ export class LeadershipChecker {
   /**
    * Records that a member starts to lead.
    * It may activate a configuration that excludes it, and then step down. So may a later one, if
-   * the leader that has activated it has crashed before any transaction or learner showed that.
+   * the leader that has activated it has crashed before any transaction or learner showed that. Each
+   * former voter may do so once.
    *
    * @param voters those before the initial history of its epoch was committed
    * @throws Violation when it is not a voter
@@ -69,7 +70,7 @@ export class LeadershipChecker {
       this.#electors = { lastZxid, ids: new Set() };
     }
     for (const voter of voters) this.#electors.ids.add(voter);
-    const isVoter = this.#electors.ids.has(id) || this.#configurations.isVoter(id);
+    const isVoter = this.#electors.ids.delete(id) || this.#configurations.isVoter(id);
     demand(isVoter, 'a leader is a voter', () => {
       return `${id} leads in epoch ${epoch}, voters are ${[...this.#configurations.voters].join()}`;
     });

@@ -27,21 +27,21 @@ export class ReplacedFiles {
   /** Returns the checker for one stream of a learner. */
   onLink(learner: EnsembleMember): LinkListener {
     let before: readonly HistoryFile[] | null = null;
-    let cutZxid = Number.POSITIVE_INFINITY;
+    let cut: Cut | null = null;
     return {
       fromLeader: ({ type, zxid }: ReceivedPacket) => {
-        if (type === PacketType.trunc || type === PacketType.snap) cutZxid = zxid;
+        if (type === PacketType.trunc || type === PacketType.snap) cut = { type, zxid };
       },
       fromLearner: ({ type }: ReceivedPacket) => {
         if (type === PacketType.ackEpoch) before = historyFiles(learner);
         if (type !== PacketType.ack || before === null) return;
-        this.#check(learner, before, cutZxid);
+        this.#check(learner, before, cut);
         before = null;
       },
     };
   }
 
-  #check(member: EnsembleMember, before: readonly HistoryFile[], cutZxid: number): void {
+  #check(member: EnsembleMember, before: readonly HistoryFile[], cut: Cut | null): void {
     const isLeft = ({ path, identity }: HistoryFile): boolean =>
       member.disk.identityOf(path) === identity;
     const distrusted = this.#distrusted.get(member)?.find(isLeft);
@@ -49,16 +49,20 @@ export class ReplacedFiles {
     demand(distrusted === undefined, rule, () => {
       return `${member.id} still has ${distrusted?.path}, which it did not trust`;
     });
-    if (cutZxid === Number.POSITIVE_INFINITY) return;
+    if (cut === null) return;
     for (const { path } of before.filter(isLeft)) {
       const endZxid = lastZxidOf(member, path);
       // A snapshot of the start of an epoch is the state at the transaction before it.
-      demand(endZxid <= cutZxid || this.#lastBefore(endZxid) === cutZxid, rule, () => {
-        return `${member.id} still has ${path}, which goes beyond ${formatZxid(cutZxid)}`;
+      const isAtCut = cut.type === PacketType.trunc && this.#lastBefore(endZxid) === cut.zxid;
+      demand(endZxid <= cut.zxid || isAtCut, rule, () => {
+        return `${member.id} still has ${path}, which goes beyond ${formatZxid(cut.zxid)}`;
       });
     }
   }
 }
+
+/** A TRUNC or SNAP. */
+type Cut = Pick<ReceivedPacket, 'type' | 'zxid'>;
 
 interface HistoryFile {
   readonly path: string;
