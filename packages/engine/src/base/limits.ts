@@ -252,6 +252,12 @@ export const defaultElectionLimits: ElectionLimits = {
   unknownServersMax: 100,
 };
 
+/**
+ * Size of a reconfig request whose members are read before the permission is checked, as in Java,
+ * bytes. Reading a megabyte of them would stop the leader for a large part of a second.
+ */
+export const reconfigBytesBeforePermissionMax = 4096;
+
 /** Limits for election messages. All members have to agree on them, so they are constants. */
 export const electionMessageLimits: {
   /** Size of a notification, bytes, as in Java (`QuorumCnxManager.PACKETMAXSIZE`). */

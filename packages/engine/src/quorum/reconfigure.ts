@@ -141,8 +141,6 @@ class Refused extends Error {
   }
 }
 
-const noClientPorts = { client: null, secureClient: null };
-
 /** Returns a completely new configuration. Its entries are separated by commas or newlines. */
 function replaced(newMembers: string, options: ReconfigOptions): QuorumConfig {
   const config = parseQuorumConfig(newMembers.replaceAll(',', '\n'));
@@ -159,8 +157,10 @@ function replaced(newMembers: string, options: ReconfigOptions): QuorumConfig {
     );
   }
   // Java checks only joining members. A server with the addresses of two would vote for both.
-  const peers = [...config.members.values()].map((member) => ({ ...member, ...noClientPorts }));
-  for (const peer of peers) for (const other of peers) checkAddresses(peer, other);
+  const owners = new Map<string, QuorumMember>();
+  for (const member of config.members.values()) {
+    claimAddresses(member, peerAddressesOf(member), owners, config.members);
+  }
   return config;
 }
 
@@ -183,10 +183,14 @@ function changed(
   }
   const members = new Map(lastSeen.members);
   for (const text of leaving) members.delete(idOf(text));
+  const owners = new Map<string, QuorumMember>();
+  for (const member of members.values()) {
+    for (const address of allAddressesOf(member)) owners.set(address, member);
+  }
   for (const text of joining) {
     const joiner = joinerOf(text);
     checkAddressCount(joiner, options);
-    for (const member of members.values()) checkAddresses(joiner, member);
+    claimAddresses(joiner, allAddressesOf(joiner), owners, members);
     members.delete(joiner.id);
     members.set(joiner.id, joiner);
   }
@@ -230,28 +234,37 @@ function idOf(text: string): number {
   );
 }
 
-/** Checks that two members do not share an address. Loopback and wildcard addresses are ignored. */
-function checkAddresses(joiner: QuorumMember, member: QuorumMember): void {
-  if (joiner.id === member.id) return;
-  const taken = new Set(socketAddressesOf(member));
-  const twice = socketAddressesOf(joiner).find((address) => taken.has(address));
-  if (twice === undefined) return;
-  throw new QuorumConfigError(
-    `Cannot add server.${joiner.id}: server.${member.id} has its address ${twice}`,
-  );
+/** Enters a member in `owners`. Throws if another one of `members` has one of its addresses. */
+function claimAddresses(
+  member: QuorumMember,
+  addresses: readonly string[],
+  owners: Map<string, QuorumMember>,
+  members: ReadonlyMap<number, QuorumMember>,
+): void {
+  for (const address of addresses) {
+    const owner = owners.get(address) ?? member;
+    if (owner.id !== member.id && members.get(owner.id) === owner) {
+      throw new QuorumConfigError(
+        `Cannot add server.${member.id}: server.${owner.id} has its address ${address}`,
+      );
+    }
+    owners.set(address, member);
+  }
 }
 
-function socketAddressesOf(member: QuorumMember): string[] {
-  const addresses: string[] = [];
-  const add = (host: string, port: number): void => {
-    if (!isWildcardHost(host) && !isLoopbackHost(host)) addresses.push(`${host}:${port}`);
-  };
-  for (const { host, quorumPort, electionPort } of member.addresses) {
-    add(host, quorumPort);
-    add(host, electionPort);
-  }
+/** The addresses that other members dial. Java leaves out those on loopback. */
+function peerAddressesOf({ addresses }: QuorumMember): string[] {
+  return addresses
+    .filter(({ host }) => !isWildcardHost(host))
+    .flatMap((each) => [`${each.host}:${each.quorumPort}`, `${each.host}:${each.electionPort}`]);
+}
+
+/** Adds the client addresses, except for those that every machine has for itself. */
+function allAddressesOf(member: QuorumMember): string[] {
+  const addresses = peerAddressesOf(member);
   for (const client of [member.client, member.secureClient]) {
-    if (client !== null) add(client.host, client.port);
+    if (client === null || isWildcardHost(client.host) || isLoopbackHost(client.host)) continue;
+    addresses.push(`${client.host}:${client.port}`);
   }
   return addresses;
 }

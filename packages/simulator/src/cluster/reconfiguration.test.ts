@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { OpCode } from '@meerkat/protocol';
+import { ErrorCode, OpCode } from '@meerkat/protocol';
 import { ProcessDied } from '../members/ensemble-member.ts';
+import { reconfig } from '../model/operations.ts';
 import { ScriptedCluster } from './scripted-cluster.ts';
 
 /** Five voters with reconfiguration enabled. */
@@ -88,4 +89,17 @@ test('a member that a snapshot has taken into an epoch has its configuration aft
     assert.equal(context.membership.lastSeen.members.has(gone.id), false, `at ${operation}`);
   }
   assert.ok(entered > 0);
+});
+
+test('a long list of members is not read if its client lacks the permission', () => {
+  const errorsOf = (skipAcl: boolean) => {
+    const cluster = new ScriptedCluster({ config: { reconfigEnabled: true, skipAcl } }).start();
+    const client = cluster.open(cluster.leader);
+    return ['invalid', 'invalid,'.repeat(600)].map((joining) => {
+      const request = reconfig({ joining, leaving: null, newMembers: null, fromConfig: -1 });
+      return client.call(...request).err;
+    });
+  };
+  assert.deepEqual(errorsOf(false), [ErrorCode.badArguments, ErrorCode.noAuth]);
+  assert.deepEqual(errorsOf(true), [ErrorCode.badArguments, ErrorCode.badArguments]);
 });

@@ -1,6 +1,12 @@
 import { ErrorCode, Perms, utf8 } from '@meerkat/protocol';
 import type { WriteContext } from '../../transactions/replica-state.ts';
 
+/** Whether the caller may change the configuration. */
+export function mayReconfigure({ state, authIds }: WriteContext): boolean {
+  const record = state.outstanding.find(configPath, 0, configPath.length);
+  return record !== null && state.permissions.isPermitted(record.acl, Perms.write, authIds);
+}
+
 /**
  * reconfig: the transaction writes the new configuration to /zookeeper/config, whose version stays
  * -1 (`PrepRequestProcessor.pRequest2Txn`). The permission is checked last, as in ZooKeeper.
@@ -9,9 +15,7 @@ export function prepareConfig(context: WriteContext, text: string): ErrorCode {
   const { writer, state } = context;
   const record = state.outstanding.find(configPath, 0, configPath.length);
   if (record === null) return ErrorCode.noNode;
-  if (!state.permissions.isPermitted(record.acl, Perms.write, context.authIds)) {
-    return ErrorCode.noAuth;
-  }
+  if (!mayReconfigure(context)) return ErrorCode.noAuth;
   const data = utf8(text);
   writer.writeBuffer(configPath);
   writer.writeBuffer(data);

@@ -11,6 +11,7 @@ import {
   type Zxid,
 } from '@meerkat/protocol';
 import { defaultEnsembleConfig } from '../../base/ensemble-config.ts';
+import { reconfigBytesBeforePermissionMax } from '../../base/limits.ts';
 import type { ClientConnection } from '../../connections/client-connection.ts';
 import type { ReplySink } from '../../connections/reply-sink.ts';
 import { EndedSessions } from '../../sessions/ended-sessions.ts';
@@ -24,7 +25,7 @@ import { noNode } from '../../tree/tree.ts';
 import { digestVersion } from '../../tree/znodes/digest.ts';
 import { PendingSyncs } from './pending-syncs.ts';
 import { PendingTransactions } from './pending-transactions.ts';
-import { prepareConfig } from './prepare-config.ts';
+import { mayReconfigure, prepareConfig } from './prepare-config.ts';
 import { prepareDeleteContainer } from './prepare-delete.ts';
 import { prepareMulti, prepareOperation } from './prepare-multi.ts';
 import { prepareCloseSession, prepareCreateSession } from './prepare-session.ts';
@@ -405,9 +406,11 @@ export class WritePipeline implements WriteRoute {
   }
 
   #prepareReconfig(context: WriteContext): ErrorCode {
+    const isLong = context.reader.remaining > reconfigBytesBeforePermissionMax;
     const request = readReconfigRequest(context.reader);
     if (!context.state.config.reconfigEnabled) return ErrorCode.reconfigDisabled;
     if (this.#proposals === null) return ErrorCode.unimplemented;
+    if (isLong && !mayReconfigure(context)) return ErrorCode.noAuth;
     const outcome = this.#proposals.reconfigure(request, context.zxid as Zxid);
     return typeof outcome === 'string' ? prepareConfig(context, outcome) : outcome;
   }
