@@ -68,8 +68,13 @@ export class Subtree {
   readonly #paths: ReadonlySet<string> | undefined;
   readonly #bytesMax: number;
   readonly #znodes = new Map<string, PastZnode>();
-  /** Paths by session, for a closeSession that lists none. */
+  /**
+   * Paths by session, for a closeSession that lists none. Includes the children of kept znodes,
+   * because their deletion changes the parent's pzxid.
+   */
   readonly #ephemerals = new Map<string, Set<string>>();
+  /** The session of each of these paths. */
+  readonly #owners = new Map<string, string>();
   #bytes = 0;
 
   constructor(root: string, options: SubtreeOptions = {}) {
@@ -97,10 +102,10 @@ export class Subtree {
   /** Returns a target that loads a snapshot into this subtree. */
   snapshotTarget(): SnapshotTarget {
     const onReset = () => {
-      for (const path of this.#znodes.keys()) this.#remove(path);
+      for (const path of [...this.#znodes.keys(), ...this.#owners.keys()]) this.#remove(path);
     };
     const onZnode = (znode: PastZnode) => this.#put({ ...znode, data: copyOf(znode.data) });
-    return new SnapshotDecoder({ onReset, onZnode }, this.root, this.#depth);
+    return new SnapshotDecoder({ onReset, onZnode }, this.root, this.#depth + 1);
   }
 
   /** Applies the changes of a transaction that are in this subtree, and copies their data. */
@@ -136,7 +141,6 @@ export class Subtree {
       if (createCounter > parent.createCounter)
         this.#put({ ...parent, createCounter, pzxid: zxid });
     }
-    if (depthOf(path) - depthOf(this.root) > this.#depth) return;
     this.#put({
       path,
       data: copyOf(change.data),
@@ -163,17 +167,26 @@ export class Subtree {
 
   #put(znode: PastZnode): void {
     const { path, owner } = znode;
-    if (this.#paths?.has(path) === false) return;
     this.#release(path);
-    this.#znodes.set(path, znode);
-    if (owner !== null) {
-      this.#ephemerals.set(owner, (this.#ephemerals.get(owner) ?? new Set<string>()).add(path));
+    const isKept = this.#isWanted(path);
+    if (isKept) {
+      this.#znodes.set(path, znode);
+      this.#bytes += estimatedBytes(znode);
     }
-    this.#bytes += estimatedBytes(znode);
+    if (owner !== null && (isKept || this.#znodes.has(parentOf(path)))) {
+      this.#owners.set(path, owner);
+      this.#ephemerals.set(owner, (this.#ephemerals.get(owner) ?? new Set<string>()).add(path));
+      if (!isKept) this.#bytes += path.length;
+    }
     if (this.#bytes <= this.#bytesMax) return;
     throw new SubtreeTooLargeError(
       `${this.root} needs more than ${this.#bytesMax} bytes of memory. Choose a smaller subtree.`,
     );
+  }
+
+  #isWanted(path: string): boolean {
+    if (this.#paths?.has(path) === false) return false;
+    return !Number.isFinite(this.#depth) || depthOf(path) - depthOf(this.root) <= this.#depth;
   }
 
   #remove(path: string): void {
@@ -184,12 +197,14 @@ export class Subtree {
   /** Takes the znode at a path out of the memory estimate and the list of its owner. */
   #release(path: string): void {
     const znode = this.#znodes.get(path);
-    if (znode === undefined) return;
-    this.#bytes -= estimatedBytes(znode);
-    if (znode.owner === null) return;
-    const owned = this.#ephemerals.get(znode.owner);
+    if (znode !== undefined) this.#bytes -= estimatedBytes(znode);
+    const owner = this.#owners.get(path);
+    if (owner === undefined) return;
+    if (znode === undefined) this.#bytes -= path.length;
+    this.#owners.delete(path);
+    const owned = this.#ephemerals.get(owner);
     owned?.delete(path);
-    if (owned?.size === 0) this.#ephemerals.delete(znode.owner);
+    if (owned?.size === 0) this.#ephemerals.delete(owner);
   }
 }
 

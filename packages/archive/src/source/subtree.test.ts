@@ -60,3 +60,15 @@ test('a subtree keeps only the wanted znodes, within its limit of memory', async
   assert.equal((await subtreeAt(source, '/round', zxid)).size, 0);
   await assert.rejects(subtreeAt(source, '/', zxid, { bytesMax: 5000 }), /smaller subtree/);
 });
+
+test('a closeSession without paths changes the pzxid of a znode whose children are not kept', async () => {
+  const source = javaFiles('no-close-session-txn');
+  const { zxid } = await resolvePoint(source, { kind: 'latest' });
+  const all = (await subtreeAt(source, '/', zxid)).list();
+  assert.ok(all.length > 3);
+  for (const znode of all) {
+    const paths = new Set([znode.path]);
+    assert.deepEqual((await subtreeAt(source, '/', zxid, { paths })).list(), [znode]);
+    assert.deepEqual((await subtreeAt(source, znode.path, zxid, { depth: 0 })).list(), [znode]);
+  }
+});
