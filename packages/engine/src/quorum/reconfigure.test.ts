@@ -126,11 +126,10 @@ test('a whole configuration is refused if two members have one quorum or electio
     outcomeOf({ newMembers: `server.1=a:1:2;v:9,server.2=b:1:2,${third}` });
   assert.equal(outcomeWith('server.3=a:1:3'), 'BADARGUMENTS');
   assert.equal(outcomeWith('server.3=b:3:2:observer'), 'BADARGUMENTS');
-  assert.equal(outcomeWith('server.3=localhost:1:2,server.4=localhost:1:2'), 'BADARGUMENTS');
   assert.match(outcomeWith('server.3=a:3:4;v:9'), /server\.3=a:3:4/);
 });
 
-test('two members cannot share an address, except for wildcards and a client address on loopback', () => {
+test('two members cannot share an address, except for wildcards and loopback', () => {
   const members = parseQuorumConfig(
     'server.1=10.0.0.1:1:2;10.0.0.1:2181\nserver.2=b:1:2;2181\nserver.3=localhost:1:2;2181\n' +
       'server.4=127.0.0.1:1:2;2181\nserver.5=[::1]:1:2;2181',
@@ -144,11 +143,9 @@ test('two members cannot share an address, except for wildcards and a client add
     ['server.6=10.0.0.1:3:2181;2182', true],
     ['server.6=b:1:3;2182', true],
     ['server.6=b:4:3;2181', false],
-    ['server.6=localhost:1:2;2181', true],
-    ['server.6=127.0.0.1:1:2;2181', true],
-    ['server.6=[::1]:1:2;2181', true],
-    ['server.6=0.0.0.0:1:2;2181,server.7=0.0.0.0:1:2;2181', false],
-    ['server.6=d:1:2;127.0.0.1:2181,server.7=e:1:2;127.0.0.1:2181', false],
+    ['server.6=localhost:1:2;2181', false],
+    ['server.6=127.0.0.1:1:2;2181', false],
+    ['server.6=[::1]:1:2;2181', false],
     ['server.1=10.0.0.1:1:2;10.0.0.1:2181', false],
     ['server.6=d:1:2;2181,server.7=d:1:3;2182', true],
     ['server.1=x:1:2;2181,server.7=10.0.0.1:1:3;2182', false],

@@ -252,21 +252,24 @@ function claimAddresses(
   }
 }
 
-/** The addresses that other members dial. Java leaves out those on loopback. */
+/** The addresses that other members dial. */
 function peerAddressesOf({ addresses }: QuorumMember): string[] {
   return addresses
-    .filter(({ host }) => !isWildcardHost(host))
+    .filter(isComparable)
     .flatMap((each) => [`${each.host}:${each.quorumPort}`, `${each.host}:${each.electionPort}`]);
 }
 
-/** Adds the client addresses, except for those that every machine has for itself. */
 function allAddressesOf(member: QuorumMember): string[] {
   const addresses = peerAddressesOf(member);
   for (const client of [member.client, member.secureClient]) {
-    if (client === null || isWildcardHost(client.host) || isLoopbackHost(client.host)) continue;
-    addresses.push(`${client.host}:${client.port}`);
+    if (client !== null && isComparable(client)) addresses.push(`${client.host}:${client.port}`);
   }
   return addresses;
+}
+
+/** As in Java, members may share a wildcard or a loopback address. */
+function isComparable({ host }: { readonly host: string }): boolean {
+  return !isWildcardHost(host) && !isLoopbackHost(host);
 }
 
 /** Whether a host in Java's format is this machine, by its literal or by its usual name. */
