@@ -71,6 +71,12 @@ export class StoredHistory {
     this.#isWritten = true;
   }
 
+  /** Changes the record in memory, until the next `update` writes it. */
+  assume(change: Partial<HistoryRecord>): void {
+    this.#record = { ...(this.#record ?? noRecord), ...change };
+    this.#isWritten = false;
+  }
+
   /**
    * Recovers a database, and proves it.
    *

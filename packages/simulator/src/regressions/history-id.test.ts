@@ -181,6 +181,22 @@ test('neither does a voter that has lost only its logs, its snapshots, or both',
   }
 });
 
+test('logs that were lost after ZooKeeper has run are still missed at the second start', () => {
+  const cluster = new ScriptedCluster({ config: { ...autocreate, dataLogDir: '/logs' } }).start();
+  cluster.member(1).crash('kill');
+  write(cluster, '/acknowledged');
+  for (const id of [2, 3]) cluster.member(id).crash('kill');
+  for (const id of [2, 3]) cluster.member(id).beginIn(7);
+  const member = cluster.member(2);
+  member.disk.removeDirectory(member.logDirectory);
+  start(cluster, 2);
+  member.crash('kill');
+  start(cluster, 1, 2);
+  assert.deepEqual(served(cluster, '/'), []);
+  start(cluster, 3);
+  assert.deepEqual(served(cluster, '/acknowledged'), [1, 2, 3]);
+});
+
 test('an accepted loss ends one wait, and the lost writes are set aside when they return', () => {
   const cluster = staleAndEmpty();
   start(cluster, 1, 2);

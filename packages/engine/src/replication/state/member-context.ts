@@ -140,9 +140,10 @@ export class MemberContext {
     // Another program has run since. It may have cut these logs, and given new disks to the others,
     // so that no quorum has the id any more.
     const isOutdated = history.record.epoch < storedEpoch;
-    history.update(
-      isOutdated ? { epoch, isFinal: false, keepers: [], durableZxids: [] } : { epoch },
-    );
+    const change = isOutdated ? { isFinal: false, keepers: [], durableZxids: [] } : {};
+    // A record in a new directory of logs would make the next start trust it.
+    if (this.storage.isDistrusted) history.assume({ epoch, ...change });
+    else history.update({ epoch, ...change });
   }
 
   /**
