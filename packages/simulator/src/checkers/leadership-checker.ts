@@ -58,8 +58,8 @@ export class LeadershipChecker {
   /**
    * Records that a member starts to lead.
    * It may activate a configuration that excludes it, and then step down. So may a later one, if
-   * the leader that has activated it has crashed before any transaction or learner showed that. Each
-   * former voter may do so once.
+   * the leader that has activated it has crashed before any transaction or learner showed that.
+   * Each former voter may do so once.
    *
    * @param voters those before the initial history of its epoch was committed
    * @throws Violation when it is not a voter
