@@ -121,11 +121,12 @@ test('hierarchical quorums can only be replaced as a whole', () => {
   );
 });
 
-test('a whole configuration is refused if two members have one quorum or election address', () => {
+test('a whole configuration is refused if a voter shares its quorum or election address', () => {
   const outcomeWith = (third: string) =>
     outcomeOf({ newMembers: `server.1=a:1:2;v:9,server.2=b:1:2,${third}` });
   assert.equal(outcomeWith('server.3=a:1:3'), 'BADARGUMENTS');
   assert.equal(outcomeWith('server.3=b:3:2:observer'), 'BADARGUMENTS');
+  assert.match(outcomeWith('server.3=c:1:2:observer,server.4=c:1:2:observer'), /server\.4=c:1:2/);
   assert.match(outcomeWith('server.3=a:3:4;v:9'), /server\.3=a:3:4/);
 });
 

@@ -156,10 +156,14 @@ function replaced(newMembers: string, options: ReconfigOptions): QuorumConfig {
       'The new configuration has one voter and observers, which needs standaloneEnabled=false',
     );
   }
-  // Java checks only joining members. A server with the addresses of two would vote for both.
+  // Java checks only joining members. A server at the address of another voter would vote for it.
+  const members = [...config.members.values()];
   const owners = new Map<string, QuorumMember>();
-  for (const member of config.members.values()) {
-    claimAddresses(member, peerAddressesOf(member), owners, config.members);
+  for (const observer of members.filter(({ type }) => type === 'observer')) {
+    for (const address of peerAddressesOf(observer)) owners.set(address, observer);
+  }
+  for (const voter of members.filter(({ type }) => type === 'participant')) {
+    claimAddresses(voter, peerAddressesOf(voter), owners, config.members);
   }
   return config;
 }

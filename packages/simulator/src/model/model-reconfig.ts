@@ -92,8 +92,12 @@ function whole(text: string): ModelMembers | ErrorCode {
   const others = items.filter((item) => !/^(group|weight)\.\d+=[\d:]+$/.test(item));
   const isRead = others.length === members.lines.size && [...members.lines.values()].every(isLine);
   if (!isRead) return ErrorCode.badArguments;
-  const addresses = [...members.lines.values()].flatMap(addressesOf);
-  if (new Set(addresses).size < addresses.length) return ErrorCode.badArguments;
+  const lines = [...members.lines.values()];
+  const addresses = lines.flatMap(addressesOf);
+  const ofVoters = lines.filter((line) => line.includes(':participant;')).flatMap(addressesOf);
+  if (ofVoters.some((each) => addresses.indexOf(each) !== addresses.lastIndexOf(each))) {
+    return ErrorCode.badArguments;
+  }
   const { groups } = members;
   const isGrouped = [...new Electorate(members).ids].every((id) => groups?.has(id) ?? true);
   return isGrouped ? members : ErrorCode.badArguments;
