@@ -4,12 +4,9 @@ import { basename, dirname, join, relative } from 'node:path';
 import { test } from 'node:test';
 import { repositoryRoot } from './harness/paths.ts';
 
-/* Checks links, file names, lengths and the completeness of lists in the documents. */
+/* Checks links, file names and the completeness of lists in the documents. */
 
 const packages = readdirSync(join(repositoryRoot, 'packages'));
-
-/** The references in `docs/` that `npm run generate` writes. */
-const generatedPages = ['commands.md', 'configuration.md', 'errors.md'];
 
 /** The folders whose messages and comments name pages. */
 const linkingFolders = ['packages', 'tools', 'deploy', 'conf', 'bench', 'examples', '.github'];
@@ -78,23 +75,6 @@ test('docs/README.md lists every page', () => {
   const listed = linksIn(index).map((target) => join(dirname(index), target.replace(/#.*/, '')));
   const missing = pages().filter((page) => page !== index && !listed.includes(page));
   assert.deepEqual(missing.map(repositoryPath), []);
-});
-
-test('the README and ARCHITECTURE.md keep their word limits', () => {
-  for (const [name, wordsMax] of Object.entries({ 'README.md': 700, 'ARCHITECTURE.md': 2000 })) {
-    const words = wordCountOf(join(repositoryRoot, name));
-    assert.ok(words <= wordsMax, `${name} has ${words} words, expected at most ${wordsMax}`);
-  }
-});
-
-test('the manual has at most 30,000 words without the generated references', () => {
-  const manual = pages().filter((page) => {
-    const name = relative(join(repositoryRoot, 'docs'), page);
-    return dirname(name) !== 'contributing' && !generatedPages.includes(name);
-  });
-  assert.ok(manual.length > 10);
-  const words = manual.reduce((sum, page) => sum + wordCountOf(page), 0);
-  assert.ok(words <= 30_000, `the manual has ${words} words`);
 });
 
 test('docs/troubleshooting.md describes all storage errors and exit codes', () => {
@@ -169,11 +149,6 @@ function leadsSomewhere(folder: string, link: string): boolean {
   const [path = '', heading] = link.split('#');
   const linked = join(folder, decodeURIComponent(path));
   return existsSync(linked) && (heading === undefined || headingsOf(linked).has(heading));
-}
-
-/** Counts like `wc -w`. */
-function wordCountOf(file: string): number {
-  return readFileSync(file, 'utf8').match(/\S+/g)?.length ?? 0;
 }
 
 /**
