@@ -27,6 +27,7 @@ export function soakAreas(seed) {
   const processes = { parts: processFolders, concurrency: 2 };
   return {
     ensembles: folder('ensembles'),
+    'zookeeper-3.9': { ...folder('ensembles'), environment: { ZOOKEEPER: '3.9' } },
     'zookeeper-3.8': { ...folder('ensembles'), environment: { ZOOKEEPER: '3.8' } },
     upgrade: folder('upgrade'),
     server: folder('server', 2),

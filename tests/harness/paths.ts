@@ -21,8 +21,10 @@ export const consumersPath: string = join(repositoryRoot, 'tools/release/downloa
 /** Debian's source package of ZooKeeper, as `.ci/install-peers` unpacks it. */
 export const zooKeeperSourcePath: string = join(repositoryRoot, '.build/debian/zookeeper');
 
-/** The jars of the reference version of ZooKeeper, as `.ci/install-peers` copies them. */
-export const zooKeeperJarsPath: string = join(repositoryRoot, '.build/peers/zookeeper');
+/** The jars of a version of ZooKeeper, as `.ci/install-peers` copies them. */
+export function zooKeeperJarsPath(name: 'zookeeper' | 'zookeeper-3.9'): string {
+  return join(repositoryRoot, '.build/peers', name);
+}
 
 /** The packages of an application, as `.ci/install-application` installs them. */
 export function applicationPath(name: string): string {

@@ -68,15 +68,9 @@ export const pythonPath = '/usr/bin/python3';
 /** Whether `ZOOKEEPER=3.8` selects Debian's ZooKeeper instead of the reference version. */
 export const isZooKeeper38: boolean = process.env.ZOOKEEPER === '3.8';
 
-/**
- * The class path of ZooKeeper, with slf4j-simple, which logs to stderr. The manifest of Debian's
- * jar has all its dependencies except the two for TLS.
- */
+/** The class path of ZooKeeper, with slf4j-simple, which logs to stderr. */
 export const zooKeeperClassPath: string =
-  process.env.ZOOKEEPER_CLASSPATH ??
-  (isZooKeeper38
-    ? jars('zookeeper', 'zookeeper-jute', 'slf4j-simple', 'netty-codec', 'netty-resolver')
-    : `${zooKeeperJarsPath}/*`);
+  process.env.ZOOKEEPER_CLASSPATH ?? classPathOf(process.env.ZOOKEEPER);
 
 /** The class path of ZooKeeper with Curator's recipes and service discovery. */
 export const curatorClassPath: string = jars(
@@ -212,6 +206,20 @@ export function javaZooKeeperVersion(): string {
     ['-cp', zooKeeperClassPath, 'org.apache.zookeeper.version.VersionInfoMain'],
     { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] },
   ).trim();
+}
+
+function classPathOf(version: string | undefined): string {
+  switch (version) {
+    case undefined:
+      return `${zooKeeperJarsPath('zookeeper')}/*`;
+    case '3.9':
+      return `${zooKeeperJarsPath('zookeeper-3.9')}/*`;
+    case '3.8':
+      // The manifest of Debian's jar has all its dependencies except the two for TLS.
+      return jars('zookeeper', 'zookeeper-jute', 'slf4j-simple', 'netty-codec', 'netty-resolver');
+    default:
+      throw new Error(`Cannot select ZooKeeper: ZOOKEEPER is ${version}, expected 3.8 or 3.9`);
+  }
 }
 
 function jars(...names: readonly string[]): string {

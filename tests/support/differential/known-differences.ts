@@ -2,7 +2,7 @@ import { EventType, OpCode } from '@meerkat/protocol';
 import type { CanonicalFrame } from './canonical-reply.ts';
 import type { DifferentialRequest } from './step.ts';
 
-/** An allowed difference between Meerkat and the Java 3.9.6 server of the differential test. */
+/** An allowed difference between Meerkat and the Java 3.10.0 server of the differential test. */
 export interface KnownDifference {
   readonly name: string;
   readonly reason: string;

@@ -2,7 +2,7 @@ import { ErrorCode, OpCode } from '@meerkat/protocol';
 import type { OddOutcome } from './odd-probe.ts';
 import type { OddRequest } from './odd-requests.ts';
 
-/** A malformed request with different results in Java 3.9.6 and Meerkat, and the reason. */
+/** A malformed request with different results in Java 3.10.0 and Meerkat, and the reason. */
 export interface OddDifference {
   readonly name: string;
   readonly reason: string;
