@@ -10,6 +10,7 @@ import {
   openBucket,
 } from '../../support/archive/aws-environment.ts';
 import { refusedBackup } from '../../support/archive/backup-commands.ts';
+import { HttpProxy } from '../../support/archive/http-proxy.ts';
 import { S3Service } from '../../support/archive/s3-service.ts';
 
 /* These tests run the command, since the SDK loads each source of credentials on demand. */
@@ -66,6 +67,21 @@ for (const [key, variablesOf] of Object.entries(sources)) {
     assert.equal(s3.requests[0]?.headers['x-amz-security-token'], token);
   });
 }
+
+test('STS is asked through the proxy, the services of a container or machine directly', async (t) => {
+  const [s3, proxy, { url }] = [
+    await S3Service.start(t),
+    await HttpProxy.start(t),
+    await startIssuer(t),
+  ];
+  const proxied = { assumed: [`POST ${url}/`], webIdentity: [`POST ${url}/`], ecs: [], ec2: [] };
+  for (const [key, requests] of Object.entries(proxied)) {
+    const proxyVariables = { HTTP_PROXY: proxy.url, NO_PROXY: new URL(s3.url).host };
+    await list({ AWS_ENDPOINT_URL: s3.url, ...sources[key]?.(url), ...proxyVariables });
+    assert.equal(s3.signature.key, key);
+    assert.deepEqual(proxy.requests.splice(0), requests);
+  }
+});
 
 test('the credentials of a role are kept until they expire', async (t) => {
   const s3 = await S3Service.start(t);

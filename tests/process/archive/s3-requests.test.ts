@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
+import type { IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { type ObjectStore, Repository } from '@meerkat/archive';
@@ -48,7 +49,6 @@ const passingFailures = {
   'a reset': reset,
   '503': s3Refusal(503, 'ServiceUnavailable'),
   "a proxy's 502": { status: 502, body: '<html><hr></html>' },
-  '409': s3Refusal(409, 'ConditionalRequestConflict'),
 };
 
 for (const [name, failure] of Object.entries(passingFailures)) {
@@ -62,6 +62,41 @@ for (const [name, failure] of Object.entries(passingFailures)) {
     assert.deepEqual(await keysOf(store), ['small']);
   });
 }
+
+const conflict = s3Refusal(409, 'ConditionalRequestConflict');
+
+test('each request but the completion of an upload is repeated after 409', async (t) => {
+  const { s3, store } = await start(t);
+  let count = 0;
+  s3.intercept = (request) => (!isCompletion(request) && count++ % 2 === 0 ? conflict : undefined);
+  assert.ok(await store.putIfAbsent('large', [large]));
+  assert.ok(await store.putIfAbsent('small', [small]));
+  assert.ok(large.equals(await contentOf(store, 'large')));
+  await store.remove('large');
+  assert.deepEqual(await keysOf(store), ['small']);
+});
+
+test('an upload in parts begins again after a conflict at its completion', async (t) => {
+  const { s3, store } = await start(t);
+  let conflicts = 0;
+  s3.intercept = (request) => (isCompletion(request) && conflicts-- > 0 ? conflict : undefined);
+  const completedUploads = () =>
+    s3.requests
+      .splice(0)
+      .filter(isCompletion)
+      .map(({ url }) => url);
+  conflicts = 1;
+  assert.ok(await store.putIfAbsent('large', [large]));
+  assert.equal(new Set(completedUploads()).size, 2);
+  assert.ok(large.equals(await contentOf(store, 'large')));
+  conflicts = Infinity;
+  await assert.rejects(store.putIfAbsent('other', [large]), /HTTP 409 .* Try again later/);
+  assert.equal(completedUploads().length, 3);
+  // The rest of a stream must not be stored as the whole.
+  await assert.rejects(store.putIfAbsent('other', [large].values()), /HTTP 409/);
+  assert.equal(completedUploads().length, 1);
+  assert.deepEqual([await keysOf(store), s3.uploads.size], [['large'], 0]);
+});
 
 test('a request has three attempts, or those of AWS_MAX_ATTEMPTS', async (t) => {
   const { s3, store } = await start(t);
@@ -210,4 +245,8 @@ function cut(body: Buffer, sentBytes: number): Answer {
     response.writeHead(200, { 'content-length': body.length }).flushHeaders();
     response.socket?.end(body.subarray(0, sentBytes));
   };
+}
+
+function isCompletion({ method, url = '' }: IncomingMessage): boolean {
+  return method === 'POST' && url.includes('uploadId=');
 }

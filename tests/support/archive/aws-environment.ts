@@ -10,7 +10,7 @@ export type Environment = Readonly<Record<string, string>>;
 // The processes of a test inherit no settings of the developer.
 function clearVariables(): void {
   for (const name of Object.keys(process.env))
-    if (name.startsWith('AWS_')) delete process.env[name];
+    if (/^AWS_|_proxy$/i.test(name)) delete process.env[name];
 }
 clearVariables();
 

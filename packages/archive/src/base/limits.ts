@@ -68,6 +68,8 @@ export const storeLimits = {
   silenceMsMax: 15_000,
   /** A download from S3 fails when this many attempts in a row break off without a new byte. */
   downloadAttemptsMax: 3,
+  /** An upload in parts fails when this many attempts have met the write of another member. */
+  uploadAttemptsMax: 3,
   /** Size of the parts of an upload. S3 allows 10,000 parts of at least 5 MiB. */
   partBytes: 5_242_880,
   /** Number of keys in one answer of S3. */

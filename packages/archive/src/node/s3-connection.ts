@@ -7,15 +7,12 @@ import type { S3Settings } from './s3-settings.ts';
  * If the service names another region or style of address, all further requests use that.
  */
 export class S3Connection {
-  readonly #silenceMsMax: number;
   #settings: S3Settings;
   #client: S3Client;
 
-  /** @param silenceMsMax an attempt fails when its connection is idle for this time */
-  constructor(settings: S3Settings, silenceMsMax: number) {
-    this.#silenceMsMax = silenceMsMax;
+  constructor(settings: S3Settings) {
     this.#settings = settings;
-    this.#client = createClient(settings, silenceMsMax);
+    this.#client = createClient(settings);
   }
 
   /** @throws CredentialsError, or an error of the SDK */
@@ -35,7 +32,7 @@ export class S3Connection {
         // A concurrent request may have had the same answer.
         if (used !== this.#settings) continue;
         this.#settings = corrected;
-        this.#client = createClient(corrected, this.#silenceMsMax);
+        this.#client = createClient(corrected);
       }
     }
   }
@@ -58,7 +55,7 @@ function correctedSettings(used: S3Settings, error: unknown): S3Settings | null 
   return isMisdirected && region && region !== used.region ? { ...used, region } : null;
 }
 
-function createClient(settings: S3Settings, silenceMsMax: number): S3Client {
+function createClient(settings: S3Settings): S3Client {
   const { endpoint, region, credentials, isPathStyle = endpoint !== undefined } = settings;
   const client = new S3Client({
     region,
@@ -72,14 +69,18 @@ function createClient(settings: S3Settings, silenceMsMax: number): S3Client {
     responseChecksumValidation: 'WHEN_REQUIRED',
     // It would cost each large part a new connection and a round trip.
     expectContinueHeader: false,
-    requestHandler: { connectionTimeout: silenceMsMax, socketTimeout: silenceMsMax },
+    requestHandler: settings.requestHandler,
   });
   // The SDK requires a label of a host name, but other services also have regions like `dc_1`.
   if (endpoint) client.config.region = async () => region;
-  client.middlewareStack.add((next) => (args) => next(args).catch(repeatConflict), {
-    step: 'deserialize',
-    priority: 'high',
-  });
+  client.middlewareStack.add(
+    (next, { commandName }) =>
+      // A conflict ends an upload in parts, so its completion cannot be repeated.
+      commandName === 'CompleteMultipartUploadCommand'
+        ? next
+        : (args) => next(args).catch(repeatConflict),
+    { step: 'deserialize', priority: 'high' },
+  );
   return client;
 }
 

@@ -2,6 +2,7 @@ import { STATUS_CODES } from 'node:http';
 import type { S3ServiceException } from '@aws-sdk/client-s3';
 import { errorText } from '@meerkat/protocol';
 import { StoreError } from '../store/store-errors.ts';
+import { ProxyError } from './proxy-variables.ts';
 
 /** The credential chain has failed. The cause is the error of the SDK. */
 export class CredentialsError extends Error {}
@@ -39,12 +40,16 @@ export function s3Error(action: string, error: unknown): StoreError {
   return new StoreError(
     action,
     `there are no credentials for S3: ${missingCredentials(error.cause)}`,
-    'Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or check AWS_PROFILE or the role.',
+    error.cause instanceof ProxyError
+      ? adviceFor(error.cause)
+      : 'Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or check AWS_PROFILE or the role.',
   );
 }
 
 function reasonOf(error: unknown): string {
   if (error instanceof AggregateError) return reasonOf(error.errors[0]);
+  if (error instanceof ProxyError && error.cause)
+    return `${error.message}: ${reasonOf(error.cause)}`;
   const { status = 0, code } = answerOf(error);
   const text = firstLine(errorText(error));
   if (status >= 300) {
@@ -69,8 +74,11 @@ function adviceFor(error: unknown): string {
     return 'A service without If-None-Match needs `meerkat backup init --only-from <server id>`.';
   }
   if (status >= 500 || status === 409 || status === 429) return 'Try again later.';
-  if (status === 0 && /certificate/.test(errorText(error))) {
+  if (status === 0 && /certificate/.test(reasonOf(error))) {
     return 'Check AWS_ENDPOINT_URL, or name a private authority in NODE_EXTRA_CA_CERTS.';
+  }
+  if (error instanceof ProxyError || status === 407) {
+    return 'Check HTTPS_PROXY or HTTP_PROXY with its password, or add the service to NO_PROXY.';
   }
   if (status < 300 || code === undefined) {
     return 'Check AWS_ENDPOINT_URL, AWS_REGION, the network, and any proxy before the service.';

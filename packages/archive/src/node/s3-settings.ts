@@ -2,8 +2,9 @@ import { S3Client, type S3ClientConfig } from '@aws-sdk/client-s3';
 import { defaultProvider } from '@aws-sdk/credential-provider-node';
 import { loadConfig } from '@smithy/core/config';
 import { ArchiveError } from '../base/archive-error.ts';
+import { RequestHandler } from './request-handler.ts';
 
-/** The place of a bucket, and the credentials for it. */
+/** The place of a bucket, the credentials for it, and the way there. */
 export interface S3Settings {
   /** Undefined for Amazon's endpoint of the region. */
   readonly endpoint: string | undefined;
@@ -11,14 +12,16 @@ export interface S3Settings {
   /** Whether the bucket is in the path instead of the host name; undefined if no variable says. */
   readonly isPathStyle: boolean | undefined;
   readonly credentials: NonNullable<S3ClientConfig['credentials']>;
+  readonly requestHandler: RequestHandler;
 }
 
 /**
  * Reads the `AWS_` variables and the files in `~/.aws`. Sends no request.
  *
+ * @param silenceMsMax an attempt of a request fails when its connection is idle for this time
  * @throws ArchiveError for an invalid setting
  */
-export async function readSettings(bucket: string): Promise<S3Settings> {
+export async function readSettings(bucket: string, silenceMsMax: number): Promise<S3Settings> {
   // The warning is about later versions of the SDK, which a user of Meerkat does not choose.
   process.env.AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED = 'true';
   // The SDK's own rule ignores the second variable, and ends with a request for EC2's metadata.
@@ -28,11 +31,13 @@ export async function readSettings(bucket: string): Promise<S3Settings> {
     default: 'us-east-1',
   })();
   const url = await configuredEndpoint(region);
+  const requestHandler = new RequestHandler(silenceMsMax);
   return {
     endpoint: url && endpointOf(url, bucket),
     region,
     isPathStyle: isPathStyle(),
-    credentials: keys() ?? credentialChain(url),
+    credentials: keys() ?? credentialChain(url, requestHandler),
+    requestHandler,
   };
 }
 
@@ -72,10 +77,17 @@ function keys(): S3Settings['credentials'] | undefined {
   return { accessKeyId, secretAccessKey, ...(sessionToken && { sessionToken }) };
 }
 
-/** The SDK also sends the requests for STS to `AWS_ENDPOINT_URL`, but Amazon's S3 has no STS. */
-function credentialChain(endpoint: URL | undefined): S3Settings['credentials'] {
+/**
+ * The SDK also sends the requests for STS to `AWS_ENDPOINT_URL`, but Amazon's S3 has no STS.
+ *
+ * @param requestHandler for STS and SSO. The services of a container or machine are asked directly.
+ */
+function credentialChain(
+  endpoint: URL | undefined,
+  requestHandler: RequestHandler,
+): S3Settings['credentials'] {
   const { AWS_ENDPOINT_URL, AWS_ENDPOINT_URL_STS } = process.env;
   const isAmazon = /\.amazonaws\.com(\.cn)?$/.test(endpoint?.hostname ?? '');
   const ignoreConfiguredEndpointUrls = isAmazon && !!AWS_ENDPOINT_URL && !AWS_ENDPOINT_URL_STS;
-  return defaultProvider({ clientConfig: { ignoreConfiguredEndpointUrls } });
+  return defaultProvider({ clientConfig: { ignoreConfiguredEndpointUrls, requestHandler } });
 }

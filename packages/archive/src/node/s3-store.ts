@@ -39,7 +39,7 @@ export class S3Store implements ObjectStore {
         `Cannot open the store: its address is ${address}, expected s3://bucket/folder`,
       );
     }
-    return new S3Store(new S3Connection(await readSettings(bucket), silenceMsMax), bucket, folders);
+    return new S3Store(new S3Connection(await readSettings(bucket, silenceMsMax)), bucket, folders);
   }
 
   allowOverwriting(): void {

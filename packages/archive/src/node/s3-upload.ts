@@ -35,8 +35,24 @@ export class S3Uploader {
     this.#connection = connection;
   }
 
-  /** Returns false if the object exists. */
+  /**
+   * Returns false if the object exists. After a conflict with another writer, an upload in parts
+   * has to begin again, which takes content in memory. A stream has a key that no other writer
+   * uses.
+   */
   async upload(object: S3Object, content: Chunks): Promise<boolean> {
+    for (let attempts = 1; ; attempts++) {
+      try {
+        return await this.#attempt(object, content);
+      } catch (error) {
+        if (!(error instanceof UploadConflict)) throw error;
+        if (!Array.isArray(content) || attempts === storeLimits.uploadAttemptsMax)
+          throw error.cause;
+      }
+    }
+  }
+
+  async #attempt(object: S3Object, content: Chunks): Promise<boolean> {
     let upload: Upload | undefined;
     const parts: CompletedPart[] = [];
     let isStored = false;
@@ -73,6 +89,8 @@ export class S3Uploader {
       const { ETag, Key } = await s3.send(new CompleteMultipartUploadCommand(input));
       // S3 sends the status 200 before it knows the result. The SDK notices only some failures.
       if (!ETag && !Key) throw new Error('the service has not confirmed the upload');
+    }).catch((cause: unknown) => {
+      throw answerOf(cause).status === 409 ? new UploadConflict('conflict', { cause }) : cause;
     });
   }
 
@@ -98,6 +116,9 @@ export class S3Uploader {
     }
   }
 }
+
+/** The completion of an upload has met another write. The cause is the error of the SDK. */
+class UploadConflict extends Error {}
 
 type Upload = S3Object & { readonly UploadId: string | undefined };
 
