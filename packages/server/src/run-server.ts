@@ -2,7 +2,7 @@ import { setDefaultResultOrder } from 'node:dns';
 import { dirname, resolve } from 'node:path';
 import { DiskError, StorageError } from '@meerkat/engine';
 import { shellWord } from '@meerkat/protocol';
-import { readText } from '@meerkat/protocol/node';
+import { onUnsyncableDirectory, readText } from '@meerkat/protocol/node';
 import { HttpPortError } from './admin/http-ports.ts';
 import { serverLimits } from './base/limits.ts';
 import type { Defaults } from './configuration/defaults.ts';
@@ -64,6 +64,7 @@ export async function runServer(
     const isQuiet = format === 'pretty' && config.replica.ensemble === null;
     log = createLog({ format, level: options.logLevel ?? (isQuiet ? 'warn' : 'info') });
     for (const { level, message } of notices) log[level](message);
+    onUnsyncableDirectory((warning) => log.warn(warning));
     const signal = stopSignal();
     process.once('uncaughtException', (error) => exitOnError(error, log));
     const backups = new BackupCounters();

@@ -1,6 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { lchown, link, mkdir, open, readdir, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { promisify } from 'node:util';
+import { syncDirectoryLater } from '@meerkat/protocol/node';
 import { storeLimits } from '../base/limits.ts';
 import type { Chunks, ObjectStore } from '../store/ports.ts';
 import { StoreError } from '../store/store-errors.ts';
@@ -109,6 +111,7 @@ export class FolderStore implements ObjectStore {
 }
 
 const temporaryPrefix = '.unfinished-';
+const syncFolder = promisify(syncDirectoryLater);
 
 async function writeDurably(path: string, content: Chunks): Promise<void> {
   const file = await open(path, 'wx', 0o600);
@@ -117,17 +120,6 @@ async function writeDurably(path: string, content: Chunks): Promise<void> {
     await file.sync();
   } finally {
     await file.close();
-  }
-}
-
-async function syncFolder(path: string): Promise<void> {
-  // Windows cannot sync a folder.
-  if (process.platform === 'win32') return;
-  const folder = await open(path);
-  try {
-    await folder.sync();
-  } finally {
-    await folder.close();
   }
 }
 

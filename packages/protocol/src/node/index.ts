@@ -1,7 +1,11 @@
-/** The reader of the files that users write. Only this folder of the package uses Node.js. */
+/**
+ * Reads the files that users write, and syncs directories. Only this folder of the package uses
+ * Node.js.
+ */
 export { decodeLine, decodeText, plainBytes, plainStore } from './encodings.ts';
 export { FileContentError } from './file-content-error.ts';
 export { fileLimits } from './limits.ts';
 export { passwordIn, withPassword } from './passwords.ts';
 export { readBytes, readBytesSync, readText } from './read-file.ts';
 export { readLines } from './read-lines.ts';
+export { onUnsyncableDirectory, syncDirectory, syncDirectoryLater } from './sync-directory.ts';

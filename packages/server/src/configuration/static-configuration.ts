@@ -1,7 +1,6 @@
 import { copyFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
-import { decodeLine } from '@meerkat/protocol/node';
-import { syncDirectory } from '../ports/node-disk.ts';
+import { decodeLine, syncDirectory } from '@meerkat/protocol/node';
 import { findGarbledPaths } from './garbled-paths.ts';
 import { type PropertiesFile, readPropertiesFile } from './properties-file.ts';
 import { hasPathsRelativeToFile } from './relative-paths.ts';

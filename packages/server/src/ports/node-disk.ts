@@ -9,6 +9,7 @@ import {
   type ReadableFile,
   type WritableFile,
 } from '@meerkat/engine';
+import { syncDirectory, syncDirectoryLater } from '@meerkat/protocol/node';
 import { CompressedWritableFile } from './compressed-writable-file.ts';
 import { errorCodeOf, toDiskError } from './disk-error.ts';
 import { diskSpaceOf } from './disk-space.ts';
@@ -16,7 +17,6 @@ import { fileModes } from './file-modes.ts';
 import { createDirectories } from './make-directories.ts';
 import { PlainWritableFile } from './plain-writable-file.ts';
 import { openReadableFile } from './readable-files.ts';
-import { syncDirectoryLater } from './sync-directory.ts';
 
 interface FileOptions extends Partial<CreateOptions> {
   readonly replace: boolean;
@@ -184,19 +184,6 @@ export class NodeDisk implements Disk {
     } catch {
       return Number.POSITIVE_INFINITY;
     }
-  }
-}
-
-/**
- * Makes the entries of a directory durable. Windows cannot sync directories and does not need to.
- */
-export function syncDirectory(path: string): void {
-  if (process.platform === 'win32') return;
-  const directory = fs.openSync(path, 'r');
-  try {
-    fs.fsyncSync(directory);
-  } finally {
-    fs.closeSync(directory);
   }
 }
 

@@ -2,8 +2,8 @@ import * as fs from 'node:fs';
 import { dirname } from 'node:path';
 import type { DiskDone, WritableFile } from '@meerkat/engine';
 import { assert } from '@meerkat/protocol';
+import { syncDirectoryLater } from '@meerkat/protocol/node';
 import { toDiskError } from './disk-error.ts';
-import { syncDirectoryLater } from './sync-directory.ts';
 
 /**
  * On Linux, a write through a descriptor with O_DSYNC is durable when it returns, which needs one

@@ -14,7 +14,7 @@ import {
   writeHistoryRecord,
 } from '@meerkat/engine';
 import { assert, asZxid, counterOf, epochOf, makeZxid, type Zxid } from '@meerkat/protocol';
-import { syncDirectory } from '../../ports/node-disk.ts';
+import { syncDirectory } from '@meerkat/protocol/node';
 
 /**
  * Makes a snapshot the database of a closed replica, and moves the previous files aside.
