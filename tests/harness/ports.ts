@@ -49,6 +49,11 @@ async function choosePort(host: string): Promise<number> {
   }
 }
 
+/** The options of a test that uses more of 127.0.0.0/8 than 127.0.0.1, which is all macOS has. */
+export const withLoopbackRange: { readonly skip: string | false } = {
+  skip: !['linux', 'win32'].includes(process.platform) && 'needs 127.0.0.2 and further addresses',
+};
+
 async function takeBlock(): Promise<void> {
   for (let attempt = 0; attempt < blockCount; attempt++) {
     const port = firstPort + ((process.pid + attempt) % blockCount) * blockSize;

@@ -19,6 +19,7 @@ import {
   readAcl,
   type ZooKeeper,
 } from '@meerkat/client';
+import { withLoopbackRange } from '../../harness/ports.ts';
 import { until } from '../../harness/until.ts';
 import { type AdminServer, startAdminServer } from '../../support/admin/admin-servers.ts';
 import { ApiUser, accepted, aclFor, refused } from '../../support/admin/api-user.ts';
@@ -81,28 +82,36 @@ describe('the rights of visitors', () => {
     assert.equal(await zk.exists('/new'), null);
   });
 
-  test('a cookie reads and writes from its own address until the sign-out', async () => {
-    const { user, state } = await signIn(ann);
-    assert.deepEqual([state.identity, state.mayWrite], [{ scheme: 'digest', user: 'ann' }, true]);
-    await accepted(user.set('/app', 'second'));
-    await user.with({ auth: 'proxy:password' }).get('/znodes/app');
-    await api.as(Buffer.from(ann).toString('latin1')).get('/znodes/app');
-    await refused(user.send('GET', '/znodes/app', { localAddress: '127.0.0.2' }), 403, 'NOAUTH');
-    await accepted(user.send('DELETE', '/sign-in'));
-    await refused(user.send('GET', '/znodes/app'), 403, 'NOAUTH');
-  });
+  test(
+    'a cookie reads and writes from its own address until the sign-out',
+    withLoopbackRange,
+    async () => {
+      const { user, state } = await signIn(ann);
+      assert.deepEqual([state.identity, state.mayWrite], [{ scheme: 'digest', user: 'ann' }, true]);
+      await accepted(user.set('/app', 'second'));
+      await user.with({ auth: 'proxy:password' }).get('/znodes/app');
+      await api.as(Buffer.from(ann).toString('latin1')).get('/znodes/app');
+      await refused(user.send('GET', '/znodes/app', { localAddress: '127.0.0.2' }), 403, 'NOAUTH');
+      await accepted(user.send('DELETE', '/sign-in'));
+      await refused(user.send('GET', '/znodes/app'), 403, 'NOAUTH');
+    },
+  );
 
-  test('an identity cannot be claimed, and attempts to sign in are limited', async () => {
-    const user = api.with({ localAddress: '127.0.0.3' });
-    const attempt = (scheme: string) =>
-      user.send('POST', '/sign-in', { json: { scheme, auth: 'root' } });
-    const schemes = ['super', 'world', 'auth', 'sasl', 'x509'];
-    for (const scheme of [...schemes, ...schemes])
-      await refused(attempt(scheme), 401, 'AUTHFAILED');
-    await refused(attempt('digest'), 429, 'THROTTLEDOP');
-    assert.equal((await api.as(digestId(root)).get<SignInState>('/sign-in')).superuser, false);
-    assert.equal((await api.as(root).get<SignInState>('/sign-in')).superuser, true);
-  });
+  test(
+    'an identity cannot be claimed, and attempts to sign in are limited',
+    withLoopbackRange,
+    async () => {
+      const user = api.with({ localAddress: '127.0.0.3' });
+      const attempt = (scheme: string) =>
+        user.send('POST', '/sign-in', { json: { scheme, auth: 'root' } });
+      const schemes = ['super', 'world', 'auth', 'sasl', 'x509'];
+      for (const scheme of [...schemes, ...schemes])
+        await refused(attempt(scheme), 401, 'AUTHFAILED');
+      await refused(attempt('digest'), 429, 'THROTTLEDOP');
+      assert.equal((await api.as(digestId(root)).get<SignInState>('/sign-in')).superuser, false);
+      assert.equal((await api.as(root).get<SignInState>('/sign-in')).superuser, true);
+    },
+  );
 
   test('each permission allows the same as on the client port', async (t) => {
     const [client, user] = [await clientOf(bob), api.as(bob)];
@@ -140,27 +149,31 @@ describe('the rights of visitors', () => {
     }
   });
 
-  test('reads, writes and the audit log have the address of the visitor', async () => {
-    const only = (id: string): Acl => [{ scheme: 'ip', id, perms: Perms.all }];
-    await zk.create('/near', '', { acl: only('127.0.0.1') });
-    await zk.create('/far', '', { acl: only('127.0.0.9') });
-    const far = api.with({ localAddress: '127.0.0.9' });
-    await refused(far.send('GET', '/znodes/near'), 403, 'NOAUTH');
-    await refused(far.as(bob).set('/near', 'x'), 403, 'NOAUTH');
-    await refused(far.as('bob:wrong').set('/far', 'x'), 403, 'NOAUTH');
-    await accepted(far.as(bob).set('/far', 'x'));
-    const file = join(admin.server.dataDirectory, 'audit/zookeeper_audit.log');
-    const lines = (): string[] => readFileSync(file, 'utf8').split('\n');
-    for (const words of [
-      ['setData', '/far', 'success'],
-      ['httpWrite', 'PUT', 'invoked'],
-    ]) {
-      const isIt = (line: string) =>
-        [...words, 'bob', '127.0.0.9'].every((word) => line.includes(word));
-      await until(`the line of ${words.join()}`, () => lines().some(isIt));
-    }
-    assert.doesNotMatch(lines().join() + admin.server.log, /bobs-password/);
-  });
+  test(
+    'reads, writes and the audit log have the address of the visitor',
+    withLoopbackRange,
+    async () => {
+      const only = (id: string): Acl => [{ scheme: 'ip', id, perms: Perms.all }];
+      await zk.create('/near', '', { acl: only('127.0.0.1') });
+      await zk.create('/far', '', { acl: only('127.0.0.9') });
+      const far = api.with({ localAddress: '127.0.0.9' });
+      await refused(far.send('GET', '/znodes/near'), 403, 'NOAUTH');
+      await refused(far.as(bob).set('/near', 'x'), 403, 'NOAUTH');
+      await refused(far.as('bob:wrong').set('/far', 'x'), 403, 'NOAUTH');
+      await accepted(far.as(bob).set('/far', 'x'));
+      const file = join(admin.server.dataDirectory, 'audit/zookeeper_audit.log');
+      const lines = (): string[] => readFileSync(file, 'utf8').split('\n');
+      for (const words of [
+        ['setData', '/far', 'success'],
+        ['httpWrite', 'PUT', 'invoked'],
+      ]) {
+        const isIt = (line: string) =>
+          [...words, 'bob', '127.0.0.9'].every((word) => line.includes(word));
+        await until(`the line of ${words.join()}`, () => lines().some(isIt));
+      }
+      assert.doesNotMatch(lines().join() + admin.server.log, /bobs-password/);
+    },
+  );
 
   test('hashes and unreadable children stay hidden, and a copy is never more open', async () => {
     await zk.create('/mixed', '', { acl: [...aclFor(bob), ...readAcl] });

@@ -10,6 +10,7 @@ import { Check } from 'typebox/value';
 import { runProgramOk } from '../../harness/child-processes.ts';
 import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
 import { peerTest, pythonPath } from '../../harness/peers.ts';
+import { withLoopbackRange } from '../../harness/ports.ts';
 import { until } from '../../harness/until.ts';
 import { type AdminServer, startAdminServer } from '../../support/admin/admin-servers.ts';
 import { ApiUser, refused } from '../../support/admin/api-user.ts';
@@ -62,34 +63,39 @@ describe('events and changes', () => {
     );
   });
 
-  test('a stream that resumes during writes and new log files misses and repeats nothing', async () => {
-    await zk.create('/busy');
-    let { zxid } = await api.get<Znode>('/znodes/busy');
-    const write = async (): Promise<void> => {
-      for (let i = 0; i < 100; i++) await zk.setData('/busy', 'x'.repeat(i === 50 ? 200_000 : 500));
-    };
-    const writers = Array.from({ length: 20 }, write);
-    const events: string[] = [];
-    for (let part = 0; part < 5; part++) {
-      const user = api.with({ localAddress: '127.0.0.2' });
-      const stream = await EventReader.open(user, `path=/busy&after=${zxid}`);
-      events.push(...(await stream.take(400)));
-      zxid = stream.lastId;
-      stream.close();
-    }
-    await Promise.all(writers);
-    assert.deepEqual(
-      events,
-      events.map((_, index) => `set /busy ${index + 1}`),
-    );
-    const versions = (await changes('path=/busy&limit=700')).map(({ version }) => version);
-    assert.deepEqual(
-      versions,
-      Array.from({ length: 2001 }, (_, index) => index),
-    );
-  });
+  test(
+    'a stream that resumes during writes and new log files misses and repeats nothing',
+    withLoopbackRange,
+    async () => {
+      await zk.create('/busy');
+      let { zxid } = await api.get<Znode>('/znodes/busy');
+      const write = async (): Promise<void> => {
+        for (let i = 0; i < 100; i++)
+          await zk.setData('/busy', 'x'.repeat(i === 50 ? 200_000 : 500));
+      };
+      const writers = Array.from({ length: 20 }, write);
+      const events: string[] = [];
+      for (let part = 0; part < 5; part++) {
+        const user = api.with({ localAddress: '127.0.0.2' });
+        const stream = await EventReader.open(user, `path=/busy&after=${zxid}`);
+        events.push(...(await stream.take(400)));
+        zxid = stream.lastId;
+        stream.close();
+      }
+      await Promise.all(writers);
+      assert.deepEqual(
+        events,
+        events.map((_, index) => `set /busy ${index + 1}`),
+      );
+      const versions = (await changes('path=/busy&limit=700')).map(({ version }) => version);
+      assert.deepEqual(
+        versions,
+        Array.from({ length: 2001 }, (_, index) => index),
+      );
+    },
+  );
 
-  test('pipelined requests for streams end with their connection', async () => {
+  test('pipelined requests for streams end with their connection', withLoopbackRange, async () => {
     const localAddress = '127.0.0.8';
     const socket = connectTcp({ host: '127.0.0.1', port: +new URL(admin.url).port, localAddress });
     socket.write('GET /api/v1/events HTTP/1.1\r\nHost: localhost\r\n\r\n'.repeat(8));
@@ -138,7 +144,7 @@ describe('events and changes', () => {
     }
   });
 
-  test('a change has the address of its client', async () => {
+  test('a change has the address of its client', withLoopbackRange, async () => {
     await zk.create('/by');
     await api.with({ localAddress: '127.0.0.7' }).set('/by', 'x');
     const all = await changes('path=/by');
@@ -182,28 +188,32 @@ describe('events and changes', () => {
   });
 });
 
-test('of 1,000 idle streams 64 are accepted, 8 for an address, and clients are served', async (t) => {
-  const { server, url } = await startAdminServer();
-  const zk = await connect(server.connectString);
-  t.after(() => zk.close().then(() => server.stop()));
-  const open = (host: number): Promise<EventReader> =>
-    EventReader.open(new ApiUser(url, { localAddress: `127.0.2.${host}` }), 'path=/idle');
-  const streams: EventReader[] = [];
-  for (let host = 1; host <= 50; host++) {
-    for (const stream of await Promise.all(Array.from({ length: 20 }, () => open(host)))) {
-      if (stream.response.statusCode === 200) streams.push(stream);
-      else assert.equal(stream.response.destroy().statusCode, 429);
+test(
+  'of 1,000 idle streams 64 are accepted, 8 for an address, and clients are served',
+  withLoopbackRange,
+  async (t) => {
+    const { server, url } = await startAdminServer();
+    const zk = await connect(server.connectString);
+    t.after(() => zk.close().then(() => server.stop()));
+    const open = (host: number): Promise<EventReader> =>
+      EventReader.open(new ApiUser(url, { localAddress: `127.0.2.${host}` }), 'path=/idle');
+    const streams: EventReader[] = [];
+    for (let host = 1; host <= 50; host++) {
+      for (const stream of await Promise.all(Array.from({ length: 20 }, () => open(host)))) {
+        if (stream.response.statusCode === 200) streams.push(stream);
+        else assert.equal(stream.response.destroy().statusCode, 429);
+      }
+      assert.equal(streams.length, Math.min(8 * host, 64));
+      assert.equal(await zk.exists('/idle'), null);
     }
-    assert.equal(streams.length, Math.min(8 * host, 64));
-    assert.equal(await zk.exists('/idle'), null);
-  }
-  await zk.create('/idle');
-  for (const stream of streams) {
-    assert.deepEqual(await stream.take(1), ['create /idle 0']);
-    stream.close();
-  }
-  await until(
-    'room for a stream',
-    async () => (await open(1)).response.destroy().statusCode === 200,
-  );
-});
+    await zk.create('/idle');
+    for (const stream of streams) {
+      assert.deepEqual(await stream.take(1), ['create /idle 0']);
+      stream.close();
+    }
+    await until(
+      'room for a stream',
+      async () => (await open(1)).response.destroy().statusCode === 200,
+    );
+  },
+);
