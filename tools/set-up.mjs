@@ -168,13 +168,22 @@ export function runTool(name, args) {
  * @returns {number}
  */
 function runToEnd(command, args, shell = false, cwd = root) {
-  const result = spawnSync(command, args, {
-    cwd,
-    stdio: ['ignore', 'inherit', 'inherit'],
-    shell,
-  });
+  /** @type {import('node:child_process').SpawnSyncOptions} */
+  const options = { cwd, stdio: ['ignore', 'inherit', 'inherit'], shell };
+  const result = shell
+    ? spawnSync([command, ...args].map(quoted).join(' '), options)
+    : spawnSync(command, args, options);
   if (result.error) throw result.error;
   return result.status ?? 1;
+}
+
+/**
+ * A shell splits a path at its spaces. A plain name stays as it is, because a .cmd file that is
+ * found through a quoted name takes the working directory for its own.
+ * @param {string} word
+ */
+function quoted(word) {
+  return /^[\w./=-]+$/.test(word) ? word : `"${word}"`;
 }
 
 /**

@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { buildCommandWhenNeeded, installWhenNeeded, isPlaygroundBuilt, root } from './set-up.mjs';
 
-const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-if (major < 20 || (major === 20 && minor < 19)) {
+// This feature separates the versions that can run Meerkat from all others, such as 21 and 22.0.
+if (!Reflect.get(process.features, 'require_module')) {
   console.error(
-    `Cannot start Meerkat: current Node is ${process.versions.node}, it needs 20.19 or newer`,
+    `Cannot start Meerkat: Node.js ${process.versions.node} cannot require ES modules; install 20.19+, 22.13+ or 24+`,
   );
   process.exit(1);
 }

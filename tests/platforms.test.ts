@@ -1,0 +1,77 @@
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import semver from 'semver';
+import { repositoryRoot, temporaryDirectory } from './harness/paths.ts';
+
+/* Tests that a clone works with other versions of Node and on other systems than the present. */
+
+interface Manifest {
+  readonly engines?: { readonly node?: string };
+  readonly packages?: Readonly<Record<string, Manifest>>;
+}
+
+const supported = read('package.json').engines?.node ?? '';
+
+test('every package names the same versions of Node, from 20.19 on', () => {
+  assert.equal(semver.minVersion(supported)?.version, '20.19.0');
+  // They cannot `require` ES modules.
+  assert.ok(!semver.intersects(supported, '>=21 <22.12'));
+  const files = git('ls-files', 'packages/*/package.json', 'examples/*/package.json');
+  const ranges = files.map((file) => read(file).engines?.node ?? supported);
+  assert.deepEqual([...new Set(ranges)], [supported]);
+});
+
+test('no locked dependency excludes a version of Node that the packages name', () => {
+  const excluding = Object.entries(read('package-lock.json').packages ?? {})
+    .filter(([, { engines }]) => !semver.subset(supported, engines?.node ?? '*'))
+    .map(([path, { engines }]) => `${path}: ${engines?.node}`);
+  assert.deepEqual(excluding, []);
+});
+
+test('npm start names the versions of Node when the present one cannot run the server', () => {
+  const older = 'Object.defineProperty(process.features, "require_module", { value: undefined })';
+  const args = ['--import', `data:text/javascript,${older}`, 'tools/start.mjs', '--help'];
+  const { status, stderr } = spawnSync(process.execPath, args, { cwd: repositoryRoot });
+  assert.equal(status, 1);
+  const named = String(stderr).match(/[\d.]+(?=\+)/g) ?? [];
+  assert.deepEqual(
+    named.map((version) => semver.coerce(version)?.version),
+    supported.split('||').map((range) => semver.minVersion(range)?.version),
+  );
+});
+
+test('a tool that is started through a shell may be in a folder with a space', {
+  skip: process.platform === 'win32',
+}, () => {
+  const cwd = join(temporaryDirectory('clone'), 'Ann (at work)');
+  for (const folder of ['tools', 'node_modules/.bin'])
+    mkdirSync(join(cwd, folder), { recursive: true });
+  for (const file of ['tools/set-up.mjs', 'tools/built-files.mjs'])
+    copyFileSync(join(repositoryRoot, file), join(cwd, file));
+  writeFileSync(join(cwd, 'node_modules/.bin/tool'), '#!/bin/sh\necho "$2"\n', { mode: 0o755 });
+  // Only the module sees Windows, so that Node starts the shell of this machine.
+  const program = `const { platform } = process;
+    Object.defineProperty(process, 'platform', { value: 'win32' });
+    const { runTool } = await import('./tools/set-up.mjs');
+    Object.defineProperty(process, 'platform', { value: platform });
+    runTool('tool', ['-b', 'a b']);`;
+  const { stdout } = spawnSync(process.execPath, ['--input-type=module', '-e', program], { cwd });
+  assert.equal(String(stdout), 'a b\n');
+});
+
+test('Git checks out every text with LF, whatever its own settings are', () => {
+  const others = git('ls-files', '--eol').filter((line) => !/attr\/(-text|.*eol=lf)/.test(line));
+  assert.deepEqual(others, []);
+});
+
+function read(file: string): Manifest {
+  return JSON.parse(readFileSync(join(repositoryRoot, file), 'utf8')) as Manifest;
+}
+
+function git(...args: string[]): string[] {
+  const { stdout } = spawnSync('git', args, { cwd: repositoryRoot, maxBuffer: Infinity });
+  return String(stdout).trim().split('\n');
+}
