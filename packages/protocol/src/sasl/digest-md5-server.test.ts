@@ -60,12 +60,19 @@ test('an exchange checks only one password', () => {
   assert.throws(() => server.step(respond('bob', 'secret').response), /has ended/);
 });
 
-test('an authorisation id does not change the identity', () => {
-  const { server, response } = respond('bob', 'secret');
-  const inputs = { username: 'bob', password: 'secret', nonce: 'n0', cnonce: 'c0' };
-  const proof = computeProofs({ ...clientPortService, ...inputs, authzid: 'super' }).response;
-  const token = response.toString().replace(/response=\w+/, `response=${proof},authzid="super"`);
-  assert.equal(server.step(Buffer.from(token)).user, 'bob');
+test("an authorisation id is refused unless it is the user's own name", () => {
+  const signIn = (username: keyof typeof passwords, id: string): string | null => {
+    const password = passwords[username];
+    const { server, response } = respond(username, password);
+    const authzid = Buffer.from(id).toString('latin1');
+    const inputs = { ...clientPortService, username, password, nonce: 'n0', cnonce: 'c0', authzid };
+    const directives = `response=${computeProofs(inputs).response},authzid="${id}"`;
+    return server.step(Buffer.from(response.toString().replace(/response=\w+/, directives))).user;
+  };
+  assert.equal(signIn('bob', 'bob'), 'bob');
+  assert.equal(signIn('小王', '小王'), '小王');
+  for (const id of ['super', 'Bob', '小王', ''])
+    assert.throws(() => signIn('bob', id), /bob sent an authorisation id that differs/);
 });
 
 test('a response with a missing, repeated or changed part is refused', () => {

@@ -1,5 +1,5 @@
 import type { Secret } from '../base/secret.ts';
-import { decodeUtf8 } from '../jute/utf8.ts';
+import { decodeUtf8, utf8 } from '../jute/utf8.ts';
 import {
   computeProofs,
   type DigestService,
@@ -7,6 +7,7 @@ import {
   isSameProof,
   parseDirectives,
   quote,
+  toBinary,
 } from './digest-md5.ts';
 import { SaslError, type SaslServerStep } from './steps.ts';
 
@@ -61,7 +62,6 @@ export class DigestMd5Server {
     const secret = this.#users.get(username);
     // An unknown user causes the same work, so that the time does not tell which users exist.
     const password = secret?.reveal() ?? '';
-    // The authorisation id is part of the proofs, but never becomes the identity.
     const authzid = directives.get('authzid');
     const cnonce = read('cnonce');
     const proofs = computeProofs({ username, password, realm, uri, nonce, cnonce, authzid });
@@ -69,6 +69,8 @@ export class DigestMd5Server {
     // An unknown name is not reported: it may be a password in the wrong field.
     if (secret === undefined) throw new SaslError('the user is unknown');
     if (!isProved) throw new SaslError(`the password of ${username} is wrong`);
+    if (authzid !== undefined && authzid !== toBinary(utf8(username)))
+      throw new SaslError(`${username} sent an authorisation id that differs from its name`);
     return { token: fromBinary(`rspauth=${proofs.rspauth}`), user: username };
   }
 }

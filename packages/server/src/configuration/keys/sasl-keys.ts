@@ -136,6 +136,7 @@ export const saslKeys: readonly ConfigurationKey[] = [
   ),
   ...ignored('tickets are requested from the keytab when they are needed', {
     'kerberos.minReLoginTimeMs': '60000',
+    'kerberos.shutdownTimeoutMs': '5000',
     jaasLoginRenew: null,
   }),
   ...ignored('the Kerberos setup is always checked at the start', { requireKerberosConfig: null }),
