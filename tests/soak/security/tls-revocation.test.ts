@@ -3,69 +3,25 @@ import { execFileSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { appendFileSync, readFileSync } from 'node:fs';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { dirname, join } from 'node:path';
-import { buffer } from 'node:stream/consumers';
-import type { TestContext } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { peerTest } from '../../harness/peers.ts';
 import { until } from '../../harness/until.ts';
 import { JavaVerifier } from '../../support/security/certificates/java-verifier.ts';
 import { LoneLeader } from '../../support/security/lone-leader.ts';
 import { expired, TestAuthority, type TestCertificate } from '../../support/security/pki.ts';
+import {
+  respond,
+  serve,
+  withList,
+  withResponder,
+} from '../../support/security/revocation-sources.ts';
 import { ask, pki, putFile, TlsServer } from '../../support/security/tls-server.ts';
 
 /* Revocation lists and OCSP responses that OpenSSL has made. */
 
-/** Starts an HTTP server and returns its address. It stays silent if `answer` returns null. */
-async function serve(t: TestContext, answer: (body: Buffer) => Uint8Array | null): Promise<string> {
-  const server = createServer((request, response) => {
-    // Java sends a short OCSP request in the path.
-    const inPath = Buffer.from(decodeURIComponent(request.url?.slice(1) ?? ''), 'base64');
-    void buffer(request)
-      .then((body) => answer(body.length > 0 ? body : inPath))
-      .then((bytes) => bytes !== null && response.end(bytes));
-  });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  t.after(() => server.close().closeAllConnections());
-  return `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
-}
-
 function openssl(args: readonly string[], input?: Buffer): Buffer {
   return execFileSync('openssl', args, { input, stdio: 'pipe' });
-}
-
-function respond(
-  request: Buffer,
-  signer: { certPath: string; keyPath: string } = pki().authority,
-  ...flags: string[]
-): Buffer {
-  const { indexPath, certPath } = pki().authority;
-  const output = putFile('');
-  const keys = ['-CA', certPath, '-rsigner', signer.certPath, '-rkey', signer.keyPath];
-  openssl([
-    'ocsp',
-    '-index',
-    indexPath,
-    ...keys,
-    '-ndays',
-    '1',
-    '-reqin',
-    putFile(request),
-    '-respout',
-    output,
-    ...flags,
-  ]);
-  return readFileSync(output);
-}
-
-function withList(url: string, authority = pki().authority): TestCertificate {
-  return authority.issue('client', { extensions: [`crlDistributionPoints=URI:${url}`] });
-}
-
-function withResponder(url: string): TestCertificate {
-  return pki().authority.issue('client', { extensions: [`authorityInfoAccess=OCSP;URI:${url}`] });
 }
 
 peerTest(

@@ -8,8 +8,16 @@ export const tlsLimits = {
   berDepthMax: 32,
   /** Time limit for a revocation list or an OCSP response, ms. */
   downloadTimeoutMs: 5000,
-  /** Minimum time between two requests for the same list or response, ms. */
+  /** Time after which a list or response is requested again, as in Java, ms. */
+  renewalMs: 30_000,
+  /** The same after a request that has failed or has left no current answer, ms. */
   downloadPauseMs: 10_000,
+  /**
+   * Time since the last request after which a check waits for the next one, ms. With
+   * `downloadTimeoutMs` and the 10 s in which a client has to ask for its session, a revocation
+   * takes effect within a minute.
+   */
+  answerAgeMsMax: 45_000,
   /** Number of simultaneous downloads. */
   downloadsMax: 16,
   /** Size of a downloaded revocation list, bytes. */
@@ -20,6 +28,6 @@ export const tlsLimits = {
   responseBytesMax: 16_384,
   /** Number of cached OCSP responses. */
   responsesMax: 10_000,
-  /** Tolerance for the clock of an authority, and lifetime of a response without an end, ms. */
+  /** Tolerance at both ends of the period of a list or response, as in Java, ms. */
   clockSkewMs: 900_000,
 } as const;

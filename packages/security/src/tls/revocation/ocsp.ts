@@ -8,7 +8,6 @@ import {
   OCSPResponse,
   Request,
 } from 'pkijs';
-import { tlsLimits } from '../base/limits.ts';
 import { isValidAt } from '../x509/certificate-fields.ts';
 import { DerValue, Tag } from '../x509/der.ts';
 import { isIssuedBy, isSignedBy } from '../x509/signature.ts';
@@ -60,7 +59,7 @@ export class OcspQuery {
         bytes,
         status: statusByTag[idBlock.tagNumber] ?? unknown('the OCSP responder does not know it'),
         thisUpdateMs,
-        nextUpdateMs: response.nextUpdate?.getTime() ?? thisUpdateMs + tlsLimits.clockSkewMs,
+        nextUpdateMs: response.nextUpdate?.getTime() ?? thisUpdateMs,
       };
     } catch (cause) {
       if (cause instanceof RevocationError) throw cause;

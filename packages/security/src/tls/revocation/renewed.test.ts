@@ -1,52 +1,80 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Renewed } from './renewed.ts';
 import type { Period } from './status.ts';
 
-const hourMs = 3_600_000;
+const week = 7 * 86_400;
 
-function hours(from: number, to: number): Period {
-  return { thisUpdateMs: from * hourMs, nextUpdateMs: to * hourMs };
+function seconds(from: number, to: number): Period {
+  return { thisUpdateMs: from * 1000, nextUpdateMs: to * 1000 };
 }
 
 /** Downloads return the answers in order, and then fail. */
 function setUp(...answers: (Period | Promise<Period>)[]) {
-  const state = { hour: 0, downloads: 0 };
+  const state = { second: 0, downloads: 0 };
   const renewed = new Renewed(
     () => Promise.resolve(answers[state.downloads++] ?? Promise.reject(new Error('unreachable'))),
-    () => state.hour * hourMs,
+    () => state.second * 1000,
   );
-  const downloadsAt = async (hour: number): Promise<number> => {
-    state.hour = hour;
+  const downloadsAt = async (second: number): Promise<number> => {
+    state.second = second;
     await Promise.all([renewed.renewIfDue(), renewed.renewIfDue()]);
     return state.downloads;
   };
   return { state, renewed, downloadsAt };
 }
 
-test('a value is renewed at half of its lifetime, and never replaced by an older one', async () => {
-  const { renewed, downloadsAt } = setUp(hours(0, 10), hours(5, 15), hours(1, 99));
+test('a value is renewed after 30 s, and never replaced by an older one', async () => {
+  const { renewed, downloadsAt } = setUp(seconds(0, week), seconds(5, week), seconds(1, 2 * week));
   assert.equal(await downloadsAt(0), 1);
-  assert.equal(await downloadsAt(4.9), 1);
-  assert.equal(await downloadsAt(5), 2);
-  assert.equal(await downloadsAt(10), 3);
-  assert.deepEqual(renewed.current, hours(5, 15));
+  assert.equal(await downloadsAt(29), 1);
+  assert.equal(await downloadsAt(30), 2);
+  assert.equal(await downloadsAt(60), 3);
+  assert.deepEqual(renewed.current, seconds(5, week));
+});
+
+test('a clock that is set back does not delay a renewal', async () => {
+  const { downloadsAt } = setUp(seconds(0, week), seconds(0, week));
+  await downloadsAt(3600);
+  assert.equal(await downloadsAt(60), 2);
+  assert.equal(await downloadsAt(61), 2);
 });
 
 test('after a failure, the old value counts until it expires, and attempts have pauses', async () => {
-  const { renewed, downloadsAt } = setUp(hours(0, 10));
+  const { renewed, downloadsAt } = setUp(seconds(0, week));
   await downloadsAt(0);
-  await downloadsAt(6);
-  assert.deepEqual([renewed.current, renewed.failure], [hours(0, 10), 'unreachable']);
-  assert.equal(await downloadsAt(11), 3);
-  assert.equal(await downloadsAt(11.001), 3);
+  await downloadsAt(30);
+  assert.deepEqual([renewed.current, renewed.failure], [seconds(0, week), 'unreachable']);
+  assert.equal(await downloadsAt(39), 2);
+  assert.equal(await downloadsAt(40), 3);
+  assert.equal(await downloadsAt(2 * week), 4);
+  assert.equal(await downloadsAt(2 * week + 1), 4);
   assert.equal(renewed.current, null);
 });
 
-test('prepare() does not wait for a download while there is a current value', async () => {
-  const { state, renewed } = setUp(hours(0, 10), new Promise(() => {}));
+test('a value is current from 15 minutes before its period to 15 minutes after it', async () => {
+  const { state, renewed } = setUp(seconds(1000, 2000));
   await renewed.prepare();
-  state.hour = 6;
+  const isCurrentAt = (second: number): boolean => {
+    state.second = second;
+    return renewed.current !== null;
+  };
+  assert.deepEqual([99, 100, 2900, 2901].map(isCurrentAt), [false, true, true, false]);
+});
+
+test('prepare() does not wait for a download while there is a recent value', async () => {
+  const { state, renewed } = setUp(seconds(0, week), new Promise(() => {}));
   await renewed.prepare();
-  assert.deepEqual([renewed.current, state.downloads], [hours(0, 10), 2]);
+  state.second = 44;
+  await renewed.prepare();
+  assert.deepEqual([renewed.current, state.downloads], [seconds(0, week), 2]);
+});
+
+test('prepare() waits for the download after 45 s without one', async () => {
+  const { state, renewed } = setUp(seconds(0, week), nextTurn(seconds(5, week)));
+  await renewed.prepare();
+  state.second = 45;
+  await renewed.prepare();
+  assert.deepEqual(renewed.current, seconds(5, week));
 });

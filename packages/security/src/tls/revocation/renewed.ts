@@ -2,8 +2,8 @@ import { tlsLimits } from '../base/limits.ts';
 import { isCurrent, type Period } from './status.ts';
 
 /**
- * A revocation list or OCSP response that is downloaded again at half of its lifetime. If that
- * fails, the old one stays.
+ * A revocation list or OCSP response that is downloaded again and again, whatever its period: an
+ * authority may revoke a certificate at any time. If a download fails, the old one stays.
  */
 export class Renewed<Value extends Period> {
   /** The newest value, which may have expired. */
@@ -12,7 +12,8 @@ export class Renewed<Value extends Period> {
   failure: string | null = null;
   readonly #download: () => Promise<Value>;
   readonly #wallMs: () => number;
-  #dueMs = 0;
+  /** The time at which the last finished download began. */
+  #askedMs = Number.NEGATIVE_INFINITY;
   #renewal: Promise<void> | null = null;
 
   constructor(download: () => Promise<Value>, wallMs: () => number) {
@@ -25,19 +26,28 @@ export class Renewed<Value extends Period> {
     return this.value !== null && isCurrent(this.value, this.#wallMs()) ? this.value : null;
   }
 
-  /** Starts a download if one is due, and waits for it only if there is no current value. */
+  /** Starts a download if one is due, and waits for it unless the value is current and recent. */
   async prepare(): Promise<void> {
     const renewal = this.renewIfDue();
-    if (this.current === null) await renewal;
+    if (this.current === null || this.#ageMs >= tlsLimits.answerAgeMsMax) await renewal;
   }
 
   /** Starts a download if one is due, and waits for it. Never rejects. */
   async renewIfDue(): Promise<void> {
-    if (this.#wallMs() >= this.#dueMs) this.#renewal ??= this.#renew();
+    const isUsable = this.failure === null && this.current !== null;
+    const pauseMs = isUsable ? tlsLimits.renewalMs : tlsLimits.downloadPauseMs;
+    if (this.#ageMs >= pauseMs) this.#renewal ??= this.#renew();
     await this.#renewal;
   }
 
+  /** The age is unknown if the clock has been set back. */
+  get #ageMs(): number {
+    const ageMs = this.#wallMs() - this.#askedMs;
+    return ageMs < 0 ? Number.POSITIVE_INFINITY : ageMs;
+  }
+
   async #renew(): Promise<void> {
+    const askedMs = this.#wallMs();
     try {
       const value = await this.#download();
       // A replayed old value must not undo a revocation.
@@ -46,12 +56,7 @@ export class Renewed<Value extends Period> {
     } catch (error) {
       this.failure = (error as Error).message;
     }
-    const nowMs = this.#wallMs();
-    const { thisUpdateMs = 0, nextUpdateMs = 0 } = this.current ?? {};
-    const halfLifeMs = (thisUpdateMs + nextUpdateMs) / 2;
-    // Many authorities publish late, so attempts become more frequent towards the end.
-    const dueMs = nowMs < halfLifeMs ? halfLifeMs : nowMs + (nextUpdateMs - nowMs) / 10;
-    this.#dueMs = Math.max(dueMs, nowMs + tlsLimits.downloadPauseMs);
+    this.#askedMs = askedMs;
     this.#renewal = null;
   }
 }

@@ -60,7 +60,7 @@ export class Revocation {
     this.#fileContent = content;
   }
 
-  /** Downloads the lists that are past half of their lifetime. Returns the reasons of failures. */
+  /** Downloads the lists that are due, so that no check has to wait. Returns the reasons of failures. */
   async renewLists(): Promise<string[]> {
     const lists = [...this.#lists.values()];
     await Promise.all(lists.map((list) => list.renewIfDue()));
@@ -119,18 +119,9 @@ export class Revocation {
   async #checkList(certificate: X509Certificate, issuer: X509Certificate): Promise<Status> {
     const addresses = listAddressesOf(certificate);
     if (addresses.length === 0) return unknown('it names no revocation list');
-    const download = async (): Promise<RevocationList> => {
-      const bytes = await this.#downloader.download(addresses, tlsLimits.listBytesMax);
-      const list = RevocationList.parse(bytes).find((one) => one.isFrom(issuer));
-      if (list !== undefined) return list;
-      throw new RevocationError(`the list is not signed by ${subjectOf(issuer)}`);
-    };
     const key = `${issuer.fingerprint256} ${addresses.join(' ')}`;
-    const list = cached(
-      this.#lists,
-      key,
-      tlsLimits.listsMax,
-      () => new Renewed(download, this.#wallMs),
+    const list = cached(this.#lists, key, tlsLimits.listsMax, () =>
+      this.#listAt(addresses, issuer),
     );
     await list.prepare();
     return (
@@ -152,6 +143,20 @@ export class Revocation {
       answer.current?.status ??
       unknown(`no OCSP response (${answer.failure ?? 'it is out of date'})`)
     );
+  }
+
+  #listAt(addresses: readonly string[], issuer: X509Certificate): Renewed<RevocationList> {
+    let last: { readonly bytes: Buffer; readonly list: RevocationList } | undefined;
+    return new Renewed(async () => {
+      const bytes = await this.#downloader.download(addresses, tlsLimits.listBytesMax);
+      // Most downloads bring the same list, and reading a long one stalls the thread.
+      if (last?.bytes.equals(bytes)) return last.list;
+      const list = RevocationList.parse(bytes).find((one) => one.isFrom(issuer));
+      if (list === undefined)
+        throw new RevocationError(`the list is not signed by ${subjectOf(issuer)}`);
+      last = { bytes, list };
+      return list;
+    }, this.#wallMs);
   }
 
   #answerFor(certificate: X509Certificate, issuer: X509Certificate): Renewed<OcspAnswer> {

@@ -17,9 +17,10 @@ export class RevocationError extends Error {
   override readonly name: string = 'RevocationError';
 }
 
-/** Whether a time is in a period. The clock of the authority may be a little ahead. */
-export function isCurrent(period: Period, nowMs: number): boolean {
-  return period.thisUpdateMs - tlsLimits.clockSkewMs <= nowMs && nowMs <= period.nextUpdateMs;
+/** Whether a time is in a period. The authority's clock may differ, and it may publish late. */
+export function isCurrent({ thisUpdateMs, nextUpdateMs }: Period, nowMs: number): boolean {
+  const { clockSkewMs } = tlsLimits;
+  return thisUpdateMs - clockSkewMs <= nowMs && nowMs <= nextUpdateMs + clockSkewMs;
 }
 
 /** The status when there is no reliable answer. */
