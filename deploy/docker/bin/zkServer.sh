@@ -26,6 +26,7 @@ properties=()
 for flag in $JAVA_TOOL_OPTIONS $JDK_JAVA_OPTIONS $SERVER_JVMFLAGS $JVMFLAGS; do
   case $flag in
     -Dzookeeper.*=* | -Djute.*=* | -Dznode.*=* | -Dfsync.*=* | -Dreadonlymode.enabled=* | \
+      -Dcom.sun.net.ssl.checkRevocation=* | \
       -Djava.security.auth.login.config=* | -Djava.security.krb5.conf=*) properties+=("$flag") ;;
   esac
 done

@@ -104,6 +104,27 @@ peerTest("a certificate of the members' authority is no identity", ['openssl'], 
   assert.equal((await request(`${secure}/commands/snapshot`, asAnn)).status, 401);
 });
 
+for (const [stores, prefix, isSeparate] of [
+  ['client', 'ssl.', true],
+  ['quorum', 'ssl.quorum.', false],
+] as const) {
+  const verb = isSeparate ? 'uses' : 'does not use';
+  peerTest(`with the ${stores} stores, HTTPS ${verb} server.trustStore`, ['openssl'], async (t) => {
+    const [common, separate] = [new TestAuthority(), new TestAuthority('Separate')];
+    const { secure } = await start(t, {
+      ...common.issue('server').settings(prefix),
+      [`${prefix}server.trustStore.location`]: separate.certPath,
+      'admin.forceHttps': 'true',
+      'admin.needClientAuth': 'true',
+      'admin.stores': stores,
+    });
+    const ruok = (issuer: TestAuthority) =>
+      request(`${secure}/commands/ruok`, tlsOf(common, issuer.issue('ann')));
+    assert.equal((await ruok(isSeparate ? separate : common)).status, 200);
+    await assert.rejects(ruok(isSeparate ? common : separate));
+  });
+}
+
 peerTest('the HTTPS port for Prometheus needs a certificate by default', ['openssl'], async (t) => {
   const authority = new TestAuthority();
   const port = await freePort();

@@ -6,6 +6,7 @@ import { peerTest } from '../../harness/peers.ts';
 import { freePort } from '../../harness/ports.ts';
 import { withClient } from '../../support/clients.ts';
 import { Load } from '../../support/load-client.ts';
+import { TestAuthority } from '../../support/security/pki.ts';
 import {
   configure,
   issueCertificates,
@@ -52,6 +53,42 @@ peerTest(
     assert.deepEqual(plainLinks, [true, false, false]);
     await ensemble.untilEqual();
     await assertSameTrees(ensemble);
+  },
+  { timeoutMs: 300_000 },
+);
+
+peerTest(
+  'Java and Meerkat members lead each other with one purpose per certificate',
+  peers,
+  async (t) => {
+    const ensemble = await Ensemble.of(t, {
+      voters: ['meerkat', 'java', 'meerkat'],
+      hasOwnHosts: true,
+    });
+    const [listening, dialling] = [new TestAuthority('Listening'), new TestAuthority('Dialling')];
+    for (const member of ensemble.members) {
+      const [name, hosts] = [`zk${member.id}`, [`127.0.1.${member.id}`, '127.0.0.1']];
+      const asClient = dialling.issue(name, { hosts, usages: ['clientAuth'] });
+      configure(member, {
+        sslQuorum: true,
+        ...listening.issue(name, { hosts, usages: ['serverAuth'] }).settings('ssl.quorum.'),
+        'ssl.quorum.client.keyStore.location': asClient.keyStore(),
+        'ssl.quorum.server.trustStore.location': dialling.certPath,
+      });
+    }
+    // In each quorum of two, the higher id dials for the election, and the lower one to follow.
+    for (const id of [2, 3]) {
+      const [follower, leader] = [ensemble.member(id - 1), ensemble.member(id)];
+      for (const member of [follower, leader]) {
+        member.wipe();
+        member.start();
+      }
+      await leader.untilMode('leader');
+      await follower.untilMode('follower');
+      await withClient(follower, (zk) => zk.create('/written'));
+      assert.ok(await withClient(leader, (zk) => zk.exists('/written')));
+      await Promise.all([follower.stop(), leader.stop()]);
+    }
   },
   { timeoutMs: 300_000 },
 );

@@ -7,7 +7,7 @@ import { CliError, invalidInvocation } from '@meerkat/shell';
  * Translates the properties of Java's client (`ZKClientConfig`) to options of `connect`.
  *
  * TLS: `zookeeper.client.secure` and `zookeeper.ssl.*` as in `ClientX509Util`. The type of a key
- * store is detected from its content.
+ * store is detected from its content. `ssl.server.trustStore` is for servers that accept clients.
  *
  * @throws CliError with exit code 2 for a security property that is not supported: connecting
  * without it would be less secure than requested
@@ -29,7 +29,7 @@ function tlsOf(properties: ReadonlyMap<string, string>): TlsOptions {
     if (value === undefined || value === 'false') continue;
     throw unusableProperty(prefix + name, value, 'this client does not support it');
   }
-  const keyStore = storeOf(properties, 'keyStore');
+  const keyStore = storeOf(properties, 'client.keyStore') ?? storeOf(properties, 'keyStore');
   const trustStore = storeOf(properties, 'trustStore');
   const ciphers = properties.get(`${prefix}ciphersuites`);
   const hostnameVerification = properties.get(`${prefix}hostnameVerification`) !== 'false';

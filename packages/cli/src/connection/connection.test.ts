@@ -70,6 +70,23 @@ test('a relative path keeps its meaning where it worked, and is otherwise beside
   assert.equal(pathIn('current'), join(home, 'package.json'));
 });
 
+test('a client prefers ssl.client.keyStore, and leaves ssl.server.trustStore to servers', () => {
+  const tlsOf = (...lines: string[]) => {
+    const common = ['keyStore.location=both', 'keyStore.password=a', 'trustStore.location=ca'];
+    const javaFlags = [...common, ...lines].map((line) => `-Dzookeeper.ssl.${line}`);
+    const environment = { JVMFLAGS: '-Dzookeeper.client.secure=true' };
+    return new Connection({}, { environment, javaFlags }).tls;
+  };
+  const own = 'client.keyStore.location=own';
+  assert.deepEqual(tlsOf(own)?.keyStore, { store: 'own' });
+  assert.equal(tlsOf(own, 'client.keyStore.password=b')?.keyStore?.passphrase, 'b');
+  assert.deepEqual(tlsOf('client.keyStore.location=')?.keyStore, {
+    store: 'both',
+    passphrase: 'a',
+  });
+  assert.deepEqual(tlsOf('server.trustStore.location=clients')?.trustStore, { store: 'ca' });
+});
+
 test('admin servers follow the named members, with HTTPS if the identity has TLS', (t) => {
   const environment = { HOME: homeWith(t, { [usualFile]: secure }) };
   const urlsOf = (options: object) => new Connection(options, { environment }).adminUrls();

@@ -35,8 +35,8 @@ export interface TlsOptions {
   /** The passphrase of an encrypted `key`. */
   readonly passphrase?: string;
   /**
-   * Certificate and key as a store, like Java's `ssl.keyStore.location`. The authorities in it are
-   * not trusted.
+   * Certificate and key as a store, like Java's `ssl.client.keyStore.location` or
+   * `ssl.keyStore.location`. The authorities in it are not trusted.
    */
   readonly keyStore?: TlsStore;
   /**

@@ -7,6 +7,7 @@ export {
 } from './base/tls-settings.ts';
 export { opensslNames } from './cipher-names.ts';
 export { Revocation } from './revocation/revocation.ts';
+export type { RoleContext } from './role-context.ts';
 export { TlsContext, type TlsMaterial } from './tls-context.ts';
 export type { Refusal } from './trust/path-rules.ts';
 export type { PeerVerification } from './trust/trust.ts';

@@ -72,7 +72,9 @@ function adminTls({ admin, clientTls, memberSecurity, file }: ServerConfig): Por
       'Cannot start: admin.openTo is certificates, but the admin server cannot apply ssl.clientHostnameVerification; remove one of the keys',
     );
   }
-  const settings = usesClientStores ? clientTls : memberSecurity.tls;
+  // The separate stores of members are for their links only (`JettyAdminServer.java`).
+  const { clientKeyStore: _dialling, serverTrustStore: _accepting, ...common } = memberSecurity.tls;
+  const settings = usesClientStores ? clientTls : common;
   const clientAuth = admin.needClientAuth ? 'need' : wantsCertificates ? 'want' : 'none';
   return { ...portTls({ ...settings, clientAuth }, !admin.forceHttps), provesIdentities };
 }
@@ -94,6 +96,7 @@ function portTls(settings: TlsSettings, acceptsPlain: boolean): PortTls {
     passwords: {
       keyStore: settings.keyStore.password?.reveal() ?? null,
       trustStore: settings.trustStore.password?.reveal() ?? null,
+      serverTrustStore: settings.serverTrustStore?.password?.reveal() ?? null,
     },
     acceptsPlain,
     provesIdentities: false,

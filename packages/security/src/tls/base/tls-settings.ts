@@ -8,6 +8,10 @@ export interface TlsSettings {
   readonly keyStore: StoreSettings;
   /** The authorities that may sign the certificates of peers. */
   readonly trustStore: StoreSettings;
+  /** Replaces `keyStore` in the connections that a member dials, if it has a location. */
+  readonly clientKeyStore?: StoreSettings;
+  /** Replaces `trustStore` in the connections that the server accepts, if it has a location. */
+  readonly serverTrustStore?: StoreSettings;
   /** The newest version of TLS, unless `enabledProtocols` is set. */
   readonly protocol: TlsVersion;
   readonly enabledProtocols: TlsVersion[] | null;

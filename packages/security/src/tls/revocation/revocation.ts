@@ -60,7 +60,7 @@ export class Revocation {
     this.#fileContent = content;
   }
 
-  /** Downloads the lists that are due, so that no check has to wait. Returns the reasons of failures. */
+  /** Downloads the lists that are due, before a check needs them. Returns reasons of failures. */
   async renewLists(): Promise<string[]> {
     const lists = [...this.#lists.values()];
     await Promise.all(lists.map((list) => list.renewIfDue()));

@@ -7,8 +7,39 @@ import {
   readBytes,
   withPassword,
 } from '@meerkat/protocol/node';
-import { TlsSettingError, type TlsSettings, UnreadableFileError } from '../base/tls-settings.ts';
+import {
+  type StoreSettings,
+  TlsSettingError,
+  type TlsSettings,
+  UnreadableFileError,
+} from '../base/tls-settings.ts';
+import type { Role } from '../x509/certificate-fields.ts';
 import { StoreError } from './store-content.ts';
+
+/** A store of the settings. */
+export interface NamedStore extends StoreSettings {
+  /** The beginning of its keys, such as `ssl.server.trustStore`. */
+  readonly key: string;
+  readonly kind: keyof typeof contents;
+}
+
+/**
+ * Chooses the stores for the server's role in a handshake (`X509Util.java`). A separate store takes
+ * nothing from the common one, not even its password.
+ */
+export function storesFor(
+  settings: TlsSettings,
+  role: Role,
+): Record<NamedStore['kind'], NamedStore> {
+  const { prefix, clientKeyStore, serverTrustStore } = settings;
+  const choose = (kind: NamedStore['kind'], separate?: StoreSettings): NamedStore =>
+    separate?.location
+      ? { ...separate, kind, key: `${prefix}${role}.${kind}` }
+      : { ...settings[kind], kind, key: prefix + kind };
+  return role === 'client'
+    ? { keyStore: choose('keyStore', clientKeyStore), trustStore: choose('trustStore') }
+    : { keyStore: choose('keyStore'), trustStore: choose('trustStore', serverTrustStore) };
+}
 
 /**
  * Reads a configured store with its password.
@@ -16,13 +47,10 @@ import { StoreError } from './store-content.ts';
  * @throws TlsSettingError
  */
 export async function loadStore<Content>(
-  settings: TlsSettings,
-  store: keyof typeof contents,
+  { key, kind, location, password, passwordPath }: NamedStore,
   read: (bytes: Buffer, password: string) => Promise<Content>,
 ): Promise<Content> {
-  const key = settings.prefix + store;
-  const { location, password, passwordPath } = settings[store];
-  const remedy = `set it to a PEM, PKCS#12 or JKS file with ${contents[store]}`;
+  const remedy = `set it to a PEM, PKCS#12 or JKS file with ${contents[kind]}`;
   if (location === null) throw new TlsSettingError(`${key}.location is missing; ${remedy}`);
   const bytes = await readSettingFile(`${key}.location`, location);
   const passwordKey = `${key}.${passwordPath === null ? 'password' : 'passwordPath'}`;

@@ -35,7 +35,9 @@ export interface HttpPort {
 export interface PortTls {
   readonly settings: TlsSettings;
   /** Those of `settings`: a `Secret` loses its text when it is copied to another thread. */
-  readonly passwords: Readonly<Record<'keyStore' | 'trustStore', string | null>>;
+  readonly passwords: Readonly<
+    Record<'keyStore' | 'trustStore' | 'serverTrustStore', string | null>
+  >;
   /** Whether the port also accepts HTTP without TLS. */
   readonly acceptsPlain: boolean;
   /** Whether the subject of a certificate is an identity of the scheme `x509`. */

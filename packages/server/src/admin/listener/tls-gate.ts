@@ -1,12 +1,7 @@
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { type Id, Secret } from '@meerkat/protocol';
-import {
-  Revocation,
-  type StoreSettings,
-  TlsContext,
-  type TlsSettings,
-} from '@meerkat/security/tls';
+import { Revocation, TlsContext, type TlsSettings } from '@meerkat/security/tls';
 import type { AdminLog } from '../base/admin-log.ts';
 import type { PortTls } from '../base/admin-settings.ts';
 import { adminLimits } from '../base/limits.ts';
@@ -93,9 +88,10 @@ export type Serve = (stream: Socket, ids: readonly Id[]) => void;
 const handshakeRecord = 0x16;
 
 function withPasswords({ settings, passwords }: PortTls): TlsSettings {
-  const store = (name: keyof typeof passwords): StoreSettings => {
-    const password = passwords[name];
-    return { ...settings[name], password: password === null ? null : new Secret(password) };
-  };
-  return { ...settings, keyStore: store('keyStore'), trustStore: store('trustStore') };
+  const restored = { ...settings };
+  for (const name of Object.keys(passwords) as (keyof typeof passwords)[]) {
+    const [store, password] = [settings[name], passwords[name]];
+    if (store && password !== null) restored[name] = { ...store, password: new Secret(password) };
+  }
+  return restored;
 }

@@ -9,7 +9,7 @@ import {
   unlessEmpty,
 } from '../values/readers.ts';
 import { listeningHost, port } from './basic-keys.ts';
-import { tlsKeys } from './tls-keys.ts';
+import { separateStoreKeys, tlsKeys } from './tls-keys.ts';
 
 /** TLS for clients. */
 export const clientTlsKeys: readonly ConfigurationKey[] = [
@@ -29,6 +29,12 @@ export const clientTlsKeys: readonly ConfigurationKey[] = [
     'server.listener.portUnification',
   ),
   ...tlsKeys('ssl.', (draft) => draft.server.clientTls),
+  ...separateStoreKeys(
+    'ssl.server.trustStore',
+    'the authorities of clients; replaces `ssl.trustStore`',
+    'serverTrustStore',
+    (draft) => draft.server.clientTls,
+  ),
   supported(
     'ssl.authProvider',
     unlessEmpty(text),

@@ -7,7 +7,7 @@ import {
 } from '../settings/member-security-config.ts';
 import { type ConfigurationKey, ignored, supported } from '../values/configuration-key.ts';
 import { type Reader, strictBoolean, text } from '../values/readers.ts';
-import { fixedKey, tlsKeys } from './tls-keys.ts';
+import { fixedKey, separateStoreKeys, tlsKeys } from './tls-keys.ts';
 
 const hostPatterns: Reader<string[]> = {
   type: 'comma-separated list',
@@ -41,6 +41,18 @@ export const memberSecurityKeys: readonly ConfigurationKey[] = [
     'server.memberSecurity.tls.reload',
   ),
   ...tlsKeys('ssl.quorum.', (draft) => draft.server.memberSecurity.tls),
+  ...separateStoreKeys(
+    'ssl.quorum.client.keyStore',
+    'the key and certificate chain for dialling members, instead of `ssl.quorum.keyStore`',
+    'clientKeyStore',
+    (draft) => draft.server.memberSecurity.tls,
+  ),
+  ...separateStoreKeys(
+    'ssl.quorum.server.trustStore',
+    'the authorities of members that connect, instead of `ssl.quorum.trustStore`',
+    'serverTrustStore',
+    (draft) => draft.server.memberSecurity.tls,
+  ),
   key(
     'ssl.quorum.allowedNames',
     'allowedNames',

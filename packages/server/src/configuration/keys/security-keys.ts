@@ -73,6 +73,10 @@ export const securityKeys: readonly ConfigurationKey[] = [
     addProvider,
   ),
   ...ignored('used only by clients', {
+    'ssl.client.keyStore.location': null,
+    'ssl.client.keyStore.password': null,
+    'ssl.client.keyStore.passwordPath': null,
+    'ssl.client.keyStore.type': null,
     'sasl.client': 'true',
     'sasl.client.*': null,
     'sasl.clientconfig': 'Client',

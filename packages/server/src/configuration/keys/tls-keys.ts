@@ -1,8 +1,8 @@
 import { Secret } from '@meerkat/protocol';
-import type { TlsSettings, TlsVersion } from '@meerkat/security/tls';
+import type { StoreSettings, TlsSettings, TlsVersion } from '@meerkat/security/tls';
 import { invalidValue, quoteValue, ValueError } from '../settings/configuration-error.ts';
 import type { ConfigurationDraft, Draft } from '../settings/draft.ts';
-import { defaultTlsSettings } from '../settings/tls-defaults.ts';
+import { defaultTlsSettings, noStore } from '../settings/tls-defaults.ts';
 import { type ConfigurationKey, supported } from '../values/configuration-key.ts';
 import {
   integer,
@@ -106,12 +106,23 @@ export function fixedKey(name: string, allowed: string | null, reason: string): 
   };
 }
 
-type Store = 'keyStore' | 'trustStore';
+/** Declares the keys of a store that replaces the common one in one role. */
+export function separateStoreKeys(
+  name: string,
+  content: string,
+  field: SeparateStore,
+  settingsOf: (draft: ConfigurationDraft) => Draft<TlsSettings>,
+): readonly ConfigurationKey[] {
+  return storeKeys(name, content, (draft) => (settingsOf(draft)[field] ??= noStore()));
+}
+
+type SeparateStore = 'clientKeyStore' | 'serverTrustStore';
+type Store = 'keyStore' | 'trustStore' | SeparateStore;
 
 function storeKeys(
   name: string,
   content: string,
-  storeOf: (draft: ConfigurationDraft) => Draft<TlsSettings[Store]>,
+  storeOf: (draft: ConfigurationDraft) => Draft<StoreSettings>,
 ): readonly ConfigurationKey[] {
   const file = unlessEmpty(path);
   return [

@@ -1,11 +1,11 @@
-import type { TlsSettings } from '@meerkat/security/tls';
+import type { StoreSettings, TlsSettings } from '@meerkat/security/tls';
 
 /** Creates the settings of a zoo.cfg without keys that begin with `prefix`. */
 export function defaultTlsSettings(prefix: TlsSettings['prefix']): TlsSettings {
   return {
     prefix,
-    keyStore: { location: null, password: null, passwordPath: null },
-    trustStore: { location: null, password: null, passwordPath: null },
+    keyStore: noStore(),
+    trustStore: noStore(),
     protocol: 'TLSv1.3',
     enabledProtocols: null,
     cipherSuites: null,
@@ -22,4 +22,9 @@ export function defaultTlsSettings(prefix: TlsSettings['prefix']): TlsSettings {
     handshakeBytesMax: 12_288,
     reload: true,
   };
+}
+
+/** Creates the settings of a store without keys. */
+export function noStore(): StoreSettings {
+  return { location: null, password: null, passwordPath: null };
 }

@@ -1,28 +1,38 @@
-import type { TlsSettings } from '@meerkat/security/tls';
 import type { Log } from '../../logging/log.ts';
 
-/** Logs a line 30, 7 and 1 days before the server's certificate expires, and when it has. */
-export class ExpiryWarnings {
-  readonly #settings: TlsSettings;
-  readonly #log: Log;
-  #last = { expiresMs: 0, days: 0 };
+/** A chain of certificates that the server presents. */
+export interface OwnChain {
+  readonly keyStore: { readonly key: string; readonly location: string | null };
+  /** In ms since 1970. */
+  readonly expiresMs: number;
+}
 
-  constructor(settings: TlsSettings, log: Log) {
-    this.#settings = settings;
+/** Logs a line 30, 7 and 1 days before a certificate of the server expires, and when it has. */
+export class ExpiryWarnings {
+  readonly #log: Log;
+  /** The stores, times and periods of the lines that were due at the last check. */
+  #logged = new Set<string>();
+
+  constructor(log: Log) {
     this.#log = log;
   }
 
-  /** Logs the line that is due, if any. Times are in ms since 1970. */
-  check(expiresMs: number, nowMs: number): void {
-    const days = [0, 1, 7, 30].find((limit) => expiresMs - nowMs <= limit * dayMs);
-    if (days === undefined || (days === this.#last.days && expiresMs === this.#last.expiresMs))
-      return;
-    this.#last = { expiresMs, days };
-    const key = `${this.#settings.prefix}keyStore.location`;
-    const fields = {
-      file: this.#settings.keyStore.location,
-      expires: new Date(expiresMs).toISOString(),
-    };
+  /** Logs the lines that have become due. The time is in ms since 1970. */
+  check(chains: readonly OwnChain[], nowMs: number): void {
+    const due = new Set<string>();
+    for (const chain of chains) {
+      const days = [0, 1, 7, 30].find((limit) => chain.expiresMs - nowMs <= limit * dayMs);
+      if (days === undefined) continue;
+      const line = `${chain.keyStore.key} ${chain.expiresMs} ${days}`;
+      if (!this.#logged.has(line) && !due.has(line)) this.#warn(chain, days);
+      due.add(line);
+    }
+    this.#logged = due;
+  }
+
+  #warn({ keyStore, expiresMs }: OwnChain, days: number): void {
+    const key = `${keyStore.key}.location`;
+    const fields = { file: keyStore.location, expires: new Date(expiresMs).toISOString() };
     const period = days === 1 ? 'a day' : `${days} days`;
     if (days > 0)
       this.#log.warn(`a certificate in ${key} expires within ${period}; renew it`, fields);

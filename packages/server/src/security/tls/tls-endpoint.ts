@@ -54,7 +54,7 @@ export class TlsEndpoint extends Handshaker {
   ) {
     super(settings, environment, revocation, context);
     this.#environment = environment;
-    this.#expiry = new ExpiryWarnings(settings, environment.log);
+    this.#expiry = new ExpiryWarnings(environment.log);
   }
 
   /** Whether files have changed that cannot be used. */
@@ -62,14 +62,15 @@ export class TlsEndpoint extends Handshaker {
     return this.#failed.size > 0;
   }
 
-  /** Time until the certificate or one of its issuers expires, ms; negative afterwards. */
+  /** Time until the first certificate of the server's chains expires, ms; negative afterwards. */
   get remainingMs(): number {
-    return this.context.expiresMs - this.#environment.clock.wallMs();
+    const expiresMs = Math.min(...this.context.roles.map((role) => role.expiresMs));
+    return expiresMs - this.#environment.clock.wallMs();
   }
 
-  /** Also warns of the expiry of the certificate. */
+  /** Also warns of the expiry of the certificates. */
   override onTimer(): void {
-    this.#expiry.check(this.context.expiresMs, this.#environment.clock.wallMs());
+    this.#expiry.check(this.context.roles, this.#environment.clock.wallMs());
     super.onTimer();
   }
 
@@ -101,10 +102,11 @@ export class TlsEndpoint extends Handshaker {
     const context = await tls.TlsContext.load(this.settings, this.revocation, (text) =>
       log.warn(text),
     );
-    if (!context.isValidAt(clock.wallMs())) {
-      const { validFrom, validTo } = context.chain[0];
-      const problem = `the certificate in ${this.settings.prefix}keyStore.location is valid only from ${validFrom} to ${validTo}; check it and the clock of this machine`;
-      throw context.expiresMs > clock.wallMs() ? new NotYetValidError(problem) : new Error(problem);
+    const invalid = context.roles.find((role) => !role.isValidAt(clock.wallMs()));
+    if (invalid !== undefined) {
+      const { validFrom, validTo } = invalid.chain[0];
+      const problem = `the certificate in ${invalid.keyStore.key}.location is valid only from ${validFrom} to ${validTo}; check it and the clock of this machine`;
+      throw invalid.expiresMs > clock.wallMs() ? new NotYetValidError(problem) : new Error(problem);
     }
     this.context = context;
   }
@@ -119,12 +121,12 @@ type FileGroup = (typeof fileGroups)[number];
 
 function pathsOf(
   group: FileGroup,
-  { keyStore, trustStore, crlFile, reload }: TlsSettings,
+  { keyStore, trustStore, clientKeyStore, serverTrustStore, crlFile, reload }: TlsSettings,
 ): string[] {
-  const stores = reload ? [keyStore, trustStore] : [];
+  const stores = reload ? [keyStore, trustStore, clientKeyStore, serverTrustStore] : [];
   const paths =
     group === 'certificates'
-      ? stores.flatMap((store) => [store.location, store.passwordPath])
+      ? stores.flatMap((store) => (store?.location ? [store.location, store.passwordPath] : []))
       : [crlFile];
   return paths.filter((path) => path !== null);
 }
@@ -134,10 +136,13 @@ function pathsOf(
  * operator, and `meerkat init`, whether changed stores have been loaded.
  */
 export function loadedCertificates(endpoints: readonly TlsEndpoint[]): string[] {
-  return endpoints.flatMap(({ settings, context }) => [
-    `${settings.prefix}keyStore.fingerprints=${fingerprintsOf(context.chain)}`,
-    `${settings.prefix}trustStore.fingerprints=${fingerprintsOf(context.trusted)}`,
-  ]);
+  const lines = new Map<string, string>();
+  for (const role of endpoints.flatMap(({ context }) => context.roles)) {
+    const { keyStore, trustStore, chain, trusted } = role;
+    if (!lines.has(keyStore.key)) lines.set(keyStore.key, fingerprintsOf(chain));
+    lines.set(trustStore.key, fingerprintsOf(trusted));
+  }
+  return [...lines].map(([key, fingerprints]) => `${key}.fingerprints=${fingerprints}`);
 }
 
 function fingerprintsOf(certificates: readonly X509Certificate[]): string {
