@@ -29,6 +29,11 @@ function tlsOf(properties: ReadonlyMap<string, string>): TlsOptions {
     if (value === undefined || value === 'false') continue;
     throw unusableProperty(prefix + name, value, 'this client does not support it');
   }
+  for (const [key, own] of Object.entries(jvmDefaults)) {
+    const value = properties.get(key);
+    if (!value || value === 'false' || properties.get(prefix + own)) continue;
+    throw unusableProperty(key, value, `which only a JVM reads; set ${prefix}${own}`);
+  }
   const keyStore = storeOf(properties, 'client.keyStore') ?? storeOf(properties, 'keyStore');
   const trustStore = storeOf(properties, 'trustStore');
   const ciphers = properties.get(`${prefix}ciphersuites`);
@@ -95,3 +100,9 @@ function unusableProperty(key: string, value: string, reason: string): CliError 
 }
 
 const prefix = 'zookeeper.ssl.';
+
+/** Checks that Java's client takes from the JVM, unless its own key is set. */
+const jvmDefaults = {
+  'javax.net.ssl.trustStore': 'trustStore.location',
+  'com.sun.net.ssl.checkRevocation': 'crl',
+};

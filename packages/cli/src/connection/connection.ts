@@ -1,10 +1,12 @@
 import type { ConnectOptions, TlsOptions } from '@meerkat/client';
 import { CliError, invalidInvocation } from '@meerkat/shell';
+import { printNote } from '../base/run-operation.ts';
 import { adminOrigin, isLoopbackUrl } from './admin-origin.ts';
 import { type Environment, findClientFile, readClientFile, serverKey } from './client-file.ts';
 import { clientOptionsOf } from './client-properties.ts';
 import type { ConnectionOptions } from './connection-options.ts';
 import { saslOptionsOf } from './sasl-properties.ts';
+import { checkUnknownProperties } from './unknown-properties.ts';
 
 /** The circumstances of a command. */
 export interface ConnectionContext {
@@ -47,6 +49,7 @@ export class Connection {
     const configured = this.file === undefined ? null : readClientFile(this.file);
     // As in Java, the file has precedence over the flags.
     this.#properties = new Map([...flags, ...(configured ?? [])]);
+    checkUnknownProperties(this.#properties).forEach(warnOnce);
     this.#environment = environment;
     this.#inFile = { server: configured?.get(serverKey), url: configured?.get('meerkat.adminUrl') };
     const variables = { server: environment.MEERKAT_SERVER, url: environment.MEERKAT_ADMIN_URL };
@@ -125,6 +128,14 @@ export function connectOptionsOf(options: ConnectionOptions): ConnectOptions {
 }
 
 type Addresses = Pick<ConnectionOptions, 'server' | 'url'>;
+
+const warned = new Set<string>();
+
+/** A command may read its properties several times. */
+function warnOnce(text: string): void {
+  if (!warned.has(text)) printNote(`Warning: ${text}`);
+  warned.add(text);
+}
 
 function itemsOf(list = ''): string[] {
   return list.split(',').flatMap((item) => item.trim() || []);

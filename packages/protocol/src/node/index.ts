@@ -8,4 +8,10 @@ export { fileLimits } from './limits.ts';
 export { passwordIn, withPassword } from './passwords.ts';
 export { readBytes, readBytesSync, readText } from './read-file.ts';
 export { readLines } from './read-lines.ts';
+export {
+  checkUnknownKey,
+  concernsSecurity,
+  type KeyVocabulary,
+  type SecurityNamespace,
+} from './security-keys.ts';
 export { onUnsyncableDirectory, syncDirectory, syncDirectoryLater } from './sync-directory.ts';

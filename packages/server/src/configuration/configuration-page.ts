@@ -10,7 +10,8 @@ const introduction = `# Configuration
 \`meerkat server zoo.cfg\` reads ZooKeeper's configuration file, which has the syntax of Java
 properties. This page lists all keys of ZooKeeper's servers. All of them can be set in the file,
 with or without the prefix \`zookeeper.\`, including those that Java accepts only on its command
-line. Unknown keys cause a warning.
+line. Unknown keys cause a warning, or [prevent the start](security.md#unknown-keys) if they may
+ask for security.
 
 \`meerkat server <port> <dataDir> [tickTime] [maxClientCnxns]\` starts a server without a file.
 

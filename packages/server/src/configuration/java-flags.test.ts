@@ -37,3 +37,19 @@ test('a flag that requires authentication prevents the start until zoo.cfg has i
     assert.match(warnings(t, { KAFKA_OPTS: `-Dzookeeper.${key}=false` }), /no effect/);
   }
 });
+
+test('a flag with a separate trust store prevents the start if the common one would replace it', (t) => {
+  for (const prefix of ['ssl.', 'ssl.quorum.']) {
+    const separate = `${prefix}server.trustStore.location=few.pem`;
+    const environment = { SERVER_JVMFLAGS: `-Dzookeeper.${separate}` };
+    const common = `${prefix}trustStore.location=many.pem`;
+    assert.throws(() => warnings(t, environment, common), /Cannot start .*server.trustStore/);
+    assert.equal(warnings(t, environment, `${common}\n${separate}`), '');
+    assert.match(warnings(t, environment), /no effect/);
+  }
+});
+
+test('an unknown flag of ZooKeeper that concerns security is reported', (t) => {
+  const JVMFLAGS = '-Dzookeeper.ssl.clientauth=need -Dcom.sun.management.jmxremote.ssl=false';
+  assert.match(warnings(t, { JVMFLAGS }), /no effect .*: zookeeper.ssl.clientauth$/);
+});

@@ -1,6 +1,7 @@
 import { dirname, join } from 'node:path';
-import { FileContentError, readText } from '@meerkat/protocol/node';
+import { concernsSecurity, FileContentError, readText } from '@meerkat/protocol/node';
 import { ConfigurationError } from './settings/configuration-error.ts';
+import { isUnknown } from './unknown-security-keys.ts';
 
 /** The configuration to compare the flags with. */
 export interface FlagCheck {
@@ -18,23 +19,36 @@ export interface FlagCheck {
  *
  * @returns a warning for each variable or script with such keys. Values may be passwords, and are
  *   never shown.
- * @throws ConfigurationError when a flag requires authentication, and the server would run open
+ * @throws ConfigurationError when a flag restricts who is admitted, and the server would admit more
  */
 export function checkJavaFlags({ file, environment, isMissing }: FlagCheck): string[] {
   const sources = new Map(variables.map((name) => [name, environment[name] ?? '']));
   const paths = file === null ? [] : scripts.map((name) => join(dirname(file), name));
   for (const path of paths) sources.set(path, readScript(path));
+  const isRestriction = (whole: string): boolean => {
+    const [, prefix] = serverTrustStore.exec(whole) ?? [];
+    if (prefix === undefined) return requiresAuthentication.test(whole);
+    // The common store would take its place.
+    return !isMissing(`${prefix}trustStore.location`);
+  };
   return [...sources].flatMap(([source, text]) => {
-    const flags = [...text.matchAll(flag)].filter(([, key = '']) => isMissing(key));
+    const flags = [...text.matchAll(flag)].filter(
+      ([, key = '']) => isMissing(key) || isUnknownSecurityKey(key),
+    );
     if (flags.length === 0) return [];
     const keys = [...new Set(flags.map(([, key]) => key))].join(', ');
     const problem = `the -D flags in ${source} have no effect on the server; write these keys as key=value in zoo.cfg: ${keys}`;
-    if (!flags.some(([whole]) => requiresAuthentication.test(whole))) return [problem];
+    if (!flags.some(([whole]) => isRestriction(whole))) return [problem];
     throw new ConfigurationError(
       { file: file ?? 'arguments', line: 0 },
       `Cannot start without the required authentication: ${problem}`,
     );
   });
+}
+
+/** Other programs share the variables, so only keys with the prefix are meant for ZooKeeper. */
+function isUnknownSecurityKey(key: string): boolean {
+  return key.startsWith('zookeeper.') && isUnknown(key) && concernsSecurity(key);
 }
 
 /**
@@ -71,3 +85,4 @@ const flag = /(?<![\w-])-D([\w.-]+)=\S*/g;
 /** Only a server reads these keys, so they cannot be meant for another program. */
 const requiresAuthentication =
   /^-Dzookeeper\.(?:sessionRequireClientSASLAuth|enforce\.auth\.enabled)=(?!["']?false)/i;
+const serverTrustStore = /^-Dzookeeper\.(ssl\.(?:quorum\.)?)server\.trustStore\.location=./;

@@ -18,6 +18,7 @@ import { ConfigurationError, ValueError } from './settings/configuration-error.t
 import { type ConfigurationDraft, emptyDraft } from './settings/draft.ts';
 import { resolveRequiredSchemes } from './settings/sasl-settings.ts';
 import type { ConfigurationNotice, ServerConfig } from './settings/server-config.ts';
+import { checkUnknownSecurityKeys } from './unknown-security-keys.ts';
 import { javaTrim } from './values/java-trim.ts';
 
 /** A configuration with messages about it. */
@@ -58,9 +59,10 @@ export function readConfigurationFile(
   const membership = readMembership(reading.membershipLines, draft.standaloneEnabled, path);
   const ensemble = resolveEnsemble(draft, membership, path);
   const config = finishConfiguration(draft, path);
+  warnings.push(...checkUnknownSecurityKeys(withDefaults(properties, defaults), config));
   const typeWarning = peerTypeWarning(draft, ensemble);
   warnings.push(...membership.warnings, ...(typeWarning === null ? [] : [typeWarning]));
-  const notices = warnings.map((message): ConfigurationNotice => ({ level: 'warn', message }));
+  const notices = warnings.map(asWarning);
   const replica =
     ensemble === null ? config.replica : { ...config.replica, serverId: ensemble.myId, ensemble };
   return { config: { ...config, replica }, notices: [...notices, ...reading.notices()] };
@@ -93,7 +95,13 @@ export function readConfigurationArguments(
   draft.server.sasl.properties = systemPropertiesOf([], defaults);
   reading.applyAll(withDefaults(given, { maxClientCnxns: '0', ...defaults }));
   reading.checkFlags(environment);
-  return { config: finishConfiguration(draft, place.file), notices: reading.notices() };
+  const config = finishConfiguration(draft, place.file);
+  const warnings = checkUnknownSecurityKeys(withDefaults(given, defaults), config);
+  return { config, notices: [...warnings.map(asWarning), ...reading.notices()] };
+}
+
+function asWarning(message: string): ConfigurationNotice {
+  return { level: 'warn', message };
 }
 
 /** Applies settings to a draft and collects messages about them. */

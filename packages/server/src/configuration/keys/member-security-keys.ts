@@ -95,6 +95,10 @@ export const memberSecurityKeys: readonly ConfigurationKey[] = [
     'false',
     'reverse DNS is never used, so the server.N lines need the hosts of the principals',
   ),
+  ...ignored('many guides have these names, but ZooKeeper too reads only `saslLoginContext`', {
+    'quorum.auth.server.loginContext': null,
+    'quorum.auth.learner.loginContext': null,
+  }),
   ...ignored('connections between members need no threads', { 'quorum.cnxn.threads.size': '20' }),
 ];
 

@@ -84,6 +84,10 @@ export const securityKeys: readonly ConfigurationKey[] = [
     'server.principal': null,
     kinit: '/usr/bin/kinit',
   }),
+  ...ignored("used only by Kafka's client of ZooKeeper", {
+    'ssl.client.enable': null,
+    'ssl.endpoint.identification.algorithm': null,
+  }),
 ];
 
 function addProvider({ server }: ConfigurationDraft, value: string): void {
