@@ -57,11 +57,16 @@ const rounds = [
     },
   },
   {
-    name: 'without ACLs',
+    name: 'without ACLs, with low limits for multiRead',
     share: 0.1,
     batchMax: 6,
     quotas: true,
-    systemProperties: { ...systemProperties, 'zookeeper.skipACL': 'yes' },
+    systemProperties: {
+      ...systemProperties,
+      'zookeeper.skipACL': 'yes',
+      'zookeeper.multiRead.maxOps': 4,
+      'zookeeper.multiRead.maxResponseBytes': 60,
+    },
   },
 ] as const;
 

@@ -118,7 +118,7 @@ public final class EffectiveSettings {
       all.put("maxSessionTimeout", () -> config.getMaxSessionTimeout());
       all.put("maxClientCnxns", () -> config.getMaxClientCnxns());
       all.put("autopurge.snapRetainCount", () -> config.getSnapRetainCount());
-      all.put("autopurge.purgeInterval", () -> config.getPurgeInterval());
+      all.put("autopurge.purgeInterval", () -> config.getPurgeIntervalInMs());
       all.put("initLimit", () -> config.getInitLimit());
       all.put("syncLimit", () -> config.getSyncLimit());
       all.put("connectToLearnerMasterLimit", () -> config.getConnectToLearnerMasterLimit());
@@ -192,8 +192,10 @@ public final class EffectiveSettings {
     private static void requestSettings(Map<String, Callable<Object>> all) {
       all.put("jute.maxbuffer", () -> org.apache.jute.BinaryInputArchive.maxBuffer);
       all.put("globalOutstandingLimit", () -> new ZooKeeperServer().getGlobalOutstandingLimit());
-      all.put("largeRequestThreshold", () -> largeRequests("largeRequestThreshold"));
-      all.put("largeRequestMaxBytes", () -> largeRequests("largeRequestMaxBytes"));
+      all.put("multiRead.maxOps", () -> throttling("MultiRead", "multiReadMaxOps"));
+      all.put("multiRead.maxResponseBytes", () -> throttling("MultiRead", "multiReadMaxResponseBytes"));
+      all.put("largeRequestThreshold", () -> throttling("LargeRequest", "largeRequestThreshold"));
+      all.put("largeRequestMaxBytes", () -> throttling("LargeRequest", "largeRequestMaxBytes"));
       all.put("digest.enabled", () -> ZooKeeperServer.isDigestEnabled());
       all.put("closeSessionTxn.enabled", () -> ZooKeeperServer.isCloseSessionTxnEnabled());
       all.put("extendedTypesEnabled", () -> EphemeralType.extendedEphemeralTypesEnabled());
@@ -256,9 +258,9 @@ public final class EffectiveSettings {
       all.put("observerMaster.sizeLimit", () -> field("server.quorum.ObserverMaster", "pktsSizeLimit", null));
     }
 
-    private static Object largeRequests(String name) throws Exception {
+    private static Object throttling(String kind, String name) throws Exception {
       ZooKeeperServer server = new ZooKeeperServer();
-      Method read = ZooKeeperServer.class.getDeclaredMethod("initLargeRequestThrottlingSettings");
+      Method read = ZooKeeperServer.class.getDeclaredMethod("init" + kind + "ThrottlingSettings");
       read.setAccessible(true);
       read.invoke(server);
       return field("server.ZooKeeperServer", name, server);

@@ -176,7 +176,6 @@ async function compare(cases: readonly Case[]): Promise<void> {
     const config = configOf(directory, files[at] as string);
     const expected = (answers[at] ?? '').split('\t').slice(1);
     for (const [index, [key, known]] of Object.entries(settings).entries()) {
-      if (known.newer?.includes(value) === true) continue;
       const theirs = expectedOf(known, expected[index] ?? 'refused', key in propertySettings);
       const ours = config === null ? 'refused' : String(known.of(config));
       const same = theirs === 'default' ? String(known.of(defaults(directory))) : theirs;
@@ -242,6 +241,7 @@ function defaults(directory: string): ServerConfig {
 function expectedOf(known: KnownSetting, theirs: string, hasDefault: boolean): string {
   const number = Number(theirs);
   if (theirs === 'refused' || theirs === 'fails') return hasDefault ? 'default' : 'refused';
+  if (theirs === known.ownDefaultFor) return 'default';
   if (Number.isNaN(number)) return theirs;
   const isOutside = number < (known.min ?? number) || number > (known.max ?? number);
   if (isOutside) return hasDefault ? 'default' : 'refused';

@@ -1,5 +1,6 @@
 import {
   type Acl,
+  ErrorCode,
   JuteReader,
   OpCode,
   readCreate2Response,
@@ -53,7 +54,10 @@ export function canonicalFrame(
     return { event, state, path, zxid: frame.zxid, err: frame.err };
   }
   const { xid, zxid, err } = frame;
-  return { xid, type, zxid, err, body: canonicalBody(frame.body, type, sessionName) };
+  // Java appends the first results to a multiRead that fails at a limit: see known-differences.ts.
+  const isRefused = type === OpCode.multiRead && err === ErrorCode.badArguments;
+  const body = isRefused ? null : canonicalBody(frame.body, type, sessionName);
+  return { xid, type, zxid, err, body };
 }
 
 function canonicalBody(bytes: Uint8Array, type: number, sessionName: SessionNamer): unknown {

@@ -32,6 +32,11 @@ export const knownDifferences: readonly KnownDifference[] = [
     reason: 'not sent: Meerkat reports a change, so that the time of the last one stays hidden',
   },
   {
+    name: 'the body of a multiRead above multiRead.maxResponseBytes',
+    reason:
+      'not compared: Java appends the results up to the limit, but its client reads no body after an error',
+  },
+  {
     name: 'null as the ACL of a create in a multi',
     reason:
       'not sent: Java fails to decode the multi and logs the error with a used zxid; in Meerkat that operation fails with INVALIDACL',

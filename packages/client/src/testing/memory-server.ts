@@ -51,14 +51,18 @@ export class MemoryServer implements Transport {
   answerDelayMs = 0;
   /** Whether the server stops answering. Connections that it affects never get a reply again. */
   isSilent = false;
-  readonly #engine = new InProcessServer({
-    // As in ZooKeeper, persistent watches miss the events during a disconnection.
-    config: { extendedTypesEnabled: true, watchReplay: false, minSessionTimeoutMs: 1000 },
-  }).start();
+  readonly #engine: InProcessServer;
   /** The session of the test's own writes. */
-  readonly #writer = ScriptedClient.open(this.#engine);
+  readonly #writer: ScriptedClient;
   readonly #losses: { readonly opcode: number; readonly loss: Loss }[] = [];
   #lastSeed = 0;
+
+  constructor(limits: Partial<InProcessServer['config']['limits']> = {}) {
+    // As in ZooKeeper, persistent watches miss the events during a disconnection.
+    const config = { extendedTypesEnabled: true, watchReplay: false, minSessionTimeoutMs: 1000 };
+    this.#engine = new InProcessServer({ config, limits }).start();
+    this.#writer = ScriptedClient.open(this.#engine);
+  }
 
   /** Creates a connected client. */
   async client(options: ClientOptions = {}): Promise<ZooKeeper> {

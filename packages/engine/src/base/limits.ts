@@ -22,6 +22,13 @@ export interface Limits extends Thresholds, Partial<TreeCapacity> {
   readonly outstandingRequestsMax: number;
   /** Size of the answer to a read, bytes. `maxResponseBytes`. Not in ZooKeeper. */
   readonly responseBytesMax: number;
+  /** Number of reads in a multiRead; 0 for no limit. `multiRead.maxOps`. */
+  readonly multiReadOperationsMax?: number;
+  /**
+   * Size of the data and names in the answer to a multiRead, bytes; 0 for no limit.
+   * `multiRead.maxResponseBytes`.
+   */
+  readonly multiReadBytesMax?: number;
   /**
    * Size of the replies that wait for a client, bytes. A client that reads too slowly is cut. Not
    * in ZooKeeper.
@@ -177,6 +184,9 @@ export const defaultLimits: Limits & Required<Pick<Limits, 'setAsideBytesMax' | 
   extraBytesMax: 0xfffff,
   outstandingRequestsMax: 1000,
   responseBytesMax: 64 * 1024 * 1024,
+  // ZooKeeper's defaults would refuse requests that programs for earlier releases may send.
+  multiReadOperationsMax: 0,
+  multiReadBytesMax: 0,
   unsentBytesMax: 128 * 1024 * 1024,
   unsentTotalBytesMax: 512 * 1024 * 1024,
   collectedBytesMax: 16 * 1024 * 1024,

@@ -89,6 +89,27 @@ test('a multiRead that asks for more than a client may get is an error at once',
   assert.equal(client.call(...exists('/large')).err, ErrorCode.ok);
 });
 
+test('a multiRead has at most multiRead.maxOps reads, and any number without that key', () => {
+  const errorOf = (server: InProcessServer, length: number): number => {
+    const reads = Array.from({ length }, () => getData('/'));
+    return ScriptedClient.open(server).call(...multi(reads, OpCode.multiRead)).err;
+  };
+  const limited = new InProcessServer({ limits: { multiReadOperationsMax: 5 } }).start();
+  assert.equal(errorOf(limited, 5), ErrorCode.ok);
+  assert.equal(errorOf(limited, 6), ErrorCode.badArguments);
+  assert.equal(errorOf(new InProcessServer().start(), 5000), ErrorCode.ok);
+});
+
+test('multiRead.maxResponseBytes counts data in bytes, and names in characters plus four', () => {
+  const client = largeZnode(new InProcessServer({ limits: { multiReadBytesMax: 20 } }).start(), 9);
+  client.call(...create('/large/猫é', { data: '' }));
+  client.call(...create('/large/a', { data: 'a' }));
+  const reads = [getData('/large'), getChildren('/large'), getData('/none'), getData('/large/猫é')];
+  assert.equal(client.call(...multi(reads, OpCode.multiRead)).err, ErrorCode.ok);
+  reads.push(getData('/large/a'));
+  assert.equal(client.call(...multi(reads, OpCode.multiRead)).err, ErrorCode.badArguments);
+});
+
 test('a client may ask for much at once, and gets it as fast as it reads', () => {
   const server = new InProcessServer({ limits: { unsentBytesMax: 16 * megabyte } }).start();
   const client = largeZnode(server, 1_000_000);

@@ -15,8 +15,8 @@ export interface KnownSetting {
   readonly min?: number;
   /** Maximum value, with the same treatment of higher ones. */
   readonly max?: number;
-  /** Values that Java 3.9.6 rejects and trunk accepts. */
-  readonly newer?: readonly string[];
+  /** Java's default, if Meerkat has another one. */
+  readonly ownDefaultFor?: string;
 }
 
 /** The maximum delay of a timer, ms. */
@@ -60,6 +60,16 @@ export const propertySettings: Readonly<Record<string, KnownSetting>> = {
   globalOutstandingLimit: {
     of: (c) => c.replica.limits.outstandingRequestsMax,
     meaning: atLeast(1),
+  },
+  'multiRead.maxOps': {
+    of: (c) => c.replica.limits.multiReadOperationsMax,
+    meaning: atLeast(0),
+    ownDefaultFor: '1000',
+  },
+  'multiRead.maxResponseBytes': {
+    of: (c) => c.replica.limits.multiReadBytesMax,
+    meaning: atLeast(0),
+    ownDefaultFor: '67108864',
   },
   largeRequestThreshold: { of: (c) => c.replica.largeRequestThresholdBytes },
   largeRequestMaxBytes: { of: (c) => c.replica.largeRequestBytesMax },
@@ -147,7 +157,7 @@ export const strictPropertySettings: Readonly<Record<string, KnownSetting>> = {
 
 /** Settings that Java's parser of zoo.cfg handles itself. */
 export const fileSettings: Readonly<Record<string, KnownSetting>> = {
-  clientPort: { of: (c) => c.listener.port, newer: ['0', '00'] },
+  clientPort: { of: (c) => c.listener.port },
   clientPortAddress: {
     // A host name is resolved when the port is opened, which fails in this test.
     of: ({ listener: { host } }) => (isIP(host ?? '::') === 0 ? 'refused' : (host ?? 'any')),
@@ -159,9 +169,8 @@ export const fileSettings: Readonly<Record<string, KnownSetting>> = {
   maxClientCnxns: { of: (c) => c.listener.maxClientCnxns, meaning: atLeast(0) },
   'autopurge.snapRetainCount': { of: (c) => c.replica.snapshot.retainCount },
   'autopurge.purgeInterval': {
-    of: (c) => c.replica.snapshot.purgeIntervalMs / 3_600_000,
+    of: (c) => c.replica.snapshot.purgeIntervalMs,
     meaning: atLeast(0),
-    newer: ['10s'],
   },
   initLimit: { of: (c) => ensemble(c).initLimitTicks, min: 1 },
   syncLimit: { of: (c) => ensemble(c).syncLimitTicks, min: 1 },

@@ -1,5 +1,11 @@
 import { childPath, parentOf, znodeName } from '@meerkat/protocol';
-import { NoAuthError, NoNodeError, SessionExpiredError } from '../../base/errors.ts';
+import {
+  BadArgumentsError,
+  MarshallingError,
+  NoAuthError,
+  NoNodeError,
+  SessionExpiredError,
+} from '../../base/errors.ts';
 import type { Stat } from '../../base/stat.ts';
 import { type ConnectionState, isConnected, isFinal } from '../../base/states.ts';
 import type { WatchEvent, Watcher } from '../../base/watch-events.ts';
@@ -67,6 +73,8 @@ export class CachedZnodes {
   readonly #stopListening: () => void;
   /** The number of the connection. Answers of an earlier one are ignored. */
   #epoch = 0;
+  /** Znodes per request. It shrinks until the server accepts it. */
+  #batchSize = batchSizeMax;
   #isInStep = false;
   #removals = 0;
   #isClosed = false;
@@ -198,7 +206,7 @@ export class CachedZnodes {
   #startReads(): void {
     if (!isConnected(this.#zk.state) || this.#isClosed) return;
     while (this.#activeReads.size < readsMax && this.#queueHead < this.#queue.length) {
-      this.#readBatch(this.#options.method === 'recursive' ? batchSizeMax : 1);
+      this.#readBatch(this.#options.method === 'recursive' ? this.#batchSize : 1);
     }
     if (this.#queueHead < this.#queue.length) return;
     this.#queue = [];
@@ -241,7 +249,13 @@ export class CachedZnodes {
         }
       },
       (error) => {
-        for (const { path } of batch) this.#onFailed(path, epoch, error as Error);
+        if (error instanceof BadArgumentsError || error instanceof MarshallingError) {
+          // The batch has exceeded a limit of the server.
+          this.#batchSize = Math.min(this.#batchSize, batch.length >> 1);
+          for (const pending of batch) this.#readOne(pending, epoch);
+        } else {
+          for (const { path } of batch) this.#onFailed(path, epoch, error as Error);
+        }
       },
     );
   }
@@ -395,7 +409,7 @@ interface PendingRead {
 
 /**
  * Znodes per request. Even if each has the maximum of one megabyte, the answer is within
- * `replyBytesMax`.
+ * `replyBytesMax`, and within the default limits of ZooKeeper.
  */
 const batchSizeMax = 32;
 

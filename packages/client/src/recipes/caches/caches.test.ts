@@ -286,3 +286,17 @@ test('new children of a replaced znode are not reported as removed', async () =>
   );
   await cache.close();
 });
+
+const lowLimits = { multiReadOperationsMax: 1, multiReadBytesMax: 1000, responseBytesMax: 1024 };
+
+for (const [name, value] of Object.entries(lowLimits)) {
+  test(`a cache is filled although the server has a low ${name}`, async () => {
+    const server = new MemoryServer({ [name]: value });
+    const zk = await server.client();
+    await zk.create('/t');
+    for (let i = 0; i < 40; i++) await zk.create(`/t/${i}`, 'x'.repeat(600));
+    const cache = await TreeCache.start(zk, '/t', { watches: 'recursive' });
+    assert.equal(cache.size, 41);
+    assert.equal(cache.isInStep, true);
+  });
+}

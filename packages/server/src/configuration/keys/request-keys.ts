@@ -9,7 +9,7 @@ import {
 import { clientLimitKeys } from './client-limit-keys.ts';
 import { connectionThrottleKeys } from './connection-throttle-keys.ts';
 
-/** Java reads a `long`; no time needs more. */
+/** Java reads a `long`; no time or size needs more. */
 const long = { max: Number.MAX_SAFE_INTEGER, min: Number.MIN_SAFE_INTEGER };
 
 /** Limits of requests, the data model and throttling. */
@@ -34,6 +34,20 @@ export const requestKeys: readonly ConfigurationKey[] = [
     '67108864',
     'maximum length of the reply to a read; longer ones fail with MARSHALLINGERROR. Only in Meerkat',
     'server.replica.limits.responseBytesMax',
+  ),
+  supported(
+    'multiRead.maxOps',
+    atLeast(0, orDefault(decodedInteger({ unit: 'reads' }))),
+    '0',
+    'a multiRead with more reads fails with BADARGUMENTS; 0 means no limit. ZooKeeper has the default 1000',
+    'server.replica.limits.multiReadOperationsMax',
+  ),
+  supported(
+    'multiRead.maxResponseBytes',
+    atLeast(0, orDefault(decodedInteger({ ...long, unit: 'bytes' }))),
+    '0',
+    'a multiRead whose data and names are longer fails with BADARGUMENTS; 0 leaves only `maxResponseBytes`. ZooKeeper has the default 67108864',
+    'server.replica.limits.multiReadBytesMax',
   ),
   supported(
     'globalOutstandingLimit',
