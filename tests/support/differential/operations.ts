@@ -411,24 +411,34 @@ export function quota(source: OperationSource): Operation[] {
   const { random } = source;
   const root = random.pick(['/q1', '/q2', '/q2/x']);
   const node = `/zookeeper/quota${root}`;
-  const limits = random.pick([
-    'count=5,bytes=-1',
-    'count=-1,bytes=100',
-    'count=-1,bytes=-1=;byteHardLimit=300;countHardLimit=-1',
-    'count=-1,bytes=-1=;byteHardLimit=-1;countHardLimit=12',
-    'count=3,bytes=50=;byteHardLimit=1000;countHardLimit=20',
-  ]);
+  const limits = random.oneIn(4)
+    ? oddQuota(source)
+    : random.pick([
+        'count=5,bytes=-1',
+        'count=-1,bytes=100',
+        'count=-1,bytes=-1=;byteHardLimit=300;countHardLimit=-1',
+        'count=-1,bytes=-1=;byteHardLimit=-1;countHardLimit=12',
+        'count=3,bytes=50=;byteHardLimit=1000;countHardLimit=20',
+      ]);
   if (random.oneIn(2)) return [plainSetData(`${node}/zookeeper_limits`, limits)];
   if (random.oneIn(6)) {
     const name = random.pick(['zookeeper_limits', 'zookeeper_stats']);
     return [pathAndInt(OpCode.delete, `${node}/${name}`, -1, 'version')];
   }
   return [
-    plainCreate('/zookeeper/quota/q2', ''),
+    plainCreate(random.oneIn(10) ? '/zookeeper/quota/zookeeper_limits' : '/zookeeper/quota/q2', ''),
     plainCreate(node, ''),
     plainCreate(`${node}/zookeeper_limits`, limits),
     plainCreate(`${node}/zookeeper_stats`, 'count=0,bytes=0'),
   ];
+}
+
+/** A text of a quota with one more piece at any place, which mostly makes it malformed. */
+function oddQuota({ random }: OperationSource): string {
+  const text = 'count=7,bytes=90';
+  const at = random.below(text.length + 1);
+  const piece = random.pick([',', ';', '=', '==', '+', '-', ' ', 'x', '9'.repeat(19)]);
+  return text.slice(0, at) + piece + text.slice(at);
 }
 
 /** Reads the usage of a quota. */

@@ -357,6 +357,27 @@ test('a hard quota refuses, a soft one only counts', () => {
   assert.equal(server.replica.applier.digestMismatches, 0);
 });
 
+test('a malformed quota, and one for the root, is refused', () => {
+  const [, client] = start();
+  const folder = '/zookeeper/quota/q';
+  client.call(...create(folder, { data: 'any text' }));
+  for (const name of ['zookeeper_limits', 'zookeeper_stats']) {
+    const path = `${folder}/${name}`;
+    assert.deepEqual(
+      errors(client, [
+        create(path, { data: 'count=ten,bytes=-1' }),
+        create(path, { data: null }),
+        create(`/zookeeper/quota/${name}`, { data: 'count=1' }),
+        create(path, { data: '' }),
+        setData(path, 'count', 7),
+        setData(path, 'count=10,bytes=-1'),
+        create(`/${name}`, { data: 'any text' }),
+      ]),
+      [-8, -8, -8, 0, -8, 0, 0],
+    );
+  }
+});
+
 test('without enforceQuota a hard quota is ignored', () => {
   const [, client] = start();
   const hard = 'count=-1,bytes=-1=;byteHardLimit=1;countHardLimit=1';

@@ -8,7 +8,7 @@ import { continueHash } from '../../tree/memory/path-index.ts';
 import { isDigestedPath, prefixStateAt } from '../../tree/znodes/digest.ts';
 import { containerOwner, isEphemeralOwner, ttlOwner } from '../../tree/znodes/ephemeral-type.ts';
 import { CreateRequest } from './create-request.ts';
-import { exceedsCapacity, exceedsQuota } from './quota-check.ts';
+import { exceedsCapacity, exceedsQuota, isMalformedQuota } from './quota-check.ts';
 
 /**
  * Prepares create, create2, createContainer and createTTL
@@ -47,6 +47,10 @@ export function prepareCreate(context: WriteContext, type: OpCode, counterMin?: 
     return ErrorCode.noChildrenForEphemerals;
   }
   const dataBytes = Math.max(0, request.dataLength);
+  const dataEnd = request.dataStart + dataBytes;
+  if (isMalformedQuota(name.bytes, name.start, name.end, bytes, dataEnd, request.dataLength)) {
+    return ErrorCode.badArguments;
+  }
   if (exceedsQuota(context.state, name.bytes, name.start, name.end, dataBytes, 1)) {
     return ErrorCode.quotaExceeded;
   }

@@ -4,7 +4,7 @@ import { readAclVector, writeAclVector } from '../../access/acl-wire.ts';
 import type { WriteContext } from '../../transactions/replica-state.ts';
 import { isNull, lastSlash, readNullablePath } from '../../transactions/request-path.ts';
 import { prefixStateAt } from '../../tree/znodes/digest.ts';
-import { exceedsCapacity, exceedsQuota } from './quota-check.ts';
+import { exceedsCapacity, exceedsQuota, isMalformedQuota } from './quota-check.ts';
 
 /**
  * Prepares setData (`PrepRequestProcessor.pRequest2Txn`).
@@ -30,6 +30,8 @@ export function prepareSetData(context: WriteContext, versionMin?: number): Erro
   if (!state.permissions.isPermitted(record.acl, Perms.write, context.authIds)) {
     return ErrorCode.noAuth;
   }
+  if (isMalformedQuota(bytes, start, end, bytes, dataEnd, dataLength))
+    return ErrorCode.badArguments;
   const growth = Math.max(0, dataLength) - Math.max(0, record.dataLength);
   if (exceedsQuota(state, bytes, start, end, growth, 0)) return ErrorCode.quotaExceeded;
   if (version !== -1 && version !== record.version) return ErrorCode.badVersion;

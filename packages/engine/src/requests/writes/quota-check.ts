@@ -1,5 +1,27 @@
 import { type Acl, decodeUtf8 } from '@meerkat/protocol';
 import type { ReplicaState } from '../../transactions/replica-state.ts';
+import { QuotaPart, quotaPartOf, quotaSubject } from '../../tree/quotas/quota-roots.ts';
+import { StatsTrack } from '../../tree/quotas/stats-track.ts';
+
+/**
+ * Whether a write gives a limits or stats znode data that is no quota, or sets a quota for the root
+ * (`PrepRequestProcessor.validateQuotaData`).
+ *
+ * @param request contains the data before `dataEnd`
+ * @param dataLength -1 for null
+ */
+export function isMalformedQuota(
+  path: Uint8Array,
+  start: number,
+  end: number,
+  request: Uint8Array,
+  dataEnd: number,
+  dataLength: number,
+): boolean {
+  if (quotaPartOf(path, start, end) === QuotaPart.none) return false;
+  if (dataLength < 0 || quotaSubject(path, start, end).length === 0) return true;
+  return !StatsTrack.isValid(request.subarray(dataEnd - dataLength, dataEnd));
+}
 
 /**
  * Whether a write exceeds the hard quota of a subtree (`ZooKeeperServer.checkQuota`). Uses the

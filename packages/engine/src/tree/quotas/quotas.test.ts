@@ -138,6 +138,22 @@ test('sums that a client has replaced by a long text are computed again with the
   assert.equal(StatsTrack.parse(utf8(`count=1${','.repeat(2000)}`)).count, -1);
 });
 
+test('a valid quota consists of named numbers of 64 bits', () => {
+  const isValid = (text: string): boolean => StatsTrack.isValid(utf8(text));
+  const valid = ['', ',', 'count=+1;;', 'a=1=junk', 'a==1', 'bytes=-9223372036854775808'];
+  const malformed = ['count', 'count=', '=1', ',count=1', 'count=ten', 'count=1 ', 'count=1.5'];
+  const tooLarge = ['bytes=9223372036854775808', 'a=1,'.repeat(1000)];
+  assert.deepEqual([...valid, ...malformed, ...tooLarge].filter(isValid), valid);
+});
+
+test('a stored quota keeps its valid pairs beside malformed ones', () => {
+  const tree = new Tree(defaultOptions);
+  setQuota(tree, '/app', 'count=ten,bytes=5');
+  const { quotas } = reloaded(tree);
+  const limits = [...quotas.roots()].map((root) => quotas.limitsOf(root)?.toString());
+  assert.deepEqual(limits, ['count=-1,bytes=5']);
+});
+
 test('limits and sums have the format of StatsTrack.java', () => {
   const track = StatsTrack.parse(utf8('count=4,bytes=5=;countHardLimit=10;byteHardLimit='));
   assert.deepEqual(

@@ -4,9 +4,9 @@ import { decodeUtf8, utf8 } from '@meerkat/protocol';
  * The text of a quota's znodes: `count=4,bytes=5=;byteHardLimit=10;countHardLimit=10`. Source:
  * `StatsTrack.java`. The additional `=` makes parsers from before 3.7 skip the rest.
  *
- * Any client can write such text. A malformed pair is therefore ignored, where Java throws an
- * exception that ends its request thread. Text longer than `statsTextBytesMax` is ignored as well,
- * because it is parsed for each write below the quota.
+ * New text must pass `isValid`, but the data of earlier versions can have any text. A malformed
+ * pair is therefore ignored. Text longer than `statsTextBytesMax` is ignored as well, because it is
+ * parsed for each write below the quota.
  */
 export class StatsTrack {
   readonly #values = new Map<string, number>();
@@ -15,13 +15,18 @@ export class StatsTrack {
   static parse(data: Uint8Array | null): StatsTrack {
     const track = new StatsTrack();
     if (data === null || data.length > statsTextBytesMax) return track;
-    for (const pair of textOf(data).split(/[,;]+/)) {
+    for (const pair of pairsOf(data)) {
       const [key, value] = pair.split('=');
       if (key === undefined || key === '' || value === undefined) continue;
       const number = value === '' ? -1 : Number(value);
       if (/^[+-]?\d*$/.test(value) && Number.isSafeInteger(number)) track.#values.set(key, number);
     }
     return track;
+  }
+
+  /** Whether a limits or stats znode may get this data (`StatsTrack.isValidStatsData`). */
+  static isValid(data: Uint8Array): boolean {
+    return data.length <= statsTextBytesMax && pairsOf(data).every(isValidPair);
   }
 
   /** Number of znodes, or the soft limit for it; -1 for none. */
@@ -80,10 +85,20 @@ export class StatsTrack {
 /** Size of the longest valid text, bytes. Four pairs need about 120. */
 export const statsTextBytesMax = 1024;
 
-function textOf(data: Uint8Array): string {
-  try {
-    return decodeUtf8(data, 0, data.length);
-  } catch {
-    return '';
-  }
+/** Splits like Java's `String.split`, which drops empty parts at the end. */
+function split(text: string, separator: RegExp): string[] {
+  const parts = text.split(separator);
+  while (parts.at(-1) === '') parts.pop();
+  return parts;
+}
+
+function pairsOf(data: Uint8Array): string[] {
+  return split(decodeUtf8(data, 0, data.length), /[,;]+/);
+}
+
+function isValidPair(pair: string): boolean {
+  const [key, value] = split(pair, /=/);
+  if (key === '' || value === undefined) return false;
+  if (value === '') return true;
+  return /^[+-]?\d+$/.test(value) && BigInt.asIntN(64, BigInt(value)) === BigInt(value);
 }
