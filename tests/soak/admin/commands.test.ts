@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { connect } from '@meerkat/client';
 import { repositoryRoot } from '../../harness/paths.ts';
+import { peerTest } from '../../harness/peers.ts';
 import { until } from '../../harness/until.ts';
 import { startAdminEnsemble, startAdminServer } from '../../support/admin/admin-servers.ts';
 import { type RequestOptions, request } from '../../support/admin/http.ts';
@@ -65,6 +66,46 @@ test("the commands of a standalone server have Java's keys, order and spaces", a
   }
   assert.ok((await get('wchp')).text.includes(`"/lock-0" : [ ${BigInt(zk.sessionId ?? 0)} ]`));
 });
+
+peerTest(
+  'all commands of the reference have its status and fields',
+  ['java', 'zookeeper.jar'],
+  async (t) => {
+    const java = await startAdminServer(superuserKey, 'java');
+    t.after(() => java.server.kill());
+    const own = await startAdminServer(superuserKey);
+    t.after(() => own.server.kill());
+    const both = async (path: string, options?: RequestOptions) => {
+      const target = `/commands${path}`;
+      return [
+        await request(java.url + target, options),
+        await request(own.url + target, options),
+      ] as const;
+    };
+    await until('the admin port of Java is open', () => both('').then(Boolean, () => false));
+    const [index, ownIndex] = await both('');
+    assert.equal(ownIndex.text, index.text);
+    const posted = ['restore', 'shed_connections'];
+    // Their fields are those of mntr and envi, and the properties of the process.
+    const lists = ['monitor', 'environment', 'system_properties'];
+    const names = index.text.match(/(?<=>)\w+/g) ?? [];
+    const calls: [string, RequestOptions][] = [
+      ...names
+        .filter((name) => !posted.includes(name) && !lists.includes(name))
+        .map((name): [string, RequestOptions] => [`${name}?streaming=false&traceMask=7`, {}]),
+      ...[{ percentage: 0 }, { percentage: 101 }, {}].map((json): [string, RequestOptions] => [
+        'shed_connections',
+        { method: 'POST', json },
+      ]),
+    ];
+    for (const [name, options] of calls) {
+      const [expected, actual] = (await both(`/${name}`, { ...options, headers: asSuperuser })).map(
+        ({ status, text }) => ({ name, status, fields: new Set(text.match(/"\w+"(?= :)/g)) }),
+      );
+      assert.deepEqual(actual, expected);
+    }
+  },
+);
 
 test("the index has Java's links, and the three commands of later versions", async () => {
   const later = /.*(restore|shed_connections|\/snapshot).*\n.*\n/g;

@@ -181,10 +181,9 @@ peerTest('single commands exit with the same status as in zkCli.sh', peers, asyn
   await withServer({ systemProperties }, (one) =>
     withServer({ systemProperties }, async (other) => {
       for (const command of oneShots) {
-        const [reference, subject] = await Promise.all([
-          zkCli(one, command),
-          shell(other, command),
-        ]);
+        // Otherwise Java may exit before it has printed the event of its connection.
+        const args = ['-waitforconnection', ...command];
+        const [reference, subject] = await Promise.all([zkCli(one, args), shell(other, args)]);
         const name = command.join(' ');
         assert.deepEqual(masked(subject.stdout), masked(reference.stdout), `stdout of ${name}`);
         assert.deepEqual(masked(subject.stderr), masked(reference.stderr), `stderr of ${name}`);
@@ -247,8 +246,6 @@ function masked(output: string): { text: readonly string[]; events: readonly str
 const tolerated = [
   // Output of the Java program, not of the command.
   /^JLine support is /,
-  // The command exit is newer than 3.9.6 (ZOOKEEPER-5022).
-  /^\texit$/,
   // Java may exit before it prints this.
   /^WatchedEvent state:Closed /,
 ];

@@ -18,7 +18,7 @@ const withoutCounterpart = new Set(
   skip_learner_request_to_next_processor_count stale_replies stale_requests
   tls_handshake_exceeded unsuccessful_handshake`.split(/\s+/),
 );
-/** Metrics that Java has only from 3.9 on, or after it. */
+/** Metrics that Java has only from 3.9 or 3.10 on. */
 const newer = /^(op_count_|ttl_node_|restore_|snapshot_rate_limited_)|_restore_time$/;
 /** Metrics that Java 3.8 does not have: those of 3.9, those of versions before 3.5, and our own. */
 const beside = new Set(['snapshot_error_count', 'followers', 'current_epoch', 'log_unbroken_from']);

@@ -47,6 +47,9 @@ const edgeCases = [
   'server.1=a:1:2|\nserver.2=b:1:2',
   'server.1=a:1:2:\nserver.2=b:1:2::',
   'server.1=a:1:2;;;\nserver.2=b:1:2;2181;;;',
+  'server.1=a:1:2;;2281\nserver.2=b:1:2;2181;[::1]:2281',
+  'server.1=a:1:2;;x\nserver.2=b:1:2',
+  'server.1=a:1:2;;70000\nserver.2=b:1:2',
   'server.01=a:+1:0002\nserver.2=b:1:2;+2181',
   'server.1=\nserver.2=b:1:2',
   'server.1=;2181\nserver.2=b:1:2',
@@ -88,7 +91,14 @@ function randomConfig(random: SeededRandom): string {
   const lines = [...ids].map((id, index) => {
     // At least two voters, since Java rejects fewer for other reasons.
     const type = ['', ':participant', ':observer'][random.below(index < 2 ? 2 : 3)] ?? '';
-    const client = ['', ';2181', ';h:2181', ';10.0.0.1:2181'][random.below(4)] ?? '';
+    const client = random.pick([
+      '',
+      ';2181',
+      ';h:2181',
+      ';10.0.0.1:2181',
+      ';;2281',
+      ';2181;h:2281',
+    ]);
     return `server.${id}=host${id}:${1 + random.below(9)}:${10 + random.below(9)}${type}${client}`;
   });
   if (random.below(3) === 0) {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { cpSync } from 'node:fs';
+import { connect } from '@meerkat/client';
 import { AddWatchMode, OpCode } from '@meerkat/protocol';
 import { operations as op } from '@meerkat/simulator';
 import { fourLetterWord } from '../../harness/four-letter-words.ts';
@@ -34,14 +35,23 @@ peerTest('every four-letter word has the same lines as in Java', peers, () =>
   }),
 );
 
-peerTest('envi has the lines of Java in the same order, followed by those of Node', peers, () =>
-  withTwoServers({}, async (java, subject) => {
-    const [expected, actual] = await Promise.all([say(java, 'envi'), say(subject, 'envi')]);
-    const ofNode = ['node.version', 'node.path'];
-    const linesOf = (text: string): string[] =>
-      text.split('\n').map((line) => line.split('=')[0] ?? '');
-    assert.deepEqual(linesOf(actual), [...linesOf(expected).slice(0, -1), ...ofNode, '']);
-  }),
+peerTest(
+  'envi has the lines of Java in the same order, followed by older ones and those of Node',
+  peers,
+  () =>
+    withTwoServers({}, async (java, subject) => {
+      const [expected, actual] = await Promise.all([say(java, 'envi'), say(subject, 'envi')]);
+      const further = [
+        'os.memory.free',
+        'os.memory.max',
+        'os.memory.total',
+        'node.version',
+        'node.path',
+      ];
+      const linesOf = (text: string): string[] =>
+        text.split('\n').map((line) => line.split('=')[0] ?? '');
+      assert.deepEqual(linesOf(actual), [...linesOf(expected).slice(0, -1), ...further, '']);
+    }),
 );
 
 /**
@@ -58,8 +68,6 @@ const withoutCounterpart = new Set(
   revalidate_count skip_learner_request_to_next_processor_count snap_count stale_replies stale_requests
   sync_processor_request_queued tls_handshake_exceeded unsuccessful_handshake`.split(/\s+/),
 );
-/** Metrics that ZooKeeper has only after 3.9. */
-const isOfTrunk = (key: string): boolean => /^zk_(op_count|ttl_node)_/.test(key);
 /** Meerkat's own metrics. */
 const own = [
   'zk_meerkat_fair_service_waits',
@@ -87,7 +95,7 @@ peerTest('mntr has only metrics of Java, and all that apply', peers, () =>
     const expected = keys(await say(java, 'mntr'), '\t');
     const actual = keys(await say(subject, 'mntr'), '\t');
     assert.deepEqual(
-      actual.filter((key) => !expected.includes(key) && !own.includes(key) && !isOfTrunk(key)),
+      actual.filter((key) => !expected.includes(key) && !own.includes(key)),
       [],
     );
     const missing = expected
@@ -102,6 +110,28 @@ peerTest('mntr has only metrics of Java, and all that apply', peers, () =>
     );
   }),
 );
+
+peerTest('mntr counts operations and TTL znodes as Java does', peers, () =>
+  withTwoServers({ extendedTypesEnabled: 'true' }, async (...servers) => {
+    const [expected, actual] = await Promise.all(servers.map(countsAfterRequests));
+    assert.deepEqual(actual, expected);
+  }),
+);
+
+async function countsAfterRequests(server: ServerProcess): Promise<string[]> {
+  const zk = await connect(server.connectString, { sessionTimeoutMs: 40_000 });
+  await zk.create('/ttl', '', { mode: 'persistentWithTtl', ttlMs: 3_600_000 });
+  await zk.multi([{ op: 'setData', path: '/ttl', data: 'a' }]);
+  await zk.multiRead([{ op: 'getData', path: '/ttl' }]);
+  await zk.setData('/ttl', 'b');
+  await zk.setAcl('/ttl', (await zk.getAcl('/ttl')).acl);
+  await Promise.all([zk.getChildren('/'), zk.getEphemerals(), zk.sync('/'), zk.whoAmI()]);
+  await zk.delete('/ttl');
+  await Promise.allSettled([zk.getData('/ttl'), zk.delete('/ttl'), zk.create('/n')]);
+  await zk.close();
+  const counts = (await say(server, 'mntr')).match(/^zk_(op_count|ttl_node)_.*/gm) ?? [];
+  return counts.sort();
+}
 
 peerTest('hash has the same digests as Java for the same transactions', peers, () =>
   withServer({ target: 'java' }, async (java) => {

@@ -1,7 +1,7 @@
 import type { TestContext } from 'node:test';
 import { Ensemble, type EnsembleOptions } from '../../harness/ensemble.ts';
 import { freePort } from '../../harness/ports.ts';
-import { type ServerOptions, ServerProcess } from '../../harness/server-process.ts';
+import { type ServerOptions, ServerProcess, type Target } from '../../harness/server-process.ts';
 
 /** A standalone server with an admin port. */
 export interface AdminServer {
@@ -18,10 +18,13 @@ export interface AdminEnsemble {
 }
 
 /** Starts a server and waits until it serves. The caller stops it. */
-export async function startAdminServer(config: ServerOptions['config'] = {}): Promise<AdminServer> {
+export async function startAdminServer(
+  config: ServerOptions['config'] = {},
+  target: Target = 'meerkat',
+): Promise<AdminServer> {
   const port = await freePort();
   const server = await ServerProcess.start({
-    target: 'meerkat',
+    target,
     config: { ...adminKeys(port), ...config },
   });
   return { server, url: `http://127.0.0.1:${port}` };

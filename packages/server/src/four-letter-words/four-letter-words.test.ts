@@ -217,7 +217,7 @@ test('stat has the same answer as in Java', () => {
   assert.equal(sorted(ask('stat')), sorted(javaAnswer('stat')));
   assert.match(
     ask('stat') ?? '',
-    /^Zookeeper version: 3\.9\.5-meerkat-\d+\.\d+\.\d+, built on \d{4}-/,
+    /^Zookeeper version: 3\.10\.0-meerkat-\d+\.\d+\.\d+, built on \d{4}-/,
   );
 });
 
@@ -304,7 +304,7 @@ test('hash, envi and dirs have the format of Java', () => {
   assert.equal(ask('hash'), '80: 1371985504\n100: -5\n');
   assert.match(
     ask('envi') ?? '',
-    /^Environment:\nzookeeper\.version=3\.9\.5-meerkat-.*\nhost\.name=/,
+    /^Environment:\nzookeeper\.version=3\.10\.0-meerkat-.*\nhost\.name=/,
   );
   assert.equal(ask('dirs'), 'datadir_size: 0\nlogdir_size: 0\n');
 });

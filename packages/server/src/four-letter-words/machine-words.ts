@@ -77,7 +77,9 @@ export const envi: Word = () => {
 
 /** The keys and values of `envi`. */
 export function environmentEntries(): readonly (readonly [string, string])[] {
-  const memory = process.memoryUsage();
+  const memory = { free: freemem(), max: totalmem(), total: process.memoryUsage.rss() };
+  const memoryAs = (prefix: string) =>
+    Object.entries(memory).map(([name, bytes]) => [`${prefix}.${name}`, megabytes(bytes)] as const);
   return [
     ['zookeeper.version', fullVersion()],
     ['host.name', hostname()],
@@ -94,9 +96,9 @@ export function environmentEntries(): readonly (readonly [string, string])[] {
     ['user.name', userName()],
     ['user.home', homedir()],
     ['user.dir', process.cwd()],
-    ['os.memory.free', megabytes(freemem())],
-    ['os.memory.max', megabytes(totalmem())],
-    ['os.memory.total', megabytes(memory.rss)],
+    ...memoryAs('jvm.memory'),
+    // Their names before ZooKeeper 3.10.
+    ...memoryAs('os.memory'),
     ['node.version', process.version],
     ['node.path', process.execPath],
   ];

@@ -1,6 +1,6 @@
 import { OpCode } from '@meerkat/protocol';
 
-/** Returns the metrics `op_count_*`, which ZooKeeper has after 3.9. */
+/** Returns the metrics `op_count_*`, which ZooKeeper has from 3.10 on. */
 export function operationCounts(countOf: (type: OpCode) => number): [string, number][] {
   const counts = Object.entries(typesByName).map(([name, types]): [string, number] => [
     `op_count_${name}`,

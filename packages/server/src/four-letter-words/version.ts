@@ -2,13 +2,13 @@ import { readFileSync, statSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
 /** The version of ZooKeeper that Meerkat is compatible with. Clients parse it. */
-const zooKeeperVersion = '3.9.5';
+const zooKeeperVersion = '3.10.0';
 
 let cached: string | null = null;
 
 /**
  * Returns the version in the format that kazoo, Curator and zkServer.sh parse:
- * `3.9.5-meerkat-0.1.0, built on 2026-11-20 19:11 UTC`.
+ * `3.10.0-meerkat-1.2.3, built on 2026-11-20 19:11 UTC`.
  */
 export function fullVersion(): string {
   cached ??= readVersion();

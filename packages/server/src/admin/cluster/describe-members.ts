@@ -45,7 +45,7 @@ function adminUrlOf({ host, figures }: SurveyedMember): string | null {
   return port === undefined ? null : `${scheme}://${bracketed(host)}:${port}`;
 }
 
-/** Reads `3.9.5-meerkat-0.1.0` and `3.8.0-<commit>`. */
+/** Reads `3.10.0-meerkat-1.2.3` and `3.8.0-<commit>`. */
 function releaseOf(text: string): Pick<ClusterMember, 'product' | 'version'> {
   const [, zooKeeper, meerkat] = /^([\d.]+)(?:-meerkat-([\w.-]+))?/.exec(text) ?? [];
   if (zooKeeper === undefined) return { product: null, version: null };
