@@ -2,11 +2,10 @@
 // if this one has lost more than 10 %.
 //
 //   node bench/release.mjs [rounds] [built checkout]     default: the newest release
-import { execFileSync } from 'node:child_process';
 import { cpSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { meerkatPath, repositoryRoot } from '../tests/dist/harness/paths.js';
+import { meerkatPath } from '../tests/dist/harness/paths.js';
 import { buildRelease, releases } from '../tests/dist/support/releases.js';
 import { createZnodes } from './large-tree.mjs';
 import { measure } from './load.mjs';
@@ -32,9 +31,7 @@ const loads = [
 const rows = [];
 
 async function newestRelease() {
-  const timeOf = (/** @type {string} */ release) =>
-    Number(execFileSync('git', ['log', '-1', '--format=%ct', release], { cwd: repositoryRoot }));
-  const [newest = ''] = releases.toSorted((a, b) => timeOf(b) - timeOf(a));
+  const newest = releases.at(-1) ?? '';
   console.log(`The other build is the release ${newest}.`);
   return (await buildRelease(newest)).at(-1);
 }

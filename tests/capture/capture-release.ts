@@ -3,7 +3,7 @@
  * tests/process/promises/stored-data.test.ts. Its own server, commands and client write the files,
  * and report the expected content.
  *
- *     node tests/dist/capture/capture-release.js <built checkout> <tag>
+ *     node tests/dist/capture/capture-release.js <built checkout> <version>
  */
 import { cpSync, existsSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -34,7 +34,7 @@ const formats: readonly (readonly [string, string, Writer])[] = [
 
 const [checkout, name] = process.argv.slice(2);
 if (checkout === undefined || name === undefined) {
-  throw new Error('Usage: capture-release.js <built checkout> <tag>');
+  throw new Error('Usage: capture-release.js <built checkout> <version>');
 }
 const target = join(storedDataPath, name);
 if (existsSync(target)) throw new Error(`Cannot capture ${name}: ${target} exists`);

@@ -21,7 +21,7 @@ import { temporaryDirectory } from '../../harness/paths.ts';
 import { until } from '../../harness/until.ts';
 import { digestId } from '../../support/clients.ts';
 
-/* The behaviour of the deprecated names of ab41ec9. The records of the surface have their types. */
+/* The behaviour of the deprecated names of 0.1.0. The records of the surface have their types. */
 
 async function start(t: TestContext, options?: TestEnsembleOptions): Promise<TestEnsemble> {
   const ensemble = await TestEnsemble.start(options);

@@ -25,7 +25,7 @@ const cases = [
 
 for (const [example, file, mark, line] of cases) {
   test(`${file} in a later format is refused and stays as it is`, async () => {
-    const cwd = await openFiles(join(storedDataPath, '61038951', example));
+    const cwd = await openFiles(join(storedDataPath, '0.2.0', example));
     const path = join(cwd, file);
     const text = mark(existsSync(path) ? readFileSync(path, 'utf8') : '');
     writeFileSync(path, text);

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { chdir } from 'node:process';
@@ -10,7 +10,7 @@ import { blocksOfDocument, blocksOfTables } from '../../examples/example-blocks.
 import { runExample } from '../../examples/run-example.ts';
 import { runProgramOk } from '../../harness/child-processes.ts';
 import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
-import { releases } from '../../support/releases.ts';
+import { isInHistory, releases, revisionOf } from '../../support/releases.ts';
 
 /*
  * Compiles and runs the examples and the programs in the pages of each release, unchanged, with the
@@ -62,14 +62,15 @@ const guideLayout: Layout = {
 chdir(temporaryDirectory('old-programs'));
 
 for (const release of releases) {
-  const isKnown = isInHistory(release);
-  const layout = isInHistory(`${release}:docs/guide.md`) ? guideLayout : presentLayout;
+  const revision = revisionOf(release);
+  const isKnown = isInHistory(revision);
+  const layout = isInHistory(`${revision}:docs/guide.md`) ? guideLayout : presentLayout;
   const { pages, tables, fragments } = layout;
-  const skip = !isKnown && `this copy of the repository lacks the commit ${release}`;
+  const skip = !isKnown && `this copy of the repository lacks ${revision}`;
   // Below the repository, so that the programs find the present packages.
   const name = `programs-of-${release}`;
   const folder = `tests/dist/${name}`;
-  if (isKnown) extract(release, layout, folder);
+  if (isKnown) extract(revision, layout, folder);
 
   test(`the examples of ${release} compile and run`, { skip, concurrency: true }, (t) =>
     checkExamples(t, join(repositoryRoot, folder)),
@@ -119,11 +120,7 @@ for (const release of releases) {
   }
 }
 
-function isInHistory(object: string): boolean {
-  return spawnSync('git', ['cat-file', '-e', object], { cwd: repositoryRoot }).status === 0;
-}
-
-function extract(release: string, { pages, fragments }: Layout, folder: string): void {
+function extract(revision: string, { pages, fragments }: Layout, folder: string): void {
   const git = (...args: string[]): string =>
     execFileSync('git', args, { cwd: repositoryRoot, encoding: 'utf8' });
   const paths = [
@@ -134,10 +131,10 @@ function extract(release: string, { pages, fragments }: Layout, folder: string):
     ...Object.entries(fragments).flat(),
   ];
   rmSync(join(repositoryRoot, folder), { recursive: true, force: true });
-  for (const file of git('ls-tree', '-r', '--name-only', release, ...paths).match(/.+/g) ?? []) {
+  for (const file of git('ls-tree', '-r', '--name-only', revision, ...paths).match(/.+/g) ?? []) {
     const path = join(repositoryRoot, folder, file);
     mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, git('show', `${release}:${file}`));
+    writeFileSync(path, git('show', `${revision}:${file}`));
   }
 }
 

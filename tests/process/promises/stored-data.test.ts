@@ -18,6 +18,7 @@ import { isRestoredEpoch } from '@meerkat/engine';
 import { NodeDisk } from '@meerkat/server';
 import { readStatus } from '#packages/cli/dist/backup/member-files.js';
 import { ForeignVoters } from '#packages/engine/dist/replication/state/foreign-voters.js';
+import { filesIn } from '../../harness/paths.ts';
 import { freePort } from '../../harness/ports.ts';
 import { meerkatCommand, RunningProgram } from '../../harness/running-program.ts';
 import { type Config, ServerProcess } from '../../harness/server-process.ts';
@@ -73,9 +74,18 @@ for (const release of releases) {
       const folder = await openFiles(join(storedDataPath, release, format));
       const check = checks[format];
       assert.ok(check);
+      const ids = historyIdsIn(folder);
       await check(t, folder, readJson(folder, 'expected.json') as Expected);
+      assertHas(historyIdsIn(folder), ids);
     });
   }
+}
+
+/** The ids in the files `historyId`, by path. That of a clone has none before the first start. */
+function historyIdsIn(folder: string): Record<string, string> {
+  const files = filesIn(folder).filter((file) => file.endsWith('historyId'));
+  const idOf = (file: string): string => /"id":"(\w+)"/.exec(readText(folder, file))?.[1] ?? '';
+  return Object.fromEntries(files.filter(idOf).map((file) => [file, idOf(file)]));
 }
 
 async function dataDirectory(t: TestContext, folder: string, expected: Expected): Promise<void> {
@@ -163,7 +173,7 @@ async function init(t: TestContext, folder: string, { tree }: Expected): Promise
 
 async function backup(t: TestContext, folder: string, expected: Expected): Promise<void> {
   const data = join(folder, 'data');
-  assertHas(readStatus(data), readJson(data, 'backup.status'));
+  assertHas({ format: 1, ...readStatus(data) }, readJson(data, 'backup.status'));
   await assertOutputs(folder, expected);
   await runIn(folder, meerkatCommand, 'drill --source store --no-save');
 

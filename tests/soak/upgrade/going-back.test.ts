@@ -19,7 +19,7 @@ import { runIn } from '../../support/stored-data.ts';
 
 /* The last release without markers in its side files reads the files of the present code. */
 
-const release = await buildRelease('61038951');
+const release = await buildRelease('0.2.0');
 
 test('the release reads authors, sessions.log and backup.id with markers', async (t) => {
   const port = await freePort();

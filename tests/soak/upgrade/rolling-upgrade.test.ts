@@ -1,13 +1,11 @@
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
 import { Ensemble } from '../../harness/ensemble.ts';
-import { repositoryRoot } from '../../harness/paths.ts';
 import { type Command, meerkatCommand } from '../../harness/running-program.ts';
 import type { ServerProcess } from '../../harness/server-process.ts';
 import { Load } from '../../support/load-client.ts';
-import { buildRelease, releases } from '../../support/releases.ts';
+import { buildRelease, isInHistory, releases, revisionOf } from '../../support/releases.ts';
 import { replaceAll } from '../../support/replace-all.ts';
 import { assertSameTrees } from '../../support/trees.ts';
 
@@ -18,9 +16,7 @@ import { assertSameTrees } from '../../support/trees.ts';
  * way back.
  */
 for (const release of releases) {
-  const isKnown =
-    spawnSync('git', ['cat-file', '-e', `${release}^{commit}`], { cwd: repositoryRoot }).status ===
-    0;
+  const isKnown = isInHistory(revisionOf(release));
   const missing = `the history of this clone lacks ${release}: run git fetch --unshallow --tags`;
   const skip = !isKnown && process.env.PEERS !== 'required' && missing;
   test(`three members of ${release} are upgraded and go back under load`, { skip }, async (t) => {
@@ -71,7 +67,7 @@ async function rollUpAndBack(t: TestContext, old: Command): Promise<void> {
   }
 }
 
-/** Asks Linux for the script that a member runs, since releases can have the same version. */
+/** Asks Linux for the script that a member runs, since releases can report the same version. */
 function scriptOf({ pid }: ServerProcess): string | undefined {
   return readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0')[1];
 }

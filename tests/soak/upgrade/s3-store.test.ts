@@ -16,7 +16,7 @@ import { buildRelease, releases } from '../../support/releases.ts';
 import { treeOf } from '../../support/trees.ts';
 
 // The first release has no backups.
-for (const release of releases.filter((name) => name !== 'ab41ec9')) {
+for (const release of releases.filter((name) => name !== '0.1.0')) {
   condaTest(
     `the store of ${release} in S3 continues with the same settings, and goes back`,
     [],

@@ -21,7 +21,7 @@ ask for security.
 A line that is not valid UTF-8 is read as ISO 8859-1, except in an import and, as in Java, in a JAAS file. A
 password file may end with blanks and empty lines. [Limits](limits.md#files) has the sizes.
 
-Java and the releases up to 61038951 read \`zoo.cfg\` as ISO 8859-1, and need \`\\u\` escapes for other letters.
+Java reads \`zoo.cfg\` as ISO 8859-1, and needs \`\\u\` escapes for other letters.
 For \`dataDir=/srv/données\` in UTF-8 they create \`/srv/donnÃ©es\`. Such a file or directory stays in use, with a
 warning, until you rename it. If a data directory has data under both names, the server does not start.
 
