@@ -11,6 +11,7 @@ import { processFolders } from './test-phases.mjs';
  * @property {Record<string, string>} [environment] additional variables
  * @property {{ project: string, name: string }} [node] another Node.js: an npm project, and its
  * package
+ * @property {string[]} [projects] further npm projects that its tests need
  */
 
 const downloads = join(root, 'tools', 'release', 'downloads');
@@ -25,6 +26,7 @@ export function soakAreas(seed) {
   /** @type {(name: string, concurrency?: number) => Area} */
   const folder = (name, concurrency = 1) => ({ parts: [`tests/soak/${name}/`], concurrency });
   const processes = { parts: processFolders, concurrency: 2 };
+  const shippedNode = { project: join(downloads, 'runtimes'), name: `node-linux-${process.arch}` };
   return {
     ensembles: folder('ensembles'),
     'zookeeper-3.9': { ...folder('ensembles'), environment: { ZOOKEEPER: '3.9' } },
@@ -45,13 +47,19 @@ export function soakAreas(seed) {
     },
     'shipped-node': {
       ...processes,
-      node: { project: join(downloads, 'runtimes'), name: `node-linux-${process.arch}` },
+      node: shippedNode,
       environment: {
         DIFFERENTIAL_SEED: `${seed}`,
         DIFFERENTIAL_REQUESTS: '100000',
         KILL_9_SEED: `${seed}`,
         KILL_9_COUNT: '50',
       },
+    },
+    // The executable, the Debian package and the image contain that Node.js anyway.
+    'shipped-release': {
+      parts: ['tests/soak/upgrade/', 'tests/release/npm/'],
+      node: shippedNode,
+      projects: [join(downloads, 'consumers')],
     },
     seeds: {
       parts: [

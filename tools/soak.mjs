@@ -68,7 +68,10 @@ function main() {
   if (areas.length === 0) throw new Error('Cannot run the soak: --except leaves no area');
   if (!values['no-install']) installPeers();
   installWhenNeeded();
-  for (const [, { node }] of areas) if (node !== undefined) installWhenNeeded(node.project);
+  for (const [, { node, projects = [] }] of areas) {
+    if (node !== undefined) installWhenNeeded(node.project);
+    for (const project of projects) installWhenNeeded(project);
+  }
   buildAll();
   return runAreas(areas, seed) ? 0 : 1;
 }

@@ -31,7 +31,7 @@ jobs:
         with: { fetch-depth: 0, persist-credentials: false }
       - run: git config --global --add safe.directory "$PWD"
       - run: .ci/run
-      - if: github.ref_type == 'tag' && matrix.node == 20
+      - if: github.ref_type == 'tag'
         run: .ci/install-peers release && PEERS=required npm run release -- --dry-run
       - if: github.ref_type == 'tag' && matrix.node == 20
         uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
