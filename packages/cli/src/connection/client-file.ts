@@ -3,7 +3,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { errorText } from '@meerkat/protocol';
-import { readText } from '@meerkat/protocol/node';
+import { nearestKey, readText } from '@meerkat/protocol/node';
 import { CliError, invalidInvocation, parseProperties } from '@meerkat/shell';
 
 /** The variables of the process. */
@@ -11,7 +11,8 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 
 /**
  * Returns the file of a command that has no `--client-configuration`. Kafka and others use the same
- * name, so a file in a default place counts only if it has `meerkat.server`.
+ * name, so a file in a default place counts only if it has `meerkat.server`. It also counts
+ * with a misspelling of that key, which is then refused: the next file may name another ensemble.
  *
  * @param memberFile the zoo.cfg that the command works on. The user's own files may be those of
  * another ensemble, so only the file beside it is a default.
@@ -37,6 +38,7 @@ export function findClientFile(environment: Environment, memberFile?: string): s
  */
 export function readClientFile(file: string): Map<string, string> {
   const properties = readProperties(file);
+  checkOwnKeys(file, properties);
   for (const [key, value] of properties) {
     if (!pathKeys.test(key) || value === '') continue;
     const beside = resolve(dirname(file), value);
@@ -49,6 +51,10 @@ export function readClientFile(file: string): Map<string, string> {
 /** The key with the client addresses. */
 export const serverKey = 'meerkat.server';
 
+/** The key with the addresses of the admin servers. */
+export const adminUrlKey = 'meerkat.adminUrl';
+
+const ownKeys = [serverKey, adminUrlKey];
 const fileName = 'client.properties';
 const pathKeys =
   /Store\.(location|passwordPath)$|^java\.security\.(auth\.login\.config|krb5\.conf)$/;
@@ -62,10 +68,38 @@ function readProperties(file: string): Map<string, string> {
   }
 }
 
+/** Without its addresses, a command would go to those of a variable, or to this machine. */
+function checkOwnKeys(file: string, properties: ReadonlyMap<string, string>): void {
+  for (const name of properties.keys()) {
+    if (ownKeys.includes(name)) continue;
+    // Other programs that share the file may have a key such as `server`.
+    const unprefixed = ownKeys.find((key) => !properties.has(key) && lacksPrefix(name, key));
+    const meant = misspeltKey(name) ?? unprefixed;
+    if (meant === undefined) continue;
+    const shown = name.replace(/[^ -~]/gu, (one) => `\\u{${one.codePointAt(0)?.toString(16)}}`);
+    throw new CliError(
+      `Cannot connect: ${shown} in ${file} is unknown (nearest key: ${meant}). Correct or remove the line.`,
+      invalidInvocation,
+    );
+  }
+}
+
+/** Returns the nearest key of Meerkat, if a name has its prefix or is almost one of its keys. */
+function misspeltKey(name: string): string | undefined {
+  const plain = name.normalize('NFKC');
+  const nearest = nearestKey(plain, ownKeys);
+  const hasPrefix = nearestKey(plain.replace(/[._-].*/, ''), ['meerkat'])?.isMisspelt;
+  return hasPrefix || nearest?.isMisspelt ? (nearest?.key ?? serverKey) : undefined;
+}
+
+function lacksPrefix(name: string, key: string): boolean {
+  return `meerkat.${name.toLowerCase().replace(/^zookeeper\.|s$/g, '')}` === key.toLowerCase();
+}
+
 /** A member's file is not readable for the other users of its machine, who do without. */
 function namesServers(file: string): boolean {
   try {
-    return readProperties(file).has(serverKey);
+    return [...readProperties(file).keys()].some((name) => misspeltKey(name) === serverKey);
   } catch {
     return false;
   }

@@ -115,3 +115,40 @@ test('TLS is not lost to capitals, a byte order mark or other line ends', (t) =>
     assert.deepEqual([server, tls?.hostnameVerification], ['a:2281,b:2281', true]);
   }
 });
+
+test('a misspelt key for addresses is refused with the nearest key', (t) => {
+  const clientConfiguration = join(homeWith(t, {}), 'named');
+  const open = (text: string) => {
+    writeFileSync(clientConfiguration, text);
+    return new Connection({ clientConfiguration }, { environment: {} });
+  };
+  for (const name of [
+    'meerkat.servers',
+    'Meerkat.Server',
+    'MEERKAT_SERVER',
+    'merekat.server',
+    'merkat.hosts',
+    'meerkat.connectString',
+    'meerkat server',
+    '-Dmeerkat.server',
+    '"meerkat.server"',
+    '\u200bmeerkat.server',
+    'meerkat.s\u0435rver',
+    'meerkat\uff0eserver',
+    'server',
+    'servers',
+    'zookeeper.server',
+  ]) {
+    const message = /^[ -~]+ in .*nearest key: meerkat\.server\)/;
+    assert.throws(() => open(`${name}=a:1`), { exitCode: 2, message }, name);
+  }
+  assert.throws(() => open('meerkat.server\uff1da:1'), /server\\u\{ff1d\}a in /);
+  assert.throws(() => open('meerkat.server=a:1\nmeerkat.adminURL=a'), /key: meerkat\.adminUrl/);
+  assert.equal(open('meerkat.server=a:1\nserver=b').server, 'a:1');
+  assert.equal(open('bootstrap.servers=b\nzookeeper.connect=b').server, undefined);
+});
+
+test('a default file with a misspelt key is refused instead of passed over', (t) => {
+  const environment = { HOME: homeWith(t, { [usualFile]: 'meerkat.servers=a:1' }) };
+  assert.throws(() => new Connection({}, { environment }), /meerkat\.servers in /);
+});

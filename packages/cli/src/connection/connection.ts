@@ -2,7 +2,13 @@ import type { ConnectOptions, TlsOptions } from '@meerkat/client';
 import { CliError, invalidInvocation } from '@meerkat/shell';
 import { printNote } from '../base/run-operation.ts';
 import { adminOrigin, isLoopbackUrl } from './admin-origin.ts';
-import { type Environment, findClientFile, readClientFile, serverKey } from './client-file.ts';
+import {
+  adminUrlKey,
+  type Environment,
+  findClientFile,
+  readClientFile,
+  serverKey,
+} from './client-file.ts';
 import { clientOptionsOf } from './client-properties.ts';
 import type { ConnectionOptions } from './connection-options.ts';
 import { saslOptionsOf } from './sasl-properties.ts';
@@ -51,7 +57,7 @@ export class Connection {
     this.#properties = new Map([...flags, ...(configured ?? [])]);
     checkUnknownProperties(this.#properties).forEach(warnOnce);
     this.#environment = environment;
-    this.#inFile = { server: configured?.get(serverKey), url: configured?.get('meerkat.adminUrl') };
+    this.#inFile = { server: configured?.get(serverKey), url: configured?.get(adminUrlKey) };
     const variables = { server: environment.MEERKAT_SERVER, url: environment.MEERKAT_ADMIN_URL };
     this.#sources = [
       options,

@@ -5,6 +5,7 @@
 export { decodeLine, decodeText, plainBytes, plainStore } from './encodings.ts';
 export { FileContentError } from './file-content-error.ts';
 export { fileLimits } from './limits.ts';
+export { nearestKey } from './nearest-key.ts';
 export { passwordIn, withPassword } from './passwords.ts';
 export { readBytes, readBytesSync, readText } from './read-file.ts';
 export { readLines } from './read-lines.ts';
