@@ -11,6 +11,7 @@ import { foldDeletions } from './fold-deletions.ts';
 import { selectSubtree } from './index/path-selection.ts';
 import { type HistoryQuery, isGap, LogSearch } from './log-search.ts';
 import { type Revision, revisions } from './revisions.ts';
+import { earliestFoldAcross } from './split-deletion.ts';
 
 async function revisionsIn(source: Source, range: Partial<HistoryQuery> = {}): Promise<Revision[]> {
   const query = { paths: selectSubtree('/'), ...range };
@@ -149,4 +150,22 @@ test('the deletions of a lock or a queue are not folded', async () => {
     ]);
     assert.equal((await folded(...lines.flat())).length, 40);
   }
+});
+
+test('of several deletions that a zxid splits, the one that begins first is found', async () => {
+  async function* newestFirst() {
+    for (const [at, path] of [...['/a/x', '/b/x', '/a', '/b'].entries()].reverse()) {
+      const transaction = { zxid: at + 1, timeMs: 0, session: 'A' };
+      yield { transaction, change: { type: 'delete', path } } as Revision;
+    }
+  }
+  const startAt = async (zxid: number) =>
+    (await earliestFoldAcross(foldDeletions(newestFirst()), zxid))?.first.zxid;
+  assert.deepEqual(await Promise.all([0, 1, 2, 3, 4].map(startAt)), [
+    undefined,
+    1,
+    1,
+    2,
+    undefined,
+  ]);
 });

@@ -5,8 +5,8 @@ import { findBoundary } from '../source/find-boundary.ts';
 import type { Source } from '../source/source.ts';
 import { type Fold, foldDeletions, slowPauseMsMax } from './fold-deletions.ts';
 import { selectSubtree } from './index/path-selection.ts';
-import { isGap, LogSearch } from './log-search.ts';
-import { revisions } from './revisions.ts';
+import { type Gap, isGap, LogSearch } from './log-search.ts';
+import { type Revision, revisions } from './revisions.ts';
 
 /**
  * Finds a deletion in a subtree that has begun at `zxid`, and goes on after it. Returns null if the
@@ -37,11 +37,27 @@ async function find(source: Source, root: string, zxid: Zxid): Promise<Fold | nu
   }
   if (throughZxid === zxid) return null;
   const query = { paths, afterZxid: await zxidAt(-lookBackMs), throughZxid, newestFirst: true };
-  for await (const result of foldDeletions(revisions(search, query))) {
+  return earliestFoldAcross(foldDeletions(revisions(search, query)), zxid);
+}
+
+/**
+ * Of the folds that have begun at `zxid` and end after it, returns the one that begins first.
+ *
+ * @param results newest first
+ */
+export async function earliestFoldAcross(
+  results: AsyncIterable<Revision | Fold | Gap>,
+  zxid: number,
+): Promise<Fold | null> {
+  let earliest: Fold | null = null;
+  let beforeZxid = zxid + 1;
+  for await (const result of results) {
     if (isGap(result) || result.transaction.zxid <= zxid) break;
-    if ('first' in result && result.first.zxid <= zxid) return result;
+    if (!('first' in result) || result.first.zxid >= beforeZxid) continue;
+    earliest = result;
+    beforeZxid = result.first.zxid;
   }
-  return null;
+  return earliest;
 }
 
 /** Bounds the search in a quiet subtree. For a longer deletion, the next plan warns again. */

@@ -2,10 +2,8 @@ import {
   beginsEmpty,
   type Change,
   earlierLineHint,
-  type Fold,
   findBoundary,
   foldDeletions,
-  foldRoot,
   type Gap,
   type HistoryQuery,
   isGap,
@@ -24,6 +22,7 @@ import { printable } from '../terminal/printable.ts';
 import { authorshipOf } from './authorship.ts';
 import { changeJson, type DescribedChange, diffLines, historyLine } from './change-lines.ts';
 import { dataDiff } from './data-diff.ts';
+import { DeletionNote } from './deletion-note.ts';
 import { openPast, type Past, type PastOptions } from './open-past.ts';
 
 /** Runs `meerkat history`. */
@@ -32,21 +31,12 @@ export async function printHistory(path: string, options: ChangesOptions): Promi
   const query = { ...(await queryOf(past.source, path, options)), newestFirst: true };
   const all = revisions(past.search, query, options.only?.includes('set') === false ? [] : ['set']);
   const results = options.recursive && options.fold && !options.json ? foldDeletions(all) : all;
-  // The newest deletion of many znodes, and the start of all printed ones of its session.
-  let newest: Fold | undefined;
-  let firstZxid = 0;
+  const note = new DeletionNote();
   await print(past, results, options, (change) => {
-    if ('first' in change) {
-      if (change.descendants > 0) newest ??= change;
-      if (change.transaction.session === newest?.transaction.session) firstZxid = change.first.zxid;
-    }
+    if ('first' in change) note.add(change);
     return [historyLine(change, options.full)];
   });
-  if (newest === undefined || firstZxid === newest.first.zxid) return;
-  printNote(
-    `The session that has deleted in ${foldRoot(newest)} has several of these lines. ` +
-      `To take all of them back, restore with --before ${formatZxid(firstZxid)}.`,
-  );
+  if (note.text !== undefined) printNote(note.text);
 }
 
 /** Runs `meerkat diff`. */

@@ -1,0 +1,26 @@
+import { type Fold, foldRoot } from '@meerkat/archive';
+import { formatZxid } from '@meerkat/protocol';
+
+/** Finds the start of the printed deletions of the session that has last deleted many znodes. */
+export class DeletionNote {
+  #newest: Fold | undefined;
+  #firstZxid = Infinity;
+  #lines = 0;
+
+  /** Takes the folds by their last zxids, newest first. They can overlap. */
+  add(fold: Fold): void {
+    if (fold.descendants > 0) this.#newest ??= fold;
+    if (fold.transaction.session !== this.#newest?.transaction.session) return;
+    this.#firstZxid = Math.min(this.#firstZxid, fold.first.zxid);
+    this.#lines++;
+  }
+
+  /** Undefined unless the session has several lines. */
+  get text(): string | undefined {
+    if (this.#newest === undefined || this.#lines < 2) return undefined;
+    return (
+      `The session that has deleted in ${foldRoot(this.#newest)} has several of these lines. ` +
+      `To take all of them back, restore with --before ${formatZxid(this.#firstZxid)}.`
+    );
+  }
+}
