@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { runJava } from '../../harness/java-programs.ts';
 import { runMeerkatOk } from '../../harness/meerkat.ts';
 import { temporaryDirectory } from '../../harness/paths.ts';
+import { javaZooKeeperVersion } from '../../harness/peers.ts';
 
 /** A command of Meerkat, with arguments and input that Java's tool takes too. */
 export type ToolRun = readonly [command: keyof typeof classes, args: string, input?: string];
@@ -31,7 +32,11 @@ export async function assertSameAsJava(
     const printed = readFileSync(join(copy, `output.${i}`), 'utf8');
     // Meerkat keeps the spelling of ZooKeeper 3.8, which scripts may search for.
     const expected = printed.replaceAll('createTTL', 'createTtl');
-    assert.deepEqual([words, comparable(stdout)], [words, comparable(expected)]);
+    const isOlder = command === 'log' && /\b3\.[89]\.\d/.test(javaZooKeeperVersion());
+    const [ours, theirs] = isOlder
+      ? [withoutOperands(stdout), withoutOperands(withoutQuotes(expected))]
+      : [stdout, expected];
+    assert.deepEqual([words, comparable(ours)], [words, comparable(theirs)]);
   }
   return copy;
 }
@@ -47,6 +52,21 @@ const systemProperties = {
   'user.country': 'US',
   'zookeeper.preAllocSize': 64,
 };
+
+/** Before 3.10, Java begins the path of a deletion with a quote. */
+function withoutQuotes(text: string): string {
+  return text.replace(/( zxid \w+ (?:delete|deleteContainer|check) )'/g, '$1');
+}
+
+/**
+ * Before 3.10, Java prints the operations of a multi undecoded. Only their names can be compared.
+ */
+function withoutOperands(text: string): string {
+  return text.replace(
+    /(?<= zxid \w+ multi )[\s\S]*?(?=\n(?:.* session 0x\w+ cxid |EOF reached ))/g,
+    (operations) => operations.match(/(?<=^|;)\w+:/g)?.join('') ?? '',
+  );
+}
 
 /** Java 20 and later put a narrow space before AM and PM. */
 function comparable(text: string): string[] {

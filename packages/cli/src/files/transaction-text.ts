@@ -15,13 +15,13 @@ import { escapeJute, formatList } from '@meerkat/shell';
 import { logDate } from './java-dates.ts';
 import type { ToolTerminal } from './tool-terminal.ts';
 
-/** Formats the body of a log record like zkTxnLogToolkit of ZooKeeper 3.8, with a newline. */
+/** Formats the body of a log record like zkTxnLogToolkit of ZooKeeper 3.10, with a newline. */
 export function transactionText(body: Uint8Array, terminal: ToolTerminal): string {
   try {
     const transaction = decodeTransaction(body, 0, body.length);
     const { timeMs, session, cxid, zxid, type } = transaction;
     const ids = `session ${session} cxid ${formatLong(cxid >> 31, cxid)} zxid ${formatZxid(zxid)}`;
-    const details = detailsOf(transaction, afterHeader(body), terminal);
+    const details = detailsOf(transaction, body, terminal);
     const text = `${logDate(timeMs)} ${ids} ${transactionNames[type]} ${details}`;
     return text.endsWith('\n') ? text : `${text}\n`;
   } catch (error) {
@@ -58,21 +58,28 @@ export function afterHeader(body: Uint8Array): JuteReader {
 
 function detailsOf(
   { type, changes }: Transaction,
-  record: JuteReader,
+  body: Uint8Array,
   terminal: ToolTerminal,
 ): string {
+  const record = afterHeader(body);
   const textOf = (data: Uint8Array | null): string =>
     data === null ? '' : terminal.quote(decodeUtf8(data, 0, data.length));
   if (type === OpCode.multi) {
-    // Java prints the encoded operations as if they were text.
+    const header = body.subarray(0, record.position);
     return (readMultiTxn(record).txns ?? [])
-      .map((part) => `${transactionNames[part.type as TransactionCode]}:${textOf(part.data)}`)
+      .map(({ type: code, data }) => {
+        // An operation has the record of a transaction. The header ends with the type.
+        const single = Buffer.concat([header, data ?? new Uint8Array()]);
+        single.writeInt32BE(code, header.length - 4);
+        const part = decodeTransaction(single, 0, single.length);
+        return `${transactionNames[part.type]}:${detailsOf(part, single, terminal)}`;
+      })
       .join(';');
   }
   if (type === OpCode.closeSession) {
     return hasPathList(record) ? `v{${changes.map(({ path }) => quoted(path)).join(',')}}` : '';
   }
-  if (type === OpCode.check) return `${quoted(record.readString())},${record.readInt()}`;
+  if (type === OpCode.check) return `${terminal.quote(record.readString())},${record.readInt()}`;
   const [change] = changes;
   // The timeout of a new session, or an error code.
   if (change === undefined) return String(record.readInt());
@@ -86,7 +93,7 @@ function detailsOf(
       return `${quoted(change.path)},v{${entries.join(',')}},${change.version}`;
     }
     case 'delete':
-      return quoted(change.path);
+      return terminal.quote(change.path);
   }
 }
 
