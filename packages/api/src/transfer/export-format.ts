@@ -9,7 +9,8 @@
  * {"end":{"znodes":2,"ephemerals":0,"unreadable":0}}
  * ```
  *
- * A text with the first line needs the last one, so that a truncated export is noticed.
+ * A text with the first line needs the last one, so that a truncated export is noticed. The
+ * number of znodes in it, if there is one, must be that of the lines between the two.
  */
 import { checkPath, utf8 } from '@meerkat/protocol';
 import type { AclEntry } from '../schemas/znodes.ts';
@@ -69,6 +70,7 @@ export function formatEnd(counts: ExportCounts): string {
 export function parseExport(text: string, limits: ExportLimits = noLimits): ExportedZnode[] {
   const znodes = new Map<string, ExportedZnode>();
   let needsEnd = false;
+  let sizeAtHeader = 0;
   let number = 0;
   for (const [line] of text.matchAll(/[^\n]*\n|[^\n]+/g)) {
     number++;
@@ -82,7 +84,9 @@ export function parseExport(text: string, limits: ExportLimits = noLimits): Expo
       throw new ExportFormatError(number, `the version of the format is not ${formatVersion}`);
     }
     if ('export' in fields || 'end' in fields) {
+      if (needsEnd) checkCount(fields.end, znodes.size - sizeAtHeader, number);
       needsEnd = 'export' in fields;
+      sizeAtHeader = znodes.size;
       continue;
     }
     const znode = znodeOf(fields);
@@ -105,6 +109,15 @@ export interface ExportLimits {
 
 const noLimits: ExportLimits = { znodesMax: Infinity, lineCharactersMax: Infinity };
 const formatVersion = 1;
+
+function checkCount(end: unknown, found: number, line: number): void {
+  if (!isObject(end) || typeof end.znodes !== 'number' || end.znodes === found) return;
+  throw new ExportFormatError(
+    line,
+    `"znodes" is ${end.znodes}, but the export has ${found}. ` +
+      'If lines were added or removed on purpose, correct the number or remove the field',
+  );
+}
 
 function parseObject(line: string): Record<string, unknown> | null {
   try {

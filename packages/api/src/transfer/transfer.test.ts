@@ -48,6 +48,14 @@ test('a truncated or oversized export is refused', () => {
   assert.throws(() => parseExport(text, { znodesMax: 9, lineCharactersMax: 13 }), /line 3/);
 });
 
+test('an export with another number of znodes than its last line says is refused', () => {
+  const text = (znodes: number, path = '/') =>
+    `{"export":1}\n{"path":"${path}"}\n{"end":{"znodes":${znodes}}}\n`;
+  assert.equal(parseExport(text(1) + text(1, '/a')).length, 2);
+  assert.throws(() => parseExport(text(2)), /line 3 .*"znodes" is 2, but the export has 1/);
+  assert.throws(() => parseExport(text(0)), ExportFormatError);
+});
+
 test('an import writes nothing after a conflict, and overwrites only the version it has read', async () => {
   const znode = { data: null, acl: openAclEntries, version: 7, numChildren: 0, isEphemeral: false };
   const tree: Record<string, SourceZnode | Unread> = {

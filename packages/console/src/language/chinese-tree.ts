@@ -110,6 +110,7 @@ export const treeTexts = {
   'A move is one transaction of at most {count} readable znodes, none of them ephemeral or with a TTL. Copy this subtree, then delete it.':
     '移动在一个事务中完成，最多包含 {count} 个可读节点，且不能有临时节点或 TTL 节点。请先复制此子树，再将其删除。',
   'Exported file': '导出的文件',
+  'The file is compressed with gzip. Unpack it first.': '该文件是 gzip 压缩文件，请先解压。',
   'Path of its root': '导入到的路径',
   'Replace the data of existing znodes': '覆盖现有节点的数据',
   'Ignore ACLs: new znodes are open to anyone': '忽略 ACL：新节点对任何人开放',

@@ -3,6 +3,7 @@ import { useState } from 'preact/hooks';
 import { navigate } from '../../base/navigation.ts';
 import { normalisePath } from '../../base/paths.ts';
 import { linkTo } from '../../base/route.ts';
+import { isGzip } from '../../content/bytes.ts';
 import { t } from '../../language/translate.ts';
 import { Switch } from '../../widgets/buttons.tsx';
 import { WriteDialog } from '../../widgets/dialog.tsx';
@@ -29,6 +30,9 @@ export function ImportDialog({ znode, onClose }: { znode: Znode; onClose: () => 
     const path = normalisePath(form.path);
     // Reading the file as text would replace the bytes that are not UTF-8.
     const lines = (await file?.arrayBuffer()) ?? '';
+    if (lines !== '' && isGzip(new Uint8Array(lines))) {
+      throw new Error(t('The file is compressed with gzip. Unpack it first.'));
+    }
     const result = await importSubtree(lines, { ...options, path, dryRun });
     if (!result.applied) return setTried({ form, report: result });
     onClose();

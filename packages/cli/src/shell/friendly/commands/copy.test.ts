@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { gzipSync } from 'node:zlib';
 import type { MultiOperation, ZooKeeper } from '@meerkat/client';
 import { friendlyScript } from '../../../testing/friendly-script.ts';
 
@@ -112,4 +113,13 @@ Only in /z: /d
 Differences in 4 znodes.
 `,
   );
+});
+
+test('an export in gzip is imported, unless it is truncated', async (t) => {
+  const { run, file } = await friendlyScript(t);
+  const packed = gzipSync('{"path":"/","data":"packed"}\n');
+  writeFileSync(file, packed.subarray(0, -4));
+  assert.match(await run(`import /z ${file}`), /gzip stream is damaged or truncated/);
+  writeFileSync(file, packed);
+  assert.match(await run(`import /z ${file}`, 'get /z'), /Imported 1 new.*packed/s);
 });

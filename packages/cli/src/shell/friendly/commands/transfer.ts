@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { writeFile } from 'node:fs/promises';
+import { gunzipSync } from 'node:zlib';
 import { counted } from '@meerkat/api/text';
 import {
   type ExportedZnode,
@@ -78,14 +79,29 @@ export const importCommand: FriendlyCommand = {
   },
 };
 
-/** Reads and validates a whole export. The file may be a pipe. */
+/** Reads and validates a whole export. The file may be a pipe, and compressed with gzip. */
 export async function readExportFile(file: string): Promise<ExportedZnode[]> {
   const bytes = await readBytes(file, shellLimits.subtreeBytesMax)
+    .then(withoutGzip)
     .then(plainBytes)
     .catch(failTo('read', file));
   if (bytes.length === 0) throw new CliError(`Cannot read ${file}: it is empty.`);
   if (!isUtf8(bytes)) throw new CliError(`Cannot read ${file}: it is not text in UTF-8.`);
   return parseExport(bytes.toString());
+}
+
+function withoutGzip(bytes: Buffer): Buffer {
+  if (bytes[0] !== 0x1f || bytes[1] !== 0x8b) return bytes;
+  const maxOutputLength = shellLimits.subtreeBytesMax;
+  try {
+    return gunzipSync(bytes, { maxOutputLength });
+  } catch (cause) {
+    const problem =
+      cause instanceof RangeError
+        ? `holds over ${maxOutputLength} bytes`
+        : 'is damaged or truncated';
+    throw new Error(`its gzip stream ${problem}`, { cause });
+  }
 }
 
 function failTo(action: string, file: string): (error: Error) => never {
