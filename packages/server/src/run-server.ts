@@ -80,6 +80,10 @@ export async function runServer(
       await server.close();
     }
   } catch (error) {
+    if (error instanceof ConfigurationError && error.warnings.length > 0) {
+      log = createLog({ format, level: options.logLevel ?? 'warn' });
+      for (const warning of error.warnings) log.warn(warning);
+    }
     log.flush();
     process.stderr.write(`${messageOf(error)}\n`);
     return exitCodeOf(error);

@@ -7,6 +7,7 @@ export { FileContentError } from './file-content-error.ts';
 export { fileLimits } from './limits.ts';
 export { nearestKey } from './nearest-key.ts';
 export { passwordIn, withPassword } from './passwords.ts';
+export { pastedCharacterIn } from './pasted-characters.ts';
 export { readBytes, readBytesSync, readText } from './read-file.ts';
 export { readLines } from './read-lines.ts';
 export {

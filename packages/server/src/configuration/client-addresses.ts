@@ -17,11 +17,13 @@ export function finishClientAddresses(draft: ConfigurationDraft, place: SettingP
     throw new ConfigurationError(
       place,
       'Cannot start without clientPort; add the line clientPort=2181',
+      'clientPort',
     );
   if (secureClientPort === null && secureClientPortAddress !== null)
     throw new ConfigurationError(
       place,
       'Cannot use secureClientPortAddress without secureClientPort; add the line secureClientPort=2281',
+      'secureClientPort',
     );
   if (
     clientPort === secureClientPort &&

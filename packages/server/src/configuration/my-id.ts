@@ -14,7 +14,7 @@ const extendedTypesIdMax = 254;
 
 /** The number in `dataDir/myid`; null when the file is missing or has no number. */
 export function findMyId(dataDir: string): number | null {
-  const text = firstLine(join(dataDir, 'myid'));
+  const text = readLines(join(dataDir, 'myid'))?.[0] ?? null;
   return text !== null && /^\d{1,15}$/.test(text) ? Number(text) : null;
 }
 
@@ -32,7 +32,8 @@ export function readMyId(
   const fail = (problem: string): never => {
     throw new ConfigurationError({ file: path, line: 0 }, problem);
   };
-  const text = firstLine(path);
+  const lines = readLines(path);
+  const text = lines?.[0] ?? null;
   const ids = formatMemberIds(members);
   if (text === null && !isAbsolute(dataDir) && !existsSync(dataDir)) {
     return fail(
@@ -42,6 +43,11 @@ export function readMyId(
   if (text === null) {
     return fail(
       `Cannot read the id of this server: the file does not exist; create it with the N of this server's server.N line, one of ${ids}`,
+    );
+  }
+  if (text === '' && lines?.some((line) => line !== '')) {
+    return fail(
+      'Cannot read the id of this server: its first line is empty; move the id to that line, because no other is read',
     );
   }
   if (!/^\d{1,15}$/.test(text)) {
@@ -63,14 +69,16 @@ export function readMyId(
 }
 
 /**
- * Like Java, reads only the first line.
+ * Returns the trimmed lines. As in Java, only the first one can have the id.
  *
  * @returns null when the file does not exist
  * @throws ConfigurationError when it cannot be read
  */
-function firstLine(path: string): string | null {
+function readLines(path: string): string[] | null {
   try {
-    return (readText(path, fileLimits.valueBytesMax).split('\n')[0] ?? '').trim();
+    return readText(path, fileLimits.valueBytesMax)
+      .split('\n')
+      .map((line) => line.trim());
   } catch (error) {
     const code = error instanceof Error && 'code' in error ? error.code : null;
     if (code === 'ENOENT' || code === 'ENOTDIR') return null;

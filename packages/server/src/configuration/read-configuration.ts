@@ -11,8 +11,15 @@ import {
   membershipLine,
   readMembership,
 } from './membership.ts';
+import {
+  explainRefusal,
+  pastedKey,
+  pastedLineWarnings,
+  shownKey,
+  unknownKeyText,
+} from './misread-keys.ts';
 import { misreadPathWarnings } from './misread-paths.ts';
-import { readPropertiesFile } from './properties-file.ts';
+import { type PropertiesFile, readPropertiesFile } from './properties-file.ts';
 import { peerTypeWarning, resolveEnsemble } from './resolve-ensemble.ts';
 import { ConfigurationError, ValueError } from './settings/configuration-error.ts';
 import { type ConfigurationDraft, emptyDraft } from './settings/draft.ts';
@@ -45,13 +52,26 @@ export function readConfigurationFile(
   environment: NodeJS.ProcessEnv = {},
   defaults: Defaults = {},
 ): LoadedConfiguration {
+  const file = readPropertiesFile(path);
+  try {
+    return configurationOf(file, environment, defaults);
+  } catch (error) {
+    throw error instanceof ConfigurationError ? explainRefusal(error, file) : error;
+  }
+}
+
+function configurationOf(
+  file: PropertiesFile,
+  environment: NodeJS.ProcessEnv,
+  defaults: Defaults,
+): LoadedConfiguration {
+  const { path } = file;
   const draft = emptyDraft();
   draft.server.file = path;
   const reading = new ConfigurationReader(draft, path);
-  const file = readPropertiesFile(path);
   draft.server.maskedText = maskedConfiguration(file.properties);
   draft.server.sasl.properties = systemPropertiesOf(file.properties, defaults);
-  const warnings = misreadPathWarnings(file);
+  const warnings = [...misreadPathWarnings(file), ...pastedLineWarnings(file)];
   const properties = withPathsInUse(file, (warning) => warnings.push(warning));
   reading.applyAll(withDefaults(properties, defaults));
   reading.checkFlags(environment);
@@ -128,7 +148,7 @@ class ConfigurationReader {
       const key = javaTrim(property.key);
       if (!isMembershipKey(key) && last.get(key) !== property) {
         this.#warnings.push(
-          `${this.#file}:${property.line}: ${key} is set again in line ${last.get(key)?.line}; the last value is used`,
+          `${this.#file}:${property.line}: ${shownKey(key)} is set again in line ${last.get(key)?.line}; the last value is used`,
         );
       } else if (!isMembershipKey(key)) {
         this.#apply(property);
@@ -151,6 +171,11 @@ class ConfigurationReader {
     );
     for (const property of properties) {
       const key = javaTrim(property.key);
+      const misread = isMembershipKey(key) ? null : pastedKey(property);
+      if (misread !== null) {
+        const problem = `Cannot read ${misread.meant}: ${misread.cause}`;
+        throw new ConfigurationError({ file, line: property.line }, problem);
+      }
       const isVersion = key === 'version';
       if (isVersion || !isMembershipKey(key)) {
         throw new ConfigurationError(
@@ -201,13 +226,12 @@ class ConfigurationReader {
     const value = javaTrim(property.value);
     const key = findKey(name);
     if (key === null) {
-      // A word without a value may be a password that has slipped into a line of its own.
-      this.#unknown.push(/^=*$/.test(value) ? `the word in line ${property.line}` : name);
+      this.#unknown.push(unknownKeyText(property));
       return;
     }
     if (value !== '') this.#applied.add(withoutPrefix(name));
-    if (key.support === 'notYet') this.#notYet.push(name);
-    if (key.support === 'ignored') this.#ignored.push(name);
+    if (key.support === 'notYet') this.#notYet.push(shownKey(name));
+    if (key.support === 'ignored') this.#ignored.push(shownKey(name));
     try {
       key.apply(this.#draft, value, (warning) => {
         this.#warnings.push(`${this.#file}:${property.line}: ${name} ${warning}`);
@@ -224,13 +248,16 @@ class ConfigurationReader {
 
 /** Checks required keys and computes the values that depend on several keys. */
 function finishConfiguration(draft: ConfigurationDraft, file: string): ServerConfig {
-  const fail = (problem: string): never => {
-    throw new ConfigurationError({ file, line: 0 }, problem);
+  const fail = (problem: string, missingKey?: string): never => {
+    throw new ConfigurationError({ file, line: 0 }, problem, missingKey);
   };
   const { server } = draft;
   const { replica } = server;
   if (draft.dataDir === null || draft.dataDir === '') {
-    return fail('Cannot start without dataDir; add a line like dataDir=/var/lib/zookeeper');
+    return fail(
+      'Cannot start without dataDir; add a line like dataDir=/var/lib/zookeeper',
+      'dataDir',
+    );
   }
   finishClientAddresses(draft, { file, line: 0 });
   replica.access.x509Enabled ||= server.clientTls.keyStore.location !== null;

@@ -77,6 +77,7 @@ function requireTicks(value: number | null, key: string, usual: number, file: st
   throw new ConfigurationError(
     { file, line: 0 },
     `Cannot start an ensemble without ${key}; add a line like ${key}=${usual} (in ticks)`,
+    key,
   );
 }
 

@@ -6,6 +6,7 @@ import {
   type SecurityNamespace,
 } from '@meerkat/protocol/node';
 import { findKey, keyGroups, withoutPrefix } from './key-table.ts';
+import { shownKey } from './misread-keys.ts';
 import { ConfigurationError } from './settings/configuration-error.ts';
 import type { ServerConfig } from './settings/server-config.ts';
 import type { ConfigurationKey } from './values/configuration-key.ts';
@@ -34,7 +35,7 @@ export function checkUnknownSecurityKeys(
     if (!isUnknown(name) || /^=*$/.test(javaTrim(value))) return [];
     const result = checkUnknownKey(name, javaTrim(value), vocabulary);
     if (result === null && !concernsSecurity(name)) return [];
-    const problem = `${javaTrim(key)} ${result?.text ?? ofOtherProgram}`;
+    const problem = `${shownKey(key)} ${result?.text ?? ofOtherProgram}`;
     if (result?.isRefused) throw new ConfigurationError({ file, line }, `Cannot start: ${problem}`);
     return `${file}${line > 0 ? `:${line}` : ''}: ${problem}`;
   });

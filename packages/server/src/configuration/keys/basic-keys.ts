@@ -122,7 +122,15 @@ export const basicKeys: readonly ConfigurationKey[] = [
     text,
     'srvr',
     'comma-separated list of four-letter words that the server answers; `*` means all. `srvr` is always included',
-    'server.words.whitelist',
+    (draft, list, warn) => {
+      draft.server.words.whitelist = list;
+      const entries = list.split(',').map((entry) => entry.trim());
+      const useless = entries.filter((entry) => !/^(|\*|[a-z]{4}|telnet close)$/.test(entry));
+      if (useless.length === 0) return;
+      warn(
+        `has entries that enable no word: ${useless.join(', ')}; write words in lower case with commas between them, without quotes or a comment`,
+      );
+    },
   ),
 ];
 

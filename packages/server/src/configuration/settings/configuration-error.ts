@@ -1,3 +1,5 @@
+import { pastedCharacterIn } from '@meerkat/protocol/node';
+
 /** The position of a setting. */
 export interface SettingPlace {
   /** The configuration file, or `arguments`. */
@@ -9,10 +11,15 @@ export interface SettingPlace {
 /** The configuration is invalid: the server does not start, exit code 2. */
 export class ConfigurationError extends Error {
   override readonly name: string = 'ConfigurationError';
+  /** The required key whose absence is the problem. */
+  readonly missingKey: string | null;
+  /** Warnings about the file, to be printed before the message. */
+  readonly warnings: string[] = [];
 
   /** @param problem what failed, why, and what to do */
-  constructor(place: SettingPlace, problem: string) {
+  constructor(place: SettingPlace, problem: string, missingKey: string | null = null) {
     super(`${place.file}${place.line > 0 ? `:${place.line}` : ''}: ${problem}`);
+    this.missingKey = missingKey;
   }
 }
 
@@ -26,7 +33,9 @@ export class ValueError extends Error {
 
 /** @param expected the rule for valid values, such as `true or false` */
 export function invalidValue(value: string, expected: string): ValueError {
-  return new ValueError(`is ${quoteValue(value)}, expected ${expected}`);
+  const pasted = pastedCharacterIn(value);
+  const cause = pasted === null ? '' : `; it has ${pasted}`;
+  return new ValueError(`is ${quoteValue(value)}, expected ${expected}${cause}`);
 }
 
 /** A value as messages show it. */
