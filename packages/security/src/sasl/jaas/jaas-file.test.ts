@@ -91,3 +91,27 @@ test('a byte order mark and UTF-16 do not change the users, and Latin-1 is read 
   assert.deepEqual(usersOf(Buffer.from(`\ufeff${text}`, 'utf16le')), { ann: 'pä' });
   assert.deepEqual(usersOf(Buffer.from(text, 'latin1')), { ann: 'p\ufffd' });
 });
+
+test('typographic quotes stay in a password as in Java, and a warning names their line', () => {
+  const text = 'Server {\n a.DigestLoginModule required\n user_bob=\u201chunter\u201d;\n};';
+  assert.deepEqual(usersOf(text), { bob: '\u201chunter\u201d' });
+  assert.deepEqual(read(text).warnings, [
+    'line 3 has a typographic quote (U+201C); type the line again in ASCII',
+  ]);
+  assert.deepEqual(read('// \u201c\nServer { a required user_b="\u00a0\u201c"; };').warnings, []);
+});
+
+test('the refusal of a pasted file names the line and the character, but no password', () => {
+  for (const [text, cause] of [
+    ['Server {\n\u00a0 a required user_b="hunter"; };', /line 2 has a no-break space/],
+    ['Server\u00a0{ a required user_b="hunter"; };', /line 1 has a no-break space/],
+    ['Server { a required\n\u00a0user_b="hunter"; };', /line 2 has a no-break space/],
+    ['Server { a required\nuser_b="hunter\u201d;\n};', /line 2 has a typographic quote/],
+    ['Server { a required\nuser_b="hunter"\uff1b\n};', /line 2 has a full-width character/],
+  ] as const) {
+    assert.throws(
+      () => usersOf(text),
+      ({ message }: Error) => cause.test(message) && !message.includes('hunter'),
+    );
+  }
+});

@@ -24,6 +24,8 @@ export type ClientLogin =
 export class JaasFile {
   readonly path: string;
   readonly #sections: ReadonlyMap<string, readonly JaasModule[]>;
+  /** The first line with each character that only looks like a blank or punctuation. */
+  readonly #pasted = new Map<string, number>();
 
   /**
    * Reads a file.
@@ -43,9 +45,12 @@ export class JaasFile {
       }
       // Java reads UTF-8 here, so its clients too have U+FFFD for the other letters of a password.
       const text = plainBytes(readBytesSync(this.path, jaasBytesMax)).toString();
-      this.#sections = parseJaas(text, (name) => {
+      const property = (name: string): string | undefined => {
         const value = properties.get(name) ?? systemProperty(name);
         return typeof value === 'object' ? value.reveal() : value;
+      };
+      this.#sections = parseJaas(text, property, (line, character) => {
+        if (!this.#pasted.has(character)) this.#pasted.set(character, line);
       });
     } catch (error) {
       throw this.error(errorText(error));
@@ -55,6 +60,11 @@ export class JaasFile {
   /** The path in a value of `java.security.auth.login.config`. */
   static pathOf(location: string): string {
     return location.replace(/^=?(file:(\/\/)?)?/, '');
+  }
+
+  /** Messages about pasted characters, which are part of a name or password, as in Java. */
+  get warnings(): string[] {
+    return [...this.#pasted].map(([character, line]) => `line ${line} has ${character}`);
   }
 
   /** The names of all sections. */
@@ -115,7 +125,8 @@ export class JaasFile {
 
   /** Creates an error about the content of this file. */
   error(problem: string): JaasError {
-    return new JaasError(`Cannot use the JAAS file ${this.path}: ${problem}`);
+    const causes = this.warnings.map((warning) => `. Its ${warning}`).join('');
+    return new JaasError(`Cannot use the JAAS file ${this.path}: ${problem}${causes}`);
   }
 }
 

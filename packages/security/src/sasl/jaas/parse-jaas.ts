@@ -1,3 +1,5 @@
+import { pastedCharacterIn } from '@meerkat/protocol/node';
+
 /** A login module in a section of a JAAS file. */
 export interface JaasModule {
   /** The name of its Java class. */
@@ -16,14 +18,16 @@ export type PropertyLookup = (name: string) => string | undefined;
 /**
  * Parses a JAAS file like Java's `ConfigFile`: `Section { module flag option="value"; };`.
  *
+ * @param onPasted receives each line with a character that only looks like a blank or punctuation
  * @returns the modules of each section
  * @throws JaasError with the line and the expected token
  */
 export function parseJaas(
   text: string,
   property: PropertyLookup,
+  onPasted: (line: number, character: string) => void = () => {},
 ): ReadonlyMap<string, readonly JaasModule[]> {
-  const tokens = new Tokens(text);
+  const tokens = new Tokens(text, onPasted);
   const sections = new Map<string, JaasModule[]>();
   while (!tokens.isAtEnd) {
     const name = tokens.readText('the name of a section');
@@ -63,10 +67,13 @@ function readModule(tokens: Tokens, property: PropertyLookup): JaasModule {
 /** Reads words, strings and punctuation by the rules of Java's `StreamTokenizer`. */
 class Tokens {
   readonly #text: string;
+  readonly #onPasted: (line: number, character: string) => void;
   #at = 0;
+  #line = 1;
 
-  constructor(text: string) {
+  constructor(text: string, onPasted: (line: number, character: string) => void) {
     this.#text = text;
+    this.#onPasted = onPasted;
   }
 
   get isAtEnd(): boolean {
@@ -79,6 +86,7 @@ class Tokens {
     if (this.skip('"')) return this.#readString();
     const text = this.#match(word);
     if (text === null) throw this.error(`expected ${expected}`);
+    this.#notePasted(text);
     return text;
   }
 
@@ -91,11 +99,18 @@ class Tokens {
   }
 
   expect(punctuation: string): void {
-    if (!this.skip(punctuation)) throw this.error(`expected "${punctuation}"`);
+    if (this.skip(punctuation)) return;
+    this.#notePasted(this.#text.charAt(this.#at));
+    throw this.error(`expected "${punctuation}"`);
   }
 
   error(problem: string): JaasError {
-    return new JaasError(`line ${this.#text.slice(0, this.#at).split('\n').length}: ${problem}`);
+    return new JaasError(`line ${this.#line}: ${problem}`);
+  }
+
+  #notePasted(text: string): void {
+    const character = pastedCharacterIn(text);
+    if (character !== null) this.#onPasted(this.#line, character);
   }
 
   /** A string ends at the next quote, or else with its line. */
@@ -105,6 +120,7 @@ class Tokens {
       text += part.startsWith('\\') ? resolveEscape(part.slice(1)) : part;
     }
     if (this.#text[this.#at] === '"') this.#at++;
+    else this.#notePasted(text);
     return text;
   }
 
@@ -116,6 +132,7 @@ class Tokens {
     pattern.lastIndex = this.#at;
     const text = pattern.exec(this.#text)?.[0] ?? null;
     this.#at += text?.length ?? 0;
+    if (text?.includes('\n')) this.#line += text.split('\n').length - 1;
     return text;
   }
 }

@@ -47,6 +47,7 @@ export class ClientSasl {
     );
     try {
       const file = new sasl.JaasFile(jaasFile, properties);
+      logWarnings(file, environment.log);
       if (!file.sections.includes(section)) {
         if (section !== 'Server' || !isOnlyForMembers(file, memberSections)) {
           environment.log.warn(
@@ -91,9 +92,9 @@ export class ClientSasl {
   /** Returns false to be called again: a missing keytab or file descriptor may appear later. */
   #reload(location: string): boolean {
     try {
-      this.#createMechanism = this.#read(
-        new this.#sasl.JaasFile(location, this.#settings.properties),
-      );
+      const file = new this.#sasl.JaasFile(location, this.#settings.properties);
+      this.#createMechanism = this.#read(file);
+      logWarnings(file, this.#log);
       this.#reloadError = null;
       recordReload(this.#log, [location], 'success');
       return true;
@@ -177,4 +178,9 @@ export class ClientSasl {
 function isOnlyForMembers({ sections }: Sasl.JaasFile, memberSections: readonly string[]): boolean {
   if (memberSections.length === 0) return false;
   return sections.every((name) => name === 'Client' || memberSections.includes(name));
+}
+
+function logWarnings(file: Sasl.JaasFile, log: SecurityEnvironment['log']): void {
+  for (const warning of file.warnings)
+    log.warn(`a name or password in the JAAS file may be misread: ${warning}`, { file: file.path });
 }
