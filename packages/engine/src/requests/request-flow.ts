@@ -6,6 +6,7 @@ import { type ClientConnection, ConnectionPhase } from '../connections/client-co
 import { ClientRequest, frameLengthBytes } from '../connections/client-request.ts';
 import { UnfinishedFrames } from '../connections/unfinished-frames.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
+import { badLengthText } from './bad-length.ts';
 import type { DispatchHost } from './dispatch-host.ts';
 import { requestCost } from './operations.ts';
 import type { RequestDispatcher } from './request-dispatcher.ts';
@@ -158,11 +159,7 @@ export class RequestFlow implements FrameReceiver {
   }
 
   onBadLength(length: number): void {
-    this.#host.refuse(
-      this.#connection(),
-      'frame-length',
-      `a frame of ${length} bytes was announced`,
-    );
+    this.#host.refuse(this.#connection(), 'frame-length', badLengthText(length));
   }
 
   /** Runs frames until the connection is held. Returns the offset of the bytes that must wait. */

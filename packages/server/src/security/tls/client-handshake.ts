@@ -8,7 +8,7 @@ import type { Negotiation } from '../../listener/negotiating-stream.ts';
 import { SocketStream } from '../../listener/socket-stream.ts';
 import type { HandshakeQueue, QueuedHandshake } from './handshake-queue.ts';
 import type { Handshaker } from './handshaker.ts';
-import { refusalFor, refusals } from './refusals.ts';
+import { refusalFor, refusalForPlain, refusals } from './refusals.ts';
 import { TlsStream } from './tls-stream.ts';
 
 /**
@@ -93,7 +93,7 @@ export class ClientHandshake implements Negotiation, StreamReceiver, QueuedHands
   }
 
   #checkHello(): void {
-    if (this.#hello[0] !== tlsFirstByte) return this.refuse(refusals.plain);
+    if (this.#hello[0] !== tlsFirstByte) return this.refuse(refusalForPlain(this.#hello));
     if (this.#hello.length > serverLimits.tlsHelloBytesMax) return this.refuse(refusals.longHello);
     if (this.#phase === 'queued' || !hasWholeRecord(this.#hello)) return;
     this.#phase = 'queued';

@@ -7,6 +7,11 @@ export const refusals = {
     reason:
       'it does not use TLS; enable TLS in the client, or use clientPort, which accepts both kinds with client.portUnification=true',
   },
+  proxy: {
+    code: 'PROXY',
+    reason:
+      'it begins with a header of the PROXY protocol, which is not supported; turn it off in the load balancer',
+  },
   timeout: {
     code: 'TIMEOUT',
     reason: 'its handshake took longer than ssl.handshakeDetectionTimeoutMillis',
@@ -23,6 +28,12 @@ export const refusals = {
       'its certificate does not contain its IP address, which ssl.clientHostnameVerification requires',
   },
 } as const;
+
+/** Explains first bytes that are not TLS. They may be version 1 or 2 of the PROXY protocol. */
+export function refusalForPlain(bytes: Uint8Array): Refusal {
+  const start = String.fromCharCode(...bytes.subarray(0, 4));
+  return start === 'PROX' || start === '\r\n\r\n' ? refusals.proxy : refusals.plain;
+}
 
 /** Explains an error of OpenSSL or the socket during a handshake. */
 export function refusalFor(error: Error & { code?: string; reason?: string }): Refusal {
