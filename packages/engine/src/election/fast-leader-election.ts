@@ -375,7 +375,7 @@ export class FastLeaderElection implements TimerListener {
     }
     const { oracle } = this.#view.current;
     const isTheLeader = vote.state === PeerState.leading && vote.leader === sid;
-    if (isTheLeader && oracle?.hasChosenOther() === true) this.#join(vote, new Set([sid]));
+    if (isTheLeader && oracle?.isChosen() === false) this.#join(vote, new Set([sid]));
   }
 
   #joinIfDecided(votes: ReadonlyMap<number, Vote>, vote: Vote): boolean {

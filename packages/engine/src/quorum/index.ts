@@ -26,7 +26,6 @@ export {
   type Oracle,
   type QuorumVerifier,
   quorumVerifierOf,
-  TwoNodeOracle,
 } from './quorum-verifier.ts';
 export { QuorumTracker, QuorumView, type ServerClaim } from './quorum-view.ts';
 export {

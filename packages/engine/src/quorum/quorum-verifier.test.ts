@@ -43,22 +43,19 @@ test('with groups a quorum has more than half of the weight in more than half of
   assert.equal(weighted.weightOf(9), 1);
 });
 
-test('with an oracle one of two voters runs alone while it has no follower', () => {
+test('with an oracle one of two voters runs alone while the other is not connected', () => {
   let isGranted = true;
   const oracle: Oracle = { isChosen: () => isGranted };
   const two = verifier(members(2), oracle);
   assert.equal(decides(two, 1), true);
   assert.equal(decides(two), false);
-  assert.equal(two.oracle?.hasChosenOther(), false);
   isGranted = false;
   assert.equal(decides(two, 1), false);
   assert.equal(decides(two, 1, 2), true);
-  assert.equal(two.oracle?.hasChosenOther(), true);
   isGranted = true;
-  two.oracle?.setHasFollowers(true);
-  assert.equal(decides(two, 1), false);
-  two.oracle?.setHasFollowers(false);
-  assert.equal(decides(two, 1), true);
+  assert.equal(two.containsQuorum(new Set([1]), new Set([1, 2])), false);
+  assert.equal(two.containsQuorum(new Set([2]), new Set([1, 2])), false);
+  assert.equal(two.containsQuorum(new Set([1]), new Set([1, 3])), true);
   assert.equal(verifier(members(3), oracle).oracle, null);
   assert.equal(decides(verifier(members(3), oracle), 1), false);
 });
@@ -76,8 +73,6 @@ test('during a reconfiguration a decision needs a quorum of both configurations'
   tracker.addAck(4);
   assert.equal(tracker.hasAllQuorums(), true);
   assert.deepEqual([...tracker.acks], [1, 2, 3, 4]);
-  assert.equal(tracker.hasSid(3), true);
-  assert.equal(tracker.hasSid(4), false);
   const old = new QuorumView(pending, current).newTracker();
   for (const id of [3, 4]) old.addAck(id);
   assert.equal(old.hasAllQuorums(), true);

@@ -5,13 +5,21 @@ export interface QuorumVerifier {
   readonly config: QuorumConfig;
   /** The voters, in Java's order. */
   readonly voters: readonly number[];
-  /** Returns whether these members are a quorum. Members without a vote do not count. */
-  containsQuorum(acks: ReadonlySet<number>): boolean;
+  /**
+   * Returns whether these members are a quorum. Members without a vote do not count.
+   *
+   * @param connected the members whose answer can still come. An oracle stands in only for a voter
+   *   that is not among them (`QuorumOracleMaj.updateNeedOracle`). Default: none.
+   */
+  containsQuorum(acks: ReadonlySet<number>, connected?: MemberIds): boolean;
   /** Returns the weight of a member. One with weight 0 never leads. */
   weightOf(id: number): number;
   /** The tie-breaker of an ensemble with two voters; else null. */
-  readonly oracle: TwoNodeOracle | null;
+  readonly oracle: Oracle | null;
 }
+
+/** A set of members, or a map by their ids. */
+export type MemberIds = Pick<ReadonlySet<number>, 'has'>;
 
 /** Decides which of two members may run alone. The host provides the answer (`oraclePath`). */
 export interface Oracle {
@@ -37,19 +45,20 @@ export function quorumVerifierOf(
 class MajorityQuorum implements QuorumVerifier {
   readonly config: QuorumConfig;
   readonly voters: readonly number[];
-  readonly oracle: TwoNodeOracle | null;
+  readonly oracle: Oracle | null;
 
   constructor(config: QuorumConfig, oracle: Oracle | null) {
     this.config = config;
     this.voters = votersOf(config);
-    this.oracle = oracle !== null && this.voters.length === 2 ? new TwoNodeOracle(oracle) : null;
+    this.oracle = this.voters.length === 2 ? oracle : null;
   }
 
-  containsQuorum(acks: ReadonlySet<number>): boolean {
+  containsQuorum(acks: ReadonlySet<number>, connected: MemberIds = acks): boolean {
     let count = 0;
     for (const id of acks) if (isVoter(this.config, id)) count += 1;
     if (count > this.voters.length / 2) return true;
-    return count > 0 && this.oracle !== null && this.oracle.canRunAlone();
+    if (count === 0 || this.oracle === null) return false;
+    return this.voters.every((id) => acks.has(id) || !connected.has(id)) && this.oracle.isChosen();
   }
 
   weightOf(_id: number): number {
@@ -64,7 +73,7 @@ class MajorityQuorum implements QuorumVerifier {
 class HierarchicalQuorum implements QuorumVerifier {
   readonly config: QuorumConfig;
   readonly voters: readonly number[];
-  readonly oracle: TwoNodeOracle | null = null;
+  readonly oracle: Oracle | null = null;
   readonly #groups: ReadonlyMap<number, number>;
   readonly #groupWeights = new Map<number, number>();
 
@@ -93,34 +102,6 @@ class HierarchicalQuorum implements QuorumVerifier {
 
   weightOf(id: number): number {
     return this.config.weights.get(id) ?? 1;
-  }
-}
-
-/**
- * The tie-breaker of two members. The oracle is needed until a leader has a follower, and again
- * after it has lost it (`QuorumOracleMaj.updateNeedOracle`).
- */
-export class TwoNodeOracle {
-  readonly #oracle: Oracle;
-  #isNeeded = true;
-
-  constructor(oracle: Oracle) {
-    this.#oracle = oracle;
-  }
-
-  /** Sets whether the leader has a follower. */
-  setHasFollowers(hasFollowers: boolean): void {
-    this.#isNeeded = !hasFollowers;
-  }
-
-  /** Whether one member alone is a quorum now. */
-  canRunAlone(): boolean {
-    return this.#isNeeded && this.#oracle.isChosen();
-  }
-
-  /** Whether the oracle has chosen the other member. */
-  hasChosenOther(): boolean {
-    return this.#isNeeded && !this.#oracle.isChosen();
   }
 }
 

@@ -1,7 +1,7 @@
 import { isWildcardHost } from './host-text.ts';
 import type { MemberAddress, QuorumMember } from './member.ts';
 import { isVoter, type QuorumConfig } from './quorum-config.ts';
-import type { QuorumVerifier } from './quorum-verifier.ts';
+import type { MemberIds, QuorumVerifier } from './quorum-verifier.ts';
 
 /**
  * The configurations that count: the one in force, and the last proposed one, which may be in force
@@ -129,14 +129,13 @@ export class QuorumTracker {
     if (this.#verifiers.some(({ config }) => isVoter(config, id))) this.#acks.add(id);
   }
 
-  /** Whether a member is a voter in all configurations. */
-  hasSid(id: number): boolean {
-    return this.#verifiers.every(({ config }) => isVoter(config, id));
-  }
-
-  /** Whether the added members are a quorum of every configuration. */
-  hasAllQuorums(): boolean {
-    return this.#verifiers.every((verifier) => verifier.containsQuorum(this.#acks));
+  /**
+   * Whether the added members are a quorum of every configuration.
+   *
+   * @param connected see `QuorumVerifier.containsQuorum`
+   */
+  hasAllQuorums(connected?: MemberIds): boolean {
+    return this.#verifiers.every((verifier) => verifier.containsQuorum(this.#acks, connected));
   }
 
   /** The added members. */

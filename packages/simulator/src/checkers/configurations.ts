@@ -2,7 +2,7 @@ import { formatQuorumConfig } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
 import { demand } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
-import { Electorate } from '../model/electorate.ts';
+import { Electorate, type ModelOracle } from '../model/electorate.ts';
 import {
   isSameMembersText,
   linesOf,
@@ -24,6 +24,7 @@ interface InForce {
  */
 export class Configurations {
   readonly #history: InForce[];
+  readonly #oracle: ModelOracle | null;
   /** By version: configurations that members reported as active before the commit was known. */
   readonly #claims = new Map<number, string>();
   #asked: { readonly atMs: number; readonly members: ModelMembers }[] = [];
@@ -31,10 +32,14 @@ export class Configurations {
   /** The configuration with which each epoch began. */
   readonly #byEpoch = new Map<number, ModelMembers>();
 
-  /** @param text the initial configuration of all members */
-  constructor(text: string) {
+  /**
+   * @param text the initial configuration of all members
+   * @param oracle only for two voters that are never reconfigured
+   */
+  constructor(text: string, oracle: ModelOracle | null = null) {
+    this.#oracle = oracle;
     const members = readMembers(text);
-    this.#history = [{ from: 0, members, voters: new Electorate(members) }];
+    this.#history = [{ from: 0, members, voters: new Electorate(members, oracle) }];
     this.#byVersion.set(members.version, text);
   }
 
@@ -216,7 +221,7 @@ export class Configurations {
 
   #add(from: number, text: string): void {
     const members = readMembers(text);
-    this.#history.push({ from, members, voters: new Electorate(members) });
+    this.#history.push({ from, members, voters: new Electorate(members, this.#oracle) });
   }
 }
 

@@ -21,6 +21,7 @@ import type { EnsembleMember } from '../members/ensemble-member.ts';
 import {
   drawHoldMs,
   drawJavaIds,
+  drawPair,
   drawSettings,
   drawSpares,
   type EnsembleSettings,
@@ -162,7 +163,17 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost, Aime
       this.inject(() => this.#javaFaults.injectFault());
       this.inject(() => this.#electionFaults.injectFault());
       this.inject(() => this.#replacedDisks.act());
+      if (this.oracle !== null) this.#moveOracleInRush();
     }
+  }
+
+  /** Half of the times, the voter that is no longer chosen dies at that moment. */
+  #moveOracleInRush(): void {
+    this.rush(500);
+    this.after(this.#variety.below(500), () => {
+      const former = this.#isStorm ? this.moveOracle() : undefined;
+      if (former !== undefined && this.#variety.percent(50)) this.crash(former, 'power');
+    });
   }
 
   /** See `AimedHost`. */
@@ -401,7 +412,9 @@ function drawnSettings(
   const { snapshotSliceBytes, snapshotDelayMs } = plainStorage;
   const atOnce = members.closeSessionTxnEnabled ? {} : { snapshotSliceBytes, snapshotDelayMs };
   const electionHoldMs = drawHoldMs(new SeededRandom(seed + holdSeed));
-  const settings = { ...members, ...storage, ...atOnce, ...limits, electionHoldMs, ...overrides };
+  const pair = 'voters' in overrides ? {} : drawPair(new SeededRandom(seed + pairSeed), members);
+  const drawnOnes = { ...members, ...storage, ...atOnce, ...limits, ...pair, electionHoldMs };
+  const settings = { ...drawnOnes, ...overrides };
   const drawn = drawSpares(new SeededRandom(seed + changesSeed), settings.voters);
   const spares = overrides.spares ?? drawn;
   const javaIds =
@@ -420,6 +433,7 @@ const limitsSeed = 17_000_003;
 const aimedSeed = 23_000_003;
 const javaSeed = 29_000_003;
 const holdSeed = 31_000_003;
+const pairSeed = 37_000_003;
 
 /** The default quota of 256 units takes about a millisecond. */
 const unitMs = 0.004;

@@ -79,7 +79,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     this.history.mayThrottle = settings.areTight;
     const { voters, observers, spares, firstId, tickTimeMs } = settings;
     const text = `${membersText(settings)}\nversion=0`;
-    this.configurations = new Configurations(text);
+    this.configurations = new Configurations(text, this.oracle);
     const { configurations, history } = this;
     this.#membership = new MembershipChecker(configurations, history, text, spares > 0);
     this.agreed = new AgreedHistory((transaction) => {
@@ -208,6 +208,27 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     return this.configurations.possible.every((voters) => {
       return !voters.has(member.id) || voters.canMiss(ids);
     });
+  }
+
+  /**
+   * Lets the oracle choose the other voter, if the leader has it as a follower, or is it. That is
+   * all that an operator can see.
+   *
+   * @returns the voter that is no longer chosen; undefined when nothing has changed
+   * @throws Violation when the chosen voter lacks a committed transaction
+   */
+  moveOracle(): EnsembleMember | undefined {
+    const { oracle, leader } = this;
+    const follower = this.members.find(({ role }) => role === 'following');
+    if (oracle === null || leader === undefined || follower?.epoch !== leader.epoch) return;
+    const learners = leader.replica?.member?.learners ?? [];
+    if (!learners.some(({ sid, isServing }) => sid === follower.id && isServing)) return;
+    const [former, chosen] =
+      oracle.chosenId === leader.id ? [leader, follower] : [follower, leader];
+    this.logEvent(`the oracle chooses ${chosen.id}`);
+    oracle.chosenId = chosen.id;
+    this.#durability.onCommitted(this.agreed.lastZxid);
+    return former;
   }
 
   /** Gives a member an empty disk. The member is down, and its data is not needed. */

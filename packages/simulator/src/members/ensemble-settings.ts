@@ -8,6 +8,7 @@ import {
 } from '@meerkat/engine';
 import { Secret } from '@meerkat/protocol';
 import { SeededRandom } from '@meerkat/world';
+import type { ModelOracle } from '../model/electorate.ts';
 import { superDigest } from '../model/model-reconfig.ts';
 import { ConfigurationFiles } from './configuration-files.ts';
 import { type DrawnLimits, plainLimits } from './drawn-limits.ts';
@@ -55,6 +56,8 @@ export interface EnsembleSettings extends DrawnRoles, DrawnStorage, DrawnLimits 
   readonly repairJavaFollowers?: boolean;
   /** `electionHoldMs` of the members that run Meerkat. Default: 0. */
   readonly electionHoldMs?: number;
+  /** The one of two voters that the oracle chooses first. Default: there is no oracle. */
+  readonly chosenId?: number;
 }
 
 /** Three voters on a fast network, with no clients and no faults. */
@@ -94,6 +97,15 @@ export function drawSpares(random: SeededRandom, voters: number): number {
 export function drawHoldMs(random: SeededRandom): number {
   if (random.percent(40)) return 0;
   return random.percent(70) ? (defaultEnsembleConfig.electionHoldMs ?? 0) : 1 + random.below(600);
+}
+
+/** Makes one ensemble in twelve a pair of voters, most of them with an oracle. */
+export function drawPair(
+  random: SeededRandom,
+  { firstId }: Pick<EnsembleSettings, 'firstId'>,
+): Partial<EnsembleSettings> {
+  if (!random.percent(8)) return {};
+  return { voters: 2, ...(random.percent(80) && { chosenId: firstId + random.below(2) }) };
 }
 
 /** Draws the Java members: a fifth of the ensembles have some, and at least one of Meerkat. */
@@ -144,7 +156,11 @@ export function drawSettings(
 }
 
 /** The configuration of one member. */
-export function memberConfig(settings: EnsembleSettings, id: number): ReplicaConfig {
+export function memberConfig(
+  settings: EnsembleSettings,
+  id: number,
+  oracle: ModelOracle | null = oracleOf(settings),
+): ReplicaConfig {
   const { tickTimeMs, voters } = settings;
   const base = defaultReplicaConfig;
   return {
@@ -182,6 +198,7 @@ export function memberConfig(settings: EnsembleSettings, id: number): ReplicaCon
             ...defaultEnsembleConfig,
             myId: id,
             members: parseQuorumConfig(membersText(settings)),
+            oracle: oracle === null ? null : { isChosen: () => oracle.chosenId === id },
             localSessionsEnabled: settings.localSessions,
             localSessionsUpgradingEnabled: settings.localSessionsUpgrading,
             observerLogs: settings.observerLogs,
@@ -202,6 +219,11 @@ export function memberConfig(settings: EnsembleSettings, id: number): ReplicaCon
       snapshotSliceBytes: settings.snapshotSliceBytes,
     },
   };
+}
+
+/** Returns the oracle of an ensemble as it is at the start; null when it has none. */
+export function oracleOf({ chosenId }: EnsembleSettings): ModelOracle | null {
+  return chosenId === undefined ? null : { chosenId };
 }
 
 /** A Java leader would send its logs across a gap [ZOOKEEPER-2418]. */

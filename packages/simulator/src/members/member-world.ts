@@ -6,13 +6,14 @@ import {
   SeededRandom,
   Trace,
 } from '@meerkat/world';
+import type { ModelOracle } from '../model/electorate.ts';
 import {
   type EndOfLife,
   EnsembleMember,
   type EnsembleMemberEvents,
   ProcessDied,
 } from './ensemble-member.ts';
-import { dataDirOf, type EnsembleSettings, memberConfig } from './ensemble-settings.ts';
+import { dataDirOf, type EnsembleSettings, memberConfig, oracleOf } from './ensemble-settings.ts';
 
 /**
  * The clock, network and members of an ensemble. The simulations of ensembles and of recipes add
@@ -23,6 +24,7 @@ export abstract class MemberWorld {
   readonly trace: Trace;
   readonly settings: EnsembleSettings;
   readonly fabric: PeerFabric;
+  readonly oracle: ModelOracle | null;
   abstract readonly members: readonly EnsembleMember[];
   /** Called after each event of the clock and each injected fault. It must only observe. */
   onStep: (() => void) | null = null;
@@ -37,6 +39,7 @@ export abstract class MemberWorld {
     options: Partial<PeerFabricOptions> = {},
   ) {
     this.settings = settings;
+    this.oracle = oracleOf(settings);
     this.clock = new ManualClock(settings.firstWallMs);
     this.trace = new Trace(this.clock);
     const { latencyMs, systemBytesMax } = settings;
@@ -75,7 +78,7 @@ export abstract class MemberWorld {
     const disk = { latencyMs, snapshotDelayMs, onlyLogsGetSlow };
     return new EnsembleMember(
       id,
-      memberConfig(settings, id),
+      memberConfig(settings, id, this.oracle),
       { clock, fabric, seed, disk },
       events,
     );

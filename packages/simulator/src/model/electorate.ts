@@ -1,5 +1,10 @@
 import type { ModelMembers } from './model-members.ts';
 
+/** Says which of two voters may run alone: the files of `oraclePath`. */
+export interface ModelOracle {
+  chosenId: number;
+}
+
 /** The voters of one configuration, and their quorums. */
 export class Electorate {
   /** Their ids. */
@@ -7,11 +12,13 @@ export class Electorate {
   readonly #groups: ModelMembers['groups'];
   /** The weight of each group that has any. */
   readonly #weights = new Map<number, number>();
+  readonly #oracle: ModelOracle | null;
 
-  constructor({ lines, groups }: ModelMembers) {
+  constructor({ lines, groups }: ModelMembers, oracle: ModelOracle | null = null) {
     const voters = [...lines].filter(([, line]) => line.includes(':participant'));
     this.ids = new Set(voters.map(([id]) => id));
     this.#groups = groups;
+    this.#oracle = this.ids.size === 2 ? oracle : null;
     for (const id of this.ids) {
       const { group, weight } = this.#memberOf(id);
       if (weight > 0) this.#weights.set(group, (this.#weights.get(group) ?? 0) + weight);
@@ -24,9 +31,10 @@ export class Electorate {
 
   /**
    * Whether these are a quorum: more than half of the weight of more than half of the groups with
-   * any weight.
+   * any weight. With an oracle, they have to include the voter that it has chosen.
    */
   isQuorum(ids: Iterable<number>): boolean {
+    if (this.#oracle !== null) return [...ids].includes(this.#oracle.chosenId);
     const won = new Map<number, number>();
     for (const id of new Set(ids)) {
       const { group, weight } = this.#memberOf(id);

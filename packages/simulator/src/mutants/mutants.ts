@@ -50,8 +50,16 @@ export const mutants: readonly Mutant[] = [
     fault: 'one acknowledgement is enough to commit',
     detectedBy: { seed: 1 },
     file: 'engine/replication/leader/commit-rule.js',
-    find: 'if (tracker.hasAllQuorums())\n            return number;',
+    find: 'if (tracker.hasAllQuorums(acked))\n            return number;',
     replace: 'return number;',
+  },
+  {
+    name: 'oracle-outvotes-follower',
+    fault: 'a leader that the oracle has chosen commits without its connected follower',
+    detectedBy: { seed: 1 },
+    file: 'engine/replication/leader/commit-rule.js',
+    find: 'tracker.hasAllQuorums(acked)',
+    replace: 'tracker.hasAllQuorums()',
   },
   {
     name: 'half-is-a-quorum',

@@ -10,7 +10,7 @@ import { QuorumView } from '../../quorum/quorum-view.ts';
  * a quorum of the old configuration. The reconfiguration and later ones also need a quorum of the
  * new one.
  *
- * @param acked the last acknowledged zxid of each voter
+ * @param acked the last acknowledged zxid of each voter that gets the proposals; -1 for none
  * @param reconfigZxid the reconfiguration that is not committed yet; null when there is none
  */
 export function agreedZxid(
@@ -40,7 +40,7 @@ function newestOf(acked: ReadonlyMap<number, number>, view: QuorumView): number 
   let number = largestBelow(acked, Number.POSITIVE_INFINITY);
   for (; number !== -1; number = largestBelow(acked, number)) {
     for (const [sid, last] of acked) if (last === number) tracker.addAck(sid);
-    if (tracker.hasAllQuorums()) return number;
+    if (tracker.hasAllQuorums(acked)) return number;
   }
   return -1;
 }

@@ -8,6 +8,7 @@
  */
 import {
   assert,
+  asZxid,
   counterOf,
   ErrorCode,
   JuteReader,
@@ -275,14 +276,13 @@ export class LeaderBroadcast implements ProposalListener {
     this.#requests?.onCommitted(zxid);
   }
 
-  /** The last acknowledged zxid of each voter. */
+  /** The last acknowledged zxid of each voter that gets the proposals; -1 until it serves. */
   #ackedZxids(): Map<number, Zxid> {
     const { ensemble, durableZxid } = this.#context;
     const acked = new Map<number, Zxid>([[ensemble.myId, durableZxid]]);
     for (const link of this.#links.all()) {
-      if (link.stage === LearnerStage.serving && link.type === 'participant') {
-        acked.set(link.sid, link.ackedZxid);
-      }
+      if (!link.isForwarding || link.type !== 'participant') continue;
+      acked.set(link.sid, link.stage === LearnerStage.serving ? link.ackedZxid : asZxid(-1));
     }
     return acked;
   }

@@ -376,6 +376,8 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     if (this.#broadcast.hasResigned) return this.#end({ code: 'resigned' });
     if (this.#phase === 'broadcast') {
       if (isWholeTick && !this.#hasQuorum()) return this.#end({ code: 'quorumLost' });
+      // An oracle may stand in for a follower that was dropped.
+      this.onPacketsHandled();
       this.#broadcast.ping();
     } else if (this.#phase === 'sync' && this.#hasQuorum(true)) {
       // Learners that have the history wait for the others, and must hear something meanwhile. An
