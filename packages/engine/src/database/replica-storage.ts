@@ -51,7 +51,6 @@ export class ReplicaStorage {
   #log: TransactionLog | null = null;
   #snapshots: SnapshotSchedule | null = null;
   #directories: DataDirectories | null = null;
-  #doubt: StorageError | null = null;
   /** Callbacks that wait until log and snapshots are closed; null when they are not closing. */
   #closing: DiskDone[] | null = null;
   #adoption: DiskDone | null = null;
@@ -122,12 +121,12 @@ export class ReplicaStorage {
 
   /** Whether the files are not trusted, so that only a snapshot from a leader helps. */
   get isDistrusted(): boolean {
-    return this.#doubt !== null;
+    return this.history.doubt !== null;
   }
 
   /** Why the files are not trusted; null when they are. */
   get doubt(): StorageError | null {
-    return this.#doubt;
+    return this.history.doubt;
   }
 
   /**
@@ -152,7 +151,7 @@ export class ReplicaStorage {
     const { disk } = this.#ports;
     const directories = openDataDirectories(disk, dataDir, dataLogDir, snapshot.datadirAutocreate);
     this.#directories = directories;
-    this.#doubt = error;
+    this.history.doubt = error;
     // Otherwise an incomplete snapshot would stay until the next start.
     removeLeftovers(disk, directories);
     this.#database.reset();
@@ -171,8 +170,9 @@ export class ReplicaStorage {
   }
 
   #recover(): RecoveryReport {
+    // Each recovery proves the files anew.
+    this.history.doubt = null;
     const report = this.history.recover(this.#database);
-    this.#doubt = null;
     this.#directories = report.directories;
     const snapshotZxid = report.snapshot?.zxid ?? 0;
     const acceptedZxid = this.history.record?.acceptedZxid ?? -1;
@@ -350,7 +350,7 @@ export class ReplicaStorage {
       if (error !== null) return done(error);
       try {
         this.history.settingAside(() => finishAdoption(disk, dataDir, dataLogDir));
-        this.#doubt = null;
+        this.history.doubt = null;
       } catch (cause) {
         if (!(cause instanceof DiskError)) throw cause;
         return done(cause);

@@ -34,6 +34,8 @@ import type { Database } from './database.ts';
 import { areMixed, doubtOf, isAcceptable } from './history-proof.ts';
 
 export class StoredHistory {
+  /** Why the files are not trusted; null when they are. */
+  doubt: StorageError | null = null;
   readonly #disk: Disk;
   readonly #ports: Ports;
   readonly #config: ReplicaConfig;
@@ -62,19 +64,18 @@ export class StoredHistory {
     return this.#record;
   }
 
-  /** Changes the record, durably. Writes nothing when it stays the same. */
+  /**
+   * Changes the record, durably. Writes nothing when it stays the same, or while the files are not
+   * trusted: a record beside them would make the next start trust them. The change then stays in
+   * memory, and is written with the first one after they are replaced.
+   */
   update(change: Partial<HistoryRecord>): void {
     const record = { ...(this.#record ?? noRecord), ...change };
     if (this.#isWritten && isSame(record, this.#record)) return;
-    writeHistoryRecord(this.#disk, this.#directories, record);
+    const isTrusted = this.doubt === null;
+    if (isTrusted) writeHistoryRecord(this.#disk, this.#directories, record);
     this.#record = record;
-    this.#isWritten = true;
-  }
-
-  /** Changes the record in memory, until the next `update` writes it. */
-  assume(change: Partial<HistoryRecord>): void {
-    this.#record = { ...(this.#record ?? noRecord), ...change };
-    this.#isWritten = false;
+    this.#isWritten = isTrusted;
   }
 
   /**

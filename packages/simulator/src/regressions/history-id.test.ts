@@ -197,6 +197,19 @@ test('logs that were lost after ZooKeeper has run are still missed at the second
   assert.deepEqual(served(cluster, '/acknowledged'), [1, 2, 3]);
 });
 
+test('no caller can write a history record beside files that are not trusted', () => {
+  const cluster = new ScriptedCluster({ config: { ...autocreate, dataLogDir: '/logs' } }).start();
+  write(cluster, '/acknowledged');
+  for (const each of cluster.members) each.crash('kill');
+  const member = cluster.member(2);
+  member.disk.removeDirectory(member.logDirectory);
+  start(cluster, 2);
+  const storage = member.replica?.member?.context.storage;
+  assert.equal(storage?.isDistrusted, true);
+  storage.history.update({ epoch: 9 });
+  assert.equal(member.disk.sizeBytes(`${member.logDirectory}/historyId`), -1);
+});
+
 test('an accepted loss ends one wait, and the lost writes are set aside when they return', () => {
   const cluster = staleAndEmpty();
   start(cluster, 1, 2);

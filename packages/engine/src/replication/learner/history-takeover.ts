@@ -243,9 +243,7 @@ export class HistoryTakeover implements TimerListener {
     recent.clear();
     assert(state.lastProcessedZxid === zxid, 'a snapshot ends at the zxid of SNAP');
     // If the role ends while the snapshot gets its name, the member has the history, and counts.
-    if (this.#context.durableZxid <= 0 && !storage.isDistrusted) {
-      storage.history.update(identityOf(this.identity));
-    }
+    if (this.#context.durableZxid <= 0) storage.history.update(identityOf(this.identity));
     // The snapshot takes this member into the epoch, so the epoch's configuration comes first. With
     // an older one, it could be elected by voters that are no quorum any more.
     const config = readConfigText(this.configText ?? state.tree.configText);

@@ -141,9 +141,7 @@ export class MemberContext {
     // so that no quorum has the id any more.
     const isOutdated = history.record.epoch < storedEpoch;
     const change = isOutdated ? { isFinal: false, keepers: [], durableZxids: [] } : {};
-    // A record in a new directory of logs would make the next start trust it.
-    if (this.storage.isDistrusted) history.assume({ epoch, ...change });
-    else history.update({ epoch, ...change });
+    history.update({ epoch, ...change });
   }
 
   /**
