@@ -414,7 +414,8 @@ export class Member implements RoleEvents, TimerListener {
 
   /** Takes the claim in a vote, and starts the election again if other votes count now. */
   #onClaim(sid: number, notification: Notification): void {
-    const { claims } = this.context;
+    const { claims, hold } = this.context;
+    hold.onVote(sid, notification.state === PeerState.looking);
     const before = claims.decisions;
     claims.hearVote(sid, notification, this.#isElecting);
     if (claims.decisions === before) return;

@@ -120,6 +120,8 @@ test('a minority answers nothing, not even pings, and closes each connection in 
   const { cluster, leader, near, far } = running();
   const short = open(cluster, near, 4500);
   const long = open(cluster, near);
+  // The third of a session counts from the last PING.
+  cluster.until(() => near.replica?.member?.context.hold.unheardMs === 0);
   far.crash('kill');
   leader.crash('kill');
   cluster.until(() => near.role === 'looking');

@@ -11,6 +11,7 @@ import { AgreedHistory } from '../checkers/agreed-history.ts';
 import { Configurations } from '../checkers/configurations.ts';
 import type { CheckerHost, ConnectionChecker } from '../checkers/connection-checker.ts';
 import { DurabilityChecker } from '../checkers/durability-checker.ts';
+import { HoldChecker } from '../checkers/hold-checker.ts';
 import { IsolationChecker } from '../checkers/isolation-checker.ts';
 import { LeadershipChecker } from '../checkers/leadership-checker.ts';
 import { MembershipChecker } from '../checkers/membership-checker.ts';
@@ -66,6 +67,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
   readonly #roleZxids = new Map<EnsembleMember, number>();
   readonly #membership: MembershipChecker;
   readonly #isolation: IsolationChecker;
+  readonly #holds: HoldChecker;
   readonly #service: ServiceChecker;
   readonly #durability: DurabilityChecker;
   readonly #recovery: RecoveryChecker;
@@ -87,6 +89,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
       const inForce = this.#membership.onCommitted(this.nowMs());
       if (inForce !== null) this.logEvent(`committed: ${inForce.replaceAll('\n', ', ')}`);
       this.sessions.onCommitted(this.history.last);
+      this.#holds.onCommitted(this.history.last);
       this.deadlines.onCommitted(this.history.last);
       this.#durability.onCommitted(transaction.zxid);
     });
@@ -120,6 +123,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     const patienceMs = 9 * tickTimeMs;
     const { members, fabric } = this;
     this.#isolation = new IsolationChecker(members, configurations, fabric, patienceMs);
+    this.#holds = new HoldChecker(members, this.clients, fabric, tickTimeMs);
     this.#service = new ServiceChecker(members, configurations, fabric, tickTimeMs);
     // A member that reaches its leader only for a moment is not cut off continuously.
     this.fabric.onFreed = () => this.#isolation.check(this.nowMs());
@@ -314,6 +318,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
       onSessionExpired: (member, session) => {
         this.logEvent(`${member.id} lets ${session} expire`);
         this.sessions.onExpired(member, session);
+        this.#holds.onExpired(member, session, this.nowMs());
       },
       onSnapshotWritten: (member, elapsedMs) => {
         this.#recovery.onSnapshotWritten(member, this.nowMs() - elapsedMs);
@@ -372,6 +377,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
 
   #observe(): void {
     this.#isolation.check(this.nowMs());
+    this.#holds.observe(this.nowMs());
     this.deadlines.check(this.nowMs());
     this.#recovery.check();
     this.#service.check(this.nowMs());

@@ -42,4 +42,12 @@ export const holdMutants: readonly Mutant[] = [
     find: 'if (!hold.areMovesLogged || !mayLive)',
     replace: 'if (true)',
   },
+  {
+    name: 'hold-counted-from-its-start',
+    fault: 'a member that was cut off holds its connections while their sessions expire',
+    detectedBy: { script: 'held-sessions.test.ts' },
+    file: 'engine/replication/state/election-hold.js',
+    find: 'Math.max(elapsedMs, this.unheardMs)',
+    replace: 'elapsedMs',
+  },
 ];

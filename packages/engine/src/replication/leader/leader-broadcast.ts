@@ -24,6 +24,7 @@ import { moveXid } from '../../sessions/session.ts';
 import { int32At, typeIn } from '../../transactions/transaction-bytes.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
 import type { LearnerHandlers } from '../learner-master/learner-handlers.ts';
+import type { LearnerMaster } from '../learner-master/learner-master.ts';
 import type { MemberContext, RoleEvents } from '../state/member-context.ts';
 import { beginPacket, endPacket, PacketType, writeBarePacket } from '../wire/quorum-packet.ts';
 import { agreedZxid } from './commit-rule.ts';
@@ -34,6 +35,7 @@ import { QuorumRounds } from './quorum-rounds.ts';
 
 export class LeaderBroadcast implements ProposalListener {
   readonly #context: MemberContext;
+  readonly #master: LearnerMaster;
   readonly #links: LearnerHandlers;
   readonly #toFollowers: JuteWriter;
   readonly #toObservers: JuteWriter;
@@ -57,10 +59,12 @@ export class LeaderBroadcast implements ProposalListener {
 
   constructor(
     context: MemberContext,
-    links: LearnerHandlers,
+    master: LearnerMaster,
     followers: FollowerWait,
     events: RoleEvents,
   ) {
+    const links = master.learners;
+    this.#master = master;
     this.#followers = followers;
     this.#context = context;
     this.#rounds = new QuorumRounds(context.config.limits.quorumRoundsUnderWayMax);
@@ -245,7 +249,7 @@ export class LeaderBroadcast implements ProposalListener {
     this.#rounds.onPingSent();
     for (const link of this.#links.all()) {
       if (link.stage === LearnerStage.serving) {
-        writeBarePacket(this.#links.outboxOf(link), PacketType.ping, newest);
+        this.#master.ping(link, newest);
         link.askedRound = this.#rounds.sent;
       }
     }

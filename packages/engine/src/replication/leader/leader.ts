@@ -78,7 +78,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     this.#learners = this.#master.learners;
     this.#deadlines = this.#master.deadlines;
     this.#followers = new FollowerWait(context, this.#master);
-    this.#broadcast = new LeaderBroadcast(context, this.#learners, this.#followers, events);
+    this.#broadcast = new LeaderBroadcast(context, this.#master, this.#followers, events);
     this.#history = new LeaderHistory(context, this.#master);
     this.#laterEpochs = new LaterEpochClaims(ensemble.initLimitTicks * context.config.tickTimeMs);
   }
@@ -369,7 +369,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
    */
   onTimer(): void {
     if (this.#phase === 'ended') return;
-    const { clock, config } = this.#context;
+    const { clock, config, hold } = this.#context;
     this.#timer = clock.startTimer(config.tickTimeMs / 2, this, 0);
     const isWholeTick = this.#deadlines.onHalfTick();
     this.#master.disconnectOverdue(this.#context.recent.newestZxid);
@@ -378,6 +378,8 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
       if (isWholeTick && !this.#hasQuorum()) return this.#end({ code: 'quorumLost' });
       // An oracle may stand in for a follower that was dropped.
       this.onPacketsHandled();
+      const sentMs = clock.monotonicMs();
+      this.#broadcast.confirmQuorum(() => hold.onHeard(sentMs));
       this.#broadcast.ping();
     } else if (this.#phase === 'sync' && this.#hasQuorum(true)) {
       // Learners that have the history wait for the others, and must hear something meanwhile. An

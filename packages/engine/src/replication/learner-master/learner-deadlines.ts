@@ -49,7 +49,12 @@ export class LearnerDeadlines {
    * its silence.
    */
   wasHeard(link: LearnerHandler): boolean {
-    return this.#halfTicks - link.lastHeardHalfTick <= 2;
+    return this.silentHalfTicks(link) <= 2;
+  }
+
+  /** Number of half ticks that have ended since a learner has sent something. */
+  silentHalfTicks(link: LearnerHandler): number {
+    return this.#halfTicks - link.lastHeardHalfTick;
   }
 
   /** Extends the deadline of a learner that connects, makes progress or sends something. */

@@ -10,6 +10,7 @@ import type { ListenFailure } from '../../base/role-end-reason.ts';
 import { formatQuorumConfig, type QuorumConfig } from '../../quorum/quorum-config.ts';
 import type { MemberContext } from '../state/member-context.ts';
 import { areForeign, claimPacketType, writeClaim } from '../wire/history-claim.ts';
+import { writePing } from '../wire/ping.ts';
 import { beginPacket, endPacket, PacketType } from '../wire/quorum-packet.ts';
 import { schemeList } from '../wire/scheme-list.ts';
 import { LearnerAcceptor } from './learner-acceptor.ts';
@@ -176,6 +177,19 @@ export class LearnerMaster implements PeerStreamEvents {
       learner.sid,
       `${learnerText(learner)} at ${zxid} gets a ${kind}`,
     );
+  }
+
+  /**
+   * Sends a PING. A learner that can hold its connections is told when this member has not heard
+   * it, or was not heard itself, for longer than the half tick between two PINGs (`ElectionHold`).
+   */
+  ping(learner: LearnerHandler, zxid: number): void {
+    const { hold, config } = this.#context;
+    const halfTickMs = config.tickTimeMs / 2;
+    const own = Math.floor(hold.unheardMs / halfTickMs);
+    const halfTicks = Math.max(own, this.deadlines.silentHalfTicks(learner));
+    const overdueMs = learner.claim === null ? 0 : Math.ceil((halfTicks - 1) * halfTickMs);
+    writePing(this.learners.outboxOf(learner), zxid, overdueMs);
   }
 
   /** Tells the learners the identity of the history. */

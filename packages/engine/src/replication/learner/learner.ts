@@ -33,6 +33,7 @@ import {
   writeClaim,
 } from '../wire/history-claim.ts';
 import { PacketReader, type PacketReceiver } from '../wire/packet-reader.ts';
+import { readOverdueMs } from '../wire/ping.ts';
 import {
   beginPacket,
   dataReader,
@@ -436,7 +437,7 @@ export class Learner
       case PacketType.upToDate:
         return this.#onUpToDate(packet);
       case PacketType.ping:
-        return this.#forwardedWrites.answerPing(packet.zxid);
+        return this.#onPing(packet);
       case PacketType.revalidate:
         if (!this.#forwardedWrites.onRevalidated(dataReader(packet, this.#data)))
           this.refuse(packet);
@@ -451,6 +452,12 @@ export class Learner
       default:
         return this.refuse(packet);
     }
+  }
+
+  #onPing(packet: ReceivedPacket): void {
+    const { hold, clock } = this.#context;
+    hold.onHeard(clock.monotonicMs() - readOverdueMs(dataReader(packet, this.#data)));
+    this.#forwardedWrites.answerPing(packet.zxid);
   }
 
   /**

@@ -251,8 +251,7 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener, Observe
     }
     this.#master.disconnectOverdue(this.newestZxid);
     for (const link of this.#observers.all()) {
-      if (link.stage !== LearnerStage.serving) continue;
-      writeBarePacket(this.#observers.outboxOf(link), PacketType.ping, state.lastProcessedZxid);
+      if (link.stage === LearnerStage.serving) this.#master.ping(link, state.lastProcessedZxid);
     }
     this.#context.endTurn();
   }

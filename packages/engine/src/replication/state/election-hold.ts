@@ -6,7 +6,7 @@
  * replies to pending writes among them (`HeldRoute`), and the reads that waited for these collect
  * in the outboxes. When the member serves again, it sends them, and submits the other writes again.
  *
- * This is safe because of five rules:
+ * This is safe because of six rules:
  *
  * 1. **Nothing uncommitted is seen.** The outboxes are sent only if the member serves with a
  *    history that extends everything it has applied. A TRUNC, a SNAP or a reload closes all
@@ -24,6 +24,12 @@
  *    session, and gives up after two thirds of the timeout, so a hold lasts at most one third.
  * 5. **No event is missed.** Only the znode of the configuration changes without a transaction, so
  *    another configuration closes all connections.
+ * 6. **No session expires for it.** A leader may run without this member, and count down its
+ *    sessions since it has last heard of them. A client was silent for up to a third of the timeout
+ *    by then, and needs a third to move. So the third of a hold counts from the last report that a
+ *    leader with a quorum has received, however late the role ends. Only when a quorum is looking
+ *    for a leader does it count from then: the lost leader can commit no expiry, and the next one
+ *    gives each session its whole timeout.
  */
 
 import type { EnsembleConfig } from '../../base/ensemble-config.ts';
@@ -57,6 +63,10 @@ export class ElectionHold implements TimerListener {
   #held: ClientConnection[] = [];
   #closed: Partial<Record<HoldEndReason, number>> = {};
   #sinceMs = 0;
+  /** When the countdown of this member's sessions can have begun at the earliest; see rule 6. */
+  #heardMs = 0;
+  /** The voters that have said since then that they are looking, and when they last did. */
+  readonly #lookingMs = new Map<number, number>();
   #timer = 0;
   /** The epoch in which the member has served last, and the configuration at its end. */
   #epoch = 0;
@@ -76,6 +86,24 @@ export class ElectionHold implements TimerListener {
     return this.#route;
   }
 
+  /** Time since a leader with a quorum has last heard of this member's sessions, ms. */
+  get unheardMs(): number {
+    return this.#context.clock.monotonicMs() - this.#heardMs;
+  }
+
+  /** Records that a leader with a quorum has heard of this member's sessions up to `ms`. */
+  onHeard(ms: number): void {
+    this.#heardMs = ms;
+    this.#lookingMs.clear();
+  }
+
+  /** Records whether another voter is looking for a leader. */
+  onVote(sid: number, isLooking: boolean): void {
+    if (isLooking) this.#lookingMs.set(sid, this.#context.clock.monotonicMs());
+    else this.#lookingMs.delete(sid);
+    if (this.#route !== null) this.#countLooking();
+  }
+
   /** Stops serving. Holds the connections for which that is safe, and closes the others. */
   begin(): void {
     const { intake, applier, clock, membership } = this.#context;
@@ -92,6 +120,7 @@ export class ElectionHold implements TimerListener {
     this.#held.sort((a, b) => b.sessionTimeoutMs - a.sessionTimeoutMs);
     this.#route = new HeldRoute(applier, intake);
     intake.hold(new Set(this.#held), this.#route);
+    this.#countLooking();
     this.#closeOverdue();
   }
 
@@ -102,7 +131,8 @@ export class ElectionHold implements TimerListener {
    *   writes of moved sessions in the leader's place, which ZooKeeper does not do.
    */
   onServing(epoch: number, isBehindFollower: boolean): void {
-    const { intake, membership } = this.#context;
+    const { intake, membership, clock } = this.#context;
+    this.onHeard(clock.monotonicMs());
     const isNext = epoch === this.#epoch + 1;
     this.#epoch = epoch;
     if (this.#route === null) return;
@@ -136,12 +166,22 @@ export class ElectionHold implements TimerListener {
     return session.hasMoved || session.closing || connection.isExpiring ? 'session' : null;
   }
 
+  #countLooking(): void {
+    const { membership, ensemble } = this.#context;
+    const tracker = membership.view.newTracker();
+    for (const sid of [ensemble.myId, ...this.#lookingMs.keys()]) tracker.addAck(sid);
+    if (!tracker.hasAllQuorums()) return;
+    this.#heardMs = Math.max(this.#heardMs, Math.min(this.#sinceMs, ...this.#lookingMs.values()));
+  }
+
   #closeOverdue(): void {
     const { clock } = this.#context;
     clock.cancelTimer(this.#timer);
     const elapsedMs = clock.monotonicMs() - this.#sinceMs;
+    const usedMs = Math.max(elapsedMs, this.unheardMs);
     for (let last = this.#held.at(-1); last !== undefined; last = this.#held.at(-1)) {
-      const leftMs = Math.min(this.limitMs, Math.floor(last.sessionTimeoutMs / 3)) - elapsedMs;
+      const thirdMs = Math.floor(last.sessionTimeoutMs / 3);
+      const leftMs = Math.min(this.limitMs - elapsedMs, thirdMs - usedMs);
       if (leftMs > 0) {
         this.#timer = clock.startTimer(Math.ceil(leftMs), this, 0);
         return;
