@@ -99,7 +99,7 @@ export interface PeerNetwork {
   /** Opens a stream. `onPeerOpened`, or `onPeerClosed` within `timeoutMs`, follows. */
   dial(target: DialTarget, timeoutMs: number, events: PeerStreamEvents): PeerStreamId;
   /**
-   * Checks that the peer of an accepted stream has proved to be the server that it claims to be.
+   * Checks that the peer of a stream has proved to be the server that it claims to be.
    * Call it before the claim has any effect.
    *
    * @returns why the stream has to be closed; null when the peer is admitted

@@ -21,6 +21,7 @@ import type { QuorumView } from '../quorum/quorum-view.ts';
 import type { ElectionNotice } from './election-notice.ts';
 import { encodeInitialMessage, type InitialMessage } from './initial-message.ts';
 import { Peer, redialMsMax, redialMsMin, Stream } from './link-state.ts';
+import { decodeNotification } from './notification.ts';
 
 /** Options of the links. */
 export interface ElectionLinkOptions {
@@ -352,16 +353,39 @@ export class ElectionLinks implements PeerStreamEvents, TimerListener {
       this.#refuse(stream, `it announces a message of ${length} bytes`);
     return {
       onFrame: (bytes, start, end) => {
-        const sid = stream.peer?.sid;
-        if (sid === undefined || start === end) refuse(0);
-        else {
-          if (stream.address !== null) stream.peer?.onAnswered(stream.address);
-          this.#events.onMessage(sid, bytes, start, end);
-        }
+        if (start === end) refuse(0);
+        else if (stream.address !== null) this.#checkSender(stream, bytes, start, end);
+        const { peer, address } = stream;
+        if (peer === null || stream.phase !== 'link') return false;
+        if (address !== null) peer.onAnswered(address);
+        this.#events.onMessage(peer.sid, bytes, start, end);
         return stream.phase === 'link';
       },
       onBadLength: refuse,
     };
+  }
+
+  /**
+   * Gives a dialled stream to the server that answers on it. An address can lead to another member
+   * than the dialled one, whose vote would then count twice.
+   */
+  #checkSender(stream: Stream, bytes: Uint8Array, start: number, end: number): void {
+    const notification = decodeNotification(bytes, start, end);
+    const sid = 'senderId' in notification ? notification.senderId : undefined;
+    const dialled = stream.peer;
+    if (sid === undefined || dialled === null || sid === dialled.sid) return;
+    const text = `server ${sid} answers at ${stream.from}, the address of server ${dialled.sid}. Check the line server.${dialled.sid} and what its host resolves to`;
+    this.#events.onNotice({ kind: 'other id', sid: dialled.sid, text });
+    const isAdmitted =
+      sid !== this.#options.myId &&
+      this.#network.checkClaim(stream.id, this.#view.claimOf(sid)) === null;
+    dialled.link = null;
+    if (isAdmitted) this.#establish(stream, this.#peer(sid));
+    else this.#drop(stream);
+    dialled.pendingMessage ??= dialled.sentMessage;
+    dialled.isUnreachable = true;
+    this.#dialLater(dialled);
+    this.#events.onUnreachable(dialled.sid);
   }
 
   #refuse(stream: Stream, why: string, sid = stream.peer?.sid ?? null): void {

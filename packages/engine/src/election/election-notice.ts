@@ -5,6 +5,7 @@ export interface ElectionNotice {
     | 'refused stream'
     | 'unknown server'
     | 'own id'
+    | 'other id'
     | 'malformed notification'
     | 'malformed configuration'
     | 'other configuration';

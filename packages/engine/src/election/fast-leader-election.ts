@@ -26,7 +26,7 @@ import { type Candidate, isBetter, isSameVote, noCandidate, PeerState, type Vote
 
 /** The election algorithm of one member. */
 export class FastLeaderElection implements TimerListener {
-  /** Whether the last vote of a member had a claim. Those of Java and of 61038951 have none. */
+  /** Whether the last vote of a member had a claim. Those of Java and before 0.3.0 have none. */
   readonly sendsClaims: Map<number, boolean> = new Map();
   readonly #myId: number;
   readonly #timing: ElectionTiming;
@@ -527,6 +527,7 @@ export class FastLeaderElection implements TimerListener {
       version: 2,
       configText,
       claimText: this.#outputs.claims?.ownText(),
+      senderId: this.#myId,
     });
   }
 

@@ -13,7 +13,8 @@ import { type Candidate, noCandidate, PeerState } from './vote.ts';
  *     bytes int   version          2; 1 is without what follows int   length bytes configuration
  *     UTF-8
  *
- * Meerkat appends its claim (`history-claim.ts`) as a string. ZooKeeper does not read that far.
+ * Meerkat appends its claim (`history-claim.ts`) as a string, and then its id as a long. ZooKeeper
+ * does not read that far.
  */
 export interface Notification extends Candidate {
   readonly state: PeerState;
@@ -24,6 +25,8 @@ export interface Notification extends Candidate {
   readonly configText: string | null;
   /** The sender's claim about its files; absent when it makes none. */
   readonly claimText?: string | undefined;
+  /** The sender's id; absent when it does not say. */
+  readonly senderId?: number;
 }
 
 /** Why bytes are no notification. */
@@ -42,7 +45,9 @@ export function encodeNotification(notification: Notification): Uint8Array {
   writer.writeLongFromDouble(notification.peerEpoch);
   writer.writeInt(notificationVersion);
   writer.writeString(notification.configText ?? '');
-  if (notification.claimText !== undefined) writer.writeString(notification.claimText);
+  const { claimText, senderId } = notification;
+  if (claimText !== undefined || senderId !== undefined) writer.writeString(claimText ?? '');
+  if (senderId !== undefined) writer.writeLongFromDouble(senderId);
   writer.view.setInt32(lengthAt, writer.length - 4);
   return writer.toBytes();
 }
@@ -84,10 +89,17 @@ export function decodeNotification(
   const textAt = start + configAt;
   const configText = decodeUtf8(bytes, textAt, textAt + textBytes);
   const claimAt = configAt + textBytes + 4;
-  const claimBytes = claimAt > length ? 0 : view.getInt32(claimAt - 4);
-  if (claimBytes <= 0 || claimBytes > length - claimAt) return { ...vote, version, configText };
-  const claimText = decodeUtf8(bytes, start + claimAt, start + claimAt + claimBytes);
-  return { ...vote, version, configText, claimText };
+  const claimBytes = claimAt > length ? -1 : view.getInt32(claimAt - 4);
+  const idAt = claimAt + claimBytes;
+  if (claimBytes < 0 || idAt > length) return { ...vote, version, configText };
+  const senderId = idAt + 8 > length ? -1 : longAt(view, idAt);
+  return {
+    ...vote,
+    version,
+    configText,
+    ...(claimBytes > 0 && { claimText: decodeUtf8(bytes, start + claimAt, start + idAt) }),
+    ...(Number.isSafeInteger(senderId) && senderId >= 0 && { senderId }),
+  };
 }
 
 const notificationVersion = 2;

@@ -61,12 +61,12 @@ function plainHandshake(packet: DataView): Uint8Array {
   return new Uint8Array(plain.buffer);
 }
 
-/** Returns a vote without its claim; null for other messages. */
+/** Returns a vote without its claim and its sender's id; null for other messages. */
 function plainVote(message: DataView): Uint8Array | null {
   const { byteLength } = message;
   if (byteLength <= configStart || message.getInt32(0) !== byteLength - 4) return null;
   const claimAt = configStart + message.getUint32(configStart - 4);
-  if (claimAt + 4 >= byteLength || message.getInt32(claimAt) !== byteLength - claimAt - 4) {
+  if (claimAt + 4 >= byteLength || message.getInt32(claimAt) !== byteLength - claimAt - 12) {
     return null;
   }
   const plain = copyOf(message, claimAt);

@@ -35,6 +35,19 @@ function assertNoLinkLost(cluster: ScriptedCluster): void {
   );
 }
 
+test('a vote counts under the id of its sender, not under the id that was dialled', () => {
+  const cluster = new ScriptedCluster({ voters: 5 });
+  cluster.fabric.misdirect('host2', 'host1');
+  for (const id of [1, 5]) cluster.member(id).start();
+  for (let ms = 0; ms < 10_000; ms += 10) {
+    cluster.advance(10);
+    assert.equal(cluster.member(5).replica?.member?.phase, 'election');
+  }
+  assert.ok(cluster.notices.some((text) => text.includes('server 1 answers at host2:3888')));
+  cluster.member(3).start();
+  cluster.until(() => [1, 3, 5].every((id) => cluster.member(id).isServing), 2000);
+});
+
 test('a client that moves from an observer to its follower disconnects no other client', () => {
   const { cluster, observer, follower } = observed();
   cluster.notices.length = 0;

@@ -81,8 +81,8 @@ export class StreamEnd {
   events: PeerStreamEvents | null = null;
   /** The first message of a dialled stream. */
   hello: Uint8Array | null = null;
-  /** The host at the other end of an accepted stream. */
-  acceptedFrom = '';
+  /** The host at the other end. */
+  peerHost = '';
   isReading = true;
   isOver = false;
   #stream: Stream | null = null;

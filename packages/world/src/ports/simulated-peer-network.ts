@@ -43,6 +43,7 @@ export class PeerFabric {
   readonly #listeners = new Map<string, Listener>();
   readonly #blocked = new Set<string>();
   readonly #slow = new Map<string, number>();
+  readonly #misdirected = new Map<string, string>();
   #streams: Stream[] = [];
   #lastId = 0;
 
@@ -71,8 +72,14 @@ export class PeerFabric {
     else this.#slow.delete(`${from}>${to}`);
   }
 
-  /** Removes all blocks and additional latencies. */
+  /** Lets new streams to a host reach another one, as an outdated record in DNS does. */
+  misdirect(host: string, to: string): void {
+    this.#misdirected.set(host, to);
+  }
+
+  /** Removes all blocks, additional latencies and misdirections. */
   heal(): void {
+    this.#misdirected.clear();
     this.#blocked.clear();
     this.#slow.clear();
     this.onFreed();
@@ -170,7 +177,8 @@ export class PeerFabric {
     timeoutMs: number,
     end: StreamEnd,
   ): void {
-    const to = { host: address.host.replace(/^(host\d+)\..*$/, '$1'), port: address.port };
+    const host = address.host.replace(/^(host\d+)\..*$/, '$1');
+    const to = { host: this.#misdirected.get(host) ?? host, port: address.port };
     const isOpen = this.reaches(from.host, to.host) && this.reaches(to.host, from.host);
     if (!isOpen) {
       const waitMs = Math.min(timeoutMs, this.options.redialMs ?? timeoutMs);
@@ -201,6 +209,7 @@ export class PeerFabric {
   #open(dialler: StreamEnd, listener: Listener): void {
     // A process that has ended meanwhile does not connect.
     if (dialler.isOver || dialler.network.isDown) return;
+    dialler.peerHost = listener.network.host;
     const acceptor = listener.network.newEnd();
     const stream = new Stream(this, dialler, acceptor, listener.port);
     this.#streams.push(stream);
@@ -271,7 +280,7 @@ export class SimulatedPeerNetwork implements PeerNetwork {
   }
 
   checkClaim(id: PeerStreamId, claim: ServerClaim): string | null {
-    const host = this.#ends.get(id)?.acceptedFrom ?? '';
+    const host = this.#ends.get(id)?.peerHost ?? '';
     return this.#fabric.canProve(host, claim) ? null : unprovedText;
   }
 
@@ -309,7 +318,7 @@ export class SimulatedPeerNetwork implements PeerNetwork {
       if (!this.#ends.has(end.id)) return;
       // Closing a port resets the streams that it has not accepted yet.
       if (!this.#listeners.has(listener.id)) return stream.cut();
-      end.acceptedFrom = from.host;
+      end.peerHost = from.host;
       end.events = listener.events.onPeerAccepted(listener.id, end.id, from);
       end.opened(stream);
     });
