@@ -12,9 +12,9 @@ export function checkLinkLoss(why: string): void {
   throw new Violation('members accept the packets of other members', why);
 }
 
-/** A stream closed, or the peer is silent or slow. */
+/** A stream closed, or the peer is silent, slow or busy. */
 const networkReasons =
-  /by the peer|connection refused|timed out|leaderSilent|has sent nothing|reads too slowly|does not acknowledge proposals|did not arrive in time/;
+  /by the peer|connection refused|timed out|leaderSilent|has sent nothing|reads too slowly|does not acknowledge proposals|did not arrive in time|too many observers/;
 /** The leadership or the membership has changed. */
 const ensembleReasons =
   /membersChanged|handedOver|steppedDown|resigned|quorumLost|epochTimeout|syncTimeout|voterAhead|laterEpoch|epochOutdated|voterLooking|zxidsExhausted|accepted epoch|newer configuration|another ensemble|cannot join epoch|connected again|gets a snapshot next time/;

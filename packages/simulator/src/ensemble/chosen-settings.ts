@@ -27,6 +27,7 @@ const plainEnsemble: Partial<EnsembleSettings> = {
   spares: 0,
   javaIds: [],
   electionHoldMs: 0,
+  tuning: { ensemble: {}, snapshot: {} },
   firstId: 1,
   clients: 3,
   tickTimeMs: 500,

@@ -17,6 +17,7 @@ import { drawHours } from '../faults/process-faults.ts';
 import { purgeFiles } from '../faults/purge.ts';
 import { drawLimits } from '../members/drawn-limits.ts';
 import { drawStorage, plainStorage } from '../members/drawn-storage.ts';
+import { drawTuning } from '../members/drawn-tuning.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import {
   drawHoldMs,
@@ -399,7 +400,8 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost, Aime
   }
 }
 
-function drawnSettings(
+/** Returns the settings of a seed. */
+export function drawnSettings(
   seed: number,
   random: SeededRandom,
   overrides: Partial<EnsembleSettings>,
@@ -414,7 +416,8 @@ function drawnSettings(
   const electionHoldMs = drawHoldMs(new SeededRandom(seed + holdSeed));
   const pair = 'voters' in overrides ? {} : drawPair(new SeededRandom(seed + pairSeed), members);
   const drawnOnes = { ...members, ...storage, ...atOnce, ...limits, ...pair, electionHoldMs };
-  const settings = { ...drawnOnes, ...overrides };
+  const tuning = drawTuning(new SeededRandom(seed + tuningSeed), members.tickTimeMs);
+  const settings = { ...drawnOnes, tuning, ...overrides };
   const drawn = drawSpares(new SeededRandom(seed + changesSeed), settings.voters);
   const spares = overrides.spares ?? drawn;
   const javaIds =
@@ -434,6 +437,7 @@ const aimedSeed = 23_000_003;
 const javaSeed = 29_000_003;
 const holdSeed = 31_000_003;
 const pairSeed = 37_000_003;
+const tuningSeed = 41_000_003;
 
 /** The default quota of 256 units takes about a millisecond. */
 const unitMs = 0.004;

@@ -14,6 +14,7 @@ import { ConfigurationFiles } from './configuration-files.ts';
 import { type DrawnLimits, plainLimits } from './drawn-limits.ts';
 import { type DrawnRoles, drawRoles, plainRoles } from './drawn-roles.ts';
 import { type DrawnStorage, plainStorage } from './drawn-storage.ts';
+import type { DrawnTuning } from './drawn-tuning.ts';
 import { clientPort, electionPort, observerMasterPort, quorumPort } from './ensemble-member.ts';
 
 /** The settings that are drawn from a seed before the simulation starts. */
@@ -58,6 +59,8 @@ export interface EnsembleSettings extends DrawnRoles, DrawnStorage, DrawnLimits 
   readonly electionHoldMs?: number;
   /** The one of two voters that the oracle chooses first. Default: there is no oracle. */
   readonly chosenId?: number;
+  /** Default: the engine's defaults. */
+  readonly tuning?: DrawnTuning;
 }
 
 /** Three voters on a fast network, with no clients and no faults. */
@@ -178,7 +181,11 @@ export function memberConfig(
       preAllocSizeKb: settings.preAllocSizeKb,
       txnLogSizeLimitKb: settings.logFileKb,
     },
-    snapshot: { ...base.snapshot, dbAutocreate: settings.dbAutocreate },
+    snapshot: {
+      ...base.snapshot,
+      ...settings.tuning?.snapshot,
+      dbAutocreate: settings.dbAutocreate,
+    },
     closeSessionTxnEnabled: settings.closeSessionTxnEnabled,
     digestEnabled: settings.digests,
     extendedTypesEnabled: true,
@@ -196,6 +203,7 @@ export function memberConfig(
         ? null
         : {
             ...defaultEnsembleConfig,
+            ...settings.tuning?.ensemble,
             myId: id,
             members: parseQuorumConfig(membersText(settings)),
             oracle: oracle === null ? null : { isChosen: () => oracle.chosenId === id },

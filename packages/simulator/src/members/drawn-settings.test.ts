@@ -1,0 +1,66 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { SeededRandom } from '@meerkat/world';
+import { drawnSettings } from '../ensemble/ensemble-simulation.ts';
+import { memberConfig } from './ensemble-settings.ts';
+
+/** The settings of the engine that have one value in all seeds, by the reason for that. */
+const undrawn: Record<string, string> = {
+  'The server acts on it, or it changes only a message or the first start':
+    'txnLog.fsyncWarningThresholdMs snapshot.retainCount snapshot.purgeIntervalMs snapshot.datadirAutocreate',
+  'It gives up a guarantee that the checkers demand':
+    'txnLog.forceSync snapshot.trustEmpty skipAcl watchReplay ensemble.repairJavaFollowers',
+  'Seeds reach the same code through snapCount': 'txnLog.snapSizeLimitKb',
+  'It changes only the encoding of a file, which the tests of storage cover':
+    'snapshot.compression emulate353TtlNodes',
+  'The deadlines of the checkers are computed for its default':
+    'ensemble.initLimitTicks ensemble.syncLimitTicks container.maxPerMinute',
+  'It makes a member refuse valid requests or clients, which the model does not predict': `
+    extendedTypesEnabled enforceQuota ensemble.eagerAclCheck ensemble.leaderServes ensemble.standaloneEnabled
+    largeRequestBytesMax largeRequestThresholdBytes requestThrottle.dropStale requestThrottle.staleConnectionCheck
+    requestThrottle.staleLatencyCheck requestThrottle.throttledOpWaitTimeMs connectionThrottle.tokens
+    connectionThrottle.fillTimeMs connectionThrottle.fillCount connectionThrottle.freezeTimeMs
+    connectionThrottle.dropIncrease connectionThrottle.dropDecrease connectionThrottle.decreaseRatio
+    connectionThrottle.weightEnabled connectionThrottle.localSessionWeight connectionThrottle.renewSessionWeight
+    connectionThrottle.globalSessionWeight limits.multiReadOperationsMax limits.multiReadBytesMax
+    limits.responseBytesMax limits.aclCharactersMax limits.authIdBytesMax limits.identityConnectionsMax
+    limits.addressSessionsMax limits.watchesMax limits.watchBytesMax limits.connectionWatchesMax
+    limits.connectionWatchBytesMax limits.repeatedEventsMax limits.transactionEventsMax limits.replayBytesMax
+    limits.replayListBytesMax limits.connectionReplayUnitsMax`,
+  'Simulated clients use neither TLS nor SASL, and the model has one digest scheme': `
+    digestAuth.enabled digestAuth.algorithm digestAuth.superDigest access.x509Enabled access.x509Superuser
+    access.certificateScheme access.saslEnabled access.saslSuperusers access.anySaslUserId access.ensembleNames
+    access.requiredSchemes access.isRequiredByOlderKey access.allowSaslFailedClients limits.signInTimeoutMs`,
+  'A simulated member has one address, on which nothing else listens':
+    'ensemble.election.multiAddressEnabled ensemble.election.listenAttemptsMax',
+  'It bounds more data than a seed writes':
+    'ensemble.observerMasterBytesMax limits.setAsideBytesMax limits.setAsideMax',
+  'Virtual time does not pass within a slice': 'limits.sliceMs',
+  'A member reads it from its disk at each start': 'ensemble.proposedMembers',
+};
+
+/** No key sets the limits between members. */
+const withoutKeys = ['ensemble.limits', 'ensemble.election.limits'];
+
+test('every setting of the engine is drawn by the seeds, or listed with a reason', () => {
+  const values = new Map<string, Set<string>>();
+  const collect = (settings: object, prefix: string): void => {
+    for (const [name, value] of Object.entries(settings)) {
+      const path = prefix + name;
+      if (withoutKeys.includes(path)) continue;
+      const isGroup = value?.constructor === Object && !['members', 'oracle'].includes(name);
+      if (isGroup) collect(value, `${path}.`);
+      else {
+        const text = JSON.stringify(value, (_, part) => (part instanceof Map ? [...part] : part));
+        values.set(path, (values.get(path) ?? new Set()).add(text));
+      }
+    }
+  };
+  for (let seed = 1; seed <= 100; seed++) {
+    const settings = drawnSettings(seed, new SeededRandom(seed), {});
+    collect(memberConfig(settings, settings.firstId), '');
+  }
+  const constant = [...values].filter(([, drawn]) => drawn.size === 1).map(([path]) => path);
+  const listed = Object.values(undrawn).flatMap((paths) => paths.trim().split(/\s+/));
+  assert.deepEqual(constant.sort(), listed.sort());
+});
