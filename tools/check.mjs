@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { checkCommitTitles } from './checks/commit-titles.mjs';
 import { repositoryFiles } from './checks/source-files.mjs';
 import { checkSourceStyle } from './checks/source-style.mjs';
+import { checkTestOnlySource } from './checks/test-only-source.mjs';
 import { installWhenNeeded, root, runTool } from './set-up.mjs';
 
 /** All checks in order. The later ones need the output of the compiler. */
@@ -28,6 +29,7 @@ const checks = [
       runTool('depcruise', ['packages', 'tests', 'bench', '--config', '.dependency-cruiser.cjs']),
   },
   { title: 'Style of comments, names and tests', run: checkSourceStyle },
+  { title: 'Source that only tests use', run: checkTestOnlySource },
   { title: 'Titles of commits', run: checkCommitTitles },
   { title: 'Paths and addresses of this machine', run: findTracesOfThisMachine },
 ];

@@ -1,46 +1,21 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import {
-  creatorAllAcl,
-  creatorAllAclBytes,
-  formatAcl,
-  formatPerms,
-  openAclUnsafe,
-  openAclUnsafeBytes,
-  parseAcls,
-  readAclUnsafe,
-  readAclUnsafeBytes,
-} from './acl.ts';
+import { creatorAllAcl, formatAcl, formatPerms, openAclUnsafe } from './acl.ts';
+import { JuteWriter } from './jute/jute-writer.ts';
+import { type Acl, writeAcl } from './records/generated.ts';
 
 test('the predefined ACLs have the bytes of Java', () => {
   assert.deepEqual(openAclUnsafe.map(formatAcl), ['world:anyone:cdrwa']);
   assert.deepEqual(creatorAllAcl.map(formatAcl), ['auth::cdrwa']);
-  assert.deepEqual(readAclUnsafe.map(formatAcl), ['world:anyone:r']);
-  const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
+  const hex = (acls: readonly Acl[]): string => {
+    const writer = new JuteWriter(64);
+    writer.writeInt(acls.length);
+    for (const acl of acls) writeAcl(writer, acl);
+    return Buffer.from(writer.toBytes()).toString('hex');
+  };
   const anyone = '00000005776f726c6400000006616e796f6e65';
-  assert.equal(hex(openAclUnsafeBytes), `000000010000001f${anyone}`);
-  assert.equal(hex(creatorAllAclBytes), '000000010000001f000000046175746800000000');
-  assert.equal(hex(readAclUnsafeBytes), `0000000100000001${anyone}`);
-});
-
-test('ACLs are parsed and formatted, also when an id has colons', () => {
-  const text = 'world:anyone:cdrwa,digest:user:hash=:rw,ip:::1/128:a,x509:CN=a:';
-  const { acls, problems } = parseAcls(text);
-  assert.deepEqual(problems, []);
-  assert.equal(acls.map(formatAcl).join(','), text);
-  assert.deepEqual(acls[1], { perms: 3, id: { scheme: 'digest', id: 'user:hash=' } });
-  assert.deepEqual(acls[2], { perms: 16, id: { scheme: 'ip', id: '::1/128' } });
-});
-
-test('invalid ACL entries are ignored and reported as by zkCli', () => {
-  assert.deepEqual(parseAcls('world,world:anyone:rx,a:b').problems, [
-    'world does not have the form scheme:id:perm',
-    'Unknown perm type: x',
-    'a:b does not have the form scheme:id:perm',
-  ]);
-  assert.deepEqual(parseAcls('world,world:anyone:rx').acls.map(formatAcl), ['world:anyone:r']);
-  assert.deepEqual(parseAcls('world:anyone:r,,').acls.length, 1);
-  assert.deepEqual(parseAcls('').problems, [' does not have the form scheme:id:perm']);
+  assert.equal(hex(openAclUnsafe), `000000010000001f${anyone}`);
+  assert.equal(hex(creatorAllAcl), '000000010000001f000000046175746800000000');
 });
 
 test('permissions are formatted as letters', () => {

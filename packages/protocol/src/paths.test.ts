@@ -4,13 +4,11 @@ import fc from 'fast-check';
 import { utf8 } from './jute/utf8.ts';
 import {
   checkPath,
-  formatSequentialSuffix,
   isSpecialPath,
   PathFault,
   pathFaultOf,
   pathFaultOffsetOf,
   sequentialSuffixBytesMax,
-  startOfName,
   writeSequentialSuffix,
 } from './paths.ts';
 
@@ -134,7 +132,6 @@ test('the suffix of a sequential znode has ten digits, and is negative after 2^3
     [-2147483648, '-2147483648'],
   ];
   for (const [number, suffix] of suffixes) {
-    assert.equal(formatSequentialSuffix(number), suffix);
     const target = new Uint8Array(3 + sequentialSuffixBytesMax);
     const end = writeSequentialSuffix(number, target, 3);
     assert.equal(new TextDecoder().decode(target.subarray(3, end)), suffix);
@@ -145,7 +142,7 @@ test('the suffix of a sequential znode has ten digits, and is negative after 2^3
       const end = writeSequentialSuffix(number, target, 0);
       assert.equal(
         new TextDecoder().decode(target.subarray(0, end)),
-        formatSequentialSuffix(number),
+        number < 0 ? `-${String(-number).padStart(9, '0')}` : String(number).padStart(10, '0'),
       );
     }),
   );
@@ -160,10 +157,4 @@ test('only the four system znodes are special paths', () => {
     const bytes = utf8(path);
     assert.equal(isSpecialPath(bytes, 0, bytes.length), false, path);
   }
-});
-
-test('startOfName finds the last name of a path', () => {
-  const bytes = utf8('/ab/cd');
-  assert.equal(startOfName(bytes, 0, bytes.length), 4);
-  assert.equal(startOfName(bytes, 0, 3), 1);
 });

@@ -74,13 +74,6 @@ export function isSpecialPath(bytes: Uint8Array, start: number, end: number): bo
   return false;
 }
 
-/** The offset of the last name in a path: after the last `/`. */
-export function startOfName(bytes: Uint8Array, start: number, end: number): number {
-  let at = end;
-  while (at > start && bytes[at - 1] !== slash) at--;
-  return at;
-}
-
 /** The length of the longest suffix of a sequential znode, `-2147483648`. */
 export const sequentialSuffixBytesMax = 11;
 
@@ -101,11 +94,6 @@ export function writeSequentialSuffix(number: number, target: Uint8Array, at: nu
     rest = Math.floor(rest / 10);
   }
   return start + digits;
-}
-
-/** Formats the suffix of a sequential znode as text. */
-export function formatSequentialSuffix(number: number): string {
-  return number < 0 ? `-${String(-number).padStart(9, '0')}` : String(number).padStart(10, '0');
 }
 
 const slash = 0x2f;

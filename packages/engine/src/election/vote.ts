@@ -38,11 +38,6 @@ export function isBetter(a: Candidate, b: Candidate, weightOfA: number): boolean
   return a.leader > b.leader;
 }
 
-/** Whether two candidates are equal in every field. */
-export function isSameCandidate(a: Candidate, b: Candidate): boolean {
-  return a.leader === b.leader && a.zxid === b.zxid && a.peerEpoch === b.peerEpoch;
-}
-
 /**
  * Whether two votes are for the same candidate (`Vote.equals`). If one of the voters is looking,
  * all fields count. Otherwise only leader and epoch do, because zxid and round may differ between

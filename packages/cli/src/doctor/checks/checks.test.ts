@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ArchiverStatus } from '@meerkat/archive';
 import { defaultReplicaConfig, parseQuorumConfig } from '@meerkat/engine';
-import { asZxid, openAclUnsafe, readAclUnsafe } from '@meerkat/protocol';
+import { anyoneIdUnsafe, asZxid, openAclUnsafe, Perms } from '@meerkat/protocol';
 import { readConfigurationArguments } from '@meerkat/server';
 import { notAsked } from '../probes/member.ts';
 import type { Survey, SurveyedMember } from '../probes/survey.ts';
@@ -201,7 +201,8 @@ test('a backup is reported for its age, spool, gaps, store and last drill', () =
 test('an open root, all words and plain ports beyond loopback are reported', () => {
   const configOf = (keys: Record<string, string>) =>
     readConfigurationArguments(['2181', 'data'], {}, keys).config;
-  expect(checkSecurity(configOf({ clientPortAddress: '127.0.0.1' }), readAclUnsafe));
+  const readOnly = [{ perms: Perms.read, id: anyoneIdUnsafe }];
+  expect(checkSecurity(configOf({ clientPortAddress: '127.0.0.1' }), readOnly));
   const open = configOf({ 'admin.enableServer': 'true', '4lw.commands.whitelist': 'srvr, *' });
   expect(checkSecurity(open, openAclUnsafe), /clientPort/, /admin server/, /four-letter/, /create/);
 });

@@ -329,9 +329,6 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     this.#serveWhenSynced();
   }
 
-  /** Acknowledgements are counted in `onPacketsHandled`. */
-  onAck(): void {}
-
   onTouch(link: LearnerHandler, sessionHi: number, sessionLo: number, timeoutMs: number): void {
     this.#broadcast.requests?.touch(link, sessionHi, sessionLo, timeoutMs);
   }

@@ -77,7 +77,6 @@ export interface LearnerHandlerEvents {
   onEpochAccepted(link: LearnerHandler, currentEpoch: number): void;
   /** The learner has acknowledged NEWLEADER: its history is durable. */
   onSynced(link: LearnerHandler): void;
-  onAck(link: LearnerHandler): void;
   onRequest(link: LearnerHandler, packet: ReceivedPacket): void;
   onRevalidate(link: LearnerHandler, sessionHi: number, sessionLo: number, timeoutMs: number): void;
   onTouch(link: LearnerHandler, sessionHi: number, sessionLo: number, timeoutMs: number): void;
@@ -459,7 +458,7 @@ export class LearnerHandler implements PacketReceiver {
           return this.#events.onBroken(this, text);
         }
         if (packet.zxid > this.ackedZxid) this.ackedZxid = packet.zxid;
-        return this.#events.onAck(this);
+        return;
       case PacketType.ping:
         // An answer without a PING must not confirm a later round.
         if (this.answeredRound < this.askedRound) this.answeredRound++;

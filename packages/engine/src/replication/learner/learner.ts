@@ -159,10 +159,6 @@ export class Learner
     return this.#phase === 'dialling' || this.#phase === 'registering';
   }
 
-  get isSynchronising(): boolean {
-    return this.#phase !== 'serving';
-  }
-
   /** Connects to the leader. */
   start(): void {
     const { clock, config } = this.#context;

@@ -205,9 +205,6 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener, Observe
     writeBarePacket(this.#observers.outboxOf(link), PacketType.upToDate, -1);
   }
 
-  /** Acknowledgements of observers do not count. */
-  onAck(): void {}
-
   onTouch(_link: LearnerHandler, sessionHi: number, sessionLo: number): void {
     this.#context.intake.touchedSessions.touch(sessionHi, sessionLo);
   }

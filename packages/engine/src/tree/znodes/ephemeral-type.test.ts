@@ -6,7 +6,6 @@ import {
   isEphemeralOwner,
   NodeKind,
   nodeKindOf,
-  ttlMaxMs,
   ttlMsOf,
   ttlOwner,
 } from './ephemeral-type.ts';
@@ -28,7 +27,7 @@ test('persistent znodes, sessions and containers are the same in all encodings',
 test('with extended types a top byte of 0xff is a TTL of 40 bits', () => {
   const owner = ttlOwner(0xff, -1);
   assert.deepEqual(owner, { hi: 0xff0000ff | 0, lo: -1 });
-  assert.equal(ttlMsOf(0xff0000ff | 0, -1), ttlMaxMs);
+  assert.equal(ttlMsOf(0xff0000ff | 0, -1), 0xff_ffff_ffff);
   assert.equal(nodeKindOf(0xff0000ff | 0, -1, extended), NodeKind.ttl);
   assert.equal(nodeKindOf(0xff0000ff | 0, -1, plain), NodeKind.ephemeral);
   assert.equal(ttlMsOf(0xff000000 | 0, 5000), 5000);

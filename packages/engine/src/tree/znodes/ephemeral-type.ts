@@ -31,9 +31,6 @@ export interface EphemeralOwner {
 /** The owner of a container: the smallest 64-bit integer, `0x8000000000000000`. */
 export const containerOwner: EphemeralOwner = { hi: -0x80000000, lo: 0 };
 
-/** The longest TTL: 40 bits of milliseconds, about 34 years. */
-export const ttlMaxMs = 0xff_ffff_ffff;
-
 /** An owner with an unknown extended type: the data was written by a later version. */
 export class EphemeralOwnerError extends JuteError {
   override readonly name: string = 'EphemeralOwnerError';
@@ -70,7 +67,7 @@ export function isEphemeralOwner(hi: number, lo: number, options: EphemeralTypeO
 
 /**
  * Returns the owner for a TTL in milliseconds, given as two halves. Null unless the TTL is positive
- * and at most `ttlMaxMs`.
+ * and fits into 40 bits, about 34 years.
  */
 export function ttlOwner(ttlHi: number, ttlLo: number): EphemeralOwner | null {
   if (ttlHi < 0 || ttlHi > 0xff || (ttlHi | ttlLo) === 0) return null;
