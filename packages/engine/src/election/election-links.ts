@@ -383,6 +383,9 @@ export class ElectionLinks implements PeerStreamEvents, TimerListener {
     if (isAdmitted) this.#establish(stream, this.#peer(sid));
     else this.#drop(stream);
     dialled.pendingMessage ??= dialled.sentMessage;
+    dialled.lastGoodAddress = null;
+    if (dialled.dialling !== null) return;
+    if (dialled.remainingAddresses.length > 0) return this.#dialNext(dialled);
     dialled.isUnreachable = true;
     this.#dialLater(dialled);
     this.#events.onUnreachable(dialled.sid);

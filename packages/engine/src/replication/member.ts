@@ -296,6 +296,7 @@ export class Member implements RoleEvents, TimerListener {
     this.#reportRole(detail.sync);
     this.context.hold.onServing(
       detail.epoch,
+      this.#leaderId,
       this.#role === 'observing' && this.#observerMasterId !== null,
     );
   }
@@ -415,7 +416,7 @@ export class Member implements RoleEvents, TimerListener {
   /** Takes the claim in a vote, and starts the election again if other votes count now. */
   #onClaim(sid: number, notification: Notification): void {
     const { claims, hold } = this.context;
-    hold.onVote(sid, notification.state === PeerState.looking);
+    hold.onVote(sid, notification);
     const before = claims.decisions;
     claims.hearVote(sid, notification, this.#isElecting);
     if (claims.decisions === before) return;

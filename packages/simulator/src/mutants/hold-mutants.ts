@@ -47,7 +47,7 @@ export const holdMutants: readonly Mutant[] = [
     fault: 'a member that was cut off holds its connections while their sessions expire',
     detectedBy: { script: 'held-sessions.test.ts' },
     file: 'engine/replication/state/election-hold.js',
-    find: 'Math.max(elapsedMs, this.unheardMs)',
+    find: 'clock.monotonicMs() - this.#countFromMs',
     replace: 'elapsedMs',
   },
 ];

@@ -36,6 +36,7 @@ import type { EnsembleConfig } from '../../base/ensemble-config.ts';
 import type { Clock, TimerListener } from '../../base/ports.ts';
 import { type ClientConnection, ConnectionPhase } from '../../connections/client-connection.ts';
 import type { HoldEndReason, HoldReport } from '../../database/replica-events.ts';
+import { type Notification, PeerState } from '../../election/index.ts';
 import type { ClientIntake } from '../../requests/client-intake.ts';
 import { HeldRoute } from '../../requests/writes/held-route.ts';
 import type { TransactionApplier } from '../../transactions/transaction-applier.ts';
@@ -71,6 +72,8 @@ export class ElectionHold implements TimerListener {
   /** The epoch in which the member has served last, and the configuration at its end. */
   #epoch = 0;
   #configVersion = 0;
+  /** The leader of that epoch. */
+  #leaderId: number | null = null;
 
   constructor(context: Holder) {
     this.#context = context;
@@ -97,11 +100,10 @@ export class ElectionHold implements TimerListener {
     this.#lookingMs.clear();
   }
 
-  /** Records whether another voter is looking for a leader. */
-  onVote(sid: number, isLooking: boolean): void {
-    if (isLooking) this.#lookingMs.set(sid, this.#context.clock.monotonicMs());
-    else this.#lookingMs.delete(sid);
-    if (this.#route !== null) this.#countLooking();
+  /** Records a vote. A voter stops counting as looking only if it is back with the lost leader. */
+  onVote(sid: number, { state, leader }: Notification): void {
+    if (state === PeerState.looking) this.#lookingMs.set(sid, this.#context.clock.monotonicMs());
+    else if (leader === this.#leaderId) this.#lookingMs.delete(sid);
   }
 
   /** Stops serving. Holds the connections for which that is safe, and closes the others. */
@@ -120,7 +122,6 @@ export class ElectionHold implements TimerListener {
     this.#held.sort((a, b) => b.sessionTimeoutMs - a.sessionTimeoutMs);
     this.#route = new HeldRoute(applier, intake);
     intake.hold(new Set(this.#held), this.#route);
-    this.#countLooking();
     this.#closeOverdue();
   }
 
@@ -130,11 +131,12 @@ export class ElectionHold implements TimerListener {
    * @param isBehindFollower whether it observes through a follower. That one has to refuse the
    *   writes of moved sessions in the leader's place, which ZooKeeper does not do.
    */
-  onServing(epoch: number, isBehindFollower: boolean): void {
+  onServing(epoch: number, leaderId: number | null, isBehindFollower: boolean): void {
     const { intake, membership, clock } = this.#context;
     this.onHeard(clock.monotonicMs());
     const isNext = epoch === this.#epoch + 1;
     this.#epoch = epoch;
+    this.#leaderId = leaderId;
     if (this.#route === null) return;
     if (!isNext) return this.abandon('epoch');
     if (isBehindFollower && !this.areMovesLogged) return this.abandon('leader');
@@ -166,19 +168,20 @@ export class ElectionHold implements TimerListener {
     return session.hasMoved || session.closing || connection.isExpiring ? 'session' : null;
   }
 
-  #countLooking(): void {
+  /** The time from which the third of a session counts; see rule 6. */
+  get #countFromMs(): number {
     const { membership, ensemble } = this.#context;
     const tracker = membership.view.newTracker();
     for (const sid of [ensemble.myId, ...this.#lookingMs.keys()]) tracker.addAck(sid);
-    if (!tracker.hasAllQuorums()) return;
-    this.#heardMs = Math.max(this.#heardMs, Math.min(this.#sinceMs, ...this.#lookingMs.values()));
+    if (!tracker.hasAllQuorums()) return this.#heardMs;
+    return Math.max(this.#heardMs, Math.min(this.#sinceMs, ...this.#lookingMs.values()));
   }
 
   #closeOverdue(): void {
     const { clock } = this.#context;
     clock.cancelTimer(this.#timer);
     const elapsedMs = clock.monotonicMs() - this.#sinceMs;
-    const usedMs = Math.max(elapsedMs, this.unheardMs);
+    const usedMs = Math.max(elapsedMs, clock.monotonicMs() - this.#countFromMs);
     for (let last = this.#held.at(-1); last !== undefined; last = this.#held.at(-1)) {
       const thirdMs = Math.floor(last.sessionTimeoutMs / 3);
       const leftMs = Math.min(this.limitMs - elapsedMs, thirdMs - usedMs);
