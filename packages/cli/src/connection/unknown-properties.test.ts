@@ -33,7 +33,7 @@ test('a property that was meant to enable TLS or SASL is never passed over', () 
   assert.throws(() => check('zookeeper.client.secur=true'), /key: zookeeper.client.secure\)/);
   assert.throws(() => check('java.security.auth.login.conf=a'), /Cannot connect/);
   assert.match(check('client.secure=true').join(), /needs zookeeper.client.secure$/);
-  assert.match(check('zookeeper.ssl.client.enable=true').join(), /client.secure is off/);
+  assert.throws(() => check('zookeeper.ssl.client.enable=true'), /Add zookeeper.client.secure/);
 });
 
 test('the keys of servers and of Kafka pass without a warning', () => {

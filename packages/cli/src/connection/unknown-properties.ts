@@ -22,7 +22,11 @@ export function checkUnknownProperties(properties: ReadonlyMap<string, string>):
   return [...properties].flatMap(([name, value]) => {
     if (value === '' || known.includes(name) || ofOthers.some((keys) => keys.test(name))) return [];
     // Kafka's name for zookeeper.client.secure.
-    if (name === 'zookeeper.ssl.client.enable' && (isSecure || value === 'false')) return [];
+    if (name === 'zookeeper.ssl.client.enable') {
+      if (isSecure || value.toLowerCase() === 'false') return [];
+      const text = `${name} asks for TLS, but only Kafka reads it. Add zookeeper.client.secure=true`;
+      throw new CliError(`Cannot connect: ${text}`, invalidInvocation);
+    }
     const prefixed = `zookeeper.${name}`;
     // In zoo.cfg, the prefix is optional. Here, a key without it may be one of Kafka.
     if (known.includes(prefixed))
