@@ -104,6 +104,7 @@ export class ElectionHold implements TimerListener {
   onVote(sid: number, { state, leader }: Notification): void {
     if (state === PeerState.looking) this.#lookingMs.set(sid, this.#context.clock.monotonicMs());
     else if (leader === this.#leaderId) this.#lookingMs.delete(sid);
+    if (this.#route !== null) this.#closeOverdue();
   }
 
   /** Stops serving. Holds the connections for which that is safe, and closes the others. */
