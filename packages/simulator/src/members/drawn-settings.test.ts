@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { inspect } from 'node:util';
 import { SeededRandom } from '@meerkat/world';
 import { drawnSettings } from '../ensemble/ensemble-simulation.ts';
 import { memberConfig } from './ensemble-settings.ts';
@@ -45,13 +46,13 @@ const withoutKeys = ['ensemble.limits', 'ensemble.election.limits'];
 test('every setting of the engine is drawn by the seeds, or listed with a reason', () => {
   const values = new Map<string, Set<string>>();
   const collect = (settings: object, prefix: string): void => {
-    for (const [name, value] of Object.entries(settings)) {
+    for (const [name, value] of Object.entries(settings) as [string, object | null][]) {
       const path = prefix + name;
       if (withoutKeys.includes(path)) continue;
-      const isGroup = value?.constructor === Object && !['members', 'oracle'].includes(name);
-      if (isGroup) collect(value, `${path}.`);
+      const isWhole = ['members', 'oracle'].includes(name);
+      if (value?.constructor === Object && !isWhole) collect(value, `${path}.`);
       else {
-        const text = JSON.stringify(value, (_, part) => (part instanceof Map ? [...part] : part));
+        const text = inspect(value, { depth: 3 });
         values.set(path, (values.get(path) ?? new Set()).add(text));
       }
     }
