@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { root } from '../set-up.mjs';
 import { sourceFiles } from './source-files.mjs';
 
-/** The packages that run in a server or a command. The others are libraries for programs or tests. */
+/** The packages that run in a server or a command. The others are libraries. */
 const checked = /^packages\/(api|archive|cli|engine|protocol|security|server|shell)\/src\//;
 const declarations = 'tests/process/promises/records/declarations.txt';
 const ofTests = /\.test\.ts$|\/testing\/.*\.ts$|^tests\//;
