@@ -1,4 +1,7 @@
 import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { ErrorCode } from '@meerkat/protocol';
 import { ShellScript } from '../testing/shell-script.ts';
@@ -236,6 +239,14 @@ test('setquota rejects invalid values and nested quotas', async () => {
   await script.client.setData('/zookeeper/quota/t/zookeeper_stats', 'count=7,bytes=1');
   const { out } = await script.run('setquota -n 3 /t');
   assert.equal(out, '[Warning]: the count quota you create is less than the existing count:7\n');
+});
+
+test('reconfig refuses a file with a misspelt member, which it would remove', async (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'meerkat-reconfig-'));
+  t.after(() => rmSync(directory, { recursive: true }));
+  const file = join(directory, 'members');
+  writeFileSync(file, 'version=1\nserver.1=a:1:2\nServer.2=b:1:2\n');
+  assert.match((await last(`reconfig -file "${file}"`)).err, /Unrecognised parameter: Server.2\n$/);
 });
 
 function treeOf(...roots: readonly string[]): string {

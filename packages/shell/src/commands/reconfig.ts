@@ -80,8 +80,11 @@ function membersOf({ options }: ParsedCommandLine, platform: ShellPlatform): str
 function membersInFile(file: string, platform: ShellPlatform): string {
   try {
     const entries = [...parseProperties(platform.readFile(file))];
+    // To pass over a misspelt line would remove its member from the ensemble.
+    const other = entries.find(([key]) => !/^(server\.|group\.|weight\.|version$)/.test(key));
+    if (other !== undefined) throw new Error(`Unrecognised parameter: ${other[0]}`);
     return entries
-      .filter(([key]) => /^(server|group|weight)\./.test(key))
+      .filter(([key]) => key !== 'version')
       .map(([key, value]) => `${key}=${value}`)
       .join(',');
   } catch (error) {
