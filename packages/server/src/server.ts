@@ -18,6 +18,7 @@ import { ClientListener } from './listener/client-listener.ts';
 import { NodeNetwork } from './listener/node-network.ts';
 import type { Security } from './load-security.ts';
 import type { Log } from './logging/log.ts';
+import { logProxyHeader } from './logging/security-events.ts';
 import { Inquirer } from './members/inquirer.ts';
 import { InquiryDesk } from './members/inquiry-desk.ts';
 import { stepDown } from './members/step-down.ts';
@@ -111,6 +112,7 @@ export class Server implements RunningServer {
       stepDown(this.replica.member, log, order),
     );
     this.#peers.onInquiry = (stream) => desk.accept(stream);
+    this.#peers.onProxyHeader = (protocol, address) => logProxyHeader(log, protocol, address);
     this.#admin = AdminServer.create({
       config,
       log,

@@ -1,9 +1,16 @@
+import { proxyHeaderReason } from '../base/proxy-header.ts';
 import type { Log, LogFields } from './log.ts';
 
 /** Logs a refused connection like `warnRateLimited`, and records it in the audit log. */
 export function logRefusal(log: Log, kind: string, message: string, fields: RefusalFields): void {
   log.warnRateLimited(kind, message, fields);
   recordRefusal(log, message, fields);
+}
+
+/** Logs a connection that has begun with the PROXY protocol. @param port such as `quorum` */
+export function logProxyHeader(log: Log, port: string, address: string): void {
+  const message = `connection to the ${port} port refused: ${proxyHeaderReason}`;
+  logRefusal(log, `proxy-header-${port}`, message, { address });
 }
 
 /** Records a refused connection in the audit log. */

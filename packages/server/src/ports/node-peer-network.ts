@@ -12,6 +12,7 @@ import type {
   ServerClaim,
 } from '@meerkat/engine';
 import { serverLimits } from '../base/limits.ts';
+import { hasProxyHeader } from '../base/proxy-header.ts';
 import { shareReadBuffer, startReading } from '../runtime/static-buffer-socket.ts';
 import { writeAtOnce } from '../runtime/write-at-once.ts';
 import { HostNames } from './host-names.ts';
@@ -21,6 +22,8 @@ import type { AuthenticatedPeer, PeerSecurity } from './peer-security.ts';
 export class NodePeerNetwork implements PeerNetwork {
   /** Returns the receiver of a stream that the engine hands over; null to close it. */
   onInquiry: (stream: PeerStreamId) => PeerStreamEvents | null = () => null;
+  /** Called before an accepted stream is closed because it starts with the PROXY protocol. */
+  onProxyHeader: (protocol: PeerProtocol, address: string) => void = () => {};
   readonly #streams = new Map<PeerStreamId, PeerStream>();
   readonly #listeners = new Map<PeerListenerId, Server>();
   readonly #keepAlive: boolean;
@@ -61,6 +64,7 @@ export class NodePeerNetwork implements PeerNetwork {
       const accept = (peer: AuthenticatedPeer | null): void => {
         const stream = this.#add(peer?.socket ?? socket);
         if (!this.#listeners.has(id)) this.destroy(stream.id);
+        stream.onProxyHeader = () => this.onProxyHeader(protocol, from.host);
         this.#open(stream, peer, () => {
           stream.events = events.onPeerAccepted(id, stream.id, from);
         });
@@ -209,6 +213,11 @@ export class NodePeerNetwork implements PeerNetwork {
     if (peer !== null && peer.socket !== stream.socket) this.#watch(stream, peer.socket);
     const deliver = (bytes: Uint8Array, end = bytes.length): void => {
       if (stream.isClosed) return;
+      if (stream.onProxyHeader !== null && hasProxyHeader(bytes, end)) {
+        stream.onProxyHeader();
+        return this.destroy(stream.id);
+      }
+      stream.onProxyHeader = null;
       this.#onEvent();
       stream.events?.onPeerBytes(stream.id, bytes, 0, end);
     };
@@ -240,6 +249,8 @@ class PeerStream {
   /** Whether the stream has ended, or this side has closed it. */
   isClosed = false;
   isDrainAwaited = false;
+  /** Only an accepted stream has it, until its first bytes. */
+  onProxyHeader: (() => void) | null = null;
 
   constructor(id: PeerStreamId, socket: Socket, onEvent: () => void) {
     this.id = id;

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import * as http from 'node:http';
 import * as net from 'node:net';
 import type { Id } from '@meerkat/protocol';
+import { hasProxyHeader } from '../../base/proxy-header.ts';
 import type { HttpPort } from '../base/admin-settings.ts';
 import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
@@ -12,7 +13,14 @@ import { startBodyDeadline } from './body-deadline.ts';
 import { ConnectionLimits } from './connection-limits.ts';
 import { probe } from './probes.ts';
 import { needsTls, RequestRules } from './request-rules.ts';
-import { endGently, refuseMalformed, sendError, sendJson, setCommonHeaders } from './responses.ts';
+import {
+  endGently,
+  refuseMalformed,
+  refuseProxyHeader,
+  sendError,
+  sendJson,
+  setCommonHeaders,
+} from './responses.ts';
 import type { TlsGate } from './tls-gate.ts';
 import { plainAddress, recordVisitor } from './visitors.ts';
 
@@ -47,8 +55,12 @@ export class HttpListener {
     this.#http.timeout = idleTimeoutMs;
     this.#http.on('request', (request, response) => this.#onRequest(request, response));
     this.#http.on('clientError', (error, socket) => {
-      if (this.#connections.get(socket)?.unanswered === 0) refuseMalformed(socket, error);
-      else socket.destroy();
+      const connection = this.#connections.get(socket);
+      const { rawPacket } = error as { rawPacket?: Buffer };
+      if (connection?.unanswered !== 0) socket.destroy();
+      else if (rawPacket && hasProxyHeader(rawPacket))
+        refuseProxyHeader(socket, connection.address, admin.log);
+      else refuseMalformed(socket, error);
     });
   }
 

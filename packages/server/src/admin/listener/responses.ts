@@ -1,6 +1,8 @@
 /** The responses that need no route, and the headers of all responses. */
 import { type ServerResponse, STATUS_CODES } from 'node:http';
 import type { Duplex } from 'node:stream';
+import { proxyHeaderReason } from '../../base/proxy-header.ts';
+import type { AdminLog } from '../base/admin-log.ts';
 import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
 
@@ -65,6 +67,17 @@ export function refuse(socket: Duplex, error: ApiError): void {
   ];
   socket.write(`${head.join('\r\n')}\r\n\r\n${body}`);
   endGently(socket);
+}
+
+/** Refuses a connection that has begun with the PROXY protocol. Its client may get no answer. */
+export function refuseProxyHeader(
+  socket: Duplex,
+  address: string | undefined,
+  log: AdminLog,
+): void {
+  log.warn(`connection to an HTTP port refused: ${proxyHeaderReason}`, { address });
+  const message = 'The request begins with a header of the PROXY protocol.';
+  refuse(socket, new ApiError('BADARGUMENTS', message, 'Turn it off in the load balancer.'));
 }
 
 /** Answers an error of Node's HTTP parser. */

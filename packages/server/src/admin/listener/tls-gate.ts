@@ -2,12 +2,13 @@ import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { type Id, Secret } from '@meerkat/protocol';
 import { Revocation, TlsContext, type TlsSettings } from '@meerkat/security/tls';
+import { hasProxyHeader } from '../../base/proxy-header.ts';
 import type { AdminLog } from '../base/admin-log.ts';
 import type { PortTls } from '../base/admin-settings.ts';
 import { adminLimits } from '../base/limits.ts';
 import type { Admin } from '../channel/admin.ts';
 import { needsTls } from './request-rules.ts';
-import { refuse } from './responses.ts';
+import { refuse, refuseProxyHeader } from './responses.ts';
 
 /**
  * TLS of an HTTP port. Contexts cannot be passed between threads, so the files are read twice: the
@@ -59,6 +60,8 @@ export class TlsGate {
         const context = this.#context;
         const secured = context.accept(socket, bytes).on('error', () => socket.destroy());
         secured.once('secure', () => void this.#verify(context, secured, finish));
+      } else if (hasProxyHeader(bytes)) {
+        refuseProxyHeader(socket, socket.remoteAddress, this.#log);
       } else if (this.#tls.acceptsPlain) {
         socket.pause().unshift(bytes);
         finish(socket, []);

@@ -9,6 +9,7 @@ import {
 import { quorumAuthFirstByte } from '@meerkat/protocol';
 import type { PeerCertificate } from '@meerkat/security/tls';
 import { serverLimits } from '../../base/limits.ts';
+import { hasProxyHeader, proxyHeaderReason } from '../../base/proxy-header.ts';
 import type { MemberSecurityConfig } from '../../configuration/settings/member-security-config.ts';
 import { DeadlineQueue } from '../../listener/deadline-queue.ts';
 import type { Log } from '../../logging/log.ts';
@@ -128,6 +129,7 @@ export class MemberSecurity implements PeerSecurity {
     const firstByte = await handshake.peek();
     this.#tlsDeadlines.remove(handshake);
     if (firstByte === null) return false;
+    if (hasProxyHeader(handshake.unreadBytes)) throw new Error(proxyHeaderReason);
     link.isTls = firstByte === tlsFirstByte;
     if (!link.isTls && this.#config.sslQuorum && !this.#config.portUnification) {
       throw new Error(

@@ -30,6 +30,11 @@ export class PeerHandshake {
     return this.#isCancelled;
   }
 
+  /** The bytes that have arrived and were not read yet. */
+  get unreadBytes(): Uint8Array {
+    return this.#received;
+  }
+
   /** Waits for the next byte and leaves it unread. Returns null if the peer closes instead. */
   async peek(): Promise<number | null> {
     await this.#until(() => this.#received.length > 0 || this.#endReason !== null);

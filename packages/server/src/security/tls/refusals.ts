@@ -1,4 +1,5 @@
 import type { Refusal } from '@meerkat/security/tls';
+import { hasProxyHeader, proxyHeaderReason } from '../../base/proxy-header.ts';
 
 /** Reasons to refuse a client, besides an invalid certificate. */
 export const refusals = {
@@ -6,11 +7,6 @@ export const refusals = {
     code: 'PLAIN',
     reason:
       'it does not use TLS; enable TLS in the client, or use clientPort, which accepts both kinds with client.portUnification=true',
-  },
-  proxy: {
-    code: 'PROXY',
-    reason:
-      'it begins with a header of the PROXY protocol, which is not supported; turn it off in the load balancer',
   },
   timeout: {
     code: 'TIMEOUT',
@@ -31,8 +27,7 @@ export const refusals = {
 
 /** Explains first bytes that are not TLS. They may be version 1 or 2 of the PROXY protocol. */
 export function refusalForPlain(bytes: Uint8Array): Refusal {
-  const start = String.fromCharCode(...bytes.subarray(0, 4));
-  return start === 'PROX' || start === '\r\n\r\n' ? refusals.proxy : refusals.plain;
+  return hasProxyHeader(bytes) ? { code: 'PROXY', reason: proxyHeaderReason } : refusals.plain;
 }
 
 /** Explains an error of OpenSSL or the socket during a handshake. */
