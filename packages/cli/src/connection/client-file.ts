@@ -3,7 +3,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { errorText } from '@meerkat/protocol';
-import { nearestKey, readText } from '@meerkat/protocol/node';
+import { FileContentError, nearestKey, readText } from '@meerkat/protocol/node';
 import { CliError, invalidInvocation, parseProperties } from '@meerkat/shell';
 
 /** The variables of the process. */
@@ -63,7 +63,8 @@ function readProperties(file: string): Map<string, string> {
   try {
     return parseProperties(readText(file));
   } catch (error) {
-    const message = `Cannot read the file of -client-configuration: ${errorText(error)}`;
+    const name = error instanceof FileContentError ? file : 'the file of -client-configuration';
+    const message = `Cannot read ${name}: ${errorText(error)}`;
     throw new CliError(message, invalidInvocation);
   }
 }
@@ -99,9 +100,11 @@ function lacksPrefix(name: string, key: string): boolean {
 /** A member's file is not readable for the other users of its machine, who do without. */
 function namesServers(file: string): boolean {
   try {
-    return [...readProperties(file).keys()].some((name) => misspeltKey(name) === serverKey);
-  } catch {
-    return false;
+    return [...parseProperties(readText(file)).keys()].some(
+      (name) => misspeltKey(name) === serverKey,
+    );
+  } catch (error) {
+    return error instanceof FileContentError;
   }
 }
 

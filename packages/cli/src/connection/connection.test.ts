@@ -152,3 +152,59 @@ test('a default file with a misspelt key is refused instead of passed over', (t)
   const environment = { HOME: homeWith(t, { [usualFile]: 'meerkat.servers=a:1' }) };
   assert.throws(() => new Connection({}, { environment }), /meerkat\.servers in /);
 });
+
+test('an address that is empty, or has quotes or a comment, leads to no other server', (t) => {
+  for (const value of ['\na:1', '"a:1"', 'a:1/app # staging']) {
+    const environment = { HOME: homeWith(t, { [usualFile]: `meerkat.server=${value}` }) };
+    const refusal = {
+      exitCode: 2,
+      message: /meerkat.server (is empty|has quotes or a comment) in /,
+    };
+    assert.throws(() => new Connection({}, { environment }).server, refusal);
+    assert.throws(() => new Connection({}, { environment }).adminUrls(), refusal);
+    assert.equal(new Connection({ server: 'b:1' }, { environment }).server, 'b:1');
+  }
+});
+
+test('a default file in a broken encoding is not passed over', (t) => {
+  const HOME = homeWith(t, { [usualFile]: '# staging\nm\0e\0e\0r\0' });
+  assert.throws(
+    () => new Connection({}, { environment: { HOME } }),
+    /client.properties: only a part/,
+  );
+});
+
+test('a misspelt variable, an empty option and a flag of Java lead to no other server', (t) => {
+  const HOME = homeWith(t, { [usualFile]: secure });
+  const serverOf = (variables: Environment, options = {}, javaFlags: string[] = []) =>
+    new Connection(options, { environment: { HOME, ...variables }, javaFlags }).server;
+  for (const name of [
+    'MEERKAT_SERVERS',
+    'meerkat_server',
+    'MERKAT_SERVER',
+    'MEERKAT_CLIENT_CONFIG',
+  ]) {
+    assert.throws(
+      () => serverOf({ [name]: 'c:1' }),
+      new RegExp(`${name}" is unknown; use MEERKAT_`),
+    );
+    assert.equal(serverOf({ [name]: 'c:1', MEERKAT_SERVER: 'd:1' }), 'd:1');
+  }
+  const others = { MEERKAT_SERVER_ID: '1', MEERKAT_SERVICE_HOST: 'c', MEERKAT_STORE: '/backup' };
+  assert.equal(serverOf(others), 'a:2281,b:2281');
+  assert.throws(() => serverOf({}, { server: '' }), /--server is empty/);
+  assert.throws(() => serverOf({}, {}, ['-Dmeerkat.server=c:1']), /no effect; use --server/);
+});
+
+test('true and false may have capitals, and any other value gets a warning', (t) => {
+  const write = t.mock.method(process.stderr, 'write', () => true);
+  const tlsOf = (...javaFlags: string[]) => new Connection({}, { environment: {}, javaFlags }).tls;
+  const flags = ['-Dzookeeper.ssl.hostnameVerification=False', '-Dzookeeper.ssl.crl=FALSE'];
+  assert.equal(tlsOf('-Dzookeeper.client.secure=TRUE', ...flags)?.hostnameVerification, false);
+  assert.equal(write.mock.callCount(), 0);
+  assert.equal(tlsOf('-Dzookeeper.client.secure="true"'), undefined);
+  assert.match(
+    String(write.mock.calls[0]?.arguments[0]),
+    /client.secure is neither true nor false/,
+  );
+});

@@ -1,14 +1,15 @@
 import type { ConnectOptions, TlsOptions } from '@meerkat/client';
 import { CliError, invalidInvocation } from '@meerkat/shell';
 import { printNote } from '../base/run-operation.ts';
-import { adminOrigin, isLoopbackUrl } from './admin-origin.ts';
 import {
-  adminUrlKey,
-  type Environment,
-  findClientFile,
-  readClientFile,
-  serverKey,
-} from './client-file.ts';
+  type AddressSource,
+  firstSourceWith,
+  sourceInFile,
+  sourceInOptions,
+  sourceInVariables,
+} from './address-sources.ts';
+import { adminOrigin, isLoopbackUrl } from './admin-origin.ts';
+import { type Environment, findClientFile, readClientFile } from './client-file.ts';
 import { clientOptionsOf } from './client-properties.ts';
 import type { ConnectionOptions } from './connection-options.ts';
 import { saslOptionsOf } from './sasl-properties.ts';
@@ -34,6 +35,9 @@ export interface ConnectionContext {
  * 3. `MEERKAT_SERVER` and `MEERKAT_ADMIN_URL`;
  * 4. the file of `findClientFile`.
  *
+ * A source that only seems to have some, such as a misspelt variable, ends the search with an
+ * error.
+ *
  * The identity is that of the file, together with `MEERKAT_AUTH`. That is no option, because other
  * users can see the command line. Failures are a `CliError` with exit code 2.
  */
@@ -42,8 +46,8 @@ export class Connection {
   readonly file: string | undefined;
   readonly #environment: Environment;
   readonly #properties: ReadonlyMap<string, string>;
-  readonly #inFile: Addresses;
-  readonly #sources: readonly Addresses[];
+  readonly #inFile: AddressSource;
+  readonly #sources: readonly AddressSource[];
 
   constructor(options: ConnectionOptions, context: ConnectionContext = {}) {
     const { environment = process.env, memberFile, javaFlags } = context;
@@ -54,22 +58,21 @@ export class Connection {
     this.file = named ?? (hasFlags ? undefined : findClientFile(environment, memberFile));
     const configured = this.file === undefined ? null : readClientFile(this.file);
     // As in Java, the file has precedence over the flags.
-    this.#properties = new Map([...flags, ...(configured ?? [])]);
+    this.#properties = withPlainBooleans([...flags, ...(configured ?? [])]);
     checkUnknownProperties(this.#properties).forEach(warnOnce);
     this.#environment = environment;
-    this.#inFile = { server: configured?.get(serverKey), url: configured?.get(adminUrlKey) };
-    const variables = { server: environment.MEERKAT_SERVER, url: environment.MEERKAT_ADMIN_URL };
+    this.#inFile = sourceInFile(configured ?? new Map(), this.file ?? '');
     this.#sources = [
-      options,
+      sourceInOptions(options, flags.keys()),
       ...(named === undefined ? [] : [this.#inFile]),
-      variables,
+      sourceInVariables(environment),
       this.#inFile,
     ];
   }
 
   /** The client addresses, with commas; undefined if nothing names some. */
   get server(): string | undefined {
-    return this.#sources.find(({ server }) => server)?.server;
+    return firstSourceWith(['server'], this.#sources)?.server;
   }
 
   /** The stores and rules for TLS; undefined without TLS. */
@@ -96,7 +99,7 @@ export class Connection {
    * one that an option or `MEERKAT_ADMIN_URL` names, or else the one on this machine.
    */
   adminUrls(isForOneMember = false): string[] {
-    const source = this.#sources.find(({ server, url }) => server || url);
+    const source = firstSourceWith(['url', 'server'], this.#sources);
     const urls = source?.url ? this.origins(source.url) : this.adminUrlsAt(source?.server ?? '');
     // `MEERKAT_SERVER` is exported for all commands, and may be a load balancer.
     const isOwnChoice = source === this.#sources[0] || (source !== this.#inFile && !!source?.url);
@@ -133,14 +136,27 @@ export function connectOptionsOf(options: ConnectionOptions): ConnectOptions {
   return new Connection(options, { javaFlags: [] }).clientOptions();
 }
 
-type Addresses = Pick<ConnectionOptions, 'server' | 'url'>;
-
 const warned = new Set<string>();
 
 /** A command may read its properties several times. */
 function warnOnce(text: string): void {
   if (!warned.has(text)) printNote(`Warning: ${text}`);
   warned.add(text);
+}
+
+const booleanKeys =
+  /^zookeeper\.(client\.secure|sasl\.client|disableAutoWatchReset|ssl\.(hostnameVerification|crl|ocsp))$/;
+
+/** Java ignores the case of `true` and `false`. A comment or quotes make another value. */
+function withPlainBooleans(entries: readonly [string, string][]): Map<string, string> {
+  const properties = new Map(entries);
+  for (const [key, value] of properties) {
+    if (!booleanKeys.test(key)) continue;
+    if (/^(true|false|)$/i.test(value)) properties.set(key, value.toLowerCase());
+    else
+      warnOnce(`${key} is neither true nor false; write one of them, without quotes or a comment`);
+  }
+  return properties;
 }
 
 function itemsOf(list = ''): string[] {
