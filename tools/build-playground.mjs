@@ -1,7 +1,8 @@
 // Builds the static files of the playground. Run after tsc. They go into the package of the
 // console, which is published and installed with every server.
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { minifySync as minifyWithSwc } from '@swc/core';
 import { build } from 'esbuild';
 import { minifySync } from 'oxc-minify';
 import { replaceFiles } from './built-files.mjs';
@@ -32,13 +33,16 @@ replaceFiles(outdir, [
 ]);
 
 /**
- * Oxc's minifier saves another two percent after esbuild's.
+ * Oxc's minifier saves another two percent after esbuild's. SWC's saves one more, but is slow, so
+ * it gets only the largest file of a lesson.
  * @param {{ path: string, contents: Uint8Array | string }} file
  */
 function minifiedAgain({ path, contents }) {
   if (!path.endsWith('.js')) return { path, contents };
   const options = { module: true, compress: { target: pageOptions.target } };
-  const { code, errors } = minifySync(path, Buffer.from(contents).toString(), options);
+  let text = Buffer.from(contents).toString();
+  if (basename(path) === 'worker.js') text = minifyWithSwc(text, { module: true, ecma: 2022 }).code;
+  const { code, errors } = minifySync(path, text, options);
   if (errors.length > 0) throw new Error(`Cannot minify ${path}: ${errors[0]?.message}`);
   return { path, contents: code };
 }
