@@ -19,7 +19,7 @@ export interface FlagCheck {
  *
  * @returns a warning for each variable or script with such keys. Values may be passwords, and are
  *   never shown.
- * @throws ConfigurationError when a flag restricts who is admitted, and the server would admit more
+ * @throws ConfigurationError when a flag restricts access and zoo.cfg lacks that restriction
  */
 export function checkJavaFlags({ file, environment, isMissing }: FlagCheck): string[] {
   const sources = new Map(variables.map((name) => [name, environment[name] ?? '']));
