@@ -18,12 +18,16 @@ export const tlsLimits = {
    * takes effect within a minute.
    */
   answerAgeMsMax: 45_000,
+  /** Time for which a check with a current answer waits for a responder that was silent, ms. */
+  silentWaitMs: 500,
   /** Number of simultaneous downloads. */
   downloadsMax: 16,
   /** Size of a downloaded revocation list, bytes. */
   listBytesMax: 8_388_608,
   /** Number of cached revocation lists. */
   listsMax: 32,
+  /** Number of responders whose silence is remembered. */
+  respondersMax: 32,
   /** Size of an OCSP response, bytes. */
   responseBytesMax: 16_384,
   /** Number of cached OCSP responses. */

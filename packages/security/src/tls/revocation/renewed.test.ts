@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { Renewed } from './renewed.ts';
+import { Renewed, type Source } from './renewed.ts';
 import type { Period } from './status.ts';
 
 const week = 7 * 86_400;
@@ -77,4 +77,44 @@ test('prepare() waits for the download after 45 s without one', async () => {
   state.second = 45;
   await renewed.prepare();
   assert.deepEqual(renewed.current, seconds(5, week));
+});
+
+test('a current answer waits briefly for a responder only while that is known to be silent', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const source: Source = { silence: null };
+  let nowMs = 0;
+  let download = () => Promise.resolve(seconds(0, week));
+  const create = () =>
+    new Renewed(
+      () => download(),
+      () => nowMs,
+      source,
+    );
+  const [first, second, probed, late] = [create(), create(), create(), create()];
+  for (const renewed of [first, second, probed, late]) await renewed.prepare();
+  const timeOut = () => {
+    nowMs += 5000;
+    return Promise.reject(new Error('no answer in time'));
+  };
+  const waitsLong = async (renewed: Renewed<Period>): Promise<boolean> => {
+    download = () => new Promise(() => {});
+    const prepared = renewed.prepare().then(() => false);
+    t.mock.timers.tick(500);
+    return Promise.race([prepared, nextTurn(true)]);
+  };
+  nowMs = 100_000;
+  assert.equal(await waitsLong(late), true);
+  download = timeOut;
+  await first.prepare();
+  assert.equal(await waitsLong(second), false);
+  assert.equal(await waitsLong(create()), true);
+  nowMs = 145_000;
+  assert.equal(await waitsLong(probed), true);
+  download = timeOut;
+  await source.silence?.retry();
+  assert.equal(await waitsLong(probed), false);
+  nowMs = 160_000;
+  download = () => Promise.resolve(seconds(5, week));
+  await source.silence?.retry();
+  assert.equal(await waitsLong(probed), true);
 });

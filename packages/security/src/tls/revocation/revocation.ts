@@ -8,7 +8,7 @@ import { listAddressesOf, responderAddressesOf, subjectOf } from '../x509/certif
 import { isIssuedBy } from '../x509/signature.ts';
 import { Downloader } from './downloader.ts';
 import type { OcspAnswer } from './ocsp.ts';
-import { Renewed } from './renewed.ts';
+import { Renewed, type Source } from './renewed.ts';
 import { RevocationList } from './revocation-list.ts';
 import { combine, RevocationError, type Status, unknown } from './status.ts';
 
@@ -21,6 +21,7 @@ export class Revocation {
   readonly #downloader = new Downloader();
   readonly #lists = new Map<string, Renewed<RevocationList>>();
   readonly #answers = new Map<string, Renewed<OcspAnswer>>();
+  readonly #responders = new Map<string, Source>();
   #fileLists: readonly RevocationList[] = [];
   #fileContent: Buffer | null = null;
 
@@ -60,8 +61,14 @@ export class Revocation {
     this.#fileContent = content;
   }
 
-  /** Downloads the lists that are due, before a check needs them. Returns reasons of failures. */
+  /**
+   * Downloads the lists that are due, before a check needs them. Also asks silent responders again,
+   * so that no check has to find out whether they still are.
+   *
+   * @returns the reasons for which lists have failed
+   */
   async renewLists(): Promise<string[]> {
+    for (const { silence } of this.#responders.values()) void silence?.retry();
     const lists = [...this.#lists.values()];
     await Promise.all(lists.map((list) => list.renewIfDue()));
     return lists.flatMap(({ failure }) => failure ?? []);
@@ -160,18 +167,21 @@ export class Revocation {
   }
 
   #answerFor(certificate: X509Certificate, issuer: X509Certificate): Renewed<OcspAnswer> {
-    return new Renewed(async () => {
+    const addresses = responderAddressesOf(certificate);
+    const create = (): Source => ({ silence: null });
+    const source = cached(this.#responders, addresses.join(' '), tlsLimits.respondersMax, create);
+    const download = async (): Promise<OcspAnswer> => {
       // Only OCSP needs the large package pkijs.
       const { OcspQuery } = await import('./ocsp.ts');
       const query = await OcspQuery.create(certificate, issuer);
-      const addresses = responderAddressesOf(certificate);
       const bytes = await this.#downloader.download(
         addresses,
         tlsLimits.responseBytesMax,
         query.encode(),
       );
       return query.readResponse(bytes, this.#wallMs());
-    }, this.#wallMs);
+    };
+    return new Renewed(download, this.#wallMs, source);
   }
 }
 
