@@ -32,7 +32,7 @@ test('no locked dependency excludes a version of Node that the packages name', (
 });
 
 test('npm start names the versions of Node when the present one cannot run the server', () => {
-  const older = 'Object.defineProperty(process.features, "require_module", { value: undefined })';
+  const older = 'delete process.getBuiltinModule';
   const args = ['--import', `data:text/javascript,${older}`, 'tools/start.mjs', '--help'];
   const { status, stderr } = spawnSync(process.execPath, args, { cwd: repositoryRoot });
   assert.equal(status, 1);
@@ -41,6 +41,23 @@ test('npm start names the versions of Node when the present one cannot run the s
     named.map((version) => semver.coerce(version)?.version),
     supported.split('||').map((range) => semver.minVersion(range)?.version),
   );
+});
+
+test('npm start goes on with a warning on a version of Node that is only untested', () => {
+  const cwd = temporaryDirectory('clone');
+  copyFileSync(join(repositoryRoot, 'tools/start.mjs'), join(cwd, 'start.mjs'));
+  writeFileSync(
+    join(cwd, 'set-up.mjs'),
+    `export const installWhenNeeded = () => process.exit(0);
+     export let buildCommandWhenNeeded, isPlaygroundBuilt, root;`,
+  );
+  for (const version of ['20.19.0', '22.11.0', '22.13.0', '23.1.0', '24.0.0']) {
+    const other = `Object.defineProperty(process.versions, "node", { value: "${version}" })`;
+    const args = ['--import', `data:text/javascript,${other}`, 'start.mjs'];
+    const { status, stderr } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8' });
+    const isUntested = !semver.satisfies(version, supported);
+    assert.deepEqual([status, stderr.startsWith('Warning: ')], [0, isUntested], version);
+  }
 });
 
 test('a tool that is started through a shell may be in a folder with a space', {

@@ -5,12 +5,15 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { buildCommandWhenNeeded, installWhenNeeded, isPlaygroundBuilt, root } from './set-up.mjs';
 
-// This feature separates the versions that can run Meerkat from all others, such as 21 and 22.0.
-if (!Reflect.get(process.features, 'require_module')) {
-  console.error(
-    `Cannot start Meerkat: Node.js ${process.versions.node} cannot require ES modules; install 20.19+, 22.13+ or 24+`,
-  );
+const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
+const remedy = 'install 20.19+, 22.13+ or 24+';
+// The command needs `process.getBuiltinModule`, which 21 and 22.0 to 22.2 lack.
+if (major < 20 || (major === 20 && minor < 19) || !('getBuiltinModule' in process)) {
+  console.error(`Cannot start Meerkat: Node.js ${process.versions.node} is too old; ${remedy}`);
   process.exit(1);
+}
+if (major === 23 || (major === 22 && minor < 13)) {
+  console.error(`Warning: Meerkat is not tested on Node.js ${process.versions.node}; ${remedy}`);
 }
 
 try {
