@@ -106,13 +106,14 @@ async function runBench(parsed: ParsedOptions, command: Command): Promise<void> 
   const eraseLine = '\r\u001b[K';
   try {
     refuseUnusedOptions(parsed, command);
-    const { server, file } = new Connection({ clientConfiguration: parsed.clientConfiguration });
+    const connection = new Connection({ clientConfiguration: parsed.clientConfiguration });
+    const server = parsed.server === undefined ? connection.server : undefined;
     const hosts = parsed.server ?? parseHosts(server ?? 'localhost');
-    if (parsed.server === undefined && server !== undefined) {
+    if (server !== undefined) {
       process.stderr.write(`Putting load on ${server}.\n`);
     }
     const result = await runLoad(benchOptions(parsed, hosts), {
-      dial: await dialOf(file),
+      dial: await dialOf(connection.file),
       signal: stop.signal,
       onProgress: (progress) => {
         if (isTerminal) process.stderr.write(`${eraseLine}${formatProgress(progress)}`);

@@ -56,8 +56,12 @@ export function sourceInFile(properties: ReadonlyMap<string, string>, file: stri
   const mistakes: Mistakes = {};
   for (const kind of kinds) {
     const value = properties.get(keys[kind]);
-    if (value === undefined) continue;
-    if (value === '') mistakes[kind] = `${keys[kind]} is empty in ${file}; add the addresses`;
+    if (value === undefined) {
+      // Other programs that share the file may have a key such as `server`, so an option prevails.
+      const name = [...properties.keys()].find((one) => lacksPrefix(one, keys[kind]));
+      if (name) mistakes[kind] = `${name} in ${file} is unknown (nearest key: ${keys[kind]})`;
+    } else if (value === '')
+      mistakes[kind] = `${keys[kind]} is empty in ${file}; add the addresses`;
     // A comment would become a part of a chroot.
     else if (/^\p{Quotation_Mark}|\s#/u.test(value))
       mistakes[kind] = `${keys[kind]} has quotes or a comment in ${file}; remove them`;
@@ -83,6 +87,24 @@ export function sourceInVariables(environment: Environment): AddressSource {
   return { server: environment[server], url: environment[url], mistakes };
 }
 
+/**
+ * Stands before the default, which is this machine. A file of another program may name an ensemble
+ * with a key that Meerkat does not read. It is then of use only together with another source.
+ */
+export function lastSource(properties: ReadonlyMap<string, string>, file: string): AddressSource {
+  for (const [key, value] of properties) {
+    if (!addressKeysOfOthers.test(key) || defaultAddress.test(value)) continue;
+    const server = `${key} in ${file} has no effect; add ${serverKey}, or use --server`;
+    return { mistakes: { server } };
+  }
+  return { mistakes: {} };
+}
+
+/** Those of Kafka, HBase, Hadoop, Solr, NiFi and Curator, and their like. */
+const addressKeysOfOthers =
+  /(^|\.)((zookeeper|zk)[._-]?(connect|quorum|hosts?|address(es)?|servers?|url)|(zookeeper|zk)?[._-]?connect(ion)?[._-]?string)$/i;
+const defaultAddress = /^((localhost|127\.0\.0\.1)(:2181)?\/?)?$/;
+
 type Mistakes = Partial<Record<AddressKind, string>>;
 
 const kinds = ['server', 'url'] as const;
@@ -98,4 +120,8 @@ function misspeltKind(
   names: Readonly<Record<AddressKind, string>>,
 ): AddressKind | undefined {
   return kinds.find((kind) => nearestKey(name, [names[kind]])?.isMisspelt);
+}
+
+function lacksPrefix(name: string, key: string): boolean {
+  return `meerkat.${name.toLowerCase().replace(/^zookeeper\.|s$/g, '')}` === key.toLowerCase();
 }

@@ -57,7 +57,7 @@ export const adminUrlKey = 'meerkat.adminUrl';
 const ownKeys = [serverKey, adminUrlKey];
 const fileName = 'client.properties';
 const pathKeys =
-  /Store\.(location|passwordPath)$|^java\.security\.(auth\.login\.config|krb5\.conf)$/;
+  /[Ss]tore\.(location|passwordPath)$|^java\.security\.(auth\.login\.config|krb5\.conf)$/;
 
 function readProperties(file: string): Map<string, string> {
   try {
@@ -73,9 +73,7 @@ function readProperties(file: string): Map<string, string> {
 function checkOwnKeys(file: string, properties: ReadonlyMap<string, string>): void {
   for (const name of properties.keys()) {
     if (ownKeys.includes(name)) continue;
-    // Other programs that share the file may have a key such as `server`.
-    const unprefixed = ownKeys.find((key) => !properties.has(key) && lacksPrefix(name, key));
-    const meant = misspeltKey(name) ?? unprefixed;
+    const meant = misspeltKey(name);
     if (meant === undefined) continue;
     const shown = name.replace(/[^ -~]/gu, (one) => `\\u{${one.codePointAt(0)?.toString(16)}}`);
     throw new CliError(
@@ -91,10 +89,6 @@ function misspeltKey(name: string): string | undefined {
   const nearest = nearestKey(plain, ownKeys);
   const hasPrefix = nearestKey(plain.replace(/[._-].*/, ''), ['meerkat'])?.isMisspelt;
   return hasPrefix || nearest?.isMisspelt ? (nearest?.key ?? serverKey) : undefined;
-}
-
-function lacksPrefix(name: string, key: string): boolean {
-  return `meerkat.${name.toLowerCase().replace(/^zookeeper\.|s$/g, '')}` === key.toLowerCase();
 }
 
 /** A member's file is not readable for the other users of its machine, who do without. */

@@ -140,12 +140,12 @@ test('a misspelt key for addresses is refused with the nearest key', (t) => {
     'zookeeper.server',
   ]) {
     const message = /^[ -~]+ in .*nearest key: meerkat\.server\)/;
-    assert.throws(() => open(`${name}=a:1`), { exitCode: 2, message }, name);
+    assert.throws(() => open(`${name}=a:1`).server, { exitCode: 2, message }, name);
   }
   assert.throws(() => open('meerkat.server\uff1da:1'), /server\\u\{ff1d\}a in /);
   assert.throws(() => open('meerkat.server=a:1\nmeerkat.adminURL=a'), /key: meerkat\.adminUrl/);
   assert.equal(open('meerkat.server=a:1\nserver=b').server, 'a:1');
-  assert.equal(open('bootstrap.servers=b\nzookeeper.connect=b').server, undefined);
+  assert.equal(open('bootstrap.servers=b').server, undefined);
 });
 
 test('a default file with a misspelt key is refused instead of passed over', (t) => {
@@ -207,4 +207,66 @@ test('true and false may have capitals, and any other value gets a warning', (t)
     String(write.mock.calls[0]?.arguments[0]),
     /client.secure is neither true nor false/,
   );
+});
+
+test("another program's key for addresses does not lead to this machine", (t) => {
+  const clientConfiguration = join(homeWith(t, {}), 'named');
+  const open = (text: string, options = {}, environment: Environment = {}) => {
+    writeFileSync(clientConfiguration, text);
+    return new Connection({ clientConfiguration, ...options }, { environment });
+  };
+  for (const key of ['zookeeper.connect', 'hbase.zookeeper.quorum', 'zkHost', 'connectString']) {
+    const refusal = { exitCode: 2, message: /has no effect; add meerkat.server, or use --server/ };
+    assert.throws(() => open(`${key}=a:1`).server, refusal, key);
+    assert.throws(() => open(`${key}=localhost:2181/kafka`).adminUrls(), refusal, key);
+    assert.equal(open(`${key}=a:1`, { server: 'b:1' }).server, 'b:1');
+    assert.equal(open(`${key}=a:1`, {}, { MEERKAT_SERVER: 'b:1' }).server, 'b:1');
+    assert.equal(open(`${key}=localhost:2181`).server, undefined);
+  }
+  assert.equal(open('server=a:1', { server: 'b:1' }).server, 'b:1');
+  assert.equal(open('zookeeper.client.secure=true').server, undefined);
+});
+
+test('a file without keys gets a warning unless something else names a server', (t) => {
+  const write = t.mock.method(process.stderr, 'write', () => true);
+  const clientConfiguration = join(homeWith(t, { empty: '# staging' }), 'empty');
+  const serverOf = (environment: Environment) =>
+    new Connection({ clientConfiguration }, { environment }).server;
+  assert.deepEqual([serverOf({ MEERKAT_SERVER: 'a:1' }), write.mock.callCount()], ['a:1', 0]);
+  assert.equal(serverOf({}), undefined);
+  assert.match(String(write.mock.calls[0]?.arguments[0]), /empty has no keys/);
+});
+
+test("Kafka's keys for TLS count unless ZooKeeper's are set", (t) => {
+  const ofKafka = `zookeeper.ssl.client.enable=true
+zookeeper.clientCnxnSocket=org.apache.zookeeper.ClientCnxnSocketNetty
+zookeeper.ssl.truststore.location=ca.jks
+zookeeper.ssl.truststore.password=a
+zookeeper.ssl.enabled.protocols=TLSv1.3
+zookeeper.ssl.crl.enable=false`;
+  const home = homeWith(t, { 'ca.jks': '' });
+  const clientConfiguration = join(home, 'named');
+  const tlsOf = (line: string) => {
+    writeFileSync(clientConfiguration, `${ofKafka}\n${line}`);
+    return new Connection({ clientConfiguration }, { environment: {} }).tls;
+  };
+  assert.deepEqual(tlsOf(''), {
+    hostnameVerification: true,
+    minVersion: 'TLSv1.3',
+    trustStore: { store: join(home, 'ca.jks'), passphrase: 'a' },
+  });
+  assert.equal(tlsOf('zookeeper.ssl.trustStore.location=own')?.trustStore?.store, 'own');
+  assert.equal(tlsOf('zookeeper.client.secure=false'), undefined);
+  assert.throws(() => tlsOf('zookeeper.ssl.ocsp.enable=true'), /does not support it/);
+});
+
+test('a pasted character in the JAAS file of a command gets one warning', (t) => {
+  const write = t.mock.method(process.stderr, 'write', () => true);
+  const jaas = 'Client { a.DigestLoginModule required username="bob" password=\u201cs\u201d; };';
+  const javaFlags = [`-Djava.security.auth.login.config=${join(homeWith(t, { jaas }), 'jaas')}`];
+  const connection = new Connection({}, { environment: {}, javaFlags });
+  connection.clientOptions();
+  connection.clientOptions();
+  const texts = write.mock.calls.map((call) => String(call.arguments[0]));
+  assert.equal(texts.filter((text) => /misread: line 1 has .*U\+201C/.test(text)).length, 1);
 });

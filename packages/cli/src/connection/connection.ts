@@ -1,9 +1,9 @@
 import type { ConnectOptions, TlsOptions } from '@meerkat/client';
 import { CliError, invalidInvocation } from '@meerkat/shell';
-import { printNote } from '../base/run-operation.ts';
 import {
   type AddressSource,
   firstSourceWith,
+  lastSource,
   sourceInFile,
   sourceInOptions,
   sourceInVariables,
@@ -12,8 +12,10 @@ import { adminOrigin, isLoopbackUrl } from './admin-origin.ts';
 import { type Environment, findClientFile, readClientFile } from './client-file.ts';
 import { clientOptionsOf } from './client-properties.ts';
 import type { ConnectionOptions } from './connection-options.ts';
+import { withKafkaKeys } from './kafka-properties.ts';
 import { saslOptionsOf } from './sasl-properties.ts';
 import { checkUnknownProperties } from './unknown-properties.ts';
+import { warnOnce } from './warn-once.ts';
 
 /** The circumstances of a command. */
 export interface ConnectionContext {
@@ -47,6 +49,7 @@ export class Connection {
   readonly #environment: Environment;
   readonly #properties: ReadonlyMap<string, string>;
   readonly #inFile: AddressSource;
+  readonly #isFileEmpty: boolean;
   readonly #sources: readonly AddressSource[];
 
   constructor(options: ConnectionOptions, context: ConnectionContext = {}) {
@@ -58,7 +61,7 @@ export class Connection {
     this.file = named ?? (hasFlags ? undefined : findClientFile(environment, memberFile));
     const configured = this.file === undefined ? null : readClientFile(this.file);
     // As in Java, the file has precedence over the flags.
-    this.#properties = withPlainBooleans([...flags, ...(configured ?? [])]);
+    this.#properties = withPlainBooleans(withKafkaKeys([...flags, ...(configured ?? [])]));
     checkUnknownProperties(this.#properties).forEach(warnOnce);
     this.#environment = environment;
     this.#inFile = sourceInFile(configured ?? new Map(), this.file ?? '');
@@ -67,12 +70,18 @@ export class Connection {
       ...(named === undefined ? [] : [this.#inFile]),
       sourceInVariables(environment),
       this.#inFile,
+      lastSource(configured ?? new Map(), this.file ?? ''),
     ];
+    this.#isFileEmpty = configured?.size === 0;
   }
 
   /** The client addresses, with commas; undefined if nothing names some. */
   get server(): string | undefined {
-    return firstSourceWith(['server'], this.#sources)?.server;
+    const server = firstSourceWith(['server'], this.#sources)?.server;
+    // No refusal: deployments without TLS pass an empty file, as they do to zkCli.
+    if (server === undefined && this.#isFileEmpty)
+      warnOnce(`${this.file} has no keys, so the default server is on this machine`);
+    return server;
   }
 
   /** The stores and rules for TLS; undefined without TLS. */
@@ -136,19 +145,11 @@ export function connectOptionsOf(options: ConnectionOptions): ConnectOptions {
   return new Connection(options, { javaFlags: [] }).clientOptions();
 }
 
-const warned = new Set<string>();
-
-/** A command may read its properties several times. */
-function warnOnce(text: string): void {
-  if (!warned.has(text)) printNote(`Warning: ${text}`);
-  warned.add(text);
-}
-
 const booleanKeys =
   /^zookeeper\.(client\.secure|sasl\.client|disableAutoWatchReset|ssl\.(hostnameVerification|crl|ocsp))$/;
 
 /** Java ignores the case of `true` and `false`. A comment or quotes make another value. */
-function withPlainBooleans(entries: readonly [string, string][]): Map<string, string> {
+function withPlainBooleans(entries: ReadonlyMap<string, string>): Map<string, string> {
   const properties = new Map(entries);
   for (const [key, value] of properties) {
     if (!booleanKeys.test(key)) continue;

@@ -1,6 +1,7 @@
 import type { ConnectOptions } from '@meerkat/client';
 import { type ClientLogin, JaasError, JaasFile } from '@meerkat/security/sasl';
 import { CliError, invalidInvocation } from '@meerkat/shell';
+import { warnOnce } from './warn-once.ts';
 
 /**
  * Translates the SASL properties of Java's client and its JAAS file to the option `sasl`. Passes
@@ -29,8 +30,11 @@ function readLogin(properties: ReadonlyMap<string, string>): ClientLogin | null 
   try {
     const file = new JaasFile(location, properties);
     // JVMFLAGS often names the file of a server. Java's client then connects without SASL, too.
-    if (section === undefined && !file.sections.includes('Client')) return null;
-    return file.clientLogin(section ?? 'Client');
+    const isUsed = section !== undefined || file.sections.includes('Client');
+    const login = isUsed ? file.clientLogin(section ?? 'Client') : null;
+    for (const warning of file.warnings)
+      warnOnce(`a name or password in the JAAS file ${file.path} may be misread: ${warning}`);
+    return login;
   } catch (error) {
     throw error instanceof JaasError ? new CliError(error.message, invalidInvocation) : error;
   }

@@ -19,8 +19,8 @@ function tlsOf(...lines: string[]) {
 
 test('an unknown property of TLS or SASL is refused only while that is in use', () => {
   for (const [line, feature] of [
-    ['zookeeper.ssl.truststore.location=ca.pem', secure],
-    ['zookeeper.ssl.crl.enable=true', secure],
+    ['zookeeper.ssl.trustStore.locaton=ca.pem', secure],
+    ['zookeeper.ssl.crl.enabled=true', secure],
     ['zookeeper.sasl.client.qop=auth-conf', jaas],
   ] as const) {
     assert.throws(() => check(line, feature), /Cannot connect: zookeeper\.\S+ is unknown/);
@@ -33,7 +33,10 @@ test('a property that was meant to enable TLS or SASL is never passed over', () 
   assert.throws(() => check('zookeeper.client.secur=true'), /key: zookeeper.client.secure\)/);
   assert.throws(() => check('java.security.auth.login.conf=a'), /Cannot connect/);
   assert.match(check('client.secure=true').join(), /needs zookeeper.client.secure$/);
-  assert.throws(() => check('zookeeper.ssl.client.enable=true'), /Add zookeeper.client.secure/);
+  assert.throws(
+    () => check('zookeeper.ssl.client.enabled=true'),
+    /key: zookeeper.ssl.client.enable\)/,
+  );
 });
 
 test('the keys of servers and of Kafka pass without a warning', () => {

@@ -1,5 +1,6 @@
 import { checkUnknownKey, type KeyVocabulary } from '@meerkat/protocol/node';
 import { CliError, invalidInvocation } from '@meerkat/shell';
+import { kafkaKeys, kafkaSwitch } from './kafka-properties.ts';
 
 /**
  * Applies the rule of `checkUnknownKey` to the properties of a client. Files and flags are often
@@ -14,19 +15,18 @@ export function checkUnknownProperties(properties: ReadonlyMap<string, string>):
   const vocabulary: KeyVocabulary = {
     known,
     namespaces: [
-      { pattern: /^zookeeper\.ssl\./i, offBecause: !isSecure && 'zookeeper.client.secure is off' },
+      // A misspelling of Kafka's switch is the reason why TLS is off, so that is no excuse.
+      {
+        pattern: /^zookeeper\.ssl\.(?!client\.enable$)/i,
+        offBecause: !isSecure && 'zookeeper.client.secure is off',
+      },
       { pattern: /^zookeeper\.sasl\./i, offBecause: !hasJaas && 'there is no JAAS file' },
     ],
     valueInEffect: (key) => properties.get(key) ?? defaults.get(key),
   };
   return [...properties].flatMap(([name, value]) => {
     if (value === '' || known.includes(name) || ofOthers.some((keys) => keys.test(name))) return [];
-    // Kafka's name for zookeeper.client.secure.
-    if (name === 'zookeeper.ssl.client.enable') {
-      if (isSecure || value.toLowerCase() === 'false') return [];
-      const text = `${name} asks for TLS, but only Kafka reads it. Add zookeeper.client.secure=true`;
-      throw new CliError(`Cannot connect: ${text}`, invalidInvocation);
-    }
+    if (kafkaKeys.has(name)) return [];
     const prefixed = `zookeeper.${name}`;
     // In zoo.cfg, the prefix is optional. Here, a key without it may be one of Kafka.
     if (known.includes(prefixed))
@@ -46,6 +46,7 @@ const defaults = new Map([
   ['zookeeper.ssl.hostnameVerification', 'true'],
   ['zookeeper.ssl.crl', 'false'],
   ['zookeeper.ssl.ocsp', 'false'],
+  [kafkaSwitch, 'false'],
 ]);
 
 /** The keys that `clientOptionsOf` and `saslOptionsOf` read. */
