@@ -70,3 +70,28 @@ test('a follower holds its sessions after a silence if a quorum is looking too',
   assert.ok(second.isServing);
   assert.equal(client.isClosed, false);
 });
+
+test('a hold is counted again when the voters that were looking are back with the lost leader', () => {
+  const cluster = running({ voters: 5 });
+  const { leader } = cluster;
+  const [holder, ...others] = cluster.members.filter((member) => member !== leader);
+  assert.ok(holder !== undefined);
+  const client = cluster.open(holder, { timeOut: 20_000 });
+  cluster.fabric.setBlocked(leader.host, holder.host, true);
+  cluster.advanceTicks(4);
+  // The holder gets their votes, but does not hear that they have joined the leader again.
+  const restarted = others.slice(0, 2);
+  for (const member of restarted) {
+    member.crash('kill');
+    member.start();
+    cluster.advance(4);
+    cluster.fabric.setBlocked(member.host, holder.host, true);
+    cluster.until(() => member.isServing);
+  }
+  cluster.until(() => !holder.isServing);
+  cluster.advance(100);
+  assert.equal(client.isClosed, false);
+  for (const { host } of restarted) cluster.fabric.setBlocked(host, holder.host, false);
+  cluster.advance(10);
+  assert.ok(client.isClosed);
+});

@@ -4,8 +4,10 @@ import {
   ElectionLinks,
   electorDefaults,
   encodeInitialMessage,
+  encodeNotification,
   type NetworkAddress,
   type PeerListenerEvents,
+  PeerState,
   type PeerStreamEvents,
   parseQuorumConfig,
   QuorumView,
@@ -22,7 +24,7 @@ import {
 const view = new QuorumView(
   quorumVerifierOf(
     parseQuorumConfig(
-      'server.1=host1:1:3888\nserver.2=host2:1:3888\nserver.3=nowhere:1:3888|host3:1:3888',
+      'server.1=host1:1:3888\nserver.2=host2:1:3888\nserver.3=nowhere:1:3888|host3:1:3888\nserver.4=host4:1:3888',
     ),
   ),
 );
@@ -197,6 +199,21 @@ test('a server has several addresses, and the next is tried when one does not an
   one.links.send(3, frame('hello'));
   world.settle();
   assert.ok(world.take().includes('3 from 1: hello'));
+});
+
+test('the next address is tried at once when another server has answered at the first', () => {
+  const world = new World();
+  world.fabric.misdirect('nowhere', 'host1');
+  const one = world.server(1);
+  world.server(3);
+  world.server(4).links.send(3, frame('hello'));
+  world.settle();
+  assert.ok(!world.take().includes('3 from 4: hello'));
+  const vote = { leader: 1, zxid: 0, electionEpoch: 1, peerEpoch: 0, version: 2, configText: '' };
+  one.links.send(4, encodeNotification({ ...vote, state: PeerState.looking, senderId: 1 }));
+  world.clock.advance(50);
+  assert.deepEqual(world.notices, ['4: other id']);
+  assert.ok(world.take().includes('3 from 4: hello'));
 });
 
 test('garbage, half a message and a message too long close the stream and are logged', () => {
