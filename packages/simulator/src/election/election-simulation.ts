@@ -38,11 +38,15 @@ export class ElectionSimulation {
   readonly #verifier: QuorumVerifier;
   readonly #members: readonly ElectionMember[];
   readonly #checker: ElectionChecker;
+  /** Draws the addresses that lead to a wrong member; null in the ensembles that have none. */
+  readonly #misdirections: SeededRandom | null;
   #elections = 0;
   #faults = 0;
 
   constructor(seed: number) {
     this.#random = new SeededRandom(seed);
+    const misdirections = new SeededRandom(seed + misdirectionSeed);
+    this.#misdirections = misdirections.percent(25) ? misdirections : null;
     const latencyMs: [number, number] = [this.#random.below(3), 3 + this.#random.below(120)];
     const systemBytesMax = this.#random.percent(30) ? 100 : 100_000;
     this.#fabric = new PeerFabric(this.clock, this.#random, { latencyMs, systemBytesMax });
@@ -62,11 +66,13 @@ export class ElectionSimulation {
     for (const member of this.#members) {
       this.clock.after(this.#random.below(2000), () => this.#start(member));
     }
+    this.#misdirect();
     this.#observe();
     const faultsUntilMs = this.clock.monotonicMs() + 5000 + this.#random.below(60_000);
     while (this.clock.monotonicMs() < faultsUntilMs) {
       this.#runFor(this.#random.below(this.#random.percent(50) ? 300 : 6000));
       this.#injectFault();
+      this.#misdirect();
     }
     this.#endFaults();
     const healedAfterMs = this.#untilHealed();
@@ -114,7 +120,9 @@ export class ElectionSimulation {
   #noticed(member: ElectionMember, notice: ElectionNotice): void {
     if (notice.kind === 'listening') return;
     this.#logEvent(`${member.id}: ${notice.text}`);
-    if (notice.kind.startsWith('malformed') || notice.kind === 'own id') {
+    // Only a misdirected member can reach itself.
+    const isTwin = notice.kind === 'own id' && this.#misdirections === null;
+    if (notice.kind.startsWith('malformed') || isTwin) {
       throw new Error(`member ${member.id} received an invalid message: ${notice.text}`);
     }
   }
@@ -149,6 +157,15 @@ export class ElectionSimulation {
       this.#logEvent(`${member.id} gives up`);
       member.startElection();
     }
+  }
+
+  /** Sometimes lets the address of a member lead to another one, until the network is healed. */
+  #misdirect(): void {
+    const random = this.#misdirections;
+    if (random === null || !random.percent(40)) return;
+    const [meant, reached] = [this.#anyMember(random), this.#anyMember(random)];
+    this.#logEvent(`the address of ${meant.id} leads to ${reached.id}`);
+    this.#fabric.misdirect(meant.host, reached.host);
   }
 
   #partition(): void {
@@ -245,8 +262,8 @@ export class ElectionSimulation {
     }
   }
 
-  #anyMember(): ElectionMember {
-    const member = this.#members[this.#random.below(this.#members.length)];
+  #anyMember(random = this.#random): ElectionMember {
+    const member = this.#members[random.below(this.#members.length)];
     if (member === undefined) throw new Error('an ensemble without members');
     return member;
   }
@@ -256,6 +273,8 @@ export class ElectionSimulation {
   }
 }
 
+/** Misdirections have a random sequence of their own. */
+const misdirectionSeed = 7_000_003;
 /** How long a member waits without its leader or its followers, ms. */
 const patienceMs = 4000;
 /** The longest back-off: Java takes more than that, most of our members need less than a second. */
