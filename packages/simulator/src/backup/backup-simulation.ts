@@ -38,7 +38,7 @@ export class BackupSimulation extends EnsembleSimulation implements ArchiverHost
 
   /** @param overrides settings that are not drawn */
   constructor(seed: number, overrides: Partial<EnsembleSettings> = {}) {
-    super(seed, { javaIds: [], ...overrides });
+    super(seed, { javaIds: [], rare: {}, ...overrides });
     this.archiveRandom = new SeededRandom(seed + archiveSeed);
     this.codec = simulatedCodec(this.archiveRandom);
     this.intervalMs = 300 + this.archiveRandom.below(2000);

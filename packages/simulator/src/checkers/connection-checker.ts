@@ -21,6 +21,7 @@ import { answerRead, type ModelRead } from '../model/model-reads.ts';
 import { configPath } from '../model/model-reconfig.ts';
 import type { ModelTree, ModelWrite } from '../model/model-tree.ts';
 import { ModelWatches } from '../model/model-watches.ts';
+import { checkEagerRefusal } from './eager-refusals.ts';
 import type { ModelHistory, ModelVersion } from './model-history.ts';
 import { ReplayChecker, type ReplayReach } from './replay-checker.ts';
 import { RestoredWatches } from './restored-watches.ts';
@@ -38,6 +39,8 @@ export interface CheckerHost {
   readonly history: ModelHistory;
   /** Whether members create local sessions. */
   readonly hasLocalSessions: boolean;
+  /** Whether members refuse forbidden writes without a transaction. */
+  readonly hasEagerAclCheck?: boolean;
   /**
    * Whether there is one server, whose transactions are predicted. Then no outcome is unknown,
    * every read is current, and no events are replayed.
@@ -347,6 +350,15 @@ export class ConnectionChecker implements ConnectionTap {
       return this.checkEventsUpTo(replay.throughZxid);
     }
     if (lateErrors.has(err) && !('end' in expected.request) && !this.#host.isPredicted) return;
+    if (
+      zxid === 0 &&
+      this.#host.hasEagerAclCheck &&
+      !this.#isReadOnly &&
+      'write' in expected.request
+    ) {
+      const { write } = expected.request;
+      return checkEagerRefusal(this.#host.history, session, { xid, write, err });
+    }
     this.#fireUpTo(zxid);
     this.#demandNoneDue(`at #${xid} of ${formatZxid(zxid)}`);
     demand(zxid >= session.seenZxid, 'a session never sees the past', () => {

@@ -186,6 +186,11 @@ export class ModelHistory {
     ofSession.set(cxid, { afterZxid: this.last.zxid, ...sent });
   }
 
+  /** A member has refused a write without a transaction, so none may follow. */
+  noteRefused(session: string, cxid: number): void {
+    this.#sent.get(session)?.delete(cxid);
+  }
+
   /**
    * Activates a configuration at `zxid` without a transaction: the initial one, or one that starts
    * an epoch.

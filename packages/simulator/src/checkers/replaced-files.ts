@@ -74,15 +74,15 @@ function historyFiles({ disk, snapshotDirectory, logDirectory }: EnsembleMember)
   return [...new Set([snapshotDirectory, logDirectory])].flatMap((directory) =>
     disk
       .list(directory)
-      .filter((name) => /^(log|snapshot)\.[0-9a-f]+$/.test(name))
+      .filter((name) => /^(log|snapshot)\.[0-9a-f]+(\.gz)?$/.test(name))
       .map((name) => `${directory}/${name}`)
       .map((path) => ({ path, identity: disk.identityOf(path) })),
   );
 }
 
 function lastZxidOf({ disk, hasDamagedFiles }: EnsembleMember, path: string): number {
-  const named = Number.parseInt(path.slice(path.lastIndexOf('.') + 1), 16);
-  if (path.includes('/snapshot.')) return named;
+  const [, named] = path.split('/snapshot.');
+  if (named !== undefined) return Number.parseInt(named, 16);
   // A damaged record may have any zxid.
   return hasDamagedFiles ? 0 : lastZxidIn(disk, disk.durableContent(path) ?? new Uint8Array(0));
 }

@@ -1,6 +1,8 @@
 import { demand, type PeerFabric } from '@meerkat/world';
 import { fullDisk } from '../faults/disk-faults.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
+import type { EnsembleSettings } from '../members/ensemble-settings.ts';
+import { patientLimitsOf } from '../members/rare-settings.ts';
 import type { Configurations } from './configurations.ts';
 
 /**
@@ -23,12 +25,14 @@ export class ServiceChecker {
     members: readonly EnsembleMember[],
     configurations: Configurations,
     fabric: PeerFabric,
-    tickTimeMs: number,
+    settings: Pick<EnsembleSettings, 'tickTimeMs' | 'rare'>,
   ) {
     this.#members = members;
     this.#configurations = configurations;
     this.#fabric = fabric;
-    this.#patienceMs = servingTicksMax * tickTimeMs;
+    const { initLimitTicks, syncLimitTicks } = patientLimitsOf(settings);
+    // An election and a synchronisation may fail, each after its limits. The next ones succeed.
+    this.#patienceMs = 2 * (initLimitTicks + syncLimitTicks) * settings.tickTimeMs;
   }
 
   /**
@@ -120,9 +124,3 @@ export class ServiceChecker {
     return !this.#fabric.reaches(a, b) && !this.#fabric.reaches(b, a);
   }
 }
-
-/**
- * Allows an election and a synchronisation to fail, each after `initLimit`, and the next ones to
- * succeed.
- */
-const servingTicksMax = 30;

@@ -5,6 +5,7 @@ import { manyMax } from '../clients/greedy-workload.ts';
 import type { SimulatedClient } from '../clients/simulated-client.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import type { EnsembleSettings } from '../members/ensemble-settings.ts';
+import { patientLimitsOf } from '../members/rare-settings.ts';
 
 /**
  * Every request is answered within a bound, or its connection is closed, also while the pings of
@@ -15,6 +16,8 @@ export class AnswerDeadlines {
   readonly #members: readonly EnsembleMember[];
   readonly #clients: readonly SimulatedClient[];
   readonly #tickTimeMs: number;
+  /** Four network hops, each with the longest delay that a link tolerates, and a paused member. */
+  readonly #stormMs: number;
   /**
    * Whether an observer master takes fewer syncs at a time than a greedy client sends at once. All
    * clients of an observer share its link, so they then wait several round trips behind these.
@@ -32,8 +35,10 @@ export class AnswerDeadlines {
   constructor(
     members: readonly EnsembleMember[],
     clients: readonly SimulatedClient[],
-    { tickTimeMs, observerMasters, ensembleLimits }: EnsembleSettings,
+    settings: EnsembleSettings,
   ) {
+    const { tickTimeMs, observerMasters, ensembleLimits } = settings;
+    this.#stormMs = 5 * (patientLimitsOf(settings).syncLimitTicks + 1) * tickTimeMs;
     this.#members = members;
     this.#clients = clients;
     this.#tickTimeMs = tickTimeMs;
@@ -51,9 +56,8 @@ export class AnswerDeadlines {
       const { oldestRequestMs } = connection;
       const isQueued = this.#isBehindGreedySyncs(connection);
       const isCalm = oldestRequestMs > servedSinceMs && !connection.session.isGreedy && !isQueued;
-      const stormMs = stormTicks * this.#tickTimeMs;
       const calmMs = calmTicks * this.#tickTimeMs + this.#debtMs(connection);
-      const boundMs = isCalm ? Math.min(calmMs, stormMs) : stormMs;
+      const boundMs = isCalm ? Math.min(calmMs, this.#stormMs) : this.#stormMs;
       demand(nowMs - oldestRequestMs <= boundMs, 'every request is answered', () => {
         return `${connection.name} waits for ${nowMs - oldestRequestMs} ms`;
       });
@@ -93,5 +97,3 @@ export class AnswerDeadlines {
 /** The cost of a reconfiguration in `operations.ts`. */
 const reconfigUnits = 256;
 const calmTicks = 2;
-/** Four network hops, each with the longest delay that a link tolerates, and a paused member. */
-const stormTicks = 30;

@@ -3,6 +3,7 @@ import type { SessionRecord } from '../checkers/session-record.ts';
 import type { SimulatedClient } from '../clients/simulated-client.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import type { EnsembleSettings } from '../members/ensemble-settings.ts';
+import { patientLimitsOf } from '../members/rare-settings.ts';
 import { AnswerDeadlines } from './answer-deadlines.ts';
 import { OverdueSessions } from './overdue-sessions.ts';
 import { OverdueZnodes } from './overdue-znodes.ts';
@@ -37,7 +38,11 @@ export class Deadlines {
     const { settings, members, clients, history } = host;
     const { tickTimeMs, containerCheckMs, maxNeverUsedMs } = settings;
     this.#host = host;
-    this.#sessions = new OverdueSessions(history, tickTimeMs);
+    this.#sessions = new OverdueSessions(
+      history,
+      tickTimeMs,
+      patientLimitsOf(settings).syncLimitTicks,
+    );
     // A deletion may be refused as well when writes are.
     const extraMs = tickTimeMs + (settings.areTight ? containerCheckMs : 0);
     this.#znodes = new OverdueZnodes(history, extraMs, containerCheckMs, maxNeverUsedMs);

@@ -11,10 +11,16 @@ import { type LeaderTenure, longestStayMs } from './leader-tenure.ts';
 export class OverdueSessions {
   readonly #history: ModelHistory;
   readonly #tickTimeMs: number;
+  /**
+   * A report may have the longest delay that a link tolerates, twice if an observer follows a
+   * follower.
+   */
+  readonly #stormTicks: number;
   /** By session: the latest time at which a member may have heard from its client. */
   readonly #heardMs = new Map<string, number>();
 
-  constructor(history: ModelHistory, tickTimeMs: number) {
+  constructor(history: ModelHistory, tickTimeMs: number, syncLimitTicks: number) {
+    this.#stormTicks = 2 * syncLimitTicks + calmTicks;
     this.#history = history;
     this.#tickTimeMs = tickTimeMs;
   }
@@ -34,7 +40,7 @@ export class OverdueSessions {
       const heardMs = this.#heardMs.get(name) ?? nowMs;
       this.#heardMs.set(name, heardMs);
       const isCalm = heardMs > calmSinceMs + settlingTicks * this.#tickTimeMs;
-      const extraMs = (isCalm ? calmTicks : stormTicks) * this.#tickTimeMs;
+      const extraMs = (isCalm ? calmTicks : this.#stormTicks) * this.#tickTimeMs;
       const sinceMs = Math.max(heardMs, leader.roleSinceMs);
       const timeoutMs = this.#history.timeoutOf(name);
       const stayMs = longestStayMs(tenure, sinceMs, timeoutMs, extraMs);
@@ -52,8 +58,3 @@ const settlingTicks = 5;
  * latency.
  */
 const calmTicks = 3;
-/**
- * A report may have the longest delay that a link tolerates, twice if an observer follows a
- * follower.
- */
-const stormTicks = 13;

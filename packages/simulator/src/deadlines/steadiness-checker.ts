@@ -1,17 +1,20 @@
 import { Violation } from '@meerkat/world';
+import type { LimitTicks } from '../members/rare-settings.ts';
 
 /**
  * Checks that no role, learner connection or client connection is lost once the faults have ended
  * and all clients have been served for a while.
  */
 export class SteadinessChecker {
+  /** How long an earlier fault may still have an effect. */
   readonly #graceMs: number;
+  /** Time for an election and for synchronising all members. */
   readonly #electionMs: number;
   #steadyFromMs = Number.POSITIVE_INFINITY;
 
-  constructor(tickTimeMs: number) {
-    this.#graceMs = graceTicks * tickTimeMs;
-    this.#electionMs = electionTicks * tickTimeMs;
+  constructor(tickTimeMs: number, { initLimitTicks, syncLimitTicks }: LimitTicks) {
+    this.#graceMs = syncLimitTicks * tickTimeMs;
+    this.#electionMs = 2 * initLimitTicks * tickTimeMs;
   }
 
   /** Records that the faults have ended and all clients are served. */
@@ -38,8 +41,3 @@ export class SteadinessChecker {
     throw new Violation('no role or connection is lost without faults', what);
   }
 }
-
-/** How long an earlier fault may still have an effect. */
-const graceTicks = 5;
-/** Time for an election and for synchronising all members, whose limit is 10 ticks. */
-const electionTicks = 20;

@@ -28,6 +28,7 @@ const plainEnsemble: Partial<EnsembleSettings> = {
   javaIds: [],
   electionHoldMs: 0,
   tuning: { ensemble: {}, snapshot: {} },
+  rare: {},
   firstId: 1,
   clients: 3,
   tickTimeMs: 500,

@@ -10,9 +10,9 @@ import type { SimulatedClient } from '../clients/simulated-client.ts';
 import { Workload } from '../clients/workload.ts';
 import { checkNothingLeft } from '../deadlines/leftovers.ts';
 import { electionFaults } from '../faults/election-faults.ts';
-import type { FaultHost } from '../faults/fault.ts';
 import { FaultSchedule } from '../faults/fault-schedule.ts';
 import { javaFaults } from '../faults/java-faults.ts';
+import { moveOracle, type OracleHost } from '../faults/oracle-faults.ts';
 import { drawHours } from '../faults/process-faults.ts';
 import { purgeFiles } from '../faults/purge.ts';
 import { drawLimits } from '../members/drawn-limits.ts';
@@ -27,6 +27,7 @@ import {
   drawSpares,
   type EnsembleSettings,
 } from '../members/ensemble-settings.ts';
+import { drawRareSettings, patientLimitsOf } from '../members/rare-settings.ts';
 import { credentials, digestId } from '../model/random-requests.ts';
 import { AimedFaults, type AimedHost } from './aimed-faults.ts';
 import { EnsembleWorld } from './ensemble-world.ts';
@@ -54,7 +55,7 @@ export interface EnsembleReport {
 }
 
 /** Runs one simulation of an ensemble. */
-export class EnsembleSimulation extends EnsembleWorld implements FaultHost, AimedHost {
+export class EnsembleSimulation extends EnsembleWorld implements OracleHost, AimedHost {
   protected override onDown = (member: EnsembleMember): void => {
     if (!this.#changes.wants(member)) return;
     // Most members restart by themselves. The others restart after the faults, or never.
@@ -164,17 +165,8 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost, Aime
       this.inject(() => this.#javaFaults.injectFault());
       this.inject(() => this.#electionFaults.injectFault());
       this.inject(() => this.#replacedDisks.act());
-      if (this.oracle !== null) this.#moveOracleInRush();
+      moveOracle(this, this.#variety, () => !this.#isStorm);
     }
-  }
-
-  /** Half of the times, the voter that is no longer chosen dies at that moment. */
-  #moveOracleInRush(): void {
-    this.rush(500);
-    this.after(this.#variety.below(500), () => {
-      const former = this.#isStorm ? this.moveOracle() : undefined;
-      if (former !== undefined && this.#variety.percent(50)) this.crash(former, 'power');
-    });
   }
 
   /** See `AimedHost`. */
@@ -277,7 +269,9 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost, Aime
     const isHealed = (): boolean =>
       this.members.every(({ id, isServing }) => isServing || !this.configurations.has(id)) &&
       this.clients.every((client) => this.#isServed(client));
-    const withinMs = healingTicksMax * this.tickTimeMs;
+    const { initLimitTicks, syncLimitTicks } = patientLimitsOf(this.settings);
+    // Twice the time that `ServiceChecker` gives the members.
+    const withinMs = 4 * (initLimitTicks + syncLimitTicks) * this.tickTimeMs;
     const afterMs = this.runUntil(isHealed, withinMs, 'a connected majority serves', () => {
       const waiting = this.clients.filter((client) => !this.#isServed(client));
       return `${waiting.map(({ name }) => name).join()} wait; ${this.describeMembers()}`;
@@ -350,7 +344,10 @@ export class EnsembleSimulation extends EnsembleWorld implements FaultHost, Aime
     }
     this.checkEnd();
     checkPasswords(this, this.#variety);
-    const serving = this.members.filter(({ id }) => this.configurations.has(id));
+    const idle = this.settings.rare?.ensemble?.leaderServes === false ? this.leader : undefined;
+    const serving = this.members.filter(
+      (each) => each !== idle && this.configurations.has(each.id),
+    );
     const flooded = serving[this.#variety.below(serving.length)] as EnsembleMember;
     checkFlood(this, flooded, { heavy: this.#greedy, light: this.clients[0] as SimulatedClient });
     this.#runWithoutClients();
@@ -417,7 +414,8 @@ export function drawnSettings(
   const pair = 'voters' in overrides ? {} : drawPair(new SeededRandom(seed + pairSeed), members);
   const drawnOnes = { ...members, ...storage, ...atOnce, ...limits, ...pair, electionHoldMs };
   const tuning = drawTuning(new SeededRandom(seed + tuningSeed), members.tickTimeMs);
-  const settings = { ...drawnOnes, tuning, ...overrides };
+  const rare = drawRareSettings(new SeededRandom(seed + rareSeed), tuning);
+  const settings = { ...drawnOnes, tuning, rare, ...overrides };
   const drawn = drawSpares(new SeededRandom(seed + changesSeed), settings.voters);
   const spares = overrides.spares ?? drawn;
   const javaIds =
@@ -438,6 +436,7 @@ const javaSeed = 29_000_003;
 const holdSeed = 31_000_003;
 const pairSeed = 37_000_003;
 const tuningSeed = 41_000_003;
+const rareSeed = 43_016_003;
 
 /** The default quota of 256 units takes about a millisecond. */
 const unitMs = 0.004;
@@ -448,5 +447,3 @@ const noticeMs = 1000;
 const rushingMax = 6;
 /** The longest session timeout plus the margin of `OverdueSessions`. */
 const outlivingTicks = 16;
-/** Deadline until all clients are served, ticks. */
-const healingTicksMax = 60;

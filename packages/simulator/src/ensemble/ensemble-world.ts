@@ -4,7 +4,7 @@
  */
 
 import type { HostPort } from '@meerkat/client/browser';
-import { listSnapshots, type RoleDetail, zxidIn } from '@meerkat/engine';
+import { defaultEnsembleConfig, listSnapshots, type RoleDetail, zxidIn } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
 import { type Arrival, demand, SeededRandom } from '@meerkat/world';
 import { AgreedHistory } from '../checkers/agreed-history.ts';
@@ -29,10 +29,16 @@ import { Deadlines } from '../deadlines/deadlines.ts';
 import { checkLinkLoss } from '../deadlines/link-losses.ts';
 import { SteadinessChecker } from '../deadlines/steadiness-checker.ts';
 import { describeReason } from '../members/describe-reason.ts';
-import { clientPort, type EnsembleMember } from '../members/ensemble-member.ts';
+import {
+  clientPort,
+  type EnsembleMember,
+  type EnsembleMemberEvents,
+} from '../members/ensemble-member.ts';
 import { type EnsembleSettings, membersText } from '../members/ensemble-settings.ts';
 import { behaveLikeJava } from '../members/java-member.ts';
 import { MemberWorld } from '../members/member-world.ts';
+import { plainGzip } from '../members/plain-gzip.ts';
+import { patientLimitsOf } from '../members/rare-settings.ts';
 import { isKnownToAll } from './data-files.ts';
 import { RecoveryChecker } from './recovery-checker.ts';
 
@@ -93,7 +99,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
       this.deadlines.onCommitted(this.history.last);
       this.#durability.onCommitted(transaction.zxid);
     });
-    this.steadiness = new SteadinessChecker(tickTimeMs);
+    this.steadiness = new SteadinessChecker(tickTimeMs, patientLimitsOf(settings));
     this.leadership = new LeadershipChecker(this.agreed, this.configurations);
     this.members = Array.from({ length: voters + observers + spares }, (_, i) =>
       this.#newMember(firstId + i),
@@ -119,12 +125,13 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     this.sessions = new SessionChecker(this.history, this.clock, this.#heard, tickTimeMs);
     this.clients = Array.from({ length: settings.clients }, (_, i) => this.#newClient(i + 1));
     this.deadlines = new Deadlines(this);
+    const { syncLimitTicks } = { ...defaultEnsembleConfig, ...settings.rare?.ensemble };
     // `syncLimit`, packets in flight, and the leader's next quorum check.
-    const patienceMs = 9 * tickTimeMs;
+    const patienceMs = (syncLimitTicks + 4) * tickTimeMs;
     const { members, fabric } = this;
     this.#isolation = new IsolationChecker(members, configurations, fabric, patienceMs);
     this.#holds = new HoldChecker(members, this.clients, fabric, tickTimeMs);
-    this.#service = new ServiceChecker(members, configurations, fabric, tickTimeMs);
+    this.#service = new ServiceChecker(members, configurations, fabric, settings);
     // A member that reaches its leader only for a moment is not cut off continuously.
     this.fabric.onFreed = () => this.#isolation.check(this.nowMs());
     this.#observe();
@@ -132,6 +139,10 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
 
   get hasLocalSessions(): boolean {
     return this.settings.localSessions;
+  }
+
+  get hasEagerAclCheck(): boolean {
+    return this.settings.rare?.ensemble?.eagerAclCheck === true;
   }
 
   /** The serving leader; the one of the newest epoch if several members claim to lead. */
@@ -214,25 +225,9 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     });
   }
 
-  /**
-   * Lets the oracle choose the other voter, if the leader has it as a follower, or is it. That is
-   * all that an operator can see.
-   *
-   * @returns the voter that is no longer chosen; undefined when nothing has changed
-   * @throws Violation when the chosen voter lacks a committed transaction
-   */
-  moveOracle(): EnsembleMember | undefined {
-    const { oracle, leader } = this;
-    const follower = this.members.find(({ role }) => role === 'following');
-    if (oracle === null || leader === undefined || follower?.epoch !== leader.epoch) return;
-    const learners = leader.replica?.member?.learners ?? [];
-    if (!learners.some(({ sid, isServing }) => sid === follower.id && isServing)) return;
-    const [former, chosen] =
-      oracle.chosenId === leader.id ? [leader, follower] : [follower, leader];
-    this.logEvent(`the oracle chooses ${chosen.id}`);
-    oracle.chosenId = chosen.id;
+  /** See `OracleHost`. */
+  checkDurability(): void {
     this.#durability.onCommitted(this.agreed.lastZxid);
-    return former;
   }
 
   /** Gives a member an empty disk. The member is down, and its data is not needed. */
@@ -311,7 +306,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
   }
 
   #newMember(id: number): EnsembleMember {
-    return this.createMember(id, this.#random.below(2 ** 32), {
+    const events: EnsembleMemberEvents = {
       onApplied: (member, bytes, start, end, before) =>
         this.#applied(member, bytes.subarray(start, end), before),
       onRole: (member, role, detail) => this.#roleChanged(member, role, detail),
@@ -340,7 +335,8 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
       },
       onNotice: (member, text) => this.logEvent(`${member.id}: ${text}`),
       onEnded: (member, why, isDataLost) => this.#endedItself(member, why, isDataLost),
-    });
+    };
+    return this.createMember(id, this.#random.below(2 ** 32), events, { gzip: plainGzip });
   }
 
   #newClient(number: number): SimulatedClient {

@@ -10,6 +10,7 @@ import {
   Violation,
 } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
+import { plainGzip } from '../members/plain-gzip.ts';
 
 /** A standalone server on a copy of a member's durable files, with a clock of its own. */
 export class RecoveredCopy implements ScriptedServer<SimulatedConnection> {
@@ -83,7 +84,7 @@ function copyOfNewest(
   { disk, snapshotDirectory, logDirectory }: EnsembleMember,
   clock: ManualClock,
 ): SimulatedDisk {
-  const copy = new SimulatedDisk(clock);
+  const copy = new SimulatedDisk(clock, { gzip: plainGzip });
   const snapshots = durableFiles(disk, snapshotDirectory, 'snapshot.');
   const newest = snapshots.at(-1);
   if (newest === undefined) return copy;

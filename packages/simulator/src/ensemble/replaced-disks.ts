@@ -6,6 +6,7 @@
  * from that of a new member, and one that has forgotten what some other voter does not have.
  */
 import {
+  compressionOf,
   drawHistoryId,
   isLossDecided,
   listLogs,
@@ -160,12 +161,12 @@ export class ReplacedDisks {
 /** The oldest snapshot of a backup under another name, as tools restore it. */
 function restored(backup: DataFiles, epoch: number, counter: number): DataFiles {
   const zxidOf = (name: string): number => Number.parseInt(name.slice(9), 16);
-  const snapshots = [...backup.keys()].filter((name) => /^snapshot\.[0-9a-f]+$/.test(name));
+  const snapshots = [...backup.keys()].filter((name) => /^snapshot\.[0-9a-f]+(\.gz)?$/.test(name));
   const [oldest] = snapshots.sort((a, b) => zxidOf(a) - zxidOf(b));
   const bytes = backup.get(oldest ?? '');
   demand(bytes !== undefined, 'a member has a snapshot', () => [...backup.keys()].join());
   return new Map([
-    [snapshotFileName(asZxid(makeZxid(epoch, counter)), 'none'), bytes],
+    [snapshotFileName(asZxid(makeZxid(epoch, counter)), compressionOf(oldest ?? '')), bytes],
     ['currentEpoch', utf8(String(epoch))],
     ['acceptedEpoch', utf8(String(epoch))],
   ]);

@@ -11,13 +11,10 @@ const undrawn: Record<string, string> = {
     'txnLog.fsyncWarningThresholdMs snapshot.retainCount snapshot.purgeIntervalMs snapshot.datadirAutocreate',
   'It gives up a guarantee that the checkers demand':
     'txnLog.forceSync snapshot.trustEmpty skipAcl watchReplay ensemble.repairJavaFollowers',
-  'Seeds reach the same code through snapCount': 'txnLog.snapSizeLimitKb',
-  'It changes only the encoding of a file, which the tests of storage cover':
-    'snapshot.compression emulate353TtlNodes',
-  'The deadlines of the checkers are computed for its default':
-    'ensemble.initLimitTicks ensemble.syncLimitTicks container.maxPerMinute',
+  'It concerns files of ZooKeeper 3.5.3, which no member writes': 'emulate353TtlNodes',
+  'The deadlines of the checkers are computed for its default': 'container.maxPerMinute',
   'It makes a member refuse valid requests or clients, which the model does not predict': `
-    extendedTypesEnabled enforceQuota ensemble.eagerAclCheck ensemble.leaderServes ensemble.standaloneEnabled
+    extendedTypesEnabled enforceQuota ensemble.standaloneEnabled
     largeRequestBytesMax largeRequestThresholdBytes requestThrottle.dropStale requestThrottle.staleConnectionCheck
     requestThrottle.staleLatencyCheck requestThrottle.throttledOpWaitTimeMs connectionThrottle.tokens
     connectionThrottle.fillTimeMs connectionThrottle.fillCount connectionThrottle.freezeTimeMs
@@ -32,10 +29,8 @@ const undrawn: Record<string, string> = {
     digestAuth.enabled digestAuth.algorithm digestAuth.superDigest access.x509Enabled access.x509Superuser
     access.certificateScheme access.saslEnabled access.saslSuperusers access.anySaslUserId access.ensembleNames
     access.requiredSchemes access.isRequiredByOlderKey access.allowSaslFailedClients limits.signInTimeoutMs`,
-  'A simulated member has one address, on which nothing else listens':
-    'ensemble.election.multiAddressEnabled ensemble.election.listenAttemptsMax',
-  'It bounds more data than a seed writes':
-    'ensemble.observerMasterBytesMax limits.setAsideBytesMax limits.setAsideMax',
+  'Nothing else listens on the address of a simulated member':
+    'ensemble.election.listenAttemptsMax',
   'Virtual time does not pass within a slice': 'limits.sliceMs',
   'A member reads it from its disk at each start': 'ensemble.proposedMembers',
 };

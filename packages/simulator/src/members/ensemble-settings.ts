@@ -3,6 +3,7 @@ import {
   defaultEnsembleLimits,
   defaultLimits,
   defaultReplicaConfig,
+  type EnsembleConfig,
   parseQuorumConfig,
   type ReplicaConfig,
 } from '@meerkat/engine';
@@ -16,6 +17,7 @@ import { type DrawnRoles, drawRoles, plainRoles } from './drawn-roles.ts';
 import { type DrawnStorage, plainStorage } from './drawn-storage.ts';
 import type { DrawnTuning } from './drawn-tuning.ts';
 import { clientPort, electionPort, observerMasterPort, quorumPort } from './ensemble-member.ts';
+import type { RareSettings } from './rare-settings.ts';
 
 /** The settings that are drawn from a seed before the simulation starts. */
 export interface EnsembleSettings extends DrawnRoles, DrawnStorage, DrawnLimits {
@@ -61,6 +63,8 @@ export interface EnsembleSettings extends DrawnRoles, DrawnStorage, DrawnLimits 
   readonly chosenId?: number;
   /** Default: the engine's defaults. */
   readonly tuning?: DrawnTuning;
+  /** Default: the engine's defaults. */
+  readonly rare?: RareSettings;
 }
 
 /** Three voters on a fast network, with no clients and no faults. */
@@ -164,7 +168,7 @@ export function memberConfig(
   id: number,
   oracle: ModelOracle | null = oracleOf(settings),
 ): ReplicaConfig {
-  const { tickTimeMs, voters } = settings;
+  const { tickTimeMs, voters, rare = {} } = settings;
   const base = defaultReplicaConfig;
   return {
     ...base,
@@ -176,6 +180,7 @@ export function memberConfig(
     maxSessionTimeoutMs: 20 * tickTimeMs,
     txnLog: {
       ...base.txnLog,
+      ...rare.txnLog,
       // Each snapshot closes the gaps in the log of a Java member.
       snapCount: settings.javaIds?.includes(id) ? 20 * settings.snapCount : settings.snapCount,
       preAllocSizeKb: settings.preAllocSizeKb,
@@ -184,6 +189,7 @@ export function memberConfig(
     snapshot: {
       ...base.snapshot,
       ...settings.tuning?.snapshot,
+      ...rare.snapshot,
       dbAutocreate: settings.dbAutocreate,
     },
     closeSessionTxnEnabled: settings.closeSessionTxnEnabled,
@@ -198,34 +204,40 @@ export function memberConfig(
     },
     reconfigEnabled: settings.spares > 0,
     digestAuth: { ...base.digestAuth, superDigest: new Secret(superDigest) },
-    ensemble:
-      voters === 1
-        ? null
-        : {
-            ...defaultEnsembleConfig,
-            ...settings.tuning?.ensemble,
-            myId: id,
-            members: parseQuorumConfig(membersText(settings)),
-            oracle: oracle === null ? null : { isChosen: () => oracle.chosenId === id },
-            localSessionsEnabled: settings.localSessions,
-            localSessionsUpgradingEnabled: settings.localSessionsUpgrading,
-            observerLogs: settings.observerLogs,
-            observerMasterPort: settings.observerMasters ? observerMasterPort : 0,
-            commitLogCount: settings.commitLogCount,
-            snapshotSizeFactor: sendsNoLogs(settings, id) ? -1 : settings.snapshotSizeFactor,
-            repairJavaFollowers: settings.repairJavaFollowers ?? true,
-            electionHoldMs: settings.javaIds?.includes(id) ? 0 : (settings.electionHoldMs ?? 0),
-            epochTransactionsMax: settings.epochTransactionsMax,
-            limits: { ...defaultEnsembleLimits, ...settings.ensembleLimits },
-            dynamicFile:
-              settings.spares > 0 ? new ConfigurationFiles(dataDirOf(id)).dynamicFile : null,
-          },
+    ensemble: voters === 1 ? null : ensembleConfig(settings, id, oracle),
     limits: {
       ...defaultLimits,
       ...settings.limits,
+      ...rare.limits,
       logGroupBytesMax: settings.logGroupBytesMax,
       snapshotSliceBytes: settings.snapshotSliceBytes,
     },
+  };
+}
+
+function ensembleConfig(
+  settings: EnsembleSettings,
+  id: number,
+  oracle: ModelOracle | null,
+): EnsembleConfig {
+  return {
+    ...defaultEnsembleConfig,
+    ...settings.tuning?.ensemble,
+    ...settings.rare?.ensemble,
+    myId: id,
+    members: parseQuorumConfig(membersText(settings)),
+    oracle: oracle === null ? null : { isChosen: () => oracle.chosenId === id },
+    localSessionsEnabled: settings.localSessions,
+    localSessionsUpgradingEnabled: settings.localSessionsUpgrading,
+    observerLogs: settings.observerLogs,
+    observerMasterPort: settings.observerMasters ? observerMasterPort : 0,
+    commitLogCount: settings.commitLogCount,
+    snapshotSizeFactor: sendsNoLogs(settings, id) ? -1 : settings.snapshotSizeFactor,
+    repairJavaFollowers: settings.repairJavaFollowers ?? true,
+    electionHoldMs: settings.javaIds?.includes(id) ? 0 : (settings.electionHoldMs ?? 0),
+    epochTransactionsMax: settings.epochTransactionsMax,
+    limits: { ...defaultEnsembleLimits, ...settings.ensembleLimits },
+    dynamicFile: settings.spares > 0 ? new ConfigurationFiles(dataDirOf(id)).dynamicFile : null,
   };
 }
 

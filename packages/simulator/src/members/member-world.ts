@@ -4,6 +4,7 @@ import {
   PeerFabric,
   type PeerFabricOptions,
   SeededRandom,
+  type SimulatedDiskOptions,
   Trace,
 } from '@meerkat/world';
 import type { ModelOracle } from '../model/electorate.ts';
@@ -72,10 +73,15 @@ export abstract class MemberWorld {
   }
 
   /** Returns a member with an empty disk. It is down. */
-  protected createMember(id: number, seed: number, events: EnsembleMemberEvents): EnsembleMember {
+  protected createMember(
+    id: number,
+    seed: number,
+    events: EnsembleMemberEvents,
+    diskOptions?: SimulatedDiskOptions,
+  ): EnsembleMember {
     const { clock, fabric, settings } = this;
     const { diskLatencyMs: latencyMs, snapshotDelayMs, onlyLogsGetSlow } = settings;
-    const disk = { latencyMs, snapshotDelayMs, onlyLogsGetSlow };
+    const disk = { latencyMs, snapshotDelayMs, onlyLogsGetSlow, ...diskOptions };
     return new EnsembleMember(
       id,
       memberConfig(settings, id, this.oracle),
