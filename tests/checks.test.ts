@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import {
   copyFileSync,
+  existsSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -192,6 +193,15 @@ test('every folder of the soak belongs to an area', async () => {
   const names = readdirSync(join(repositoryRoot, 'tests/soak'));
   assert.deepEqual(
     names.filter((name) => !parts.includes(`tests/soak/${name}/`)),
+    [],
+  );
+});
+
+test('every test file that an area of the soak names exists', async () => {
+  const { soakAreas } = await tool<SoakAreas>('soak-areas.mjs');
+  const parts = Object.values(soakAreas(1)).flatMap((area) => area.parts ?? []);
+  assert.deepEqual(
+    parts.filter((part) => part.endsWith('.test.ts') && !existsSync(join(repositoryRoot, part))),
     [],
   );
 });

@@ -16,6 +16,27 @@ import { processFolders } from './test-phases.mjs';
 
 const downloads = join(root, 'tools', 'release', 'downloads');
 
+/** Files of the soak that also run on the other versions of Node.js. */
+const onEveryNode = [
+  'admin/api-ensemble',
+  'admin/applications',
+  'admin/long-recovery',
+  'admin/restored-members',
+  'admin/silent-thread',
+  'archive/backup-mishaps',
+  'archive/command-failures',
+  'archive/printed-commands',
+  'archive/restore-mishaps',
+  'archive/subtree-commands',
+  'archive/wrong-trees',
+  'browsers/console/phone',
+  'browsers/console/step-down',
+  'journey/three-members',
+  'security/secure-restore',
+  'security/tls-silent-clients',
+  'server/differential',
+].map((name) => `tests/soak/${name}.test.ts`);
+
 /**
  * @param {number} seed the first seed of everything that takes one
  * @returns {Record<string, Area>} by name, in the order of a run
@@ -25,7 +46,7 @@ export function soakAreas(seed) {
   const seeds = (count) => `${seed}..${seed + count - 1}`;
   /** @type {(name: string, concurrency?: number) => Area} */
   const folder = (name, concurrency = 1) => ({ parts: [`tests/soak/${name}/`], concurrency });
-  const processes = { parts: processFolders, concurrency: 2 };
+  const processes = { parts: [...processFolders, ...onEveryNode], concurrency: 2 };
   const shippedNode = { project: join(downloads, 'runtimes'), name: `node-linux-${process.arch}` };
   return {
     ensembles: folder('ensembles'),
@@ -61,6 +82,7 @@ export function soakAreas(seed) {
       node: shippedNode,
       projects: [join(downloads, 'consumers')],
     },
+    'fixed-seeds': { parts: ['-simulation.test', 'storage-crash'] },
     seeds: {
       parts: [
         '-simulation.test',

@@ -5,7 +5,7 @@
 import { check } from './check.mjs';
 import { findTests, runTests } from './run-tests.mjs';
 import { buildAll, installWhenNeeded } from './set-up.mjs';
-import { levelOf } from './test-phases.mjs';
+import { gateSeeds, levelOf } from './test-phases.mjs';
 
 const args = process.argv.slice(2);
 const parts = args.filter((arg) => arg !== '--all');
@@ -15,6 +15,7 @@ try {
   if (parts.length === 0 && !check()) process.exit(1);
   buildAll();
   const isGate = args.length === 0;
+  if (isGate) setGateEnvironment();
   const tests = findTests(parts.length > 0 ? parts : undefined);
   console.log('\n== Tests (node:test)');
   const { failed, skipped } = await runTests(
@@ -29,4 +30,12 @@ try {
 } catch (error) {
   console.error(error instanceof Error ? error.message : error);
   process.exitCode = 1;
+}
+
+/** Sets the variables that the test files of the gate inherit. */
+function setGateEnvironment() {
+  for (const [name, range] of Object.entries(gateSeeds)) process.env[name] ??= range;
+  // With this variable, Node.js 20 reads all root certificates at each start, which takes 0.1 s.
+  // The gate starts Node.js hundreds of times, and its tests connect to no other machine.
+  delete process.env.NODE_EXTRA_CA_CERTS;
 }

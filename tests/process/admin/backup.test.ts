@@ -1,17 +1,14 @@
 import assert from 'node:assert/strict';
-import { cpSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { connect, parsePerms, type ZooKeeper } from '@meerkat/client';
+import { parsePerms } from '@meerkat/client';
 import { repositoryRoot } from '../../harness/paths.ts';
 import { until } from '../../harness/until.ts';
-import {
-  type AdminServer,
-  startAdminEnsemble,
-  startAdminServer,
-} from '../../support/admin/admin-servers.ts';
+import { type AdminServer, startAdminServer } from '../../support/admin/admin-servers.ts';
 import { request } from '../../support/admin/http.ts';
-import { asSuperuser, superuserKey } from '../../support/admin/superuser.ts';
+import { namesOf, previousFilesIn, restore, snapshot } from '../../support/admin/snapshots.ts';
+import { superuserKey } from '../../support/admin/superuser.ts';
 import { digestId, withClients } from '../../support/clients.ts';
 
 async function start(t: TestContext, config = {}): Promise<AdminServer> {
@@ -20,24 +17,12 @@ async function start(t: TestContext, config = {}): Promise<AdminServer> {
   return started;
 }
 
-function snapshot(url: string, headers: Record<string, string> = asSuperuser) {
-  return request(`${url}/commands/snapshot`, { headers });
-}
-
-function restore(url: string, body: Uint8Array, headers: Record<string, string> = asSuperuser) {
-  return request(`${url}/commands/restore`, { method: 'POST', body, headers });
-}
-
 async function restoreAndWait({ server, url }: AdminServer, body: Uint8Array): Promise<void> {
   const { status, text } = await restore(url, body);
   assert.equal(status, 200, text);
   await until('the server has started again', () => /was replaced.*Console/s.test(server.log), {
     detail: () => server.logTail(),
   });
-}
-
-async function namesOf(zk: ZooKeeper): Promise<string[]> {
-  return (await zk.getChildren('/')).toSorted();
 }
 
 test('a restore brings back the data, ends all sessions, and survives a crash', async (t) => {
@@ -154,56 +139,3 @@ test('mntr counts failed and rate-limited backups, also across a restore', async
   await request(`${url}/commands/srst`);
   assert.deepEqual(await counts(), [0, 0, 0, 0]);
 });
-
-test('restored members wait for a restart, and a member that was down takes their data', async (t) => {
-  await checkRestoredEnsemble(t, () => {});
-});
-
-test('a restore is complete if members crash before they have moved their old files', async (t) => {
-  await checkRestoredEnsemble(t, (dataDirectory) => {
-    const previous = join(dataDirectory, previousFilesIn(dataDirectory));
-    cpSync(previous, join(dataDirectory, 'version-2'), { recursive: true });
-  });
-});
-
-function previousFilesIn(dataDirectory: string): string {
-  return readdirSync(dataDirectory).find((name) => name.startsWith('before-')) ?? assert.fail();
-}
-
-/** Restores two of three members. The third one returns when they have logged a new transaction. */
-async function checkRestoredEnsemble(
-  t: TestContext,
-  changeFiles: (dataDirectory: string) => void,
-): Promise<void> {
-  // A leader then prefers its logs to a snapshot.
-  const config = { ...superuserKey, snapshotSizeFactor: 1_000_000 };
-  const { ensemble, urlOf } = await startAdminEnsemble(t, { config });
-  const { id, connectString } = await ensemble.leader();
-  const zk = await connect(connectString);
-  await zk.create('/kept', '');
-  const { bytes } = await snapshot(urlOf(id));
-  await zk.create('/later', '');
-  await zk.close();
-  await ensemble.untilEqual();
-  await ensemble.member(3).kill();
-  for (const restored of [1, 2]) {
-    assert.equal((await restore(urlOf(restored), bytes)).json().restart_required, true);
-    assert.equal((await request(`${urlOf(restored)}/health/ready`)).status, 503);
-  }
-  await ensemble.member(1).stop();
-  assert.equal(ensemble.member(1).ending, 0);
-  await ensemble.kill();
-  for (const member of ensemble.members.slice(0, 2)) {
-    changeFiles(member.dataDirectory);
-    member.start();
-  }
-  await ensemble.untilServing();
-  await (await connect(ensemble.member(1).connectString)).close();
-  await ensemble.start();
-  for (const member of ensemble.members) {
-    const reader = await connect(member.connectString);
-    const names = await namesOf(reader);
-    await reader.close();
-    assert.deepEqual(names, ['kept', 'zookeeper']);
-  }
-}

@@ -58,25 +58,3 @@ test('a thread that dies is replaced on the same port, and clients notice nothin
   assert.equal(response.status, 200);
   assert.match(errors.join(), /^the admin server has failed and starts again/);
 });
-
-test('a thread is replaced only when it does not answer for a minute', async (t) => {
-  t.mock.timers.enable({ apis: ['setInterval'] });
-  const reasons: unknown[] = [];
-  const { config } = readConfigurationFile(configure(['admin.serverPort=0']));
-  const server = await startServer(config, {
-    ...silentLog,
-    error: (_, fields) => reasons.push(fields?.reason),
-  });
-  t.after(() => server.close());
-  const url = `${await server.consoleUrl}api/v1/znodes/zookeeper`;
-  for (let round = 0; round < 8; round++) {
-    t.mock.timers.tick(10_000);
-    assert.equal((await request(url)).status, 200);
-  }
-  assert.equal(reasons.length, 0);
-  // No answer can arrive during one call.
-  t.mock.timers.tick(60_000);
-  await until('the thread has ended', () => reasons.length > 0);
-  assert.deepEqual(reasons, ['the thread did not answer']);
-  await until('a new thread listens', () => request(url).catch(() => undefined));
-});

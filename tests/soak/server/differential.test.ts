@@ -1,0 +1,3 @@
+import { testRounds } from '../../support/differential/rounds.ts';
+
+testRounds('soak');
