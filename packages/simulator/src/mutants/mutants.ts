@@ -56,7 +56,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'oracle-outvotes-follower',
     fault: 'a leader that the oracle has chosen commits without its connected follower',
-    detectedBy: { seed: 1 },
+    detectedBy: { seed: 48 },
     file: 'engine/replication/leader/commit-rule.js',
     find: 'tracker.hasAllQuorums(acked)',
     replace: 'tracker.hasAllQuorums()',
