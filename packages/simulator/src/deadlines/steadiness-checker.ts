@@ -27,6 +27,11 @@ export class SteadinessChecker {
     this.#steadyFromMs = Number.POSITIVE_INFINITY;
   }
 
+  /** Records that a member has reached a limit at which it has to end roles or links. */
+  expectLosses(nowMs: number): void {
+    this.#steadyFromMs = Math.max(this.#steadyFromMs, nowMs + this.#electionMs);
+  }
+
   /**
    * Reports a lost role, learner connection or client connection.
    *
@@ -34,9 +39,7 @@ export class SteadinessChecker {
    */
   onLost(what: string, nowMs: number): void {
     // A leader that has used up the zxids of its epoch has to begin another one.
-    if (what.includes('zxidsExhausted') && this.#steadyFromMs !== Number.POSITIVE_INFINITY) {
-      this.#steadyFromMs = Math.max(this.#steadyFromMs, nowMs + this.#electionMs);
-    }
+    if (what.includes('zxidsExhausted')) this.expectLosses(nowMs);
     if (nowMs < this.#steadyFromMs) return;
     throw new Violation('no role or connection is lost without faults', what);
   }

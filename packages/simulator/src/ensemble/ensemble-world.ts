@@ -329,8 +329,12 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
         this.#membership.onTold(member, text);
         this.#wire.syncs.onMembersChanged(this.nowMs());
       },
-      onLinkLost: ({ id }, why) => {
+      onLinkLost: ({ id, role }, why) => {
         checkLinkLoss(`${id}: ${why}`);
+        // A burst of writes can exceed a small `observerMaster.sizeLimit` without any fault.
+        const isLimited = this.settings.rare?.ensemble?.observerMasterBytesMax !== undefined;
+        if (isLimited && role === 'following' && why.includes('reads too slowly'))
+          this.steadiness.expectLosses(this.nowMs());
         if (this.configurations.has(id)) this.steadiness.onLost(`${id}: ${why}`, this.nowMs());
       },
       onNotice: (member, text) => this.logEvent(`${member.id}: ${text}`),
