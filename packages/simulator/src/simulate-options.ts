@@ -13,5 +13,6 @@ export const simulateOptions = {
   recipes: { type: 'boolean', default: false },
   recipe: { type: 'string' },
   'until-failure': { type: 'boolean', default: false },
+  hashes: { type: 'boolean', default: false },
   help: { type: 'boolean', default: false },
 } as const;

@@ -6,6 +6,7 @@ import { EnsembleSimulation } from './ensemble/ensemble-simulation.ts';
 import type { SeedRuns } from './ensemble/seed-runs.ts';
 import { runSeries, type SeedOutcome } from './ensemble/seed-series.ts';
 import { summarize } from './ensemble/series-summary.ts';
+import { traceTraffic } from './ensemble/traffic-trace.ts';
 import { isOfSubtrees } from './mutants/mutant.ts';
 import { mutants } from './mutants/mutants.ts';
 import { MutationRun } from './mutants/mutation-run.ts';
@@ -19,8 +20,10 @@ const { values } = parseArgs({ options: simulateOptions });
 
 const usage = `npm run simulate -- --seed N              runs one seed and prints what happens
   --open                                   then shows it in a browser
+  --hashes                                 also prints every packet and disk operation
 npm run simulate -- --seeds 1000 --from K  runs many, with a line for each that fails and a summary
   --jobs N                                 so many seeds at a time; as many as there are cores by default
+  --hashes                                 prints only a hash for each seed, to compare two builds
   --recipes                                processes that use recipes, each seed one of them
   --recipe NAME                            all seeds this one
   --backup                                 with archivers and their store
@@ -32,6 +35,7 @@ npm run simulate -- --seeds 1000 --from K  runs many, with a line for each that 
   --fault NAME                             with a deliberate fault of packages/simulator/src/mutants/`;
 
 const overrides = chosenSettings(values);
+const jobs = Number(values.jobs ?? availableParallelism());
 const isTraced = values.seed !== undefined;
 const runs: SeedRuns = {
   from: Number(values.seed ?? values.from),
@@ -66,17 +70,28 @@ function runWithFault(name: string): number {
 /** Returns whether all seeds have passed. */
 async function simulate(): Promise<boolean> {
   const { recipe } = values;
+  if (
+    values.hashes &&
+    (values.subtree || values.backup || values.recipes || recipe !== undefined)
+  ) {
+    console.error(
+      'Cannot simulate: --hashes is only for ensembles, without recipes, backups or subtrees',
+    );
+    return false;
+  }
   if (values.subtree) return (await simulateSubtrees(runs)).failed === 0;
   if (values.backup) return (await simulateBackups(runs, overrides)) === 0;
   if (values.recipes || recipe !== undefined) {
     if (isTraced) return simulateRecipe(runs.from, recipe, runs.print);
     return (await simulateRecipes(runs, recipe)) === 0;
   }
-  return isTraced ? runOne(runs.from) : runMany(runs.from, runs.count);
+  if (isTraced) return runOne(runs.from);
+  return values.hashes ? printHashes(runs.from, runs.count) : runMany(runs.from, runs.count);
 }
 
 function runOne(seed: number): boolean {
   const simulation = new EnsembleSimulation(seed, overrides);
+  if (values.hashes) traceTraffic(simulation);
   simulation.trace.follow(console.log);
   try {
     const report = simulation.run();
@@ -97,7 +112,6 @@ function runOne(seed: number): boolean {
 async function runMany(from: number, count: number): Promise<boolean> {
   const beganMs = performance.now();
   const secondsPassed = (): number => (performance.now() - beganMs) / 1000;
-  const jobs = Number(values.jobs ?? availableParallelism());
   const untilFailure = values['until-failure'];
   let failed = 0;
   const onDone = ({ seed, failure }: SeedOutcome, done: number): void => {
@@ -113,6 +127,21 @@ async function runMany(from: number, count: number): Promise<boolean> {
   const seconds = secondsPassed();
   const ratio = (simulatedMs / 1000 / seconds).toFixed(0);
   console.log(`${ratio} x real time: ${seconds.toFixed(0)} s, jobs: ${jobs}`);
+  return failed === 0;
+}
+
+/** Prints `seed hash` for each seed, in their order. Progress goes to the standard error. */
+async function printHashes(from: number, count: number): Promise<boolean> {
+  const beganMs = performance.now();
+  let failed = 0;
+  const onDone = ({ failure }: SeedOutcome, done: number): void => {
+    if (failure !== undefined) failed += 1;
+    progress(done, count, failed, (performance.now() - beganMs) / 1000);
+  };
+  const outcomes = await runSeries({ from, count, overrides, jobs, tracesTraffic: true, onDone });
+  for (const { seed, report, failure } of outcomes) {
+    console.log(`${seed} ${failure === undefined ? report.hash : `${failure.hash} fails`}`);
+  }
   return failed === 0;
 }
 

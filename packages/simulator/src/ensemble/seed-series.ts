@@ -18,6 +18,8 @@ export interface SeedSeries {
   readonly jobs?: number;
   /** Whether to stop at the first failed seed; default false. */
   readonly untilFailure?: boolean;
+  /** Whether the traces include packets and disk operations (`traceTraffic`); default false. */
+  readonly tracesTraffic?: boolean;
   /** Called after each seed, in the order in which they end. */
   readonly onDone?: (outcome: SeedOutcome, done: number) => void;
 }
@@ -32,13 +34,19 @@ export interface SeedFailure {
   readonly message: string;
   /** The last lines of the trace. */
   readonly tail: readonly string[];
+  /** The hash of the trace up to the failure. */
+  readonly hash: string;
 }
+
+/** The options of a series that its workers need. */
+export type WorkerOptions = Required<Pick<SeedSeries, 'overrides' | 'tracesTraffic'>>;
 
 /**
  * Runs the seeds and returns their outcomes in order; with `untilFailure`, up to the first failure.
  */
 export async function runSeries(series: SeedSeries): Promise<SeedOutcome[]> {
   const { from, count, untilFailure = false, jobs = availableParallelism() } = series;
+  const { overrides = {}, tracesTraffic = false } = series;
   const outcomes: SeedOutcome[] = [];
   let next = from;
   let end = from + count;
@@ -50,7 +58,7 @@ export async function runSeries(series: SeedSeries): Promise<SeedOutcome[]> {
     if (untilFailure && outcome.failure !== undefined) end = Math.min(end, outcome.seed + 1);
   };
   const workers = Array.from({ length: Math.max(1, Math.min(jobs, count)) }, () =>
-    runWorker(series.overrides ?? {}, takeSeed, onDone),
+    runWorker({ overrides, tracesTraffic }, takeSeed, onDone),
   );
   await Promise.all(workers);
   return outcomes.filter(({ seed }) => seed < end).sort((a, b) => a.seed - b.seed);
@@ -58,13 +66,13 @@ export async function runSeries(series: SeedSeries): Promise<SeedOutcome[]> {
 
 /** Gives seeds to one worker until there are none. */
 function runWorker(
-  overrides: Partial<EnsembleSettings>,
+  options: WorkerOptions,
   takeSeed: () => number | null,
   onDone: (outcome: SeedOutcome) => void,
 ): Promise<void> {
   return new Promise((resolve, reject) => {
     const worker = new Worker(new URL('./seed-worker.js', import.meta.url), {
-      workerData: overrides,
+      workerData: options,
       // Most objects of a seed then die before they are copied or promoted.
       resourceLimits: { maxYoungGenerationSizeMb: 192 },
     });

@@ -1,8 +1,8 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { errorText } from '@meerkat/protocol';
-import type { EnsembleSettings } from '../members/ensemble-settings.ts';
 import { EnsembleSimulation } from './ensemble-simulation.ts';
-import type { SeedOutcome } from './seed-series.ts';
+import type { SeedOutcome, WorkerOptions } from './seed-series.ts';
+import { traceTraffic } from './traffic-trace.ts';
 
 // Only error messages are reported. Every closed stream creates an error, and stack traces are
 // expensive.
@@ -12,12 +12,14 @@ Error.stackTraceLimit = 0;
 parentPort?.on('message', (seed: number) => parentPort?.postMessage(outcomeOf(seed)));
 
 function outcomeOf(seed: number): SeedOutcome {
-  const simulation = new EnsembleSimulation(seed, workerData as Partial<EnsembleSettings>);
+  const { overrides, tracesTraffic } = workerData as WorkerOptions;
+  const simulation = new EnsembleSimulation(seed, overrides);
+  if (tracesTraffic) traceTraffic(simulation);
   try {
     return { seed, report: simulation.run() };
   } catch (error) {
-    const message = errorText(error);
-    return { seed, failure: { message, tail: simulation.trace.lines.slice(-tailLines) } };
+    const { lines, hash } = simulation.trace;
+    return { seed, failure: { message: errorText(error), tail: lines.slice(-tailLines), hash } };
   }
 }
 

@@ -140,6 +140,8 @@ export class EnsembleMember {
   runsJava = false;
   /** Whether it is recovering from its disk. */
   isStarting = false;
+  /** Called when a disk operation begins. It must only observe. */
+  onDiskOperation: ((operation: DiskOperation) => void) | null = null;
   /** Decides which disk operations fail, and how. */
   diskFault: (operation: DiskOperation) => string | null = () => null;
   /**
@@ -481,6 +483,7 @@ export class EnsembleMember {
     this.disk.onWait = (ms) => this.pause(ms);
     this.disk.fault = (operation) => {
       this.#countDownToCrash();
+      this.onDiskOperation?.(operation);
       if (operation.kind === 'replace') this.#events.onSmallFile?.(this);
       return this.diskFault(operation);
     };

@@ -29,6 +29,10 @@ export interface DiskOperation {
   readonly path: string;
   /** The index of the operation on this disk, from 0. */
   readonly number: number;
+  /** The position of a write or a read, the size after a truncation, or the new name. */
+  readonly target?: number | string | undefined;
+  /** The written bytes, valid during the call. */
+  readonly bytes?: Uint8Array | undefined;
 }
 
 /** How a simulated disk behaves. */
@@ -206,7 +210,7 @@ export class SimulatedDisk implements Disk {
   }
 
   replaceSmallFile(path: string, bytes: Uint8Array): void {
-    this.#beginOperation('replace', path);
+    this.#beginOperation('replace', path, 0, bytes);
     const file = new SimulatedFile();
     this.#allocate(file, path, 0, bytes.length);
     file.write(bytes, 0);
@@ -231,7 +235,7 @@ export class SimulatedDisk implements Disk {
   }
 
   rename(from: string, to: string): void {
-    this.#beginOperation('rename', from);
+    this.#beginOperation('rename', from, to);
     const file = this.#file(from, 'rename');
     // Its earlier changes of the old name must not outlive the rename.
     this.syncDirectory(directoryOf(from));
@@ -248,7 +252,7 @@ export class SimulatedDisk implements Disk {
   }
 
   truncate(path: string, sizeBytes: number): void {
-    this.#beginOperation('truncate', path);
+    this.#beginOperation('truncate', path, sizeBytes);
     this.#file(path, 'truncate').truncate(sizeBytes);
   }
 
@@ -260,7 +264,7 @@ export class SimulatedDisk implements Disk {
 
   renameLater(from: string, to: string, done: DiskDone): void {
     this.#later(from, done, 10, () => {
-      this.#beginOperation('rename', from);
+      this.#beginOperation('rename', from, to);
       const file = this.#file(from, 'rename');
       this.#change({ kind: 'rename', path: to, from, file });
       this.syncDirectory(directoryOf(to));
@@ -268,7 +272,7 @@ export class SimulatedDisk implements Disk {
   }
 
   readRange(path: string, position: number, length: number): Uint8Array {
-    this.#beginOperation('read', path);
+    this.#beginOperation('read', path, position);
     return this.#file(path, 'read')
       .content()
       .slice(position, position + length);
@@ -320,7 +324,7 @@ export class SimulatedDisk implements Disk {
   ): void {
     let failure: DiskError | null = null;
     try {
-      this.#beginOperation('write', path);
+      this.#beginOperation('write', path, position, bytes);
       this.#allocate(file, path, position, bytes.length);
       file.write(bytes, position);
       file.modifiedMs = this.#clock.wallMs();
@@ -381,9 +385,14 @@ export class SimulatedDisk implements Disk {
     else this.process.after(0, () => done(error));
   }
 
-  #beginOperation(kind: DiskOperation['kind'], path: string): void {
+  #beginOperation(
+    kind: DiskOperation['kind'],
+    path: string,
+    target?: number | string,
+    bytes?: Uint8Array,
+  ): void {
     assert(!this.#dead, 'a disk used after its end');
-    const code = this.fault({ kind, path, number: this.#operationCount++ });
+    const code = this.fault({ kind, path, number: this.#operationCount++, target, bytes });
     if (code !== null) throw new DiskError(code, path, kind);
   }
 
