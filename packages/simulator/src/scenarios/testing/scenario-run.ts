@@ -1,0 +1,155 @@
+import { lossMarkerPath, noNode } from '@meerkat/engine';
+import { ErrorCode } from '@meerkat/protocol';
+import { ScriptedClient, type ScriptedConnection } from '@meerkat/world';
+import { ScriptedCluster } from '../../cluster/scripted-cluster.ts';
+import { replaceFiles } from '../../ensemble/data-files.ts';
+import type { EnsembleMember } from '../../members/ensemble-member.ts';
+import { create } from '../../model/operations.ts';
+import { foreignFiles } from '../../testing/foreign-disk.ts';
+import { topics, zxidText } from './packet-texts.ts';
+import { Transcript } from './transcript.ts';
+
+/** Runs the commands of one scenario on a cluster. The README of the scenarios lists them. */
+export class ScenarioRun {
+  readonly #cluster: ScriptedCluster;
+  readonly #transcript: Transcript;
+  readonly #clients = new Map<string, ScriptedClient<ScriptedConnection>>();
+  /** The znodes that may exist: that of a foreign disk, and those that clients have asked for. */
+  readonly #paths = ['/foreign'];
+  #chosenId: number;
+
+  /** @param settings the arguments of the command `ensemble`, such as `voters=2` */
+  constructor(settings: readonly string[]) {
+    const pairs = settings.map((setting) => setting.split('=') as [string, string]);
+    const given = Object.fromEntries(pairs.map(([key, value]) => [key, Number(value)]));
+    for (const [key] of pairs) expect(settingNames.includes(key), key, settingNames.join(', '));
+    const { oracle = 0, ...rest } = given;
+    this.#chosenId = oracle;
+    this.#cluster = new ScriptedCluster({
+      resetMs: 1,
+      dbAutocreate: true,
+      ...rest,
+      ensemble: (id) => (oracle === 0 ? {} : { oracle: { isChosen: () => this.#chosenId === id } }),
+    });
+    this.#transcript = new Transcript(this.#cluster);
+  }
+
+  /** Runs a command, and returns its lines. */
+  run(name: string, args: readonly string[]): string[] {
+    if (name === 'wait') return this.#advance(Number(args[0]) * 1000, null);
+    if (name === 'until') return this.#advance(untilMsMax, args.join(' '));
+    if (name === 'status') return this.#cluster.members.map((each) => statusOf(each, this.#paths));
+    const command = this.#commands[name];
+    expect(command !== undefined, name, 'a command');
+    command(args);
+    return this.#transcript.take();
+  }
+
+  /** The commands that take no time. */
+  readonly #commands: Readonly<Record<string, (args: readonly string[]) => void>> = {
+    show: (names) => {
+      const shown = topics.filter((topic) => names.includes(topic));
+      expect(shown.length === names.length || names[0] === 'roles', names.join(' '), topics.join());
+      this.#transcript.show(shown);
+    },
+    start: (ids) => this.#each(ids, (member) => member.start()),
+    crash: (ids) => this.#each(ids, (member) => member.crash('power')),
+    wipe: (ids) => this.#each(ids, (member) => member.wipe()),
+    'foreign-disk': (ids) =>
+      this.#each(ids, (member) => replaceFiles(member, foreignFiles(foreignEpoch - 1, 1, true))),
+    isolate: (ids) => this.#each(ids, (member) => this.#cluster.isolate(member)),
+    block: ([from, , to]) => {
+      this.#cluster.fabric.setBlocked(this.#member(from).host, this.#member(to).host, true);
+    },
+    heal: () => this.#cluster.fabric.heal(),
+    'step-down': ([id, , successor]) => {
+      const refusal = this.#member(id).replica?.member?.stepDown(Number(successor));
+      expect(refusal === null, `the answer ${refusal}`, 'a handover');
+    },
+    'accept-loss': ([id, option]) => {
+      const { disk, config } = this.#member(id);
+      const decision = option === '--discard' ? 'discard' : 'accept';
+      disk.place(lossMarkerPath(config.dataDir, decision), new Uint8Array(0));
+    },
+    oracle: ([id]) => {
+      this.#chosenId = Number(id);
+    },
+    connect: ([name = '', , id]) => {
+      const client = new ScriptedClient(this.#cluster.server(this.#member(id)));
+      client.sendHandshake({ timeOut: sessionTimeoutMs });
+      this.#clients.set(name, client);
+      this.#transcript.add(name, `connects to ${id}`);
+    },
+    create: ([name = '', ...paths]) => {
+      const client = this.#clients.get(name);
+      expect(client !== undefined, name, 'a connected client');
+      this.#paths.push(...paths);
+      for (const path of paths) client.send(...create(path));
+      this.#transcript.add(name, `sends create ${paths.join(', ')}`);
+    },
+  };
+
+  #member(id: string | undefined): EnsembleMember {
+    return this.#cluster.member(Number(id));
+  }
+
+  #each(ids: readonly string[], action: (member: EnsembleMember) => void): void {
+    for (const id of ids) action(this.#member(id));
+  }
+
+  /** @param text ends the wait after the first millisecond with a line that contains it */
+  #advance(ms: number, text: string | null): string[] {
+    const lines: string[] = [];
+    for (let passedMs = 0; passedMs <= ms; passedMs++) {
+      this.#cluster.advance(passedMs === 0 ? 0 : 1);
+      this.#addReplies();
+      const added = this.#transcript.take();
+      lines.push(...added);
+      if (text !== null && added.some((line) => line.replace(/ +/g, ' ').includes(text))) {
+        return lines;
+      }
+    }
+    expect(text === null, `only\n${lines.slice(0, 50).join('\n')}\n`, `a line with "${text}"`);
+    return lines;
+  }
+
+  #addReplies(): void {
+    for (const [name, client] of this.#clients) {
+      for (const received of client.take()) {
+        if (received.kind === 'handshake') this.#transcript.add(name, 'has a session');
+        if (received.kind !== 'reply') continue;
+        const { err, body, zxid } = received.reply;
+        const result = err === ErrorCode.ok ? `created ${body.readString()}` : `error ${err}`;
+        this.#transcript.add(name, `is answered: ${result}, zxid ${zxidText(zxid)}`);
+      }
+      if (!client.isClosed) continue;
+      this.#transcript.add(name, 'has lost its connection');
+      this.#clients.delete(name);
+    }
+  }
+}
+
+function statusOf(member: EnsembleMember, paths: readonly string[]): string {
+  const { id, role, replica } = member;
+  if (replica === null) return `  ${id} is down`;
+  const existing = paths.filter((path) => replica.state.tree.znodes.findString(path) !== noNode);
+  const znodes = existing.join(' ') || 'no znodes';
+  return `  ${id} is ${role}, with ${znodes}`;
+}
+
+function expect(isSo: boolean, found: string, expected: string): asserts isSo {
+  if (!isSo) throw new Error(`Cannot run the scenario: found ${found}, expected ${expected}`);
+}
+
+const settingNames = [
+  'voters',
+  'observers',
+  'oracle',
+  'electionHoldMs',
+  'commitLogCount',
+  'snapshotSizeFactor',
+];
+const untilMsMax = 30_000;
+/** The longest that members grant. The clients send no pings. */
+const sessionTimeoutMs = 40_000;
+const foreignEpoch = 7;
