@@ -125,6 +125,13 @@ module.exports = {
       },
     },
     {
+      name: 'one-entry-to-trust',
+      comment: 'Only Trust reads the evidence about the voters: ask it',
+      severity: 'error',
+      from: { path: '^packages/engine/src/(?!replication/trust/)' },
+      to: { path: '^packages/engine/src/replication/trust/(?!trust[.]ts$)' },
+    },
+    {
       name: 'no-node-modules-of-the-platform',
       comment: 'protocol, api, engine and archive (but for log/ and node/) use no module of Node',
       severity: 'error',

@@ -17,7 +17,7 @@ import { ConfigCenter } from '@meerkat/client/recipes';
 import { isRestoredEpoch } from '@meerkat/engine';
 import { NodeDisk } from '@meerkat/server';
 import { readStatus } from '#packages/cli/dist/backup/member-files.js';
-import { ForeignVoters } from '#packages/engine/dist/replication/state/foreign-voters.js';
+import { ForeignVoters } from '#packages/engine/dist/replication/trust/foreign-voters.js';
 import { filesIn } from '../../harness/paths.ts';
 import { freePort } from '../../harness/ports.ts';
 import { meerkatCommand, RunningProgram } from '../../harness/running-program.ts';

@@ -130,9 +130,10 @@ class Member {
       { clock, peers: network },
       {
         onElected: (election) => this.#events.emit('elected', election),
-        onNewerConfig: () => {},
-        onVoterLooking: () => {},
-        isForeign: () => false,
+        onVote: (sid, vote) => {
+          this.#elector.newerConfigIn(sid, vote);
+          this.#elector.count(sid, vote, 'count');
+        },
         onListenFailed: () => {},
         onUnableToListen: ({ cause }) => this.#events.emit('error', new Error(cause)),
         onNotice: ({ kind, text }) => {

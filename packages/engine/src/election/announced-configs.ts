@@ -1,8 +1,8 @@
 /**
  * Compares the configurations in other servers' votes with this member's own
- * (`FastLeaderElection.WorkerReceiver`). A newer one is reported while this member looks for a
- * leader. A different one with the same version is a mistake in a configuration file, and is
- * logged. Remembers the servers that still have the list from before a voter was added by restarts.
+ * (`FastLeaderElection.WorkerReceiver`). A different one with the same version is a mistake in a
+ * configuration file, and is logged. Remembers the servers that still have the list from before a
+ * voter was added by restarts.
  */
 import { configDifference } from '../quorum/config-difference.ts';
 import { QuorumConfigError } from '../quorum/member.ts';
@@ -15,22 +15,15 @@ import {
 } from '../quorum/quorum-config.ts';
 import type { ElectionNotice } from './election-notice.ts';
 
-/** Receives the results. */
-export interface AnnouncedConfigEvents {
-  /** A server has a newer configuration. */
-  onNewerConfig(config: QuorumConfig, from: number): void;
-  onNotice(notice: ElectionNotice): void;
-}
-
 export class AnnouncedConfigs {
-  readonly #events: AnnouncedConfigEvents;
+  readonly #onNotice: (notice: ElectionNotice) => void;
   #own: QuorumConfig;
   #ownText: string;
   /** The voters whose last vote had this member's list without one voter, and that voter. */
   readonly #missing = new Map<number, number>();
 
-  constructor(own: QuorumConfig, events: AnnouncedConfigEvents) {
-    this.#events = events;
+  constructor(own: QuorumConfig, onNotice: (notice: ElectionNotice) => void) {
+    this.#onNotice = onNotice;
     this.#own = own;
     this.#ownText = formatQuorumConfig(own);
   }
@@ -61,22 +54,21 @@ export class AnnouncedConfigs {
    * Handles the configuration in a server's vote.
    *
    * @param text null when the vote has none
-   * @param isLooking whether to report a newer one, which is of use only while this member looks
-   *   for a leader
+   * @returns the configuration if it is newer than this member's; else null
    */
-  take(sid: number, text: string | null, isLooking: boolean): void {
+  take(sid: number, text: string | null): QuorumConfig | null {
     this.#missing.delete(sid);
-    if (text === null || text === this.#ownText) return;
+    if (text === null || text === this.#ownText) return null;
     try {
       const config = parseQuorumConfig(text);
-      if (config.version === this.#own.version) return this.#compare(sid, config);
-      if (config.version < this.#own.version || !isLooking) return;
-      this.#events.onNewerConfig(config, sid);
+      if (config.version > this.#own.version) return config;
+      if (config.version === this.#own.version) this.#compare(sid, config);
     } catch (error) {
       if (!(error instanceof QuorumConfigError)) throw error;
       const said = `ignored the configuration of server ${sid}: ${error.message}`;
-      this.#events.onNotice({ kind: 'malformed configuration', sid, text: said });
+      this.#onNotice({ kind: 'malformed configuration', sid, text: said });
     }
+    return null;
   }
 
   /**
@@ -88,7 +80,7 @@ export class AnnouncedConfigs {
     const missing = isVoter(this.#own, sid) ? onlyMissingVoter(this.#own, theirs) : null;
     if (missing !== null) this.#missing.set(sid, missing);
     const text = `the configuration of server ${sid} differs: ${difference}. Use the same server.N lines on all servers`;
-    this.#events.onNotice({ kind: 'other configuration', sid, text });
+    this.#onNotice({ kind: 'other configuration', sid, text });
   }
 }
 

@@ -1,8 +1,6 @@
 import type { ElectionLimits } from '../base/limits.ts';
-import type { QuorumConfig } from '../quorum/quorum-config.ts';
 import type { ElectionNotice } from './election-notice.ts';
-import type { Notification } from './notification.ts';
-import type { Candidate, PeerState, Vote } from './vote.ts';
+import type { PeerState, Vote } from './vote.ts';
 
 /** Times and limits of an election. */
 export interface ElectionTiming {
@@ -23,22 +21,17 @@ export interface Election {
   readonly vote: Vote;
   /** The new state of this member. */
   readonly state: PeerState;
-  /**
-   * The voters that have decided the election; empty when the former leader has designated this
-   * one.
-   */
+  /** Whether the former leader has designated this one, without votes. */
+  readonly isDesignated: boolean;
+  /** The voters that have decided the election. */
   readonly supporters: ReadonlySet<number>;
 }
 
-/** Adds to each vote what a member says about its files, and decides which votes count. */
-export interface VoterClaims {
-  /** Returns the text for this member's votes. */
-  ownText(): string;
-  /** Takes the claim in a voter's message. It may start the election again. */
-  onMessage(sid: number, notification: Notification): void;
-  /** Returns whether a message has no effect on this member. */
-  isIgnored(sid: number, notification: Notification): boolean;
-}
+/**
+ * The worth of a vote to the member that receives it. With `answerAndIgnore`, the member's claim in
+ * the answer tells the voter why it is ignored.
+ */
+export type Weight = 'count' | 'ignore' | 'answerAndIgnore';
 
 /** The outputs of an election. */
 export interface ElectionOutputs {
@@ -54,14 +47,9 @@ export interface ElectionOutputs {
   clearMessages(): void;
   /** Connects to all servers without a link. */
   connectAll(): void;
+  /** Returns what this member's votes say about its files; undefined for nothing. */
+  claimText(): string | undefined;
+  /** Is the last action of a step, so the receiver may start the next election. */
   onElected(election: Election): void;
-  /** A server has a newer configuration. The receiver may call `setView`. */
-  onNewerConfig(config: QuorumConfig, from: number): void;
-  /** A voter is looking for a leader and votes for `candidate` (`Leader.reportLookingSid`). */
-  onVoterLooking(sid: number, candidate: Candidate): void;
-  /** Returns whether a candidate has the history of another ensemble. Votes for it are ignored. */
-  isForeign(candidate: Candidate): boolean;
-  /** Default: every voter counts. */
-  readonly claims?: VoterClaims | undefined;
   onNotice(notice: ElectionNotice): void;
 }

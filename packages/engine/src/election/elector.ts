@@ -6,9 +6,10 @@ import type { QuorumView } from '../quorum/quorum-view.ts';
 import type { CandidateState } from './candidacy.ts';
 import { type ElectionLinkOptions, ElectionLinks } from './election-links.ts';
 import type { ElectionNotice } from './election-notice.ts';
-import type { Election, ElectionTiming, VoterClaims } from './election-outputs.ts';
+import type { Election, ElectionTiming, Weight } from './election-outputs.ts';
 import { ElectionPort } from './election-port.ts';
 import { FastLeaderElection } from './fast-leader-election.ts';
+import { decodeNotification, type Notification } from './notification.ts';
 import type { Candidate, PeerState, Vote } from './vote.ts';
 
 /** Options of an elector. */
@@ -35,20 +36,16 @@ export const electorDefaults: Omit<ElectorOptions, 'myId' | 'listenAddresses'> =
   limits: defaultElectionLimits,
 };
 
-/**
- * Receives the results of elections. Only `onNewerConfig` and `claims` may call the elector before
- * they return.
- */
+/** Receives votes and the results of elections. Both are the last action of the elector's step. */
 export interface ElectorEvents {
+  /**
+   * A well-formed vote has arrived. The receiver passes it to `newerConfigIn`, and then to `count`.
+   * In between, it may start the election again.
+   */
+  onVote(sid: number, vote: Notification): void;
   onElected(election: Election): void;
-  /** A server has a newer configuration. The receiver may call `setView`. */
-  onNewerConfig(config: QuorumConfig, from: number): void;
-  /** A voter is looking for a leader and votes for `candidate`. */
-  onVoterLooking(sid: number, candidate: Candidate): void;
-  /** Returns whether a candidate has the history of another ensemble. Votes for it are ignored. */
-  isForeign(candidate: Candidate): boolean;
-  /** Default: every voter counts. */
-  readonly claims?: VoterClaims;
+  /** Returns what this member's votes say about its files. Default: nothing. */
+  claimText?(): string;
   /** This member cannot take part in elections. ZooKeeper exits with code 14. */
   onUnableToListen(failure: ListenFailure): void;
   /** One of the election addresses cannot be listened on. Further attempts follow. */
@@ -62,9 +59,12 @@ export interface ElectorEvents {
  */
 export class Elector {
   readonly #options: ElectorOptions;
+  readonly #events: ElectorEvents;
   readonly #links: ElectionLinks;
   readonly #port: ElectionPort;
   readonly #election: FastLeaderElection;
+  /** Whether the last vote of a member had a claim. Those of Java and before 0.3.0 have none. */
+  readonly #sendsClaims = new Map<number, boolean>();
   /**
    * The state for an election that starts once other members can connect; null when there is none.
    */
@@ -77,8 +77,9 @@ export class Elector {
     events: ElectorEvents,
   ) {
     this.#options = options;
+    this.#events = events;
     const links = new ElectionLinks(options, view, ports, {
-      onMessage: (sid, bytes, start, end) => this.#election.onMessage(sid, bytes, start, end),
+      onMessage: (sid, bytes, start, end) => this.#onMessage(sid, bytes, start, end),
       onLinkUp: (sid) => this.#election.onPeerConnected(sid),
       onLinkLost: (sid) => this.#election.onPeerLost(sid),
       onUnreachable: () => this.#election.onPeerUnreachable(),
@@ -98,11 +99,12 @@ export class Elector {
       hasEmptyQueue: () => links.hasEmptyQueue(),
       clearMessages: () => links.clearMessages(),
       connectAll: () => links.connectAll(),
-      onElected: (election) => events.onElected(election),
-      onNewerConfig: (config, from) => events.onNewerConfig(config, from),
-      onVoterLooking: (sid, candidate) => events.onVoterLooking(sid, candidate),
-      isForeign: (candidate) => events.isForeign(candidate),
-      claims: events.claims,
+      claimText: () => events.claimText?.(),
+      onElected: (election) => {
+        // The port may have failed during the election.
+        this.#postponed = null;
+        events.onElected(election);
+      },
       onNotice: (notice) => events.onNotice(notice),
     });
   }
@@ -129,7 +131,22 @@ export class Elector {
 
   /** Whether the last vote of a member had a claim; null if none has arrived. */
   sendsClaims(sid: number): boolean | null {
-    return this.#election.sendsClaims.get(sid) ?? null;
+    return this.#sendsClaims.get(sid) ?? null;
+  }
+
+  /** Whether this elector runs, and a server is a voter for it. */
+  hearsVoter(sid: number): boolean {
+    return !this.#election.isStopped && this.#election.view.isVoter(sid);
+  }
+
+  /** See `FastLeaderElection.newerConfigIn`. */
+  newerConfigIn(sid: number, vote: Notification): QuorumConfig | null {
+    return this.#election.newerConfigIn(sid, vote);
+  }
+
+  /** Counts or answers a vote. */
+  count(sid: number, vote: Notification, weight: Weight): void {
+    this.#election.count(sid, vote, weight);
   }
 
   /**
@@ -188,6 +205,18 @@ export class Elector {
     this.#election.close();
     this.#port.close();
     this.#links.close();
+  }
+
+  #onMessage(sid: number, bytes: Uint8Array, start: number, end: number): void {
+    if (this.#election.isStopped) return;
+    const vote = decodeNotification(bytes, start, end);
+    if ('malformed' in vote) {
+      const text = `ignored a notification of server ${sid}: ${vote.malformed}`;
+      return this.#events.onNotice({ kind: 'malformed notification', sid, text });
+    }
+    const isMember = this.#election.view.member(sid) !== null;
+    if (isMember) this.#sendsClaims.set(sid, vote.claimText !== undefined);
+    this.#events.onVote(sid, vote);
   }
 
   #startPostponed(): void {

@@ -27,7 +27,6 @@ class Member {
   readonly elections: Election[] = [];
   readonly notices: ElectionNotice[] = [];
   readonly newerConfigs: [number, number][] = [];
-  readonly votersLooking: number[] = [];
   readonly view: QuorumView;
   readonly election: FastLeaderElection;
   readonly unreachable = new Set<number>();
@@ -52,9 +51,7 @@ class Member {
         this.connects += 1;
       },
       onElected: (election) => this.elections.push(election),
-      onNewerConfig: (config_, from) => this.newerConfigs.push([config_.version, from]),
-      onVoterLooking: (sid) => this.votersLooking.push(sid),
-      isForeign: ({ leader, peerEpoch }) => `${leader}:${peerEpoch}` === this.foreign,
+      claimText: () => undefined,
       onNotice: (notice) => this.notices.push(notice),
     });
   }
@@ -65,7 +62,12 @@ class Member {
     const frame = encodeNotification({ ...vote, version: 2, configText: null, ...said });
     // Servers before 3.5 send no configuration.
     const bytes = said.configText === undefined ? frame.subarray(4, 4 + 40) : frame.subarray(4);
-    this.election.onMessage(sid, bytes, 0, bytes.length);
+    const heard = decodeNotification(bytes, 0, bytes.length);
+    assert.ok(!('malformed' in heard));
+    const newer = this.election.newerConfigIn(sid, heard);
+    if (newer !== null) this.newerConfigs.push([newer.version, sid]);
+    const isForeign = `${heard.leader}:${heard.peerEpoch}` === this.foreign;
+    this.election.count(sid, heard, isForeign ? 'ignore' : 'count');
     return this;
   }
 
@@ -287,10 +289,8 @@ test('after the election voters that look for a leader get the result, other mem
   three_.hear(1, { leader: 3 });
   three_.clock.advance(200);
   three_.takeSent();
-  three_.votersLooking.length = 0;
   three_.hear(2, { electionEpoch: 5 });
   assert.deepEqual(three_.takeSent(), ['2: leading 3 @1']);
-  assert.deepEqual(three_.votersLooking, [2]);
   three_.hear(2, { state: following, leader: 3 });
   assert.deepEqual(three_.takeSent(), []);
   three_.election.setPeerEpoch(8);
@@ -508,13 +508,8 @@ test('a change of the members restarts a running election', () => {
   assert.equal(one.elected, null);
 });
 
-test('a malformed notification is reported and ignored', () => {
+test('a closed election takes no vote, and has no timer', () => {
   const one = member(1);
-  one.election.onMessage(2, new Uint8Array(10), 0, 10);
-  assert.deepEqual(
-    one.notices.map(({ kind, sid }) => [kind, sid]),
-    [['malformed notification', 2]],
-  );
   one.election.close();
   one.hear(2, {});
   assert.equal(one.clock.nextTimerMs, null);

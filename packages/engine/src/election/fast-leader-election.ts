@@ -3,12 +3,17 @@
  * quorum votes for one candidate. Votes of and for servers without a vote are ignored, and so are
  * those of members without a database.
  *
- * An event-driven state machine: `startLooking`, `onMessage`, `onPeer…` and `onTimer` are its
- * inputs, `ElectionOutputs` its outputs. The outputs must not call back before they return, except
- * for `onNewerConfig` and `claims`.
+ * An event-driven state machine: `startLooking`, `count`, `onPeer…` and `onTimer` are its inputs,
+ * `ElectionOutputs` its outputs. No output calls back during a step.
+ *
+ * - Votes are taken and counted only while the member looks for a leader.
+ * - Each recorded vote is from a voter and for a voter, so the elected member is one.
+ * - The member's own vote is recorded only if it has a database.
  */
+import { assert } from '@meerkat/protocol';
 import { LateTimer } from '../base/late-timer.ts';
 import type { Clock, TimerListener } from '../base/ports.ts';
+import type { QuorumConfig } from '../quorum/quorum-config.ts';
 import { type QuorumTracker, QuorumView } from '../quorum/quorum-view.ts';
 import { AnnouncedConfigs } from './announced-configs.ts';
 import {
@@ -19,15 +24,13 @@ import {
   voteOfReserve,
   votingZxid,
 } from './candidacy.ts';
-import type { ElectionOutputs, ElectionTiming } from './election-outputs.ts';
-import { decodeNotification, encodeNotification, type Notification } from './notification.ts';
+import type { ElectionOutputs, ElectionTiming, Weight } from './election-outputs.ts';
+import { encodeNotification, type Notification } from './notification.ts';
 import { RecentAnswers } from './recent-answers.ts';
 import { type Candidate, isBetter, isSameVote, noCandidate, PeerState, type Vote } from './vote.ts';
 
 /** The election algorithm of one member. */
 export class FastLeaderElection implements TimerListener {
-  /** Whether the last vote of a member had a claim. Those of Java and before 0.3.0 have none. */
-  readonly sendsClaims: Map<number, boolean> = new Map();
   readonly #myId: number;
   readonly #timing: ElectionTiming;
   readonly #clock: Clock;
@@ -69,7 +72,9 @@ export class FastLeaderElection implements TimerListener {
     this.#recentAnswers = new RecentAnswers(clock, timing.limits.unknownServersMax);
     this.#lateTimer = new LateTimer(timing.finalizeWaitMs);
     this.#view = view;
-    this.#announcedConfigs = new AnnouncedConfigs(view.current.config, outputs);
+    this.#announcedConfigs = new AnnouncedConfigs(view.current.config, (notice) =>
+      outputs.onNotice(notice),
+    );
   }
 
   /** The state of this member. */
@@ -92,8 +97,19 @@ export class FastLeaderElection implements TimerListener {
     return this.#proposal;
   }
 
+  /** The configurations that count. */
+  get view(): QuorumView {
+    return this.#view;
+  }
+
+  /** Whether this member takes part in no election, and knows no result. */
+  get isStopped(): boolean {
+    return this.#phase === 'stopped';
+  }
+
   /** Starts a new round. */
   startLooking(standing: CandidateState): void {
+    assert(standing.lastZxid >= -1, 'a member stands with a zxid or with -1', standing.lastZxid);
     this.#candidateState = standing;
     this.#state = PeerState.looking;
     this.#electionEpoch += 1;
@@ -114,13 +130,12 @@ export class FastLeaderElection implements TimerListener {
    * (`QuorumPeer.updateVote`). If it does not lead, the members start an election as usual.
    */
   acceptDesignated(leader: number, standing: CandidateState): void {
+    assert(!this.#isLooking, 'a leader is designated instead of an election');
     this.#candidateState = standing;
     this.#votes.clear();
     this.#settledVotes.clear();
     const { lastZxid: zxid, currentEpoch: peerEpoch } = standing;
-    const electionEpoch = this.#electionEpoch;
-    const vote = { leader, zxid, peerEpoch, electionEpoch, state: PeerState.looking, version: 0 };
-    this.#finish(vote, new Set());
+    this.#finish(this.#voteFor({ leader, zxid, peerEpoch }), new Set(), true);
   }
 
   /** Stops taking part until the next `startLooking`. */
@@ -164,30 +179,25 @@ export class FastLeaderElection implements TimerListener {
     this.#recentAnswers.clear();
   }
 
-  /** Handles a message from another server, `bytes[start, end)`. It may be malformed. */
-  onMessage(sid: number, bytes: Uint8Array, start: number, end: number): void {
-    if (this.#phase === 'stopped') return;
-    const notification = decodeNotification(bytes, start, end);
-    if ('malformed' in notification) {
-      const text = `ignored a notification of server ${sid}: ${notification.malformed}`;
-      this.#outputs.onNotice({ kind: 'malformed notification', sid, text });
-      return;
-    }
-    const hasClaim = typeof notification.claimText === 'string';
-    if (this.#view.member(sid) !== null) this.sendsClaims.set(sid, hasClaim);
-    this.#announcedConfigs.take(sid, notification.configText, this.#isLooking);
-    if (this.#isStopped) return;
-    if (!this.#view.isVoter(sid)) return this.#answerNonVoter(sid, notification);
-    this.#outputs.claims?.onMessage(sid, notification);
-    const isVoterLooking = notification.state === PeerState.looking;
-    if (isVoterLooking) this.#outputs.onVoterLooking(sid, notification);
-    if (!this.#isLooking) {
-      if (isVoterLooking) this.#answerVoter(sid);
-    } else if (this.#hasCandidateLostData(sid, notification))
-      this.startLooking(this.#candidateState);
-    else if (this.#outputs.isForeign(notification)) this.#ignored.add(sid);
-    else if (this.#outputs.claims?.isIgnored(sid, notification) === true) this.#ignore(sid);
-    else this.#takeVote(sid, notification);
+  /**
+   * Compares the configuration in a vote with this member's. Returns it if it is newer and this
+   * member looks for a leader; else null.
+   */
+  newerConfigIn(sid: number, { configText }: Notification): QuorumConfig | null {
+    const newer = this.#announcedConfigs.take(sid, configText);
+    return this.#isLooking ? newer : null;
+  }
+
+  /** Handles the vote of another server. */
+  count(sid: number, vote: Notification, weight: Weight): void {
+    assert(sid !== this.#myId, 'a vote comes from another server');
+    if (this.isStopped) return;
+    if (!this.#view.isVoter(sid)) this.#answerNonVoter(sid, vote);
+    else if (!this.#isLooking) {
+      if (vote.state === PeerState.looking) this.#answerVoter(sid);
+    } else if (this.#hasCandidateLostData(sid, vote)) this.startLooking(this.#candidateState);
+    else if (weight === 'count') this.#takeVote(sid, vote);
+    else this.#ignore(sid, weight);
   }
 
   /** Sends the result of the last election to the voters. */
@@ -224,16 +234,11 @@ export class FastLeaderElection implements TimerListener {
         return this.#startTimer(finalizeWaitMs);
       }
       const tracker = this.#trackerOfProposal();
-      if (tracker.hasAllQuorums()) this.#elect(this.#proposal, tracker);
+      if (tracker.hasAllQuorums()) this.#elect(tracker);
       else this.#waitForVotes();
     } else if (this.#phase === 'waiting') {
       this.#resendProposal();
     }
-  }
-
-  /** A newer configuration can also end the election. */
-  get #isStopped(): boolean {
-    return this.#phase === 'stopped';
   }
 
   get #isLooking(): boolean {
@@ -261,15 +266,15 @@ export class FastLeaderElection implements TimerListener {
     this.#intervalMs = Math.min(this.#intervalMs * 2, this.#timing.notificationIntervalMaxMs);
     // Without messages, only the oracle can have changed its answer.
     const tracker = this.#trackerOfProposal();
-    if (this.#hasOwnVote() && tracker.hasAllQuorums()) this.#elect(this.#proposal, tracker);
+    if (this.#hasOwnVote() && tracker.hasAllQuorums()) this.#elect(tracker);
     else this.#waitForVotes();
   }
 
-  /** Answers once in a round: this member's claim tells the voter why it is ignored. */
-  #ignore(sid: number): void {
+  /** Answers at most once in a round. */
+  #ignore(sid: number, weight: Weight): void {
     if (this.#ignored.has(sid)) return;
     this.#ignored.add(sid);
-    this.#outputs.send(sid, this.#encode(PeerState.looking, this.#proposal, this.#electionEpoch));
+    if (weight === 'answerAndIgnore') this.#sendProposalTo(sid);
   }
 
   #takeVote(sid: number, notification: Notification): void {
@@ -286,32 +291,23 @@ export class FastLeaderElection implements TimerListener {
         this.#votes.clear();
       } else {
         // The sender has missed that there is a new round.
-        const frame = this.#encode(PeerState.looking, this.#proposal, this.#electionEpoch);
-        this.#outputs.send(sid, frame);
+        this.#sendProposalTo(sid);
       }
     }
     if (state === PeerState.looking && !isCandidate && this.#proposal.leader === sid) {
       // The candidate has withdrawn, because it is no longer a member.
       return this.startLooking(this.#candidateState);
     }
-    if (!isCandidate) {
-      if (this.#phase === 'waiting') this.#waitForVotes();
-      return;
-    }
-    if (state === PeerState.looking) this.#takeLookingVote(sid, notification);
-    else if (state !== PeerState.observing) this.#takeSettledVote(sid, notification);
-    if (this.#phase === 'waiting') this.#waitForVotes();
+    if (!isCandidate || state === PeerState.observing) this.#keepWaiting();
+    else if (state === PeerState.looking) this.#takeLookingVote(sid, notification);
+    else this.#takeSettledVote(sid, notification);
   }
 
   #takeLookingVote(sid: number, notification: Notification): void {
     const { electionEpoch, zxid } = notification;
     if (this.#isForLostHistory(notification)) return this.#endRound(sid, electionEpoch);
-    if (
-      votingZxid(this.#candidateState) === -1 ||
-      zxid === -1 ||
-      electionEpoch < this.#electionEpoch
-    )
-      return;
+    const lacksDatabase = votingZxid(this.#candidateState) === -1 || zxid === -1;
+    if (lacksDatabase || electionEpoch < this.#electionEpoch) return this.#keepWaiting();
     if (electionEpoch > this.#electionEpoch) {
       const initial = this.#initialCandidate();
       const isTheirsBetter = this.#isBetter(notification, initial);
@@ -329,8 +325,9 @@ export class FastLeaderElection implements TimerListener {
     } else if (this.#isBetter(this.#proposal, notification) || !this.#votes.has(sid)) {
       // The sender does not know this member's vote in this round. In Java it waits until the vote
       // is sent again.
-      this.#outputs.send(sid, this.#encode(PeerState.looking, this.#proposal, this.#electionEpoch));
+      this.#sendProposalTo(sid);
     }
+    assert(electionEpoch === this.#electionEpoch, 'a proposal counts in its own round');
     this.#votes.set(sid, voteOf({ ...notification, version: 0 }));
     this.#countVotes();
   }
@@ -347,10 +344,8 @@ export class FastLeaderElection implements TimerListener {
   /** Ends the round of such a vote. Without a database, only its sender can do that. */
   #endRound(sid: number, electionEpoch: number): void {
     if (this.#candidateState.lastZxid === -1) {
-      return this.#outputs.send(
-        sid,
-        this.#encode(PeerState.looking, this.#proposal, electionEpoch),
-      );
+      this.#sendProposalTo(sid, electionEpoch);
+      return this.#keepWaiting();
     }
     this.#electionEpoch = electionEpoch;
     this.startLooking(this.#candidateState);
@@ -376,6 +371,7 @@ export class FastLeaderElection implements TimerListener {
     const { oracle } = this.#view.current;
     const isTheLeader = vote.state === PeerState.leading && vote.leader === sid;
     if (isTheLeader && oracle?.isChosen() === false) this.#join(vote, new Set([sid]));
+    else this.#keepWaiting();
   }
 
   #joinIfDecided(votes: ReadonlyMap<number, Vote>, vote: Vote): boolean {
@@ -412,7 +408,7 @@ export class FastLeaderElection implements TimerListener {
 
   #join(vote: Vote, supporters: ReadonlySet<number>): void {
     this.#electionEpoch = vote.electionEpoch;
-    this.#finish(vote, supporters);
+    this.#finish(vote, supporters, false);
   }
 
   /**
@@ -420,15 +416,13 @@ export class FastLeaderElection implements TimerListener {
    * better vote restarts that wait; in Java, every message does.
    */
   #countVotes(): void {
-    if (this.#hasOwnVote()) {
-      const own = { ...this.#proposal, electionEpoch: this.#electionEpoch };
-      this.#votes.set(this.#myId, { ...own, state: PeerState.looking, version: 0 });
-    }
+    assert(this.#isLooking, 'votes are counted during an election');
+    if (this.#hasOwnVote()) this.#votes.set(this.#myId, this.#voteFor(this.#proposal));
     const tracker = this.#trackerOfProposal();
     if (!tracker.hasAllQuorums()) {
       this.#waitForVotes();
     } else if (this.#areAllHeard(tracker)) {
-      this.#elect(this.#proposal, tracker);
+      this.#elect(tracker);
     } else if (this.#phase !== 'finalizing') {
       this.#phase = 'finalizing';
       this.#startTimer(this.#timing.finalizeWaitMs);
@@ -450,20 +444,20 @@ export class FastLeaderElection implements TimerListener {
 
   #propose(candidate: Candidate): void {
     const { leader, zxid, peerEpoch } = candidate;
+    assert(this.#isLooking, 'a candidate is proposed during an election');
     this.#proposal = { leader, zxid, peerEpoch };
     // The decision is open again.
     this.#phase = 'waiting';
     this.#sendProposal();
   }
 
-  #elect(candidate: Candidate, tracker: QuorumTracker): void {
-    const { leader, zxid, peerEpoch } = candidate;
-    const electionEpoch = this.#electionEpoch;
-    const vote = { leader, zxid, peerEpoch, electionEpoch, state: PeerState.looking, version: 0 };
-    this.#finish(vote, tracker.acks);
+  #elect(tracker: QuorumTracker): void {
+    this.#finish(this.#voteFor(this.#proposal), tracker.acks, false);
   }
 
-  #finish(vote: Vote, supporters: ReadonlySet<number>): void {
+  #finish(vote: Vote, supporters: ReadonlySet<number>, isDesignated: boolean): void {
+    assert(this.#isLooking !== isDesignated, 'an election is decided once');
+    assert(this.#view.isVoter(vote.leader), 'a leader is a voter', vote.leader);
     this.#stopTimer();
     this.#phase = 'elected';
     if (vote.leader === this.#myId) this.#state = PeerState.leading;
@@ -474,7 +468,12 @@ export class FastLeaderElection implements TimerListener {
     // A later link must bring the result, not a vote of this round.
     this.#outputs.clearMessages();
     this.#sendToVoters(this.#currentVote);
-    this.#outputs.onElected({ vote: this.#currentVote, state: this.#state, supporters });
+    this.#outputs.onElected({
+      vote: this.#currentVote,
+      state: this.#state,
+      isDesignated,
+      supporters,
+    });
   }
 
   /**
@@ -495,6 +494,10 @@ export class FastLeaderElection implements TimerListener {
   #sendProposal(): void {
     const frame = this.#encode(PeerState.looking, this.#proposal, this.#electionEpoch);
     for (const sid of this.#view.voters) if (sid !== this.#myId) this.#outputs.send(sid, frame);
+  }
+
+  #sendProposalTo(sid: number, electionEpoch = this.#electionEpoch): void {
+    this.#outputs.send(sid, this.#encode(PeerState.looking, this.#proposal, electionEpoch));
   }
 
   /** Answers a voter that looks for a leader, when this member knows one. */
@@ -526,7 +529,7 @@ export class FastLeaderElection implements TimerListener {
       peerEpoch,
       version: 2,
       configText,
-      claimText: this.#outputs.claims?.ownText(),
+      claimText: this.#outputs.claimText(),
       senderId: this.#myId,
     });
   }
@@ -536,14 +539,16 @@ export class FastLeaderElection implements TimerListener {
   }
 
   #trackerOfProposal(): QuorumTracker {
-    const vote = { ...this.#proposal, electionEpoch: this.#electionEpoch };
-    return this.#tracker(this.#votes, { ...vote, state: PeerState.looking, version: 0 });
+    const vote = this.#voteFor(this.#proposal);
+    const tracker = this.#view.newTracker();
+    for (const [sid, other] of this.#votes) if (isSameVote(vote, other)) tracker.addAck(sid);
+    return tracker;
   }
 
-  #tracker(votes: ReadonlyMap<number, Vote>, vote: Vote): QuorumTracker {
-    const tracker = this.#view.newTracker();
-    for (const [sid, other] of votes) if (isSameVote(vote, other)) tracker.addAck(sid);
-    return tracker;
+  /** Returns a vote of this round. */
+  #voteFor({ leader, zxid, peerEpoch }: Candidate): Vote {
+    const electionEpoch = this.#electionEpoch;
+    return { leader, zxid, peerEpoch, electionEpoch, state: PeerState.looking, version: 0 };
   }
 
   /** Whether this member's own vote counts. */
@@ -562,6 +567,11 @@ export class FastLeaderElection implements TimerListener {
     const { lastZxid, currentEpoch } = this.#candidateState;
     const candidate = { leader: this.#myId, zxid: lastZxid, peerEpoch: currentEpoch };
     return { ...candidate, electionEpoch: -1, state: PeerState.looking, version: 0 };
+  }
+
+  /** Starts the interval again after a vote that decides nothing, unless a quorum agrees. */
+  #keepWaiting(): void {
+    if (this.#phase === 'waiting') this.#waitForVotes();
   }
 
   #waitForVotes(): void {

@@ -5,7 +5,7 @@ export {
   ElectionLinks,
 } from './election-links.ts';
 export type { ElectionNotice } from './election-notice.ts';
-export type { Election, ElectionOutputs, ElectionTiming, VoterClaims } from './election-outputs.ts';
+export type { Election, ElectionOutputs, ElectionTiming, Weight } from './election-outputs.ts';
 export { Elector, type ElectorEvents, type ElectorOptions, electorDefaults } from './elector.ts';
 export { FastLeaderElection } from './fast-leader-election.ts';
 export {

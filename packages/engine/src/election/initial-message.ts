@@ -6,10 +6,13 @@ import { bracketed, isWildcardHost } from '../quorum/host-text.ts';
 /**
  * The first message of a stream to the election port (`QuorumCnxManager.startConnection`):
  *
- *     long  protocolVersion  -65536 with one address, -65535 with several; 0 or more is the
- *     sender's id, and nothing follows long  sid              the sender; Long.MAX_VALUE is an
- *     observer without an id int   length           1 to 2048 bytes addresses
- *     host:electionPort, several with | between them, UTF-8
+ * ```text
+ * long   protocolVersion  -65536 with one address, -65535 with several.
+ *                         0 or more is the sender's id, and nothing follows
+ * long   sid              the sender. Long.MAX_VALUE is an observer without an id
+ * int    length           1 to 2048
+ * bytes  addresses        host:electionPort, several with | between them, UTF-8
+ * ```
  *
  * Meerkat has a third version for *inquiries*: streams that carry questions instead of votes.
  */

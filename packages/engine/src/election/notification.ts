@@ -5,13 +5,16 @@ import { type Candidate, noCandidate, PeerState } from './vote.ts';
 /**
  * A message of an election (`FastLeaderElection.buildMsg`):
  *
- *     int   state            0 looking, 1 following, 2 leading, 3 observing
- *     long  leader
- *     long  zxid
- *     long  electionEpoch    the round; the message of Java before 3.4 ends here: 28 bytes
- *     long  peerEpoch        the message of 3.4.0 to 3.4.5 has 4 bytes of no meaning behind it: 40
- *     bytes int   version          2; 1 is without what follows int   length bytes configuration
- *     UTF-8
+ * ```text
+ * int    state          0 looking, 1 following, 2 leading, 3 observing
+ * long   leader
+ * long   zxid
+ * long   electionEpoch  the round. The message of Java before 3.4 ends here, after 28 bytes
+ * long   peerEpoch      3.4.0 to 3.4.5 add 4 bytes without meaning, and end after 40
+ * int    version        2. With 1, nothing follows
+ * int    length
+ * bytes  configuration  UTF-8
+ * ```
  *
  * Meerkat appends its claim (`history-claim.ts`) as a string, and then its id as a long. ZooKeeper
  * does not read that far.

@@ -1,110 +1,115 @@
 /**
- * A replica as a member of an ensemble (`QuorumPeer.java`). It looks for a leader, leads, follows
- * or observes, one role after the other.
- * Between two roles it holds or closes its client connections, and settles its history.
+ * A replica as a member of an ensemble (`QuorumPeer.java`). It is in one of six states, and only
+ * the methods named `become…` change that.
+ *
+ * ```text
+ *  In state  the member                        and becomes  when
+ *  settling  makes its log and its tree agree  electing     they agree
+ *                                              pausing      as observer, or after failures
+ *  pausing   waits for a timer                 electing     the time is over
+ *  electing  exchanges votes                   joining      a leader is elected or designated
+ *                                              electing     an operator accepts a loss
+ *                                              settling     an operator's decision needs a reload
+ *  joining   agrees on an epoch and a history  serving      a quorum has the history
+ *                                              settling     the role ends
+ *  serving   leads, follows or observes        settling     the role ends
+ *  any                                         closed       it stops, or its disk or port fails
+ * ```
+ *
+ * Clients are served in `serving`. In the other states their connections are held
+ * (`election-hold.ts`), closed or read-only. `trust/standings.ts` decides whose vote counts.
  */
-import type { Zxid } from '@meerkat/protocol';
-import { DiskError, type Ports, type TimerListener } from '../base/ports.ts';
+import { assert, type Zxid } from '@meerkat/protocol';
+import { DiskError, type TimerListener } from '../base/ports.ts';
 import type { MemberFailure, RoleEndReason } from '../base/role-end-reason.ts';
 import type { MemberRole, ReplicaEvents, RoleDetail } from '../database/replica-events.ts';
 import {
   type Candidate,
   type CandidateState,
   type Election,
-  type ElectionNotice,
   Elector,
   type Notification,
   PeerState,
 } from '../election/index.ts';
-import { formatQuorumConfig, type QuorumConfig, votersOf } from '../quorum/quorum-config.ts';
-import type { QuorumView } from '../quorum/quorum-view.ts';
+import { formatQuorumConfig, type QuorumConfig } from '../quorum/quorum-config.ts';
 import type { RecoveryReport } from '../storage/index.ts';
 import { ElectionWait } from './election-wait.ts';
-import { ForeignDisk, foreignDiskText } from './foreign-disk.ts';
+import { JoinAttempts } from './join-attempts.ts';
 import { LastWrites } from './last-writes.ts';
 import type { HandoverRefusal } from './leader/handover.ts';
 import { Leader } from './leader/leader.ts';
 import { Learner } from './learner/learner.ts';
-import { ObserverMasterChoice } from './learner/observer-master-choice.ts';
-import { type LearnerState, learnerStateOf } from './learner-master/learner-state.ts';
+import { MemberStatus } from './member-status.ts';
 import { ReadOnlyMode } from './read-only-mode.ts';
 import { settleHistory } from './settle-history.ts';
 import { MemberContext, type MemberParts, type RoleEvents } from './state/member-context.ts';
-import type { MemberCounters } from './state/member-counters.ts';
 import type { MembershipChange } from './state/membership.ts';
 
-export class Member implements RoleEvents, TimerListener {
+type OpenState =
+  /** `nextLeader` was designated by the former leader; null when an election decides. */
+  | { readonly kind: 'settling'; readonly nextLeader: number | null }
+  | { readonly kind: 'pausing' }
+  | { readonly kind: 'electing'; readonly sinceMs: number }
+  | ({ readonly kind: 'joining'; readonly sinceMs: number; readonly electionMs: number } & InRole)
+  | ({ readonly kind: 'serving'; readonly name: Exclude<MemberRole, 'looking'> } & InRole);
+
+/** A closed member still reports its last state. */
+type MemberState = OpenState | { readonly kind: 'closed'; readonly last: OpenState };
+
+interface InRole {
+  readonly role: Leader | Learner;
+  readonly leaderId: number;
+}
+
+export class Member extends MemberStatus implements RoleEvents, TimerListener {
   readonly context: MemberContext;
   readonly #events: ReplicaEvents;
-  #elector: Elector;
-  readonly #random: Ports['random'];
   readonly #readOnlyMode: ReadOnlyMode;
-  readonly #observerMasters: ObserverMasterChoice;
-  readonly #foreignDisk: ForeignDisk;
+  readonly #attempts: JoinAttempts;
   readonly #wait: ElectionWait;
   readonly #lastWrites: LastWrites;
-  #observerMasterId: number | null = null;
-  #leader: Leader | null = null;
-  #learner: Learner | null = null;
-  #role: MemberRole = 'looking';
-  #leaderId: number | null = null;
-  /** The leader that the former one has designated; null when an election decides. */
-  #nextLeader: number | null = null;
+  /** The recovery settles the history for the first time. */
+  #state: MemberState = { kind: 'settling', nextLeader: null };
+  /** Is replaced when the addresses of this member change. */
+  #elector: Elector;
   /** Why the last role ended; null before the first. */
   #reason: RoleEndReason | null = null;
-  #lookingSinceMs = 0;
-  /** Number of consecutive roles that ended before they served. */
-  #failures = 0;
-  #electedMs = 0;
-  #electionMs = 0;
-  #syncMs = 0;
-  /** Whether an election runs: no role does, and the history is settled. */
-  #isElecting = false;
   /** The version of the configuration in the recovered tree. */
   #recoveredVersion = 0;
-  #isClosed = false;
   /** The callback of `stop`, until the member has left. */
   #onStopped: (() => void) | null = null;
 
   constructor(parts: MemberParts) {
+    super();
     this.context = new MemberContext(parts, this);
     this.#events = parts.events;
-    this.#random = parts.ports.random;
-    const { ensemble, config } = this.context;
-    const limitTicks = Math.max(ensemble.initLimitTicks, ensemble.syncLimitTicks) + 1;
-    this.#foreignDisk = new ForeignDisk(limitTicks * config.tickTimeMs);
     this.#readOnlyMode = new ReadOnlyMode(this.context);
     this.#lastWrites = new LastWrites(this.context);
-    const isEpochAgreed = (): boolean => this.phase === 'synchronization';
-    this.#wait = new ElectionWait(this.context, isEpochAgreed, () => {
+    this.#attempts = new JoinAttempts(this.context);
+    this.#wait = new ElectionWait(this.context, this, () => {
       // Otherwise the next election takes the operator's decision.
-      if (this.#isElecting) this.#lookForLeader(this.#reason);
+      if (this.#state.kind === 'electing') this.#becomeElecting();
     });
-    this.#observerMasters = new ObserverMasterChoice(this.#random);
     this.#elector = this.#newElector();
   }
 
-  /** The configurations that count for quorums. */
-  get view(): QuorumView {
-    return this.context.view;
-  }
-
-  /** The counters of all roles, for monitoring. */
-  get counters(): MemberCounters {
-    return this.context.counters;
-  }
-
-  /** The current role. Clients are served in every role but `looking`. */
+  /** See `MemberStatus`. */
   get role(): MemberRole {
-    return this.#role;
+    const state = this.#lastOpenState;
+    return state.kind === 'serving' ? state.name : 'looking';
   }
 
-  /** The phase of ZAB (`QuorumPeer.ZabState`). */
-  get phase(): 'election' | 'discovery' | 'synchronization' | 'broadcast' {
-    const running = this.#leader ?? this.#learner;
-    if (running === null) return 'election';
-    if (this.#role !== 'looking') return 'broadcast';
-    return running.isDiscovering ? 'discovery' : 'synchronization';
+  /** The id of the leader; null when there is none. */
+  get leaderId(): number | null {
+    return this.#inRole?.leaderId ?? null;
+  }
+
+  /**
+   * The id of the server that this observer is connected to, the leader or a follower; null in
+   * other roles.
+   */
+  get learnerMasterId(): number | null {
+    return this.role === 'observing' ? (this.#attempts.masterId ?? this.leaderId) : null;
   }
 
   /** The candidate that this member votes for, and the round; null outside of elections. */
@@ -113,89 +118,8 @@ export class Member implements RoleEvents, TimerListener {
     return state === PeerState.looking ? { ...proposal, electionEpoch } : null;
   }
 
-  /** The id of the leader; null when there is none. */
-  get leaderId(): number | null {
-    return this.#leaderId;
-  }
-
-  /**
-   * The id of the server that this observer is connected to, the leader or a follower; null in
-   * other roles.
-   */
-  get learnerMasterId(): number | null {
-    return this.#role === 'observing' ? (this.#observerMasterId ?? this.#leaderId) : null;
-  }
-
-  /** The final id of this member's history; null while it has none. */
-  get historyId(): string | null {
-    const { id, isFinal } = this.context.claims.own;
-    return isFinal ? id : null;
-  }
-
-  /** Why the files of this or other members keep it from serving; null when they do not. */
-  get waitText(): string | null {
-    return this.#role === 'looking' ? this.#wait.text : null;
-  }
-
-  /**
-   * Whether this member has applied a reconfiguration that only its next leader can put in force.
-   */
-  get isConfigBehind(): boolean {
-    return this.#role === 'looking' && this.context.isConfigBehind;
-  }
-
-  /** The zxid after which the logs have no gap. */
-  get unbrokenFrom(): number {
-    return this.context.storage.unbrokenFrom;
-  }
-
-  /** The epoch of the leader, or the last one that this member took part in. */
-  get epoch(): number {
-    return this.#leader?.epoch ?? this.#learner?.epoch ?? this.context.epochs.currentEpoch;
-  }
-
-  /** Duration of the last election, ms. */
-  get electionMs(): number {
-    return this.#electionMs;
-  }
-
-  /** Time between the last election and serving, ms. */
-  get syncMs(): number {
-    return this.#syncMs;
-  }
-
-  /** Monotonic time at which this member began to lead, ms; 0 in other roles. */
-  get leadingSinceMs(): number {
-    return this.#leader?.servingSinceMs ?? 0;
-  }
-
-  /** Number of uncommitted proposals of this leader. */
-  get outstandingCount(): number {
-    return this.#leader?.outstandingCount ?? 0;
-  }
-
-  /**
-   * Size of this leader's last, smallest and largest proposal, bytes; -1 before the first and in
-   * other roles.
-   */
-  get proposalSizes(): { readonly last: number; readonly min: number; readonly max: number } {
-    return this.#leader?.proposalSizes ?? noSizes;
-  }
-
-  /** The learners of this leader or follower. */
-  get learners(): readonly LearnerState[] {
-    return (this.#leader?.learners ?? []).map(learnerStateOf);
-  }
-
-  /** The times for which this leader waits for a quorum and its own log; null in other roles. */
-  get ackTimes(): Leader['ackTimes'] | null {
-    return this.#leader?.ackTimes ?? null;
-  }
-
-  /** The observers that receive transactions from this leader or follower. */
-  get observers(): Leader['learners'] {
-    const links = this.#leader?.learners ?? this.#learner?.observerMaster?.observers ?? [];
-    return links.filter((link) => link.type === 'observer' && link.isForwarding);
+  protected get running(): Leader | Learner | null {
+    return this.#inRole?.role ?? null;
   }
 
   /** Whether another member takes inquiries, as all with claims do; null until it has voted. */
@@ -206,12 +130,12 @@ export class Member implements RoleEvents, TimerListener {
   /** Looks for a leader, after the database was recovered. */
   start(report: RecoveryReport): void {
     this.context.loadEpochs();
-    this.context.foreignVoters.load(report.directories.snapshots);
+    this.context.trust.load(report.directories.snapshots);
     this.context.durableZxid = report.lastZxid;
     this.#recoveredVersion = this.context.state.tree.configVersion;
     this.context.settleTree();
     this.#elector.listen();
-    this.#lookForLeader(null);
+    this.#becomeElecting();
   }
 
   /**
@@ -221,8 +145,8 @@ export class Member implements RoleEvents, TimerListener {
   stop(done: () => void): void {
     this.#onStopped = done;
     this.#lastWrites.wait(() => {
-      if (this.#leader === null) this.close();
-      else this.#leader.stop(() => this.close());
+      if (this.leader === null) this.close();
+      else this.leader.stop(() => this.close());
     });
   }
 
@@ -233,22 +157,15 @@ export class Member implements RoleEvents, TimerListener {
    * @returns null when the handover has begun. If it fails, the members elect any leader.
    */
   stepDown(successor: number | null): HandoverRefusal | null {
-    if (this.#leader === null || this.#onStopped !== null) return 'notLeader';
-    const refusal = this.#leader.handOver(successor);
+    if (this.leader === null || this.#onStopped !== null) return 'notLeader';
+    const refusal = this.leader.handOver(successor);
     this.context.endTurn();
     return refusal;
   }
 
-  /** Leaves the ensemble at once. */
+  /** Leaves the ensemble at once. May be called again. */
   close(): void {
-    this.#isClosed = true;
-    this.#lastWrites.close();
-    this.context.hold.abandon('notServing');
-    this.#readOnlyMode.stop();
-    this.#wait.stop();
-    this.#elector.close();
-    this.#leader?.close();
-    this.#learner?.close();
+    this.#becomeClosed();
     const done = this.#onStopped;
     this.#onStopped = null;
     done?.();
@@ -256,9 +173,9 @@ export class Member implements RoleEvents, TimerListener {
 
   /** Records where the log ends after an orderly stop, so that a start notices a missing end. */
   onLogClosed(): void {
-    if (this.#role === 'looking') return;
+    if (this.role === 'looking') return;
     try {
-      this.#wait.forget();
+      this.context.trust.forget();
       this.context.recordFiles({});
     } catch (error) {
       // The record stays as it is after a crash.
@@ -269,69 +186,45 @@ export class Member implements RoleEvents, TimerListener {
   /** Sends packets to other members at the end of a turn. */
   flush(): void {
     this.#lastWrites.check();
-    this.#leader?.flush();
-    this.#learner?.flush();
+    this.running?.flush();
   }
 
   /** Reports that the log is durable up to `zxid`. */
   onDurable(zxid: Zxid): void {
     this.context.durableZxid = zxid;
-    this.#leader?.onDurable();
-    this.#learner?.onDurable(zxid);
+    this.running?.onDurable(zxid);
     this.context.endTurn();
   }
 
-  /** See `RoleEvents`. */
+  /**
+   * See `RoleEvents`. A failure of the disk can close the member while its role finishes a step.
+   */
   onServing(detail: { epoch: number; sync: RoleDetail['sync'] }): void {
-    this.#syncMs = this.context.clock.monotonicMs() - this.#electedMs;
-    this.#failures = 0;
-    this.#role = this.#leader !== null ? 'leading' : this.#isObserver ? 'observing' : 'following';
-    this.#elector.setPeerEpoch(detail.epoch);
-    this.#foreignDisk.onJoined();
-    this.context.attempt(() => this.#onJoined());
-    const running = this.#leader ?? this.#learner;
-    if (running !== null) this.context.attempt(() => this.context.foreignVoters.onEpoch(running));
-    const { localSessionsEnabled } = this.context.ensemble;
-    if (this.#leader === null && localSessionsEnabled) this.context.duties.startForLocalSessions();
-    this.#reportRole(detail.sync);
-    this.context.hold.onServing(
-      detail.epoch,
-      this.#leaderId,
-      this.#role === 'observing' && this.#observerMasterId !== null,
-    );
-  }
-
-  /** See `RoleEvents`. */
-  onEarlierEpoch(epoch: number): void {
-    const { currentEpoch, isRestored } = this.context.epochs;
-    if (epoch >= currentEpoch) return;
-    const nowMs = this.context.clock.monotonicMs();
-    if (!this.#foreignDisk.onEarlierEpochRunning(epoch, nowMs, isRestored)) return;
-    this.context.notice('foreign history', null, foreignDiskText(currentEpoch, epoch, isRestored));
+    if (this.#state.kind !== 'closed') this.#becomeServing(detail.epoch, detail.sync);
   }
 
   /** See `RoleEvents`: settles the history, then looks for a leader. */
   onRoleEnded(reason: RoleEndReason, nextLeader: number | null): void {
-    if (this.#isClosed) return;
+    if (this.#state.kind === 'closed') return;
     if (this.#onStopped !== null) return this.close();
-    const { storage, applier } = this.context;
-    const isStale = storage.areFilesBehind || (this.#learner?.isMemoryStale ?? false);
+    const { storage, applier, trust } = this.context;
+    const { running } = this;
+    assert(running !== null, 'only a running role ends');
+    const isStale = storage.areFilesBehind || (running instanceof Learner && running.isMemoryStale);
     // The recovery finds out whether the files are wrong as well.
     const mustReload = isStale || applier.isContradicted;
-    if (this.#role !== 'looking') this.context.attempt(() => this.#wait.forget());
-    this.#failures++;
-    this.#leader = null;
-    this.#learner = null;
-    this.#role = 'looking';
-    this.#leaderId = null;
-    this.#nextLeader = nextLeader;
+    const hasServed = this.#state.kind === 'serving';
+    this.#becomeSettling(nextLeader);
+    if (hasServed) this.context.attempt(() => trust.forget());
+    this.#attempts.onRoleEnded();
     this.#reason = reason;
-    this.#reportRole('none');
+    this.#reportRole({ electionMs: 0, syncMs: 0, sync: 'none' });
     this.context.duties.stop();
     this.context.hold.begin();
-    settleHistory(this.context, mustReload, {
-      isClosed: () => this.#isClosed,
-      onSettled: () => this.#pauseThenLook(),
+    this.#settle(mustReload, () => {
+      const pauseMs = nextLeader === null ? this.#attempts.drawPauseMs(this.#isObserver) : 0;
+      if (pauseMs > 0) this.#becomePausing(pauseMs);
+      else this.#becomeElecting();
     });
   }
 
@@ -360,10 +253,7 @@ export class Member implements RoleEvents, TimerListener {
     this.#elector.continueFrom(former);
     this.#elector.listen();
     // The configuration came with another member's vote: there is no leader yet.
-    const isLooking = this.#elector.state === PeerState.looking;
-    if (isLooking && this.#leader === null && this.#learner === null) {
-      this.#elector.lookForLeader(this.#candidateState());
-    }
+    if (this.#state.kind === 'electing') this.#elector.lookForLeader(this.#candidateState());
   }
 
   /** See `RoleEvents`. */
@@ -372,9 +262,176 @@ export class Member implements RoleEvents, TimerListener {
     this.#events.ensemble?.onEnsembleFailed(exitCode, failure);
   }
 
-  /** Looks for a leader again after a pause. */
+  /** Ends the pause. */
   onTimer(): void {
-    if (!this.#isClosed) this.#lookForLeader(this.#reason);
+    if (this.#state.kind !== 'closed') this.#becomeElecting();
+  }
+
+  #becomeSettling(nextLeader: number | null): void {
+    const { kind } = this.#state;
+    assert(
+      kind === 'joining' || kind === 'serving' || kind === 'electing',
+      'the history is settled after a role, or for a decision during an election',
+    );
+    this.#state = { kind: 'settling', nextLeader };
+  }
+
+  #becomePausing(pauseMs: number): void {
+    assert(this.#state.kind === 'settling', 'a pause follows the settling of the history');
+    assert(this.#state.nextLeader === null, 'a designated leader is joined at once');
+    this.#state = { kind: 'pausing' };
+    this.context.clock.startTimer(pauseMs, this, 0);
+  }
+
+  #becomeElecting(): void {
+    const { clock, recent, trust } = this.context;
+    const from = this.#state;
+    assert(
+      from.kind === 'settling' || from.kind === 'pausing' || from.kind === 'electing',
+      'an election runs between two roles',
+    );
+    assert(recent.outstandingCount === 0, 'a member stands for election with a settled history');
+    const nextLeader = from.kind === 'settling' ? from.nextLeader : null;
+    const electing = { kind: 'electing', sinceMs: clock.monotonicMs() } as const;
+    this.#state = electing;
+    this.#wait.start();
+    let mustReload = false;
+    this.context.attempt(() => {
+      mustReload = trust.takeDecision();
+    });
+    if (this.#state !== electing) return;
+    if (mustReload) return this.#reload(nextLeader);
+    this.#readOnlyMode.startWaiting();
+    const standing = this.#candidateState();
+    // A configuration may have been proposed since the elector was created. A running election
+    // starts again with it, and a single vote may decide that one.
+    this.#elector.setView(this.view, standing);
+    if (this.#state !== electing) return;
+    if (nextLeader !== null && this.view.isVoter(nextLeader) && trust.mayLead) {
+      this.#elector.acceptDesignated(nextLeader, standing);
+    } else this.#elector.lookForLeader(standing);
+  }
+
+  #becomeJoining({ vote, state, isDesignated }: Election): void {
+    const { context } = this;
+    assert(this.#state.kind === 'electing', 'a role follows an election');
+    assert(context.recent.outstandingCount === 0, 'a role begins with a settled history');
+    this.#readOnlyMode.stop();
+    const sinceMs = context.clock.monotonicMs();
+    const electionMs = sinceMs - this.#state.sinceMs;
+    // A leader may refuse a restored member for its newer configuration, and never send its epoch.
+    if (context.epochs.isRestored) context.trust.hearEpoch(vote.peerEpoch);
+    const role =
+      state === PeerState.leading
+        ? new Leader(context, this, isDesignated)
+        : this.#newLearner(vote.leader, state === PeerState.observing);
+    this.#state = { kind: 'joining', role, leaderId: vote.leader, sinceMs, electionMs };
+    context.attempt(() => role.start());
+    context.endTurn();
+  }
+
+  #becomeServing(epoch: number, sync: RoleDetail['sync']): void {
+    const { clock, epochs, trust, ensemble, duties, hold } = this.context;
+    assert(this.#state.kind === 'joining', 'a role serves once, after it has joined');
+    assert(epoch === epochs.currentEpoch, 'a member serves in its epoch', epoch);
+    const { role, leaderId, sinceMs, electionMs } = this.#state;
+    const syncMs = clock.monotonicMs() - sinceMs;
+    const name = role instanceof Leader ? 'leading' : this.#isObserver ? 'observing' : 'following';
+    this.#state = { kind: 'serving', role, leaderId, name };
+    this.#attempts.onServing();
+    this.#elector.setPeerEpoch(epoch);
+    trust.acquitOwnDisk();
+    this.context.attempt(() => this.#endWait());
+    this.context.attempt(() => trust.acquitReached(role));
+    if (name !== 'leading' && ensemble.localSessionsEnabled) duties.startForLocalSessions();
+    this.#reportRole({ electionMs, syncMs, sync });
+    hold.onServing(epoch, leaderId, name === 'observing' && this.#attempts.masterId !== null);
+  }
+
+  #becomeClosed(): void {
+    this.#state = { kind: 'closed', last: this.#lastOpenState };
+    this.#lastWrites.close();
+    this.context.hold.abandon('notServing');
+    this.#readOnlyMode.stop();
+    this.#wait.stop();
+    this.#elector.close();
+    this.running?.close();
+  }
+
+  /**
+   * Handles a vote. It is first evidence, which may start the election again or end a role. Then
+   * the election counts it, in a step that nothing interrupts.
+   */
+  #onVote(elector: Elector, sid: number, vote: Notification): void {
+    const { trust, hold } = this.context;
+    const newer = elector.newerConfigIn(sid, vote);
+    if (newer !== null) this.#adopt(newer);
+    if (elector.hearsVoter(sid)) {
+      hold.onVote(sid, vote);
+      if (trust.hearVote(sid, vote, this.#state.kind === 'electing') === 'changed') {
+        if (this.role !== 'looking') trust.reportForeign(sid);
+        else if (trust.isContested) this.#readOnlyMode.stop();
+        if (this.#state.kind === 'electing') elector.lookForLeader(this.#candidateState());
+      }
+      if (vote.state === PeerState.looking) this.#onVoterLooking(sid, vote);
+    }
+    elector.count(sid, vote, trust.weigh(sid, vote));
+  }
+
+  #onVoterLooking(sid: number, candidate: Candidate): void {
+    const isVoting = this.role === 'leading' || this.role === 'following';
+    const running = isVoting ? this.running : null;
+    this.context.attempt(() => this.context.trust.hearCandidate(sid, candidate, running));
+    this.leader?.onVoterLooking(sid, candidate);
+  }
+
+  /** Puts a newer configuration from another member's vote in force. */
+  #adopt(config: QuorumConfig): void {
+    const { membership } = this.context;
+    // A former member that is to join again has files without a version, and its old data. With the
+    // configuration of a stale voter, the two could be a quorum that has long been replaced.
+    const isJoining = this.context.config.reconfigEnabled && membership.current.version === 0;
+    if (isJoining && config.version < this.#recoveredVersion) return;
+    const change = membership.activate(config);
+    if (change !== null) this.onMembersChanged(change);
+  }
+
+  /** Loads the files again, as an operator has decided, then looks for a leader. */
+  #reload(nextLeader: number | null): void {
+    this.#becomeSettling(nextLeader);
+    this.#elector.withdraw();
+    this.#readOnlyMode.stop();
+    this.context.trust.acquitOwnDisk();
+    this.#settle(true, () => this.#becomeElecting());
+  }
+
+  #settle(mustReload: boolean, onSettled: () => void): void {
+    const isClosed = (): boolean => this.#state.kind === 'closed';
+    settleHistory(this.context, mustReload, { isClosed, onSettled });
+  }
+
+  /** Ends everything that was about the wait for a leader. */
+  #endWait(): void {
+    const { storage, trust } = this.context;
+    this.#wait.stop();
+    trust.forget();
+    this.#elector.sendOutcome();
+    if (storage.history.record?.fuzzyZxid === -1) return;
+    const { log } = storage;
+    // The tree has no part of a transaction that is not in the log.
+    storage.barrier((error) => {
+      if (error !== null || storage.log !== log || storage.isClosing) return;
+      this.context.attempt(() => storage.history.update({ fuzzyZxid: -1 }));
+    });
+  }
+
+  get #lastOpenState(): OpenState {
+    return this.#state.kind === 'closed' ? this.#state.last : this.#state;
+  }
+
+  get #inRole(): InRole | null {
+    const state = this.#lastOpenState;
+    return state.kind === 'joining' || state.kind === 'serving' ? state : null;
   }
 
   /**
@@ -386,200 +443,46 @@ export class Member implements RoleEvents, TimerListener {
     return this.context.membership.self?.type === 'observer' && !isToVote;
   }
 
-  /** Ends everything that was about the wait for a leader. */
-  #onJoined(): void {
-    const { storage } = this.context;
-    this.#wait.stop();
-    this.#wait.forget();
-    this.#elector.sendOutcome();
-    if (storage.history.record?.fuzzyZxid === -1) return;
-    const { log } = storage;
-    // The tree has no part of a transaction that is not in the log.
-    storage.barrier((error) => {
-      if (error !== null || storage.log !== log || storage.isClosing) return;
-      this.context.attempt(() => storage.history.update({ fuzzyZxid: -1 }));
-    });
-  }
-
-  /** Loads the files again, as an operator has decided, then looks for a leader. */
-  #reloadThenLook(): void {
-    this.#isElecting = false;
-    this.#elector.withdraw();
-    this.#readOnlyMode.stop();
-    this.#foreignDisk.onJoined();
-    settleHistory(this.context, true, {
-      isClosed: () => this.#isClosed,
-      onSettled: () => this.#lookForLeader(this.#reason),
-    });
-  }
-
-  /** Takes the claim in a vote, and starts the election again if other votes count now. */
-  #onClaim(sid: number, notification: Notification): void {
-    const { claims, hold } = this.context;
-    hold.onVote(sid, notification);
-    const before = claims.decisions;
-    claims.hearVote(sid, notification, this.#isElecting);
-    if (claims.decisions === before) return;
-    if (this.#role !== 'looking') return this.#wait.reportForeign(sid);
-    if (claims.isContested) this.#readOnlyMode.stop();
-    if (this.#isElecting && !this.#isClosed) this.#elector.lookForLeader(this.#candidateState());
-  }
-
-  #pauseThenLook(): void {
-    if (this.#nextLeader !== null) return this.#lookForLeader(this.#reason);
-    const { observerReconnectDelayMs, observerElectionDelayMs } = this.context.ensemble;
-    const draw = this.#isObserver ? this.#random.below(observerElectionDelayMs + 1) : 0;
-    const hasMore = this.#observerMasterId !== null && !this.#observerMasters.isExhausted;
-    const reconnectMs = hasMore ? 0 : observerReconnectDelayMs;
-    const observerMs = this.#isObserver ? reconnectMs + draw : 0;
-    const delayMs = Math.max(observerMs, this.#failureDelayMs());
-    if (delayMs > 0) this.context.clock.startTimer(delayMs, this, 0);
-    else this.#lookForLeader(this.#reason);
-  }
-
-  /** The pause after repeated failures, at most a tick. */
-  #failureDelayMs(): number {
-    if (this.#failures <= failuresFree) return 0;
-    const doublings = Math.min(this.#failures - failuresFree, 10);
-    return Math.min(failureDelayMsMin * 2 ** doublings, this.context.config.tickTimeMs);
-  }
-
-  #lookForLeader(reason: RoleEndReason | null): void {
-    this.#reason = reason;
-    this.#lookingSinceMs = this.context.clock.monotonicMs();
-    this.#wait.start();
-    let mustReload = false;
-    this.context.attempt(() => {
-      mustReload = this.#wait.takeDecision();
-    });
-    if (this.#isClosed) return;
-    if (mustReload) return this.#reloadThenLook();
-    this.#isElecting = true;
-    if (!this.#foreignDisk.isProved) this.#readOnlyMode.startWaiting();
-    const standing = this.#candidateState();
-    // A configuration may have been proposed since the elector was created.
-    this.#elector.setView(this.view, standing);
-    const nextLeader = this.#nextLeader;
-    this.#nextLeader = null;
-    const isVoter = nextLeader !== null && this.view.isVoter(nextLeader);
-    if (isVoter && this.context.claims.mayLead)
-      this.#elector.acceptDesignated(nextLeader, standing);
-    else this.#elector.lookForLeader(standing);
-  }
-
   #candidateState(): CandidateState {
-    const { epochs, state, claims, ensemble } = this.context;
-    const { currentEpoch } = epochs;
+    const { epochs, state, trust } = this.context;
     const learnerType = this.#isObserver ? 'observer' : 'participant';
-    if (this.#foreignDisk.isProved || claims.isOutvoted || !claims.counts(ensemble.myId)) {
-      return { learnerType, lastZxid: -1, currentEpoch };
-    }
-    if (claims.isLost(ensemble.myId)) return { learnerType, lastZxid: 0, currentEpoch: 0 };
-    return { learnerType, lastZxid: epochs.historyEnd(state.lastProcessedZxid), currentEpoch };
+    return { learnerType, ...trust.candidacy(epochs.historyEnd(state.lastProcessedZxid)) };
   }
 
-  #onNewerConfig(config: QuorumConfig): void {
-    const { membership } = this.context;
-    // A former member that is to join again has files without a version, and its old data. With the
-    // configuration of a stale voter, the two could be a quorum that has long been replaced.
-    const isJoining = this.context.config.reconfigEnabled && membership.current.version === 0;
-    if (isJoining && config.version < this.#recoveredVersion) return;
-    const change = membership.activate(config);
-    if (change !== null) this.onMembersChanged(change);
+  #reportRole(joining: Pick<RoleDetail, 'electionMs' | 'syncMs' | 'sync'>): void {
+    const { role, leaderId: leader, epoch } = this;
+    this.#events.ensemble?.onRole(role, { leader, epoch, ...joining, reason: this.#reason });
   }
 
-  #onVoterLooking(sid: number, candidate: Candidate): void {
-    // Only a voter's vote for itself shows its history.
-    if (candidate.leader === sid && !this.context.claims.isForeign(sid)) {
-      const leader = this.#role === 'leading' ? this.#leader : null;
-      const running = this.#role === 'following' ? this.#learner : leader;
-      const id = this.context.claims.idOf(sid);
-      this.context.attempt(() => this.context.foreignVoters.onCandidate(candidate, running, id));
-    }
-    this.#leader?.onVoterLooking(sid, candidate, this.#electedMs);
-  }
-
-  #onElected({ vote, state, supporters }: Election): void {
-    if (this.#isClosed) return;
-    this.#isElecting = false;
-    this.#readOnlyMode.stop();
-    this.#electedMs = this.context.clock.monotonicMs();
-    this.#electionMs = this.#electedMs - this.#lookingSinceMs;
-    this.#leaderId = vote.leader;
-    // A leader may refuse a restored member for its newer configuration, and never send its epoch.
-    if (this.context.epochs.isRestored) this.onEarlierEpoch(vote.peerEpoch);
-    if (state === PeerState.leading) {
-      const leader = new Leader(this.context, this, supporters.size === 0);
-      this.#leader = leader;
-      this.context.attempt(() => leader.start());
-    } else {
-      const isObserver = state === PeerState.observing;
-      this.#observerMasterId = isObserver ? this.#nextObserverMaster(vote.leader) : null;
-      this.#learner = new Learner(
-        this.context,
-        vote.leader,
-        isObserver,
-        this.#observerMasterId,
-        this,
-      );
-      this.#learner.start();
-    }
-    this.context.endTurn();
-  }
-
-  /** The follower to observe through; null for the leader. */
-  #nextObserverMaster(leader: number): number | null {
-    if (this.context.ensemble.observerMasterPort === 0) return null;
-    return this.#observerMasters.next(votersOf(this.view.current.config), leader, this.#failures);
-  }
-
-  #reportRole(sync: RoleDetail['sync']): void {
-    const isLooking = this.#role === 'looking';
-    this.#events.ensemble?.onRole(this.#role, {
-      leader: this.#leaderId,
-      epoch: this.epoch,
-      electionMs: isLooking ? 0 : this.#electionMs,
-      syncMs: isLooking ? 0 : this.#syncMs,
-      sync,
-      reason: this.#reason,
-    });
+  #newLearner(leader: number, isObserver: boolean): Learner {
+    const master = this.#attempts.chooseMaster(leader, isObserver);
+    return new Learner(this.context, leader, isObserver, master, this);
   }
 
   #newElector(): Elector {
-    const { ensemble, clock, peers } = this.context;
+    const { ensemble, clock, peers, trust } = this.context;
     const own = this.view.member(ensemble.myId)?.addresses ?? [];
     const ownAddresses = own.map(({ host, electionPort }) => ({ host, port: electionPort }));
     const listenAddresses = own.map(({ host, electionPort }) => ({
       host: ensemble.listenOnAllIps ? '0.0.0.0' : host,
       port: electionPort,
     }));
-    return new Elector(
+    const elector: Elector = new Elector(
       { ...ensemble.election, myId: ensemble.myId, ownAddresses, listenAddresses },
       this.view,
       { clock, peers },
       {
-        onElected: (election) => this.#onElected(election),
-        onNewerConfig: (config) => this.#onNewerConfig(config),
-        onVoterLooking: (sid, candidate) => this.#onVoterLooking(sid, candidate),
-        isForeign: (candidate) => this.context.foreignVoters.isForeign(candidate),
-        claims: {
-          ownText: () => JSON.stringify(this.context.claims.own),
-          onMessage: (sid, notification) => this.#onClaim(sid, notification),
-          isIgnored: (sid, notification) => this.context.claims.isIgnored(sid, notification),
-        },
+        onVote: (sid, vote) => this.#onVote(elector, sid, vote),
+        onElected: (election) => this.#becomeJoining(election),
+        claimText: () => JSON.stringify(trust.claim),
         onListenFailed: (failure) => this.context.onListenFailed(failure),
         onUnableToListen: (failure) => this.onFatal(unableToBindExitCode, failure),
-        onNotice: (notice: ElectionNotice) =>
-          this.context.notice(notice.kind, notice.sid, notice.text),
+        onNotice: ({ kind, sid, text }) => this.context.notice(kind, sid, text),
       },
     );
+    return elector;
   }
 }
 
-const noSizes = { last: -1, min: -1, max: -1 } as const;
-/** Number of failed roles without a pause between them. */
-const failuresFree = 2;
-/** Half of the first pause, ms. */
-const failureDelayMsMin = 25;
 /** `ExitCode.UNABLE_TO_BIND_QUORUM_PORT`. */
 const unableToBindExitCode = 14;

@@ -58,9 +58,9 @@ export class ReadOnlyMode implements TimerListener {
    * only of files that it has served from, at the same address.
    */
   get #isTreeOwn(): boolean {
-    const { claims, storage, ownAddress } = this.#context;
-    if (storage.isDistrusted || claims.isContested) return false;
-    const { files } = claims.own;
+    const { trust, storage, ownAddress } = this.#context;
+    if (storage.isDistrusted || trust.isOwnEpochForeign || trust.isContested) return false;
+    const { files } = trust.claim;
     return files === 'empty' || files === 'none' || storage.history.record?.address === ownAddress;
   }
 

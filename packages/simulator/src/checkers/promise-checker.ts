@@ -109,7 +109,7 @@ function checkEpoch(member: EnsembleMember, file: string, epoch: number, deed: s
 function checkRemembered(member: EnsembleMember): void {
   const context = member.replica?.member?.context;
   if (context === undefined) return;
-  const { membership, foreignVoters } = context;
+  const { membership, trust } = context;
   const rule = 'what a member has to remember is durable';
   const historyId = member.replica?.member?.historyId ?? '';
   // A member with a damaged file may have read the copy beside its logs.
@@ -120,7 +120,7 @@ function checkRemembered(member: EnsembleMember): void {
     () => `${member.id} has not stored its id ${historyId}`,
   );
   for (const id of membership.lastSeen.members.keys()) {
-    if (!foreignVoters.isForeignLearner(id, Number.POSITIVE_INFINITY)) continue;
+    if (!trust.isListed(id, Number.POSITIVE_INFINITY)) continue;
     const isListed = durableText(member, 'foreignVoters').includes(`server ${id} `);
     demand(isListed, rule, () => `${member.id} has not stored that ${id} is foreign`);
   }

@@ -100,9 +100,7 @@ export class ElectionMember {
           this.aloneSinceMs = null;
           this.#events.onElected(this, election);
         },
-        onNewerConfig: () => {},
-        onVoterLooking: () => {},
-        isForeign: () => false,
+        onVote: (sid, vote) => this.#elector?.count(sid, vote, 'count'),
         onListenFailed: () => {},
         onUnableToListen: () => {},
         onNotice: (notice) => this.#events.onNotice(this, notice),

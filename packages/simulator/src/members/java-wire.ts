@@ -23,9 +23,9 @@ export function speakLikeJava(member: Member, peers: SimulatedPeerNetwork): void
     if (view.getInt32(0) === PacketType.ackEpoch) opening.delete(stream);
     return send(stream, plain, 0, plain.length);
   };
-  const { claims } = member.context;
-  claims.hear = () => {};
-  claims.hearVote = () => {};
+  const { trust } = member.context;
+  trust.hearLearner = () => {};
+  trust.hearVote = () => 'same';
   onAccepted(peers, (stream, receiver) => {
     const link = (receiver as { learners?: Map<number, object> }).learners?.get(stream);
     // A learner gets the history id only from a leader that has read its claim.

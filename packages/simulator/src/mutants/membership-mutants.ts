@@ -32,7 +32,7 @@ export const membershipMutants: readonly Mutant[] = [
     fault: 'a learner that joins during a reconfiguration serves with the proposed configuration',
     detectedBy: { script: 'membership.test.ts' },
     file: 'engine/replication/leader/leader.js',
-    find: "this.#phase === 'broadcast' ? current : lastSeen",
+    find: 'this.#isEstablished ? current : lastSeen',
     replace: 'lastSeen',
   },
   {

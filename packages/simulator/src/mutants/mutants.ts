@@ -13,6 +13,7 @@ import { recipeMutants } from './recipe-mutants.ts';
 import { replayMutants } from './replay-mutants.ts';
 import { restoreMutants } from './restore-mutants.ts';
 import { sessionMutants } from './session-mutants.ts';
+import { standingMutants } from './standing-mutants.ts';
 import { storageMutants } from './storage-mutants.ts';
 import { subtreeMutants } from './subtree-mutants.ts';
 
@@ -146,7 +147,7 @@ export const mutants: readonly Mutant[] = [
     fault: 'a learner serves before a quorum has the history',
     detectedBy: { seed: 1 },
     file: 'engine/replication/leader/leader.js',
-    find: "if (this.#phase === 'broadcast')\n            return this.#startServing(link);",
+    find: 'if (this.#isEstablished)\n            return this.#startServing(link);',
     replace: 'this.#startServing(link);',
   },
   {
@@ -302,6 +303,7 @@ export const mutants: readonly Mutant[] = [
     replace: 'if (!rearmWatches)',
   },
   ...historyMutants,
+  ...standingMutants,
   ...holdMutants,
   ...javaMutants,
   ...boundMutants,

@@ -10,7 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, dirname, join } from 'node:path';
+import { dirname, join, normalize } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { compiledPathOf, isOfSubtrees, type Mutant, mutate } from './mutant.ts';
 
@@ -131,7 +131,7 @@ export class MutationRun {
    */
   async runScripts(only: string | null = null): Promise<MutantOutcome> {
     for (const name of scriptFolders) {
-      const folder = join(this.#packageFolder('simulator'), 'dist', name);
+      const folder = this.#packageFolder(name);
       const files = readdirSync(folder).filter(
         (file) =>
           file.endsWith('.test.js') && (only === null || file === only.replace('.ts', '.js')),
@@ -160,7 +160,12 @@ export class MutationRun {
 }
 
 /** The folders of the scripts, starting with those that run all checkers. */
-const scriptFolders: readonly string[] = ['regressions', 'cluster', 'requests'];
+const scriptFolders: readonly string[] = [
+  'simulator/dist/regressions',
+  'simulator/dist/cluster',
+  'simulator/dist/requests',
+  'engine/dist/replication/trust',
+];
 
 /**
  * Whether a file is needed to run the compiled packages. Types, maps and tests other than scripts
@@ -168,7 +173,8 @@ const scriptFolders: readonly string[] = ['regressions', 'cluster', 'requests'];
  */
 function isNeeded(path: string): boolean {
   if (/\.(map|d\.ts|tsbuildinfo)$/.test(path)) return false;
-  return !path.endsWith('.test.js') || scriptFolders.includes(basename(dirname(path)));
+  const isScript = scriptFolders.some((folder) => dirname(path).endsWith(normalize(folder)));
+  return isScript || !path.endsWith('.test.js');
 }
 
 /** Runs Node and waits for it to exit. */

@@ -14,7 +14,7 @@ export const promiseMutants: readonly Mutant[] = [
     name: 'foreign-voter-not-stored',
     fault: 'a foreign voter is remembered only until the next restart',
     detectedBy: { seed: 5 },
-    file: 'engine/replication/state/foreign-voters.js',
+    file: 'engine/replication/trust/foreign-voters.js',
     find: 'this.#voters.set(voter.leader, voter);\n        this.#save();',
     replace: 'this.#voters.set(voter.leader, voter);',
   },

@@ -3,12 +3,10 @@
  * the id final when a quorum has stored it.
  */
 import type { QuorumView } from '../../quorum/quorum-view.ts';
-import { drawHistoryId, type HistoryIdentity } from '../../storage/files/history-id.ts';
+import type { HistoryIdentity } from '../../storage/files/history-id.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
 import type { LearnerMaster } from '../learner-master/learner-master.ts';
-import { historyRefusal } from '../learner-master/learner-refusal.ts';
 import type { MemberContext } from '../state/member-context.ts';
-import { areForeign, type HistoryClaim } from '../wire/history-claim.ts';
 
 export class LeaderHistory {
   readonly #context: MemberContext;
@@ -21,29 +19,12 @@ export class LeaderHistory {
     this.#master = master;
   }
 
-  /**
-   * Chooses the identity for a new epoch. An id that a quorum has stored is known to a voter of
-   * every later quorum, so the newest one of them is kept.
-   */
+  /** Chooses the identity for a new epoch. */
   choose(): HistoryIdentity {
-    const { claims, view, random } = this.#context;
-    const { own } = claims;
-    const all = [own, ...this.#claimsFrom(LearnerStage.promised)];
-    const compatible = all.filter((claim) => !areForeign(own, claim));
-    const withId = compatible.filter(({ id }) => id !== null);
-    const [best] = withId.sort(
-      (a, b) => Number(b.isFinal) - Number(a.isFinal) || b.epoch - a.epoch,
-    );
-    const voters = (sids: readonly number[]): number[] =>
-      sorted(sids.filter((sid) => view.isVoter(sid)));
-    const restored = compatible.find(({ formerId }) => formerId !== null);
-    return {
-      id: best?.id ?? drawHistoryId(random),
-      isFinal: best?.isFinal ?? false,
-      formerId: best?.formerId ?? restored?.formerId ?? null,
-      joined: voters(withId.flatMap(({ joined }) => joined)),
-      keepers: voters(withId.flatMap(({ id, keepers }) => (id === best?.id ? keepers : []))),
-    };
+    const promised = this.#master.learners
+      .all()
+      .filter(({ stage }) => stage >= LearnerStage.promised);
+    return this.#context.trust.chooseIdentity(promised.flatMap(({ claim }) => claim ?? []));
   }
 
   /**
@@ -52,9 +33,9 @@ export class LeaderHistory {
    */
   takeFinalId(link: LearnerHandler): void {
     const { claim } = link;
-    const { own } = this.#context.claims;
-    if (own.isFinal || claim?.isFinal !== true) return;
-    if (historyRefusal(this.#context, link, false) !== null) return;
+    const { trust } = this.#context;
+    if (trust.claim.isFinal || claim?.isFinal !== true) return;
+    if (trust.refusalOf(claim, false) !== null) return;
     const { id, formerId, keepers } = claim;
     this.#change({ id, isFinal: true, formerId, keepers });
   }
@@ -64,9 +45,9 @@ export class LeaderHistory {
    * before any later proposal.
    */
   recordJoined(): void {
-    const { claims, view, ensemble } = this.#context;
+    const { trust, view, ensemble } = this.#context;
     this.#view = view;
-    const { own } = claims;
+    const own = trust.claim;
     const synced = this.#master.learners
       .all()
       .filter(({ stage, sid }) => stage >= LearnerStage.synced && view.isVoter(sid));
@@ -90,10 +71,6 @@ export class LeaderHistory {
     const before = history.record;
     history.update(change);
     if (history.record !== before) this.#master.announceHistory();
-  }
-
-  #claimsFrom(stage: LearnerStage): HistoryClaim[] {
-    return this.#master.learners.all().flatMap((link) => (link.stage >= stage && link.claim) || []);
   }
 }
 

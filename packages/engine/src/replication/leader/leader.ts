@@ -3,25 +3,35 @@
  * learners to its history, then proposes and commits transactions (`leader-broadcast.ts`) until it
  * loses its quorum.
  *
- * Owns the phases. Learners are handled by `learner-master/`. Steps down when a voter has a longer
- * history than this member.
+ * Only the methods named `become…` change its state. `learner.ts` has the other side.
+ *
+ * ```text
+ *  In state   the leader                        and becomes  when
+ *  epoch      collects the accepted epochs      promise      a quorum has sent them
+ *  promise    proposes the next epoch           sync         a quorum has accepted it
+ *  sync       sends its history                 broadcast    a quorum has it
+ *  broadcast  proposes and commits              resigning    a reconfiguration replaces it
+ *                                               finishing    it stops, steps down or hands over
+ *  resigning  lets the last packets leave       finishing    it stops or steps down
+ *  finishing  waits for followers or successor  ended        they are ready, or time is over
+ *  any                                          ended        it fails, or its member closes
+ * ```
  */
-import { asZxid, epochOf, JuteWriter, makeZxid, type Zxid } from '@meerkat/protocol';
+import { assert, asZxid, JuteWriter, makeZxid, type Zxid } from '@meerkat/protocol';
 import { defaultEnsembleLimits } from '../../base/limits.ts';
 import type { TimerListener } from '../../base/ports.ts';
 import type { LeaderEndReason, ListenFailure } from '../../base/role-end-reason.ts';
 import type { Candidate } from '../../election/index.ts';
-import { isVoter } from '../../quorum/quorum-config.ts';
 import type { LearnerDeadlines } from '../learner-master/learner-deadlines.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
 import type { LearnerHandlers } from '../learner-master/learner-handlers.ts';
 import { LearnerMaster, type LearnerMasterRole } from '../learner-master/learner-master.ts';
-import { historyRefusal, learnerRefusal } from '../learner-master/learner-refusal.ts';
-import { isAhead, type RunningEpoch } from '../state/foreign-voters.ts';
-import { emptyClaim } from '../state/history-claims.ts';
+import { learnerRefusal } from '../learner-master/learner-refusal.ts';
 import type { MemberContext, RoleEvents } from '../state/member-context.ts';
+import { isAhead, type RunningEpoch } from '../trust/trust.ts';
 import type { ReceivedPacket } from '../wire/quorum-packet.ts';
 import { AcknowledgementTimes } from './acknowledgement-times.ts';
+import { hasLongerHistory, isFirstAcceptance, mayVote } from './discovery.ts';
 import { EpochAgreement } from './epoch-agreement.ts';
 import { FollowerWait } from './follower-wait.ts';
 import { Handover, type HandoverRefusal } from './handover.ts';
@@ -29,8 +39,14 @@ import { LaterEpochClaims } from './later-epoch-claims.ts';
 import { LeaderBroadcast } from './leader-broadcast.ts';
 import { LeaderHistory } from './leader-history.ts';
 
-/** The phases of a leader, in order. `learner.ts` has those of the other side. */
-type Phase = 'epoch' | 'promise' | 'sync' | 'broadcast' | 'ended';
+type LeaderState =
+  | { readonly kind: 'epoch' | 'promise' | 'sync' | 'broadcast' | 'resigning' | 'ended' }
+  | {
+      readonly kind: 'finishing';
+      readonly handover: Handover | null;
+      /** Ends the role. */
+      readonly onFinished: () => void;
+    };
 
 export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
   readonly ackTimes: AcknowledgementTimes = new AcknowledgementTimes();
@@ -45,29 +61,25 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
   readonly #history: LeaderHistory;
   readonly #laterEpochs: LaterEpochClaims;
   readonly #followers: FollowerWait;
-  #handover: Handover | null = null;
-  #phase: Phase = 'epoch';
-  /** Called when the followers have finished; null while the leader proposes and commits. */
-  #onFinished: (() => void) | null = null;
+  /** The history that this member stood for election with. */
+  readonly #own: { readonly epoch: number; readonly zxid: Zxid };
+  /** Monotonic time of the election, ms. */
+  readonly #electedMs: number;
+  #state: LeaderState = { kind: 'epoch' };
   #timer = 0;
-  /** The zxid that this member stood for election with. */
-  readonly #ownZxid: Zxid;
-  readonly #ownEpoch: number;
-  #startedMs = 0;
-  /** Whether the leader has resigned and will close after `resigningMs`. */
-  #isResigning = false;
+  #servingSinceMs = 0;
 
   /**
    * @param isDesignated whether the former leader has designated this member, without an election
    */
-  constructor(context: MemberContext, events: RoleEvents, isDesignated = false) {
+  constructor(context: MemberContext, events: RoleEvents, isDesignated: boolean) {
     this.#context = context;
     this.#events = events;
     this.#isDesignated = isDesignated;
-    this.#ownEpoch = context.epochs.currentEpoch;
-    this.#ownZxid = context.epochs.historyEnd(context.state.lastProcessedZxid);
-    const { ensemble, view, claims } = context;
-    this.#agreement = new EpochAgreement(view, ensemble.myId, (sid) => claims.counts(sid));
+    const { ensemble, view, trust, epochs, state, clock } = context;
+    this.#own = { epoch: epochs.currentEpoch, zxid: epochs.historyEnd(state.lastProcessedZxid) };
+    this.#electedMs = clock.monotonicMs();
+    this.#agreement = new EpochAgreement(view, ensemble.myId, (sid) => trust.counts(sid));
     this.#master = new LearnerMaster(context, this, {
       toFollowers: new JuteWriter(64 * 1024),
       toObservers: new JuteWriter(1024),
@@ -95,17 +107,12 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
 
   /** Monotonic time at which the leader began to serve, ms; 0 before. */
   get servingSinceMs(): number {
-    return this.#startedMs;
+    return this.#servingSinceMs;
   }
 
   /** Whether the new epoch still has to be accepted by a quorum. */
   get isDiscovering(): boolean {
-    return this.#phase === 'epoch' || this.#phase === 'promise';
-  }
-
-  /** Number of proposals that are not committed. */
-  get outstandingCount(): number {
-    return this.#phase === 'broadcast' ? this.#context.recent.outstandingCount : 0;
+    return this.#state.kind === 'epoch' || this.#state.kind === 'promise';
   }
 
   /** Size of the last, smallest and largest proposal, bytes. */
@@ -124,27 +131,17 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
   }
 
   /**
-   * Stops proposing and committing, and calls `onFinished` when the followers have logged all
-   * proposals (`FollowerWait`) and a successor has taken over, possibly at once. Replaces the
-   * callback of an earlier call. It is not called after `close`.
+   * Closes the connections of clients, and calls `onFinished` when this member may stop, possibly
+   * at once. Replaces the callback of an earlier call. It is not called after `close`.
    */
-  #finish(onFinished: () => void): void {
-    if (this.#phase !== 'broadcast' || !this.#mustWait()) return onFinished();
-    this.#onFinished = onFinished;
-    this.#stopServing();
-    // A successor may have been named.
-    this.#master.flush();
-  }
-
-  /** Closes the connections of clients, and calls `onFinished` when this member may stop. */
   stop(onFinished: () => void): void {
     const { hold, intake } = this.#context;
-    if (this.#isActive && hold.limitMs > 0) {
-      intake.stopServing();
-      this.#handover = new Handover(this.#context, this.#learners, null, false);
-      this.#broadcast.ping();
-    }
-    this.#finish(onFinished);
+    if (!this.#isEstablished) return onFinished();
+    if (!this.#isActive || hold.limitMs <= 0)
+      return this.#becomeFinishing(this.#handover, onFinished);
+    intake.stopServing();
+    this.#broadcast.ping();
+    this.#becomeFinishing(new Handover(this.#context, this.#learners, null, false), onFinished);
   }
 
   /** See `Member.stepDown`. */
@@ -152,77 +149,37 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     if (!this.#isActive || this.#broadcast.hasResigned) return 'notLeader';
     const handover = new Handover(this.#context, this.#learners, successor, true);
     if (handover.refusal !== null) return handover.refusal;
-    this.#handover = handover;
     this.#broadcast.ping();
-    this.#stepDown({ code: 'steppedDown' });
+    this.#becomeFinishing(handover, () => this.#end({ code: 'steppedDown' }));
     return null;
-  }
-
-  #mustWait(): boolean {
-    if (this.#followers.mustWait(this.#context.recent.newestZxid)) return true;
-    return this.#handover?.mustWait() === true;
-  }
-
-  #stopServing(): void {
-    this.#context.duties.stop();
-    this.#context.hold.begin();
   }
 
   /** Disconnects all learners. */
   close(): void {
-    if (this.#phase === 'ended') return;
-    this.#phase = 'ended';
-    const { clock, duties } = this.#context;
-    clock.cancelTimer(this.#timer);
-    duties.stop();
-    this.#followers.close();
-    this.#handover?.close();
-    this.#master.close();
+    if (this.#state.kind !== 'ended') this.#becomeEnded();
   }
 
   /** Sends the packets written in this turn. */
   flush(): void {
-    if (this.#phase === 'ended') return;
-    if (this.#onFinished !== null) return this.#flushWhileFinishing(this.#onFinished);
+    const state = this.#state;
+    if (state.kind === 'ended') return;
+    if (state.kind === 'finishing') {
+      return this.#mustWait() ? this.#master.flush() : state.onFinished();
+    }
     if (this.#broadcast.isExhausted) {
       this.#stepDown({ code: 'zxidsExhausted' });
       return this.flush();
     }
     const { applier } = this.#context;
-    if (this.#phase === 'broadcast' && applier.isContradicted) {
+    if (this.#isActive && applier.isContradicted) {
       return this.#end({ code: 'treeDifferent', zxid: applier.differingZxid });
     }
-    if (this.#phase === 'broadcast') this.#history.followView();
+    if (this.#isActive) this.#history.followView();
     if (this.#followers.isRunning) this.#broadcast.commitAgreed();
     this.#broadcast.flush();
-    if (this.#phase === 'broadcast')
-      this.ackTimes.update(this.#context, this.learners, this.epochZxid);
+    if (this.#isActive) this.ackTimes.update(this.#context, this.learners, this.epochZxid);
     this.#master.flush();
     this.#resignIfReplaced();
-  }
-
-  #flushWhileFinishing(onFinished: () => void): void {
-    if (this.#mustWait()) this.#master.flush();
-    else onFinished();
-  }
-
-  /** Whether this leader proposes and commits. */
-  get #isActive(): boolean {
-    return this.#phase === 'broadcast' && this.#onFinished === null;
-  }
-
-  /**
-   * Closes after the learners and clients were notified. The next leader needs this member's vote.
-   * Java waits for the next tick.
-   */
-  #resignIfReplaced(): void {
-    if (!this.#broadcast.hasResigned || this.#isResigning) return;
-    const { clock, hold } = this.#context;
-    this.#isResigning = true;
-    // Later proposals would reach no follower, and this member would have to cut them.
-    if (hold.limitMs > 0) this.#stopServing();
-    clock.cancelTimer(this.#timer);
-    this.#timer = clock.startTimer(resigningMs, this, 0);
   }
 
   /** Counts this member's own acknowledgement: its log is durable. */
@@ -237,21 +194,17 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     this.#broadcast.confirmQuorum(onConfirmed);
   }
 
-  /**
-   * Reacts to a voter that looks for a leader and votes for `candidate`.
-   *
-   * @param sinceMs monotonic time at which this member was elected, ms
-   */
-  onVoterLooking(sid: number, candidate: Candidate, sinceMs: number): void {
+  /** Reacts to a voter that looks for a leader and votes for `candidate`. */
+  onVoterLooking(sid: number, candidate: Candidate): void {
     // Only a voter's vote for itself shows its history.
     if (candidate.leader === sid) this.#laterEpochs.onVoterLooking(sid, isAhead(candidate, this));
-    if (this.#isDesignated && this.#phase === 'epoch') {
+    if (this.#isDesignated && this.#state.kind === 'epoch') {
       // The voter does not know of the designation, or gave up. The two could wait for each other.
       return this.#end({ code: 'voterLooking', voter: sid });
     }
     const { epochWaitMs } = this.#context.ensemble;
-    if (epochWaitMs < 0 || this.#phase !== 'epoch') return;
-    if (this.#context.clock.monotonicMs() - sinceMs <= epochWaitMs) return;
+    if (epochWaitMs < 0 || this.#state.kind !== 'epoch') return;
+    if (this.#context.clock.monotonicMs() - this.#electedMs <= epochWaitMs) return;
     this.#context.counters.disloyalVoters++;
     this.#end({ code: 'voterLooking', voter: sid });
   }
@@ -274,23 +227,27 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
   /** See `LearnerHandlerEvents`. */
   onHello(link: LearnerHandler): string | null {
     const rival = this.#master.activeRivalOf(link);
-    const refusal = learnerRefusal(this.#context, link, rival, this.#phase === 'epoch');
+    const refusal = learnerRefusal(this.#context, link, rival, this.#state.kind === 'epoch');
     if (refusal !== null) return refusal;
-    this.#context.claims.hear(link.sid, link.claim);
-    const foreign = historyRefusal(this.#context, link, !this.isDiscovering);
+    const { trust } = this.#context;
+    trust.hearLearner(link.sid, link.claim);
+    const foreign = trust.refusalOf(link.claim, !this.isDiscovering);
     if (foreign !== null) return foreign;
-    if (this.#context.foreignVoters.isForeignLearner(link.sid, link.acceptedEpoch)) {
-      if (this.#phase !== 'broadcast') return 'its disk holds the history of another ensemble';
+    if (trust.isListed(link.sid, link.acceptedEpoch)) {
+      if (!this.#isEstablished) return 'its disk holds the history of another ensemble';
       // Like ZooKeeper's leader, sends the epoch: the voter learns that a quorum runs without it,
       // and disconnects.
       link.sendEpoch(this.epoch);
       return null;
     }
-    if (this.#phase === 'broadcast' && this.#hasLaterEpoch(link))
-      return this.#handleLaterEpoch(link);
+    if (this.#isEstablished && this.#hasLaterEpoch(link)) return this.#handleLaterEpoch(link);
     this.#master.replaceOlder(link);
-    this.#agreement.addAcceptedEpoch(link.sid, link.acceptedEpoch, this.#mayVote(link));
-    if (this.#phase === 'epoch') this.#proposeEpochWhenAgreed();
+    this.#agreement.addAcceptedEpoch(
+      link.sid,
+      link.acceptedEpoch,
+      mayVote(link, this.#context.view),
+    );
+    if (this.#state.kind === 'epoch') this.#proposeEpochWhenAgreed();
     else if (this.#mustAccept(link)) link.sendEpoch(this.epoch);
     return null;
   }
@@ -300,22 +257,21 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
       const text = `it has accepted epoch ${link.acceptedEpoch} and cannot join epoch ${this.epoch}`;
       return this.onBroken(link, text);
     }
-    if (this.#phase === 'promise' && this.#mayVote(link)) {
-      const { claims } = this.#context;
+    if (this.#state.kind === 'promise' && mayVote(link, this.#context.view)) {
+      const { trust, view } = this.#context;
       const isEmpty = link.peerLastZxid === 0 && currentEpoch === 0;
-      if (link.claim === null && isEmpty) claims.hear(link.sid, emptyClaim);
-      const isLost = claims.isLost(link.sid);
-      if (!isLost && this.#isAhead(link, currentEpoch)) {
+      if (link.claim === null && isEmpty) trust.hearLearner(link.sid, 'empty');
+      if (!trust.isLost(link.sid) && hasLongerHistory(link, currentEpoch, this.#own, view)) {
         const { sid: voter, peerLastZxid: zxid } = link;
         return this.#end({ code: 'voterAhead', voter, epoch: currentEpoch, zxid });
       }
       // A voter with a claim is checked when the quorum is counted, by all that is known then.
-      const mayCount = link.claim !== null || (link.peerLastZxid !== -1 && claims.counts(link.sid));
-      if (mayCount && this.#isFirstAcceptance(link, currentEpoch)) {
+      const mayCount = link.claim !== null || (link.peerLastZxid !== -1 && trust.counts(link.sid));
+      if (mayCount && isFirstAcceptance(link, currentEpoch, this.epoch, view)) {
         this.#agreement.addAcceptance(link.sid);
       }
     }
-    if (this.#phase === 'promise') this.#synchroniseWhenAccepted();
+    if (this.#state.kind === 'promise') this.#synchroniseWhenAccepted();
     else this.#synchronise(link);
   }
 
@@ -323,9 +279,9 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     this.#master.endSynchronising(link);
     link.ackedZxid = makeZxid(this.epoch, 0);
     this.#laterEpochs.onJoined(link.sid);
-    this.#context.claims.hear(link.sid, null);
+    this.#context.trust.hearLearner(link.sid, null);
     this.#history.recordJoined();
-    if (this.#phase === 'broadcast') return this.#startServing(link);
+    if (this.#isEstablished) return this.#startServing(link);
     this.#serveWhenSynced();
   }
 
@@ -339,7 +295,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     sessionLo: number,
     timeoutMs: number,
   ): void {
-    if (this.#onFinished !== null || this.#isResigning) return;
+    if (this.#state.kind !== 'broadcast') return;
     this.#context.counters.revalidations++;
     const { requests } = this.#broadcast;
     const refusal = requests?.revalidate(link, sessionHi, sessionLo, timeoutMs) ?? null;
@@ -347,7 +303,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
   }
 
   onRequest(link: LearnerHandler, packet: ReceivedPacket): void {
-    if (this.#onFinished !== null || this.#isResigning) return;
+    if (this.#state.kind !== 'broadcast') return;
     const refusal = this.#broadcast.requests?.handleRequest(link, packet) ?? null;
     if (refusal !== null) this.#master.disconnect(link, refusal);
   }
@@ -365,25 +321,25 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
    * call (`Leader.lead`).
    */
   onTimer(): void {
-    if (this.#phase === 'ended') return;
+    if (this.#state.kind === 'ended') return;
     const { clock, config, hold } = this.#context;
     this.#timer = clock.startTimer(config.tickTimeMs / 2, this, 0);
     const isWholeTick = this.#deadlines.onHalfTick();
     this.#master.disconnectOverdue(this.#context.recent.newestZxid);
     if (this.#broadcast.hasResigned) return this.#end({ code: 'resigned' });
-    if (this.#phase === 'broadcast') {
+    if (this.#isEstablished) {
       if (isWholeTick && !this.#hasQuorum()) return this.#end({ code: 'quorumLost' });
       // An oracle may stand in for a follower that was dropped.
       this.onPacketsHandled();
       const sentMs = clock.monotonicMs();
       this.#broadcast.confirmQuorum(() => hold.onHeard(sentMs));
       this.#broadcast.ping();
-    } else if (this.#phase === 'sync' && this.#hasQuorum(true)) {
+    } else if (this.#state.kind === 'sync' && this.#hasQuorum(true)) {
       // Learners that have the history wait for the others, and must hear something meanwhile. An
       // answer to a PING could be counted for a later round.
       this.#master.announceHistory();
     } else if (this.#deadlines.tick >= this.#context.ensemble.initLimitTicks) {
-      return this.#end({ code: this.#phase === 'epoch' ? 'epochTimeout' : 'syncTimeout' });
+      return this.#end({ code: this.#state.kind === 'epoch' ? 'epochTimeout' : 'syncTimeout' });
     }
     this.#context.endTurn();
   }
@@ -400,7 +356,9 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
   #hasLaterEpoch(link: LearnerHandler): boolean {
     const ahead = link.acceptedEpoch - this.epoch;
     return (
-      this.#mayVote(link) && ahead > 0 && ahead <= this.#context.ensemble.limits.epochsAheadMax
+      mayVote(link, this.#context.view) &&
+      ahead > 0 &&
+      ahead <= this.#context.ensemble.limits.epochsAheadMax
     );
   }
 
@@ -419,14 +377,148 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
   }
 
   #proposeEpochWhenAgreed(): void {
-    if (this.#phase !== 'epoch' || !this.#agreement.isChosen) return;
+    if (this.#state.kind !== 'epoch' || !this.#agreement.isChosen) return;
+    if (this.epoch < this.#context.ensemble.limits.epochMax) this.#becomePromise();
+    else this.#end({ code: 'epochsExhausted' });
+  }
+
+  #synchroniseWhenAccepted(): void {
+    if (this.#state.kind !== 'promise' || !this.#agreement.isAccepted) return;
+    if (this.#context.trust.mayLead) this.#becomeSync();
+    else this.#end({ code: 'historyLost' });
+  }
+
+  #serveWhenSynced(): void {
+    if (this.#state.kind === 'sync' && this.#hasQuorum()) this.#becomeBroadcast();
+  }
+
+  #resignIfReplaced(): void {
+    if (this.#state.kind === 'broadcast' && this.#broadcast.hasResigned) this.#becomeResigning();
+  }
+
+  /** Ends the role although a quorum follows. */
+  #stepDown(reason: LeaderEndReason): void {
+    if (this.#isActive) this.#becomeFinishing(null, () => this.#end(reason));
+  }
+
+  #end(reason: LeaderEndReason): void {
+    if (this.#state.kind === 'ended') return;
+    const nextLeader = this.#handover?.successor ?? this.#broadcast.nextLeader;
+    this.#becomeEnded();
+    this.#events.onRoleEnded(reason, nextLeader);
+  }
+
+  #becomePromise(): void {
     const { epochs, ensemble } = this.#context;
-    if (this.epoch >= ensemble.limits.epochMax) return this.#end({ code: 'epochsExhausted' });
+    assert(this.#state.kind === 'epoch', 'a leader proposes one epoch');
+    assert(this.epoch > this.#own.epoch, 'a new epoch is later than the history', this.epoch);
     epochs.accept(this.epoch);
-    this.#phase = 'promise';
+    this.#state = { kind: 'promise' };
     this.#agreement.addAcceptance(ensemble.myId);
     this.#sendLeaderInfo();
     this.#synchroniseWhenAccepted();
+  }
+
+  #becomeSync(): void {
+    const { membership, epochs, recent } = this.#context;
+    assert(this.#state.kind === 'promise', 'a leader synchronises after the promises');
+    assert(epochs.acceptedEpoch === this.epoch, 'a leader has accepted its epoch', this.epoch);
+    assert(recent.outstandingCount === 0, 'a leader proposes nothing before its epoch');
+    this.#state = { kind: 'sync' };
+    if (membership.current.version === 0 && !membership.isChanging) {
+      // A configuration that a quorum runs must win over one that no quorum runs [ZOOKEEPER-1783].
+      membership.propose({ ...membership.current, version: this.epochZxid });
+    }
+    // This member's own history is durable: it was recovered from disk, or its log was flushed
+    // before the election.
+    this.#context.enterEpoch(this.epoch, this.#history.choose());
+    this.#sendLeaderInfo();
+    for (const link of this.#learners.all()) {
+      if (link.stage === LearnerStage.promised) this.#synchronise(link);
+    }
+    this.#serveWhenSynced();
+  }
+
+  #becomeBroadcast(): void {
+    const { applier, state, epochs, clock } = this.#context;
+    assert(this.#state.kind === 'sync', 'a leader serves after the synchronisation');
+    assert(epochs.currentEpoch === this.epoch, 'a leader has entered its epoch', this.epoch);
+    this.#state = { kind: 'broadcast' };
+    this.#history.recordJoined();
+    // A quorum has this history, so no committed transaction is missing in the tree.
+    applier.compareDigestsFrom(state.lastProcessedZxid + 1);
+    applier.differingZxid = 0;
+    this.#broadcast.begin(this.epoch, this.#syncedVoters());
+    this.#servingSinceMs = clock.monotonicMs();
+    this.#events.onServing({ epoch: this.epoch, sync: 'none' });
+    for (const link of this.#learners.all()) {
+      if (link.stage === LearnerStage.synced) this.#startServing(link);
+    }
+  }
+
+  /**
+   * Ends after the learners and clients were notified. The next leader needs this member's vote.
+   * Java waits for the next tick.
+   */
+  #becomeResigning(): void {
+    const { clock, hold } = this.#context;
+    assert(this.#state.kind === 'broadcast', 'a leader resigns while it commits');
+    this.#state = { kind: 'resigning' };
+    // Later proposals would reach no follower, and this member would have to cut them.
+    if (hold.limitMs > 0) this.#stopServing();
+    clock.cancelTimer(this.#timer);
+    this.#timer = clock.startTimer(resigningMs, this, 0);
+  }
+
+  /**
+   * Stops proposing and committing. Calls `onFinished` when the followers have logged all proposals
+   * (`FollowerWait`) and a successor has taken over, possibly at once.
+   */
+  #becomeFinishing(handover: Handover | null, onFinished: () => void): void {
+    assert(this.#isEstablished, 'only a leader that has served has something to finish');
+    assert(this.#isActive || handover === this.#handover, 'a leader hands over once');
+    this.#state = { kind: 'finishing', handover, onFinished };
+    if (!this.#mustWait()) return onFinished();
+    this.#stopServing();
+    // A successor may have been named.
+    this.#master.flush();
+  }
+
+  #becomeEnded(): void {
+    const { clock, duties } = this.#context;
+    assert(this.#state.kind !== 'ended', 'a leader ends once');
+    const handover = this.#handover;
+    this.#state = { kind: 'ended' };
+    clock.cancelTimer(this.#timer);
+    duties.stop();
+    this.#followers.close();
+    handover?.close();
+    this.#master.close();
+  }
+
+  /** Whether a quorum has got the history, and the role has not ended. */
+  get #isEstablished(): boolean {
+    return this.#isActive || this.#state.kind === 'finishing';
+  }
+
+  /** Whether this leader is established, and is not finishing. */
+  get #isActive(): boolean {
+    const { kind } = this.#state;
+    return kind === 'broadcast' || kind === 'resigning';
+  }
+
+  get #handover(): Handover | null {
+    return this.#state.kind === 'finishing' ? this.#state.handover : null;
+  }
+
+  #mustWait(): boolean {
+    if (this.#followers.mustWait(this.#context.recent.newestZxid)) return true;
+    return this.#handover?.mustWait() === true;
+  }
+
+  #stopServing(): void {
+    this.#context.duties.stop();
+    this.#context.hold.begin();
   }
 
   #sendLeaderInfo(): void {
@@ -441,56 +533,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
    * may have a lower number.
    */
   #mustAccept(link: LearnerHandler): boolean {
-    return this.#phase !== 'promise' || this.#mayVote(link);
-  }
-
-  /**
-   * Whether a learner's vote counts. It does for an observer that votes by a configuration that may
-   * already be in force elsewhere.
-   */
-  #mayVote({ sid, type }: LearnerHandler): boolean {
-    const { current, lastSeen } = this.#context.view;
-    if (type === 'participant') return this.#context.view.isVoter(sid);
-    return lastSeen !== null && isVoter(lastSeen.config, sid) && !isVoter(current.config, sid);
-  }
-
-  /** Whether a voter has a longer history than this member, which must not lead then. */
-  #isAhead({ sid, peerLastZxid }: LearnerHandler, currentEpoch: number): boolean {
-    if (currentEpoch === -1) {
-      const isInForce = isVoter(this.#context.view.current.config, sid);
-      return !isInForce && epochOf(peerLastZxid) > this.#ownEpoch;
-    }
-    const isSameEpoch = currentEpoch === this.#ownEpoch;
-    return currentEpoch > this.#ownEpoch || (isSameEpoch && peerLastZxid > this.#ownZxid);
-  }
-
-  /**
-   * Whether a voter has accepted this epoch just now. A voter that had accepted it before sends -1.
-   * A server that does not vote yet by the configuration in force may always send -1, for the sake
-   * of Java's leaders (`Learner`).
-   */
-  #isFirstAcceptance({ sid, acceptedEpoch }: LearnerHandler, currentEpoch: number): boolean {
-    if (currentEpoch !== -1) return true;
-    return !isVoter(this.#context.view.current.config, sid) && acceptedEpoch < this.epoch;
-  }
-
-  #synchroniseWhenAccepted(): void {
-    if (this.#phase !== 'promise' || !this.#agreement.isAccepted) return;
-    if (!this.#context.claims.mayLead) return this.#end({ code: 'historyLost' });
-    this.#phase = 'sync';
-    const { membership } = this.#context;
-    if (membership.current.version === 0 && !membership.isChanging) {
-      // A configuration that a quorum runs must win over one that no quorum runs [ZOOKEEPER-1783].
-      membership.propose({ ...membership.current, version: makeZxid(this.epoch, 0) });
-    }
-    // This member's own history is durable: it was recovered from disk, or its log was flushed
-    // before the election.
-    this.#context.enterEpoch(this.epoch, this.#history.choose());
-    this.#sendLeaderInfo();
-    for (const link of this.#learners.all()) {
-      if (link.stage === LearnerStage.promised) this.#synchronise(link);
-    }
-    this.#serveWhenSynced();
+    return this.#state.kind !== 'promise' || mayVote(link, this.#context.view);
   }
 
   #synchronise(link: LearnerHandler): void {
@@ -499,29 +542,8 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     // is committed.
     this.#master.synchronise(link, this.epochZxid, () => {
       const { current, lastSeen } = this.#context.membership;
-      return this.#phase === 'broadcast' ? current : lastSeen;
+      return this.#isEstablished ? current : lastSeen;
     });
-  }
-
-  #serveWhenSynced(): void {
-    if (this.#phase !== 'sync') return;
-    if (!this.#hasQuorum()) return;
-    this.#phase = 'broadcast';
-    this.#history.recordJoined();
-    this.#serve();
-    for (const link of this.#learners.all()) {
-      if (link.stage === LearnerStage.synced) this.#startServing(link);
-    }
-  }
-
-  #serve(): void {
-    const { applier, state } = this.#context;
-    // A quorum has this history, so no committed transaction is missing in the tree.
-    applier.compareDigestsFrom(state.lastProcessedZxid + 1);
-    applier.differingZxid = 0;
-    this.#broadcast.begin(this.epoch, this.#syncedVoters());
-    this.#startedMs = this.#context.clock.monotonicMs();
-    this.#events.onServing({ epoch: this.epoch, sync: 'none' });
   }
 
   #startServing(link: LearnerHandler): void {
@@ -554,17 +576,6 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
       if (stage >= LearnerStage.synced) synced.add(sid);
     }
     return synced;
-  }
-
-  /** Ends the role although a quorum follows. */
-  #stepDown(reason: LeaderEndReason): void {
-    if (this.#onFinished === null) this.#finish(() => this.#end(reason));
-  }
-
-  #end(reason: LeaderEndReason): void {
-    if (this.#phase === 'ended') return;
-    this.close();
-    this.#events.onRoleEnded(reason, this.#handover?.successor ?? this.#broadcast.nextLeader);
   }
 }
 

@@ -9,7 +9,7 @@ import type { PeerStreamEvents, PeerStreamId } from '../../base/ports.ts';
 import type { ListenFailure } from '../../base/role-end-reason.ts';
 import { formatQuorumConfig, type QuorumConfig } from '../../quorum/quorum-config.ts';
 import type { MemberContext } from '../state/member-context.ts';
-import { areForeign, claimPacketType, writeClaim } from '../wire/history-claim.ts';
+import { claimPacketType, writeClaim } from '../wire/history-claim.ts';
 import { writePing } from '../wire/ping.ts';
 import { beginPacket, endPacket, PacketType } from '../wire/quorum-packet.ts';
 import { schemeList } from '../wire/scheme-list.ts';
@@ -17,7 +17,6 @@ import { LearnerAcceptor } from './learner-acceptor.ts';
 import { LearnerDeadlines } from './learner-deadlines.ts';
 import { type LearnerHandler, type LearnerHandlerEvents, LearnerStage } from './learner-handler.ts';
 import { LearnerHandlers } from './learner-handlers.ts';
-import { historyRefusal } from './learner-refusal.ts';
 import { LearnerSync } from './learner-sync.ts';
 
 /** The role that learners follow. */
@@ -152,11 +151,10 @@ export class LearnerMaster implements PeerStreamEvents {
       this.#context.endTurn();
     };
     // The id of this member's history may have changed since the learner has connected.
-    const refusal = historyRefusal(this.#context, learner, true);
+    const { trust } = this.#context;
+    const refusal = trust.refusalOf(learner.claim, true);
     if (refusal !== null) return this.disconnect(learner, refusal);
-    const { claims } = this.#context;
-    const { sid, claim } = learner;
-    learner.isLost = claim !== null && (claims.isLost(sid, claim) || areForeign(claims.own, claim));
+    learner.isLost = trust.needsWholeHistory(learner.sid, learner.claim);
     if (this.#sync.search(learner, resume)) return;
     const configText = formatQuorumConfig(config());
     this.#sendHistory(learner, configText);
@@ -204,8 +202,8 @@ export class LearnerMaster implements PeerStreamEvents {
     if (learner.claim === null) return;
     const outbox = this.learners.outboxOf(learner);
     const packet = beginPacket(outbox, claimPacketType, 0);
-    const { claims, hold } = this.#context;
-    writeClaim(outbox, { ...claims.own, logsMoves: hold.areMovesLogged, takesProgress: true });
+    const { trust, hold } = this.#context;
+    writeClaim(outbox, { ...trust.claim, logsMoves: hold.areMovesLogged, takesProgress: true });
     if (configText !== undefined) outbox.writeString(configText);
     endPacket(outbox, packet, null);
   }

@@ -3,7 +3,6 @@
  * The texts tell the operator what to change.
  */
 import type { MemberContext } from '../state/member-context.ts';
-import { areForeign, supersedes } from '../wire/history-claim.ts';
 import type { LearnerHandler } from './learner-handler.ts';
 
 /**
@@ -47,21 +46,4 @@ export function learnerRefusal(
     );
   }
   return null;
-}
-
-/**
- * Refuses a learner with another history. One that a restore has replaced may join, but only an
- * epoch that exists without it.
- */
-export function historyRefusal(
-  { claims, durableZxid }: MemberContext,
-  { claim }: LearnerHandler,
-  isEpochChosen: boolean,
-): string | null {
-  if (claim === null) return null;
-  const { own } = claims;
-  // A provisional id yields to a final one, unless it is that of a history that begins now.
-  const isNew = durableZxid === 0 && claim.isFinal && claim.id !== own.id;
-  if ((!isNew && !areForeign(own, claim)) || (isEpochChosen && supersedes(own, claim))) return null;
-  return `its disk holds another history (${claim.id ?? 'a restored one'}). Its log says what to do`;
 }

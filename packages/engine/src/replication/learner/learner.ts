@@ -23,8 +23,8 @@ import type { RoleEndReason } from '../../base/role-end-reason.ts';
 import { isVoter as isVoterOf } from '../../quorum/quorum-config.ts';
 import { identityOf } from '../../storage/files/history-id.ts';
 import { zabVersion } from '../learner-master/learner-handler.ts';
-import type { RunningEpoch } from '../state/foreign-voters.ts';
 import type { MemberContext, RoleEvents } from '../state/member-context.ts';
+import type { RunningEpoch } from '../trust/trust.ts';
 import {
   claimPacketType,
   handoverPacketType,
@@ -338,7 +338,7 @@ export class Learner
     this.#outbox.writeInt(zabVersion);
     this.#outbox.writeLongFromDouble(view.current.config.version);
     writeSchemeList(this.#outbox, schemeList(this.#context.state));
-    const { own } = this.#context.claims;
+    const own = this.#context.trust.claim;
     this.#takeover.identity = own;
     writeClaim(this.#outbox, { ...own, takesHandover: true });
     endPacket(this.#outbox, packet, null);
@@ -377,7 +377,7 @@ export class Learner
     const { config, epochs, state, view, ensemble } = this.#context;
     const epoch = epochOf(packet.zxid);
     if (epoch < epochs.acceptedEpoch) {
-      this.#events.onEarlierEpoch(epoch);
+      this.#context.trust.hearEpoch(epoch);
       const { acceptedEpoch } = epochs;
       return this.disconnect({ code: 'epochOutdated', epoch, acceptedEpoch });
     }

@@ -11,7 +11,7 @@ import type { LearnerDeadlines } from '../learner-master/learner-deadlines.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
 import type { LearnerHandlers } from '../learner-master/learner-handlers.ts';
 import { LearnerMaster, type LearnerMasterRole } from '../learner-master/learner-master.ts';
-import { historyRefusal, learnerRefusal } from '../learner-master/learner-refusal.ts';
+import { learnerRefusal } from '../learner-master/learner-refusal.ts';
 import type { MemberContext } from '../state/member-context.ts';
 import {
   beginPacket,
@@ -179,7 +179,7 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener, Observe
     if (link.type !== 'observer') return 'it is no observer, and this server is not the leader';
     const refusal =
       learnerRefusal(this.#context, link, this.#master.activeRivalOf(link), false) ??
-      historyRefusal(this.#context, link, true);
+      this.#context.trust.refusalOf(link.claim, true);
     if (refusal !== null) return refusal;
     this.#master.replaceOlder(link);
     link.sendEpoch(this.#epoch);

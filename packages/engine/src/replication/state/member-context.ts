@@ -29,11 +29,10 @@ import {
 import type { ReplicaState } from '../../transactions/replica-state.ts';
 import type { TransactionApplier } from '../../transactions/transaction-applier.ts';
 import { timeIn } from '../../transactions/transaction-bytes.ts';
+import { Trust } from '../trust/trust.ts';
 import type { LearnerHandlerLimits } from '../wire/packet-reader.ts';
 import { ElectionHold } from './election-hold.ts';
 import { EpochStore } from './epoch-store.ts';
-import { ForeignVoters, foreignVoterText } from './foreign-voters.ts';
-import { HistoryClaims } from './history-claims.ts';
 import { MemberCounters } from './member-counters.ts';
 import { Membership, type MembershipChange } from './membership.ts';
 import { RecentTransactions } from './recent-transactions.ts';
@@ -53,9 +52,8 @@ export class MemberContext {
   readonly disk: Disk;
   readonly random: Random;
   readonly epochs: EpochStore;
-  readonly claims: HistoryClaims = new HistoryClaims(this);
+  readonly trust: Trust;
   readonly hold: ElectionHold = new ElectionHold(this);
-  readonly foreignVoters: ForeignVoters;
   readonly recent: RecentTransactions;
   readonly packetLimits: LearnerHandlerLimits;
   readonly counters: MemberCounters = new MemberCounters();
@@ -89,9 +87,7 @@ export class MemberContext {
       ensemble.limits.recentBytesMax,
       this.config.limits.recentBlockBytes,
     );
-    this.foreignVoters = new ForeignVoters(ports.disk, (voter, epoch) => {
-      this.notice('foreign history', voter.leader, foreignVoterText(voter, epoch));
-    });
+    this.trust = new Trust(this);
     this.packetLimits = {
       dataBytesMax: limits.frameBytesMax + limits.extraBytesMax,
       authIdsMax: ensemble.limits.forwardedIdsMax,
@@ -250,8 +246,6 @@ export interface RoleEvents {
     readonly epoch: number;
     readonly sync: 'none' | 'DIFF' | 'TRUNC' | 'SNAP';
   }): void;
-  /** A leader runs `epoch`, which is earlier than the epoch of this member. */
-  onEarlierEpoch(epoch: number): void;
   /**
    * The role has ended.
    *

@@ -64,19 +64,6 @@ export function readClaim(reader: JuteReader): HistoryClaim | null {
   return parseClaim(reader.readString());
 }
 
-/** Whether two members must neither elect nor synchronise each other. */
-export function areForeign(a: HistoryIdentity, b: HistoryIdentity): boolean {
-  if (a.id === b.id) return false;
-  const hasLeft = ({ formerId }: HistoryIdentity, { id }: HistoryIdentity): boolean =>
-    id !== null && formerId === id;
-  return (a.isFinal && b.isFinal) || hasLeft(a, b) || hasLeft(b, a);
-}
-
-/** Whether a quorum has restored `later` in the place of `earlier`. */
-export function supersedes(later: HistoryIdentity, earlier: HistoryIdentity): boolean {
-  return later.isFinal && earlier.id !== null && later.formerId === earlier.id;
-}
-
 const fileKinds = ['empty', 'none', 'unmarked', 'marked'] as const;
 /** `hid1` in ASCII. Distinguishes a claim from fields that ZooKeeper may add. */
 const marker = 0x68696431;

@@ -46,7 +46,7 @@ export function installSnapshot(
   moveOthers(disk, directories, zxid, name);
   if (member !== null) {
     // As after `meerkat restore`, the restored members agree on a new id.
-    const { id, formerId } = member.context.claims.own;
+    const { id, formerId } = member.context.trust.claim;
     writeHistoryRecord(disk, directories, {
       ...noRecord,
       formerId: id ?? formerId,

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { makeZxid } from '@meerkat/protocol';
 import type { Candidate } from '../../election/index.ts';
-import { ForeignDisk } from '../foreign-disk.ts';
 import { SmallFiles } from '../testing/small-files.ts';
+import { ForeignDisk } from './foreign-disk.ts';
 import { ForeignVoters, type RunningEpoch } from './foreign-voters.ts';
 
 const directory = '/data/version-2';

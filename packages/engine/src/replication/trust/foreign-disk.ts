@@ -1,4 +1,4 @@
-import { lossCommand } from '../storage/index.ts';
+import { lossCommand } from '../../storage/index.ts';
 
 /**
  * Detects that this member's own disk holds the history of another ensemble, if it has no id.

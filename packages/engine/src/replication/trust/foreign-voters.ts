@@ -17,6 +17,7 @@ import { formatLine, formatZxid, utf8 } from '@meerkat/protocol';
 import type { Disk } from '../../base/ports.ts';
 import type { Candidate } from '../../election/index.ts';
 import { lossCommand, readSideFile } from '../../storage/index.ts';
+import { isListed } from './standings.ts';
 
 /** The epoch that this member takes part in, as leader or follower. */
 export interface RunningEpoch {
@@ -75,10 +76,14 @@ export class ForeignVoters {
     }
   }
 
+  /** The foreign voters, each with the history that it stood for election with. */
+  get listed(): ReadonlyMap<number, Candidate> {
+    return this.#voters;
+  }
+
   /** Whether a vote for this candidate would elect a foreign history. */
-  isForeign({ leader, peerEpoch, zxid }: Candidate): boolean {
-    const voter = this.#voters.get(leader);
-    return voter !== undefined && voter.peerEpoch === peerEpoch && voter.zxid === zxid;
+  isForeign(candidate: Candidate): boolean {
+    return isListed(candidate, this.#voters);
   }
 
   /** Whether a learner is a foreign voter, by the epoch that it has accepted. */

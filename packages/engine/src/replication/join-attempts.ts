@@ -1,0 +1,66 @@
+import { votersOf } from '../quorum/quorum-config.ts';
+import { ObserverMasterChoice } from './learner/observer-master-choice.ts';
+import type { MemberContext } from './state/member-context.ts';
+
+/**
+ * Counts the roles that have ended since a member last served. Decides how long it pauses before
+ * the next election, and which follower an observer tries next.
+ */
+export class JoinAttempts {
+  readonly #context: MemberContext;
+  readonly #masters: ObserverMasterChoice;
+  #failures = 0;
+  #masterId: number | null = null;
+
+  constructor(context: MemberContext) {
+    this.#context = context;
+    this.#masters = new ObserverMasterChoice(context.random);
+  }
+
+  /** The follower that the last learner has observed through; null for the leader. */
+  get masterId(): number | null {
+    return this.#masterId;
+  }
+
+  onServing(): void {
+    this.#failures = 0;
+  }
+
+  onRoleEnded(): void {
+    this.#failures++;
+  }
+
+  /** Returns the follower that a new learner observes through; null for the leader. */
+  chooseMaster(leader: number, isObserver: boolean): number | null {
+    const { ensemble, view } = this.#context;
+    this.#masterId =
+      isObserver && ensemble.observerMasterPort !== 0
+        ? this.#masters.next(votersOf(view.current.config), leader, this.#failures)
+        : null;
+    return this.#masterId;
+  }
+
+  /** Returns the pause before the next election, ms. */
+  drawPauseMs(isObserver: boolean): number {
+    return Math.max(isObserver ? this.#drawObserverPauseMs() : 0, this.#failurePauseMs());
+  }
+
+  #drawObserverPauseMs(): number {
+    const { ensemble, random } = this.#context;
+    const hasMore = this.#masterId !== null && !this.#masters.isExhausted;
+    const reconnectMs = hasMore ? 0 : ensemble.observerReconnectDelayMs;
+    return reconnectMs + random.below(ensemble.observerElectionDelayMs + 1);
+  }
+
+  /** The pause after repeated failures, at most a tick. */
+  #failurePauseMs(): number {
+    if (this.#failures <= failuresFree) return 0;
+    const doublings = Math.min(this.#failures - failuresFree, 10);
+    return Math.min(failurePauseMsMin * 2 ** doublings, this.#context.config.tickTimeMs);
+  }
+}
+
+/** Number of failed roles without a pause between them. */
+const failuresFree = 2;
+/** Half of the first pause, ms. */
+const failurePauseMsMin = 25;

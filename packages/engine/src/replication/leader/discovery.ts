@@ -1,0 +1,49 @@
+/** What a new leader concludes from a learner's FOLLOWERINFO and ACKEPOCH. */
+import { epochOf } from '@meerkat/protocol';
+import { isVoter } from '../../quorum/quorum-config.ts';
+import type { QuorumView } from '../../quorum/quorum-view.ts';
+import type { LearnerHandler } from '../learner-master/learner-handler.ts';
+
+/**
+ * Whether a learner takes part in the agreement on the epoch. An observer does if it votes by a
+ * configuration that may already be in force elsewhere.
+ */
+export function mayVote({ sid, type }: LearnerHandler, view: QuorumView): boolean {
+  const { current, lastSeen } = view;
+  if (type === 'participant') return view.isVoter(sid);
+  return lastSeen !== null && isVoter(lastSeen.config, sid) && !isVoter(current.config, sid);
+}
+
+/**
+ * Whether a voter has a longer history than this member, which must not lead then.
+ *
+ * @param currentEpoch from the voter's ACKEPOCH
+ * @param own the history that this member stood for election with
+ */
+export function hasLongerHistory(
+  { sid, peerLastZxid }: LearnerHandler,
+  currentEpoch: number,
+  own: { readonly epoch: number; readonly zxid: number },
+  view: QuorumView,
+): boolean {
+  if (currentEpoch === -1) {
+    return !isVoter(view.current.config, sid) && epochOf(peerLastZxid) > own.epoch;
+  }
+  return currentEpoch > own.epoch || (currentEpoch === own.epoch && peerLastZxid > own.zxid);
+}
+
+/**
+ * Whether a voter has accepted `epoch` just now. A voter that had accepted it before sends -1. A
+ * server that does not vote yet by the configuration in force may always send -1, for the sake of
+ * Java's leaders (`Learner`).
+ *
+ * @param currentEpoch from the voter's ACKEPOCH
+ */
+export function isFirstAcceptance(
+  { sid, acceptedEpoch }: LearnerHandler,
+  currentEpoch: number,
+  epoch: number,
+  view: QuorumView,
+): boolean {
+  return currentEpoch !== -1 || (!isVoter(view.current.config, sid) && acceptedEpoch < epoch);
+}

@@ -1,0 +1,102 @@
+import type { MemberRole } from '../database/replica-events.ts';
+import type { QuorumView } from '../quorum/quorum-view.ts';
+import { Leader } from './leader/leader.ts';
+import { Learner } from './learner/learner.ts';
+import { type LearnerState, learnerStateOf } from './learner-master/learner-state.ts';
+import type { MemberContext } from './state/member-context.ts';
+import type { MemberCounters } from './state/member-counters.ts';
+
+/** The part of a member that monitoring reads. It has no state of its own, and changes none. */
+export abstract class MemberStatus {
+  abstract readonly context: MemberContext;
+  /** The current role. Clients are served in every role but `looking`. */
+  abstract get role(): MemberRole;
+  /** The role that joins or serves; null between two roles. */
+  protected abstract get running(): Leader | Learner | null;
+
+  /** The configurations that count for quorums. */
+  get view(): QuorumView {
+    return this.context.view;
+  }
+
+  /** The counters of all roles. */
+  get counters(): MemberCounters {
+    return this.context.counters;
+  }
+
+  /** The phase of ZAB (`QuorumPeer.ZabState`). */
+  get phase(): 'election' | 'discovery' | 'synchronization' | 'broadcast' {
+    const { running } = this;
+    if (running === null) return 'election';
+    if (this.role !== 'looking') return 'broadcast';
+    return running.isDiscovering ? 'discovery' : 'synchronization';
+  }
+
+  /** The final id of this member's history; null while it has none. */
+  get historyId(): string | null {
+    const { id, isFinal } = this.context.trust.claim;
+    return isFinal ? id : null;
+  }
+
+  /** Why the files of this or other members keep it from serving; null when they do not. */
+  get waitText(): string | null {
+    if (this.role !== 'looking') return null;
+    return this.context.trust.waitText(this.phase === 'synchronization');
+  }
+
+  /**
+   * Whether this member has applied a reconfiguration that only its next leader can put in force.
+   */
+  get isConfigBehind(): boolean {
+    return this.role === 'looking' && this.context.isConfigBehind;
+  }
+
+  /** The zxid after which the logs have no gap. */
+  get unbrokenFrom(): number {
+    return this.context.storage.unbrokenFrom;
+  }
+
+  /** The epoch of the leader, or the last one that this member took part in. */
+  get epoch(): number {
+    return this.running?.epoch ?? this.context.epochs.currentEpoch;
+  }
+
+  /** Monotonic time at which this member began to lead, ms; 0 in other roles. */
+  get leadingSinceMs(): number {
+    return this.leader?.servingSinceMs ?? 0;
+  }
+
+  /**
+   * Size of this leader's last, smallest and largest proposal, bytes; -1 before the first and in
+   * other roles.
+   */
+  get proposalSizes(): { readonly last: number; readonly min: number; readonly max: number } {
+    return this.leader?.proposalSizes ?? noSizes;
+  }
+
+  /** The learners of this leader. */
+  get learners(): readonly LearnerState[] {
+    return (this.leader?.learners ?? []).map(learnerStateOf);
+  }
+
+  /** The times for which this leader waits for a quorum and its own log; null in other roles. */
+  get ackTimes(): Leader['ackTimes'] | null {
+    return this.leader?.ackTimes ?? null;
+  }
+
+  /** The observers that receive transactions from this leader or follower. */
+  get observers(): Leader['learners'] {
+    const { running } = this;
+    const links =
+      running instanceof Learner ? running.observerMaster?.observers : running?.learners;
+    return (links ?? []).filter((link) => link.type === 'observer' && link.isForwarding);
+  }
+
+  /** The running role, if it is that of the leader. */
+  protected get leader(): Leader | null {
+    const { running } = this;
+    return running instanceof Leader ? running : null;
+  }
+}
+
+const noSizes = { last: -1, min: -1, max: -1 } as const;

@@ -1,0 +1,280 @@
+/**
+ * Collects the evidence about the files of the voters, and answers all questions about them from
+ * the table in `standings.ts`. Member, leader and observer master import no other file of this
+ * folder.
+ */
+import type { EnsembleConfig } from '../../base/ensemble-config.ts';
+import type { Clock, Disk, Random } from '../../base/ports.ts';
+import type { Candidate, CandidateState, Notification, Weight } from '../../election/index.ts';
+import { type HistoryIdentity, isLossDecided, removeLossMarkers } from '../../storage/index.ts';
+import type { HistoryClaim } from '../wire/history-claim.ts';
+import { type Claimant, Claims, emptyClaim } from './claims.ts';
+import { ForeignDisk, foreignDiskText } from './foreign-disk.ts';
+import {
+  ForeignVoters,
+  foreignVoterText,
+  type RunningEpoch,
+  type VoterId,
+} from './foreign-voters.ts';
+import { chooseIdentity } from './history-choice.ts';
+import {
+  areForeign,
+  type Evidence,
+  filesOf,
+  knownClaims,
+  ownVote,
+  type Standings,
+  standingsOf,
+  supersedes,
+  weigh,
+  weighTheSame,
+} from './standings.ts';
+import { foreignIdText, type Waiter, waitText } from './wait-texts.ts';
+
+export { isAhead, type RunningEpoch } from './foreign-voters.ts';
+
+/** The parts of `MemberContext` that this class uses. */
+type Host = Claimant &
+  Waiter & {
+    readonly ensemble: EnsembleConfig;
+    readonly clock: Clock;
+    readonly disk: Disk;
+    readonly random: Random;
+    notice(kind: string, peer: number | null, text: string): void;
+  };
+
+export class Trust {
+  readonly #member: Host;
+  readonly #claims: Claims;
+  readonly #foreignVoters: ForeignVoters;
+  readonly #foreignDisk: ForeignDisk;
+
+  constructor(member: Host) {
+    const { ensemble, config, disk } = member;
+    this.#member = member;
+    this.#claims = new Claims(member);
+    this.#foreignVoters = new ForeignVoters(disk, (voter, epoch) => {
+      member.notice('foreign history', voter.leader, foreignVoterText(voter, epoch));
+    });
+    const limitTicks = Math.max(ensemble.initLimitTicks, ensemble.syncLimitTicks) + 1;
+    this.#foreignDisk = new ForeignDisk(limitTicks * config.tickTimeMs);
+  }
+
+  /** Reads the stored evidence, at the start. */
+  load(snapshotDirectory: string): void {
+    this.#foreignVoters.load(snapshotDirectory);
+  }
+
+  /**
+   * Records the claim in a vote. Returns `changed` if the votes so far may be worth more or less.
+   */
+  hearVote(sid: number, vote: Notification, isElecting: boolean): 'same' | 'changed' {
+    const before = this.#standings();
+    this.#claims.hearVote(sid, vote, isElecting);
+    return weighTheSame(before, this.#standings(), this.#member.view) ? 'same' : 'changed';
+  }
+
+  /**
+   * Records the claim of a learner.
+   *
+   * @param claim `empty` if it makes none but shows an empty database; null to forget its claim
+   */
+  hearLearner(sid: number, claim: HistoryClaim | 'empty' | null): void {
+    this.#claims.hear(sid, claim === 'empty' ? emptyClaim : claim);
+  }
+
+  /**
+   * Checks the history of a voter that looks for a leader.
+   *
+   * @param running null while this member takes part in no epoch
+   * @throws DiskError
+   */
+  hearCandidate(sid: number, candidate: Candidate, running: RunningEpoch | null): void {
+    // Only a voter's vote for itself shows its history.
+    if (candidate.leader !== sid || this.#standings().voters.get(sid)?.isForeign === true) return;
+    this.#foreignVoters.onCandidate(candidate, running, this.#idOf(sid));
+  }
+
+  /**
+   * Records that a leader runs `epoch`. An earlier one than this member's own speaks against it.
+   */
+  hearEpoch(epoch: number): void {
+    const { epochs, clock } = this.#member;
+    const { currentEpoch, isRestored } = epochs;
+    if (epoch >= currentEpoch) return;
+    if (!this.#foreignDisk.onEarlierEpochRunning(epoch, clock.monotonicMs(), isRestored)) return;
+    this.#member.notice('foreign history', null, foreignDiskText(currentEpoch, epoch, isRestored));
+  }
+
+  /** Records that this member has joined an epoch, or loads other files. */
+  acquitOwnDisk(): void {
+    this.#foreignDisk.onJoined();
+  }
+
+  /**
+   * Lets the listed voters join that are not ahead of a new epoch.
+   * @throws DiskError
+   */
+  acquitReached(running: RunningEpoch): void {
+    this.#foreignVoters.onEpoch(running);
+  }
+
+  /**
+   * Forgets claims and decisions. They are about one wait, and must not apply to the next.
+   * @throws DiskError
+   */
+  forget(): void {
+    this.#claims.clear();
+    removeLossMarkers(this.#member.disk, this.#member.config.dataDir);
+  }
+
+  /**
+   * Whether an operator's decision (`meerkat accept-loss`) waits for `takeDecision`.
+   * @throws DiskError
+   */
+  hasDecision(): boolean {
+    return this.#isDecided('accept') || this.#isDecided('discard');
+  }
+
+  /**
+   * Takes an operator's decision, if there is one.
+   *
+   * @returns whether the files have to be loaded again for it
+   * @throws DiskError
+   */
+  takeDecision(): boolean {
+    const { storage, disk, config } = this.#member;
+    if (this.#isDecided('discard')) return true;
+    if (!this.#isDecided('accept')) return false;
+    const mustReload = storage.isDistrusted && !this.#claims.isLossDecided;
+    this.#claims.isLossDecided = true;
+    if (mustReload) return true;
+    removeLossMarkers(disk, config.dataDir);
+    const text =
+      'an operator has accepted a loss: voters without their data count in this election';
+    this.#member.notice('loss accepted', null, text);
+    return false;
+  }
+
+  /** The claim of this member. */
+  get claim(): HistoryClaim {
+    return this.#claims.own;
+  }
+
+  /** Whether the files of this member may become those of all. */
+  get mayLead(): boolean {
+    return this.#standings().own.files === 'kept';
+  }
+
+  /** Whether a voter has given a reason to doubt that this member's tree is the ensemble's. */
+  get isContested(): boolean {
+    return (this.claim.files !== 'none' && !this.mayLead) || this.hasForeignVoters;
+  }
+
+  /** Whether a voter has claimed another history. */
+  get hasForeignVoters(): boolean {
+    return [...this.#standings().voters.values()].some(({ isForeign }) => isForeign);
+  }
+
+  /** Whether a quorum has run an earlier epoch than this member's for too long. */
+  get isOwnEpochForeign(): boolean {
+    return this.#foreignDisk.isProved;
+  }
+
+  /** Whether a voter counts for the quorum of a new epoch. */
+  counts(sid: number): boolean {
+    return this.#standings().voters.get(sid)?.counts ?? true;
+  }
+
+  /** Whether a voter has lost its history. */
+  isLost(sid: number): boolean {
+    return this.#standings().voters.get(sid)?.files === 'lost';
+  }
+
+  /** Decides what the election does with a vote. */
+  weigh(sid: number, vote: Notification): Weight {
+    return weigh(this.#standings(), sid, vote);
+  }
+
+  /** Returns the history that this member stands for election with, given the end of its own. */
+  candidacy(lastZxid: number): Pick<CandidateState, 'lastZxid' | 'currentEpoch'> {
+    const { currentEpoch } = this.#member.epochs;
+    const vote = ownVote(this.#standings());
+    if (vote === 'nothing') return { lastZxid: 0, currentEpoch: 0 };
+    return { lastZxid: vote === 'history' ? lastZxid : -1, currentEpoch };
+  }
+
+  /**
+   * Returns why a learner with another history cannot join; null if it can. One that a restore has
+   * replaced may join, but only an epoch that exists without it.
+   */
+  refusalOf(claim: HistoryClaim | null, isEpochChosen: boolean): string | null {
+    if (claim === null) return null;
+    const { own } = this.#claims;
+    if (isEpochChosen && supersedes(own, claim)) return null;
+    // A provisional id yields to a final one, unless it is that of a history that begins now.
+    const isNew = this.#member.durableZxid === 0 && claim.isFinal && claim.id !== own.id;
+    if (!isNew && !areForeign(own, claim)) return null;
+    return `its disk holds another history (${claim.id ?? 'a restored one'}). Its log says what to do`;
+  }
+
+  /** Whether a learner is listed as foreign, by the epoch that it has accepted. */
+  isListed(sid: number, acceptedEpoch: number): boolean {
+    return this.#foreignVoters.isForeignLearner(sid, acceptedEpoch);
+  }
+
+  /** Whether the zxids of a learner mean nothing in this history, so that it needs all of it. */
+  needsWholeHistory(sid: number, claim: HistoryClaim | null): boolean {
+    if (claim === null) return false;
+    const evidence = this.#evidence();
+    return filesOf(sid, claim, knownClaims(evidence)) === 'lost' || areForeign(evidence.own, claim);
+  }
+
+  /** Chooses the identity of a new epoch, from the claims of the learners that have accepted it. */
+  chooseIdentity(promised: readonly HistoryClaim[]): HistoryIdentity {
+    return chooseIdentity(this.claim, promised, this.#member.view, this.#member.random);
+  }
+
+  /** See `waitText`. */
+  waitText(isEpochAgreed: boolean): string | null {
+    return waitText(this.#standings(), this.#member, isEpochAgreed);
+  }
+
+  /** Logs a voter if it has another history id. */
+  reportForeign(sid: number): void {
+    const voter = this.#standings().voters.get(sid);
+    if (voter?.isForeign !== true) return;
+    this.#member.notice('foreign history', sid, foreignIdText(voter, this.claim.id));
+  }
+
+  #evidence(): Evidence {
+    const { own, heard, leaders } = this.#claims;
+    return {
+      myId: this.#member.ensemble.myId,
+      own,
+      heard,
+      leaders,
+      listed: this.#foreignVoters.listed,
+      isOwnEpochForeign: this.#foreignDisk.isProved,
+    };
+  }
+
+  #standings(): Standings {
+    return standingsOf(this.#evidence(), this.#member.view);
+  }
+
+  /**
+   * Returns what the claim of a voter says about its history id. A standalone start also makes an
+   * id final, but only a leader adds a voter to the keepers.
+   */
+  #idOf(sid: number): VoterId {
+    const claim = this.#claims.heard.get(sid);
+    if (claim === undefined) return 'unknown';
+    if (!claim.isFinal) return 'lacking';
+    return claim.id === this.claim.id && claim.keepers.includes(sid) ? 'synchronised' : 'unknown';
+  }
+
+  #isDecided(decision: 'accept' | 'discard'): boolean {
+    return isLossDecided(this.#member.disk, this.#member.config.dataDir, decision);
+  }
+}
