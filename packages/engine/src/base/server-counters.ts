@@ -1,6 +1,9 @@
 import { OpCode } from '@meerkat/protocol';
 import { LatencySummary, Summary } from './summary.ts';
 
+const lowestCode = Math.min(...Object.values(OpCode));
+const highestCode = Math.max(...Object.values(OpCode));
+
 /** Counters for the four-letter words. */
 export class ServerCounters {
   /** Frames received, including pings and handshakes. */
@@ -52,15 +55,15 @@ export class ServerCounters {
   /** Transactions replayed at the start. */
   readonly replayedTransactions: Summary = new Summary();
   /** By operation code, from the lowest. */
-  readonly #operations = new Float64Array(OpCode.whoAmI - OpCode.closeSession + 1);
+  readonly #operations = new Float64Array(highestCode - lowestCode + 1);
 
   /** Counts a read with any result, or a write that has succeeded (`op_count_*`). */
   countOperation(type: OpCode): void {
-    this.#operations[type - OpCode.closeSession] = this.operationCount(type) + 1;
+    this.#operations[type - lowestCode] = this.operationCount(type) + 1;
   }
 
   operationCount(type: OpCode): number {
-    return this.#operations[type - OpCode.closeSession] ?? 0;
+    return this.#operations[type - lowestCode] ?? 0;
   }
 
   /** Counts a request that was answered after `latencyMs`. */
