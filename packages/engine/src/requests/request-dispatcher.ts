@@ -30,8 +30,6 @@ export class RequestDispatcher implements WaitingHost, RequestOrder {
   readonly #state: ReplicaState;
   readonly #host: DispatchHost;
   #pipeline: WriteRoute | null = null;
-  /** Whether the current request waited too long in the throttle. Its answer is THROTTLEDOP. */
-  isOverdue = false;
 
   constructor(state: ReplicaState, host: DispatchHost) {
     this.#state = state;
@@ -109,8 +107,12 @@ export class RequestDispatcher implements WaitingHost, RequestOrder {
     return (this.#pipeline?.pending.count ?? 0) + this.waiting.count;
   }
 
-  /** Runs a request of an open connection. */
-  dispatch(connection: ClientConnection, request: ClientRequest): void {
+  /**
+   * Runs a request of an open connection.
+   *
+   * @param isOverdue whether it has waited too long in the throttle. Its answer is THROTTLEDOP.
+   */
+  dispatch(connection: ClientConnection, request: ClientRequest, isOverdue = false): void {
     if (!request.hasHeader) {
       const detail = `a request of ${request.end - request.start} bytes`;
       return this.#host.refuse(connection, 'header', detail);
@@ -130,7 +132,7 @@ export class RequestDispatcher implements WaitingHost, RequestOrder {
       return;
     }
     this.touchSession(connection, session);
-    if (this.isOverdue) {
+    if (isOverdue) {
       this.#host.counters.throttledOperations++;
       this.waiting.answerErrorInOrder(connection, request, ErrorCode.throttledOp);
     } else if (type === OpCode.ping) {

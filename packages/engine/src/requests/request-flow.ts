@@ -234,9 +234,8 @@ export class RequestFlow implements FrameReceiver {
         continue;
       }
       this.#current = connection;
-      this.#dispatcher.isOverdue = decision === 'refuse';
-      this.#dispatcher.dispatch(connection, request);
-      this.#dispatcher.isOverdue = false;
+      const isOverdue = decision === 'refuse';
+      this.#dispatcher.dispatch(connection, request, isOverdue);
     }
   }
 
