@@ -71,7 +71,7 @@ export class Replica implements TimerListener {
       admitSession: (isRenewal) => host.admitSession(isRenewal),
       notice: (kind, connection, detail) =>
         events.onClientRefused(kind, connection.id, connection.address, detail),
-      onHeld: ({ id, address }) => events.onClientHeld?.(id, address),
+      onOverQuota: ({ id, address }) => events.onClientOverQuota?.(id, address),
     });
     this.applier = new TransactionApplier(this.state, this.intake.watchEvents);
     this.#database = new Database(this.state, this.applier, ports.clock);
@@ -184,7 +184,7 @@ export class Replica implements TimerListener {
     if (this.#isClosed) return;
     if (token === TimerToken.turn) {
       this.#isNextTurnDue = false;
-      this.intake.releaseHeld();
+      this.intake.releaseOverQuota();
       return this.onTurnEnd();
     }
     const nowMs = this.#ports.clock.monotonicMs();

@@ -46,7 +46,7 @@ test('complete frames in a chunk are passed on without copying', () => {
       assert.equal(decoder.push(stream, 0, stream.length, recorder), stream.length);
       assert.deepEqual(recorder.frames, sent);
       assert.ok(recorder.arrays.every((array) => array === stream));
-      assert.equal(decoder.heldBytes, 0);
+      assert.equal(decoder.partialBytes, 0);
     }),
   );
 });
@@ -58,7 +58,7 @@ test('frames are decoded from single bytes', () => {
       const recorder = new Recorder();
       for (const byte of streamOf(sent)) decoder.push(Uint8Array.of(byte), 0, 1, recorder);
       assert.deepEqual(recorder.frames, sent);
-      assert.equal(decoder.heldBytes, 0);
+      assert.equal(decoder.partialBytes, 0);
       assert.equal(decoder.isBetweenFrames, true);
     }),
   );
@@ -77,7 +77,7 @@ test('frames are decoded from chunks of any size', () => {
         at = end;
       }
       assert.deepEqual(recorder.frames, sent);
-      assert.equal(decoder.heldBytes, 0);
+      assert.equal(decoder.partialBytes, 0);
     }),
     { numRuns: 500 },
   );
@@ -142,9 +142,9 @@ test('the buffer of a long frame grows only with the received bytes', () => {
   for (const step of [1, 3, 1, 10, 100, 1000, 10_000, 100_000]) {
     decoder.push(stream, at, at + step, recorder);
     at += step;
-    assert.ok(decoder.heldBytes <= Math.max(64, 2 * at), `${decoder.heldBytes} at ${at}`);
+    assert.ok(decoder.partialBytes <= Math.max(64, 2 * at), `${decoder.partialBytes} at ${at}`);
   }
   decoder.push(stream, at, stream.length, recorder);
   assert.equal(recorder.frames.length, 1);
-  assert.equal(decoder.heldBytes, 0);
+  assert.equal(decoder.partialBytes, 0);
 });

@@ -35,7 +35,7 @@ export class FrameDecoder {
   }
 
   /** Size of the buffer for an incomplete frame. */
-  get heldBytes(): number {
+  get partialBytes(): number {
     return this.#buffer.length;
   }
 

@@ -27,7 +27,7 @@ function decodeFrames(pieces: readonly Buffer[]): Buffer[] {
       onBadLength: () => {},
     });
     receivedBytes += piece.length;
-    assert.ok(decoder.heldBytes <= 64 + 2 * receivedBytes, 'a length alone allocates nothing');
+    assert.ok(decoder.partialBytes <= 64 + 2 * receivedBytes, 'a length alone allocates nothing');
   }
   return bodies;
 }

@@ -18,7 +18,7 @@ export interface AuthenticationHost {
   notice(kind: string, connection: ClientConnection, detail: string): void;
   refuse(connection: ClientConnection, kind: string, detail: string): void;
   close(connection: ClientConnection): void;
-  /** Holds back the requests behind a token. */
+  /** Delays the requests behind a token. */
   onSaslToken(connection: ClientConnection): void;
   /** Runs the requests that waited for the answer to a token, and ends the turn. */
   onSaslAnswered(connection: ClientConnection): void;

@@ -9,7 +9,7 @@ import { signIn } from './sign-in.ts';
 /**
  * Passes the tokens of SASL requests to the `Authenticator`, and answers them
  * (`ZooKeeperServer.processSasl`). A connection has one exchange. While a token is checked,
- * `ClientConnection.awaitsSasl` holds back the requests behind it.
+ * `ClientConnection.awaitsSasl` delays the requests behind it.
  */
 export class SaslRequests {
   readonly #state: ReplicaState;

@@ -239,7 +239,7 @@ export const fairServiceLimits = {
   burstMs: 4,
   /** The largest debt, as the time that it takes to pay, ms. */
   debtMsMax: 30_000,
-  /** Number of searches for a ping of a held connection, per session timeout. */
+  /** Number of searches for a ping of a connection over its quota, per session timeout. */
   pingSearchesPerTimeout: 16,
   /** @deprecated The default of `Limits.backlogBytesMax`. */
   backlogBytesMax: 131_072,

@@ -36,7 +36,7 @@ export class ServerCounters {
   largeRequestsRejected = 0;
   staleRequestsDropped = 0;
   throttledOperations = 0;
-  /** Requests held back by `request_throttle_max_requests`. */
+  /** Requests delayed by `request_throttle_max_requests`. */
   throttleWaits = 0;
   /** Times that a connection had used up its quota. */
   fairServiceWaits = 0;

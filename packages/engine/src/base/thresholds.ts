@@ -25,7 +25,7 @@ export interface Thresholds {
   readonly replayPassUnits: number;
   /** Duration of these replays, ms. */
   readonly replayPassMs: number;
-  /** Number of waiting requests of a connection from which a long read holds back later writes. */
+  /** Number of waiting requests of a connection from which a long read blocks later writes. */
   readonly longReadDeferredMax: number;
   /** Number of waiting reads of a connection that its waiting writes pass at a time. */
   readonly passedReadsMax: number;
@@ -33,7 +33,7 @@ export interface Thresholds {
   readonly watchPartBytes: number;
   /** Size of the answers to one connection in a turn, as a multiple of `unreadBytesMax`. */
   readonly answerRoundsMax: number;
-  /** Size of the backlog of a held connection from which no more is read to find a ping, bytes. */
+  /** Size of the backlog of a connection from which no more is read to find a ping, bytes. */
   readonly backlogBytesMax: number;
   /** Size of the buffer that a connection keeps when none of its requests waits, bytes. */
   readonly deferredKeptBytesMax: number;

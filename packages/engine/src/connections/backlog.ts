@@ -4,7 +4,7 @@ import { defaultThresholds, type Thresholds } from '../base/thresholds.ts';
 import { frameLengthBytes, requestHeaderBytes } from './client-request.ts';
 
 /**
- * The bytes that were read from a held connection and are not decoded yet.
+ * The bytes that were read from a waiting connection and are not decoded yet.
  *
  * They can take longer than a session timeout to run, and kazoo drops a connection whose ping is
  * late, even while other answers arrive. So a backlog is searched for a ping from time

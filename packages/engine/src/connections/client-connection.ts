@@ -69,8 +69,8 @@ export class ClientConnection {
   /** Monotonic time until which it counts as heavy, ms. */
   heavyUntilMs: number = Number.NEGATIVE_INFINITY;
   /** Whether it has used up its quota, so that its next request has to wait. */
-  isHeld = false;
-  /** Bytes that were read while it was held. Null when all are decoded. */
+  isOverQuota = false;
+  /** Bytes that were read while it was over its quota or held. Null when all are decoded. */
   backlog: Backlog | null = null;
   /** Monotonic time of the next search for a ping in `backlog`, ms. */
   pingSearchMs: number = Number.NEGATIVE_INFINITY;

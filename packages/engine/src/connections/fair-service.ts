@@ -7,7 +7,7 @@ import { type ClientConnection, ConnectionPhase } from './client-connection.ts';
  * the others (`docs/limits.md`). Work is counted in the cost units of `operations.ts`.
  *
  * A connection is *light* while it uses a small part of a quota, and *heavy* otherwise. Heavy
- * connections are held to their quotas only while light ones send requests. A request is never
+ * connections are limited to their quotas only while light ones send requests. A request is never
  * interrupted or refused: it runs, and the next one of its connection waits until it is paid for.
  *
  * A connection gets at most one quota per turn, which keeps turns short on a slow machine, and one
@@ -21,26 +21,26 @@ export class FairService {
   readonly #quota: number;
   readonly #accounts = new Map<ClientConnection, Account>();
   readonly #addresses = new Map<string, AddressAccount>();
-  readonly #held = new Set<Account>();
+  readonly #overQuota = new Set<Account>();
   readonly #lightConnections = new LastSeen<number>();
   readonly #lightAddresses = new LastSeen<string>();
-  readonly #onHeld: (connection: ClientConnection) => void;
+  readonly #onOverQuota: (connection: ClientConnection) => void;
 
-  /** @param onHeld called when a connection has to wait for longer than a turn */
+  /** @param onOverQuota called when a connection has to wait for longer than a turn */
   constructor(
     limits: Limits,
     clock: { readonly nowMs: number },
-    onHeld: (connection: ClientConnection) => void,
+    onOverQuota: (connection: ClientConnection) => void,
   ) {
     this.#limits = limits;
     this.#clock = clock;
     this.#quota = limits.quotaUnits;
-    this.#onHeld = onHeld;
+    this.#onOverQuota = onOverQuota;
   }
 
   /** Number of connections that wait. */
-  get heldCount(): number {
-    return this.#held.size;
+  get overQuotaCount(): number {
+    return this.#overQuota.size;
   }
 
   /** Notes that a connection has sent requests other than pings. */
@@ -51,7 +51,7 @@ export class FairService {
     this.#lightAddresses.note(connection.address, nowMs);
   }
 
-  /** Charges a request or its answer. May set `connection.isHeld`. */
+  /** Charges a request or its answer. May set `connection.isOverQuota`. */
   charge(connection: ClientConnection, units: number): void {
     connection.unsettledUnits += units;
     const longUnits = units - this.#limits.longRequestUnits;
@@ -71,13 +71,13 @@ export class FairService {
 
   /** Starts a turn: releases the connections that have paid, or are no longer in the way. */
   releaseDue(): void {
-    for (const { address } of this.#held) address.hasReleased = false;
-    for (const account of this.#held) {
+    for (const { address } of this.#overQuota) address.hasReleased = false;
+    for (const account of this.#overQuota) {
       const { connection, address } = account;
       if (this.#mustWait(account)) continue;
       address.hasReleased = true;
-      connection.isHeld = false;
-      this.#held.delete(account);
+      connection.isOverQuota = false;
+      this.#overQuota.delete(account);
     }
   }
 
@@ -86,7 +86,7 @@ export class FairService {
     const account = this.#accounts.get(connection);
     if (account === undefined) return;
     this.#accounts.delete(connection);
-    this.#held.delete(account);
+    this.#overQuota.delete(account);
     if (--account.address.connections === 0) this.#addresses.delete(connection.address);
   }
 
@@ -118,25 +118,25 @@ export class FairService {
       const longMs = (longUnits / this.#quota) * lightDivisor;
       waitMs = Math.max(waitMs, address.long.spend(longMs, nowMs, debtMsMax));
     }
-    this.#hold(account, waitMs);
+    this.#delay(account, waitMs);
   }
 
-  /** Holds a connection until the next `releaseDue`, and for `waitMs` if that is positive. */
-  #hold(account: Account, waitMs: number): void {
+  /** Delays a connection until the next `releaseDue`, and for `waitMs` if that is positive. */
+  #delay(account: Account, waitMs: number): void {
     const { connection } = account;
     const { nowMs } = this.#clock;
-    if (!connection.isHeld) {
-      connection.isHeld = true;
+    if (!connection.isOverQuota) {
+      connection.isOverQuota = true;
       // Clients ping after a third of their timeout and give up after two thirds.
       account.deadlineMs = nowMs + connection.sessionTimeoutMs / 4;
       account.dueMs = nowMs;
-      this.#held.add(account);
+      this.#overQuota.add(account);
     }
     if (waitMs <= 0) return;
     account.dueMs = Math.min(Math.max(account.dueMs, nowMs + waitMs), account.deadlineMs);
     // Waiting does not make a connection light.
     connection.heavyUntilMs = account.dueMs + activeMs;
-    this.#onHeld(connection);
+    this.#onOverQuota(connection);
   }
 
   #mustWait({ connection, address, dueMs, deadlineMs }: Account): boolean {

@@ -9,30 +9,30 @@ export class UnfinishedFrames {
   /** Memory for the unfinished frames of all connections, bytes. */
   bytes = 0;
   readonly #bytesMax: number;
-  readonly #holders = new Set<ClientConnection>();
+  readonly #connections = new Set<ClientConnection>();
 
   constructor({ unfinishedBytesMax, frameBytesMax }: Limits) {
     this.#bytesMax = Math.max(unfinishedBytesMax, 2 * frameBytesMax);
   }
 
-  /** Sets the memory that a connection holds; 0 when it is closed. */
+  /** Sets the memory that a connection uses; 0 when it is closed. */
   set(connection: ClientConnection, bytes: number): void {
     if (bytes === connection.unfinishedBytes) return;
     this.bytes += bytes - connection.unfinishedBytes;
     connection.unfinishedBytes = bytes;
-    if (bytes === 0) this.#holders.delete(connection);
-    else this.#holders.add(connection);
+    if (bytes === 0) this.#connections.delete(connection);
+    else this.#connections.add(connection);
   }
 
   /**
-   * Returns the connection to close: the one with the largest frame, of the address that holds the
+   * Returns the connection to close: the one with the largest frame, of the address that uses the
    * most. Null within the limit.
    */
   findExcess(): ClientConnection | null {
     if (this.bytes <= this.#bytesMax) return null;
     const shares = new Map<string, Share>();
     let most: Share | null = null;
-    for (const connection of this.#holders) {
+    for (const connection of this.#connections) {
       const share = shares.get(connection.address) ?? { bytes: 0, largest: connection };
       shares.set(connection.address, share);
       share.bytes += connection.unfinishedBytes;

@@ -20,7 +20,7 @@ export interface ReplicaEvents {
   /** A client was refused or cut. `kind` is the same for similar causes. */
   onClientRefused(kind: string, connection: ConnectionId, address: string, detail: string): void;
   /** A client has used up its quota and waits. Can happen every millisecond. */
-  onClientHeld?(connection: ConnectionId, address: string): void;
+  onClientOverQuota?(connection: ConnectionId, address: string): void;
   /** A session has expired. */
   onSessionExpired(idHi: number, idLo: number, timeoutMs: number): void;
   /** A write has exceeded the soft quota of the subtree at `path`, and was applied. */

@@ -164,7 +164,7 @@ function replaced(newMembers: string, options: ReconfigOptions): QuorumConfig {
     for (const address of peerAddressesOf(observer)) owners.set(address, observer);
   }
   for (const voter of members.filter(({ type }) => type === 'participant')) {
-    claimAddresses(voter, peerAddressesOf(voter), owners, config.members);
+    reserveAddresses(voter, peerAddressesOf(voter), owners, config.members);
   }
   return config;
 }
@@ -195,7 +195,7 @@ function changed(
   for (const text of joining) {
     const joiner = joinerOf(text);
     checkAddressCount(joiner, options);
-    claimAddresses(joiner, allAddressesOf(joiner), owners, members);
+    reserveAddresses(joiner, allAddressesOf(joiner), owners, members);
     members.delete(joiner.id);
     members.set(joiner.id, joiner);
   }
@@ -240,7 +240,7 @@ function idOf(text: string): number {
 }
 
 /** Enters a member in `owners`. Throws if another one of `members` has one of its addresses. */
-function claimAddresses(
+function reserveAddresses(
   member: QuorumMember,
   addresses: readonly string[],
   owners: Map<string, QuorumMember>,

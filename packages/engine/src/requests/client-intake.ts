@@ -37,7 +37,7 @@ export interface IntakeHost {
   /** Reports a client's behaviour that deserves a log line, once per kind. */
   notice(kind: string, connection: ClientConnection, detail: string): void;
   /** Reports that a connection has used up its quota. */
-  onHeld(connection: ClientConnection): void;
+  onOverQuota(connection: ClientConnection): void;
 }
 
 /**
@@ -79,9 +79,9 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
     this.touchedSessions = new TouchedSessions(state.sessions);
     this.replies = new ReplyWriter(state, host.network, this);
     this.clock = new TurnClock(host.clock);
-    this.fairService = new FairService(state.limits, this.clock, (held) => {
+    this.fairService = new FairService(state.limits, this.clock, (connection) => {
       this.counters.fairServiceWaits++;
-      host.onHeld(held);
+      host.onOverQuota(connection);
     });
     this.watchEvents = new EventDelivery(state, this, this.connections);
     this.#dispatcher = new RequestDispatcher(state, this);
@@ -209,7 +209,7 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
 
   /** See `AuthenticationHost`. */
   onSaslToken(connection: ClientConnection): void {
-    this.#dispatcher.waiting.holdForSasl(connection);
+    this.#dispatcher.waiting.pauseForSasl(connection);
   }
 
   /** See `AuthenticationHost`. */
@@ -224,11 +224,12 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
   }
 
   /**
-   * Lets held connections continue. Call it from a timer, which fires once after all sockets were
-   * read. If every end of a turn did it, each request of another client would wait for a quota.
+   * Lets connections over their quota continue. Call it from a timer, which fires once after all
+   * sockets were read. If every end of a turn did it, each request of another client would wait for
+   * a quota.
    */
-  releaseHeld(): void {
-    this.#flow.releaseHeld();
+  releaseOverQuota(): void {
+    this.#flow.releaseOverQuota();
   }
 
   /** Ends a turn: sends replies, and resumes connections that have caught up. */

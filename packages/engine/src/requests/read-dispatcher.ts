@@ -65,9 +65,9 @@ export class ReadDispatcher {
     const isLongRead = isLong(request.type);
     if (connection.pendingWrites > 0 || connection.deferredCount > 0) {
       // The answers to writes cannot wait for many long reads, so the writes wait instead.
-      const holdsWrites =
+      const blocksWrites =
         isLongRead && connection.deferredCount >= this.#state.limits.longReadDeferredMax;
-      waiting.defer(connection, request, holdsWrites);
+      waiting.defer(connection, request, blocksWrites);
       return true;
     }
     const mustWait =

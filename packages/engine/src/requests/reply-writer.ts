@@ -158,7 +158,7 @@ export class ReplyWriter {
   }
 
   /**
-   * Counts bytes in buffers that no limit holds back. One turn may send hundreds of events to
+   * Counts bytes in buffers that no limit restricts. One turn may send hundreds of events to
    * thousands of clients, so the collected replies are sent in between.
    */
   collected(bytes: number): void {

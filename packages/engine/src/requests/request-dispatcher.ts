@@ -63,8 +63,9 @@ export class RequestDispatcher implements WaitingHost, RequestOrder {
 
   /** See `WaitingHost`. */
   submitEarly(connection: ClientConnection, request: ClientRequest): boolean {
-    const { session, mustSignIn, awaitsSasl, isHeld } = connection;
-    if (session === null || session.closing || mustSignIn || awaitsSasl || isHeld) return false;
+    const { session, mustSignIn, awaitsSasl, isOverQuota } = connection;
+    if (session === null || session.closing || mustSignIn || awaitsSasl || isOverQuota)
+      return false;
     if (!request.hasHeader || this.pendingBytes > this.#state.limits.pendingBytesMax) return false;
     return this.#isForPipeline(request) && this.writes.submitEarly(connection, session, request);
   }

@@ -42,7 +42,7 @@ export class RequestFlow implements FrameReceiver {
   #hasRequests = false;
   /** Whether the end of this turn has left requests to run, or transactions to write. */
   #needsTurn = false;
-  /** Whether held connections may continue at the end of this turn. */
+  /** Whether connections over their quota may continue at the end of this turn. */
   #hasReleased = false;
 
   constructor(
@@ -65,7 +65,7 @@ export class RequestFlow implements FrameReceiver {
   /** Whether work is left for another turn, which should follow at once. */
   get hasMoreWork(): boolean {
     const { waiting, reads } = this.#dispatcher;
-    if (this.#host.fairService.heldCount > 0) return true;
+    if (this.#host.fairService.overQuotaCount > 0) return true;
     return waiting.isTurnSpent || this.#needsTurn || reads.isPreparing;
   }
 
@@ -79,7 +79,7 @@ export class RequestFlow implements FrameReceiver {
     this.#host.clock.refresh();
     const { backlog } = connection;
     const awaitsLeader = this.#host.isHolding && connection.phase === ConnectionPhase.open;
-    const mustWait = backlog !== null || connection.isHeld || awaitsLeader;
+    const mustWait = backlog !== null || connection.isOverQuota || awaitsLeader;
     const at = mustWait ? start : this.#decode(connection, bytes, start, end);
     if (at === end) return;
     connection.backlog ??= new Backlog(connection, this.#host.clock.nowMs, this.#state.limits);
@@ -90,10 +90,10 @@ export class RequestFlow implements FrameReceiver {
     if (!connection.backlog.mayGrow) this.#backpressure.pause(connection);
   }
 
-  /** Lets replays, and held connections that have paid, continue in `endTurn`. */
-  releaseHeld(): void {
+  /** Lets replays, and connections that have paid, continue in `endTurn`. */
+  releaseOverQuota(): void {
     this.#dispatcher.waiting.replayUnits = 0;
-    if (this.#host.fairService.heldCount === 0) return;
+    if (this.#host.fairService.overQuotaCount === 0) return;
     this.#host.clock.refresh();
     this.#host.fairService.releaseDue();
     this.#hasReleased = true;
@@ -134,7 +134,7 @@ export class RequestFlow implements FrameReceiver {
     } else {
       this.#onRequest(connection, this.#request.reset(bytes, start, end, nowMs));
     }
-    return connection.phase !== ConnectionPhase.closed && !connection.isHeld;
+    return connection.phase !== ConnectionPhase.closed && !connection.isOverQuota;
   }
 
   #onRequest(connection: ClientConnection, request: ClientRequest): void {
@@ -162,7 +162,7 @@ export class RequestFlow implements FrameReceiver {
     this.#host.refuse(this.#connection(), 'frame-length', badLengthText(length));
   }
 
-  /** Runs frames until the connection is held. Returns the offset of the bytes that must wait. */
+  /** Runs frames until the quota is used up. Returns the offset of the bytes that must wait. */
   #decode(connection: ClientConnection, bytes: Uint8Array, start: number, end: number): number {
     this.#current = connection;
     this.#hasRequests = false;
@@ -176,7 +176,7 @@ export class RequestFlow implements FrameReceiver {
 
   #limitUnfinished(connection: ClientConnection): void {
     const unfinished = this.#unfinished;
-    unfinished.set(connection, connection.frames.heldBytes);
+    unfinished.set(connection, connection.frames.partialBytes);
     for (let excess = unfinished.findExcess(); excess !== null; excess = unfinished.findExcess()) {
       const detail = `unfinished requests take ${unfinished.bytes} bytes, and this address has the most`;
       this.#host.refuse(excess, 'unfinished-frames', detail);
@@ -189,12 +189,12 @@ export class RequestFlow implements FrameReceiver {
     for (const connection of this.#backlogged) {
       const { backlog } = connection;
       if (backlog === null) continue;
-      if (!connection.isHeld && !this.#backpressure.isSlow(connection)) {
+      if (!connection.isOverQuota && !this.#backpressure.isSlow(connection)) {
         const { bytes } = backlog;
         backlog.bytes = bytes.subarray(this.#decode(connection, bytes, 0, bytes.length));
         this.#needsTurn = true;
       }
-      if (connection.isHeld) this.#answerPing(connection, backlog);
+      if (connection.isOverQuota) this.#answerPing(connection, backlog);
       if (backlog.bytes.length > 0) continue;
       connection.backlog = null;
       this.#backlogged.delete(connection);
@@ -202,7 +202,7 @@ export class RequestFlow implements FrameReceiver {
     this.#host.replies.flush();
   }
 
-  /** Lets a ping overtake held requests, as it overtakes writes, but not a required sign-in. */
+  /** Lets a ping overtake a backlog, as it overtakes writes, but not a required sign-in. */
   #answerPing(connection: ClientConnection, backlog: Backlog): void {
     if (connection.mustSignIn || !connection.frames.isBetweenFrames) return;
     const ping = backlog.takePing(this.#host.clock.nowMs);
@@ -221,7 +221,7 @@ export class RequestFlow implements FrameReceiver {
     return this.#dispatcher.pipeline.largeBytes + length > largeRequestBytesMax;
   }
 
-  /** Runs requests that the throttle held back, as far as there is room. */
+  /** Runs requests that the throttle has delayed, as far as there is room. */
   #runThrottled(): void {
     this.#host.clock.refresh();
     while (this.#throttle.hasReady(this.#dispatcher.inProcess)) {
@@ -253,7 +253,11 @@ export class RequestFlow implements FrameReceiver {
     for (const connection of stalled) {
       if (left-- === 0 || this.#dispatcher.waiting.isTurnSpent) return;
       for (let rounds = 0; rounds < this.#state.limits.answerRoundsMax; rounds++) {
-        if (!connection.isStalled || connection.isHeld || this.#backpressure.isSlow(connection))
+        if (
+          !connection.isStalled ||
+          connection.isOverQuota ||
+          this.#backpressure.isSlow(connection)
+        )
           break;
         if (this.#dispatcher.waiting.isTurnSpent) return;
         this.#dispatcher.waiting.resume(connection);

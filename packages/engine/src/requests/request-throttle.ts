@@ -14,7 +14,7 @@ export interface ThrottledRequest {
 export type ThrottleDecision = 'run' | 'drop' | 'refuse';
 
 /**
- * Holds requests back while `request_throttle_max_requests` are in progress, in order of arrival
+ * Delays requests while `request_throttle_max_requests` are in progress, in order of arrival
  * (`RequestThrottler.java`). Off unless configured. Its size is bounded, because the connections
  * are paused.
  */

@@ -154,10 +154,10 @@ export class WaitingRequests {
   }
 
   /**
-   * Holds back the requests behind a SASL token. They leave `count`: a client whose answers are
+   * Delays the requests behind a SASL token. They leave `count`: a client whose answers are
    * delayed must not use up `globalOutstandingLimit`.
    */
-  holdForSasl(connection: ClientConnection): void {
+  pauseForSasl(connection: ClientConnection): void {
     connection.awaitsSasl = true;
     this.count -= connection.deferredCount;
   }
@@ -197,7 +197,10 @@ export class WaitingRequests {
       const isAnswered = this.mustReadFirst(connection);
       if (
         connection.pendingWrites === 0 &&
-        (isAnswered || connection.isHeld || this.isTurnSpent || !deferred.peek(this.#isFirstReady))
+        (isAnswered ||
+          connection.isOverQuota ||
+          this.isTurnSpent ||
+          !deferred.peek(this.#isFirstReady))
       ) {
         return this.stall(connection);
       }

@@ -30,11 +30,11 @@ export function deferInParts(
   const start = reader.position;
   try {
     // Later writes wait too: their answers must not overtake the answer of the setWatches.
-    const holdsWrites = true;
+    const blocksWrites = true;
     const replayBytesMax = watchReplay ? limits.replayListBytesMax : 0;
     for (const part of partsOf(xid, type, reader, limits.watchPartBytes, replayBytesMax)) {
       const stored = new ClientRequest().reset(part, 0, part.length, receivedMs);
-      waiting.defer(connection, stored, holdsWrites);
+      waiting.defer(connection, stored, blocksWrites);
     }
   } catch (error) {
     if (!(error instanceof JuteError)) throw error;
@@ -91,7 +91,7 @@ function partsOf(
       parts.push(writer.toBytes());
     }
   }
-  // A negative zxid is out of reach, so the reply does not claim a replay.
+  // A negative zxid is out of reach, so the reply does not announce a replay.
   const last = begin(type, -1);
   for (let list = 0; list < listCount; list++) last.writeInt(0);
   parts.push(last.toBytes());

@@ -51,7 +51,7 @@ export function logReplica(log: Log, listener: ReplicaListener): ReplicaEvents {
         detail,
       });
     },
-    onClientHeld(connection, address) {
+    onClientOverQuota(connection, address) {
       log.warnRateLimited(
         'client-held',
         'a busy client is slowed down in favour of others; raise fairServiceQuota to give it more',

@@ -270,8 +270,8 @@ test('a flood stays in the network while its client is held, and leaves nothing 
   assert.ok(flooder.connection.unreadBytes > 8 * 200_000);
   const { fairService, counters } = server.replica.intake;
   assert.ok(counters.fairServiceWaits > 0);
-  assert.equal(fairService.heldCount, 1);
+  assert.equal(fairService.overQuotaCount, 1);
   flooder.disconnect();
   server.settle();
-  assert.equal(fairService.heldCount, 0);
+  assert.equal(fairService.overQuotaCount, 0);
 });

@@ -47,7 +47,7 @@ export const promiseMutants: readonly Mutant[] = [
     fault: 'a heavy client is never held',
     detectedBy: { seed: 8 },
     file: 'engine/connections/fair-service.js',
-    find: 'this.#hold(account, waitMs);',
+    find: 'this.#delay(account, waitMs);',
     replace: '',
   },
   {

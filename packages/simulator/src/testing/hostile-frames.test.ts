@@ -89,7 +89,7 @@ test('decoders answer hostile frames with a record or a JuteError', () => {
         return true;
       },
     });
-    assert.ok(decoder.heldBytes <= 2 * frame.length + 64);
+    assert.ok(decoder.partialBytes <= 2 * frame.length + 64);
   }
   assert.ok(refused > frameCount);
 });

@@ -40,7 +40,7 @@ export function exists(
 ): ErrorCode {
   const path = readPath(reader);
   const watch = reader.readBoolean();
-  if (holdsNul(reader.bytes, path)) return ErrorCode.badArguments;
+  if (containsNul(reader.bytes, path)) return ErrorCode.badArguments;
   const node = findZnode(state.tree, reader.bytes, path.start, path.end);
   if (node !== noNode && !mayRead(state, connection, node)) return ErrorCode.noAuth;
   if (watch) {
@@ -284,7 +284,7 @@ function isAscii(bytes: Uint8Array, start: number, end: number): boolean {
   return true;
 }
 
-function holdsNul(bytes: Uint8Array, { start, end }: PathRange): boolean {
+function containsNul(bytes: Uint8Array, { start, end }: PathRange): boolean {
   for (let at = start; at < end; at++) if (bytes[at] === 0) return true;
   return false;
 }

@@ -99,7 +99,8 @@ export function replayLogs(disk: Disk, options: ReplayOptions, sink: RecordSink)
       reader.close();
     }
     if (i < files.length - 1) {
-      if (holdsMore(disk, file, reader, options.tearBytesMax)) replay.noteBrokenEnd(file, reader);
+      if (containsMore(disk, file, reader, options.tearBytesMax))
+        replay.noteBrokenEnd(file, reader);
       continue;
     }
     const repair = tornFile(disk, file, reader, options.tearBytesMax);
@@ -143,7 +144,7 @@ function tornFile(
  * Whether more follows after the zeros that seem to end a file: a record was written to another
  * place.
  */
-function holdsMore(
+function containsMore(
   disk: Disk,
   file: DataFile,
   reader: LogFileReader,

@@ -43,7 +43,7 @@ export function classifyTail(
   tearBytesMax: number,
 ): LogTail {
   const restBytes = disk.sizeBytes(path) - offset;
-  const reachBytes = tearBytesMax + claimedBytes(disk, path, offset, restBytes);
+  const reachBytes = tearBytesMax + statedBytes(disk, path, offset, restBytes);
   const bytes = disk.readRange(path, offset, Math.min(restBytes, 2 * reachBytes));
   const usedBytes = lengthUsed(bytes);
   if (usedBytes === 0) return { kind: 'clean', usedBytes };
@@ -73,8 +73,8 @@ export function findRecord(bytes: Uint8Array, from: number): number {
   return -1;
 }
 
-/** Returns the length that a record claims, if the file is long enough; else 0. */
-function claimedBytes(disk: LogSource, path: string, offset: number, restBytes: number): number {
+/** Returns the length that a record states, if the file is long enough; else 0. */
+function statedBytes(disk: LogSource, path: string, offset: number, restBytes: number): number {
   const head = disk.readRange(path, offset, recordHeadBytes);
   if (head.length < recordHeadBytes) return 0;
   const length = new DataView(head.buffer, head.byteOffset).getInt32(8);

@@ -9,7 +9,7 @@ const two32 = 4294967296;
 /**
  * A moving window over an uncompressed snapshot: `bytes[position, filled)` was read from the file
  * and not taken yet. Computes the checksum of everything taken. Throws `JuteError` when the file
- * ends early, or claims lengths above `itemBytesMax`.
+ * ends early, or states lengths above `itemBytesMax`.
  */
 export class SnapshotInput {
   bytes: Uint8Array;
