@@ -2,7 +2,7 @@ import type { LookupAddress } from 'node:dns';
 import { lookup } from 'node:dns/promises';
 import { connect, type Socket } from 'node:net';
 import { callbackify } from 'node:util';
-import { adminLimits } from '../admin/base/limits.ts';
+import { memberLimits } from './limits.ts';
 import type { Endpoint } from './member-places.ts';
 
 /** The answer of another member. */
@@ -21,8 +21,8 @@ export function askMember(
   { host, port }: Endpoint,
   request: string,
   {
-    timeoutMs = adminLimits.memberTimeoutMs,
-    bytesMax = adminLimits.memberAnswerBytesMax,
+    timeoutMs = memberLimits.memberTimeoutMs,
+    bytesMax = memberLimits.memberAnswerBytesMax,
   }: Partial<AnswerLimits> = {},
 ): Promise<MemberAnswer | null> {
   const socket = connect({ host, port, lookup: callbackify(sharedLookup), autoSelectFamily: true });
@@ -40,7 +40,7 @@ export function askMember(
  * @throws Error when the connection fails, or the answer is too late or too long
  */
 export function askWord(socket: Socket, word: string): Promise<string> {
-  const { commandWordTimeoutMs: timeoutMs, memberAnswerBytesMax: bytesMax } = adminLimits;
+  const { commandWordTimeoutMs: timeoutMs, memberAnswerBytesMax: bytesMax } = memberLimits;
   return exchange(socket, word, { timeoutMs, bytesMax });
 }
 

@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import { hostname } from 'node:os';
 import { isWildcardHost, parseQuorumConfig, type QuorumMember } from '@meerkat/engine';
-import type { MemberFacts } from '../admin/base/sample.ts';
+import type { MemberFacts } from './member-facts.ts';
 
 /** A host and a port. */
 export interface Endpoint {

@@ -1,9 +1,8 @@
 import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
-import type { AdminSettings } from '../admin/base/admin-settings.ts';
-import type { MemberFacts } from '../admin/base/sample.ts';
 import { askMember } from './ask-member.ts';
 import type { InquiryResult } from './inquiry.ts';
+import type { MemberFacts } from './member-facts.ts';
 import type { Endpoint, MemberPlace } from './member-places.ts';
 import {
   bareReport,
@@ -20,17 +19,13 @@ import {
  */
 export class MemberProbe {
   readonly #facts: MemberFacts;
-  readonly #settings: Pick<AdminSettings, 'ports' | 'commandPath'>;
+  readonly #settings: ProbeSettings;
   /** The member that was reached at each address. */
   readonly #reached = new Map<string, number>();
 
   readonly #inquire: Inquire | null;
 
-  constructor(
-    facts: MemberFacts,
-    settings: Pick<AdminSettings, 'ports' | 'commandPath'>,
-    inquire: Inquire | null = null,
-  ) {
+  constructor(facts: MemberFacts, settings: ProbeSettings, inquire: Inquire | null = null) {
     this.#inquire = inquire;
     this.#facts = facts;
     this.#settings = settings;
@@ -86,6 +81,12 @@ export class MemberProbe {
     if (!this.#reached.has(key)) this.#reached.set(key, id);
     return this.#reached.get(key) === id;
   }
+}
+
+/** The settings of this server's admin thread. Those of other members are assumed to be alike. */
+interface ProbeSettings {
+  readonly commandPath: string;
+  readonly ports: readonly { readonly kind: 'admin' | 'metrics'; readonly host: string }[];
 }
 
 type Inquire = (id: number) => Promise<InquiryResult>;

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { type TestContext, test } from 'node:test';
-import type { MemberFacts } from '../admin/base/sample.ts';
-import { factsOf } from '../admin/testing/member-facts.ts';
 import { askMember } from './ask-member.ts';
 import { compareSettings } from './compare-settings.ts';
+import type { MemberFacts } from './member-facts.ts';
 import { memberPlaces } from './member-places.ts';
 import { MemberProbe } from './member-probe.ts';
 import { parseCommands, parseSrvr } from './member-report.ts';
+import { factsOf } from './testing/member-facts.ts';
 
 const follower = 'Zxid: 0x5\nMode: follower\n';
 

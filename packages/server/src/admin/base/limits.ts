@@ -66,12 +66,6 @@ export const adminLimits = {
   lastEventsMax: 20,
   /** Number of listed snapshots, and of listed logs. */
   listedFilesMax: 20,
-  /** Time after which a member that owes an answer is not counted on, ms. */
-  memberTimeoutMs: 1000,
-  /** The same for a command, such as the doctor. */
-  commandWordTimeoutMs: 5000,
-  /** Length of another member's answer. */
-  memberAnswerBytesMax: 1_048_576,
   /** Time for which a survey of the members is reused, ms. */
   surveyAgeMs: 2000,
   /** The same while a member does not serve, or after an event. */

@@ -1,7 +1,7 @@
 import type { ClusterHealth, ClusterMember, Level } from '@meerkat/api';
 import { isServing } from '@meerkat/api/text';
 import { parseQuorumConfig } from '@meerkat/engine';
-import type { MemberFacts } from '../base/sample.ts';
+import type { MemberFacts } from '../../members/member-facts.ts';
 
 /** Sums up the states of all members. */
 export function clusterHealth(

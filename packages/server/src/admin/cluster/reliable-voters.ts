@@ -1,5 +1,5 @@
+import { memberLimits } from '../../members/limits.ts';
 import type { MemberReport } from '../../members/member-report.ts';
-import { adminLimits } from '../base/limits.ts';
 import {
   lagOf,
   leaderOf,
@@ -15,7 +15,7 @@ export function reliableVoters(survey: Survey): readonly SurveyedMember[] {
   if (leader === null || !hasReported(leader)) return [];
   // A leader whose disk hangs still commits, as long as its followers alone are a quorum.
   const isLogging =
-    (leader.figures.get('meerkat_leader_stuck_ms') ?? 0) <= adminLimits.memberTimeoutMs;
+    (leader.figures.get('meerkat_leader_stuck_ms') ?? 0) <= memberLimits.memberTimeoutMs;
   return survey.members
     .filter(({ id, isVoter }) => isVoter && !survey.unconfirmed?.includes(id))
     .filter((member) => (member === leader ? isLogging : member.state === 'follower'));

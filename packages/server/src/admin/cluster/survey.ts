@@ -1,8 +1,8 @@
 import { counterOf, epochOf, type Zxid } from '@meerkat/protocol';
+import { memberLimits } from '../../members/limits.ts';
+import type { MemberFacts } from '../../members/member-facts.ts';
 import type { MemberPlace } from '../../members/member-places.ts';
 import type { MemberReport } from '../../members/member-report.ts';
-import { adminLimits } from '../base/limits.ts';
-import type { MemberFacts } from '../base/sample.ts';
 
 /** The result of asking all members once. */
 export interface Survey {
@@ -81,7 +81,7 @@ function stateByLeader(member: SurveyedMember, leader: MemberReport): MemberRepo
     if (!member.isVoter) return member.state;
     return member.state === 'unknown' ? 'unreachable' : 'stalled';
   }
-  if (stuckMs > adminLimits.memberTimeoutMs) return 'stalled';
+  if (stuckMs > memberLimits.memberTimeoutMs) return 'stalled';
   return member.isVoter ? 'follower' : 'observer';
 }
 

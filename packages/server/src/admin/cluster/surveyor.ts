@@ -1,10 +1,11 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { isServing } from '@meerkat/api/text';
+import { memberLimits } from '../../members/limits.ts';
+import type { MemberFacts } from '../../members/member-facts.ts';
 import { type MemberPlace, memberPlaces } from '../../members/member-places.ts';
 import { MemberProbe } from '../../members/member-probe.ts';
 import { bareReport, type MemberReport, parseSrvr } from '../../members/member-report.ts';
 import { adminLimits } from '../base/limits.ts';
-import type { MemberFacts } from '../base/sample.ts';
 import { SharedRuns } from '../base/shared-runs.ts';
 import type { Admin } from '../channel/admin.ts';
 import type { OtherMembers } from '../inquiries/other-members.ts';
@@ -76,7 +77,7 @@ export class Surveyor {
   #confirm(survey: Survey, probe: MemberProbe): Promise<Survey> {
     const { id, tickTimeMs } = survey.facts;
     // A leader sends pings twice per tick.
-    const endMs = performance.now() + tickTimeMs / 2 + adminLimits.memberTimeoutMs;
+    const endMs = performance.now() + tickTimeMs / 2 + memberLimits.memberTimeoutMs;
     return confirmVoters(survey, {
       ask: async (place: MemberPlace) =>
         place.id === id ? (await this.#askSelf()).report : await probe.ask(place),
@@ -101,6 +102,6 @@ export class Surveyor {
 
 /** Returns an answer of the main thread; null if it fails or is late. */
 export function inTime<Answer>(answer: Promise<Answer>): Promise<Answer | null> {
-  const late = delay(adminLimits.memberTimeoutMs, null, { ref: false });
+  const late = delay(memberLimits.memberTimeoutMs, null, { ref: false });
   return Promise.race([answer.catch(() => null), late]);
 }

@@ -1,8 +1,8 @@
 import { randomInt } from 'node:crypto';
 import { serverLimits } from '../../base/limits.ts';
 import type { InquiryResult } from '../../members/inquiry.ts';
+import type { MemberFacts } from '../../members/member-facts.ts';
 import { type MemberPlace, memberPlaces } from '../../members/member-places.ts';
-import type { MemberFacts } from '../base/sample.ts';
 import type { Admin } from '../channel/admin.ts';
 import type { MemberQuestions } from './questions.ts';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { factsOf } from '../../members/testing/member-facts.ts';
 import type { LatencySteps, Sample } from '../base/sample.ts';
 import { SharedSample } from '../base/shared-sample.ts';
-import { factsOf } from '../testing/member-facts.ts';
 import { HistoryRing } from './history-ring.ts';
 import { labelled, prometheusText } from './prometheus-text.ts';
 import { RecentQuantiles } from './recent-quantiles.ts';

@@ -1,9 +1,10 @@
 import { type Clock, formatQuorumConfig, type Replica, type TimerListener } from '@meerkat/engine';
 import type { WordContext } from '../../four-letter-words/word-context.ts';
 import type { Log } from '../../logging/log.ts';
+import type { MemberFacts } from '../../members/member-facts.ts';
 import type { HttpPort } from '../base/admin-settings.ts';
 import { adminLimits } from '../base/limits.ts';
-import type { MemberFacts, Sample } from '../base/sample.ts';
+import type { Sample } from '../base/sample.ts';
 import { SharedSample } from '../base/shared-sample.ts';
 import type { LastEvents } from './last-events.ts';
 import { currentFigures, figureTotals } from './member-figures.ts';

@@ -1,4 +1,4 @@
-import type { MemberFacts } from '../base/sample.ts';
+import type { MemberFacts } from '../member-facts.ts';
 
 /** The facts of member 1 in an ensemble with these `server.N` values, from N = 1. */
 export function factsOf(
