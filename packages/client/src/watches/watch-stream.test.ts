@@ -203,7 +203,10 @@ test('a stream closes at once without a connection', async () => {
   const { server, zk, stream } = await watched('persistent');
   server.isDown = true;
   await server.disconnect(zk);
-  await stream.close();
+  // The server's clock does not advance, so no timeout can end the wait.
+  const closing = stream.close().then(() => 'closed');
+  assert.equal(await Promise.race([closing, turn().then(() => 'waiting')]), 'closed');
+  assert.deepEqual(await stream.next(), { done: true, value: undefined });
 });
 
 test('removeWatches() ends the streams of the path', async () => {

@@ -19,26 +19,25 @@ test('lines are written in order, and flush() writes all of them', async (t) => 
   await until(() => readFileSync(path, 'utf8') === 'one\ntwo\nthree\n');
 });
 
-test('flush() does not block when the reader has exited', async (t) => {
+test('flush() does not block when the reader has exited, and later lines are discarded', (t) => {
   const path = pipe(t);
   const reader = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
   const out = new LogOutput({ ...limits, fd: openSync(path, 'w') });
   closeSync(reader);
   out.write('not read\n');
   out.flush();
-  out.write('not read either\n');
-  out.flush();
+  assertDiscards(out, path);
 });
 
-test('flush() does not block after a background write has failed', async (t) => {
+test('later lines are discarded after a background write has failed', async (t) => {
   const path = pipe(t);
   const reader = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
   const out = new LogOutput({ ...limits, fd: openSync(path, 'w') });
   closeSync(reader);
   out.write('not read\n');
   await new Promise((resolve) => setImmediate(resolve));
-  out.write('not read either\n');
-  out.flush();
+  await until(() => !process.getActiveResourcesInfo().includes('FSReqCallback'));
+  assertDiscards(out, path);
 });
 
 test('flush() does not block when the reader hangs, and the reader gets the first lines', (t) => {
@@ -59,6 +58,15 @@ test('lines beyond the size of the buffer are dropped', (t) => {
   out.flush();
   assert.equal(readFileSync(path, 'utf8'), 'one\ntwo\n');
 });
+
+/** Asserts that a new reader of the pipe gets nothing. */
+function assertDiscards(out: LogOutput, path: string): void {
+  const reader = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
+  out.write('later\n');
+  out.flush();
+  assert.throws(() => readSync(reader, Buffer.alloc(64)), { code: 'EAGAIN' });
+  closeSync(reader);
+}
 
 function pipe(t: TestContext): string {
   const path = join(temporaryDirectory(t), 'pipe');
