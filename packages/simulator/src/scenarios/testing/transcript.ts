@@ -37,7 +37,7 @@ export class Transcript {
   }
 
   /** Adds a line. A message that goes to several members at once gets only one. */
-  add(from: number | string, text: string, to?: number | string): void {
+  add(from: number | string, text: string, to?: number): void {
     this.#addRoles();
     const timeMs = this.#nowMs;
     const last = this.#lines.at(-1);
@@ -50,7 +50,7 @@ export class Transcript {
   take(): string[] {
     this.#addRoles();
     return this.#lines.splice(0).map(({ timeMs, from, to, text }) => {
-      const ends = to.length === 0 ? `${from}` : `${from} -> ${to.sort().join()}`;
+      const ends = to.length === 0 ? `${from}` : `${from} -> ${to.sort((a, b) => a - b).join()}`;
       return `${(timeMs / 1000).toFixed(3).padStart(7)}  ${ends.padEnd(8)}  ${text}`;
     });
   }
@@ -127,7 +127,7 @@ export class Transcript {
 interface Line {
   readonly timeMs: number;
   readonly from: number | string;
-  readonly to: (number | string)[];
+  readonly to: number[];
   readonly text: string;
 }
 
