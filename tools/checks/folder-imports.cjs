@@ -57,7 +57,9 @@ const engine = {
   ],
   'replication/wire': [
     'base',
+    'quorum',
     'requests',
+    'requests/writes',
     'storage/files',
     'storage/snapshot',
     'transactions',

@@ -45,13 +45,9 @@ export type { LearnerState } from './replication/learner-master/learner-state.ts
 export type { Member } from './replication/member.ts';
 export { MemberCounters } from './replication/state/member-counters.ts';
 export { Membership } from './replication/state/membership.ts';
-export {
-  claimPacketType,
-  handoverPacketType,
-  progressPacketType,
-} from './replication/wire/history-claim.ts';
 export { PacketReader, type PacketReceiver } from './replication/wire/packet-reader.ts';
-export { dataReader, PacketType, type ReceivedPacket } from './replication/wire/quorum-packet.ts';
+export { PacketType } from './replication/wire/packet-types.ts';
+export { dataReader, type ReceivedPacket } from './replication/wire/quorum-packet.ts';
 export { ClientIntake } from './requests/client-intake.ts';
 export { operationName } from './requests/operations.ts';
 export { moveXid, Session } from './sessions/session.ts';

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { handoverPacketType } from '@meerkat/engine';
+import { PacketType } from '@meerkat/engine';
 import { JuteWriter } from '@meerkat/protocol';
 import { QuorumDecoder } from './quorum-decoder.ts';
 
 test('the packet that names a successor has a name', () => {
   const packet = new JuteWriter(32);
   // The type, the zxid, eight bytes with the successor, and no identities.
-  packet.writeInt(handoverPacketType);
+  packet.writeInt(PacketType.handover);
   packet.writeLongFromDouble(0);
   packet.writeInt(8);
   packet.writeLongFromDouble(2);

@@ -1,11 +1,8 @@
 import {
-  claimPacketType,
   dataReader,
-  handoverPacketType,
   PacketReader,
   type PacketReceiver,
   PacketType,
-  progressPacketType,
   type ReceivedPacket,
 } from '@meerkat/engine';
 import { JuteReader, utf8 } from '@meerkat/protocol';
@@ -67,7 +64,7 @@ class Direction implements PacketReceiver {
     this.isRaw = packet.type === PacketType.snap;
     // The lessons explain ZooKeeper's protocol, which has no history ids and no reports of
     // progress.
-    if (packet.type === claimPacketType || packet.type === progressPacketType) return;
+    if (packet.type === PacketType.claim || packet.type === PacketType.progress) return;
     this.#messages.push(this.#describe(packet));
   }
 
@@ -85,7 +82,7 @@ class Direction implements PacketReceiver {
 /** The path "/" and the signature, each after its length. The first byte occurs only once. */
 const snapshotEnd = utf8('\x01/\0\0\0\x0aBenWasHere');
 const sessionAndXidBytes = 12;
-const packetNames = namesByCode({ ...PacketType, handover: handoverPacketType });
+const packetNames = namesByCode(PacketType);
 const packetLimits = {
   dataBytesMax: limits.messageBytesMax,
   authIdsMax: limits.messageBytesMax,

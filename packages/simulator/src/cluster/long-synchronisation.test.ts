@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { progressPacketType } from '@meerkat/engine';
+import { PacketType } from '@meerkat/engine';
 import { ErrorCode } from '@meerkat/protocol';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { behaveLikeJava } from '../members/java-member.ts';
@@ -302,6 +302,6 @@ test('a learner without a claim cannot report progress', () => {
   const peer = new HostilePeer(cluster, 'host1');
   peer.dial('host3', hello(1), ackEpoch(0, 0));
   assert.match(cluster.takeNotices().join(), /syncing of 1/);
-  peer.send(packet(progressPacketType, 0));
+  peer.send(packet(PacketType.progress, 0));
   assertDisconnected(cluster, peer, /type 103 instead of an ACK of NEWLEADER/);
 });

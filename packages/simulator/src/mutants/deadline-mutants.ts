@@ -50,9 +50,8 @@ export const deadlineMutants: readonly Mutant[] = [
     name: 'moved-client-costs-the-link',
     fault: 'a leader disconnects a learner that revalidates a session',
     detectedBy: { seed: 1 },
-    file: 'engine/replication/learner-master/learner-handler.js',
-    find: "if (reader.remaining < touchBytes)\n                    return this.#refuse(packet, 'a whole REVALIDATE');",
-    replace:
-      "if (reader.remaining <= touchBytes)\n                    return this.#refuse(packet, 'a whole REVALIDATE');",
+    file: 'engine/replication/wire/session-packets.js',
+    find: 'data.remaining < sessionReportBytes',
+    replace: 'data.remaining <= sessionReportBytes',
   },
 ];

@@ -251,8 +251,8 @@ export const mutants: readonly Mutant[] = [
     fault: 'a follower resumes a session that has ended',
     detectedBy: { seed: 21 },
     file: 'engine/replication/learner/forwarded-writes.js',
-    find: 'isValid ? this.#sessions.track',
-    replace: 'isValid || true ? this.#sessions.track',
+    find: "verdict === 'lives' ? this.#sessions.track",
+    replace: 'true ? this.#sessions.track',
   },
   {
     name: 'reads-overtake-writes',

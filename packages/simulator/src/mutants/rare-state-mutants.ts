@@ -83,7 +83,7 @@ export const rareStateMutants: readonly Mutant[] = [
     name: 'identities-not-forwarded',
     fault: 'a learner forwards requests without the identities of their client',
     detectedBy: { seed: 1 },
-    file: 'engine/replication/learner/forwarded-writes.js',
+    file: 'engine/replication/wire/forwarded-request.js',
     find: 'endPacket(writer, packet, request.authIds);',
     replace: 'endPacket(writer, packet, []);',
   },

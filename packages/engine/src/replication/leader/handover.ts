@@ -10,8 +10,7 @@ import { isVoter } from '../../quorum/quorum-config.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
 import type { LearnerHandlers } from '../learner-master/learner-handlers.ts';
 import type { MemberContext } from '../state/member-context.ts';
-import { handoverPacketType } from '../wire/history-claim.ts';
-import { beginPacket, endPacket } from '../wire/quorum-packet.ts';
+import { writeHandover } from '../wire/broadcast-packets.ts';
 
 /** Why a member cannot hand its leadership over. */
 export type HandoverRefusal =
@@ -114,10 +113,7 @@ export class Handover implements TimerListener {
     for (const link of this.#learners.all()) {
       if (link.stage !== LearnerStage.serving || link.claim?.takesHandover !== true) continue;
       link.isSentAway = true;
-      const outbox = this.#learners.outboxOf(link);
-      const packet = beginPacket(outbox, handoverPacketType, 0);
-      outbox.writeLongFromDouble(successor);
-      endPacket(outbox, packet, null);
+      writeHandover(this.#learners.outboxOf(link), successor);
     }
   }
 }

@@ -26,7 +26,9 @@ import { type LearnerHandler, LearnerStage } from '../learner-master/learner-han
 import type { LearnerHandlers } from '../learner-master/learner-handlers.ts';
 import type { LearnerMaster } from '../learner-master/learner-master.ts';
 import type { MemberContext, RoleEvents } from '../state/member-context.ts';
-import { beginPacket, endPacket, PacketType, writeBarePacket } from '../wire/quorum-packet.ts';
+import { writeCommitAndActivate, writeInform } from '../wire/broadcast-packets.ts';
+import { PacketType } from '../wire/packet-types.ts';
+import { writeBarePacket } from '../wire/quorum-packet.ts';
 import { agreedZxid } from './commit-rule.ts';
 import type { FollowerWait } from './follower-wait.ts';
 import { LeaderMembership } from './leader-membership.ts';
@@ -266,9 +268,7 @@ export class LeaderBroadcast implements ProposalListener {
       this.#context.counters.committed++;
     }
     if (this.#links.hasObservers && zxid !== this.#membership.zxid) {
-      const packet = beginPacket(this.#toObservers, PacketType.inform, zxid);
-      this.#toObservers.writeBytes(block, start, end);
-      endPacket(this.#toObservers, packet, null);
+      writeInform(this.#toObservers, block, start, end, zxid, null);
     }
     this.#context.countAge(this.#context.counters.propagationLatency, block, start);
     recent.commitNext();
@@ -296,12 +296,7 @@ export class LeaderBroadcast implements ProposalListener {
     const leader = this.#membership.activate(this.#ackedZxids(), zxid);
     this.#hasResigned = leader !== this.#context.ensemble.myId || this.#membership.hasMoved;
     this.#nextLeader = this.#hasResigned ? leader : null;
-    const activate = beginPacket(this.#toFollowers, PacketType.commitAndActivate, zxid);
-    this.#toFollowers.writeLongFromDouble(leader);
-    endPacket(this.#toFollowers, activate, null);
-    const inform = beginPacket(this.#toObservers, PacketType.informAndActivate, zxid);
-    this.#toObservers.writeLongFromDouble(leader);
-    this.#toObservers.writeBytes(block, start, end);
-    endPacket(this.#toObservers, inform, null);
+    writeCommitAndActivate(this.#toFollowers, zxid, leader);
+    writeInform(this.#toObservers, block, start, end, zxid, leader);
   }
 }

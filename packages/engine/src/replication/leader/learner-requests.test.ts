@@ -9,7 +9,8 @@ import type { WritePipeline } from '../../requests/writes/write-pipeline.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
 import type { LearnerHandlers } from '../learner-master/learner-handlers.ts';
 import type { MemberContext } from '../state/member-context.ts';
-import { PacketType, type ReceivedPacket } from '../wire/quorum-packet.ts';
+import { PacketType } from '../wire/packet-types.ts';
+import type { ReceivedPacket } from '../wire/quorum-packet.ts';
 import { LearnerRequests } from './learner-requests.ts';
 import { QuorumRounds } from './quorum-rounds.ts';
 

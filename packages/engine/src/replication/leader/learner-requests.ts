@@ -15,16 +15,18 @@ import {
 } from '../learner-master/learner-handler.ts';
 import type { LearnerHandlers } from '../learner-master/learner-handlers.ts';
 import type { MemberContext } from '../state/member-context.ts';
-import { forwardRefusal, isUnanswerable } from '../wire/forwarded-request.ts';
 import {
-  beginPacket,
-  dataReader,
-  endPacket,
-  PacketIds,
-  PacketType,
-  type ReceivedPacket,
-  writeBarePacket,
-} from '../wire/quorum-packet.ts';
+  forwardRefusal,
+  isUnanswerable,
+  opCodeOf,
+  recordReader,
+  sessionHiOf,
+  sessionLoOf,
+  xidOf,
+} from '../wire/forwarded-request.ts';
+import { PacketType } from '../wire/packet-types.ts';
+import { PacketIds, type ReceivedPacket, writeBarePacket } from '../wire/quorum-packet.ts';
+import { writeRevalidation } from '../wire/session-packets.ts';
 import type { QuorumRounds } from './quorum-rounds.ts';
 
 export class LearnerRequests {
@@ -110,12 +112,12 @@ export class LearnerRequests {
    */
   handleRequest(link: LearnerHandler, packet: ReceivedPacket): string | null {
     const { recent, clock, ensemble } = this.#context;
-    const reader = dataReader(packet, this.#data);
+    const reader = recordReader(packet, this.#data);
     const request = this.#request;
-    request.sessionHi = reader.readInt();
-    request.sessionLo = reader.readInt();
-    request.xid = reader.readInt();
-    request.type = reader.readInt() as OpCode;
+    request.sessionHi = sessionHiOf(packet);
+    request.sessionLo = sessionLoOf(packet);
+    request.xid = xidOf(packet);
+    request.type = opCodeOf(packet);
     request.authIds = this.#ids.read(packet);
     request.owner = link;
     request.receivedMs = clock.monotonicMs();
@@ -124,8 +126,7 @@ export class LearnerRequests {
     if (recent.outstandingBytes > ensemble.limits.uncommittedBytesMax / 2) {
       return `it sends requests while ${recent.outstandingBytes} bytes are not committed`;
     }
-    const { extendedTypesEnabled } = this.#context.config;
-    const refusal = forwardRefusal(request.type, request.sessionHi, extendedTypesEnabled);
+    const refusal = forwardRefusal(packet, this.#context.config.extendedTypesEnabled);
     if (refusal !== null) return refusal;
     if (request.type === OpCode.sync) return this.#answerWhenConfirmed(link, null);
     if (isUnanswerable(request.type)) {
@@ -240,11 +241,8 @@ export class LearnerRequests {
     lives: boolean,
   ): void {
     if (link.stage !== LearnerStage.serving) return;
-    const outbox = this.#links.outboxOf(link);
-    const packet = beginPacket(outbox, PacketType.revalidate, -1);
-    outbox.writeLong(sessionHi, sessionLo);
-    outbox.writeBoolean(lives);
-    endPacket(outbox, packet, null);
+    const verdict = lives ? 'lives' : 'expired';
+    writeRevalidation(this.#links.outboxOf(link), { sessionHi, sessionLo, verdict });
   }
 
   /** Starts to track a session that a learner's client creates. */

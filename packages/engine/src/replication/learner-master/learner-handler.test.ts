@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { JuteError, JuteWriter } from '@meerkat/protocol';
 import type { Clock, PeerNetwork, TimerListener } from '../../base/ports.ts';
-import { PacketType, writeBarePacket } from '../wire/quorum-packet.ts';
+import { PacketType } from '../wire/packet-types.ts';
+import { writeBarePacket } from '../wire/quorum-packet.ts';
 import { LearnerHandler, type LearnerHandlerEvents, LearnerStage } from './learner-handler.ts';
 
 /** A network that accepts everything or nothing. */

@@ -3,14 +3,7 @@
  * stage and the order of all packets to it. Requests and acknowledgements are handled by the role
  * (`LearnerHandlerEvents`).
  */
-import {
-  formatZxid,
-  JuteError,
-  JuteReader,
-  JuteWriter,
-  makeZxid,
-  type Zxid,
-} from '@meerkat/protocol';
+import { formatZxid, JuteError, JuteWriter, type Zxid } from '@meerkat/protocol';
 import {
   type Clock,
   DiskError,
@@ -22,22 +15,22 @@ import { WaitingTime } from '../../base/waiting-time.ts';
 import type { LearnerType } from '../../quorum/member.ts';
 import { StorageError } from '../../storage/index.ts';
 import type { TreeDigest } from '../../transactions/transaction-bytes.ts';
-import { type HistoryClaim, progressPacketType, readClaim } from '../wire/history-claim.ts';
+import { isWholeRequest } from '../wire/forwarded-request.ts';
+import type { HistoryClaim } from '../wire/history-claim.ts';
 import {
   type LearnerHandlerLimits,
   PacketReader,
   type PacketReceiver,
 } from '../wire/packet-reader.ts';
+import { PacketType, type TypeToLeader } from '../wire/packet-types.ts';
+import type { ReceivedPacket } from '../wire/quorum-packet.ts';
+import { readPingAnswer, readRevalidate } from '../wire/session-packets.ts';
 import {
-  beginPacket,
-  dataReader,
-  endPacket,
-  PacketType,
-  type ReceivedPacket,
-  requestHeadBytes,
-} from '../wire/quorum-packet.ts';
-import { readSchemeList } from '../wire/scheme-list.ts';
-import { readDigest } from '../wire/tree-digest.ts';
+  readAckEpoch,
+  readLearnerInfo,
+  writeLeaderInfo,
+  zabVersion,
+} from '../wire/sync-packets.ts';
 import { StreamSlices } from './stream-slices.ts';
 
 /**
@@ -174,7 +167,6 @@ export class LearnerHandler implements PacketReceiver {
   readonly #peers: PeerNetwork;
   readonly #events: LearnerHandlerEvents;
   readonly #reader: PacketReader;
-  readonly #data = new JuteReader();
   readonly #unsentBytesMax: number;
   readonly #helloBytesMax: number;
   readonly #streamAheadBytes: number;
@@ -266,7 +258,7 @@ export class LearnerHandler implements PacketReceiver {
     if (this.stage === LearnerStage.closed) return;
     this.traffic.packets++;
     const mayReport = this.stage >= LearnerStage.syncing && this.claim !== null;
-    if (packet.type === progressPacketType && mayReport) {
+    if (packet.type === PacketType.progress && mayReport) {
       this.progressReports++;
       return;
     }
@@ -292,9 +284,7 @@ export class LearnerHandler implements PacketReceiver {
   /** Sends LEADERINFO with the epoch. */
   sendEpoch(epoch: number): void {
     this.stage = LearnerStage.ackEpoch;
-    const packet = beginPacket(this.outbox, PacketType.leaderInfo, makeZxid(epoch, 0));
-    this.outbox.writeInt(zabVersion);
-    endPacket(this.outbox, packet, null);
+    writeLeaderInfo(this.outbox, epoch);
   }
 
   /** Sends a stream before all packets that are written from now on. */
@@ -417,22 +407,23 @@ export class LearnerHandler implements PacketReceiver {
     if (type !== PacketType.followerInfo && type !== PacketType.observerInfo) {
       return this.#refuse(packet, 'FOLLOWERINFO or OBSERVERINFO');
     }
-    const reader = dataReader(packet, this.#data);
-    if (reader.remaining < 12) {
+    const info = readLearnerInfo(packet);
+    if (info === null) {
       return this.#events.onBroken(this, 'its protocol is older than that of ZooKeeper 3.4');
     }
-    const hi = reader.readInt();
-    const lo = reader.readInt() >>> 0;
-    this.sid = hi * two32 + lo;
-    const version = reader.readInt();
-    if (version < zabVersion) {
-      return this.#events.onBroken(this, `its protocol version ${version} is not supported`);
+    const { sid, protocolVersion } = info;
+    this.sid = sid;
+    if (protocolVersion < zabVersion) {
+      return this.#events.onBroken(
+        this,
+        `its protocol version ${protocolVersion} is not supported`,
+      );
     }
-    this.configVersion = reader.remaining >= 8 ? reader.readLongAsDouble() : 0;
-    this.schemes = readSchemeList(reader);
-    this.claim = readClaim(reader);
-    this.type = type === PacketType.observerInfo ? 'observer' : 'participant';
-    this.acceptedEpoch = Math.floor(packet.zxid / two32);
+    this.configVersion = info.configVersion;
+    this.schemes = info.schemes;
+    this.claim = info.claim;
+    this.type = info.type;
+    this.acceptedEpoch = info.acceptedEpoch;
     this.stage = LearnerStage.epoch;
     const refusal = this.#events.onHello(this);
     if (refusal !== null) this.#events.onBroken(this, refusal);
@@ -440,46 +431,56 @@ export class LearnerHandler implements PacketReceiver {
 
   #onAckEpoch(packet: ReceivedPacket): void {
     if (packet.type !== PacketType.ackEpoch) return this.#refuse(packet, 'ACKEPOCH');
-    const reader = dataReader(packet, this.#data);
-    if (reader.remaining < 4) return this.#refuse(packet, 'ACKEPOCH with an epoch');
-    this.peerLastZxid = packet.zxid;
+    const ack = readAckEpoch(packet);
+    if (ack === null) return this.#refuse(packet, 'ACKEPOCH with an epoch');
+    this.peerLastZxid = ack.lastZxid;
+    this.peerDigest = ack.digest;
     this.stage = LearnerStage.promised;
-    const currentEpoch = reader.readInt();
-    this.peerDigest = readDigest(reader);
-    this.#events.onEpochAccepted(this, currentEpoch);
+    this.#events.onEpochAccepted(this, ack.currentEpoch);
   }
 
+  /** Handles a packet of a learner that has the history. Like Java, ignores unexpected types. */
   #handlePacket(packet: ReceivedPacket): void {
-    const reader = dataReader(packet, this.#data);
-    switch (packet.type) {
+    const known = packet.type as TypeToLeader;
+    switch (known) {
       case PacketType.ack:
-        if (packet.zxid > this.#events.newestZxid) {
-          const text = `it acknowledges ${formatZxid(packet.zxid)}, which was never proposed`;
-          return this.#events.onBroken(this, text);
-        }
-        if (packet.zxid > this.ackedZxid) this.ackedZxid = packet.zxid;
-        return;
+        return this.#onAck(packet.zxid);
       case PacketType.ping:
-        // An answer without a PING must not confirm a later round.
-        if (this.answeredRound < this.askedRound) this.answeredRound++;
-        while (reader.remaining >= touchBytes) {
-          const hi = reader.readInt();
-          this.#events.onTouch(this, hi, reader.readInt(), reader.readInt());
-        }
-        return reader.remaining > 0 ? this.#refuse(packet, 'a whole PING') : undefined;
+        return this.#onPing(packet);
       case PacketType.request:
-        if (reader.remaining < requestHeadBytes) return this.#refuse(packet, 'a whole REQUEST');
+        if (!isWholeRequest(packet)) return this.#refuse(packet, 'a whole REQUEST');
         this.traffic.requests++;
         return this.#events.onRequest(this, packet);
       case PacketType.revalidate: {
-        if (reader.remaining < touchBytes) return this.#refuse(packet, 'a whole REVALIDATE');
-        const hi = reader.readInt();
-        return this.#events.onRevalidate(this, hi, reader.readInt(), reader.readInt());
+        const session = readRevalidate(packet);
+        if (session === null) return this.#refuse(packet, 'a whole REVALIDATE');
+        return this.#events.onRevalidate(this, session.idHi, session.idLo, session.timeoutMs);
       }
-      default:
-        // Java ignores other types as well.
+      case PacketType.followerInfo:
+      case PacketType.observerInfo:
+      case PacketType.ackEpoch:
+      case PacketType.progress:
         return;
+      default:
+        known satisfies never;
     }
+  }
+
+  #onAck(zxid: Zxid): void {
+    if (zxid > this.#events.newestZxid) {
+      const text = `it acknowledges ${formatZxid(zxid)}, which was never proposed`;
+      return this.#events.onBroken(this, text);
+    }
+    if (zxid > this.ackedZxid) this.ackedZxid = zxid;
+  }
+
+  #onPing(packet: ReceivedPacket): void {
+    // An answer without a PING must not confirm a later round.
+    if (this.answeredRound < this.askedRound) this.answeredRound++;
+    const isWhole = readPingAnswer(packet, (sessionHi, sessionLo, timeoutMs) =>
+      this.#events.onTouch(this, sessionHi, sessionLo, timeoutMs),
+    );
+    if (!isWhole) this.#refuse(packet, 'a whole PING');
   }
 
   #refuse(packet: ReceivedPacket, expected: string): void {
@@ -487,10 +488,5 @@ export class LearnerHandler implements PacketReceiver {
   }
 }
 
-/** The protocol version since ZooKeeper 3.4. */
-export const zabVersion = 0x10000;
 const outboxBytes = 16 * 1024;
-/** Session id and timeout in a PING or REVALIDATE. */
-const touchBytes = 12;
-const two32 = 4294967296;
 const none = new Uint8Array(0);

@@ -4,15 +4,14 @@
  *
  * The role (`Leader`, `ObserverMaster`) handles their requests, and decides when they may serve.
  */
-import { formatZxid, type JuteWriter, utf8, type Zxid } from '@meerkat/protocol';
+import { formatZxid, type JuteWriter, type Zxid } from '@meerkat/protocol';
 import type { PeerStreamEvents, PeerStreamId } from '../../base/ports.ts';
 import type { ListenFailure } from '../../base/role-end-reason.ts';
 import { formatQuorumConfig, type QuorumConfig } from '../../quorum/quorum-config.ts';
 import type { MemberContext } from '../state/member-context.ts';
-import { claimPacketType, writeClaim } from '../wire/history-claim.ts';
-import { writePing } from '../wire/ping.ts';
-import { beginPacket, endPacket, PacketType } from '../wire/quorum-packet.ts';
 import { schemeList } from '../wire/scheme-list.ts';
+import { writePing } from '../wire/session-packets.ts';
+import { writeLeaderClaim, writeNewLeader } from '../wire/sync-packets.ts';
 import { LearnerAcceptor } from './learner-acceptor.ts';
 import { LearnerDeadlines } from './learner-deadlines.ts';
 import { type LearnerHandler, type LearnerHandlerEvents, LearnerStage } from './learner-handler.ts';
@@ -162,10 +161,7 @@ export class LearnerMaster implements PeerStreamEvents {
     if (kind === null) {
       return this.disconnect(learner, 'too many observers are being synchronised');
     }
-    const packet = beginPacket(learner.outbox, PacketType.newLeader, newLeaderZxid);
-    const text = utf8(configText);
-    learner.outbox.writeBytes(text, 0, text.length);
-    endPacket(learner.outbox, packet, null);
+    writeNewLeader(learner.outbox, newLeaderZxid, configText);
     learner.stage = LearnerStage.syncing;
     this.deadlines.extend(learner);
     this.learners.beginForwarding(learner);
@@ -193,19 +189,16 @@ export class LearnerMaster implements PeerStreamEvents {
   /** Tells the learners the identity of the history. */
   announceHistory(): void {
     for (const learner of this.learners.all()) {
-      if (learner.stage >= LearnerStage.syncing) this.#sendHistory(learner);
+      if (learner.stage >= LearnerStage.syncing) this.#sendHistory(learner, null);
     }
   }
 
-  /** @param configText the configuration of the NEWLEADER that follows */
-  #sendHistory(learner: LearnerHandler, configText?: string): void {
+  /** @param configText the configuration of the NEWLEADER that follows; null when none does */
+  #sendHistory(learner: LearnerHandler, configText: string | null): void {
     if (learner.claim === null) return;
-    const outbox = this.learners.outboxOf(learner);
-    const packet = beginPacket(outbox, claimPacketType, 0);
     const { trust, hold } = this.#context;
-    writeClaim(outbox, { ...trust.claim, logsMoves: hold.areMovesLogged, takesProgress: true });
-    if (configText !== undefined) outbox.writeString(configText);
-    endPacket(outbox, packet, null);
+    const claim = { ...trust.claim, logsMoves: hold.areMovesLogged, takesProgress: true } as const;
+    writeLeaderClaim(this.learners.outboxOf(learner), claim, configText);
   }
 
   /** A learner has acknowledged NEWLEADER. */

@@ -4,10 +4,10 @@ import { test } from 'node:test';
 import { asZxid, JuteReader, JuteWriter } from '@meerkat/protocol';
 import { SnapshotParts } from '../testing/snapshot-parts.ts';
 import { PacketReader, type PacketReceiver } from '../wire/packet-reader.ts';
+import { PacketType } from '../wire/packet-types.ts';
 import {
   beginPacket,
   endPacket,
-  PacketType,
   type ReceivedPacket,
   readPacketIds,
   writeBarePacket,
@@ -17,9 +17,11 @@ import { SnapshotReceiver, SnapshotSender } from '../wire/snapshot-stream.ts';
 const golden = new URL('../../../src/replication/testdata/java-3.8.0/', import.meta.url);
 const limits = { dataBytesMax: 100_000, authIdsMax: 100, authBytesMax: 1000 };
 
-/** Names of packet types by number, for messages. */
+/** Names of ZooKeeper's packet types by number, for messages. */
 const names = new Map(
-  Object.entries(PacketType).map(([key, type]): [number, string] => [type, key.toUpperCase()]),
+  Object.entries(PacketType)
+    .filter(([, type]) => type < 100)
+    .map(([key, type]): [number, string] => [type, key.toUpperCase()]),
 );
 
 /** The output of `tests/capture/capture-learner-streams.ts`. */
@@ -59,7 +61,7 @@ class Copier implements PacketReceiver {
       writeBarePacket(this.writer, type as PacketType, zxid);
     } else {
       assert.ok(dataStart >= 0);
-      const start = beginPacket(this.writer, type, zxid);
+      const start = beginPacket(this.writer, type as PacketType, zxid);
       this.writer.writeBytes(bytes, dataStart, dataEnd);
       endPacket(this.writer, start, idCount < 0 ? null : readPacketIds(packet));
     }

@@ -6,7 +6,9 @@ import { assert, formatZxid, JuteError, type JuteWriter, type Zxid } from '@meer
 import { transactionBytesMax } from '../../transactions/transaction-size.ts';
 import type { MemberContext } from '../state/member-context.ts';
 import type { RecentTransactions } from '../state/recent-transactions.ts';
-import { beginPacket, endPacket, PacketType, writeBarePacket } from '../wire/quorum-packet.ts';
+import { writeProposal } from '../wire/broadcast-packets.ts';
+import { PacketType } from '../wire/packet-types.ts';
+import { writeBarePacket } from '../wire/quorum-packet.ts';
 import { SnapshotSender } from '../wire/snapshot-stream.ts';
 import type { SyncStream } from './learner-handler.ts';
 import type { LogRange } from './log-range.ts';
@@ -132,9 +134,7 @@ export class LogStream implements SyncStream {
         `Transaction ${formatZxid(zxid)} has ${end - start} bytes, more than learners accept`,
       );
     }
-    const packet = beginPacket(outbox, PacketType.proposal, zxid);
-    outbox.writeBytes(bytes, start, end);
-    endPacket(outbox, packet, null);
+    writeProposal(outbox, bytes, start, end, zxid);
     writeBarePacket(outbox, PacketType.commit, zxid);
   };
 

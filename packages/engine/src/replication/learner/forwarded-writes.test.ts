@@ -166,18 +166,11 @@ test('the answer to a revalidation goes to the connection that asked, once', () 
   const [a, b] = [clientOf(1), clientOf(2)];
   world.route.revalidate(a, 1, 0);
   world.route.revalidate(b, 2, 0);
-  const revalidation = (hi: number, isValid: boolean): JuteReader => {
-    const writer = new JuteWriter(9);
-    writer.writeLong(hi, 0);
-    writer.writeBoolean(isValid);
-    return new JuteReader(writer.toBytes());
-  };
-  assert.equal(world.route.onRevalidated(revalidation(2, false)), true);
-  assert.equal(world.route.onRevalidated(revalidation(3, true)), true);
-  assert.equal(world.route.onRevalidated(revalidation(1, true)), true);
-  assert.equal(world.route.onRevalidated(revalidation(1, true)), true);
+  world.route.onRevalidated({ sessionHi: 2, sessionLo: 0, verdict: 'expired' });
+  for (const sessionHi of [3, 1, 1]) {
+    world.route.onRevalidated({ sessionHi, sessionLo: 0, verdict: 'lives' });
+  }
   assert.deepEqual(world.seen, ['2 gone', '1 lives']);
-  assert.equal(world.route.onRevalidated(new JuteReader(new Uint8Array(8))), false);
 });
 
 test('thousands of requests leave no memory in use', () => {

@@ -30,8 +30,22 @@ import { int32At, typeIn } from '../../transactions/transaction-bytes.ts';
 import { transactionBytesMax } from '../../transactions/transaction-size.ts';
 import { LearnerHandler } from '../learner-master/learner-handler.ts';
 import type { MemberContext } from '../state/member-context.ts';
-import { beginPacket, endPacket, PacketType, type ReceivedPacket } from '../wire/quorum-packet.ts';
-import { writeCloseRequest } from './close-request.ts';
+import {
+  opCodeOf,
+  relayRequest,
+  sessionHiOf,
+  sessionLoOf,
+  writeCloseRequest,
+  writeRequest,
+  writeSyncRequest,
+} from '../wire/forwarded-request.ts';
+import type { ReceivedPacket } from '../wire/quorum-packet.ts';
+import {
+  type Revalidation,
+  sessionReportBytes,
+  writePingAnswer,
+  writeRevalidate,
+} from '../wire/session-packets.ts';
 import { ObserverRequests } from './observer-requests.ts';
 
 export class ForwardedWrites implements WriteRoute {
@@ -83,7 +97,7 @@ export class ForwardedWrites implements WriteRoute {
     this.#applier = context.applier;
     this.#intake = context.intake;
     this.#sessions = context.state.sessions;
-    this.#touchesMax = Math.floor(transactionBytesMax(context.config.limits) / touchBytes);
+    this.#touchesMax = Math.floor(transactionBytesMax(context.config.limits) / sessionReportBytes);
   }
 
   /** See `WriteRoute`. The leader creates the transaction and sets its time. */
@@ -96,12 +110,7 @@ export class ForwardedWrites implements WriteRoute {
     }
     const writer = this.#outbox;
     const before = writer.length;
-    const packet = beginPacket(writer, PacketType.request, -1);
-    writer.writeLong(request.sessionHi, request.sessionLo);
-    writer.writeInt(xid);
-    writer.writeInt(type);
-    writer.writeBytes(reader.bytes, bodyStart, reader.end);
-    endPacket(writer, packet, request.authIds);
+    writeRequest(writer, request, reader.bytes, bodyStart, reader.end);
     const size = writer.length - before;
     this.#sizes.push(size);
     this.pendingBytes += size;
@@ -123,19 +132,13 @@ export class ForwardedWrites implements WriteRoute {
 
   /** Asks the leader for a sync on behalf of this member. */
   sync(onAnswered: () => void): void {
-    const writer = this.#outbox;
-    const packet = beginPacket(writer, PacketType.request, -1);
-    writer.writeLong(0, 0);
-    writer.writeInt(0);
-    writer.writeInt(OpCode.sync);
-    writer.writeString('/');
-    endPacket(writer, packet, []);
+    writeSyncRequest(this.#outbox);
     this.#syncAskers.push(onAnswered);
   }
 
   /** See `WriteRoute`. */
   forwardClose(session: Session, xid: number): void {
-    writeCloseRequest(this.#outbox, session, xid);
+    writeCloseRequest(this.#outbox, session.idHi, session.idLo, xid);
   }
 
   /** See `WriteRoute`. The answer arrives in `onRevalidated`. */
@@ -175,21 +178,15 @@ export class ForwardedWrites implements WriteRoute {
   forward(link: LearnerHandler, packet: ReceivedPacket): string | null {
     const refusal = this.#observerRequests.refusal(packet);
     if (refusal !== null) return refusal;
-    const { bytes, dataStart, dataEnd, authStart, end } = packet;
-    const type = int32At(bytes, dataStart + typeInRequest);
+    const type = opCodeOf(packet);
     if (type === OpCode.sync) this.#syncAskers.push(link);
     else this.#observerRequests.add(packet);
-    const writer = this.#outbox;
-    const start = beginPacket(writer, PacketType.request, -1);
-    if (this.#hasMovedFrom(link, packet, type)) {
-      const sessionHi = int32At(bytes, dataStart);
-      this.observerMaster?.sessionMoved(link, sessionHi, int32At(bytes, dataStart + 4));
-      writer.writeBytes(bytes, dataStart, dataStart + typeInRequest);
-      writeImpossibleDelete(writer);
-    } else writer.writeBytes(bytes, dataStart, dataEnd);
-    endPacket(writer, start, null);
-    writer.length -= noIdsBytes;
-    writer.writeBytes(bytes, authStart, end);
+    const sessionHi = sessionHiOf(packet);
+    const sessionLo = sessionLoOf(packet);
+    const hasMoved = this.#hasMovedFrom(link, sessionHi, sessionLo, type);
+    if (hasMoved)
+      this.observerMaster?.sendRevalidation(link, { sessionHi, sessionLo, verdict: 'moved' });
+    relayRequest(this.#outbox, packet, hasMoved);
     return null;
   }
 
@@ -200,10 +197,10 @@ export class ForwardedWrites implements WriteRoute {
    * connect elsewhere was delayed. The observer then closes the connection, and the client
    * reconnects.
    */
-  #hasMovedFrom(link: LearnerHandler, { bytes, dataStart }: ReceivedPacket, type: number): boolean {
+  #hasMovedFrom(link: LearnerHandler, sessionHi: number, sessionLo: number, type: OpCode): boolean {
     const isOfSession = type === OpCode.createSession || type === OpCode.closeSession;
     if (isOfSession || type === OpCode.sync) return false;
-    const session = this.#sessions.get(int32At(bytes, dataStart), int32At(bytes, dataStart + 4));
+    const session = this.#sessions.get(sessionHi, sessionLo);
     if (session === undefined) return false;
     session.owner ??= link;
     return session.owner !== link;
@@ -215,42 +212,28 @@ export class ForwardedWrites implements WriteRoute {
     sessionLo: number,
     timeoutMs: number,
   ): void {
-    const writer = this.#outbox;
-    const packet = beginPacket(writer, PacketType.revalidate, -1);
-    writer.writeLong(sessionHi, sessionLo);
-    writer.writeInt(timeoutMs);
-    endPacket(writer, packet, null);
+    writeRevalidate(this.#outbox, { idHi: sessionHi, idLo: sessionLo, timeoutMs });
     this.#revalidations.add(sessionHi, sessionLo, asker);
   }
 
   /**
-   * Passes the leader's answer to a revalidation on to the client or observer that asked. A
-   * follower also reports here that a session has moved (`ObserverAnswers.sessionMoved`): its
-   * connection is closed.
-   *
-   * @returns false when the packet is no such answer
+   * Passes the leader's answer to a revalidation on to the client or observer that asked. Closes
+   * the connection of a session that has moved.
    */
-  onRevalidated(reader: JuteReader): boolean {
-    if (reader.remaining < revalidationBytes) return false;
-    const hi = reader.readInt();
-    const lo = reader.readInt();
-    const isValid = reader.readBoolean();
-    if (reader.remaining > 0 && reader.readBoolean()) {
-      this.#intake.onSessionEnding(hi, lo);
-      return true;
-    }
+  onRevalidated(revalidation: Revalidation): void {
+    const { sessionHi: hi, sessionLo: lo, verdict } = revalidation;
+    if (verdict === 'moved') return this.#intake.onSessionEnding(hi, lo);
     const asker = this.#revalidations.take(hi, lo);
-    if (asker === undefined) return true;
+    if (asker === undefined) return;
     if (asker instanceof LearnerHandler) {
-      this.observerMaster?.answerRevalidation(asker, hi, lo, isValid);
+      this.observerMaster?.sendRevalidation(asker, revalidation);
     } else {
       // The createSession may still be on its way here, if the client comes from a member that is
       // ahead.
       const timeoutMs = asker.sessionTimeoutMs;
-      const session = isValid ? this.#sessions.track(hi, lo, timeoutMs) : null;
+      const session = verdict === 'lives' ? this.#sessions.track(hi, lo, timeoutMs) : null;
       this.#intake.revalidated(asker, session);
     }
-    return true;
   }
 
   /**
@@ -265,13 +248,7 @@ export class ForwardedWrites implements WriteRoute {
 
   /** Answers a PING with the sessions that were active since the last one (`Learner.ping`). */
   answerPing(zxid: Zxid): void {
-    const writer = this.#outbox;
-    const packet = beginPacket(writer, PacketType.ping, zxid);
-    this.#intake.touchedSessions.take(this.#touchesMax, (session) => {
-      writer.writeLong(session.idHi, session.idLo);
-      writer.writeInt(session.timeoutMs);
-    });
-    endPacket(writer, packet, null);
+    writePingAnswer(this.#outbox, zxid, this.#intake.touchedSessions, this.#touchesMax);
   }
 
   /**
@@ -351,28 +328,6 @@ export class ForwardedWrites implements WriteRoute {
 export interface ObserverAnswers {
   /** Answers an observer's sync. */
   answerSync(link: LearnerHandler): void;
-  /** Answers an observer's revalidation. */
-  answerRevalidation(link: LearnerHandler, hi: number, lo: number, isValid: boolean): void;
-  /** Tells an observer to close the connection of a session that has moved to another member. */
-  sessionMoved(link: LearnerHandler, hi: number, lo: number): void;
+  /** Answers an observer's revalidation, or tells it that a session has moved. */
+  sendRevalidation(link: LearnerHandler, revalidation: Revalidation): void;
 }
-
-/**
- * Writes the type and record of a request that fails on every leader, Java's too: a deletion of the
- * root. The observer waits for a transaction with this session and xid, so the request cannot be
- * dropped.
- */
-function writeImpossibleDelete(writer: JuteWriter): void {
-  writer.writeInt(OpCode.delete);
-  writer.writeString('/');
-  writer.writeInt(-1);
-}
-
-/** Offset of the type in a REQUEST, after session and cxid. */
-const typeInRequest = 12;
-/** Session id and timeout. */
-const touchBytes = 12;
-/** Session id and result. */
-const revalidationBytes = 9;
-/** A null vector of ids. */
-const noIdsBytes = 4;

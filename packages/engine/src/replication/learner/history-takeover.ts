@@ -7,17 +7,19 @@
  * the disk is behind. Memory may hold a mixture of both histories meanwhile. Refuses to add to a
  * history that is not trusted, and snapshots beyond a size or time limit.
  */
-import { assert, asZxid, counterOf, JuteReader, type Zxid } from '@meerkat/protocol';
+import { assert, asZxid, counterOf, type Zxid } from '@meerkat/protocol';
 import type { TimerListener } from '../../base/ports.ts';
 import type { RoleEndReason } from '../../base/role-end-reason.ts';
 import { type HistoryIdentity, identityOf, noIdentity } from '../../storage/files/history-id.ts';
 import type { TreeDigest } from '../../transactions/transaction-bytes.ts';
 import type { MemberContext } from '../state/member-context.ts';
 import { readConfigText } from '../state/membership.ts';
-import { dataReader, PacketType, type ReceivedPacket } from '../wire/quorum-packet.ts';
+import { PacketType } from '../wire/packet-types.ts';
+import type { ReceivedPacket } from '../wire/quorum-packet.ts';
 import { ReceivedSnapshot, streamEndBytes } from '../wire/received-snapshot.ts';
 import { SnapshotReceiver } from '../wire/snapshot-stream.ts';
-import { areDifferent, readDigest } from '../wire/tree-digest.ts';
+import { readSharedZxid, readTruncDigest } from '../wire/sync-packets.ts';
+import { areDifferent } from '../wire/tree-digest.ts';
 
 /** Receives the result of a takeover. */
 export interface TakeoverEvents {
@@ -116,15 +118,14 @@ export class HistoryTakeover implements TimerListener {
         this.#fail({ code: 'syncInvalid', sync: 'TRUNC', zxid });
       } else {
         this.#kind = 'TRUNC';
-        const digest = readDigest(dataReader(packet, new JuteReader()));
+        const digest = readTruncDigest(packet);
         this.#closeLog(() => this.#context.attempt(() => this.#truncate(zxid, digest)));
       }
     } else if (type === PacketType.snap) {
       if (zxid < 0) this.#fail({ code: 'syncInvalid', sync: 'SNAP', zxid });
       else {
         this.#kind = 'SNAP';
-        const data = dataReader(packet, new JuteReader());
-        if (data.remaining === 8) this.#sharedZxid = asZxid(Math.max(0, data.readSafeLong()));
+        this.#sharedZxid = readSharedZxid(packet);
         this.#closeLog(() => this.#receive(zxid));
       }
     } else return false;

@@ -4,7 +4,8 @@ import { JuteWriter, type Zxid } from '@meerkat/protocol';
 import { defaultEnsembleLimits } from '../../base/limits.ts';
 import type { MemberContext } from '../state/member-context.ts';
 import { RecentTransactions } from '../state/recent-transactions.ts';
-import { PacketType, type ReceivedPacket } from '../wire/quorum-packet.ts';
+import { PacketType } from '../wire/packet-types.ts';
+import type { ReceivedPacket } from '../wire/quorum-packet.ts';
 import type { ForwardedWrites } from './forwarded-writes.ts';
 import { LearnerBroadcast } from './learner-broadcast.ts';
 import type { LearnerMembership } from './learner-membership.ts';
@@ -45,7 +46,7 @@ class World {
   }
 
   propose(zxid: number): void {
-    this.broadcast.propose(proposal(zxid), 0);
+    this.broadcast.propose(proposal(zxid));
   }
 }
 

@@ -6,23 +6,15 @@
  * Disconnects from a leader that leaves out a transaction, commits another one than the oldest
  * proposal, or lets too many proposals wait for their commit.
  */
-import { assert, asZxid, JuteReader, type JuteWriter, OpCode, type Zxid } from '@meerkat/protocol';
+import { assert, asZxid, type JuteWriter, OpCode, type Zxid } from '@meerkat/protocol';
 import type { RoleEndReason } from '../../base/role-end-reason.ts';
 import { follows } from '../../storage/log/log-format.ts';
-import {
-  configTextIn,
-  transactionBytesMin,
-  typeIn,
-  zxidIn,
-} from '../../transactions/transaction-bytes.ts';
+import { configTextIn, typeIn } from '../../transactions/transaction-bytes.ts';
 import { TransactionShape } from '../../transactions/transaction-shape.ts';
 import type { MemberContext } from '../state/member-context.ts';
-import {
-  dataReader,
-  PacketType,
-  type ReceivedPacket,
-  writeBarePacket,
-} from '../wire/quorum-packet.ts';
+import { readNextLeader, transactionStartOf } from '../wire/broadcast-packets.ts';
+import { PacketType } from '../wire/packet-types.ts';
+import { type ReceivedPacket, writeBarePacket } from '../wire/quorum-packet.ts';
 import type { ForwardedWrites } from './forwarded-writes.ts';
 import type { LearnerMembership } from './learner-membership.ts';
 import type { ObserverMaster } from './observer-master.ts';
@@ -43,7 +35,6 @@ export class LearnerBroadcast {
   readonly #membership: LearnerMembership;
   readonly #follower: BroadcastHost;
   readonly #shape: TransactionShape;
-  readonly #data = new JuteReader();
   /** The observers that follow this member; null when it accepts none. */
   observerMaster: ObserverMaster | null = null;
   /** The last transaction of this member, including proposals. */
@@ -88,13 +79,13 @@ export class LearnerBroadcast {
   }
 
   /** Writes a proposal to the log, after checking that no transaction before it is missing. */
-  propose(packet: ReceivedPacket, start: number): void {
+  propose(packet: ReceivedPacket): void {
     const { storage, recent, ensemble } = this.#context;
     const { bytes, dataEnd, zxid } = packet;
     const log = storage.log;
     assert(log !== null, 'a learner that is sent proposals has a log');
-    const isWhole = start >= 0 && dataEnd - start >= transactionBytesMin;
-    if (!isWhole || zxidIn(bytes, start) !== zxid) return this.#follower.refuse(packet);
+    const start = transactionStartOf(packet);
+    if (start === -1) return this.#follower.refuse(packet);
     if (!follows(this.#lastZxid, zxid)) {
       const lastZxid = this.#lastZxid;
       return this.#follower.disconnect({ code: 'proposalsMissing', lastZxid, zxid });
@@ -145,9 +136,8 @@ export class LearnerBroadcast {
   activate(packet: ReceivedPacket): void {
     const { recent } = this.#context;
     const { zxid } = packet;
-    const reader = dataReader(packet, this.#data);
-    if (reader.remaining < 8) return this.#follower.refuse(packet);
-    const leader = reader.readLongAsDouble();
+    const leader = readNextLeader(packet);
+    if (leader === null) return this.#follower.refuse(packet);
     const number = recent.committedEnd;
     if (number === recent.end || recent.zxidOf(number) !== zxid) return this.commit(zxid);
     const block = recent.blockOf(number);

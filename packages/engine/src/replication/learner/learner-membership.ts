@@ -3,12 +3,11 @@
  * proposed configuration counts in elections; a committed one is in force. Also checks whether the
  * leader and this member's role are still the same.
  */
-import { asZxid, decodeUtf8, epochOf } from '@meerkat/protocol';
+import { asZxid, epochOf } from '@meerkat/protocol';
 import type { LearnerType } from '../../quorum/member.ts';
 import type { QuorumConfig } from '../../quorum/quorum-config.ts';
 import type { MemberContext, RoleEvents } from '../state/member-context.ts';
 import { type MembershipChange, readConfigText } from '../state/membership.ts';
-import type { ReceivedPacket } from '../wire/quorum-packet.ts';
 
 export class LearnerMembership {
   readonly #context: MemberContext;
@@ -47,11 +46,10 @@ export class LearnerMembership {
     return leader === this.#leader && this.#ownType === typeBefore;
   }
 
-  /** Reads the leader's configuration from NEWLEADER. */
-  takeNewLeader({ bytes, dataStart, dataEnd, zxid }: ReceivedPacket): void {
-    const text = dataStart === -1 ? '' : decodeUtf8(bytes, dataStart, dataEnd);
+  /** Records the configuration of NEWLEADER. */
+  takeNewLeader(text: string, epoch: number): void {
     this.#newConfig = readConfigText(text);
-    this.#epoch = epochOf(zxid);
+    this.#epoch = epoch;
     if (this.#newConfig !== null) this.#context.membership.propose(this.#newConfig);
   }
 

@@ -13,7 +13,6 @@ import {
   epochOf,
   formatZxid,
   JuteError,
-  JuteReader,
   JuteWriter,
   makeZxid,
   type Zxid,
@@ -22,28 +21,23 @@ import type { PeerStreamEvents, PeerStreamId, TimerListener } from '../../base/p
 import type { RoleEndReason } from '../../base/role-end-reason.ts';
 import { isVoter as isVoterOf } from '../../quorum/quorum-config.ts';
 import { identityOf } from '../../storage/files/history-id.ts';
-import { zabVersion } from '../learner-master/learner-handler.ts';
 import type { MemberContext, RoleEvents } from '../state/member-context.ts';
 import type { RunningEpoch } from '../trust/trust.ts';
-import {
-  claimPacketType,
-  handoverPacketType,
-  progressPacketType,
-  readClaim,
-  writeClaim,
-} from '../wire/history-claim.ts';
+import { readSuccessor } from '../wire/broadcast-packets.ts';
+import { readClaim } from '../wire/history-claim.ts';
 import { PacketReader, type PacketReceiver } from '../wire/packet-reader.ts';
-import { readOverdueMs } from '../wire/ping.ts';
+import { PacketType, type TypeToLearner } from '../wire/packet-types.ts';
+import { dataReader, type ReceivedPacket, writeBarePacket } from '../wire/quorum-packet.ts';
+import { schemeList } from '../wire/scheme-list.ts';
+import { readOverdueMs, readRevalidation } from '../wire/session-packets.ts';
 import {
-  beginPacket,
-  dataReader,
-  endPacket,
-  PacketType,
-  type ReceivedPacket,
-  writeBarePacket,
-} from '../wire/quorum-packet.ts';
-import { schemeList, writeSchemeList } from '../wire/scheme-list.ts';
-import { writeDigest } from '../wire/tree-digest.ts';
+  readConfigAfterClaim,
+  readNewLeaderConfig,
+  writeAckEpoch,
+  writeLearnerInfo,
+  writeProgress,
+  zabVersion,
+} from '../wire/sync-packets.ts';
 import { ForwardedWrites } from './forwarded-writes.ts';
 import { HistoryTakeover, type TakeoverEvents } from './history-takeover.ts';
 import { LeaderConnector } from './leader-connector.ts';
@@ -82,7 +76,6 @@ export class Learner
   readonly #isObserver: boolean;
   readonly #connector: LeaderConnector;
   readonly #reader: PacketReader;
-  readonly #data = new JuteReader();
   readonly #outbox: JuteWriter = new JuteWriter(4096);
   readonly #forwardedWrites: ForwardedWrites;
   readonly #takeover: HistoryTakeover;
@@ -262,7 +255,7 @@ export class Learner
   #reportProgress(): void {
     if (!this.#hasProgressed) return;
     this.#hasProgressed = false;
-    endPacket(this.#outbox, beginPacket(this.#outbox, progressPacketType, 0), null);
+    writeProgress(this.#outbox);
     this.#context.endTurn();
   }
 
@@ -282,7 +275,7 @@ export class Learner
   }
 
   onPacket(packet: ReceivedPacket): void {
-    if (packet.type === claimPacketType && !this.isDiscovering) return this.#onHistory(packet);
+    if (packet.type === PacketType.claim && !this.isDiscovering) return this.#onHistory(packet);
     switch (this.#phase) {
       case 'registering':
         return this.#onLeaderInfo(packet);
@@ -331,27 +324,29 @@ export class Learner
   }
 
   #sendFollowerInfo(): void {
-    const { ensemble, epochs, view } = this.#context;
-    const type = this.#isObserver ? PacketType.observerInfo : PacketType.followerInfo;
-    const packet = beginPacket(this.#outbox, type, makeZxid(epochs.acceptedEpoch, 0));
-    this.#outbox.writeLongFromDouble(ensemble.myId);
-    this.#outbox.writeInt(zabVersion);
-    this.#outbox.writeLongFromDouble(view.current.config.version);
-    writeSchemeList(this.#outbox, schemeList(this.#context.state));
+    const { ensemble, epochs, view, state } = this.#context;
     const own = this.#context.trust.claim;
     this.#takeover.identity = own;
-    writeClaim(this.#outbox, { ...own, takesHandover: true });
-    endPacket(this.#outbox, packet, null);
+    writeLearnerInfo(this.#outbox, {
+      sid: ensemble.myId,
+      type: this.#isObserver ? 'observer' : 'participant',
+      acceptedEpoch: epochs.acceptedEpoch,
+      protocolVersion: zabVersion,
+      configVersion: view.current.config.version,
+      schemes: schemeList(state),
+      claim: { ...own, takesHandover: true },
+    });
   }
 
   /** Takes the identity of the leader's history. It is stored only beside that history. */
   #onHistory(packet: ReceivedPacket): void {
-    const claim = readClaim(dataReader(packet, this.#data));
+    const data = dataReader(packet);
+    const claim = readClaim(data);
     if (claim === null) return this.refuse(packet);
     this.#takeover.identity = claim;
     this.#context.hold.areMovesLogged = claim.logsMoves === true;
     this.#mayReport = claim.takesProgress === true;
-    if (this.#data.remaining > 0) this.#takeover.configText = this.#data.readString();
+    this.#takeover.configText = readConfigAfterClaim(data) ?? this.#takeover.configText;
     if (this.#phase !== 'synced' && this.#phase !== 'serving') return;
     this.#context.storage.history.update(identityOf(claim));
     this.observerMaster?.announceHistory();
@@ -389,17 +384,16 @@ export class Learner
     if (isNew) epochs.accept(epoch);
     this.#epoch = epoch;
     const lastZxid = asZxid(state.lastProcessedZxid);
-    const answer = beginPacket(this.#outbox, PacketType.ackEpoch, lastZxid);
     // A voter whose history ends at the start of its epoch has everything that the epoch began
     // with. A Java leader whose last transaction is older would take that for a longer history and
     // refuse the voter, unless its answer is one that does not count.
     const isVoter = isVoterOf(view.current.config, ensemble.myId);
     const isCounted = isNew && (isVoter || counterOf(lastZxid) !== 0);
-    this.#outbox.writeInt(isCounted ? epochs.currentEpoch : -1);
-    if (config.digestEnabled) {
-      writeDigest(this.#outbox, { hi: state.tree.digest.hi, lo: state.tree.digest.lo });
-    }
-    endPacket(this.#outbox, answer, null);
+    writeAckEpoch(this.#outbox, {
+      lastZxid,
+      currentEpoch: isCounted ? epochs.currentEpoch : -1,
+      digest: config.digestEnabled ? state.tree.digest : null,
+    });
     this.#phase = 'promised';
   }
 
@@ -411,13 +405,14 @@ export class Learner
   }
 
   #handlePacket(packet: ReceivedPacket): void {
-    switch (packet.type) {
+    const known = packet.type as TypeToLearner;
+    switch (known) {
       case PacketType.proposal:
         if (this.#phase === 'serving') this.#context.counters.proposalsReceived++;
-        return this.#broadcast.propose(packet, packet.dataStart);
+        return this.#broadcast.propose(packet);
       case PacketType.inform:
         if (this.#phase === 'serving') this.#context.counters.commitsReceived++;
-        this.#broadcast.propose(packet, packet.dataStart);
+        this.#broadcast.propose(packet);
         return this.#broadcast.commit(packet.zxid);
       case PacketType.commit:
         if (this.#phase === 'serving') this.#context.counters.commitsReceived++;
@@ -425,8 +420,7 @@ export class Learner
       case PacketType.commitAndActivate:
         return this.#broadcast.activate(packet);
       case PacketType.informAndActivate:
-        if (packet.dataEnd - packet.dataStart < 8) return this.refuse(packet);
-        this.#broadcast.propose(packet, packet.dataStart + 8);
+        this.#broadcast.propose(packet);
         return this.#broadcast.activate(packet);
       case PacketType.newLeader:
         return this.#onNewLeader(packet);
@@ -434,25 +428,33 @@ export class Learner
         return this.#onUpToDate(packet);
       case PacketType.ping:
         return this.#onPing(packet);
-      case PacketType.revalidate:
-        if (!this.#forwardedWrites.onRevalidated(dataReader(packet, this.#data)))
-          this.refuse(packet);
-        return;
+      case PacketType.revalidate: {
+        const revalidation = readRevalidation(packet);
+        if (revalidation === null) return this.refuse(packet);
+        return this.#forwardedWrites.onRevalidated(revalidation);
+      }
       case PacketType.sync:
         if (!this.#forwardedWrites.answerSync()) this.refuse(packet);
         return;
-      case handoverPacketType: {
-        const successor = dataReader(packet, this.#data).readLongAsDouble();
+      case PacketType.handover: {
+        const successor = readSuccessor(packet);
         return this.disconnect({ code: 'handedOver', leader: this.#leader, successor }, successor);
       }
+      case PacketType.leaderInfo:
+      case PacketType.claim:
+      case PacketType.diff:
+      case PacketType.trunc:
+      case PacketType.snap:
+        return this.refuse(packet);
       default:
+        known satisfies never;
         return this.refuse(packet);
     }
   }
 
   #onPing(packet: ReceivedPacket): void {
     const { hold, clock } = this.#context;
-    hold.onHeard(clock.monotonicMs() - readOverdueMs(dataReader(packet, this.#data)));
+    hold.onHeard(clock.monotonicMs() - readOverdueMs(packet));
     this.#forwardedWrites.answerPing(packet.zxid);
   }
 
@@ -463,7 +465,7 @@ export class Learner
     if (this.#phase !== 'syncing') return this.refuse(packet);
     const { storage } = this.#context;
     if (epochOf(packet.zxid) !== this.#epoch) return this.refuse(packet);
-    this.#membership.takeNewLeader(packet);
+    this.#membership.takeNewLeader(readNewLeaderConfig(packet), this.#epoch);
     this.#phase = 'persisting';
     storage.barrier((error) => {
       if (this.#phase !== 'persisting') return;

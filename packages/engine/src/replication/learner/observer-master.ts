@@ -13,13 +13,10 @@ import type { LearnerHandlers } from '../learner-master/learner-handlers.ts';
 import { LearnerMaster, type LearnerMasterRole } from '../learner-master/learner-master.ts';
 import { learnerRefusal } from '../learner-master/learner-refusal.ts';
 import type { MemberContext } from '../state/member-context.ts';
-import {
-  beginPacket,
-  endPacket,
-  PacketType,
-  type ReceivedPacket,
-  writeBarePacket,
-} from '../wire/quorum-packet.ts';
+import { writeInform } from '../wire/broadcast-packets.ts';
+import { PacketType } from '../wire/packet-types.ts';
+import { type ReceivedPacket, writeBarePacket } from '../wire/quorum-packet.ts';
+import { type Revalidation, writeRevalidation } from '../wire/session-packets.ts';
 import type { ForwardedWrites, ObserverAnswers } from './forwarded-writes.ts';
 
 export class ObserverMaster implements LearnerMasterRole, TimerListener, ObserverAnswers {
@@ -114,11 +111,7 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener, Observe
     leader: number | null,
   ): void {
     if (this.#observers.hasObservers) {
-      const type = leader === null ? PacketType.inform : PacketType.informAndActivate;
-      const packet = beginPacket(this.#toObservers, type, zxid);
-      if (leader !== null) this.#toObservers.writeLongFromDouble(leader);
-      this.#toObservers.writeBytes(block, start, end);
-      endPacket(this.#toObservers, packet, null);
+      writeInform(this.#toObservers, block, start, end, zxid, leader);
     }
     for (const link of this.#ahead.keys()) {
       if (link.peerLastZxid <= zxid) this.#synchronise(link);
@@ -132,34 +125,9 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener, Observe
   }
 
   /** See `ObserverAnswers`. */
-  answerRevalidation(
-    link: LearnerHandler,
-    sessionHi: number,
-    sessionLo: number,
-    isValid: boolean,
-  ): void {
+  sendRevalidation(link: LearnerHandler, revalidation: Revalidation): void {
     if (link.stage !== LearnerStage.serving) return;
-    const outbox = this.#observers.outboxOf(link);
-    const packet = beginPacket(outbox, PacketType.revalidate, -1);
-    outbox.writeLong(sessionHi, sessionLo);
-    outbox.writeBoolean(isValid);
-    endPacket(outbox, packet, null);
-  }
-
-  /**
-   * See `ObserverAnswers`. Sent as a REVALIDATE with an additional byte, which no leader sends.
-   * Java's observers do not read that byte, and ignore answers that they have not asked for. One
-   * that has asked meanwhile would take this for its answer, so the packet must not say that the
-   * session has expired.
-   */
-  sessionMoved(link: LearnerHandler, sessionHi: number, sessionLo: number): void {
-    if (link.stage !== LearnerStage.serving) return;
-    const outbox = this.#observers.outboxOf(link);
-    const packet = beginPacket(outbox, PacketType.revalidate, -1);
-    outbox.writeLong(sessionHi, sessionLo);
-    outbox.writeBoolean(true);
-    outbox.writeBoolean(true);
-    endPacket(outbox, packet, null);
+    writeRevalidation(this.#observers.outboxOf(link), revalidation);
   }
 
   /**

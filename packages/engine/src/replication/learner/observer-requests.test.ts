@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { JuteError, JuteWriter, OpCode, type Zxid } from '@meerkat/protocol';
 import { defaultEnsembleLimits } from '../../base/limits.ts';
-import { PacketType, type ReceivedPacket } from '../wire/quorum-packet.ts';
+import { PacketType } from '../wire/packet-types.ts';
+import type { ReceivedPacket } from '../wire/quorum-packet.ts';
 import { ObserverRequests } from './observer-requests.ts';
 
 /** A REQUEST that claims the length `size`. */

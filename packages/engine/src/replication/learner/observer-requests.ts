@@ -2,11 +2,9 @@
  * Pending writes of the observers that follow this follower (`ObserverMaster.java`). While they
  * take too many bytes, the follower does not read from its observers.
  */
-import type { OpCode } from '@meerkat/protocol';
 import type { EnsembleLimits } from '../../base/limits.ts';
 import { Queue } from '../../base/queue.ts';
-import { int32At } from '../../transactions/transaction-bytes.ts';
-import { forwardRefusal } from '../wire/forwarded-request.ts';
+import { forwardRefusal, sessionHiOf, sessionLoOf, xidOf } from '../wire/forwarded-request.ts';
 import { PacketIds, type ReceivedPacket } from '../wire/quorum-packet.ts';
 
 export class ObserverRequests {
@@ -40,20 +38,18 @@ export class ObserverRequests {
    * @throws JuteError when its ids do not decode
    */
   refusal(packet: ReceivedPacket): string | null {
-    const { bytes, dataStart } = packet;
     this.#ids.read(packet);
-    const type = int32At(bytes, dataStart + 12) as OpCode;
-    return forwardRefusal(type, int32At(bytes, dataStart), this.#hasExtendedTypes);
+    return forwardRefusal(packet, this.#hasExtendedTypes);
   }
 
   /** Counts a forwarded write until it is committed. */
-  add({ bytes, dataStart, end }: ReceivedPacket): void {
-    const size = end - dataStart;
+  add(packet: ReceivedPacket): void {
+    const size = packet.end - packet.dataStart;
     this.#bytes += size;
     this.#writes.push({
-      sessionHi: int32At(bytes, dataStart),
-      sessionLo: int32At(bytes, dataStart + 4),
-      xid: int32At(bytes, dataStart + 8),
+      sessionHi: sessionHiOf(packet),
+      sessionLo: sessionLoOf(packet),
+      xid: xidOf(packet),
       size,
     });
   }

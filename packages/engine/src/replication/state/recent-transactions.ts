@@ -12,7 +12,8 @@ import { defaultThresholds } from '../../base/thresholds.ts';
 import type { ReplayListener } from '../../database/database.ts';
 import { follows } from '../../storage/log/log-format.ts';
 import { digestIn, type RecordedDigest, typeIn } from '../../transactions/transaction-bytes.ts';
-import { headBytes, PacketType } from '../wire/quorum-packet.ts';
+import { frameProposal } from '../wire/broadcast-packets.ts';
+import { headBytes } from '../wire/quorum-packet.ts';
 
 export class RecentTransactions implements ReplayListener {
   readonly #countMax: number;
@@ -157,12 +158,8 @@ export class RecentTransactions implements ReplayListener {
       this.#blockUsed = 0;
     }
     const at = this.#blockUsed;
-    this.#view.setInt32(at, PacketType.proposal);
-    this.#view.setInt32(at + 4, Math.floor(zxid / two32));
-    this.#view.setInt32(at + 8, zxid | 0);
-    this.#view.setInt32(at + 12, end - start);
     this.#block.set(bytes.subarray(start, end), at + headBytes);
-    this.#view.setInt32(at + length - 4, -1);
+    frameProposal(this.#view, at, zxid, end - start);
     this.#blockUsed = at + length;
     if (this.#tail - this.#head > this.#mask) this.#grow();
     const slot = this.#tail & this.#mask;
@@ -268,4 +265,3 @@ export class RecentTransactions implements ReplayListener {
 
 const capacityFirst = 16;
 const firstBlockBytes = 16 * 1024;
-const two32 = 4294967296;

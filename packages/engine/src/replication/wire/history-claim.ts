@@ -23,13 +23,6 @@ export interface HistoryClaim extends HistoryIdentity {
   readonly takesProgress?: true;
 }
 
-/** The packet with a leader's claim, for learners that have sent theirs. Not in ZooKeeper. */
-export const claimPacketType = 101;
-/** The packet with the id of a leader's successor. Not in ZooKeeper. */
-export const handoverPacketType = 102;
-/** The packet with which a learner reports progress until it serves. Not in ZooKeeper. */
-export const progressPacketType = 103;
-
 /** Parses a claim. Returns null when there is none, or it is not valid. */
 export function parseClaim(text: string | undefined): HistoryClaim | null {
   const fields = text === undefined ? null : parseFields(text);

@@ -3,7 +3,8 @@
 import { assert, JuteError, type Zxid } from '@meerkat/protocol';
 import { defaultThresholds } from '../../base/thresholds.ts';
 import { LongRequest } from './long-request.ts';
-import { headBytes, PacketType, type ReceivedPacket, requestHeadBytes } from './quorum-packet.ts';
+import { PacketType } from './packet-types.ts';
+import { headBytes, type ReceivedPacket, requestHeadBytes } from './quorum-packet.ts';
 
 /** Receives the packets of a stream. */
 export interface PacketReceiver {

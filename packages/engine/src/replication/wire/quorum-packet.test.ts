@@ -3,12 +3,12 @@ import test from 'node:test';
 import { asZxid, type Id, JuteError, JuteReader, JuteWriter, makeZxid } from '@meerkat/protocol';
 import fc from 'fast-check';
 import { PacketReader, type PacketReceiver } from './packet-reader.ts';
+import { PacketType } from './packet-types.ts';
 import {
   beginPacket,
   dataReader,
   endPacket,
   PacketIds,
-  PacketType,
   type ReceivedPacket,
   readPacketIds,
   writeBarePacket,

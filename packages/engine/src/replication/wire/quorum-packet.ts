@@ -1,35 +1,14 @@
 /**
  * The packets between leaders and learners (`QuorumPacket` of zookeeper.jute, `Leader.java`): int
- * type, long zxid, buffer data, vector of ids, without a length in front.
+ * type, long zxid, buffer data, vector of ids, without a length in front. `packet-types.ts` lists
+ * them.
  */
 import { type Id, JuteReader, type JuteWriter, type Zxid } from '@meerkat/protocol';
-
-/** Packet types (the constants of `Leader.java`). */
-export const PacketType = {
-  request: 1,
-  proposal: 2,
-  ack: 3,
-  commit: 4,
-  ping: 5,
-  revalidate: 6,
-  sync: 7,
-  inform: 8,
-  commitAndActivate: 9,
-  newLeader: 10,
-  followerInfo: 11,
-  upToDate: 12,
-  diff: 13,
-  trunc: 14,
-  snap: 15,
-  observerInfo: 16,
-  leaderInfo: 17,
-  ackEpoch: 18,
-  informAndActivate: 19,
-} as const;
-export type PacketType = (typeof PacketType)[keyof typeof PacketType];
+import type { PacketType } from './packet-types.ts';
 
 /** A complete packet. Its bytes are valid during the call only. */
 export interface ReceivedPacket {
+  /** A `PacketType`, or any other number that a peer has sent. */
   type: number;
   zxid: Zxid;
   /** The data is `bytes[dataStart, dataEnd)`; `dataStart` is -1 when it is null. */
@@ -88,8 +67,16 @@ export function readPacketIds(packet: ReceivedPacket): Id[] {
   return ids;
 }
 
+/** Size of the data of a packet; 0 when it is null. */
+export function dataBytesOf({ dataStart, dataEnd }: ReceivedPacket): number {
+  return dataEnd - dataStart;
+}
+
 /** Resets `reader` to the data of a packet; to no bytes when the data is null. */
-export function dataReader(packet: ReceivedPacket, reader: JuteReader): JuteReader {
+export function dataReader(
+  packet: ReceivedPacket,
+  reader: JuteReader = new JuteReader(),
+): JuteReader {
   return packet.dataStart === -1
     ? reader.reset(none, 0, 0)
     : reader.reset(packet.bytes, packet.dataStart, packet.dataEnd);
@@ -98,24 +85,33 @@ export function dataReader(packet: ReceivedPacket, reader: JuteReader): JuteRead
 /** Writes a packet without data and ids. */
 export function writeBarePacket(writer: JuteWriter, type: PacketType, zxid: number): void {
   const at = writer.reserve(barePacketBytes);
-  const { view } = writer;
-  view.setInt32(at, type);
-  view.setInt32(at + 4, Math.floor(zxid / two32));
-  view.setInt32(at + 8, zxid | 0);
-  view.setInt32(at + 12, -1);
-  view.setInt32(at + 16, -1);
+  framePacket(writer.view, at, type, zxid, -1);
+}
+
+/**
+ * Writes the head of a packet at `at`, and no ids behind its data.
+ *
+ * @param dataBytes -1 for null
+ */
+export function framePacket(
+  view: DataView,
+  at: number,
+  type: PacketType,
+  zxid: number,
+  dataBytes: number,
+): void {
+  setTypeAndZxid(view, at, type, zxid);
+  view.setInt32(at + 12, dataBytes);
+  view.setInt32(at + headBytes + Math.max(0, dataBytes), -1);
 }
 
 /**
  * Starts a packet. The caller writes the data.
  * @returns the value for `endPacket`
  */
-export function beginPacket(writer: JuteWriter, type: number, zxid: number): number {
+export function beginPacket(writer: JuteWriter, type: PacketType, zxid: number): number {
   const at = writer.reserve(headBytes);
-  const { view } = writer;
-  view.setInt32(at, type);
-  view.setInt32(at + 4, Math.floor(zxid / two32));
-  view.setInt32(at + 8, zxid | 0);
+  setTypeAndZxid(writer.view, at, type, zxid);
   return at;
 }
 
@@ -128,6 +124,12 @@ export function endPacket(writer: JuteWriter, start: number, ids: readonly Id[] 
     writer.writeString(scheme);
     writer.writeString(id);
   }
+}
+
+function setTypeAndZxid(view: DataView, at: number, type: PacketType, zxid: number): void {
+  view.setInt32(at, type);
+  view.setInt32(at + 4, Math.floor(zxid / two32));
+  view.setInt32(at + 8, zxid | 0);
 }
 
 /** Type (4), zxid (8), length of the data (4). */

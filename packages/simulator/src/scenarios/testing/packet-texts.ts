@@ -87,9 +87,6 @@ function epochOf(zxid: number): number {
 
 const peerStates = ['looking', 'following', 'leading', 'observing'];
 const sessionAndXidBytes = 12;
-const packetNames = new Map<number, string>([
-  ...Object.entries(PacketType).map(([name, type]) => [type, name.toUpperCase()] as const),
-  [101, 'CLAIM'],
-  [102, 'HANDOVER'],
-  [103, 'PROGRESS'],
-]);
+const packetNames = new Map<number, string>(
+  Object.entries(PacketType).map(([name, type]) => [type, name.toUpperCase()]),
+);

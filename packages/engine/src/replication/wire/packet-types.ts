@@ -1,0 +1,96 @@
+/**
+ * All packets between a leader and its learners. An observer master is a leader here. The numbers
+ * below 100 are the constants of `Leader.java`. The others are not in ZooKeeper, and go only to a
+ * member whose claim shows that it understands them.
+ *
+ * ```
+ * learner                                leader
+ * FOLLOWERINFO or OBSERVERINFO  ──────>
+ *                               <──────  LEADERINFO
+ * ACKEPOCH                      ──────>
+ *                               <──────  [CLAIM], DIFF or TRUNC or SNAP, the history, NEWLEADER
+ * ACK                           ──────>
+ *                               <──────  UPTODATE
+ * ACK, REQUEST, ...             <─────>  PROPOSAL, COMMIT, ...
+ * ```
+ *
+ * Data in brackets is an addition of Meerkat, behind the bytes that ZooKeeper reads. A packet
+ * without data is written by `writeBarePacket`. The others have their writer and reader in the file
+ * that is named above them.
+ */
+
+/** From a learner to its leader. Received by `LearnerHandler`. */
+const toLeader = {
+  // sync-packets.ts
+  /** Zxid: start of the accepted epoch. Data: id, protocol, config version, [schemes, claim]. */
+  followerInfo: 11,
+  /** The same from an observer. */
+  observerInfo: 16,
+  /** Accepts the epoch. Zxid: the learner's last. Data: its current epoch or -1, [digest]. */
+  ackEpoch: 18,
+  /** The learner has received or stored more of the history. Zxid: 0. Data: empty. */
+  progress: 103,
+
+  // broadcast-packets.ts
+  /** Zxid: a durable proposal; the start of the epoch for NEWLEADER and UPTODATE. No data. */
+  ack: 3,
+
+  // forwarded-request.ts
+  /** A write or sync of a client. Zxid: -1. Data: session, xid, opcode, record. Has its ids. */
+  request: 1,
+
+  // session-packets.ts
+  /** Answers a PING, with its zxid. Data: id and timeout of each session that was active. */
+  ping: 5,
+  /** Asks whether a session lives, and moves it here. Zxid: -1. Data: its id and timeout. */
+  revalidate: 6,
+} as const;
+
+/** From a leader to a learner. Received by `Learner`. */
+const toLearner = {
+  // sync-packets.ts
+  /** Proposes the epoch. Zxid: its start. Data: protocol. */
+  leaderInfo: 17,
+  /** Identifies the history. Zxid: 0. Data: claim; before a sync also the config of NEWLEADER. */
+  claim: 101,
+  /** The learner keeps its history. Zxid: the leader's last commit. Data: empty. */
+  diff: 13,
+  /** The learner cuts its history after the zxid. Data: [digest there]. */
+  trunc: 14,
+  /** A snapshot of the zxid follows (`snapshot-stream.ts`). Data: [last shared zxid]. */
+  snap: 15,
+  /** The history is complete. Zxid: start of the epoch. Data: config. */
+  newLeader: 10,
+  /** A quorum has the history, so the learner may serve. Zxid: -1. No data. */
+  upToDate: 12,
+
+  // broadcast-packets.ts
+  /** To followers, and in a history. Zxid and data: a transaction. */
+  proposal: 2,
+  /** Zxid: the oldest proposal. No data. */
+  commit: 4,
+  /** PROPOSAL and COMMIT in one, to observers. */
+  inform: 8,
+  /** The COMMIT of a reconfiguration. Data: id of the next leader. */
+  commitAndActivate: 9,
+  /** The INFORM of a reconfiguration. Data: id of the next leader, transaction. */
+  informAndActivate: 19,
+  /** The learner has to follow a successor. Zxid: 0. Data: its id. */
+  handover: 102,
+
+  // forwarded-request.ts
+  /** Answers the oldest sync: all earlier proposals are committed. Zxid: 0. No data. */
+  sync: 7,
+
+  // session-packets.ts
+  /** Zxid: the leader's last. Data: [for how long reports of sessions are overdue]. */
+  ping: 5,
+  /** Answers a REVALIDATE. Zxid: -1. Data: session, whether it lives, [whether it has moved]. */
+  revalidate: 6,
+} as const;
+
+export type TypeToLeader = (typeof toLeader)[keyof typeof toLeader];
+export type TypeToLearner = (typeof toLearner)[keyof typeof toLearner];
+
+export const PacketType: typeof toLeader & typeof toLearner = { ...toLeader, ...toLearner };
+export type PacketType = TypeToLeader | TypeToLearner;
