@@ -10,7 +10,6 @@ import { isVoter } from '../../quorum/quorum-config.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
 import type { LearnerHandlers } from '../learner-master/learner-handlers.ts';
 import type { MemberContext } from '../state/member-context.ts';
-import { writeHandover } from '../wire/broadcast-packets.ts';
 
 /** Why a member cannot hand its leadership over. */
 export type HandoverRefusal =
@@ -112,8 +111,7 @@ export class Handover implements TimerListener {
     this.successor = successor;
     for (const link of this.#learners.all()) {
       if (link.stage !== LearnerStage.serving || link.claim?.takesHandover !== true) continue;
-      link.isSentAway = true;
-      writeHandover(this.#learners.outboxOf(link), successor);
+      link.sendAway(successor);
     }
   }
 }

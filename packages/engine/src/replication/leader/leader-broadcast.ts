@@ -118,13 +118,7 @@ export class LeaderBroadcast implements ProposalListener {
     this.#hasResigned = leader !== ensemble.myId || this.#membership.hasMoved;
     state.outstanding.clear();
     this.#pipeline = new WritePipeline(state, log, applier, intake, this);
-    this.#requests = new LearnerRequests(
-      this.#context,
-      this.#links,
-      this.#pipeline,
-      this.#rounds,
-      this,
-    );
+    this.#requests = new LearnerRequests(this.#context, this.#pipeline, this.#rounds, this);
     intake.usePipeline(this.#pipeline);
     intake.isServing = ensemble.leaderServes;
     duties.start();
@@ -133,12 +127,8 @@ export class LeaderBroadcast implements ProposalListener {
   /** Lets a learner serve (UPTODATE). It gets all later commits. */
   startServing(link: LearnerHandler): void {
     const { recent } = this.#context;
-    link.stage = LearnerStage.serving;
-    link.askedRound = this.#rounds.sent;
-    link.answeredRound = this.#rounds.sent;
-    link.joinedRound = this.#rounds.sent;
-    if (recent.hasCommitted) link.ackFromZxid = recent.zxidOf(recent.committedEnd - 1);
-    writeBarePacket(this.#links.outboxOf(link), PacketType.upToDate, -1);
+    const committedZxid = recent.hasCommitted ? recent.zxidOf(recent.committedEnd - 1) : asZxid(0);
+    link.sendUpToDate(this.#rounds.sent, committedZxid);
   }
 
   /** See `ProposalListener`: proposes a transaction that is in the log. */
@@ -252,7 +242,7 @@ export class LeaderBroadcast implements ProposalListener {
     for (const link of this.#links.all()) {
       if (link.stage === LearnerStage.serving) {
         this.#master.ping(link, newest);
-        link.askedRound = this.#rounds.sent;
+        link.onAsked(this.#rounds.sent);
       }
     }
   }

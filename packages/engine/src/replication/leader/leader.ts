@@ -277,7 +277,6 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
 
   onSynced(link: LearnerHandler): void {
     this.#master.endSynchronising(link);
-    link.ackedZxid = makeZxid(this.epoch, 0);
     this.#laterEpochs.onJoined(link.sid);
     this.#context.trust.hearLearner(link.sid, null);
     this.#history.recordJoined();
@@ -547,7 +546,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
   }
 
   #startServing(link: LearnerHandler): void {
-    if (link.mayHaveGap) {
+    if (this.#master.keepsGap(link)) {
       return this.onBroken(
         link,
         'its log was ahead of the leader, and it gets a snapshot next time',

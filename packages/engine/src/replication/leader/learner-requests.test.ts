@@ -7,7 +7,6 @@ import { quorumVerifierOf } from '../../quorum/quorum-verifier.ts';
 import { QuorumView } from '../../quorum/quorum-view.ts';
 import type { WritePipeline } from '../../requests/writes/write-pipeline.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
-import type { LearnerHandlers } from '../learner-master/learner-handlers.ts';
 import type { MemberContext } from '../state/member-context.ts';
 import { PacketType } from '../wire/packet-types.ts';
 import type { ReceivedPacket } from '../wire/quorum-packet.ts';
@@ -21,7 +20,12 @@ const view = new QuorumView(quorumVerifierOf(parseQuorumConfig(members.join('\n'
 class World {
   readonly recent = { outstandingBytes: 0, outstandingCount: 0, newestZxid: 0 };
   readonly outbox = new JuteWriter(64);
-  readonly link = { sid: 2, type: 'participant', stage: LearnerStage.serving } as LearnerHandler;
+  readonly link = {
+    sid: 2,
+    type: 'participant',
+    stage: LearnerStage.serving,
+    outbox: this.outbox,
+  } as LearnerHandler;
   prepared = 0;
   /** The requests that failed at once, by error code. */
   readonly failed: ErrorCode[] = [];
@@ -36,13 +40,12 @@ class World {
       view,
       state: { onWriteRefused: () => {} },
     } as unknown as MemberContext;
-    const links = { outboxOf: () => this.outbox } as unknown as LearnerHandlers;
     const pipeline = {
       prepareForwarded: () => this.prepared++,
       prepare: (_request: unknown, _reader: unknown, _wallMs: number, error: ErrorCode) =>
         this.failed.push(error),
     } as unknown as WritePipeline;
-    this.requests = new LearnerRequests(context, links, pipeline, new QuorumRounds(), {
+    this.requests = new LearnerRequests(context, pipeline, new QuorumRounds(), {
       logMove() {},
     });
   }
@@ -116,7 +119,7 @@ test('a sync waits for the commits of earlier proposals, even when its round is 
 test('a disconnected learner gets no answers and does not delay those of others', () => {
   const world = new World();
   world.take(OpCode.sync);
-  world.link.stage = LearnerStage.closed;
+  Object.assign(world.link, { stage: LearnerStage.closed });
   world.requests.beforeCommit(7 as Zxid);
   assert.equal(world.answers, 0);
 });

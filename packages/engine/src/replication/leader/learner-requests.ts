@@ -8,12 +8,7 @@ import { Queue } from '../../base/queue.ts';
 import type { ProposalListener, WritePipeline } from '../../requests/writes/write-pipeline.ts';
 import { newWriteRequest, type WriteRequest } from '../../requests/writes/write-route.ts';
 import { RevalidationQueue } from '../../sessions/revalidation-queue.ts';
-import {
-  type LearnerHandler,
-  LearnerStage,
-  type WaitingSyncs,
-} from '../learner-master/learner-handler.ts';
-import type { LearnerHandlers } from '../learner-master/learner-handlers.ts';
+import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
 import type { MemberContext } from '../state/member-context.ts';
 import {
   forwardRefusal,
@@ -31,7 +26,6 @@ import type { QuorumRounds } from './quorum-rounds.ts';
 
 export class LearnerRequests {
   readonly #context: MemberContext;
-  readonly #links: LearnerHandlers;
   readonly #pipeline: WritePipeline;
   readonly #data = new JuteReader();
   readonly #request: WriteRequest;
@@ -40,12 +34,13 @@ export class LearnerRequests {
   readonly #proposals: Pick<ProposalListener, 'logMove'>;
   /** Answers to learners that wait for transactions or a round, in order. */
   readonly #waiting: Queue<WaitingAnswer> = new Queue();
+  /** The newest of them that is for syncs, by learner. */
+  readonly #lastSyncs = new Map<LearnerHandler, WaitingAnswer>();
   /** Learners that ask about sessions whose closeSession is not committed yet. */
   readonly #closingSessions: RevalidationQueue<LearnerHandler> = new RevalidationQueue();
 
   constructor(
     context: MemberContext,
-    links: LearnerHandlers,
     pipeline: WritePipeline,
     rounds: QuorumRounds,
     proposals: Pick<ProposalListener, 'logMove'>,
@@ -53,7 +48,6 @@ export class LearnerRequests {
     this.#proposals = proposals;
     this.#rounds = rounds;
     this.#context = context;
-    this.#links = links;
     this.#pipeline = pipeline;
     this.#request = newWriteRequest();
   }
@@ -175,7 +169,7 @@ export class LearnerRequests {
       this.#answer({ link, zxid, round, question, count: 1 });
       return null;
     }
-    const { lastSync } = link;
+    const lastSync = this.#lastSyncs.get(link);
     if (question === null && lastSync?.zxid === zxid && lastSync.round === round) {
       lastSync.count++;
       return null;
@@ -185,7 +179,7 @@ export class LearnerRequests {
     }
     const waiting = { link, zxid, round, question, count: 1 };
     this.#waiting.push(waiting);
-    if (question === null) link.lastSync = waiting;
+    if (question === null) this.#lastSyncs.set(link, waiting);
     return null;
   }
 
@@ -206,7 +200,7 @@ export class LearnerRequests {
       const first = this.#waiting.first;
       if (first === undefined || first.zxid > zxid || first.round > round) return;
       this.#waiting.shift();
-      if (first.link.lastSync === first) first.link.lastSync = null;
+      if (this.#lastSyncs.get(first.link) === first) this.#lastSyncs.delete(first.link);
       this.#answer(first);
     }
   }
@@ -214,7 +208,7 @@ export class LearnerRequests {
   #answer({ link, question, count }: WaitingAnswer): void {
     if (link.stage !== LearnerStage.serving) return;
     if (question !== null) return this.#answerQuestion(link, question);
-    const outbox = this.#links.outboxOf(link);
+    const { outbox } = link;
     for (let i = 0; i < count; i++) writeBarePacket(outbox, PacketType.sync, 0);
   }
 
@@ -242,7 +236,7 @@ export class LearnerRequests {
   ): void {
     if (link.stage !== LearnerStage.serving) return;
     const verdict = lives ? 'lives' : 'expired';
-    writeRevalidation(this.#links.outboxOf(link), { sessionHi, sessionLo, verdict });
+    writeRevalidation(link.outbox, { sessionHi, sessionLo, verdict });
   }
 
   /** Starts to track a session that a learner's client creates. */
@@ -278,8 +272,13 @@ interface SessionQuestion {
  * A pending answer: to one revalidation, or to a number of syncs. Syncs are only counted, so that
  * clients cannot fill memory with them.
  */
-interface WaitingAnswer extends WaitingSyncs {
+interface WaitingAnswer {
   readonly link: LearnerHandler;
+  /** The zxid that has to be committed; 0 for none. */
+  readonly zxid: number;
+  /** The round that has to be confirmed; 0 for none. */
+  readonly round: number;
+  count: number;
   /** Null for syncs. */
   readonly question: SessionQuestion | null;
 }

@@ -14,6 +14,11 @@ export class JavaLogs {
   readonly #context: MemberContext;
   /** By voter: the end of its log, as it has acknowledged it to this leader. */
   readonly #ends = new Map<number, Zxid>();
+  /**
+   * By connection: the zxid that is certainly on the learner's disk once it has acknowledged
+   * NEWLEADER; null when its log may keep a gap.
+   */
+  readonly #durable = new Map<LearnerHandler, Zxid | null>();
 
   constructor(context: MemberContext) {
     this.#context = context;
@@ -30,16 +35,25 @@ export class JavaLogs {
 
   /** Records that a learner is sent this member's history, as a snapshot or not. */
   onSynchronising(link: LearnerHandler, isSnapshot: boolean): void {
-    link.syncedZxid = asZxid(this.#context.state.lastProcessedZxid);
-    const isAhead = link.peerLastZxid > link.syncedZxid;
-    link.mayHaveGap = (isAhead || !isSnapshot) && this.#mayHaveGap(link);
-    link.durableZxid = isAhead || isSnapshot ? link.syncedZxid : link.peerLastZxid;
+    const syncedZxid = asZxid(this.#context.state.lastProcessedZxid);
+    const isAhead = link.peerLastZxid > syncedZxid;
+    const keepsGap = (isAhead || !isSnapshot) && this.#mayHaveGap(link);
+    const durableZxid = isAhead || isSnapshot ? syncedZxid : link.peerLastZxid;
+    this.#durable.set(link, keepsGap ? null : durableZxid);
+  }
+
+  /** Whether a learner's log may have a gap that its synchronisation does not close. */
+  keepsGap(link: LearnerHandler): boolean {
+    return this.#durable.get(link) === null;
   }
 
   /** Keeps what a learner has acknowledged, for its next connection. */
   onDisconnected(link: LearnerHandler): void {
-    const { sid, stage, ackedZxid, durableZxid } = link;
-    if (stage < LearnerStage.synced || link.mayHaveGap || !this.#context.view.isVoter(sid)) return;
+    const { sid, stage, ackedZxid } = link;
+    const durableZxid = this.#durable.get(link) ?? null;
+    this.#durable.delete(link);
+    if (stage < LearnerStage.synced || durableZxid === null) return;
+    if (!this.#context.view.isVoter(sid)) return;
     // Java 3.8 acknowledges NEWLEADER before a DIFF is on disk, so only later ACKs count.
     const loggedZxid = counterOf(ackedZxid) === 0 ? 0 : ackedZxid;
     this.#ends.set(sid, asZxid(Math.max(durableZxid, loggedZxid)));

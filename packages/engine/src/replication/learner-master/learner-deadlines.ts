@@ -7,9 +7,19 @@ import type { Zxid } from '@meerkat/protocol';
 import type { EnsembleConfig } from '../../base/ensemble-config.ts';
 import { type LearnerHandler, LearnerStage } from './learner-handler.ts';
 
+interface LearnerTimes {
+  /** The tick by which the learner has to send something. */
+  deadlineTick: number;
+  lastHeardHalfTick: number;
+  /** The last proposal when its progress was last checked, and the tick of that check. */
+  paceZxid: number;
+  paceTick: number;
+}
+
 export class LearnerDeadlines {
   readonly #syncLimitTicks: number;
   readonly #initLimitTicks: number;
+  readonly #times = new WeakMap<LearnerHandler, LearnerTimes>();
   #tick = 0;
   #halfTicks = 0;
 
@@ -40,7 +50,7 @@ export class LearnerDeadlines {
 
   /** Records that a learner has sent something. */
   onHeard(link: LearnerHandler): void {
-    link.lastHeardHalfTick = this.#halfTicks;
+    this.#timesOf(link).lastHeardHalfTick = this.#halfTicks;
     if (link.stage >= LearnerStage.synced) this.extend(link);
   }
 
@@ -54,18 +64,19 @@ export class LearnerDeadlines {
 
   /** Number of half ticks that have ended since a learner has sent something. */
   silentHalfTicks(link: LearnerHandler): number {
-    return this.#halfTicks - link.lastHeardHalfTick;
+    return this.#halfTicks - this.#timesOf(link).lastHeardHalfTick;
   }
 
   /** Extends the deadline of a learner that connects, makes progress or sends something. */
   extend(link: LearnerHandler): void {
     const isSettled = link.stage >= LearnerStage.synced;
-    link.deadlineTick = this.#tick + (isSettled ? this.#syncLimitTicks : this.#initLimitTicks);
+    this.#timesOf(link).deadlineTick =
+      this.#tick + (isSettled ? this.#syncLimitTicks : this.#initLimitTicks);
   }
 
   /** Starts to expect acknowledgements of proposals from a learner that serves. */
   beginPace(link: LearnerHandler): void {
-    link.paceTick = this.#tick;
+    this.#timesOf(link).paceTick = this.#tick;
   }
 
   /**
@@ -74,14 +85,24 @@ export class LearnerDeadlines {
    * @param newestZxid the last proposal
    */
   overdueText(link: LearnerHandler, newestZxid: Zxid): string | null {
-    if (this.#tick > link.deadlineTick) return 'it has sent nothing within its time limit';
+    const times = this.#timesOf(link);
+    if (this.#tick > times.deadlineTick) return 'it has sent nothing within its time limit';
     if (link.stage !== LearnerStage.serving || link.type !== 'participant') return null;
-    if (link.ackedZxid >= link.paceZxid || link.paceZxid <= link.ackFromZxid) {
-      link.paceZxid = newestZxid;
-      link.paceTick = this.#tick;
+    if (link.ackedZxid >= times.paceZxid || times.paceZxid <= link.ackFromZxid) {
+      times.paceZxid = newestZxid;
+      times.paceTick = this.#tick;
       return null;
     }
-    const isLate = this.#tick - link.paceTick > this.#syncLimitTicks;
+    const isLate = this.#tick - times.paceTick > this.#syncLimitTicks;
     return isLate ? 'it does not acknowledge proposals' : null;
+  }
+
+  #timesOf(link: LearnerHandler): LearnerTimes {
+    let times = this.#times.get(link);
+    if (times === undefined) {
+      times = { deadlineTick: 0, lastHeardHalfTick: 0, paceZxid: 0, paceTick: 0 };
+      this.#times.set(link, times);
+    }
+    return times;
   }
 }

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { JuteError, JuteWriter } from '@meerkat/protocol';
+import { asZxid, InvariantError, JuteError, JuteWriter } from '@meerkat/protocol';
 import type { Clock, PeerNetwork, TimerListener } from '../../base/ports.ts';
 import { PacketType } from '../wire/packet-types.ts';
 import { writeBarePacket } from '../wire/quorum-packet.ts';
+import { writeAckEpoch, writeLearnerInfo, zabVersion } from '../wire/sync-packets.ts';
 import { LearnerHandler, type LearnerHandlerEvents, LearnerStage } from './learner-handler.ts';
 
 /** A network that accepts everything or nothing. */
@@ -37,6 +38,7 @@ function linkOf(
   network: Network,
   events: Partial<LearnerHandlerEvents>,
   unsentBytesMax = 1000,
+  toFollowers = new JuteWriter(),
 ): LearnerHandler {
   const limits = {
     dataBytesMax: 1000,
@@ -52,19 +54,65 @@ function linkOf(
     address,
     network,
     limits,
-    unsentBytesMax,
+    { toFollowers, toObservers: new JuteWriter(), unsentBytesMax },
     events as LearnerHandlerEvents,
   );
 }
 
+const epochZxid = asZxid(2 ** 32);
+
+/** Returns the handler of a follower that has acknowledged NEWLEADER. */
+function syncedLink(network: Network, toFollowers?: JuteWriter): LearnerHandler {
+  const events: Partial<LearnerHandlerEvents> = {
+    epochZxid,
+    onHello: (link) => {
+      link.sendEpoch(1);
+      return null;
+    },
+    onEpochAccepted: (link) => link.sendNewLeader(epochZxid, '', asZxid(0)),
+    onSynced: () => {},
+  };
+  const link = linkOf(network, events, 1000, toFollowers);
+  const packets = new JuteWriter();
+  writeLearnerInfo(packets, { ...link.info, sid: 2, protocolVersion: zabVersion });
+  writeAckEpoch(packets, { lastZxid: asZxid(0), currentEpoch: 0, digest: null });
+  writeBarePacket(packets, PacketType.ack, epochZxid);
+  link.received(packets.bytes, 0, packets.length);
+  return link;
+}
+
+test('a role can neither skip nor repeat a stage, and a closed handler stays closed', () => {
+  assert.throws(() => linkOf(new Network(), {}).sendUpToDate(), InvariantError);
+  const link = syncedLink(new Network());
+  assert.equal(link.stage, LearnerStage.synced);
+  assert.throws(() => link.sendEpoch(2), InvariantError);
+  link.close();
+  link.sendUpToDate();
+  assert.deepEqual([link.stage, link.isForwarding], [LearnerStage.closed, false]);
+});
+
+test('a follower gets the shared packets after NEWLEADER, in order with its own', () => {
+  const network = new Network();
+  const shared = new JuteWriter();
+  shared.writeByte(1);
+  const link = syncedLink(network, shared);
+  shared.writeByte(2);
+  link.outbox.writeByte(3);
+  shared.writeByte(4);
+  link.flush();
+  // NEWLEADER ends with -1 for its ids.
+  assert.deepEqual([...(network.sent[0]?.subarray(-4) ?? [])], [0xff, 2, 3, 4]);
+});
+
 test('an answer without a PING confirms no later round', () => {
-  const link = linkOf(new Network(), {});
-  link.stage = LearnerStage.serving;
+  const link = syncedLink(new Network());
+  link.sendUpToDate();
   const pings = new JuteWriter(64);
   for (let i = 0; i < 5; i++) writeBarePacket(pings, PacketType.ping, 0);
   link.received(pings.bytes, 0, pings.length);
   assert.equal(link.answeredRound, 0);
-  link.askedRound = 2;
+  link.onAsked(1);
+  link.onAsked(2);
   link.received(pings.bytes, 0, pings.length);
   assert.equal(link.answeredRound, 2);
 });

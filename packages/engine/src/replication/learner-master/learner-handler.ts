@@ -1,20 +1,21 @@
 /**
  * The leader's end of the connection to one learner (`LearnerHandler.java`). Owns the learner's
- * stage and the order of all packets to it. Requests and acknowledgements are handled by the role
- * (`LearnerHandlerEvents`).
+ * stage and all that it has said about itself. Requests and acknowledgements are handled by the
+ * role (`LearnerHandlerEvents`).
  */
-import { formatZxid, JuteError, JuteWriter, type Zxid } from '@meerkat/protocol';
 import {
-  type Clock,
-  DiskError,
-  type NetworkAddress,
-  type PeerNetwork,
-  type PeerStreamId,
-} from '../../base/ports.ts';
+  assert,
+  asZxid,
+  formatZxid,
+  JuteError,
+  type JuteWriter,
+  type Zxid,
+} from '@meerkat/protocol';
+import type { Clock, NetworkAddress, PeerNetwork, PeerStreamId } from '../../base/ports.ts';
 import { WaitingTime } from '../../base/waiting-time.ts';
 import type { LearnerType } from '../../quorum/member.ts';
-import { StorageError } from '../../storage/index.ts';
 import type { TreeDigest } from '../../transactions/transaction-bytes.ts';
+import { writeHandover } from '../wire/broadcast-packets.ts';
 import { isWholeRequest } from '../wire/forwarded-request.ts';
 import type { HistoryClaim } from '../wire/history-claim.ts';
 import {
@@ -23,15 +24,17 @@ import {
   type PacketReceiver,
 } from '../wire/packet-reader.ts';
 import { PacketType, type TypeToLeader } from '../wire/packet-types.ts';
-import type { ReceivedPacket } from '../wire/quorum-packet.ts';
+import { type ReceivedPacket, writeBarePacket } from '../wire/quorum-packet.ts';
 import { readPingAnswer, readRevalidate } from '../wire/session-packets.ts';
 import {
+  type LearnerInfo,
   readAckEpoch,
   readLearnerInfo,
   writeLeaderInfo,
+  writeNewLeader,
   zabVersion,
 } from '../wire/sync-packets.ts';
-import { StreamSlices } from './stream-slices.ts';
+import { LearnerOutbox, type SyncStream } from './learner-outbox.ts';
 
 /**
  * The stages of a learner, in order. The phases in `learner.ts` are those of the learner's side.
@@ -79,165 +82,251 @@ export interface LearnerHandlerEvents {
   onBroken(link: LearnerHandler, reason: string): void;
 }
 
-/** Data that is sent piece by piece before all later packets: a snapshot, or logs on disk. */
-export interface SyncStream {
-  /**
-   * Writes the next piece.
-   * @returns false when there is none, also in all later calls
-   */
-  writeNext(outbox: JuteWriter): boolean;
-  close(): void;
+/** The buffers for packets to many learners, and the bound for those that wait for one. */
+export interface LearnerBuffers {
+  /** PROPOSALs and COMMITs of a turn, for all followers. */
+  readonly toFollowers: JuteWriter;
+  /** INFORMs of a turn, for all observers. */
+  readonly toObservers: JuteWriter;
+  /** Bytes that may wait to be sent to one learner. */
+  readonly unsentBytesMax: number;
 }
 
-/** Syncs of a learner that wait for the same event. */
-export interface WaitingSyncs {
-  /** The zxid that has to be committed; 0 for none. */
-  readonly zxid: number;
-  /** The round that has to be confirmed; 0 for none. */
-  readonly round: number;
-  count: number;
-}
-
+/**
+ * Each packet of the handshake advances the stage by one (`#advance`), and `close` ends any stage.
+ * The learner's packets are validated against the stage; the calls of the role are asserted.
+ *
+ * - The learner gets proposals or commits exactly from NEWLEADER until it is closed.
+ * - `ackedZxid` never falls, and names nothing that was not proposed.
+ * - `joinedRound` <= `answeredRound` <= `askedRound`.
+ */
 export class LearnerHandler implements PacketReceiver {
   readonly stream: PeerStreamId;
   readonly address: NetworkAddress;
-  stage: LearnerStage = LearnerStage.hello;
-  /** The server id; negative when the learner has none. */
-  sid = -1;
-  type: LearnerType = 'participant';
-  /** The last epoch that it has accepted. */
-  acceptedEpoch = 0;
-  /** The version of its configuration. */
-  configVersion = 0;
-  /** Its authentication schemes; null when it sends none, like ZooKeeper's learners. */
-  schemes: string | null = null;
-  /** Its claim about its files; null when it makes none, like ZooKeeper's learners. */
-  claim: HistoryClaim | null = null;
-  /** Whether it has lost this history, so that nothing of its files is kept. */
-  isLost = false;
-  /** The last zxid in its log. */
-  peerLastZxid: Zxid = 0 as Zxid;
-  /** The digest of its tree at that zxid; null when it sends none, like ZooKeeper's learners. */
-  peerDigest: TreeDigest | null = null;
-  /** The last committed zxid when it was sent the history. */
-  syncedZxid: Zxid = 0 as Zxid;
-  /** The zxid that is certainly on its disk once it has acknowledged NEWLEADER. */
-  durableZxid: Zxid = 0 as Zxid;
-  /** Whether its log may have a gap that this synchronisation does not close (`java-logs.ts`). */
-  mayHaveGap = false;
-  /** The last zxid that it has acknowledged. */
-  ackedZxid: Zxid = 0 as Zxid;
-  /** The tick by which it has to send something. */
-  deadlineTick = 0;
-  /** Number of its reports of progress. ZooKeeper's learners send none. */
-  progressReports = 0;
-  /**
-   * The last round of PINGs that it was sent. `answeredRound` is the last one that it has answered.
-   */
-  askedRound = 0;
-  answeredRound = 0;
-  /** The last round before it began to serve. It has not answered that one. */
-  joinedRound = 0;
   /** The times until it acknowledges proposals and answers PINGs, for monitoring. */
   readonly ackTime: WaitingTime = new WaitingTime();
   readonly pingTime: WaitingTime = new WaitingTime();
-  /** Its newest unanswered sync; null when there is none. */
-  lastSync: WaitingSyncs | null = null;
-  /** Whether it gets new proposals. */
-  isForwarding = false;
-  /** The last proposal when its progress was last checked, and the tick of that check. */
-  paceZxid: Zxid = 0 as Zxid;
-  paceTick = 0;
-  /**
-   * The last zxid that was committed when it began to serve. It does not acknowledge transactions
-   * up to there.
-   */
-  ackFromZxid: Zxid = 0 as Zxid;
-  /** Bytes of this turn's shared packets that are already in its own buffer. */
-  sharedTaken = 0;
-  /** The half tick in which it last sent something. */
-  lastHeardHalfTick = 0;
-  /** Whether it was told to follow a successor, so that the end of its link is no loss. */
-  isSentAway = false;
-  /** Whether reading from it is paused. */
-  isPaused = false;
-  readonly isRaw = false;
   /** The start of the connection and the numbers of received packets, for monitoring. */
   readonly traffic = { establishedWallMs: 0, packets: 0, requests: 0 };
+  readonly isRaw = false;
   readonly #peers: PeerNetwork;
   readonly #events: LearnerHandlerEvents;
+  readonly #buffers: LearnerBuffers;
   readonly #reader: PacketReader;
-  readonly #unsentBytesMax: number;
+  readonly #outbox: LearnerOutbox;
   readonly #helloBytesMax: number;
-  readonly #streamAheadBytes: number;
-  readonly #slices: StreamSlices;
-  #outbox = new JuteWriter(outboxBytes);
-  #syncStream: SyncStream | null = null;
-  /** Packets that have to wait for the end of the stream. */
-  #queuedPackets: JuteWriter | null = null;
-  /** The older ones of them, in pieces, so that a long queue is never copied or sent at once. */
-  readonly #queuedPieces: Uint8Array[] = [];
-  #queuedPiecesBytes = 0;
-  /** Size of the stream so far; 0 again when the learner has caught up. */
-  #streamedBytes = 0;
+  #stage: LearnerStage = LearnerStage.hello;
+  #info = unknownLearner;
+  #peerLastZxid = asZxid(0);
+  #peerDigest: TreeDigest | null = null;
+  #syncedZxid = asZxid(0);
+  #ackFromZxid = asZxid(0);
+  #ackedZxid = asZxid(0);
+  #joinedRound = 0;
+  #answeredRound = 0;
+  #askedRound = 0;
+  #progressReports = 0;
+  #isSentAway = false;
+  #isPaused = false;
 
   constructor(
     stream: PeerStreamId,
     address: NetworkAddress,
-    { peers, clock }: { readonly peers: PeerNetwork; readonly clock: Clock },
+    ports: { readonly peers: PeerNetwork; readonly clock: Clock },
     limits: LearnerHandlerLimits,
-    unsentBytesMax: number,
+    buffers: LearnerBuffers,
     events: LearnerHandlerEvents,
   ) {
     this.stream = stream;
     this.address = address;
-    this.#peers = peers;
+    this.traffic.establishedWallMs = ports.clock.wallMs();
+    this.#peers = ports.peers;
     this.#events = events;
-    this.#unsentBytesMax = unsentBytesMax;
+    this.#buffers = buffers;
     this.#helloBytesMax = limits.helloBytesMax;
-    this.#streamAheadBytes = limits.streamAheadBytes;
-    this.#slices = new StreamSlices(clock, limits.sliceMs, () => this.onDrained());
     this.#reader = new PacketReader(limits, this);
+    this.#outbox = new LearnerOutbox(stream, ports, limits, {
+      onPauseEnded: () => this.onDrained(),
+      onStreamFailed: (reason) => events.onStreamFailed(this, reason),
+    });
   }
 
-  /** See `PacketReceiver`: holds packets back while the learner is closed or paused. */
+  get stage(): LearnerStage {
+    return this.#stage;
+  }
+
+  /** Its FOLLOWERINFO or OBSERVERINFO. The next four getters are parts of it. */
+  get info(): LearnerInfo {
+    return this.#info;
+  }
+
+  get sid(): number {
+    return this.#info.sid;
+  }
+
+  get type(): LearnerType {
+    return this.#info.type;
+  }
+
+  get acceptedEpoch(): number {
+    return this.#info.acceptedEpoch;
+  }
+
+  get claim(): HistoryClaim | null {
+    return this.#info.claim;
+  }
+
+  /** The last zxid in its log, from ACKEPOCH. */
+  get peerLastZxid(): Zxid {
+    return this.#peerLastZxid;
+  }
+
+  /** The digest of its tree at that zxid; null when it sends none, like ZooKeeper's learners. */
+  get peerDigest(): TreeDigest | null {
+    return this.#peerDigest;
+  }
+
+  /** The last committed zxid when it was sent the history. */
+  get syncedZxid(): Zxid {
+    return this.#syncedZxid;
+  }
+
+  /** The last committed zxid when it began to serve. It acknowledges only later ones. */
+  get ackFromZxid(): Zxid {
+    return this.#ackFromZxid;
+  }
+
+  /** The last zxid that it has acknowledged. */
+  get ackedZxid(): Zxid {
+    return this.#ackedZxid;
+  }
+
+  /** The last round of PINGs before it began to serve. It has not answered that one. */
+  get joinedRound(): number {
+    return this.#joinedRound;
+  }
+
+  get answeredRound(): number {
+    return this.#answeredRound;
+  }
+
+  get askedRound(): number {
+    return this.#askedRound;
+  }
+
+  /** Number of its reports of progress. ZooKeeper's learners send none. */
+  get progressReports(): number {
+    return this.#progressReports;
+  }
+
+  /** Whether it was told to follow a successor, so that the end of its link is no loss. */
+  get isSentAway(): boolean {
+    return this.#isSentAway;
+  }
+
+  /** Whether nothing is read from it, until `resume` or for ever. */
   get isHeld(): boolean {
-    return this.stage === LearnerStage.closed || this.isPaused;
+    return this.#isPaused || this.#isClosed;
+  }
+
+  /** Whether it gets new proposals or commits. */
+  get isForwarding(): boolean {
+    return this.#stage >= LearnerStage.syncing && !this.#isClosed;
   }
 
   /** Whether it may run ZooKeeper: it has sent none of Meerkat's additions to the handshake. */
   get isJava(): boolean {
-    return this.schemes === null && this.peerDigest === null;
+    return this.#info.schemes === null && this.#peerDigest === null;
+  }
+
+  /** See `LearnerOutbox`. */
+  get isStreaming(): boolean {
+    return this.#outbox.isStreaming;
+  }
+
+  /** Whether the learner reports its progress, and has not read all that followed its history. */
+  get isCatchingUp(): boolean {
+    return this.#progressReports > 0 && this.#outbox.streamedBytes > 0;
+  }
+
+  get unsentBytes(): number {
+    return this.#outbox.unsentBytes;
+  }
+
+  /** The buffer for the next packet to this learner. */
+  get outbox(): JuteWriter {
+    return this.#outbox.writer();
+  }
+
+  /** Sends LEADERINFO. */
+  sendEpoch(epoch: number): void {
+    this.#advance(LearnerStage.ackEpoch);
+    writeLeaderInfo(this.outbox, epoch);
+  }
+
+  /** Sends the history before all packets that are written from now on. */
+  startStream(stream: SyncStream): void {
+    this.#outbox.startStream(stream);
+  }
+
+  /** Sends NEWLEADER behind the history up to `syncedZxid`, and then all new transactions. */
+  sendNewLeader(epochZxid: Zxid, configText: string, syncedZxid: Zxid): void {
+    this.#advance(LearnerStage.syncing);
+    this.#syncedZxid = syncedZxid;
+    writeNewLeader(this.outbox, epochZxid, configText);
+    if (this.#isClosed) return;
+    const { toFollowers, toObservers } = this.#buffers;
+    this.#outbox.subscribe(this.type === 'participant' ? toFollowers : toObservers);
+  }
+
+  /** Sends UPTODATE. An observer master counts neither rounds nor acknowledgements. */
+  sendUpToDate(lastRound = 0, committedZxid: Zxid = asZxid(0)): void {
+    this.#advance(LearnerStage.serving);
+    this.#joinedRound = lastRound;
+    this.#answeredRound = lastRound;
+    this.#askedRound = lastRound;
+    this.#ackFromZxid = committedZxid;
+    writeBarePacket(this.outbox, PacketType.upToDate, -1);
+  }
+
+  /** Records that the PING of a round was written. Answers are matched by counting them. */
+  onAsked(round: number): void {
+    assert(round === this.#askedRound + 1, 'a learner gets every round', round, this.#askedRound);
+    this.#askedRound = round;
+  }
+
+  /** Tells the learner to follow `successor`. */
+  sendAway(successor: number): void {
+    this.#isSentAway = true;
+    writeHandover(this.outbox, successor);
+  }
+
+  /** Closes the connection without further events. */
+  close(): void {
+    if (this.#isClosed) return;
+    this.#stage = LearnerStage.closed;
+    this.#outbox.close();
+    this.#peers.destroy(this.stream);
   }
 
   /** Stops reading until `resume`. */
   pause(): void {
     if (this.isHeld) return;
-    this.isPaused = true;
+    this.#isPaused = true;
     this.#peers.setReading(this.stream, false);
   }
 
   /** Resumes reading, starting with the bytes that arrived before the pause. */
   resume(): void {
-    if (!this.isPaused || this.stage === LearnerStage.closed) return;
-    this.isPaused = false;
+    if (!this.#isPaused || this.#isClosed) return;
+    this.#isPaused = false;
     this.received(none, 0, 0);
     if (!this.isHeld) this.#peers.setReading(this.stream, true);
   }
 
-  /** The buffer for the next packet to this learner. */
-  get outbox(): JuteWriter {
-    return this.#queuedPackets ?? this.#outbox;
-  }
-
-  /** Whether a stream is being sent, or the packets that have waited for it. */
-  get isStreaming(): boolean {
-    return this.#syncStream !== null;
-  }
-
   /** Handles received bytes. Malformed ones affect this learner only. */
   received(bytes: Uint8Array, start: number, end: number): void {
-    if (this.stage === LearnerStage.closed) return;
+    if (this.#isClosed) return;
     try {
       this.#reader.push(bytes, start, end);
     } catch (error) {
@@ -245,7 +334,7 @@ export class LearnerHandler implements PacketReceiver {
       this.#events.onBroken(this, `it sent a malformed packet: ${error.message}`);
     }
     const { keptBytes } = this.#reader;
-    if (this.#isLimitedToShortPackets && keptBytes > this.#helloBytesMax) {
+    if (this.#stage < LearnerStage.synced && keptBytes > this.#helloBytesMax) {
       this.#events.onBroken(this, `it sent a packet of more than ${keptBytes} bytes too early`);
     }
   }
@@ -255,24 +344,19 @@ export class LearnerHandler implements PacketReceiver {
   }
 
   onPacket(packet: ReceivedPacket): void {
-    if (this.stage === LearnerStage.closed) return;
+    if (this.#isClosed) return;
     this.traffic.packets++;
-    const mayReport = this.stage >= LearnerStage.syncing && this.claim !== null;
-    if (packet.type === PacketType.progress && mayReport) {
-      this.progressReports++;
+    if (packet.type === PacketType.progress && this.isForwarding && this.claim !== null) {
+      this.#progressReports++;
       return;
     }
-    switch (this.stage) {
+    switch (this.#stage) {
       case LearnerStage.hello:
         return this.#onFollowerInfo(packet);
       case LearnerStage.ackEpoch:
         return this.#onAckEpoch(packet);
       case LearnerStage.syncing:
-        if (packet.type !== PacketType.ack || packet.zxid !== this.#events.epochZxid) {
-          return this.#refuse(packet, 'an ACK of NEWLEADER');
-        }
-        this.stage = LearnerStage.synced;
-        return this.#events.onSynced(this);
+        return this.#onAckNewLeader(packet);
       case LearnerStage.synced:
       case LearnerStage.serving:
         return this.#handlePacket(packet);
@@ -281,125 +365,45 @@ export class LearnerHandler implements PacketReceiver {
     }
   }
 
-  /** Sends LEADERINFO with the epoch. */
-  sendEpoch(epoch: number): void {
-    this.stage = LearnerStage.ackEpoch;
-    writeLeaderInfo(this.outbox, epoch);
-  }
-
-  /** Sends a stream before all packets that are written from now on. */
-  startStream(stream: SyncStream): void {
-    this.#syncStream = stream;
-    this.#queuedPackets = new JuteWriter(outboxBytes);
-  }
-
   /**
-   * Sends the written packets.
+   * Sends the packets of this turn, including the shared ones.
    * @returns false when the learner reads too slowly
    *
    * @param catchUpBytesMax its share of the further bytes that may wait
    */
   flush(catchUpBytesMax = 0): boolean {
-    if (this.stage === LearnerStage.closed) return true;
-    const queued = this.#queuedPackets;
-    if (queued !== null && queued.length >= this.#streamAheadBytes) {
-      this.#queuedPieces.push(queued.toBytes());
-      this.#queuedPiecesBytes += queued.length;
-      queued.clear();
-    }
-    if (this.#syncStream !== null && this.#slices.begin()) this.#stream();
     if (this.#isClosed) return true;
-    const outbox = this.#outbox;
-    if (outbox.length > 0) {
-      const isTaken = this.#peers.send(this.stream, outbox.bytes, 0, outbox.length);
-      if (isTaken) outbox.clear();
-      else this.#outbox = new JuteWriter(outboxBytes);
-    }
-    const { unsentBytes } = this;
-    if (unsentBytes === 0 && this.stage === LearnerStage.serving) this.#streamedBytes = 0;
+    this.#outbox.endTurn();
+    const unsentBytes = this.#send();
     // More writes queue up behind a larger snapshot. With a fixed limit, a learner of a large and
     // busy tree would start again forever.
-    const extraBytes = this.isCatchingUp ? this.#streamedBytes / 2 : 0;
-    return unsentBytes <= this.#unsentBytesMax + Math.min(extraBytes, catchUpBytesMax);
-  }
-
-  /** Whether the learner reports its progress, and has not read all that followed its history. */
-  get isCatchingUp(): boolean {
-    return this.progressReports > 0 && this.#streamedBytes > 0;
-  }
-
-  get unsentBytes(): number {
-    const queuedBytes = this.#queuedPiecesBytes + (this.#queuedPackets?.length ?? 0);
-    return this.#peers.unsentBytes(this.stream) + queuedBytes;
+    const extraBytes = this.isCatchingUp ? this.#outbox.streamedBytes / 2 : 0;
+    return unsentBytes <= this.#buffers.unsentBytesMax + Math.min(extraBytes, catchUpBytesMax);
   }
 
   /** Continues the stream after the network has sent everything, or after a pause. */
   onDrained(): void {
-    if (this.#syncStream !== null) this.flush();
+    if (this.isStreaming) this.#send();
   }
 
-  /** Closes the connection without further events. */
-  close(): void {
-    if (this.stage === LearnerStage.closed) return;
-    this.stage = LearnerStage.closed;
-    this.isForwarding = false;
-    this.#syncStream?.close();
-    this.#syncStream = null;
-    this.#slices.close();
-    this.#peers.destroy(this.stream);
-  }
-
-  /** Sends the next slice, if the network has little left to send. */
-  #stream(): void {
-    const stream = this.#syncStream;
-    while (stream !== null && this.#peers.unsentBytes(this.stream) < this.#streamAheadBytes) {
-      const hasMore = this.#writeNext(stream) || this.#writeQueuedPiece();
-      if (this.#isClosed) return;
-      if (!hasMore) {
-        const behind = this.#queuedPackets;
-        this.#syncStream = null;
-        this.#queuedPackets = null;
-        stream.close();
-        if (behind !== null) this.#outbox.writeBytes(behind.bytes, 0, behind.length);
-        return;
-      }
-      const outbox = this.#outbox;
-      const isTaken = this.#peers.send(this.stream, outbox.bytes, 0, outbox.length);
-      if (isTaken) outbox.clear();
-      else this.#outbox = new JuteWriter(outboxBytes);
-      if (!isTaken || !this.#slices.mayContinue()) return;
-    }
-  }
-
-  /** Whether the learner's stage allows short packets only. */
-  get #isLimitedToShortPackets(): boolean {
-    return this.stage < LearnerStage.synced;
+  /** Returns the bytes that still wait; 0 when a failed stream has closed the connection. */
+  #send(): number {
+    this.#outbox.send();
+    if (this.#isClosed) return 0;
+    const { unsentBytes } = this;
+    if (unsentBytes === 0 && this.#stage === LearnerStage.serving) this.#outbox.onCaughtUp();
+    return unsentBytes;
   }
 
   get #isClosed(): boolean {
-    return this.stage === LearnerStage.closed;
+    return this.#stage === LearnerStage.closed;
   }
 
-  #writeNext(stream: SyncStream): boolean {
-    try {
-      const before = this.#outbox.length;
-      const hasMore = stream.writeNext(this.#outbox);
-      this.#streamedBytes += this.#outbox.length - before;
-      return hasMore;
-    } catch (error) {
-      const isOfDisk = error instanceof StorageError || error instanceof DiskError;
-      if (!isOfDisk && !(error instanceof JuteError)) throw error;
-      this.#events.onStreamFailed(this, error.message);
-      return true;
-    }
-  }
-
-  #writeQueuedPiece(): boolean {
-    const piece = this.#queuedPieces.shift();
-    if (piece === undefined) return false;
-    this.#queuedPiecesBytes -= piece.length;
-    this.#outbox.writeBytes(piece, 0, piece.length);
-    return true;
+  /** A failure of this member's disk can close the handler in the middle of any step. */
+  #advance(stage: LearnerStage): void {
+    if (this.#isClosed) return;
+    assert(stage === this.#stage + 1, 'a learner passes each stage once', this.#stage, stage);
+    this.#stage = stage;
   }
 
   #onFollowerInfo(packet: ReceivedPacket): void {
@@ -412,19 +416,15 @@ export class LearnerHandler implements PacketReceiver {
       return this.#events.onBroken(this, 'its protocol is older than that of ZooKeeper 3.4');
     }
     const { sid, protocolVersion } = info;
-    this.sid = sid;
     if (protocolVersion < zabVersion) {
+      this.#info = { ...unknownLearner, sid };
       return this.#events.onBroken(
         this,
         `its protocol version ${protocolVersion} is not supported`,
       );
     }
-    this.configVersion = info.configVersion;
-    this.schemes = info.schemes;
-    this.claim = info.claim;
-    this.type = info.type;
-    this.acceptedEpoch = info.acceptedEpoch;
-    this.stage = LearnerStage.epoch;
+    this.#info = info;
+    this.#advance(LearnerStage.epoch);
     const refusal = this.#events.onHello(this);
     if (refusal !== null) this.#events.onBroken(this, refusal);
   }
@@ -433,10 +433,19 @@ export class LearnerHandler implements PacketReceiver {
     if (packet.type !== PacketType.ackEpoch) return this.#refuse(packet, 'ACKEPOCH');
     const ack = readAckEpoch(packet);
     if (ack === null) return this.#refuse(packet, 'ACKEPOCH with an epoch');
-    this.peerLastZxid = ack.lastZxid;
-    this.peerDigest = ack.digest;
-    this.stage = LearnerStage.promised;
+    this.#peerLastZxid = ack.lastZxid;
+    this.#peerDigest = ack.digest;
+    this.#advance(LearnerStage.promised);
     this.#events.onEpochAccepted(this, ack.currentEpoch);
+  }
+
+  #onAckNewLeader(packet: ReceivedPacket): void {
+    if (packet.type !== PacketType.ack || packet.zxid !== this.#events.epochZxid) {
+      return this.#refuse(packet, 'an ACK of NEWLEADER');
+    }
+    this.#ackedZxid = packet.zxid;
+    this.#advance(LearnerStage.synced);
+    this.#events.onSynced(this);
   }
 
   /** Handles a packet of a learner that has the history. Like Java, ignores unexpected types. */
@@ -471,12 +480,12 @@ export class LearnerHandler implements PacketReceiver {
       const text = `it acknowledges ${formatZxid(zxid)}, which was never proposed`;
       return this.#events.onBroken(this, text);
     }
-    if (zxid > this.ackedZxid) this.ackedZxid = zxid;
+    if (zxid > this.#ackedZxid) this.#ackedZxid = zxid;
   }
 
   #onPing(packet: ReceivedPacket): void {
     // An answer without a PING must not confirm a later round.
-    if (this.answeredRound < this.askedRound) this.answeredRound++;
+    if (this.#answeredRound < this.#askedRound) this.#answeredRound++;
     const isWhole = readPingAnswer(packet, (sessionHi, sessionLo, timeoutMs) =>
       this.#events.onTouch(this, sessionHi, sessionLo, timeoutMs),
     );
@@ -488,5 +497,13 @@ export class LearnerHandler implements PacketReceiver {
   }
 }
 
-const outboxBytes = 16 * 1024;
+const unknownLearner: LearnerInfo = {
+  sid: -1,
+  type: 'participant',
+  acceptedEpoch: 0,
+  protocolVersion: 0,
+  configVersion: 0,
+  schemes: null,
+  claim: null,
+};
 const none = new Uint8Array(0);

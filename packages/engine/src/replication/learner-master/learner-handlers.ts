@@ -1,19 +1,13 @@
-/**
- * All learner handlers of a leader or observer master. Packets for many learners are written once
- * per turn and copied to each of them in order with its own packets.
- */
+/** All learner handlers of a leader or observer master. */
 import type { JuteWriter } from '@meerkat/protocol';
 import type { NetworkAddress, PeerStreamId } from '../../base/ports.ts';
 import type { MemberContext } from '../state/member-context.ts';
-import { LearnerHandler, type LearnerHandlerEvents, LearnerStage } from './learner-handler.ts';
-
-/** Buffers for packets to many learners, and the bounds for those that wait. */
-interface LearnerBuffers {
-  readonly toFollowers: JuteWriter;
-  readonly toObservers: JuteWriter;
-  readonly unsentBytesMax: number;
-  readonly catchUpBytesMax?: number;
-}
+import {
+  type LearnerBuffers,
+  LearnerHandler,
+  type LearnerHandlerEvents,
+  LearnerStage,
+} from './learner-handler.ts';
 
 export class LearnerHandlers {
   readonly #context: MemberContext;
@@ -22,7 +16,7 @@ export class LearnerHandlers {
   readonly toFollowers: JuteWriter;
   /** INFORM packets of this turn, for all observers. */
   readonly toObservers: JuteWriter;
-  readonly #unsentBytesMax: number;
+  readonly #buffers: LearnerBuffers;
   readonly #catchUpBytesMax: number;
   readonly #byStream = new Map<PeerStreamId, LearnerHandler>();
   #all: LearnerHandler[] = [];
@@ -30,13 +24,14 @@ export class LearnerHandlers {
   constructor(
     context: MemberContext,
     events: LearnerHandlerEvents,
-    { toFollowers, toObservers, unsentBytesMax, catchUpBytesMax = 0 }: LearnerBuffers,
+    buffers: LearnerBuffers,
+    catchUpBytesMax: number,
   ) {
     this.#context = context;
     this.#events = events;
-    this.toFollowers = toFollowers;
-    this.toObservers = toObservers;
-    this.#unsentBytesMax = unsentBytesMax;
+    this.toFollowers = buffers.toFollowers;
+    this.toObservers = buffers.toObservers;
+    this.#buffers = buffers;
     this.#catchUpBytesMax = catchUpBytesMax;
   }
 
@@ -81,10 +76,9 @@ export class LearnerHandlers {
       from,
       this.#context,
       this.#context.packetLimits,
-      this.#unsentBytesMax,
+      this.#buffers,
       this.#events,
     );
-    link.traffic.establishedWallMs = this.#context.clock.wallMs();
     this.#byStream.set(stream, link);
     this.#all = [...this.#all, link];
     return link;
@@ -93,21 +87,6 @@ export class LearnerHandlers {
   remove(link: LearnerHandler): void {
     this.#byStream.delete(link.stream);
     this.#all = this.#all.filter((other) => other !== link);
-  }
-
-  /** Sends all later proposals and commits to this learner as well. */
-  beginForwarding(link: LearnerHandler): void {
-    link.isForwarding = true;
-    link.sharedTaken = this.#sharedOf(link).length;
-  }
-
-  /**
-   * Returns the buffer for a packet to one learner, after copying the shared packets written so
-   * far.
-   */
-  outboxOf(link: LearnerHandler): JuteWriter {
-    this.#catchUp(link);
-    return link.outbox;
   }
 
   /**
@@ -119,26 +98,9 @@ export class LearnerHandlers {
     let sharers = 0;
     for (const link of this.#all) if (link.isCatchingUp) sharers++;
     const shareBytes = this.#catchUpBytesMax / Math.max(1, sharers);
-    for (const link of this.#all) {
-      if (link.stage === LearnerStage.closed) continue;
-      this.#catchUp(link);
-      link.sharedTaken = 0;
-      if (!link.flush(shareBytes)) slow.push(link);
-    }
+    for (const link of this.#all) if (!link.flush(shareBytes)) slow.push(link);
     this.toFollowers.clear();
     this.toObservers.clear();
     return slow;
-  }
-
-  #catchUp(link: LearnerHandler): void {
-    if (!link.isForwarding) return;
-    const shared = this.#sharedOf(link);
-    if (link.sharedTaken === shared.length) return;
-    link.outbox.writeBytes(shared.bytes, link.sharedTaken, shared.length);
-    link.sharedTaken = shared.length;
-  }
-
-  #sharedOf(link: LearnerHandler): JuteWriter {
-    return link.type === 'participant' ? this.toFollowers : this.toObservers;
   }
 }

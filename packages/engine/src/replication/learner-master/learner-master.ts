@@ -4,17 +4,22 @@
  *
  * The role (`Leader`, `ObserverMaster`) handles their requests, and decides when they may serve.
  */
-import { formatZxid, type JuteWriter, type Zxid } from '@meerkat/protocol';
+import { asZxid, formatZxid, type Zxid } from '@meerkat/protocol';
 import type { PeerStreamEvents, PeerStreamId } from '../../base/ports.ts';
 import type { ListenFailure } from '../../base/role-end-reason.ts';
 import { formatQuorumConfig, type QuorumConfig } from '../../quorum/quorum-config.ts';
 import type { MemberContext } from '../state/member-context.ts';
 import { schemeList } from '../wire/scheme-list.ts';
 import { writePing } from '../wire/session-packets.ts';
-import { writeLeaderClaim, writeNewLeader } from '../wire/sync-packets.ts';
+import { writeLeaderClaim } from '../wire/sync-packets.ts';
 import { LearnerAcceptor } from './learner-acceptor.ts';
 import { LearnerDeadlines } from './learner-deadlines.ts';
-import { type LearnerHandler, type LearnerHandlerEvents, LearnerStage } from './learner-handler.ts';
+import {
+  type LearnerBuffers,
+  type LearnerHandler,
+  type LearnerHandlerEvents,
+  LearnerStage,
+} from './learner-handler.ts';
 import { LearnerHandlers } from './learner-handlers.ts';
 import { LearnerSync } from './learner-sync.ts';
 
@@ -29,13 +34,7 @@ export interface LearnerMasterRole extends LearnerHandlerEvents {
 }
 
 /** Buffers and bounds of a learner master. */
-export interface LearnerMasterOptions {
-  /** PROPOSALs and COMMITs of a turn, for all followers. */
-  readonly toFollowers: JuteWriter;
-  /** INFORMs of a turn, for all observers. */
-  readonly toObservers: JuteWriter;
-  /** Bytes that may wait to be sent to one learner. */
-  readonly unsentBytesMax: number;
+export interface LearnerMasterOptions extends LearnerBuffers {
   /** See `EnsembleLimits`. Default: 0. */
   readonly catchUpBytesMax?: number;
   /** Ticks until a new learner has to have the history. */
@@ -54,7 +53,7 @@ export class LearnerMaster implements PeerStreamEvents {
   constructor(context: MemberContext, role: LearnerMasterRole, options: LearnerMasterOptions) {
     this.#context = context;
     this.#role = role;
-    this.learners = new LearnerHandlers(context, role, options);
+    this.learners = new LearnerHandlers(context, role, options, options.catchUpBytesMax ?? 0);
     this.deadlines = new LearnerDeadlines(context.ensemble, options.initLimitTicks);
     this.#acceptor = new LearnerAcceptor(context, this);
     this.#sync = new LearnerSync(context);
@@ -153,18 +152,16 @@ export class LearnerMaster implements PeerStreamEvents {
     const { trust } = this.#context;
     const refusal = trust.refusalOf(learner.claim, true);
     if (refusal !== null) return this.disconnect(learner, refusal);
-    learner.isLost = trust.needsWholeHistory(learner.sid, learner.claim);
-    if (this.#sync.search(learner, resume)) return;
+    const isLost = trust.needsWholeHistory(learner.sid, learner.claim);
+    if (this.#sync.search(learner, isLost, resume)) return;
     const configText = formatQuorumConfig(config());
     this.#sendHistory(learner, configText);
     const kind = this.#sync.begin(learner);
     if (kind === null) {
       return this.disconnect(learner, 'too many observers are being synchronised');
     }
-    writeNewLeader(learner.outbox, newLeaderZxid, configText);
-    learner.stage = LearnerStage.syncing;
+    learner.sendNewLeader(newLeaderZxid, configText, asZxid(this.#context.state.lastProcessedZxid));
     this.deadlines.extend(learner);
-    this.learners.beginForwarding(learner);
     const zxid = formatZxid(learner.peerLastZxid);
     this.#context.notice(
       'syncing',
@@ -183,7 +180,7 @@ export class LearnerMaster implements PeerStreamEvents {
     const own = Math.floor(hold.unheardMs / halfTickMs);
     const halfTicks = Math.max(own, this.deadlines.silentHalfTicks(learner));
     const overdueMs = learner.claim === null ? 0 : Math.ceil((halfTicks - 1) * halfTickMs);
-    writePing(this.learners.outboxOf(learner), zxid, overdueMs);
+    writePing(learner.outbox, zxid, overdueMs);
   }
 
   /** Tells the learners the identity of the history. */
@@ -198,7 +195,12 @@ export class LearnerMaster implements PeerStreamEvents {
     if (learner.claim === null) return;
     const { trust, hold } = this.#context;
     const claim = { ...trust.claim, logsMoves: hold.areMovesLogged, takesProgress: true } as const;
-    writeLeaderClaim(this.learners.outboxOf(learner), claim, configText);
+    writeLeaderClaim(learner.outbox, claim, configText);
+  }
+
+  /** See `JavaLogs`. */
+  keepsGap(learner: LearnerHandler): boolean {
+    return this.#sync.javaLogs.keepsGap(learner);
   }
 
   /** A learner has acknowledged NEWLEADER. */
@@ -210,9 +212,10 @@ export class LearnerMaster implements PeerStreamEvents {
   }
 
   #compareSchemes(learner: LearnerHandler): void {
+    const { schemes } = learner.info;
     const own = schemeList(this.#context.state);
-    if (learner.schemes === null || learner.schemes === own) return;
-    const text = `${learnerText(learner)} has the authentication schemes ${learner.schemes}, but this server has ${own}, so permissions differ between them: give all members the same authProvider, digestAlg, TLS and JAAS settings`;
+    if (schemes === null || schemes === own) return;
+    const text = `${learnerText(learner)} has the authentication schemes ${schemes}, but this server has ${own}, so permissions differ between them: give all members the same authProvider, digestAlg, TLS and JAAS settings`;
     this.#context.notice('schemes differ', learner.sid, text);
   }
 
@@ -231,7 +234,7 @@ export class LearnerMaster implements PeerStreamEvents {
   disconnectOverdue(newestZxid: Zxid): void {
     for (const learner of this.learners.all()) {
       // It has nothing to say, or is not read from.
-      if (learner.isPaused || this.#sync.isSearching(learner)) this.deadlines.extend(learner);
+      if (learner.isHeld || this.#sync.isSearching(learner)) this.deadlines.extend(learner);
       const reason = this.deadlines.overdueText(learner, newestZxid);
       if (reason !== null) this.disconnect(learner, reason);
     }

@@ -25,8 +25,9 @@ export function learnerRefusal(
       `Give the server on ${link.address.host} another id in its file myid`
     );
   }
-  if (link.configVersion > view.current.config.version) {
-    return `it has a newer configuration, version ${link.configVersion.toString(16)}`;
+  const { configVersion } = link.info;
+  if (configVersion > view.current.config.version) {
+    return `it has a newer configuration, version ${configVersion.toString(16)}`;
   }
   if (link.acceptedEpoch >= ensemble.limits.epochMax) {
     return `its accepted epoch ${link.acceptedEpoch} is out of range`;

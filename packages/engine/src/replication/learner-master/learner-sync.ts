@@ -11,7 +11,8 @@ import type { MemberContext } from '../state/member-context.ts';
 import { writeDiff, writeSnap, writeTrunc } from '../wire/sync-packets.ts';
 import { areDifferent } from '../wire/tree-digest.ts';
 import { JavaLogs } from './java-logs.ts';
-import type { LearnerHandler, SyncStream } from './learner-handler.ts';
+import type { LearnerHandler } from './learner-handler.ts';
+import type { SyncStream } from './learner-outbox.ts';
 import { isUnreadableLog, LogRange } from './log-range.ts';
 import { LogSearch } from './log-search.ts';
 import { planSync, type SyncPlan, wholeState } from './sync-plan.ts';
@@ -23,6 +24,8 @@ export class LearnerSync {
   readonly #observers = new Map<LearnerHandler, SyncPlan['kind']>();
   /** Servers that could not be synchronised from the logs on disk and need a snapshot. */
   readonly #snapshotOnly = new Set<number>();
+  /** Learners that have lost this history, so that nothing of their files is kept. */
+  readonly #lost = new Set<LearnerHandler>();
   readonly #searches = new Map<LearnerHandler, LogSearch>();
   /** Finished searches; null for those without a result. */
   readonly #found = new Map<LearnerHandler, LogRange | null>();
@@ -35,10 +38,13 @@ export class LearnerSync {
   /**
    * Searches the logs on disk for the learner's last transaction, if it may be there.
    *
+   * @param isLost whether nothing of the learner's files can be kept
    * @param onEnd called when the search is over; `begin` may follow
    * @returns false when no search is needed: `begin` may follow at once
    */
-  search(link: LearnerHandler, onEnd: () => void): boolean {
+  search(link: LearnerHandler, isLost: boolean, onEnd: () => void): boolean {
+    if (isLost) this.#lost.add(link);
+    else this.#lost.delete(link);
     if (this.#found.has(link) || this.#snapshotOnly.has(link.sid)) return false;
     const { state, recent, clock, ensemble, config } = this.#context;
     const peer = this.#startOf(link);
@@ -134,10 +140,11 @@ export class LearnerSync {
    * The last transaction that a learner has in common with this member, if it has others after it:
    * 0 for another history; null when nothing is known to differ. The learner sets the rest aside.
    */
-  #sharedZxid({ claim, isLost, peerLastZxid }: LearnerHandler): Zxid | null {
+  #sharedZxid(link: LearnerHandler): Zxid | null {
+    const { claim, peerLastZxid } = link;
     const { recent, storage, epochs } = this.#context;
     if (claim === null || peerLastZxid <= 0) return null;
-    if (isLost) return asZxid(0);
+    if (this.#lost.has(link)) return asZxid(0);
     const next = recent.numberFrom(peerLastZxid);
     const isShared = next < recent.end && recent.zxidOf(next) === peerLastZxid;
     if (isShared || counterOf(peerLastZxid) === 0) return null;
@@ -152,7 +159,7 @@ export class LearnerSync {
 
   /** The transaction from which the learner's history is continued; -1 for a snapshot. */
   #startOf(link: LearnerHandler): Zxid {
-    if (link.isLost || this.javaLogs.needsSnapshot(link)) return asZxid(-1);
+    if (this.#lost.has(link) || this.javaLogs.needsSnapshot(link)) return asZxid(-1);
     const { type, sid, peerLastZxid } = link;
     const { state, view } = this.#context;
     if (this.#hasLedIdleEpoch(link)) return asZxid(state.lastProcessedZxid);
@@ -189,7 +196,7 @@ export class LearnerSync {
       `the history of server ${sid} up to ${formatZxid(peerLastZxid)} differs from the leader's, so it gets a snapshot. Its ` +
       'disk may have been replaced or restored from a backup';
     this.#context.notice('different history', sid, text);
-    link.isLost = true;
+    this.#lost.add(link);
     return false;
   }
 
@@ -212,6 +219,7 @@ export class LearnerSync {
   /** Ends the synchronisation of a learner that is in sync or disconnected. */
   ended(link: LearnerHandler): void {
     this.#observers.delete(link);
+    this.#lost.delete(link);
     this.#searches.get(link)?.close();
     this.#searches.delete(link);
     this.#forgetFound(link);

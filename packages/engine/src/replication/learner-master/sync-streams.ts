@@ -10,7 +10,7 @@ import { writeProposal } from '../wire/broadcast-packets.ts';
 import { PacketType } from '../wire/packet-types.ts';
 import { writeBarePacket } from '../wire/quorum-packet.ts';
 import { SnapshotSender } from '../wire/snapshot-stream.ts';
-import type { SyncStream } from './learner-handler.ts';
+import type { SyncStream } from './learner-outbox.ts';
 import type { LogRange } from './log-range.ts';
 
 /** Several streams, one after the other. */

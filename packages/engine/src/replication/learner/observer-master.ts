@@ -93,7 +93,7 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener, Observe
   flush(): void {
     if (this.#isOver) return;
     for (const link of this.#observers.all()) {
-      if (link.isPaused && this.#forwardedWrites.hasRoomForObservers) link.resume();
+      if (link.isHeld && this.#forwardedWrites.hasRoomForObservers) link.resume();
     }
     this.#master.flush();
   }
@@ -121,13 +121,13 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener, Observe
   /** See `ObserverAnswers`. */
   answerSync(link: LearnerHandler): void {
     if (link.stage !== LearnerStage.serving) return;
-    writeBarePacket(this.#observers.outboxOf(link), PacketType.sync, 0);
+    writeBarePacket(link.outbox, PacketType.sync, 0);
   }
 
   /** See `ObserverAnswers`. */
   sendRevalidation(link: LearnerHandler, revalidation: Revalidation): void {
     if (link.stage !== LearnerStage.serving) return;
-    writeRevalidation(this.#observers.outboxOf(link), revalidation);
+    writeRevalidation(link.outbox, revalidation);
   }
 
   /**
@@ -169,8 +169,7 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener, Observe
 
   onSynced(link: LearnerHandler): void {
     this.#master.endSynchronising(link);
-    link.stage = LearnerStage.serving;
-    writeBarePacket(this.#observers.outboxOf(link), PacketType.upToDate, -1);
+    link.sendUpToDate();
   }
 
   onTouch(_link: LearnerHandler, sessionHi: number, sessionLo: number): void {
