@@ -31,8 +31,16 @@ export async function writeDeclarations(entries, peers, dist) {
       .map(({ attribute }) => `/// <reference ${attribute} />\n`);
     const entry = fileName === `${name}.d.ts` ? entries[name] : undefined;
     const body = entry === undefined ? code : await markTypeExports(code, entry);
-    writeFileSync(join(dist, fileName), header.join('') + body);
+    writeFileSync(join(dist, fileName), header.join('') + withHalfIndents(body));
   }
+}
+
+/**
+ * Indents by two spaces, like the source, instead of the compiler's four.
+ * @param {string} code
+ */
+function withHalfIndents(code) {
+  return code.replace(/^( {4})+/gm, (indent) => indent.slice(indent.length / 2));
 }
 
 /**
