@@ -4,7 +4,7 @@
  * those of members without a database.
  *
  * An event-driven state machine: `startLooking`, `count`, `onPeer…` and `onTimer` are its inputs,
- * `ElectionOutputs` its outputs. No output calls back during a step.
+ * `ElectionOutputs` its outputs. Only `onElected`, the last action of a step, may call back.
  *
  * - Votes are taken and counted only while the member looks for a leader.
  * - Each recorded vote is from a voter and for a voter, so the elected member is one.

@@ -13,10 +13,10 @@
  *  joining   agrees on an epoch and a history  serving      a quorum has the history
  *                                              settling     the role ends
  *  serving   leads, follows or observes        settling     the role ends
- *  any                                         closed       it stops, or its disk or port fails
+ *  any                                         closed       it stops, or its disk or election port fails
  * ```
  *
- * Clients are served in `serving`. In the other states their connections are held
+ * Only in `serving` can clients be served. In the other states their connections are held
  * (`election-hold.ts`), closed or read-only. `trust/standings.ts` decides whose vote counts.
  */
 import { assert, type Zxid } from '@meerkat/protocol';
@@ -129,6 +129,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
 
   /** Looks for a leader, after the database was recovered. */
   start(report: RecoveryReport): void {
+    if (this.#state.kind === 'closed') return;
     this.context.loadEpochs();
     this.context.trust.load(report.directories.snapshots);
     this.context.durableZxid = report.lastZxid;

@@ -1,16 +1,21 @@
 /**
  * Proposes and commits transactions while the leader serves (`Leader.propose`,
  * `Leader.tryToCommit`). Each transaction in the log is proposed to all followers, and committed in
- * log order once a quorum, including this member, has it in its logs.
+ * log order once a quorum has it in its logs. This member need not be among them.
  *
  * Also owns the reconfiguration in progress and the rounds that confirm that a quorum still
- * follows. Commits nothing after a reconfiguration that makes another member the leader.
+ * follows.
+ *
+ * - Proposals belong to the leader's epoch.
+ * - A committed transaction was proposed (`RecentTransactions`).
+ * - Nothing is committed after a reconfiguration that makes another member the leader.
  */
 import {
   assert,
   asZxid,
   counterOf,
   ErrorCode,
+  epochOf,
   JuteReader,
   type JuteWriter,
   makeZxid,
@@ -133,12 +138,13 @@ export class LeaderBroadcast implements ProposalListener {
 
   /** See `ProposalListener`: proposes a transaction that is in the log. */
   onPrepared(bytes: Uint8Array, start: number, end: number, zxid: Zxid): void {
-    const { recent } = this.#context;
+    const { recent, epochs } = this.#context;
     const { proposalSizes } = this;
     const size = end - start;
     proposalSizes.last = size;
     if (size > proposalSizes.max) proposalSizes.max = size;
     if (proposalSizes.min === -1 || size < proposalSizes.min) proposalSizes.min = size;
+    assert(epochOf(zxid) === epochs.currentEpoch, 'a leader proposes in its epoch', zxid);
     recent.add(bytes, start, end, zxid);
     this.#context.counters.proposed++;
     if (typeIn(bytes, start) === OpCode.reconfig) this.#membership.begin(zxid);
@@ -153,7 +159,10 @@ export class LeaderBroadcast implements ProposalListener {
     return this.#context.recent.outstandingBytes;
   }
 
-  /** See `ProposalListener`. Every release, and ZooKeeper, takes it for a failed write. */
+  /**
+   * See `ProposalListener`. Logs the move as a failed write, which ZooKeeper and all releases of
+   * Meerkat can read.
+   */
   logMove(sessionHi: number, sessionLo: number): void {
     const { hold, state, ensemble, clock } = this.#context;
     const session = state.sessions.get(sessionHi, sessionLo);
@@ -250,6 +259,7 @@ export class LeaderBroadcast implements ProposalListener {
   #commit(block: Uint8Array, start: number, end: number, zxid: Zxid): void {
     const { recent } = this.#context;
     assert(this.#pipeline !== null, 'a leader that serves has a pipeline');
+    assert(!this.#hasResigned, 'a replaced leader commits nothing', zxid);
     this.#requests?.beforeCommit(zxid);
     if (zxid === this.#membership.zxid) {
       this.#announceReconfig(block, start, end, zxid);

@@ -11,8 +11,9 @@
  *  promise    proposes the next epoch           sync         a quorum has accepted it
  *  sync       sends its history                 broadcast    a quorum has it
  *  broadcast  proposes and commits              resigning    a reconfiguration replaces it
- *                                               finishing    it stops, steps down or hands over
- *  resigning  lets the last packets leave       finishing    it stops or steps down
+ *                                               finishing    it stops, hands over or needs a new epoch
+ *  resigning  lets the last packets leave       ended        they have had time to
+ *                                               finishing    it stops, or needs a new epoch
  *  finishing  waits for followers or successor  ended        they are ready, or time is over
  *  any                                          ended        it fails, or its member closes
  * ```
@@ -167,7 +168,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
       return this.#mustWait() ? this.#master.flush() : state.onFinished();
     }
     if (this.#broadcast.isExhausted) {
-      this.#stepDown({ code: 'zxidsExhausted' });
+      this.#finishThenEnd({ code: 'zxidsExhausted' });
       return this.flush();
     }
     const { applier } = this.#context;
@@ -371,7 +372,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
       return `it claims to have accepted epoch ${acceptedEpoch}, later than ${this.epoch}. It can join once that is confirmed`;
     }
     if (acceptedEpoch > epochs.acceptedEpoch) epochs.accept(acceptedEpoch);
-    this.#stepDown({ code: 'laterEpoch', voter: sid, epoch: acceptedEpoch });
+    this.#finishThenEnd({ code: 'laterEpoch', voter: sid, epoch: acceptedEpoch });
     return null;
   }
 
@@ -396,7 +397,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
   }
 
   /** Ends the role although a quorum follows. */
-  #stepDown(reason: LeaderEndReason): void {
+  #finishThenEnd(reason: LeaderEndReason): void {
     if (this.#isActive) this.#becomeFinishing(null, () => this.#end(reason));
   }
 

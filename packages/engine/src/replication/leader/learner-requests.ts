@@ -263,7 +263,8 @@ interface SessionQuestion {
   readonly sessionHi: number;
   readonly sessionLo: number;
   /**
-   * It was local or unknown at the time of the question. If it is upgraded since, it moves late.
+   * Whether the session was local or unknown at the time of the question. If it is global by the
+   * time of the answer, the learner becomes its owner only then.
    */
   readonly wasLocal?: boolean;
 }

@@ -31,8 +31,7 @@ export function planSync(
   // Without a database the learner needs a snapshot: a log alone would not be recovered.
   if (peer < 0) return whole;
   if (peer === lastProcessed) return { kind: 'DIFF', zxid: peer, from: end, disk: false };
-  // Without a database the learner needs a snapshot, or its next start could not use its log.
-  if (peer < 0 || !recent.hasCommitted) return whole;
+  if (!recent.hasCommitted) return whole;
   const first = recent.zxidOf(recent.first);
   const last = recent.zxidOf(end - 1);
   const isBeginningOfEpoch = counterOf(peer) === 0;

@@ -8,6 +8,7 @@
  * NEWLEADER acknowledged [ZOOKEEPER-3911, 4643, 4646, 4785].
  */
 import {
+  assert,
   asZxid,
   counterOf,
   epochOf,
@@ -489,7 +490,7 @@ export class Learner
     if (!this.#membership.activateNewLeader()) {
       return this.disconnect({ code: 'membersChanged' });
     }
-    const { state, applier, intake, durableZxid } = this.#context;
+    const { state, applier, intake, epochs, durableZxid } = this.#context;
     writeBarePacket(this.#outbox, PacketType.ack, makeZxid(this.#epoch, 0));
     this.#phase = 'serving';
     // Commits that the leader made while it sent the snapshot have arrived before UPTODATE, so the
@@ -500,6 +501,7 @@ export class Learner
     this.#broadcast.isWithoutLog = this.#isObserver && !this.#context.ensemble.observerLogs;
     intake.usePipeline(this.#forwardedWrites);
     intake.isServing = true;
+    assert(epochs.currentEpoch === this.#epoch, 'a learner has entered its epoch', this.#epoch);
     if (!this.#isObserver) this.#broadcast.acknowledge(durableZxid);
     this.#events.onServing({ epoch: this.#epoch, sync: this.#takeover.kind });
     this.#startObserverMaster();

@@ -1,27 +1,34 @@
 /**
  * Decides whose vote counts. An election is safe only if each voter of its quorum still has what it
- * has acknowledged. Each voter sends a claim about its files (`HistoryClaim`). The *known* claims
- * are this member's own and those that are not foreign to it.
+ * has acknowledged, so each voter sends a *claim* about its files (`HistoryClaim`).
+ *
+ * - A history has a random id, which is *final* once a quorum has stored it.
+ * - A claim lists the voters that have *joined* its history, and the *keepers*, which have its id.
+ * - Data is *marked* if it has a final id, or its member has served from it at its address.
+ * - The *known* claims are this member's own and those that are not foreign to it.
+ * - ZooKeeper sends no claim. If it shows the zxid 0 and the epoch 0, it is taken as empty.
  *
  * ```text
  *      The voter                                                       is       counts  may lead
- *   1  makes no claim: it runs ZooKeeper, or was not heard yet         kept     yes     yes
- *   2  has data with a final id, or has served from it                 kept     yes     yes
- *   3  has other data, and no known claim says that it had another id  kept     yes     yes
- *   4  is empty, and no known claim has a final id: a new ensemble     kept     yes     yes
- *   5  is empty and has never joined, but a final id is known          blank    yes     no
- *   6  is empty, and a known claim says that it has joined             lost     no      no
- *   7  has other data, and a known claim says that it had another id   lost     no      no
+ *   1  makes no claim, or was not heard yet                            kept     yes     yes
+ *   2  has marked data                                                 kept     yes     yes
+ *   3  has unmarked data, and is no known keeper of another id         kept     yes     yes
+ *   4  is empty, not known to have joined, and no final id is known    kept     yes     yes
+ *   5  is empty, not known to have joined, but a final id is known     blank    yes     no
+ *   6  is empty, and known to have joined                              lost     no      no
+ *   7  has unmarked data, and is a known keeper of another id          lost     no      no
  *   8  has no database, or does not trust its files                    lost     no      no
+ *
+ *      Instead, if the voter
  *   9  is lost, and an operator has accepted that on a voter with data lost     yes     no
- *  10  is lost, and a voter with data is in every quorum               lost     yes     no
+ *  10  is lost, and a voter with data is in every quorum (no oracle)   lost     yes     no
  *  11  has a final id, and this member has another one                 foreign  no      no
- *  12  was restored in the place of this member's history, or reverse  foreign  no      no
+ *  12  has this member's history from before or after a restore        foreign  no      no
  *
  *      The vote                                                                 counts
- *  13  says that a restored history (12) has a leader                           yes
+ *  13  names the leader of a final history that has replaced this member's (12) yes
  *  14  is for a history that a quorum has run without (`foreign-voters.ts`)     no
- *  15  is this member's, and a quorum follows the leader of a foreign voter     no
+ *  15  is this member's, and a quorum (no oracle) has a foreign voter's leader  no
  *  16  is this member's, and a quorum runs an earlier epoch (`foreign-disk.ts`) no
  * ```
  *
