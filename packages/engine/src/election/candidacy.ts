@@ -78,6 +78,20 @@ export function isPreferred(
   return isBetter(a, b, weight + (isToWeigh ? lastSeen.weightOf(a.leader) : 0));
 }
 
+/** Whether a vote is for member `myId`, with more history than it has in round `electionEpoch`. */
+export function isForLostHistory(
+  vote: Candidate & { readonly electionEpoch: number },
+  myId: number,
+  { learnerType, lastZxid: zxid, currentEpoch: peerEpoch }: CandidateState,
+  electionEpoch: number,
+): boolean {
+  if (vote.leader !== myId || learnerType === 'observer') return false;
+  if (zxid === -1) return vote.zxid !== -1;
+  return (
+    vote.electionEpoch >= electionEpoch && isBetter(vote, { leader: myId, zxid, peerEpoch }, 1)
+  );
+}
+
 /** Number of zxids in an epoch. */
 const zxidsOfEpoch = 2 ** 32;
 /** The vote of a member that names no candidate. */

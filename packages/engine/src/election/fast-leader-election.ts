@@ -19,6 +19,7 @@ import { AnnouncedConfigs } from './announced-configs.ts';
 import {
   type CandidateState,
   initialCandidate,
+  isForLostHistory,
   isPreferred,
   isReserveCandidate,
   voteOfReserve,
@@ -27,7 +28,7 @@ import {
 import type { ElectionOutputs, ElectionTiming, Weight } from './election-outputs.ts';
 import { encodeNotification, type Notification } from './notification.ts';
 import { RecentAnswers } from './recent-answers.ts';
-import { type Candidate, isBetter, isSameVote, noCandidate, PeerState, type Vote } from './vote.ts';
+import { type Candidate, isSameVote, noCandidate, PeerState, type Vote } from './vote.ts';
 
 /** The election algorithm of one member. */
 export class FastLeaderElection implements TimerListener {
@@ -305,7 +306,9 @@ export class FastLeaderElection implements TimerListener {
 
   #takeLookingVote(sid: number, notification: Notification): void {
     const { electionEpoch, zxid } = notification;
-    if (this.#isForLostHistory(notification)) return this.#endRound(sid, electionEpoch);
+    if (isForLostHistory(notification, this.#myId, this.#candidateState, this.#electionEpoch)) {
+      return this.#endRound(sid, electionEpoch);
+    }
     const lacksDatabase = votingZxid(this.#candidateState) === -1 || zxid === -1;
     if (lacksDatabase || electionEpoch < this.#electionEpoch) return this.#keepWaiting();
     if (electionEpoch > this.#electionEpoch) {
@@ -332,16 +335,9 @@ export class FastLeaderElection implements TimerListener {
     this.#countVotes();
   }
 
-  /** Whether a vote is for this member, with more history than it has now. */
-  #isForLostHistory(vote: Notification): boolean {
-    const { learnerType, lastZxid: zxid, currentEpoch: peerEpoch } = this.#candidateState;
-    if (vote.leader !== this.#myId || learnerType === 'observer') return false;
-    if (zxid === -1) return vote.zxid !== -1;
-    const own = { leader: this.#myId, zxid, peerEpoch };
-    return vote.electionEpoch >= this.#electionEpoch && isBetter(vote, own, 1);
-  }
-
-  /** Ends the round of such a vote. Without a database, only its sender can do that. */
+  /**
+   * Ends the round of a vote for a lost history. Without a database, only its sender can do that.
+   */
   #endRound(sid: number, electionEpoch: number): void {
     if (this.#candidateState.lastZxid === -1) {
       this.#sendProposalTo(sid, electionEpoch);

@@ -13,7 +13,7 @@
  *  joining   agrees on an epoch and a history  serving      a quorum has the history
  *                                              settling     the role ends
  *  serving   leads, follows or observes        settling     the role ends
- *  any                                         closed       it stops, or its disk or election port fails
+ *  any                                         closed       it stops, or cannot continue
  * ```
  *
  * Only in `serving` can clients be served. In the other states their connections are held

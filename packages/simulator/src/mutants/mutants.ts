@@ -251,7 +251,7 @@ export const mutants: readonly Mutant[] = [
     fault: 'a follower resumes a session that has ended',
     detectedBy: { seed: 21 },
     file: 'engine/replication/learner/forwarded-writes.js',
-    find: "verdict === 'lives' ? this.#sessions.track",
+    find: "result === 'lives' ? this.#sessions.track",
     replace: 'true ? this.#sessions.track',
   },
   {

@@ -81,7 +81,7 @@ const rows: readonly (readonly [name: string, fault: string, find: string, repla
     '',
   ],
   [
-    'voter-listed-for-ever',
+    'voter-listed-forever',
     'a voter that was foreign is ignored with any history of that epoch',
     ' && voter.zxid === candidate.zxid',
     '',

@@ -1,4 +1,4 @@
-/** What a new leader concludes from a learner's FOLLOWERINFO and ACKEPOCH. */
+/** The conclusions of a new leader from a learner's FOLLOWERINFO and ACKEPOCH. */
 import { epochOf } from '@meerkat/protocol';
 import { isVoter } from '../../quorum/quorum-config.ts';
 import type { QuorumView } from '../../quorum/quorum-view.ts';

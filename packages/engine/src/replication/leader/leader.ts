@@ -11,9 +11,9 @@
  *  promise    proposes the next epoch           sync         a quorum has accepted it
  *  sync       sends its history                 broadcast    a quorum has it
  *  broadcast  proposes and commits              resigning    a reconfiguration replaces it
- *                                               finishing    it stops, hands over or needs a new epoch
+ *                                               finishing    it stops, or gives up its epoch
  *  resigning  lets the last packets leave       ended        they have had time to
- *                                               finishing    it stops, or needs a new epoch
+ *                                               finishing    it stops, or gives up its epoch
  *  finishing  waits for followers or successor  ended        they are ready, or time is over
  *  any                                          ended        it fails, or its member closes
  * ```

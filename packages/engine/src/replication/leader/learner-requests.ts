@@ -235,8 +235,8 @@ export class LearnerRequests {
     lives: boolean,
   ): void {
     if (link.stage !== LearnerStage.serving) return;
-    const verdict = lives ? 'lives' : 'expired';
-    writeRevalidation(link.outbox, { sessionHi, sessionLo, verdict });
+    const result = lives ? 'lives' : 'expired';
+    writeRevalidation(link.outbox, { sessionHi, sessionLo, result });
   }
 
   /** Starts to track a session that a learner's client creates. */

@@ -224,7 +224,7 @@ export class LearnerHandler implements PacketReceiver {
     return this.#isSentAway;
   }
 
-  /** Whether nothing is read from it, until `resume` or for ever. */
+  /** Whether nothing is read from it, until `resume` or forever. */
   get isHeld(): boolean {
     return this.#isPaused || this.#isClosed;
   }

@@ -166,9 +166,9 @@ test('the answer to a revalidation goes to the connection that asked, once', () 
   const [a, b] = [clientOf(1), clientOf(2)];
   world.route.revalidate(a, 1, 0);
   world.route.revalidate(b, 2, 0);
-  world.route.onRevalidated({ sessionHi: 2, sessionLo: 0, verdict: 'expired' });
+  world.route.onRevalidated({ sessionHi: 2, sessionLo: 0, result: 'expired' });
   for (const sessionHi of [3, 1, 1]) {
-    world.route.onRevalidated({ sessionHi, sessionLo: 0, verdict: 'lives' });
+    world.route.onRevalidated({ sessionHi, sessionLo: 0, result: 'lives' });
   }
   assert.deepEqual(world.seen, ['2 gone', '1 lives']);
 });

@@ -185,7 +185,7 @@ export class ForwardedWrites implements WriteRoute {
     const sessionLo = sessionLoOf(packet);
     const hasMoved = this.#hasMovedFrom(link, sessionHi, sessionLo, type);
     if (hasMoved)
-      this.observerMaster?.sendRevalidation(link, { sessionHi, sessionLo, verdict: 'moved' });
+      this.observerMaster?.sendRevalidation(link, { sessionHi, sessionLo, result: 'moved' });
     relayRequest(this.#outbox, packet, hasMoved);
     return null;
   }
@@ -221,8 +221,8 @@ export class ForwardedWrites implements WriteRoute {
    * the connection of a session that has moved.
    */
   onRevalidated(revalidation: Revalidation): void {
-    const { sessionHi: hi, sessionLo: lo, verdict } = revalidation;
-    if (verdict === 'moved') return this.#intake.onSessionEnding(hi, lo);
+    const { sessionHi: hi, sessionLo: lo, result } = revalidation;
+    if (result === 'moved') return this.#intake.onSessionEnding(hi, lo);
     const asker = this.#revalidations.take(hi, lo);
     if (asker === undefined) return;
     if (asker instanceof LearnerHandler) {
@@ -231,7 +231,7 @@ export class ForwardedWrites implements WriteRoute {
       // The createSession may still be on its way here, if the client comes from a member that is
       // ahead.
       const timeoutMs = asker.sessionTimeoutMs;
-      const session = verdict === 'lives' ? this.#sessions.track(hi, lo, timeoutMs) : null;
+      const session = result === 'lives' ? this.#sessions.track(hi, lo, timeoutMs) : null;
       this.#intake.revalidated(asker, session);
     }
   }

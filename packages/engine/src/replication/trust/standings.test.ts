@@ -1,5 +1,5 @@
 /**
- * One test for each row of the table in `standings.ts`. This is member 1, and it judges voter 2.
+ * One test for each row of the table in `standings.ts`. This is member 1, and it checks voter 2.
  */
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -93,7 +93,7 @@ test('row 5: an empty voter that has never joined counts, but does not lead', ()
   assert.equal(row({ ...ours, joined: [1, 3] }, { 2: emptyClaim }), 'blank true false');
 });
 
-test('row 6: an empty voter that has joined does not count, whoever remembers it', () => {
+test('row 6: an empty voter that has joined does not count, if any voter remembers it', () => {
   assert.equal(row(ours, { 2: emptyClaim }), 'lost false false');
   assert.equal(row({ ...ours, joined: [1] }, { 2: emptyClaim, 3: ours }), 'lost false false');
   assert.equal(ownVote(standings(emptyClaim, { 2: ours })), 'none');

@@ -86,20 +86,20 @@ export function readRevalidate(packet: ReceivedPacket): SessionReport | null {
  * for. One that has asked meanwhile takes it for its answer, so it also says that the session
  * lives.
  */
-export type SessionVerdict = 'lives' | 'expired' | 'moved';
+export type RevalidationResult = 'lives' | 'expired' | 'moved';
 
 export interface Revalidation {
   readonly sessionHi: number;
   readonly sessionLo: number;
-  readonly verdict: SessionVerdict;
+  readonly result: RevalidationResult;
 }
 
 export function writeRevalidation(writer: JuteWriter, revalidation: Revalidation): void {
-  const { sessionHi, sessionLo, verdict } = revalidation;
+  const { sessionHi, sessionLo, result } = revalidation;
   const packet = beginPacket(writer, PacketType.revalidate, -1);
   writer.writeLong(sessionHi, sessionLo);
-  writer.writeBoolean(verdict !== 'expired');
-  if (verdict === 'moved') writer.writeBoolean(true);
+  writer.writeBoolean(result !== 'expired');
+  if (result === 'moved') writer.writeBoolean(true);
   endPacket(writer, packet, null);
 }
 
@@ -111,7 +111,7 @@ export function readRevalidation(packet: ReceivedPacket): Revalidation | null {
   const sessionLo = data.readInt();
   const answer = data.readBoolean() ? 'lives' : 'expired';
   const hasMoved = data.remaining > 0 && data.readBoolean();
-  return { sessionHi, sessionLo, verdict: hasMoved ? 'moved' : answer };
+  return { sessionHi, sessionLo, result: hasMoved ? 'moved' : answer };
 }
 
 function writeSessionReport(writer: JuteWriter, { idHi, idLo, timeoutMs }: SessionReport): void {
