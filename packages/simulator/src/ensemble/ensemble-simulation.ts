@@ -32,6 +32,7 @@ import { credentials, digestId } from '../model/random-requests.ts';
 import { AimedFaults, type AimedHost } from './aimed-faults.ts';
 import { EnsembleWorld } from './ensemble-world.ts';
 import { checkFlood } from './flood.ts';
+import { outlastSession } from './held-session-fault.ts';
 import { checkPasswords } from './intruders.ts';
 import { MembershipChanges } from './membership-changes.ts';
 import { ReplacedDisks } from './replaced-disks.ts';
@@ -156,6 +157,8 @@ export class EnsembleSimulation extends EnsembleWorld implements OracleHost, Aim
     if (this.#admin !== null) this.#changes.begin();
     for (const client of this.clients) this.#scheduleTurn(client);
     yield 5 * this.tickTimeMs;
+    const { rare, electionHoldMs = 0 } = this.settings;
+    if (rare?.ensemble !== undefined && electionHoldMs > 0) yield* outlastSession(this);
     const untilMs = this.nowMs() + this.settings.stormMs;
     while (this.nowMs() < untilMs) {
       this.inject(() => this.#aimed.aim());
