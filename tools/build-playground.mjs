@@ -16,32 +16,37 @@ const { values } = parseArgs({
 });
 const outdir = values.outdir ?? join(root, 'packages', 'console', 'dist', 'playground');
 
-const { outputFiles } = await build({
-  ...pageOptions,
-  absWorkingDir: join(root, 'packages', 'playground'),
+const options = { ...pageOptions, absWorkingDir: join(root, 'packages', 'playground'), outdir };
+const page = await build({
+  ...options,
   entryPoints: [
     { in: 'src/page/index.html', out: 'index' },
     { in: 'src/page/main.tsx', out: 'playground' },
     { in: 'src/page/playground.css', out: 'playground' },
-    { in: 'src/worker/main.ts', out: 'worker' },
   ],
-  outdir,
 });
+// A chunk shared with the page would bring all of the protocol to pages that run other workers.
+const worker = await build({
+  ...options,
+  entryPoints: [{ in: 'src/worker/main.ts', out: 'worker' }],
+});
+const seedWorkers = await buildSeedWorkers(outdir, values);
 replaceFiles(outdir, [
-  ...[...outputFiles, ...(await buildSeedWorkers(outdir, values))].map(minifiedAgain),
+  ...[...page.outputFiles, ...worker.outputFiles, ...seedWorkers].map(minifiedAgain),
   { path: join(outdir, 'licenses.txt'), contents: licenses() },
 ]);
 
 /**
  * Oxc's minifier saves another two percent after esbuild's. SWC's saves one more, but is slow, so
- * it gets only the largest file of a lesson.
+ * it gets only the files of a lesson.
  * @param {{ path: string, contents: Uint8Array | string }} file
  */
 function minifiedAgain({ path, contents }) {
   if (!path.endsWith('.js')) return { path, contents };
   const options = { module: true, compress: { target: pageOptions.target } };
   let text = Buffer.from(contents).toString();
-  if (basename(path) === 'worker.js') text = minifyWithSwc(text, { module: true, ecma: 2022 }).code;
+  const isOfLesson = !basename(path).startsWith('seed-');
+  if (isOfLesson) text = minifyWithSwc(text, { module: true, ecma: 2022 }).code;
   const { code, errors } = minifySync(path, text, options);
   if (errors.length > 0) throw new Error(`Cannot minify ${path}: ${errors[0]?.message}`);
   return { path, contents: code };
