@@ -20,7 +20,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.apache.zookeeper.common.ClientX509Util;
+import org.apache.zookeeper.common.ClientNettyX509Util;
 import org.apache.zookeeper.common.QuorumX509Util;
 import org.apache.zookeeper.common.ZKConfig;
 
@@ -57,14 +57,14 @@ public final class TlsVerifier {
   }
 
   private static void client(ZKConfig config, String host, int port) throws Exception {
-    SslContext context = new ClientX509Util().createNettySslContextForClient(config);
+    SslContext context = new ClientNettyX509Util().createNettySslContextForClient(config);
     Pipeline pipeline = new Pipeline(channel -> context.newHandler(channel.alloc(), host, port));
     Bootstrap bootstrap = new Bootstrap().group(GROUP).channel(NioSocketChannel.class).handler(pipeline);
     pipeline.await(bootstrap.connect(LOOPBACK, port).sync().channel());
   }
 
   private static void server(ZKConfig config) throws Exception {
-    SslContext context = new ClientX509Util().createNettySslContextForServer(config);
+    SslContext context = new ClientNettyX509Util().createNettySslContextForServer(config);
     Pipeline pipeline = new Pipeline(channel -> context.newHandler(channel.alloc()));
     ServerBootstrap bootstrap = new ServerBootstrap().group(GROUP).channel(NioServerSocketChannel.class);
     Channel listener = bootstrap.childHandler(pipeline).bind(LOOPBACK, 0).sync().channel();

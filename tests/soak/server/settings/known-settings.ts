@@ -169,7 +169,8 @@ export const fileSettings: Readonly<Record<string, KnownSetting>> = {
   maxClientCnxns: { of: (c) => c.listener.maxClientCnxns, meaning: atLeast(0) },
   'autopurge.snapRetainCount': { of: (c) => c.replica.snapshot.retainCount },
   'autopurge.purgeInterval': {
-    of: (c) => c.replica.snapshot.purgeIntervalMs,
+    // Java has the milliseconds in an int, which overflows above 596 hours.
+    of: (c) => Math.max(0, c.replica.snapshot.purgeIntervalMs | 0),
     meaning: atLeast(0),
   },
   initLimit: { of: (c) => ensemble(c).initLimitTicks, min: 1 },
