@@ -95,7 +95,7 @@ test('durable proposals are acknowledged one by one, and once', () => {
   assert.equal(world.outbox.length / 20, 2);
   world.broadcast.acknowledge(9 as Zxid);
   assert.equal(world.outbox.length / 20, 3);
-  assert.throws(() => world.broadcast.acknowledge(10 as Zxid), /only what is durable/);
+  assert.throws(() => world.broadcast.acknowledge(10 as Zxid), /a durable proposal/);
 });
 
 test('a learner disconnects after a gap, a repetition or a commit in the wrong order', () => {

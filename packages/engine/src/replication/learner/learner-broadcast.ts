@@ -151,7 +151,7 @@ export class LearnerBroadcast {
   /** Sends one ACK for each durable proposal: a Java leader counts them one by one. */
   acknowledge(durable: Zxid): void {
     const { recent, durableZxid } = this.#context;
-    assert(durable <= durableZxid, 'an ACK names only what is durable', durable, durableZxid);
+    assert(durable <= durableZxid, 'an ACK names a durable proposal', durable, durableZxid);
     assert(!this.isWithoutLog, 'a member without a log acknowledges nothing');
     for (let number = recent.numberFrom(this.#ackFrom); number < recent.end; number++) {
       const zxid = recent.zxidOf(number);
