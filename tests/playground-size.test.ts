@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
+import { course } from '#packages/playground/dist/lessons/course/course.js';
 
 /* The compressed size of the files that a browser loads for a screen of the playground. */
 
@@ -9,23 +10,30 @@ const folder = new URL('.', import.meta.resolve('@meerkat/console/playground/ind
 const page = ['index.html', 'playground.css', 'playground.js'];
 
 test('a lesson loads at most 260 KB of code and 40 KB of fonts', (t) => {
-  const codeBytes = loadedBytes([...page, 'worker.js']);
+  const codeBytes = Math.max(...bytesOfLessons());
   const fontBytes = loadedBytes(filesLike(/\.woff2$/));
   t.diagnostic(
-    `code: ${codeBytes} bytes, without the worker: ${loadedBytes(page)}; fonts: ${fontBytes}`,
+    `code: ${codeBytes} bytes, without the worker and the lesson: ${loadedBytes(page)}; fonts: ${fontBytes}`,
   );
   assert.ok(codeBytes <= 260_000, `the code has ${codeBytes} bytes`);
   assert.ok(fontBytes <= 40_000, `the fonts have ${fontBytes} bytes`);
 });
 
 test('a seed or a deliberate fault loads at most 40 KB more than a lesson', (t) => {
-  const lessonBytes = loadedBytes([...page, 'worker.js']);
+  const lessonBytes = Math.min(...bytesOfLessons());
   for (const worker of filesLike(/^seed-(ensemble|recipe)/)) {
     const moreBytes = loadedBytes([...page, ...filesLike(/^seed-screen-/), worker]) - lessonBytes;
     t.diagnostic(`${worker}: ${moreBytes} bytes more`);
     assert.ok(moreBytes <= 40_000, `${worker} needs ${moreBytes} bytes more`);
   }
 });
+
+/** The size of each lesson with the page and the worker. */
+function bytesOfLessons(): number[] {
+  const lessons = filesLike(/^\d\d-.*\.js$/);
+  assert.equal(lessons.length, course.length, 'each lesson has a file');
+  return lessons.map((lesson) => loadedBytes([...page, 'worker.js', lesson]));
+}
 
 function filesLike(pattern: RegExp): string[] {
   const names = readdirSync(folder).filter((name) => pattern.test(name));

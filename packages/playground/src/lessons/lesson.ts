@@ -2,9 +2,14 @@ import type { Action, Scenario } from '../recording/actions.ts';
 import type { RecordedEvent } from '../recording/events.ts';
 import type { WorldState } from '../recording/world-state.ts';
 
+/** A lesson in the list of all lessons. The page loads only the lesson that it shows. */
+export interface CourseEntry {
+  readonly title: Text;
+  readonly load: () => Promise<Lesson>;
+}
+
 /** A prepared world, and steps that lead to one insight. */
 export interface Lesson {
-  readonly title: Text;
   /** Describes the situation, and defines the terms that the steps use. */
   readonly introduction: Text;
   readonly scenario: Scenario;

@@ -99,7 +99,7 @@ describe('the results of lessons', () => {
 });
 
 async function open(lessonNumber: number): Promise<(stepNumber: number) => Promise<Outcome>> {
-  const steps = await openLesson(course[lessonNumber - 1] ?? assert.fail());
+  const steps = await openLesson(await (course[lessonNumber - 1] ?? assert.fail()).load());
   return (stepNumber) => solveTo(steps, stepNumber);
 }
 

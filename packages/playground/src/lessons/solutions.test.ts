@@ -5,7 +5,8 @@ import { course } from './course/course.ts';
 import type { Lesson, Text } from './lesson.ts';
 import { openLesson, solveTo } from './testing/open-lesson.ts';
 
-for (const [index, lesson] of course.entries()) {
+for (const [index, { title, load }] of course.entries()) {
+  const lesson = await load();
   describe(`lesson ${index + 1}`, () => {
     it('each step is finished by its actions, and not by waiting', async () => {
       const steps = await openLesson(lesson);
@@ -36,7 +37,7 @@ for (const [index, lesson] of course.entries()) {
 
     it('every text has a Chinese form with the same code', () => {
       const codeIn = (text: string) => new Set(text.match(/`[^`]+`/g));
-      for (const { en, zh } of textsOf(lesson)) {
+      for (const { en, zh } of [title, ...textsOf(lesson)]) {
         assert.match(zh, /\p{Script=Han}/u);
         assert.doesNotMatch(en, /\p{Script=Han}/u);
         assert.deepEqual(codeIn(zh), codeIn(en));
@@ -46,13 +47,7 @@ for (const [index, lesson] of course.entries()) {
   });
 }
 
-function textsOf({ title, introduction, steps, insight, quiz, javaNote }: Lesson): Text[] {
-  const texts = [
-    title,
-    introduction,
-    insight,
-    javaNote,
-    ...(quiz ? [quiz.question, quiz.answer] : []),
-  ];
+function textsOf({ introduction, steps, insight, quiz, javaNote }: Lesson): Text[] {
+  const texts = [introduction, insight, javaNote, ...(quiz ? [quiz.question, quiz.answer] : [])];
   return [...texts, ...steps.flatMap(({ task, result }) => [task, result])];
 }

@@ -22,8 +22,8 @@ export function App() {
 
 function LinkedWorld({ fragment }: { fragment: string }) {
   const [link, setLink] = useState(() => decodeLink(fragment));
-  const lesson = course[Number(link?.lesson) - 1];
-  if (link === null || (link.lesson !== null && lesson === undefined)) {
+  const entry = course[Number(link?.lesson) - 1];
+  if (link === null || (link.lesson !== null && entry === undefined)) {
     return (
       <DeadEnd
         reason={t(
@@ -34,7 +34,7 @@ function LinkedWorld({ fragment }: { fragment: string }) {
     );
   }
   const restart = () => setLink({ ...link, version: null, history: { actions: [], timeMs: 0 } });
-  return <WorldScreen link={link} lesson={lesson} onRestart={restart} />;
+  return <WorldScreen link={link} entry={entry} onRestart={restart} />;
 }
 
 /** Lessons do not need the code of the seed player, so it is loaded on demand. */

@@ -1,10 +1,10 @@
 import { Icon } from '@meerkat/console/shared';
 import { course } from '../lessons/course/course.ts';
-import type { Lesson } from '../lessons/lesson.ts';
+import type { CourseEntry } from '../lessons/lesson.ts';
 import { say, t } from './base/language.ts';
 
 /** Links to the lessons and to the screens that follow them. */
-export function ScreenList({ current }: { current?: Lesson | undefined }) {
+export function ScreenList({ current }: { current?: CourseEntry | undefined }) {
   const screens = [
     ['#free', 'member', t('Free mode', '自由模式')],
     ['#lab', 'power', t('Fault lab', '故障实验室')],
@@ -26,7 +26,7 @@ export function ScreenList({ current }: { current?: Lesson | undefined }) {
 }
 
 /** Links to all lessons, in three parts. */
-function LessonList({ current }: { current?: Lesson | undefined }) {
+function LessonList({ current }: { current?: CourseEntry | undefined }) {
   const parts = [
     { title: t('Data and clients', '数据与客户端'), from: 0, to: 4 },
     { title: t('Inside the ensemble', '集群内部'), from: 4, to: 10 },

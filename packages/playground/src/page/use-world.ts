@@ -1,5 +1,5 @@
 import { useLayoutEffect, useState } from 'preact/hooks';
-import type { Lesson } from '../lessons/lesson.ts';
+import type { CourseEntry, Lesson } from '../lessons/lesson.ts';
 import { Player } from '../playback/player.ts';
 import type { SharedLink } from '../playback/share-link.ts';
 import { WorkerRunner } from '../playback/worker-runner.ts';
@@ -8,24 +8,34 @@ import { leaderOf } from '../recording/world-state.ts';
 import { Playback } from './base/playback.ts';
 import { resetView } from './base/view.ts';
 
+interface OpenWorld {
+  readonly playback: Playback;
+  /** Undefined in the free mode. */
+  readonly lesson: Lesson | undefined;
+}
+
 /**
  * Runs the world of a link in a worker while the component is shown. Lessons and shared moments
  * open paused. Returns null while the world starts, and an error if it cannot.
  */
-export function useWorld(link: SharedLink, lesson: Lesson | undefined): Playback | Error | null {
-  const [world, setWorld] = useState<Playback | Error | null>(null);
+export function useWorld(
+  link: SharedLink,
+  entry: CourseEntry | undefined,
+): OpenWorld | Error | null {
+  const [world, setWorld] = useState<OpenWorld | Error | null>(null);
   useLayoutEffect(() => {
     const runner = new WorkerRunner(new Worker('worker.js', { type: 'module' }));
     let playback: Playback | undefined;
     let isClosed = false;
     const open = async () => {
+      const lesson = await entry?.load().catch(failToLoad);
       const scenario = lesson?.scenario ?? freeScenario(link.voters, link.observers);
       const player = await Player.open(runner, scenario, link.history);
       const isOpening = lesson === undefined && link.history.timeMs === 0;
       if (isOpening) await player.seek(0);
       playback = new Playback(player);
       if (isOpening) playOpening(playback);
-      setWorld(playback);
+      setWorld({ playback, lesson });
     };
     resetView();
     setWorld(null);
@@ -35,8 +45,12 @@ export function useWorld(link: SharedLink, lesson: Lesson | undefined): Playback
       playback?.pause();
       runner.close();
     };
-  }, [link, lesson]);
+  }, [link, entry]);
   return world;
+}
+
+function failToLoad(cause: unknown): never {
+  throw new Error('The lesson has not loaded. Reload the page.', { cause });
 }
 
 /** An ensemble with one shell, which starts after the first election. */

@@ -1,9 +1,9 @@
 import { Button, Notice, useStore } from '@meerkat/console/shared';
 import { course } from '../lessons/course/course.ts';
-import type { Lesson } from '../lessons/lesson.ts';
+import type { CourseEntry } from '../lessons/lesson.ts';
 import { encodeLink, type SharedLink } from '../playback/share-link.ts';
 import { language, t } from './base/language.ts';
-import { Playback } from './base/playback.ts';
+import type { Playback } from './base/playback.ts';
 import { version } from './base/version.ts';
 import { EditableStage } from './controls/editable-stage.tsx';
 import { Workbench } from './frame/workbench.tsx';
@@ -19,15 +19,15 @@ import { useWorld } from './use-world.ts';
 interface WorldScreenProps {
   link: SharedLink;
   /** Undefined in the free mode. */
-  lesson: Lesson | undefined;
+  entry: CourseEntry | undefined;
   onRestart: () => void;
 }
 
 /** A lesson or the free mode: a world that the user changes. */
-export function WorldScreen({ link, lesson, onRestart }: WorldScreenProps) {
-  const world = useWorld(link, lesson);
-  const playback = world instanceof Playback ? world : undefined;
-  const title = lesson
+export function WorldScreen({ link, entry, onRestart }: WorldScreenProps) {
+  const world = useWorld(link, entry);
+  const { playback, lesson } = world === null || world instanceof Error ? {} : world;
+  const title = entry
     ? t(`Lesson ${link.lesson} of ${course.length}`, `第 ${link.lesson} 课，共 ${course.length} 课`)
     : t('Free mode', '自由模式');
   return (
@@ -40,8 +40,8 @@ export function WorldScreen({ link, lesson, onRestart }: WorldScreenProps) {
         </Button>
       }
       guide={
-        lesson ? (
-          playback && <LessonPanel lesson={lesson} playback={playback} />
+        entry ? (
+          playback && lesson && <LessonPanel entry={entry} lesson={lesson} playback={playback} />
         ) : (
           <FreeGuide {...link} />
         )

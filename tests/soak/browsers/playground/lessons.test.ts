@@ -13,7 +13,8 @@ for (const language of ['en', 'zh'] as const) {
     ['chromium'],
     async (t) => {
       const page = await openPlayground(t, `#lesson=1&lang=${language}`);
-      for (const { title, steps, insight } of course) {
+      for (const { title, load } of course) {
+        const { steps, insight } = await load();
         await see(page.locator('.lesson h1'), title[language]);
         await solveTo(page, steps.length);
         await see(page.locator('.lesson-insight'), insight[language]);

@@ -4,7 +4,6 @@ import { command, ensemble, shell } from '../set-up.ts';
 
 /** Persistent, sequential and ephemeral znodes. */
 export const treeLesson: Lesson = {
-  title: { en: 'A tree of small data', zh: '数据树与节点类型' },
   introduction: {
     en: 'ZooKeeper keeps the few facts that many programs must agree on. Three servers, the *members* of an *ensemble*, each hold a copy of one tree. Its nodes are called *znodes*.',
     zh: 'ZooKeeper 保存多个程序必须达成一致的少量数据。这里的三台服务器是同一个*集群*的*成员*，各自保存同一棵树的副本。树上的节点叫作 *znode*。',

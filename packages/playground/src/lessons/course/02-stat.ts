@@ -4,7 +4,6 @@ import { command, ensemble, shell } from '../set-up.ts';
 
 /** Versions, and a conflict between two writers. */
 export const statLesson: Lesson = {
-  title: { en: 'Read the Stat', zh: '读懂 Stat' },
   introduction: {
     en: 'Ten items are in stock, and alice and bob each sell one. If both read 10 and write 9, a sale is lost. The *Stat*, the record of changes that every znode has, prevents this.',
     zh: '库存有 10 件，alice 和 bob 各卖出一件。如果两人都读到 10 再写入 9，就少记了一笔。每个节点都带有记录变更的 *Stat*，可以避免这种错误。',

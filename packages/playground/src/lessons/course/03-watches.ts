@@ -4,7 +4,6 @@ import { command, ensemble, shell } from '../set-up.ts';
 
 /** A watch fires once, and carries no data. */
 export const watchesLesson: Lesson = {
-  title: { en: 'Watches', zh: '监听' },
   introduction: {
     en: 'alice wants to know when `/light` changes, without asking again and again. A *watch* makes her member tell her.',
     zh: 'alice 想知道 `/light` 何时变化，又不想反复查询。注册一个*监听*，她连接的成员就会主动通知她。',

@@ -4,7 +4,6 @@ import { command, ensemble, shell } from '../set-up.ts';
 
 /** A session survives a lost connection, but not its timeout. */
 export const sessionsLesson: Lesson = {
-  title: { en: 'Sessions', zh: '会话与临时节点' },
   introduction: {
     en: 'A client keeps its *session* alive with pings. The ring at the client shows the time that is left: 10 seconds after each ping. This client knows only zk1; real ones also try the other members.',
     zh: '客户端靠心跳维持*会话*。客户端上的圆环表示剩余时间，每次心跳后回到 10 秒。这个客户端只知道 zk1；实际的客户端还会尝试其他成员。',

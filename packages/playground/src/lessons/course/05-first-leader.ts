@@ -3,7 +3,6 @@ import type { Lesson } from '../lesson.ts';
 
 /** The election in a new ensemble. */
 export const firstLeaderLesson: Lesson = {
-  title: { en: 'The first leader', zh: '启动时的选举' },
   introduction: {
     en: 'One member, the *leader*, puts all writes in order; the others are *followers*. A leader needs the votes of a *majority*: here 2 of 3. Each member has a number, its *myid*.',
     zh: '所有写入都由一个成员排定顺序，它是 *Leader*，其他成员是 *Follower*。当选需要*过半*的选票，这里是 3 票中的 2 票。每个成员都有一个编号，叫作 *myid*。',

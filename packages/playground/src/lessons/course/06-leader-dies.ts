@@ -4,7 +4,6 @@ import { command, ensemble, shell } from '../set-up.ts';
 
 /** Elections that are decided by zxid, myid and epoch. */
 export const leaderDiesLesson: Lesson = {
-  title: { en: 'The leader dies', zh: 'Leader 宕机之后' },
   introduction: {
     en: 'A new leader must not forget any confirmed write. Every vote therefore carries three numbers of its candidate: the *epoch*, the *zxid* (the number of its last write) and the *myid*.',
     zh: '新 Leader 不能丢掉任何已确认的写入。因此每张选票都带着候选者的三个数：*epoch*、*zxid*（最后一次写入的编号）和 *myid*。',

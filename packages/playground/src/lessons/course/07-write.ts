@@ -4,7 +4,6 @@ import { command, ensemble, shell } from '../set-up.ts';
 
 /** The messages of one write, and the moment from which it is safe. */
 export const writeLesson: Lesson = {
-  title: { en: 'A write', zh: '一次写入与 zxid' },
   introduction: {
     en: 'Follow one write, message by message, and find the moment from which it cannot be lost. zk3 leads, and its link to zk2 is slow.',
     zh: '逐条消息跟踪一次写入，找出它从哪一刻起不会再丢失。Leader 是 zk3，它到 zk2 的链路很慢。',

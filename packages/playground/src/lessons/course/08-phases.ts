@@ -4,7 +4,6 @@ import { command, ensemble, shell } from '../set-up.ts';
 
 /** A member catches up by DIFF, then by SNAP. */
 export const phasesLesson: Lesson = {
-  title: { en: 'ZAB’s four phases', zh: 'ZAB 的四个阶段' },
   introduction: {
     en: '*ZAB* is the protocol between members. A member passes its four phases after every start and every change of leader. zk1 is down, and has missed 5 writes.',
     zh: '*ZAB* 是成员之间的协议。每次启动或更换 Leader，成员都要经历它的四个阶段。zk1 已宕机，错过了 5 次写入。',

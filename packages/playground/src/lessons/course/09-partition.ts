@@ -7,7 +7,6 @@ const majority = ['zk1', 'zk2', 'zk3'];
 
 /** A leader in the minority, a discarded write, and a stale read. */
 export const partitionLesson: Lesson = {
-  title: { en: 'Partition', zh: '网络分区' },
   introduction: {
     en: 'A *partition* splits the network while all members keep running. Can the two sides end up with different data? alice uses the leader zk5, bob uses zk1, and carol zk2.',
     zh: '*网络分区*把网络一分为二，而所有成员都还在运行。两边的数据会不会各走各的？alice 连接 Leader zk5，bob 连接 zk1，carol 连接 zk2。',

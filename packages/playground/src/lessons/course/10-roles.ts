@@ -11,7 +11,6 @@ function hasVoters(count: number): Condition {
 
 /** The cost of a write with more voters, and with observers. */
 export const rolesLesson: Lesson = {
-  title: { en: 'Roles', zh: '三种角色' },
   introduction: {
     en: 'Every member answers reads, so more members serve more readers. The leader and its followers are *voters*. An *observer* has a copy of the tree, but no vote. Compare their cost.',
     zh: '每个成员都能处理读请求，成员越多，读能力越强。Leader 和 Follower 是*投票成员*；*Observer* 有数据副本，但不投票。来比较一下两者的代价。',

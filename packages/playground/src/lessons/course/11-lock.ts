@@ -9,7 +9,6 @@ function storageAnswers(name: string, code: string): Condition {
 
 /** The queue of a lock, and fencing against a paused holder. */
 export const lockLesson: Lesson = {
-  title: { en: 'A lock', zh: '用顺序节点实现分布式锁' },
   introduction: {
     en: 'Only one client at a time may write to a storage outside ZooKeeper. Each creates an ephemeral, sequential znode below `/lock`, and the lowest number holds the lock. At present, that is alice.',
     zh: 'ZooKeeper 之外有一个存储，同一时刻只允许一个客户端写入。每个客户端在 `/lock` 下创建临时顺序节点，序号最小者持有锁。现在持锁的是 alice。',

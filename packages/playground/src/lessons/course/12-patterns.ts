@@ -4,7 +4,6 @@ import { command, ensemble, program, shell, stopped } from '../set-up.ts';
 
 /** Three applications of a znode and a watch. */
 export const patternsLesson: Lesson = {
-  title: { en: 'Configuration, names, discovery', zh: '配置中心、命名服务、服务发现' },
   introduction: {
     en: 'A small shop runs on this ensemble. web1 and web2 share a setting, job needs a unique id, and pay1 and pay2 must know which of them are alive.',
     zh: '一个小型商城运行在这个集群上。web1 和 web2 共用一项配置，job 需要唯一的编号，pay1 和 pay2 需要知道彼此是否在线。',

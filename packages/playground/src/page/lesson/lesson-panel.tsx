@@ -1,15 +1,21 @@
 import { Button, useStore } from '@meerkat/console/shared';
 import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
 import { course } from '../../lessons/course/course.ts';
-import type { Lesson } from '../../lessons/lesson.ts';
+import type { CourseEntry, Lesson } from '../../lessons/lesson.ts';
 import { say, t } from '../base/language.ts';
 import type { Playback } from '../base/playback.ts';
 import { Guide } from './guide.ts';
 import { Prose } from './prose.tsx';
 import { StepList } from './step-list.tsx';
 
+interface LessonPanelProps {
+  entry: CourseEntry;
+  lesson: Lesson;
+  playback: Playback;
+}
+
 /** The text of a lesson, which grows with each finished step, and its buttons. */
-export function LessonPanel({ lesson, playback }: { lesson: Lesson; playback: Playback }) {
+export function LessonPanel({ entry, lesson, playback }: LessonPanelProps) {
   const guide = useMemo(() => new Guide(lesson, playback), [lesson, playback]);
   useLayoutEffect(() => guide.start(), [guide]);
   useStore(playback.calmFrame);
@@ -22,7 +28,7 @@ export function LessonPanel({ lesson, playback }: { lesson: Lesson; playback: Pl
   }, [doneCount]);
   return (
     <div class="lesson">
-      <h1>{say(lesson.title)}</h1>
+      <h1>{say(entry.title)}</h1>
       <label class="lesson-progress">
         <progress value={doneCount} max={stepCount} />
         {t(`${doneCount} of ${stepCount} steps`, `已完成 ${doneCount}/${stepCount} 步`)}
@@ -41,16 +47,16 @@ export function LessonPanel({ lesson, playback }: { lesson: Lesson; playback: Pl
           )}
         </p>
       )}
-      <Controls guide={guide} />
+      <Controls entry={entry} guide={guide} />
     </div>
   );
 }
 
 /** The first button stays in place through the lesson, so it keeps the focus. */
-function Controls({ guide }: { guide: Guide }) {
-  const { progress, remainingActions, lesson } = guide.steps;
+function Controls({ entry, guide }: { entry: CourseEntry; guide: Guide }) {
+  const { progress, remainingActions } = guide.steps;
   const isFinished = progress.step === undefined;
-  const next = course.indexOf(lesson) + 2;
+  const next = course.indexOf(entry) + 2;
   const [hash, leave] =
     next <= course.length
       ? [`#lesson=${next}`, t('Next lesson', '下一课')]
