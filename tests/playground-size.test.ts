@@ -3,14 +3,15 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { course } from '#packages/playground/dist/lessons/course/course.js';
+import { programs } from '#packages/playground/dist/programs/programs.js';
 
 /* The compressed size of the files that a browser loads for a screen of the playground. */
 
 const folder = new URL('.', import.meta.resolve('@meerkat/console/playground/index.html'));
 const page = ['index.html', 'playground.css', 'playground.js'];
 
-test('a lesson loads at most 260 KB of code and 40 KB of fonts', (t) => {
-  const codeBytes = Math.max(...bytesOfLessons());
+test('a lesson loads at most 260 KB of code and 40 KB of fonts', async (t) => {
+  const codeBytes = await largestLessonBytes();
   const fontBytes = loadedBytes(filesLike(/\.woff2$/));
   t.diagnostic(
     `code: ${codeBytes} bytes, without the worker and the lesson: ${loadedBytes(page)}; fonts: ${fontBytes}`,
@@ -19,8 +20,8 @@ test('a lesson loads at most 260 KB of code and 40 KB of fonts', (t) => {
   assert.ok(fontBytes <= 40_000, `the fonts have ${fontBytes} bytes`);
 });
 
-test('a seed or a deliberate fault loads at most 40 KB more than a lesson', (t) => {
-  const lessonBytes = Math.min(...bytesOfLessons());
+test('a seed or a deliberate fault loads at most 40 KB more than a lesson', async (t) => {
+  const lessonBytes = await largestLessonBytes();
   for (const worker of filesLike(/^seed-(ensemble|recipe)/)) {
     const moreBytes = loadedBytes([...page, ...filesLike(/^seed-screen-/), worker]) - lessonBytes;
     t.diagnostic(`${worker}: ${moreBytes} bytes more`);
@@ -28,11 +29,22 @@ test('a seed or a deliberate fault loads at most 40 KB more than a lesson', (t) 
   }
 });
 
-/** The size of each lesson with the page and the worker. */
-function bytesOfLessons(): number[] {
-  const lessons = filesLike(/^\d\d-.*\.js$/);
-  assert.equal(lessons.length, course.length, 'each lesson has a file');
-  return lessons.map((lesson) => loadedBytes([...page, 'worker.js', lesson]));
+/** The size of the largest lesson, with the page, the worker and the programs of its clients. */
+async function largestLessonBytes(): Promise<number> {
+  const sizes = course.map(async ({ load }, index) => {
+    const { scenario, steps } = await load();
+    const actions = [
+      ...(scenario.setUp ?? []).map(({ action }) => action),
+      ...steps.flatMap((step) => step.actions),
+    ];
+    const programFiles = actions.flatMap((action) => {
+      if (action.type !== 'addClient' || typeof programs[action.program] === 'function') return [];
+      return filesLike(action.program === 'shell' ? /^shell-/ : /^recipes-/);
+    });
+    const lessonFiles = filesLike(new RegExp(`^0?${index + 1}-`));
+    return loadedBytes([...page, 'worker.js', ...lessonFiles, ...programFiles]);
+  });
+  return Math.max(...(await Promise.all(sizes)));
 }
 
 function filesLike(pattern: RegExp): string[] {

@@ -46,7 +46,9 @@ function minifiedAgain({ path, contents }) {
   const options = { module: true, compress: { target: pageOptions.target } };
   let text = Buffer.from(contents).toString();
   const isOfLesson = !basename(path).startsWith('seed-');
-  if (isOfLesson) text = minifyWithSwc(text, { module: true, ecma: 2022 }).code;
+  // Statements compress better than sequences with commas.
+  const compress = { passes: 3, sequences: false };
+  if (isOfLesson) text = minifyWithSwc(text, { module: true, ecma: 2022, compress }).code;
   const { code, errors } = minifySync(path, text, options);
   if (errors.length > 0) throw new Error(`Cannot minify ${path}: ${errors[0]?.message}`);
   return { path, contents: code };

@@ -1,5 +1,4 @@
 import { type ZooKeeper, ZooKeeperError } from '@meerkat/client/browser';
-import { LeaseLostError } from '@meerkat/client/recipes';
 import type { ProgramContext } from './program.ts';
 
 /**
@@ -16,12 +15,17 @@ export async function keepRunning(
       await zk.connected();
       await round(zk);
     } catch (error) {
-      if (!(error instanceof ZooKeeperError || error instanceof LeaseLostError)) throw error;
+      if (!(error instanceof ZooKeeperError || isLeaseLost(error))) throw error;
       context.report(null);
       context.print(error.message, 'error');
       await context.sleep(retryMs);
     }
   }
+}
+
+/** An import of the class would load the recipes for programs that do not use them. */
+function isLeaseLost(error: unknown): error is Error {
+  return error instanceof Error && error.name === 'LeaseLostError';
 }
 
 /** Runs `read`, and waits until the watch that it sets fires or the session ends. */

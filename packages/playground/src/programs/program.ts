@@ -8,8 +8,8 @@ import type { OutputLine, Report } from '../recording/states.ts';
  */
 export type Program = (context: ProgramContext) => Promise<void>;
 
-/** Programs by the name that `addClient` uses. */
-export type Programs = Readonly<Record<string, Program>>;
+/** Programs by the name that `addClient` uses. `load` is called when a client is added. */
+export type Programs = Readonly<Record<string, Program | { load(): Promise<Program> }>>;
 
 /** The process of a program. */
 export interface ProgramContext {

@@ -13,14 +13,21 @@ import { Operator } from './operator.ts';
 export class Controls {
   readonly clients = new Map<NodeName, Client>();
   readonly #ensemble: Ensemble;
-  readonly #programs: Programs;
+  readonly #programs: Map<string, Programs[string]>;
   readonly #operator: Operator;
   readonly #resources = new Map<string, Report>();
 
   constructor(ensemble: Ensemble, programs: Programs) {
     this.#ensemble = ensemble;
-    this.#programs = programs;
+    this.#programs = new Map(Object.entries(programs));
     this.#operator = new Operator(ensemble);
+  }
+
+  /** Loads the code that `apply` needs for an action. No simulated time passes. */
+  async prepare(action: Action): Promise<void> {
+    if (action.type !== 'addClient') return;
+    const program = this.#programs.get(action.program);
+    if (typeof program === 'object') this.#programs.set(action.program, await program.load());
   }
 
   apply(action: Action): void {
@@ -73,9 +80,9 @@ export class Controls {
 
   #addClient(action: AddClient): void {
     const { clients } = this;
-    const program = new Map(Object.entries(this.#programs)).get(action.program);
+    const program = this.#programs.get(action.program);
     const isFree = isClientName(action.node) && !clients.has(action.node);
-    if (program === undefined || !isFree || clients.size >= limits.clientsMax) return;
+    if (typeof program !== 'function' || !isFree || clients.size >= limits.clientsMax) return;
     const { members } = this.#ensemble;
     const member = action.member ?? members[clients.size % members.length]?.id ?? 1;
     const client = new Client(

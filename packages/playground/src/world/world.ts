@@ -46,6 +46,7 @@ export class World {
   async act(action: Action, isSetUp: boolean): Promise<void> {
     const ensemble = this.#ensemble;
     if (this.#isOver) return;
+    await this.#controls.prepare(action);
     ensemble.after(ensemble.originMs + this.#endMs - ensemble.nowMs(), () => {
       ensemble.recorder.add({ kind: 'action', action, isSetUp });
       ensemble.touch();
