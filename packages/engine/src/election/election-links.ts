@@ -5,6 +5,11 @@
  *
  * Of two members, the one with the larger id dials. A stream in the other direction only asks for
  * that.
+ *
+ * - A stream is in the phase `link` exactly while it is the link of its peer. Only a link carries
+ *   messages, and a stream that was dropped never becomes one.
+ * - A server with a link is not unreachable.
+ * - A server is dialled at one address at a time, by the stream in `Peer.dialling`.
  */
 import { assert } from '@meerkat/protocol';
 import type { ElectionLimits } from '../base/limits.ts';
@@ -160,6 +165,7 @@ export class ElectionLinks implements PeerStreamEvents, TimerListener {
     const stream = this.#streams.get(id);
     if (stream?.phase !== 'dialled' || stream.peer === null) return;
     const { peer } = stream;
+    assert(peer.dialling === stream, 'a dialled stream is the attempt of its peer', peer.sid);
     peer.dialling = null;
     peer.dialledAddress = stream.address;
     if (peer.sid > this.#options.myId) {
@@ -278,6 +284,7 @@ export class ElectionLinks implements PeerStreamEvents, TimerListener {
   }
 
   #establish(stream: Stream, peer: Peer): void {
+    assert(stream.phase !== 'over', 'a dropped stream does not become a link', peer.sid);
     const old = peer.link;
     stream.phase = 'link';
     stream.peer = peer;
@@ -291,6 +298,8 @@ export class ElectionLinks implements PeerStreamEvents, TimerListener {
   }
 
   #transmit(peer: Peer, link: Stream): void {
+    assert(link === peer.link && link.phase === 'link', 'only a link carries messages', peer.sid);
+    assert(!peer.isUnreachable, 'a server with a link is reachable', peer.sid);
     const frame = peer.pendingMessage;
     if (frame === null || this.#network.unsentBytes(link.id) > 0) return;
     peer.pendingMessage = null;
@@ -326,6 +335,7 @@ export class ElectionLinks implements PeerStreamEvents, TimerListener {
   }
 
   #dialNext(peer: Peer): void {
+    assert(peer.dialling === null, 'a server is dialled once at a time', peer.sid);
     const address = peer.remainingAddresses.shift();
     assert(address !== undefined, 'there is an address to dial', peer.sid);
     // One address that does not answer must not delay the next one for long.

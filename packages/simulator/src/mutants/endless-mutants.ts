@@ -59,8 +59,8 @@ export const endlessMutants: readonly Mutant[] = [
     fault: 'requests that a follower has forwarded count as pending forever',
     detectedBy: { seed: 1 },
     file: 'engine/replication/learner/forwarded-writes.js',
-    find: 'this.pendingBytes -= this.#sizes[this.#sizesHead++] ?? 0;',
-    replace: 'this.#sizesHead++;',
+    find: 'this.pendingBytes -= this.#sizes[this.#sizesHead++];\n        assert(sizeCount > 1 || this.pendingBytes === 0,',
+    replace: 'this.#sizesHead++;\n        assert(true,',
   },
   {
     name: 'searching-learner-is-late',

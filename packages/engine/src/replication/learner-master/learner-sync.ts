@@ -2,8 +2,12 @@
  * Brings learners to the leader's history: chooses DIFF, TRUNC or SNAP for each, and starts the
  * stream of missing data. Owns the searches in the logs on disk, and the number of observers that
  * are synchronised at a time (`LearnerSyncThrottler.java`).
+ *
+ * - A learner has at most one search, and its stream starts only after that search has ended.
+ * - The stream continues in memory, and leaves out no uncommitted proposal.
+ * - A DIFF or TRUNC reads logs on disk exactly if its plan says so.
  */
-import { asZxid, counterOf, epochOf, formatZxid, type Zxid } from '@meerkat/protocol';
+import { assert, asZxid, counterOf, epochOf, formatZxid, type Zxid } from '@meerkat/protocol';
 import { listSnapshots } from '../../storage/index.ts';
 import type { RecordedDigest } from '../../transactions/transaction-bytes.ts';
 import { transactionBytesMax } from '../../transactions/transaction-size.ts';
@@ -43,6 +47,7 @@ export class LearnerSync {
    * @returns false when no search is needed: `begin` may follow at once
    */
   search(link: LearnerHandler, isLost: boolean, onEnd: () => void): boolean {
+    assert(!this.isSearching(link), 'a learner has one search at a time', link.sid);
     if (isLost) this.#lost.add(link);
     else this.#lost.delete(link);
     if (this.#found.has(link) || this.#snapshotOnly.has(link.sid)) return false;
@@ -88,6 +93,7 @@ export class LearnerSync {
    */
   begin(link: LearnerHandler): SyncPlan['kind'] | null {
     const { state, recent, ensemble } = this.#context;
+    assert(!this.isSearching(link), 'a stream starts after the search', link.sid);
     let range: LogRange | null = null;
     const lastZxid = asZxid(state.lastProcessedZxid);
     let plan = planSync(this.#startOf(link), lastZxid, recent, () => {
@@ -101,6 +107,9 @@ export class LearnerSync {
       plan = wholeState(lastZxid, recent);
     }
     if (!this.#isReadable(plan)) plan = wholeState(lastZxid, recent);
+    const isInMemory = plan.from >= recent.first && plan.from <= recent.committedEnd;
+    assert(isInMemory, 'a stream continues in memory, before the proposals', plan.from);
+    assert(plan.kind === 'SNAP' || plan.disk === (range !== null), 'a plan on disk has its logs');
     const isAllowed = this.#isAllowed(link, plan.kind);
     if (!isAllowed || plan.kind === 'SNAP') (range as LogRange | null)?.close();
     if (!isAllowed) return null;

@@ -5,6 +5,9 @@
  *
  * Owns the pending requests, in the order in which the leader commits them, and the syncs among
  * them. All checks are made by the leader.
+ *
+ * - Each pending request has an entry in `#sizes`. Without pending requests, no bytes are counted.
+ * - Each pending sync of a client has a path in `#syncPaths`, and a null in `#syncAskers`.
  */
 import {
   assert,
@@ -292,7 +295,7 @@ export class ForwardedWrites implements WriteRoute {
     }
     if (this.pending.count === 0 || this.pending.type !== OpCode.sync) return false;
     const path = this.#syncPaths.shift();
-    assert(path !== undefined, 'a pending sync has a path');
+    assert(path !== undefined && asker === null, 'a pending sync has a path and a sender');
     this.#syncAskers.shift();
     this.#body.clear().writeString(path);
     this.#answerOldest(ErrorCode.ok);
@@ -307,7 +310,10 @@ export class ForwardedWrites implements WriteRoute {
       this.#intake.onWriteApplied(connection, xid, type as OpCode, error, this.#body, receivedMs);
     }
     this.largeBytes -= pending.largeBytes;
-    this.pendingBytes -= this.#sizes[this.#sizesHead++] ?? 0;
+    const sizeCount = this.#sizes.length - this.#sizesHead;
+    assert(sizeCount === pending.count, 'a pending request has a size', sizeCount, pending.count);
+    this.pendingBytes -= this.#sizes[this.#sizesHead++] as number;
+    assert(sizeCount > 1 || this.pendingBytes === 0, 'only pending requests count as bytes');
     if (this.#sizesHead === this.#sizesKeptMax) {
       this.#sizes = this.#sizes.slice(this.#sizesHead);
       this.#sizesHead = 0;

@@ -6,6 +6,10 @@
  * Owns the changes to disk and memory until proposals follow. Nothing is read from the leader while
  * the disk is behind. Memory may hold a mixture of both histories meanwhile. Refuses to add to a
  * history that is not trusted, and snapshots beyond a size or time limit.
+ *
+ * - A takeover begins once. A log is cut, or a snapshot loaded, only after the log was closed.
+ * - Bytes of a snapshot are read only in the stage `receiving`, which has a receiver and a file.
+ * - When the history is reported as taken, memory matches the disk.
  */
 import { assert, asZxid, counterOf, type Zxid } from '@meerkat/protocol';
 import type { TimerListener } from '../../base/ports.ts';
@@ -139,7 +143,7 @@ export class HistoryTakeover implements TimerListener {
   receive(bytes: Uint8Array, start: number, end: number): number {
     const snapshot = this.#snapshot;
     const file = this.#file;
-    assert(snapshot !== null && file !== null, 'a snapshot is being received');
+    assert(this.isReceiving && snapshot !== null && file !== null, 'a snapshot is being received');
     const taken = snapshot.push(bytes, start, end);
     file.waiting.writeBytes(bytes, start, start + taken);
     if (snapshot.isDone) {
@@ -176,8 +180,7 @@ export class HistoryTakeover implements TimerListener {
       storage.createDatabase();
       this.#context.onHistoryReplaced();
     }
-    this.#stage = 'over';
-    this.#events.onHistoryTaken(asZxid(Math.max(0, ownZxid)));
+    this.#succeed(asZxid(Math.max(0, ownZxid)));
   }
 
   /** Closes the log, then continues with `next`. */
@@ -187,6 +190,7 @@ export class HistoryTakeover implements TimerListener {
     this.#context.storage.close((error) => {
       if (this.#stage !== 'clearing') return;
       if (error !== null) return this.#fail({ code: 'historyNotWritten', cause: error.message });
+      assert(this.#context.storage.log === null, 'a history is changed while its log is closed');
       next();
     });
   }
@@ -205,8 +209,7 @@ export class HistoryTakeover implements TimerListener {
       // The leader compares digests as well, and will send a snapshot next time.
       return this.#fail({ code: 'historyDifferent', zxid });
     }
-    this.#stage = 'over';
-    this.#events.onHistoryTaken(asZxid(state.lastProcessedZxid));
+    this.#succeed(asZxid(state.lastProcessedZxid));
     this.#events.onDiskReady();
   }
 
@@ -261,10 +264,15 @@ export class HistoryTakeover implements TimerListener {
       }
       if (this.#stage !== 'adopting') return;
       if (error !== null) return this.#fail({ code: 'historyNotWritten', cause: error.message });
-      this.#stage = 'over';
-      this.#events.onHistoryTaken(zxid);
+      this.#succeed(zxid);
       this.#events.onDiskReady();
     });
+  }
+
+  #succeed(lastZxid: Zxid): void {
+    assert(!this.#isMemoryStale, 'memory has the history that was taken over', lastZxid);
+    this.#stage = 'over';
+    this.#events.onHistoryTaken(lastZxid);
   }
 
   #fail(reason: RoleEndReason): void {
