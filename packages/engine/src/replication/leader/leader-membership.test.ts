@@ -3,7 +3,6 @@ import { test } from 'node:test';
 import { asZxid, type Zxid } from '@meerkat/protocol';
 import { defaultEnsembleConfig } from '../../base/ensemble-config.ts';
 import { parseQuorumConfig, type QuorumConfig } from '../../quorum/quorum-config.ts';
-import type { MemberContext, RoleEvents } from '../state/member-context.ts';
 import { Membership } from '../state/membership.ts';
 import { SmallFiles } from '../testing/small-files.ts';
 import { LeaderMembership } from './leader-membership.ts';
@@ -17,9 +16,9 @@ function configOf(ids: readonly number[], version: number): QuorumConfig {
 function leaderAfter(acked: readonly (readonly [number, number])[]): number {
   const ensemble = { ...defaultEnsembleConfig, myId: 5, members: configOf([1, 2, 3, 4, 5], 0x10) };
   const membership = new Membership(ensemble, new SmallFiles().disk, true);
-  const events = { onMembersChanged: () => {} } as unknown as RoleEvents;
+  const events = { onMembersChanged: () => {} };
   membership.propose(configOf([1, 2, 3, 4], 0x20));
-  const context = { ensemble, membership, view: membership.view } as unknown as MemberContext;
+  const context = { ensemble, membership, view: membership.view, notice: () => {} };
   const last = new Map(acked.map(([sid, zxid]): [number, Zxid] => [sid, asZxid(zxid)]));
   return new LeaderMembership(context, events).activate(last, asZxid(0x20));
 }

@@ -17,15 +17,20 @@ import {
 } from '../../quorum/reconfigure.ts';
 import type { MemberContext, RoleEvents } from '../state/member-context.ts';
 
+/** The parts of `MemberContext` that reconfigurations use. */
+type MembershipContext = Pick<MemberContext, 'ensemble' | 'membership' | 'view' | 'notice'>;
+
+type MembershipEvents = Pick<RoleEvents, 'onMembersChanged'>;
+
 export class LeaderMembership {
-  readonly #context: MemberContext;
-  readonly #events: RoleEvents;
+  readonly #context: MembershipContext;
+  readonly #events: MembershipEvents;
   /** The configuration of the reconfiguration that is being prepared. */
   #candidate: QuorumConfig | null = null;
   #zxid: Zxid | null = null;
   #hasMoved = false;
 
-  constructor(context: MemberContext, events: RoleEvents) {
+  constructor(context: MembershipContext, events: MembershipEvents) {
     this.#context = context;
     this.#events = events;
   }

@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ErrorCode, JuteWriter, OpCode, type Zxid } from '@meerkat/protocol';
+import { defaultEnsembleConfig } from '../../base/ensemble-config.ts';
 import { defaultEnsembleLimits } from '../../base/limits.ts';
+import { defaultReplicaConfig } from '../../base/replica-config.ts';
 import { parseQuorumConfig } from '../../quorum/quorum-config.ts';
 import { quorumVerifierOf } from '../../quorum/quorum-verifier.ts';
 import { QuorumView } from '../../quorum/quorum-view.ts';
-import type { WritePipeline } from '../../requests/writes/write-pipeline.ts';
+import { SessionTable } from '../../sessions/session-table.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
-import type { MemberContext } from '../state/member-context.ts';
 import { PacketType } from '../wire/packet-types.ts';
 import type { ReceivedPacket } from '../wire/quorum-packet.ts';
 import { LearnerRequests } from './learner-requests.ts';
@@ -18,7 +19,7 @@ const view = new QuorumView(quorumVerifierOf(parseQuorumConfig(members.join('\n'
 
 /** The leader's side of learners' requests, with a given number of uncommitted bytes. */
 class World {
-  readonly recent = { outstandingBytes: 0, outstandingCount: 0, newestZxid: 0 };
+  readonly recent = { outstandingBytes: 0, outstandingCount: 0, newestZxid: 0 as Zxid };
   readonly outbox = new JuteWriter(64);
   readonly link = {
     sid: 2,
@@ -35,16 +36,21 @@ class World {
     const context = {
       recent: this.recent,
       clock: { monotonicMs: () => 0, wallMs: () => 0 },
-      config: { extendedTypesEnabled: false },
-      ensemble: { myId: 1, limits: defaultEnsembleLimits },
+      config: defaultReplicaConfig,
+      ensemble: { ...defaultEnsembleConfig, myId: 1 },
       view,
-      state: { onWriteRefused: () => {} },
-    } as unknown as MemberContext;
+      state: { sessions: new SessionTable(2000), onWriteRefused: () => {} },
+      intake: { onSessionEnding: () => {} },
+    };
     const pipeline = {
       prepareForwarded: () => this.prepared++,
-      prepare: (_request: unknown, _reader: unknown, _wallMs: number, error: ErrorCode) =>
-        this.failed.push(error),
-    } as unknown as WritePipeline;
+      prepare: (
+        _request: unknown,
+        _reader: unknown,
+        _wallMs: number,
+        error: ErrorCode = ErrorCode.ok,
+      ) => this.failed.push(error),
+    };
     this.requests = new LearnerRequests(context, pipeline, new QuorumRounds(), {
       logMove() {},
     });

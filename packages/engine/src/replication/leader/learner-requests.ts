@@ -4,12 +4,18 @@
  * moved and revalidated, and their syncs are answered after earlier proposals.
  */
 import { ErrorCode, JuteReader, OpCode, type Zxid } from '@meerkat/protocol';
+import type { EnsembleConfig } from '../../base/ensemble-config.ts';
+import type { Clock } from '../../base/ports.ts';
 import { Queue } from '../../base/queue.ts';
+import type { ReplicaConfig } from '../../base/replica-config.ts';
+import type { QuorumView } from '../../quorum/quorum-view.ts';
 import type { ProposalListener, WritePipeline } from '../../requests/writes/write-pipeline.ts';
 import { newWriteRequest, type WriteRequest } from '../../requests/writes/write-route.ts';
 import { RevalidationQueue } from '../../sessions/revalidation-queue.ts';
+import type { ReplicaState } from '../../transactions/replica-state.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
 import type { MemberContext } from '../state/member-context.ts';
+import type { RecentTransactions } from '../state/recent-transactions.ts';
 import {
   forwardRefusal,
   isUnanswerable,
@@ -24,9 +30,22 @@ import { PacketIds, type ReceivedPacket, writeBarePacket } from '../wire/quorum-
 import { writeRevalidation } from '../wire/session-packets.ts';
 import type { QuorumRounds } from './quorum-rounds.ts';
 
+/** The parts of `MemberContext` that the requests of learners use. */
+interface RequestsContext {
+  readonly config: ReplicaConfig;
+  readonly ensemble: Pick<EnsembleConfig, 'myId' | 'limits'>;
+  readonly view: QuorumView;
+  readonly clock: Pick<Clock, 'monotonicMs' | 'wallMs'>;
+  readonly state: Pick<ReplicaState, 'sessions' | 'onWriteRefused'>;
+  readonly intake: Pick<MemberContext['intake'], 'onSessionEnding'>;
+  readonly recent: Pick<RecentTransactions, 'outstandingBytes' | 'outstandingCount' | 'newestZxid'>;
+}
+
+type Preparer = Pick<WritePipeline, 'prepare' | 'prepareForwarded'>;
+
 export class LearnerRequests {
-  readonly #context: MemberContext;
-  readonly #pipeline: WritePipeline;
+  readonly #context: RequestsContext;
+  readonly #pipeline: Preparer;
   readonly #data = new JuteReader();
   readonly #request: WriteRequest;
   readonly #ids = new PacketIds();
@@ -40,8 +59,8 @@ export class LearnerRequests {
   readonly #closingSessions: RevalidationQueue<LearnerHandler> = new RevalidationQueue();
 
   constructor(
-    context: MemberContext,
-    pipeline: WritePipeline,
+    context: RequestsContext,
+    pipeline: Preparer,
     rounds: QuorumRounds,
     proposals: Pick<ProposalListener, 'logMove'>,
   ) {

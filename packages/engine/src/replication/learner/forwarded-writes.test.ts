@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { ErrorCode, JuteReader, JuteWriter, OpCode } from '@meerkat/protocol';
-import { defaultEnsembleLimits, defaultLimits } from '../../base/limits.ts';
+import { defaultEnsembleConfig } from '../../base/ensemble-config.ts';
+import { defaultReplicaConfig } from '../../base/replica-config.ts';
 import type { ClientConnection } from '../../connections/client-connection.ts';
-import type { MemberContext } from '../state/member-context.ts';
+import { TouchedSessions } from '../../connections/touched-sessions.ts';
+import { SessionTable } from '../../sessions/session-table.ts';
 import { PacketReader } from '../wire/packet-reader.ts';
 import { type ReceivedPacket, readPacketIds } from '../wire/quorum-packet.ts';
 import { ForwardedWrites } from './forwarded-writes.ts';
@@ -31,6 +33,7 @@ class World {
   readonly route: ForwardedWrites;
 
   constructor() {
+    const sessions = new SessionTable(2000);
     const context = {
       applier: {
         apply: (_bytes: Uint8Array, _start: number, _end: number, answer: JuteWriter | null) => {
@@ -39,16 +42,17 @@ class World {
         },
       },
       intake: {
+        touchedSessions: new TouchedSessions(sessions),
         onWriteApplied: ({ id }: ClientConnection, xid: number) => this.seen.push(`${id}#${xid}`),
         onSessionEnding: (hi: number) => this.seen.push(`end ${hi}`),
         revalidated: ({ id }: ClientConnection, session: object | null) =>
           this.seen.push(`${id} ${session === null ? 'gone' : 'lives'}`),
       },
-      state: { sessions: { track: () => ({}), get: () => undefined } },
-      config: { extendedTypesEnabled: false, limits: defaultLimits },
-      ensemble: { limits: defaultEnsembleLimits },
+      state: { sessions },
+      config: defaultReplicaConfig,
+      ensemble: defaultEnsembleConfig,
     };
-    this.route = new ForwardedWrites(this.outbox, context as unknown as MemberContext);
+    this.route = new ForwardedWrites(this.outbox, context);
   }
 
   ask(client: ClientConnection | null, xid: number, type: OpCode, body: Uint8Array = path): void {

@@ -17,9 +17,12 @@ import {
   OpCode,
   type Zxid,
 } from '@meerkat/protocol';
+import type { EnsembleConfig } from '../../base/ensemble-config.ts';
 import type { EnsembleLimits } from '../../base/limits.ts';
 import { Queue } from '../../base/queue.ts';
+import type { ReplicaConfig } from '../../base/replica-config.ts';
 import type { ClientConnection } from '../../connections/client-connection.ts';
+import type { ReplySink } from '../../connections/reply-sink.ts';
 import type { ClientIntake } from '../../requests/client-intake.ts';
 import type { HeldRoute } from '../../requests/writes/held-route.ts';
 import { PendingTransactions } from '../../requests/writes/pending-transactions.ts';
@@ -27,12 +30,12 @@ import type { WriteRequest, WriteRoute } from '../../requests/writes/write-route
 import { RevalidationQueue } from '../../sessions/revalidation-queue.ts';
 import type { Session } from '../../sessions/session.ts';
 import type { SessionTable } from '../../sessions/session-table.ts';
+import type { ReplicaState } from '../../transactions/replica-state.ts';
 import { reportSessionEnd } from '../../transactions/report-session-end.ts';
 import type { TransactionApplier } from '../../transactions/transaction-applier.ts';
 import { int32At, typeIn } from '../../transactions/transaction-bytes.ts';
 import { transactionBytesMax } from '../../transactions/transaction-size.ts';
 import { LearnerHandler } from '../learner-master/learner-handler.ts';
-import type { MemberContext } from '../state/member-context.ts';
 import {
   opCodeOf,
   relayRequest,
@@ -51,6 +54,15 @@ import {
 } from '../wire/session-packets.ts';
 import { ObserverRequests } from './observer-requests.ts';
 
+/** The parts of `MemberContext` that forwarding uses. */
+interface ForwardingContext {
+  readonly config: ReplicaConfig;
+  readonly ensemble: Pick<EnsembleConfig, 'limits'>;
+  readonly state: Pick<ReplicaState, 'sessions'>;
+  readonly applier: Pick<TransactionApplier, 'apply'>;
+  readonly intake: ReplySink & Pick<ClientIntake, 'touchedSessions'>;
+}
+
 export class ForwardedWrites implements WriteRoute {
   readonly pending: PendingTransactions = new PendingTransactions();
   readonly ownsSessions = false;
@@ -60,8 +72,8 @@ export class ForwardedWrites implements WriteRoute {
   /** Approximate size of the pending requests, bytes. */
   pendingBytes = 0;
   readonly #outbox: JuteWriter;
-  readonly #applier: TransactionApplier;
-  readonly #intake: ClientIntake;
+  readonly #applier: ForwardingContext['applier'];
+  readonly #intake: ForwardingContext['intake'];
   readonly #sessions: SessionTable;
   /**
    * Number of sessions in one answer to a PING. Leaders refuse packets that are longer than
@@ -89,7 +101,7 @@ export class ForwardedWrites implements WriteRoute {
   observerMaster: ObserverAnswers | null = null;
 
   /** @param outbox packets to the leader, sent at the end of the turn */
-  constructor(outbox: JuteWriter, context: MemberContext) {
+  constructor(outbox: JuteWriter, context: ForwardingContext) {
     this.#outbox = outbox;
     this.#limits = context.ensemble.limits;
     this.#sizesKeptMax = context.config.limits.forwardedSizesKeptMax;

@@ -5,7 +5,6 @@ import { FakeClock } from '../../election/testing/fake-clock.ts';
 import { parseQuorumConfig } from '../../quorum/quorum-config.ts';
 import { quorumVerifierOf } from '../../quorum/quorum-verifier.ts';
 import { QuorumView } from '../../quorum/quorum-view.ts';
-import type { MemberContext } from '../state/member-context.ts';
 import { LeaderConnector } from './leader-connector.ts';
 
 const members = 'server.1=a:2888:3888\nserver.2=b:2888:3888|c:2999:3999';
@@ -34,7 +33,7 @@ class World {
       view: new QuorumView(quorumVerifierOf(parseQuorumConfig(members))),
       peers,
       hold: { route: null },
-    } as unknown as MemberContext;
+    };
     this.dial = new LeaderConnector(context, leader, port, {
       onPeerOpened: () => {},
       onPeerBytes: () => {},

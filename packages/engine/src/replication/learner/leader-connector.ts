@@ -2,8 +2,28 @@
  * Connects to the elected leader (`Learner.connectToLeader`). Dials all its addresses at once, up
  * to five times, within `connectToLearnerMasterLimit`. The first stream that opens is used.
  */
-import type { PeerStreamEvents, PeerStreamId, TimerListener } from '../../base/ports.ts';
-import type { MemberContext } from '../state/member-context.ts';
+
+import type { EnsembleConfig } from '../../base/ensemble-config.ts';
+import type {
+  Clock,
+  PeerNetwork,
+  PeerStreamEvents,
+  PeerStreamId,
+  TimerListener,
+} from '../../base/ports.ts';
+import type { ReplicaConfig } from '../../base/replica-config.ts';
+import type { QuorumView } from '../../quorum/quorum-view.ts';
+import type { ElectionHold } from '../state/election-hold.ts';
+
+/** The parts of `MemberContext` that a connector uses. */
+interface ConnectorContext {
+  readonly config: Pick<ReplicaConfig, 'tickTimeMs'>;
+  readonly ensemble: Pick<EnsembleConfig, 'connectLimitTicks' | 'initLimitTicks' | 'redialDelayMs'>;
+  readonly view: QuorumView;
+  readonly clock: Clock;
+  readonly peers: Pick<PeerNetwork, 'dial' | 'destroy'>;
+  readonly hold: Pick<ElectionHold, 'route'>;
+}
 
 /** Receives the result. */
 interface LeaderConnectorEvents extends PeerStreamEvents {
@@ -11,7 +31,7 @@ interface LeaderConnectorEvents extends PeerStreamEvents {
 }
 
 export class LeaderConnector implements TimerListener {
-  readonly #context: MemberContext;
+  readonly #context: ConnectorContext;
   readonly #leader: number;
   readonly #port: number | null;
   readonly #dialler: LeaderConnectorEvents;
@@ -25,7 +45,7 @@ export class LeaderConnector implements TimerListener {
 
   /** @param port used instead of the quorum port, for an observer master; else null */
   constructor(
-    context: MemberContext,
+    context: ConnectorContext,
     leader: number,
     port: number | null,
     dialler: LeaderConnectorEvents,

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { JuteWriter, type Zxid } from '@meerkat/protocol';
+import { defaultEnsembleConfig } from '../../base/ensemble-config.ts';
 import { defaultEnsembleLimits } from '../../base/limits.ts';
-import type { MemberContext } from '../state/member-context.ts';
+import { defaultReplicaConfig } from '../../base/replica-config.ts';
+import { MemberCounters } from '../state/member-counters.ts';
 import { RecentTransactions } from '../state/recent-transactions.ts';
 import { PacketType } from '../wire/packet-types.ts';
 import type { ReceivedPacket } from '../wire/quorum-packet.ts';
-import type { ForwardedWrites } from './forwarded-writes.ts';
 import { LearnerBroadcast } from './learner-broadcast.ts';
-import type { LearnerMembership } from './learner-membership.ts';
 
 /** A learner whose log accepts everything. */
 class World {
@@ -24,12 +24,13 @@ class World {
     const outstanding = (): number => this.outstandingBytes;
     const log = { beginRecord: () => 0, endRecord: () => {}, writer: new JuteWriter(1024) };
     const context = {
-      ensemble: { limits: defaultEnsembleLimits },
-      counters: {},
-      durableZxid: 9,
+      config: defaultReplicaConfig,
+      ensemble: defaultEnsembleConfig,
+      counters: new MemberCounters(),
+      durableZxid: 9 as Zxid,
       hold: { route: null },
       countAge: () => {},
-      storage: { log, committed: () => {} },
+      storage: { log, areFilesBehind: false, detachFiles: () => false, onCommitted: () => {} },
       recent: new Proxy(recent, {
         get: (target, key) => {
           if (key === 'outstandingBytes') return target.outstandingBytes + outstanding();
@@ -37,9 +38,10 @@ class World {
           return typeof value === 'function' ? (value.bind(target) as unknown) : value;
         },
       }),
-    } as unknown as MemberContext;
-    const route = { applyCommitted: () => {} } as unknown as ForwardedWrites;
-    this.broadcast = new LearnerBroadcast(context, this.outbox, route, {} as LearnerMembership, {
+    };
+    const route = { applyCommitted: () => {} };
+    const membership = { propose: () => true, activate: () => true };
+    this.broadcast = new LearnerBroadcast(context, this.outbox, route, membership, {
       isOver: false,
       refuse: ({ type }) => this.left.push(`type ${type}`),
       disconnect: ({ code }) => this.left.push(code),

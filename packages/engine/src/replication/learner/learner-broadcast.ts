@@ -7,10 +7,13 @@
  * proposal, or lets too many proposals wait for their commit.
  */
 import { assert, asZxid, type JuteWriter, OpCode, type Zxid } from '@meerkat/protocol';
+import type { EnsembleConfig } from '../../base/ensemble-config.ts';
 import type { RoleEndReason } from '../../base/role-end-reason.ts';
+import type { TransactionSink } from '../../requests/writes/write-pipeline.ts';
 import { follows } from '../../storage/log/log-format.ts';
 import { configTextIn, typeIn } from '../../transactions/transaction-bytes.ts';
 import { TransactionShape } from '../../transactions/transaction-shape.ts';
+import type { ElectionHold } from '../state/election-hold.ts';
 import type { MemberContext } from '../state/member-context.ts';
 import { readNextLeader, transactionStartOf } from '../wire/broadcast-packets.ts';
 import { PacketType } from '../wire/packet-types.ts';
@@ -28,11 +31,28 @@ export interface BroadcastHost {
   disconnect(reason: RoleEndReason, nextLeader?: number): void;
 }
 
+/** The parts of `MemberContext` that the broadcast uses. */
+interface BroadcastContext
+  extends Pick<MemberContext, 'config' | 'recent' | 'counters' | 'durableZxid' | 'countAge'> {
+  readonly ensemble: Pick<EnsembleConfig, 'limits'>;
+  readonly hold: Pick<ElectionHold, 'route'>;
+  readonly storage: Pick<
+    MemberContext['storage'],
+    'areFilesBehind' | 'detachFiles' | 'onCommitted'
+  > & {
+    readonly log: Pick<TransactionSink, 'writer' | 'beginRecord' | 'endRecord'> | null;
+  };
+}
+
+type CommitRoute = Pick<ForwardedWrites, 'applyCommitted'>;
+
+type Reconfigurations = Pick<LearnerMembership, 'propose' | 'activate'>;
+
 export class LearnerBroadcast {
-  readonly #context: MemberContext;
+  readonly #context: BroadcastContext;
   readonly #outbox: JuteWriter;
-  readonly #route: ForwardedWrites;
-  readonly #membership: LearnerMembership;
+  readonly #route: CommitRoute;
+  readonly #membership: Reconfigurations;
   readonly #follower: BroadcastHost;
   readonly #shape: TransactionShape;
   /** The observers that follow this member; null when it accepts none. */
@@ -49,10 +69,10 @@ export class LearnerBroadcast {
 
   /** @param outbox packets to the leader, sent at the end of the turn */
   constructor(
-    context: MemberContext,
+    context: BroadcastContext,
     outbox: JuteWriter,
-    route: ForwardedWrites,
-    membership: LearnerMembership,
+    route: CommitRoute,
+    membership: Reconfigurations,
     follower: BroadcastHost,
   ) {
     this.#context = context;
