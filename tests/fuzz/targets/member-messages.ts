@@ -88,7 +88,7 @@ function readPackets(pieces: readonly Buffer[]): string[] {
     onPacket,
     onRaw: () => 0,
     isRaw: false,
-    isHeld: false,
+    isPaused: false,
   });
   try {
     for (const piece of pieces) reader.push(piece, 0, piece.length);

@@ -44,6 +44,13 @@ test('the old names of functions and classes are the same values', () => {
   assert.equal(server.configurationOfArguments, server.readConfigurationArguments);
 });
 
+test('checkClaim of the peer network answers like checkPeer', () => {
+  const network = new server.NodePeerNetwork(false, () => {}, null);
+  const expected = { id: 1, hosts: ['a'], memberHosts: ['a'] };
+  assert.equal(network.checkPeer(7, expected), 'its connection is closed');
+  assert.equal(network.checkClaim(7, expected), 'its connection is closed');
+});
+
 test('errors take and give their action as doing', () => {
   assert.match(new NoNodeError({ doing: 'paint', path: '/a' }).message, /^Cannot paint \/a: /);
   const error = new CodecError({ doing: 'decode', path: '/a', cause: 'no JSON' });

@@ -1,4 +1,4 @@
-import type { ServerClaim } from '../quorum/quorum-view.ts';
+import type { ExpectedServer } from '../quorum/quorum-view.ts';
 
 /**
  * All services that a replica uses: four ports, and a fifth in an ensemble. They are implemented on
@@ -99,12 +99,12 @@ export interface PeerNetwork {
   /** Opens a stream. `onPeerOpened`, or `onPeerClosed` within `timeoutMs`, follows. */
   dial(target: DialTarget, timeoutMs: number, events: PeerStreamEvents): PeerStreamId;
   /**
-   * Checks that the peer of a stream has proved to be the server that it claims to be.
-   * Call it before the claim has any effect.
+   * Checks that the peer of a stream has proved to be the server that it has named.
+   * Call it before the name has any effect.
    *
    * @returns why the stream has to be closed; null when the peer is admitted
    */
-  checkClaim(stream: PeerStreamId, claim: ServerClaim): string | null;
+  checkPeer(stream: PeerStreamId, expected: ExpectedServer): string | null;
   /**
    * Sends `bytes[start, end)` with one write, so that the peer can receive all of it with one read.
    * Returns true when the bytes can be reused at once. Otherwise the port keeps the array until
@@ -133,8 +133,11 @@ export type PeerProtocol = 'election' | 'quorum';
 
 /** The other end of a stream that is dialled. */
 export interface DialTarget extends NetworkAddress {
-  /** The stream opens only if the peer proves this claim. Default: the dialled host. */
-  readonly claim?: ServerClaim;
+  /**
+   * The stream opens only if the peer proves to be this server. Default: the dialled host. The
+   * field keeps its published name, which implementations of `PeerSecurity` read.
+   */
+  readonly claim?: ExpectedServer;
   /** The first message to an election port. The network sends it, because it precedes SASL. */
   readonly hello?: Uint8Array;
 }

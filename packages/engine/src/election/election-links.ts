@@ -244,10 +244,10 @@ export class ElectionLinks implements PeerStreamEvents, TimerListener {
    */
   #onIdentified(stream: Stream, message: InitialMessage): void {
     this.#clock.cancelTimer(stream.timer);
-    const claim = this.#view.claimOf(message.sid);
-    const refusal = this.#network.checkClaim(stream.id, claim);
+    const expected = this.#view.expectedServer(message.sid);
+    const refusal = this.#network.checkPeer(stream.id, expected);
     if (refusal !== null) {
-      return this.#refuse(stream, refusal, claim.hosts.length > 0 ? claim.id : null);
+      return this.#refuse(stream, refusal, expected.hosts.length > 0 ? expected.id : null);
     }
     const { myId } = this.#options;
     if (message.sid === myId) {
@@ -276,7 +276,7 @@ export class ElectionLinks implements PeerStreamEvents, TimerListener {
     if (sid === null || this.#isUnknown(sid) || this.#network.handOver === undefined) {
       return this.#drop(stream);
     }
-    const refusal = this.#network.checkClaim(stream.id, this.#view.claimOf(sid));
+    const refusal = this.#network.checkPeer(stream.id, this.#view.expectedServer(sid));
     if (refusal !== null) return this.#refuse(stream, refusal, sid);
     this.#clock.cancelTimer(stream.timer);
     this.#streams.delete(stream.id);
@@ -343,7 +343,7 @@ export class ElectionLinks implements PeerStreamEvents, TimerListener {
     const isLast = peer.remainingAddresses.length === 0;
     const timeoutMs = isLast ? connectTimeoutMs : Math.min(connectTimeoutMs, otherAddressMs);
     // The peer proves the configured hosts, also at an address that was only announced.
-    const target = { ...address, claim: this.#view.claimOf(peer.sid), hello: this.#hello() };
+    const target = { ...address, claim: this.#view.expectedServer(peer.sid), hello: this.#hello() };
     const id = this.#network.dial(target, timeoutMs, this);
     peer.dialling = new Stream(id, 'dialled', peer, `${address.host}:${address.port}`);
     peer.dialling.address = address;
@@ -388,7 +388,7 @@ export class ElectionLinks implements PeerStreamEvents, TimerListener {
     this.#events.onNotice({ kind: 'other id', sid: dialled.sid, text });
     const isAdmitted =
       sid !== this.#options.myId &&
-      this.#network.checkClaim(stream.id, this.#view.claimOf(sid)) === null;
+      this.#network.checkPeer(stream.id, this.#view.expectedServer(sid)) === null;
     dialled.link = null;
     if (isAdmitted) this.#establish(stream, this.#peer(sid));
     else this.#drop(stream);

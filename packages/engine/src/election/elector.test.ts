@@ -19,7 +19,7 @@ function linkedElector() {
     dial: () => 100,
     send: () => true,
     unsentBytes: () => 0,
-    checkClaim: () => null,
+    checkPeer: () => null,
   };
   const config = parseQuorumConfig('server.1=a:1:2\nserver.2=b:1:2\nserver.3=c:1:2');
   const elector = new Elector(

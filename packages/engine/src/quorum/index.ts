@@ -27,7 +27,7 @@ export {
   type QuorumVerifier,
   quorumVerifierOf,
 } from './quorum-verifier.ts';
-export { QuorumTracker, QuorumView, type ServerClaim } from './quorum-view.ts';
+export { type ExpectedServer, QuorumTracker, QuorumView } from './quorum-view.ts';
 export {
   designatedLeader,
   hasConnectedQuorum,

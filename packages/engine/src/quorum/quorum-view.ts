@@ -70,7 +70,7 @@ export class QuorumView {
    *
    * @param id null or negative for an observer without an id
    */
-  claimOf(id: number | null): ServerClaim {
+  expectedServer(id: number | null): ExpectedServer {
     const members = [
       ...this.current.config.members.values(),
       ...(this.lastSeen?.config.members.values() ?? []),
@@ -106,7 +106,7 @@ export class QuorumView {
  * The server that a peer is taken for. The hosts come from the configurations of this server,
  * never from the peer or from DNS.
  */
-export interface ServerClaim {
+export interface ExpectedServer {
   /** Null for an observer without an id. */
   readonly id: number | null;
   /** The hosts of this server; none if no configuration names one. */

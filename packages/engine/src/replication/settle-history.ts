@@ -2,7 +2,7 @@ import type { MemberContext } from './state/member-context.ts';
 
 /**
  * Brings memory and disk to the same history after a role has ended: makes the log durable and
- * applies all of it, or loads memory from disk if it holds anything else. A member stands for
+ * applies all of it, or loads memory from disk if it has anything else. A member stands for
  * election only with that history [ZOOKEEPER-4712].
  *
  * @param mustReload whether memory differs from the files by more than unapplied proposals

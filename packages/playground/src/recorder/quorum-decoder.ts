@@ -43,7 +43,7 @@ function readData(packet: ReceivedPacket): Partial<MessageContent> {
 }
 
 class Direction implements PacketReceiver {
-  readonly isHeld = false;
+  readonly isPaused = false;
   isRaw = false;
   readonly #reader = new PacketReader(packetLimits, this);
   readonly #describe: (packet: ReceivedPacket) => MessageContent;

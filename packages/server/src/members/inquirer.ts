@@ -38,7 +38,7 @@ export class Inquirer {
     const hello = encodeInquiryMessage(member.context.ensemble.myId);
     for (const { host, electionPort: port } of member.view.addressesOf(id)) {
       const inquiry = new Inquiry(this.#network, serverLimits.answerBytesMax);
-      const target = { host, port, hello, claim: member.view.claimOf(id) };
+      const target = { host, port, hello, claim: member.view.expectedServer(id) };
       pool.all.add(inquiry);
       const isOpen = await new Promise<boolean>((resolve) => {
         inquiry.onOpened = () => resolve(true);

@@ -2,6 +2,7 @@ import { Buffer } from 'node:buffer';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import type {
   DialTarget,
+  ExpectedServer,
   NetworkAddress,
   PeerListenerEvents,
   PeerListenerId,
@@ -9,7 +10,6 @@ import type {
   PeerProtocol,
   PeerStreamEvents,
   PeerStreamId,
-  ServerClaim,
 } from '@meerkat/engine';
 import { serverLimits } from '../base/limits.ts';
 import { hasProxyHeader } from '../base/proxy-header.ts';
@@ -115,12 +115,17 @@ export class NodePeerNetwork implements PeerNetwork {
     return stream.id;
   }
 
-  checkClaim(id: PeerStreamId, claim: ServerClaim): string | null {
+  checkPeer(id: PeerStreamId, expected: ExpectedServer): string | null {
     const stream = this.#streams.get(id);
     if (stream === undefined) return 'its connection is closed';
-    const refusal = stream.peer?.checkClaim(claim) ?? null;
+    const refusal = stream.peer?.checkClaim(expected) ?? null;
     stream.isLink = refusal === null;
     return refusal;
+  }
+
+  /** @deprecated Use `checkPeer`. */
+  checkClaim(id: PeerStreamId, expected: ExpectedServer): string | null {
+    return this.checkPeer(id, expected);
   }
 
   send(id: PeerStreamId, bytes: Uint8Array, start: number, end: number): boolean {

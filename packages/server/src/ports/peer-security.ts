@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import type { DialTarget, PeerProtocol, ServerClaim } from '@meerkat/engine';
+import type { DialTarget, ExpectedServer, PeerProtocol } from '@meerkat/engine';
 
 /**
  * Runs TLS and SASL on new sockets between members. A socket that fails is destroyed, and the
@@ -9,7 +9,7 @@ export interface PeerSecurity {
   /** Authenticates the peer of an accepted socket, within a time limit. */
   accept(socket: Socket, protocol: PeerProtocol, onDone: (peer: AuthenticatedPeer) => void): void;
   /**
-   * Authenticates the peer of a dialled socket, checks its claim and sends the hello. Destroy the
+   * Authenticates the peer of a dialled socket, checks its names and sends the hello. Destroy the
    * socket to cancel.
    */
   dial(socket: Socket, target: DialTarget, onDone: (peer: AuthenticatedPeer) => void): void;
@@ -24,6 +24,6 @@ export interface AuthenticatedPeer {
   readonly isTls: boolean;
   /** Bytes for the engine that were read from the socket before. */
   readonly received: Uint8Array;
-  /** See `PeerNetwork.checkClaim`. */
-  checkClaim(claim: ServerClaim): string | null;
+  /** See `PeerNetwork.checkPeer`. Implementations outside Meerkat have this published name. */
+  checkClaim(expected: ExpectedServer): string | null;
 }

@@ -100,17 +100,17 @@ export function isQuorumPort(port: number): boolean {
 function packets(onPacket: (packet: ReceivedPacket) => void): Direction {
   const receiver = {
     isRaw: false,
-    isHeld: false as boolean,
+    isPaused: false as boolean,
     onRaw: () => 0,
     onPacket: (packet: ReceivedPacket): void => {
-      receiver.isHeld = historyTypes.includes(packet.type);
+      receiver.isPaused = historyTypes.includes(packet.type);
       onPacket(packet);
     },
   } satisfies PacketReceiver;
   const limits = { dataBytesMax: lengthMax, authIdsMax: lengthMax, authBytesMax: lengthMax };
   const reader = new PacketReader(limits, receiver);
   return (bytes) => {
-    if (!receiver.isHeld) reader.push(bytes, 0, bytes.length);
+    if (!receiver.isPaused) reader.push(bytes, 0, bytes.length);
   };
 }
 

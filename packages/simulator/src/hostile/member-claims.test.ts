@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import {
+  type ExpectedServer,
   encodeInitialMessage,
   parseQuorumConfig,
   QuorumView,
   quorumVerifierOf,
-  type ServerClaim,
 } from '@meerkat/engine';
 import type { ScriptedCluster } from '../cluster/scripted-cluster.ts';
 import { electionPort, quorumPort } from '../members/ensemble-member.ts';
@@ -61,7 +61,7 @@ test('a peer at an announced address has to prove the configured host', () => {
   const cluster = provingCluster([2, 3]);
   const intruder = new HostilePeer(cluster, 'intruder');
   intruder.listen(electionPort);
-  const asked: ServerClaim['hosts'][] = [];
+  const asked: ExpectedServer['hosts'][] = [];
   const { canProve } = cluster.fabric;
   cluster.fabric.canProve = (host, claim) => {
     if (host === 'intruder') asked.push(claim.hosts);
@@ -96,8 +96,8 @@ test('a claim has all hosts of the current and the proposed configuration, but n
     parseQuorumConfig('server.1=f:1:2\nserver.4=g:1:2'),
   );
   const memberHosts = ['a', 'b', 'c', 'd', 'e'];
-  assert.deepEqual(view.claimOf(1), { id: 1, hosts: ['a', 'b', 'd'], memberHosts });
-  assert.deepEqual(view.claimOf(3).hosts, ['e']);
-  assert.deepEqual(view.claimOf(4).hosts, []);
-  assert.deepEqual(view.claimOf(-1), { id: null, hosts: [], memberHosts });
+  assert.deepEqual(view.expectedServer(1), { id: 1, hosts: ['a', 'b', 'd'], memberHosts });
+  assert.deepEqual(view.expectedServer(3).hosts, ['e']);
+  assert.deepEqual(view.expectedServer(4).hosts, []);
+  assert.deepEqual(view.expectedServer(-1), { id: null, hosts: [], memberHosts });
 });

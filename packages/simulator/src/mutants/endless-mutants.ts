@@ -67,8 +67,8 @@ export const endlessMutants: readonly Mutant[] = [
     fault: 'a leader drops a learner while it searches its logs for that learner',
     detectedBy: { script: 'synchronisation.test.ts' },
     file: 'engine/replication/learner-master/learner-master.js',
-    find: 'learner.isHeld || this.#sync.isSearching(learner)',
-    replace: 'learner.isHeld',
+    find: 'learner.isPaused || this.#sync.isSearching(learner)',
+    replace: 'learner.isPaused',
   },
   {
     name: 'idle-follower-is-late',

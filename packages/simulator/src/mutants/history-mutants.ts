@@ -63,7 +63,7 @@ export const historyMutants: readonly Mutant[] = [
     name: 'later-history-believed',
     fault: 'a leader steps down for a voter with a history that the ensemble never had',
     detectedBy: { script: 'foreign-disk.test.ts' },
-    file: 'engine/replication/leader/later-epoch-claims.js',
+    file: 'engine/replication/leader/later-epoch-reports.js',
     find: 'if (isAhead)',
     replace: 'if (false)',
   },

@@ -1,5 +1,6 @@
 import type {
   DialTarget,
+  ExpectedServer,
   NetworkAddress,
   PeerListenerEvents,
   PeerListenerId,
@@ -7,7 +8,6 @@ import type {
   PeerStreamEvents,
   PeerStreamId,
   Random,
-  ServerClaim,
 } from '@meerkat/engine';
 import { assert } from '@meerkat/protocol';
 import { ByteArena } from './byte-arena.ts';
@@ -38,8 +38,11 @@ export class PeerFabric {
   readonly arena: ByteArena = new ByteArena();
   /** Called when a direction is unblocked. */
   onFreed: () => void = () => {};
-  /** Whether the process on a host can prove a claim. Without TLS and SASL, every process can. */
-  canProve: (host: string, claim: ServerClaim) => boolean = () => true;
+  /**
+   * Whether the process on a host can prove to be a server. Without TLS and SASL, every process
+   * can.
+   */
+  canProve: (host: string, expected: ExpectedServer) => boolean = () => true;
   readonly #listeners = new Map<string, Listener>();
   readonly #blocked = new Set<string>();
   readonly #slow = new Map<string, number>();
@@ -279,9 +282,9 @@ export class SimulatedPeerNetwork implements PeerNetwork {
     return end.id;
   }
 
-  checkClaim(id: PeerStreamId, claim: ServerClaim): string | null {
+  checkPeer(id: PeerStreamId, expected: ExpectedServer): string | null {
     const host = this.#ends.get(id)?.peerHost ?? '';
-    return this.#fabric.canProve(host, claim) ? null : unprovedText;
+    return this.#fabric.canProve(host, expected) ? null : unprovedText;
   }
 
   send(id: PeerStreamId, bytes: Uint8Array, start: number, end: number): boolean {

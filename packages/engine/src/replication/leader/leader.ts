@@ -36,7 +36,7 @@ import { hasLongerHistory, isFirstAcceptance, mayVote } from './discovery.ts';
 import { EpochAgreement } from './epoch-agreement.ts';
 import { FollowerWait } from './follower-wait.ts';
 import { Handover, type HandoverRefusal } from './handover.ts';
-import { LaterEpochClaims } from './later-epoch-claims.ts';
+import { LaterEpochReports } from './later-epoch-reports.ts';
 import { LeaderBroadcast } from './leader-broadcast.ts';
 import { LeaderHistory } from './leader-history.ts';
 
@@ -60,7 +60,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
   readonly #deadlines: LearnerDeadlines;
   readonly #broadcast: LeaderBroadcast;
   readonly #history: LeaderHistory;
-  readonly #laterEpochs: LaterEpochClaims;
+  readonly #laterEpochs: LaterEpochReports;
   readonly #followers: FollowerWait;
   /** The history that this member stood for election with. */
   readonly #own: { readonly epoch: number; readonly zxid: Zxid };
@@ -93,7 +93,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     this.#followers = new FollowerWait(context, this.#master);
     this.#broadcast = new LeaderBroadcast(context, this.#master, this.#followers, events);
     this.#history = new LeaderHistory(context, this.#master);
-    this.#laterEpochs = new LaterEpochClaims(ensemble.initLimitTicks * context.config.tickTimeMs);
+    this.#laterEpochs = new LaterEpochReports(ensemble.initLimitTicks * context.config.tickTimeMs);
   }
 
   /** The epoch; 0 until it is agreed on. */
@@ -363,12 +363,12 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
   }
 
   /**
-   * Refuses a voter that claims a later epoch. Once the claim is believed, steps down: the next
+   * Refuses a voter that reports a later epoch. Once the report is believed, steps down: the next
    * epoch will be later than the voter's.
    */
   #handleLaterEpoch({ sid, acceptedEpoch }: LearnerHandler): string | null {
     const { epochs, clock } = this.#context;
-    if (!this.#laterEpochs.claim(sid, clock.monotonicMs())) {
+    if (!this.#laterEpochs.report(sid, clock.monotonicMs())) {
       return `it claims to have accepted epoch ${acceptedEpoch}, later than ${this.epoch}. It can join once that is confirmed`;
     }
     if (acceptedEpoch > epochs.acceptedEpoch) epochs.accept(acceptedEpoch);

@@ -225,7 +225,7 @@ export class LearnerHandler implements PacketReceiver {
   }
 
   /** Whether nothing is read from it, until `resume` or forever. */
-  get isHeld(): boolean {
+  get isPaused(): boolean {
     return this.#isPaused || this.#isClosed;
   }
 
@@ -311,7 +311,7 @@ export class LearnerHandler implements PacketReceiver {
 
   /** Stops reading until `resume`. */
   pause(): void {
-    if (this.isHeld) return;
+    if (this.isPaused) return;
     this.#isPaused = true;
     this.#peers.setReading(this.stream, false);
   }
@@ -321,7 +321,7 @@ export class LearnerHandler implements PacketReceiver {
     if (!this.#isPaused || this.#isClosed) return;
     this.#isPaused = false;
     this.received(none, 0, 0);
-    if (!this.isHeld) this.#peers.setReading(this.stream, true);
+    if (!this.isPaused) this.#peers.setReading(this.stream, true);
   }
 
   /** Handles received bytes. Malformed ones affect this learner only. */

@@ -234,7 +234,7 @@ export class LearnerMaster implements PeerStreamEvents {
   disconnectOverdue(newestZxid: Zxid): void {
     for (const learner of this.learners.all()) {
       // It has nothing to say, or is not read from.
-      if (learner.isHeld || this.#sync.isSearching(learner)) this.deadlines.extend(learner);
+      if (learner.isPaused || this.#sync.isSearching(learner)) this.deadlines.extend(learner);
       const reason = this.deadlines.overdueText(learner, newestZxid);
       if (reason !== null) this.disconnect(learner, reason);
     }

@@ -17,7 +17,7 @@ export function learnerRefusal(
   isEpochOpen: boolean,
 ): string | null {
   const { view, ensemble, epochs, peers } = context;
-  const unproved = peers.checkClaim(link.stream, view.claimOf(link.sid));
+  const unproved = peers.checkPeer(link.stream, view.expectedServer(link.sid));
   if (unproved !== null) return unproved;
   if (link.sid === ensemble.myId) {
     return (

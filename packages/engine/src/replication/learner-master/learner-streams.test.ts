@@ -46,7 +46,7 @@ const links = new Map(
 class Copier implements PacketReceiver {
   readonly writer = new JuteWriter();
   readonly types: number[] = [];
-  readonly isHeld = false;
+  readonly isPaused = false;
   #snapshot: { parts: SnapshotParts; receiver: SnapshotReceiver } | null = null;
 
   get isRaw(): boolean {

@@ -104,7 +104,7 @@ test('a request is forwarded with its session, xid, type, record and identities'
       },
       onRaw: () => 0,
       isRaw: false,
-      isHeld: false,
+      isPaused: false,
     },
   );
   reader.push(world.outbox.bytes, 0, world.outbox.length);

@@ -4,7 +4,7 @@
  * SNAP replaces everything.
  *
  * Owns the changes to disk and memory until proposals follow. Nothing is read from the leader while
- * the disk is behind. Memory may hold a mixture of both histories meanwhile. Refuses to add to a
+ * the disk is behind. Memory may have a mixture of both histories meanwhile. Refuses to add to a
  * history that is not trusted, and snapshots beyond a size or time limit.
  *
  * - A takeover begins once. A log is cut, or a snapshot loaded, only after the log was closed.
@@ -164,7 +164,7 @@ export class HistoryTakeover implements TimerListener {
    */
   #isTooMuch(bytes: number): boolean {
     const { snapshotUnsyncedBytesMax, snapshotSliceBytes } = this.#context.config.limits;
-    const wholeBytes = bytes - streamEndBytes - (this.#snapshot?.heldBytes ?? 0);
+    const wholeBytes = bytes - streamEndBytes - (this.#snapshot?.partialBytes ?? 0);
     return wholeBytes > Math.max(snapshotUnsyncedBytesMax, snapshotSliceBytes);
   }
 

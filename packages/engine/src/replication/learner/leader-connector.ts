@@ -105,7 +105,11 @@ export class LeaderConnector implements TimerListener {
     const { view, peers } = this.#context;
     this.#attempts++;
     for (const { host, quorumPort } of view.member(this.#leader)?.addresses ?? []) {
-      const target = { host, port: this.#port ?? quorumPort, claim: view.claimOf(this.#leader) };
+      const target = {
+        host,
+        port: this.#port ?? quorumPort,
+        claim: view.expectedServer(this.#leader),
+      };
       this.#open.add(peers.dial(target, Math.max(1, this.#leftMs()), this.#dialler));
     }
     if (this.#open.size === 0) this.#dialler.onUnreachable('it is not in the configuration');

@@ -139,7 +139,7 @@ export class Learner
     return asZxid(Math.max(begin, recent.newestZxid, state.lastProcessedZxid));
   }
 
-  /** Whether memory holds a mixture of two histories and has to be loaded from disk again. */
+  /** Whether memory has a mixture of two histories and has to be loaded from disk again. */
   get isMemoryStale(): boolean {
     return this.#takeover.isMemoryStale;
   }
@@ -220,7 +220,7 @@ export class Learner
     this.#hasProgressed = true;
     this.#context.intake.beginCommit();
     this.#guard(() => this.#reader.push(bytes, start, end));
-    if (this.isHeld && !this.isOver) this.#context.peers.setReading(stream, false);
+    if (this.isPaused && !this.isOver) this.#context.peers.setReading(stream, false);
   }
 
   onPeerDrained(): void {}
@@ -266,7 +266,7 @@ export class Learner
   }
 
   /** See `PacketReceiver`: nothing is read while the disk works. */
-  get isHeld(): boolean {
+  get isPaused(): boolean {
     const phase = this.#phase;
     return this.#takeover.isDiskBusy || phase === 'persisting' || phase === 'ended';
   }
@@ -516,10 +516,10 @@ export class Learner
     master.start();
   }
 
-  /** Handles the packets that were held back, and ends the turn. */
+  /** Handles the packets that arrived during a pause, and ends the turn. */
   #resumeReading(): void {
     this.#guard(() => this.#reader.resume());
-    if (!this.isHeld) this.#context.peers.setReading(this.#stream, true);
+    if (!this.isPaused) this.#context.peers.setReading(this.#stream, true);
     this.#context.endTurn();
   }
 

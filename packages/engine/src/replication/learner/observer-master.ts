@@ -93,7 +93,7 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener, Observe
   flush(): void {
     if (this.#isOver) return;
     for (const link of this.#observers.all()) {
-      if (link.isHeld && this.#forwardedWrites.hasRoomForObservers) link.resume();
+      if (link.isPaused && this.#forwardedWrites.hasRoomForObservers) link.resume();
     }
     this.#master.flush();
   }

@@ -54,12 +54,12 @@ test("a leader's list with 0.0.0.0 in its own line does not replace the host of 
     const { view } = membership;
     const address = { host: 'host3', quorumPort: 2888, electionPort: 3888 };
     assert.deepEqual([view.addressesOf(3), view.member(3)?.addresses], [[address], [address]]);
-    assert.deepEqual(view.claimOf(3).hosts, ['host3']);
+    assert.deepEqual(view.expectedServer(3).hosts, ['host3']);
   }
   // The own line says where to listen, and no certificate can have that host.
   membership.activate(listOf(1, 30));
   assert.equal(membership.view.member(1)?.addresses[0]?.host, '0.0.0.0');
-  assert.deepEqual(membership.view.claimOf(1).hosts, []);
+  assert.deepEqual(membership.view.expectedServer(1).hosts, []);
 });
 
 test('the file of a configuration in force has the version in its name only', () => {

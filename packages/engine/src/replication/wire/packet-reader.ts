@@ -18,7 +18,7 @@ export interface PacketReceiver {
   /** Whether raw data follows instead of packets: a snapshot. */
   readonly isRaw: boolean;
   /** Whether reading is paused. Received bytes are kept until it resumes. */
-  readonly isHeld: boolean;
+  readonly isPaused: boolean;
 }
 
 /** Limits for the parts of a packet. */
@@ -44,8 +44,8 @@ export interface LearnerHandlerLimits extends PacketLimits {
 }
 
 /**
- * Owns the bytes of an incomplete packet and of packets that are held back. Throws for lengths
- * beyond the limits, except for a REQUEST, whose start is kept: `isCut`.
+ * Owns the bytes of an incomplete packet and of packets that arrive during a pause. Throws for
+ * lengths beyond the limits, except for a REQUEST, whose start is kept: `isCut`.
  */
 export class PacketReader {
   readonly #limits: PacketLimits;
@@ -96,7 +96,7 @@ export class PacketReader {
   }
 
   /**
-   * Handles the packets that were held back.
+   * Handles the packets that arrived during a pause.
    * @throws JuteError
    */
   resume(): void {
@@ -115,7 +115,7 @@ export class PacketReader {
     this.#isBusy = true;
     this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
     try {
-      while (at < end && !receiver.isHeld) {
+      while (at < end && !receiver.isPaused) {
         if (receiver.isRaw) {
           const taken = receiver.onRaw(bytes, at, end);
           at += taken;

@@ -16,14 +16,14 @@ import {
 
 const limits = { dataBytesMax: 200, authIdsMax: 4, authBytesMax: 100 };
 
-/** Records packets. Can hold them back, or read raw bytes. */
+/** Records packets. Can pause, or read raw bytes. */
 class Receiver implements PacketReceiver {
   readonly got: string[] = [];
   isRaw = false;
-  isHeld = false;
-  /** Number of packets after which raw bytes follow, or packets are held back. */
+  isPaused = false;
+  /** Number of packets after which raw bytes follow, or reading pauses. */
   rawAfter = -1;
-  heldAfter = -1;
+  pausesAfter = -1;
   /** Number of raw bytes before the next packet. */
   rawBytes = 0;
   raw = '';
@@ -37,7 +37,7 @@ class Receiver implements PacketReceiver {
     this.got.push(`${packet.type} ${packet.zxid} ${text}${ids.length > 0 ? ` ${ids.join()}` : ''}`);
     this.count++;
     if (this.count === this.rawAfter) this.isRaw = true;
-    if (this.count === this.heldAfter) this.isHeld = true;
+    if (this.count === this.pausesAfter) this.isPaused = true;
   }
 
   onRaw(bytes: Uint8Array, start: number, end: number): number {
@@ -196,15 +196,15 @@ test('a zxid beyond 2^53 is refused', () => {
   }
 });
 
-test('packets are kept while the receiver holds them back', () => {
+test('packets are kept while the receiver is paused', () => {
   for (let cut = 0; cut <= some.length; cut++) {
     const receiver = new Receiver();
     const reader = new PacketReader(limits, receiver);
-    receiver.heldAfter = 2;
+    receiver.pausesAfter = 2;
     reader.push(some, 0, cut);
     reader.push(some, cut, some.length);
     assert.deepEqual(receiver.got, someText.slice(0, 2), `cut at ${cut}`);
-    receiver.isHeld = false;
+    receiver.isPaused = false;
     reader.resume();
     reader.resume();
     assert.deepEqual(receiver.got, someText);

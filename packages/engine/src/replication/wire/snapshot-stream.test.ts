@@ -136,7 +136,7 @@ test('bytes after the stream are not read', () => {
   }
 });
 
-test('a closed stream holds no cursor', () => {
+test('a closed stream keeps no cursor', () => {
   const source = sample();
   const sender = new SnapshotSender(source);
   assert.notEqual(sender.next(10), null);

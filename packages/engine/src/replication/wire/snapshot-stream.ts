@@ -111,10 +111,10 @@ export class SnapshotReceiver {
   readonly #zxid: Zxid;
   readonly #body: SnapshotBody;
   readonly #limits: StreamLimits;
-  /** `#held[0, #heldBytes)` is the start of an incomplete item. */
-  #held: Uint8Array;
-  readonly #heldStepBytes: number;
-  #heldBytes = 0;
+  /** `#partial[0, #partialBytes)` is the start of an incomplete item. */
+  #partial: Uint8Array;
+  readonly #partialStepBytes: number;
+  #partialBytes = 0;
   #signatureBytes = 0;
   #takenBytes = 0;
   #failed = false;
@@ -132,10 +132,10 @@ export class SnapshotReceiver {
     zxid: Zxid,
     itemBytesMax: number,
     limits: StreamLimits = defaultEnsembleLimits,
-    heldStepBytes: number = defaultThresholds.snapshotHeldStepBytes,
+    partialStepBytes: number = defaultThresholds.snapshotHeldStepBytes,
   ) {
-    this.#heldStepBytes = heldStepBytes;
-    this.#held = new Uint8Array(2 * heldStepBytes);
+    this.#partialStepBytes = partialStepBytes;
+    this.#partial = new Uint8Array(2 * partialStepBytes);
     this.#limits = limits;
     this.#target = target;
     this.#zxid = zxid;
@@ -155,8 +155,8 @@ export class SnapshotReceiver {
   }
 
   /** Size of the start of an item that is not complete yet, bytes. */
-  get heldBytes(): number {
-    return this.#heldBytes;
+  get partialBytes(): number {
+    return this.#partialBytes;
   }
 
   /** Number of znodes received so far. */
@@ -176,7 +176,8 @@ export class SnapshotReceiver {
     this.#failed = true;
     let at = start;
     while (at < end && !this.#body.isDone) {
-      at = this.#heldBytes > 0 ? this.#complete(bytes, at, end) : this.#takeWhole(bytes, at, end);
+      at =
+        this.#partialBytes > 0 ? this.#complete(bytes, at, end) : this.#takeWhole(bytes, at, end);
     }
     if (this.#body.isDone) at = this.#takeSignature(bytes, at, end);
     this.#failed = false;
@@ -188,34 +189,34 @@ export class SnapshotReceiver {
   #takeWhole(bytes: Uint8Array, start: number, end: number): number {
     const body = this.#body;
     body.take(bytes, start, end);
-    if (!body.isDone) this.#hold(bytes, body.position, end);
+    if (!body.isDone) this.#keep(bytes, body.position, end);
     return body.isDone ? body.position : end;
   }
 
   /** Adds bytes to the incomplete item. */
   #complete(bytes: Uint8Array, start: number, end: number): number {
     const body = this.#body;
-    const before = this.#heldBytes;
-    const wanted = Math.max(this.#heldStepBytes, body.neededBytes - before);
+    const before = this.#partialBytes;
+    const wanted = Math.max(this.#partialStepBytes, body.neededBytes - before);
     const added = Math.min(end - start, wanted);
-    this.#hold(bytes, start, start + added);
-    body.take(this.#held, 0, this.#heldBytes);
+    this.#keep(bytes, start, start + added);
+    body.take(this.#partial, 0, this.#partialBytes);
     if (body.position === 0) return start + added;
     // The item ended within the added bytes: the bytes after it are read from the original array.
     assert(body.position > before, 'an item ends within the new bytes', body.position, before);
-    this.#heldBytes = 0;
+    this.#partialBytes = 0;
     return start + body.position - before;
   }
 
-  #hold(bytes: Uint8Array, start: number, end: number): void {
-    const length = this.#heldBytes + end - start;
-    if (length > this.#held.length) {
+  #keep(bytes: Uint8Array, start: number, end: number): void {
+    const length = this.#partialBytes + end - start;
+    if (length > this.#partial.length) {
       const grown = new Uint8Array(2 * length);
-      grown.set(this.#held.subarray(0, this.#heldBytes));
-      this.#held = grown;
+      grown.set(this.#partial.subarray(0, this.#partialBytes));
+      this.#partial = grown;
     }
-    this.#held.set(bytes.subarray(start, end), this.#heldBytes);
-    this.#heldBytes = length;
+    this.#partial.set(bytes.subarray(start, end), this.#partialBytes);
+    this.#partialBytes = length;
   }
 
   #takeSignature(bytes: Uint8Array, start: number, end: number): number {

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { principalRefusal } from './member-names.ts';
 
-const claim = { id: 1, hosts: ['zk1'], memberHosts: ['zk1', 'ZK2'] };
+const expected = { id: 1, hosts: ['zk1'], memberHosts: ['zk1', 'ZK2'] };
 
 test('a principal with the host of any member is admitted', () => {
-  for (const name of ['zk/zk1@R', 'zk/zk2@R']) assert.equal(principalRefusal(name, claim), null);
+  for (const name of ['zk/zk1@R', 'zk/zk2@R']) assert.equal(principalRefusal(name, expected), null);
 });
 
 test('a principal with another host, or without exactly three parts, is refused', () => {
@@ -19,5 +19,5 @@ test('a principal with another host, or without exactly three parts, is refused'
     'zk/zk1/x@R',
     'zk\\/zk1@R',
   ];
-  for (const name of names) assert.match(principalRefusal(name, claim) ?? name, /has no host/);
+  for (const name of names) assert.match(principalRefusal(name, expected) ?? name, /has no host/);
 });

@@ -1,5 +1,5 @@
 /** The rules that compare the names in certificates and principals with the configuration. */
-import type { ServerClaim } from '@meerkat/engine';
+import type { ExpectedServer } from '@meerkat/engine';
 import { parseKerberosName } from '@meerkat/protocol';
 import type { PeerCertificate } from '@meerkat/security/tls';
 
@@ -19,16 +19,16 @@ export interface NameRules {
  */
 export function certificateRefusal(
   peer: { readonly certificate: PeerCertificate | null; readonly address: string },
-  claim: ServerClaim,
+  expected: ExpectedServer,
   { verifiesHosts, allowedNames }: NameRules,
 ): string | null {
   const { certificate, address } = peer;
   if (!verifiesHosts && allowedNames.length === 0) return null;
   if (certificate === null) return 'it has presented no certificate';
   const lacks = `its certificate ${certificate.describe()} lacks`;
-  if (verifiesHosts && claim.hosts.length > 0) {
-    if (claim.hosts.some((host) => certificate.hasHost(host))) return null;
-    return `${lacks} ${claim.hosts.join(' or ')}, the host of server.${claim.id}; issue one with that name, correct its id, or put a name of the certificate into that line, because reverse DNS is not used`;
+  if (verifiesHosts && expected.hosts.length > 0) {
+    if (expected.hosts.some((host) => certificate.hasHost(host))) return null;
+    return `${lacks} ${expected.hosts.join(' or ')}, the host of server.${expected.id}; issue one with that name, correct its id, or put a name of the certificate into that line, because reverse DNS is not used`;
   }
   if (allowedNames.length > 0) {
     if (allowedNames.some((name) => hasAllowedName(certificate, name))) return null;
@@ -44,9 +44,9 @@ export function certificateRefusal(
  *
  * @returns why the peer is refused; null when it is admitted
  */
-export function principalRefusal(principal: string, claim: ServerClaim): string | null {
+export function principalRefusal(principal: string, expected: ExpectedServer): string | null {
   const host = parseKerberosName(principal)?.host;
-  if (claim.memberHosts.some((known) => host === known || host === known.toLowerCase()))
+  if (expected.memberHosts.some((known) => host === known || host === known.toLowerCase()))
     return null;
   return `its principal ${principal} has no host of a member; use <service>/<host>@<realm> with the host of its server.N line`;
 }

@@ -2,9 +2,9 @@ import type { Socket } from 'node:net';
 import {
   bracketed,
   type DialTarget,
+  type ExpectedServer,
   InitialMessageReader,
   type PeerProtocol,
-  type ServerClaim,
 } from '@meerkat/engine';
 import { quorumAuthFirstByte } from '@meerkat/protocol';
 import type { PeerCertificate } from '@meerkat/security/tls';
@@ -92,26 +92,31 @@ export class MemberSecurity implements PeerSecurity {
   }
 
   dial(socket: Socket, target: DialTarget, onDone: (peer: AuthenticatedPeer) => void): void {
-    const { host, port, hello, claim = { id: null, hosts: [host], memberHosts: [host] } } = target;
+    const {
+      host,
+      port,
+      hello,
+      claim: expected = { id: null, hosts: [host], memberHosts: [host] },
+    } = target;
     const handshake = new PeerHandshake(socket);
     const link = new Link(
       handshake.address,
       hello === undefined ? 'quorum' : 'election',
       'dialled',
     );
-    if (claim.hosts.includes(host)) this.#pending.addKnown(link.address);
-    this.#dialSteps(handshake, link, target, claim).then(
+    if (expected.hosts.includes(host)) this.#pending.addKnown(link.address);
+    this.#dialSteps(handshake, link, target, expected).then(
       () => {
-        this.#logLink(link, claim);
+        this.#logLink(link, expected);
         onDone(this.#release(handshake, link));
       },
       ({ message }: Error) => {
         handshake.abort(message);
         if (handshake.isCancelled) return;
-        const member = claim.hosts.length > 0 ? claim.id : 'others';
+        const member = expected.hosts.length > 0 ? expected.id : 'others';
         this.#log.warnRateLimited(
           `peer not connected ${member} ${link.stage}`,
-          `cannot connect to ${describeClaim(claim)} at ${bracketed(host)}:${port}: ${message}`,
+          `cannot connect to ${describeServer(expected)} at ${bracketed(host)}:${port}: ${message}`,
         );
       },
     );
@@ -179,12 +184,12 @@ export class MemberSecurity implements PeerSecurity {
     handshake: PeerHandshake,
     link: Link,
     { host, hello }: DialTarget,
-    claim: ServerClaim,
+    expected: ExpectedServer,
   ): Promise<void> {
     if (this.tls !== null && this.#config.sslQuorum) {
       link.isTls = true;
       await this.#startTls(handshake, link, this.tls);
-      const refusal = this.#refusalOf(link, claim);
+      const refusal = this.#refusalOf(link, expected);
       if (refusal !== null) throw new Error(refusal);
     }
     if (hello !== undefined) handshake.write(hello);
@@ -193,7 +198,7 @@ export class MemberSecurity implements PeerSecurity {
     // The host may come from a hello, and then must not choose the principal of a member.
     await this.sasl.initiate(
       handshake,
-      claim.hosts.includes(host) ? host : (claim.hosts[0] ?? host),
+      expected.hosts.includes(host) ? host : (expected.hosts[0] ?? host),
     );
     link.hasSasl = true;
   }
@@ -221,35 +226,35 @@ export class MemberSecurity implements PeerSecurity {
   }
 
   #release(handshake: PeerHandshake, link: Link): AuthenticatedPeer {
-    const checkClaim = (claim: ServerClaim): string | null => {
-      const refusal = this.#refusalOf(link, claim);
+    const checkClaim = (expected: ExpectedServer): string | null => {
+      const refusal = this.#refusalOf(link, expected);
       if (refusal !== null) {
-        recordRefusal(this.#log, `refused ${describeClaim(claim)}: ${refusal}`, {
+        recordRefusal(this.#log, `refused ${describeServer(expected)}: ${refusal}`, {
           address: link.address,
         });
         return refusal;
       }
       if (link.certificate !== null || link.hasSasl) this.#pending.addKnown(link.address);
-      this.#logLink(link, claim);
+      this.#logLink(link, expected);
       return null;
     };
     return { ...handshake.release(), isTls: link.isTls, checkClaim };
   }
 
-  #refusalOf(link: Link, claim: ServerClaim): string | null {
+  #refusalOf(link: Link, expected: ExpectedServer): string | null {
     const { tls, allowedNames } = this.#config;
     const verifiesHosts =
       tls.hostnameVerification && (link.direction === 'dialled' || tls.clientHostnameVerification);
     const refusal = link.isTls
-      ? certificateRefusal(link, claim, { verifiesHosts, allowedNames })
+      ? certificateRefusal(link, expected, { verifiesHosts, allowedNames })
       : null;
-    return refusal ?? (link.principal === null ? null : principalRefusal(link.principal, claim));
+    return refusal ?? (link.principal === null ? null : principalRefusal(link.principal, expected));
   }
 
-  #logLink(link: Link, claim: ServerClaim): void {
+  #logLink(link: Link, expected: ExpectedServer): void {
     const { address, direction, certificate, principal } = link;
     const kind = `${link.isTls ? 'TLS' : 'plain'}${link.hasSasl ? ' with SASL' : ''}`;
-    this.#log.info(`${link.protocol} link with ${describeClaim(claim)}: ${kind}`, {
+    this.#log.info(`${link.protocol} link with ${describeServer(expected)}: ${kind}`, {
       direction,
       address,
       certificate: certificate?.subject,
@@ -291,7 +296,7 @@ async function readHello(handshake: PeerHandshake): Promise<Uint8Array> {
   return Buffer.concat(parts);
 }
 
-function describeClaim({ id }: ServerClaim): string {
+function describeServer({ id }: ExpectedServer): string {
   return id === null ? 'a server without an id' : `server ${id}`;
 }
 

@@ -39,7 +39,7 @@ function packets(): Decoder {
   const messages: Message[] = [];
   let snapshot = '';
   const receiver = {
-    isHeld: false,
+    isPaused: false,
     isRaw: false,
     onRaw(bytes: Uint8Array, start: number, end: number): number {
       const before = snapshot.length;
