@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { JuteWriter, type Zxid } from '@meerkat/protocol';
+import { JuteWriter, OpCode, type Zxid } from '@meerkat/protocol';
 import { defaultEnsembleConfig } from '../../base/ensemble-config.ts';
 import { defaultEnsembleLimits } from '../../base/limits.ts';
 import { defaultReplicaConfig } from '../../base/replica-config.ts';
@@ -18,9 +18,13 @@ class World {
   readonly broadcast: LearnerBroadcast;
   /** Number of uncommitted bytes in addition to those in `recent`. */
   outstandingBytes = 0;
+  isOver = false;
+  /** The next leader of each configuration that was put in force. */
+  readonly activated: number[] = [];
 
   constructor() {
     const { recent } = this;
+    const isOver = (): boolean => this.isOver;
     const outstanding = (): number => this.outstandingBytes;
     const log = { beginRecord: () => 0, endRecord: () => {}, writer: new JuteWriter(1024) };
     const context = {
@@ -40,9 +44,14 @@ class World {
       }),
     };
     const route = { applyCommitted: () => {} };
-    const membership = { propose: () => true, activate: () => true };
+    const membership = {
+      propose: () => true,
+      activate: (_text: string, leader: number) => this.activated.push(leader) > 0,
+    };
     this.broadcast = new LearnerBroadcast(context, this.outbox, route, membership, {
-      isOver: false,
+      get isOver() {
+        return isOver();
+      },
       refuse: ({ type }) => this.left.push(`type ${type}`),
       disconnect: ({ code }) => this.left.push(code),
     });
@@ -53,15 +62,22 @@ class World {
   }
 }
 
-/** A proposal of an error transaction. */
-function proposal(zxid: number): ReceivedPacket {
+/** A proposal of an error transaction, or of a reconfiguration. */
+function proposal(zxid: number, config?: string): ReceivedPacket {
   const writer = new JuteWriter(64);
   writer.writeLong(0, 0);
   writer.writeInt(0);
   writer.writeLongFromDouble(zxid);
   writer.writeLongFromDouble(0);
-  writer.writeInt(-1);
-  writer.writeInt(-101);
+  if (config === undefined) {
+    writer.writeInt(OpCode.error);
+    writer.writeInt(-101);
+  } else {
+    writer.writeInt(OpCode.reconfig);
+    writer.writeString('/zookeeper/config');
+    writer.writeString(config);
+    writer.writeInt(-1);
+  }
   const bytes = writer.toBytes();
   const dataEnd = bytes.length;
   return {
@@ -107,4 +123,23 @@ test('a learner disconnects after a gap, a repetition or a commit in the wrong o
   world.propose(1);
   world.broadcast.commit(2 as Zxid);
   assert.deepEqual(world.left, ['proposalsMissing', 'proposalsMissing', 'commitUnexpected']);
+});
+
+test('a learner whose role has ended puts no configuration in force', () => {
+  const world = new World();
+  world.broadcast.propose(proposal(1, 'server.2=b:2888:3888'));
+  const writer = new JuteWriter(8);
+  writer.writeLong(0, 2);
+  const packet = {
+    ...proposal(1),
+    type: PacketType.commitAndActivate,
+    bytes: writer.toBytes(),
+    dataEnd: 8,
+  };
+  world.isOver = true;
+  world.broadcast.activate(packet);
+  assert.deepEqual([world.activated, world.recent.outstandingCount], [[], 1]);
+  world.isOver = false;
+  world.broadcast.activate(packet);
+  assert.deepEqual([world.activated, world.recent.outstandingCount], [[2], 0]);
 });

@@ -156,6 +156,8 @@ export class LearnerBroadcast {
   activate(packet: ReceivedPacket): void {
     const { recent } = this.#context;
     const { zxid } = packet;
+    // The proposal of the same INFORMANDACTIVATE may have ended the role.
+    if (this.#follower.isOver) return;
     const leader = readNextLeader(packet);
     if (leader === null) return this.#follower.refuse(packet);
     const number = recent.committedEnd;
