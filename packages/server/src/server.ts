@@ -7,7 +7,10 @@ import { publicName } from './base/public-name.ts';
 import { Turn } from './base/turn.ts';
 import type { ServerConfig } from './configuration/settings/server-config.ts';
 import { ConnectionThrottle } from './connection-throttle.ts';
-import type { DataDirectoryLock } from './directory-lock/data-directory-lock.ts';
+import {
+  type DataDirectoryLock,
+  DirectoryLockedError,
+} from './directory-lock/data-directory-lock.ts';
 import { ExitCode } from './exit-codes.ts';
 import type { BackupCounters } from './four-letter-words/backup-counters.ts';
 import { FourLetterWords } from './four-letter-words/four-letter-words.ts';
@@ -62,6 +65,8 @@ export class Server implements RunningServer {
   readonly #words: FourLetterWords;
   readonly #admin: AdminServer | null;
   #purge: PurgeTask | null = null;
+  #hasStarted = false;
+  #isDirectoryLost = false;
   #resolveFailed: (code: ExitCode) => void = () => {};
   #resolveRestored: () => void = () => {};
   #stopped: Promise<void> | null = null;
@@ -148,6 +153,8 @@ export class Server implements RunningServer {
       await this.#admin?.start(this.#security.environment);
       await this.#tls?.start();
       await this.#listener.listen();
+      if (this.#isDirectoryLost) throw new DirectoryLockedError(this.#config.replica.dataDir, null);
+      this.#hasStarted = true;
       const report = this.replica.start();
       this.#purge = new PurgeTask(
         { clock: this.#clock, disk: this.#disk },
@@ -187,12 +194,16 @@ export class Server implements RunningServer {
     return this.#stopped;
   }
 
-  /** Stops the server: another one writes the same files, so no write is safe any more. */
+  /**
+   * Stops the server: another one writes the same files, so no write is safe any more. A server
+   * that is starting fails in `start`, before it touches the files.
+   */
   onDirectoryLost(): void {
     this.#log.fatal(
       'the server stops: its lock on the data directory timed out, and a server on another machine has taken it. Check the network file system',
     );
-    this.#failWith(ExitCode.dataDirectory);
+    this.#isDirectoryLost = true;
+    if (this.#hasStarted) this.#failWith(ExitCode.dataDirectory);
   }
 
   #setUp(isUp: boolean): void {

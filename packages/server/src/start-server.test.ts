@@ -6,8 +6,11 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { emptyDraft } from './configuration/settings/draft.ts';
+import { BackupCounters } from './four-letter-words/backup-counters.ts';
+import { loadSecurity } from './load-security.ts';
 import { silentLog } from './logging/log.ts';
 import type { RunningServer } from './running-server.ts';
+import { Server } from './server.ts';
 import { startServer } from './start-server.ts';
 import { temporaryDirectory } from './testing/temporary-directory.ts';
 
@@ -85,6 +88,21 @@ test('the data directories are released when the client port is in use', async (
   await assert.rejects(startServer(config, silentLog), { code: 'EADDRINUSE' });
   await start(t, join(directory, 'b'));
 });
+
+for (const moment of ['before', 'while'] as const) {
+  test(`a server that loses its lock ${moment} it opens its ports writes no data`, async (t) => {
+    const directory = temporaryDirectory(t);
+    const config = configIn(directory);
+    const security = await loadSecurity(config, silentLog);
+    const server = new Server(config, silentLog, security, null, [], new BackupCounters());
+    t.after(() => server.close());
+    if (moment === 'before') server.onDirectoryLost();
+    const starting = server.start();
+    if (moment === 'while') server.onDirectoryLost();
+    await assert.rejects(starting, { name: 'DirectoryLockedError' });
+    assert.deepEqual(readdirSync(directory), []);
+  });
+}
 
 test('a connection that sends garbage is closed, and the server continues', async (t) => {
   const { port } = await start(t, temporaryDirectory(t));

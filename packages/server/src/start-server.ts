@@ -23,18 +23,23 @@ export async function startServer(
   const audit = createAuditLog(config, serverLog);
   const log = audit === null ? serverLog : withAudit(serverLog, audit);
   let server: Server | null = null;
+  let isLost = false;
   const locks = await lockDataDirectories(config.replica, {
     onWait(waitMs) {
       log.warn('waiting, because a server on another machine may use the data directory', {
         waitMs,
       });
     },
-    onLost: () => server?.onDirectoryLost(),
+    onLost() {
+      isLost = true;
+      server?.onDirectoryLost();
+    },
   });
   let security: Security | null = null;
   try {
     security = await loadSecurity(config, log);
     server = new Server(config, log, security, audit, locks, backups);
+    if (isLost) server.onDirectoryLost();
     checkRequiredSchemes(
       config,
       server.replica.state.schemes.keys(),
