@@ -100,9 +100,9 @@ export interface EnsembleConfig {
    */
   readonly snapshotSizeFactor: number;
   /**
-   * Number of transactions after which a leader starts a new epoch. Pending ones still get zxids.
-   * Not in ZooKeeper: Java continues up to 2^32 - 1, and loses the transactions that arrive
-   * together with the last one.
+   * Number of transactions after which a leader starts a new epoch. Pending ones still get zxids,
+   * while there are any. Not in ZooKeeper: Java continues up to 2^32 - 1, and loses the
+   * transactions that arrive together with the last one.
    */
   readonly epochTransactionsMax: number;
   /** Number of observers that get a snapshot at the same time. `leader.maxConcurrentSnapSyncs`. */

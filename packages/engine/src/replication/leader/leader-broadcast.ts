@@ -23,7 +23,11 @@ import {
   type ReconfigRequest,
   type Zxid,
 } from '@meerkat/protocol';
-import { type ProposalListener, WritePipeline } from '../../requests/writes/write-pipeline.ts';
+import {
+  counterMax,
+  type ProposalListener,
+  WritePipeline,
+} from '../../requests/writes/write-pipeline.ts';
 import { newWriteRequest } from '../../requests/writes/write-route.ts';
 import { moveXid } from '../../sessions/session.ts';
 import { int32At, typeIn } from '../../transactions/transaction-bytes.ts';
@@ -148,7 +152,8 @@ export class LeaderBroadcast implements ProposalListener {
     recent.add(bytes, start, end, zxid);
     this.#context.counters.proposed++;
     if (typeIn(bytes, start) === OpCode.reconfig) this.#membership.begin(zxid);
-    this.#isExhausted ||= counterOf(zxid) >= this.#context.ensemble.epochTransactionsMax;
+    const { epochTransactionsMax } = this.#context.ensemble;
+    this.#isExhausted ||= counterOf(zxid) >= Math.min(epochTransactionsMax, counterMax);
     const number = recent.end - 1;
     const block = recent.blockOf(number);
     this.#toFollowers.writeBytes(block, recent.packetStart(number), recent.packetEnd(number));

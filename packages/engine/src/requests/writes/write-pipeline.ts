@@ -1,10 +1,12 @@
 import {
   assert,
   ErrorCode,
+  epochOf,
   formatLong,
   JuteError,
   JuteReader,
   JuteWriter,
+  makeZxid,
   OpCode,
   type ReconfigRequest,
   readReconfigRequest,
@@ -69,7 +71,9 @@ export interface ProposalListener {
  * zxid and writes it to the log. `commit` applies and answers it after the log is durable, in the
  * order of zxids.
  *
- * Zxids are contiguous: every write that can be decoded gets one, also if it fails.
+ * Zxids are contiguous: every write that can be decoded gets one, also if it fails. The
+ * exception is a leader whose epoch has no zxid left. It resigns at the end of the turn, and later
+ * writes of that turn only stay pending, like writes that it has not received.
  *
  * Only the log's listener calls `commit`, so nothing is applied before it is durable.
  */
@@ -88,6 +92,8 @@ export class WritePipeline implements WriteRoute {
   /** Limit for the transaction that is being prepared. */
   #transactionBytesMax = 0;
   readonly #outstandingBytesMax: number;
+  /** The last zxid that may be given. A standalone server continues in the next epoch. */
+  readonly #zxidMax: number;
   readonly #body = new JuteWriter(4096);
   readonly #proposals: ProposalListener | null;
   /** Pending syncs and revalidations. */
@@ -117,6 +123,8 @@ export class WritePipeline implements WriteRoute {
     this.#replies = replies;
     this.#syncs = new PendingSyncs(this.pending, state.sessions, replies);
     this.lastZxid = state.lastProcessedZxid as Zxid;
+    this.#zxidMax =
+      proposals === null ? Number.POSITIVE_INFINITY : makeZxid(epochOf(this.lastZxid), counterMax);
     this.#context = {
       state,
       reader: new JuteReader(),
@@ -154,6 +162,8 @@ export class WritePipeline implements WriteRoute {
     knownError: ErrorCode = ErrorCode.ok,
   ): number {
     if (request.type === OpCode.sync) return this.#prepareSync(request, reader);
+    this.#context.known.node = noNode;
+    if (this.lastZxid >= this.#zxidMax) return this.#enqueue(request);
     const zxid = (this.lastZxid + 1) as Zxid;
     const start = this.#log.beginRecord();
     const writer = this.#log.writer;
@@ -167,7 +177,6 @@ export class WritePipeline implements WriteRoute {
     context.sessionHi = request.sessionHi;
     context.sessionLo = request.sessionLo;
     context.authIds = request.authIds;
-    context.known.node = noNode;
     context.ephemeralError = ErrorCode.ok;
     writer.writeLong(request.sessionHi, request.sessionLo);
     writer.writeInt(request.xid);
@@ -431,6 +440,9 @@ export class WritePipeline implements WriteRoute {
     return sequence;
   }
 }
+
+/** The last counter that a leader uses in an epoch, as in `Leader.propose`. */
+export const counterMax = 0xfffffffe;
 
 /** After a record: version (4), digest (8). */
 const digestBytes = 12;
