@@ -86,7 +86,7 @@ export interface Thresholds {
   /** Number of written bytes after which a snapshot is synced. See also `HistoryTakeover`. */
   readonly snapshotUnsyncedBytesMax: number;
   /** Step in which an incomplete item of a leader's snapshot is extended, bytes. */
-  readonly snapshotHeldStepBytes: number;
+  readonly snapshotPartialStepBytes: number;
   /** Size of the buffer that a link between members keeps while no packet is incomplete, bytes. */
   readonly packetKeptBytesMax: number;
   /** Size of the blocks that recent transactions share, bytes. */
@@ -149,7 +149,7 @@ export const defaultThresholds: Thresholds = {
   // Short logs do not pay for compiling WebAssembly.
   logScalarRecords: 1000,
   snapshotUnsyncedBytesMax: 8 * 1024 * 1024,
-  snapshotHeldStepBytes: 4096,
+  snapshotPartialStepBytes: 4096,
   packetKeptBytesMax: 64 * 1024,
   recentBlockBytes: 256 * 1024,
   quorumRoundsUnderWayMax: 32,

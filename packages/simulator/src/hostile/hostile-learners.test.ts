@@ -236,7 +236,7 @@ test('a voter that has accepted a later epoch rejoins through a new epoch', () =
   assert.equal(cluster.leader.epoch, 8);
   const claims = cluster
     .takeNotices()
-    .filter((line) => /to have accepted epoch 7, later than/.test(line));
+    .filter((line) => /that it has accepted epoch 7, later than/.test(line));
   assert.equal(claims.length, 2);
 });
 

@@ -58,7 +58,7 @@ const ranges: Record<keyof Thresholds, readonly [least: number, most: number]> =
   readWindowBytes: [16, 2000],
   logScalarRecords: [0, 20],
   snapshotUnsyncedBytesMax: [1, 4000],
-  snapshotHeldStepBytes: [1, 200],
+  snapshotPartialStepBytes: [1, 200],
   packetKeptBytesMax: [0, 2000],
   recentBlockBytes: [100, 4000],
   quorumRoundsUnderWayMax: [0, 2],

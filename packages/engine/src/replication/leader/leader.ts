@@ -369,7 +369,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
   #handleLaterEpoch({ sid, acceptedEpoch }: LearnerHandler): string | null {
     const { epochs, clock } = this.#context;
     if (!this.#laterEpochs.report(sid, clock.monotonicMs())) {
-      return `it claims to have accepted epoch ${acceptedEpoch}, later than ${this.epoch}. It can join once that is confirmed`;
+      return `it reports that it has accepted epoch ${acceptedEpoch}, later than ${this.epoch}. It can join once that is confirmed`;
     }
     if (acceptedEpoch > epochs.acceptedEpoch) epochs.accept(acceptedEpoch);
     this.#finishThenEnd({ code: 'laterEpoch', voter: sid, epoch: acceptedEpoch });

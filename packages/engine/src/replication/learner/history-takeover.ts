@@ -222,7 +222,7 @@ export class HistoryTakeover implements TimerListener {
       zxid,
       itemBytesMax,
       ensemble.limits,
-      this.#context.config.limits.snapshotHeldStepBytes,
+      this.#context.config.limits.snapshotPartialStepBytes,
     );
     this.#snapshotZxid = zxid;
     this.#snapshotSinceMs = clock.monotonicMs();

@@ -132,7 +132,7 @@ export class SnapshotReceiver {
     zxid: Zxid,
     itemBytesMax: number,
     limits: StreamLimits = defaultEnsembleLimits,
-    partialStepBytes: number = defaultThresholds.snapshotHeldStepBytes,
+    partialStepBytes: number = defaultThresholds.snapshotPartialStepBytes,
   ) {
     this.#partialStepBytes = partialStepBytes;
     this.#partial = new Uint8Array(2 * partialStepBytes);
