@@ -58,11 +58,9 @@ export class ConnectionTable {
     openedMs: number;
   }): ClientConnection {
     const slot = this.#freeSlots.pop() ?? this.#bySlot.length;
-    const connection = new ClientConnection({
-      ...options,
-      slot,
-      frameBytesMax: this.#limits.frameBytesMax,
-    });
+    const { frameBytesMax } = this.#limits;
+    // With the spread first, V8 adds the other properties on a slow path.
+    const connection = new ClientConnection({ slot, frameBytesMax, ...options });
     this.#bySlot[slot] = connection;
     this.#byId.set(connection.id, connection);
     return connection;

@@ -50,13 +50,19 @@ export class Tree {
   changedNode: NodeId = noNode;
   observer: TreeObserver | null = null;
   readonly #store: ZnodeStore;
-  readonly #limits: Thresholds & TreeCapacity;
+  readonly #limits: TreeCapacity & Pick<Thresholds, 'loadBatchZnodes'>;
 
   /** Creates the tree of a new server: the root, /zookeeper, and its quota and config. */
   constructor(options: TreeOptions) {
     this.hashSeed = (options.hashSeed ?? 0) | 0;
-    this.#limits = { ...defaultThresholds, ...defaultTreeCapacity, ...options.limits };
-    const { largeParentChildrenMin, treeBytesMax } = this.#limits;
+    const {
+      treeBytesMax = defaultTreeCapacity.treeBytesMax,
+      znodesMax = defaultTreeCapacity.znodesMax,
+      aclsMax = defaultTreeCapacity.aclsMax,
+      loadBatchZnodes = defaultThresholds.loadBatchZnodes,
+      largeParentChildrenMin = defaultThresholds.largeParentChildrenMin,
+    } = options.limits ?? {};
+    this.#limits = { treeBytesMax, znodesMax, aclsMax, loadBatchZnodes };
     const store = new ZnodeStore(this.hashSeed, options, largeParentChildrenMin, treeBytesMax);
     this.#store = store;
     this.znodes = new ZnodeReader(store);
