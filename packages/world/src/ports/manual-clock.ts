@@ -31,8 +31,13 @@ export class ManualClock implements Clock {
   }
 
   cancelTimer(handle: number): void {
-    const index = this.#due.findLastIndex((action) => action.handle === handle);
-    if (index >= 0) this.#due.splice(index, 1);
+    const due = this.#due;
+    let index = due.length - 1;
+    while (index >= 0 && (due[index] as DueAction).handle !== handle) index--;
+    if (index < 0) return;
+    // Unlike `splice`, this allocates nothing.
+    for (; index < due.length - 1; index++) due[index] = due[index + 1] as DueAction;
+    due.pop();
   }
 
   /** Runs `action` once, `delayMs` from now. Returns a handle for `cancelTimer`. */

@@ -1,5 +1,9 @@
 import type { PeerNetwork, PeerStreamEvents, PeerStreamId } from '@meerkat/engine';
+import { ByteArena } from './byte-arena.ts';
 import { type Arrival, Pipe, type PipeFabric, type Route } from './peer-pipe.ts';
+
+/** Stores the bytes that processes are reading. */
+const arena = new ByteArena();
 
 /** A stream between two ends: two directions. */
 export class Stream {
@@ -132,7 +136,7 @@ export class StreamEnd {
   received(bytes: Uint8Array, arrival: Arrival | null): void {
     const { id } = this;
     const deliver = (events: PeerStreamEvents): void => {
-      const copy = new Uint8Array(bytes);
+      const copy = arena.copy(bytes);
       events.onPeerBytes(id, copy, 0, copy.length);
       // The server reads all streams into one buffer.
       copy.fill(0xaa);

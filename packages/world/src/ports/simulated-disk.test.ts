@@ -82,3 +82,26 @@ test('data dropped by a failed sync stays lost, though it can be read until the 
     [],
   );
 });
+
+test('the version of the names grows with every change of a visible or durable name', () => {
+  const clock = new ManualClock();
+  const disk = new SimulatedDisk(clock);
+  const changes: Record<string, () => void> = {
+    makeDirectory: () => disk.makeDirectory('/data/empty'),
+    removeDirectory: () => disk.removeDirectory('/data/empty'),
+    place: () => disk.place('/data/a', new Uint8Array(1)),
+    create: () => disk.create('/data/b', { compression: 'none', replace: false }),
+    syncDirectory: () => disk.syncDirectory('/data'),
+    replaceSmallFile: () => disk.replaceSmallFile('/data/c', new Uint8Array(1)),
+    rename: () => disk.rename('/data/a', '/data/d'),
+    renameLater: () => disk.renameLater('/data/d', '/data/e', () => {}),
+    remove: () => disk.remove('/data/b'),
+    removeLater: () => disk.removeLater('/data/c', () => {}),
+  };
+  for (const [name, change] of Object.entries(changes)) {
+    const before = disk.namesVersion;
+    change();
+    clock.runToEnd();
+    assert.ok(disk.namesVersion > before, name);
+  }
+});

@@ -60,6 +60,8 @@ export class SimulatedDisk implements Disk {
   delayMs: (path: string) => number = () => 0;
   /** Called when the process has to wait for the disk, ms. */
   onWait: (ms: number) => void = () => {};
+  /** Grows with every change of the visible or durable names. */
+  namesVersion = 0;
 
   readonly #clock: ManualClock;
   readonly #options: SimulatedDiskOptions;
@@ -155,6 +157,11 @@ export class SimulatedDisk implements Disk {
     return this.#file(path, 'look at').content().slice();
   }
 
+  /** The paths that certainly survive a power failure. */
+  durablePaths(): Iterable<string> {
+    return this.#durableNames.keys();
+  }
+
   /**
    * Yields the names below `directory` that certainly survive a power failure, each with a view of
    * its durable content.
@@ -201,6 +208,7 @@ export class SimulatedDisk implements Disk {
   }
 
   makeDirectory(path: string): void {
+    this.namesVersion++;
     for (let at = path; at !== '' && at !== '.'; at = directoryOf(at)) this.#directories.add(at);
   }
 
@@ -232,6 +240,7 @@ export class SimulatedDisk implements Disk {
   removeDirectory(path: string): void {
     for (const name of this.list(path)) this.remove(`${path}/${name}`);
     this.#directories.delete(path);
+    this.namesVersion++;
   }
 
   rename(from: string, to: string): void {
@@ -302,6 +311,8 @@ export class SimulatedDisk implements Disk {
 
   /** Makes the names in a directory durable. */
   syncDirectory(directory: string): void {
+    if (this.#unsyncedNames.length === 0) return;
+    this.namesVersion++;
     const rest: NameChange[] = [];
     for (const change of this.#unsyncedNames) {
       if (directoryOf(change.path) === directory) applyChange(this.#durableNames, change);
@@ -411,6 +422,7 @@ export class SimulatedDisk implements Disk {
   }
 
   #change(change: NameChange): void {
+    this.namesVersion++;
     applyChange(this.#names, change);
     this.#unsyncedNames.push(change);
   }

@@ -104,9 +104,7 @@ export class PeerFabric {
    * blocked.
    */
   delayMs(from: string, to: string): number {
-    return this.reaches(from, to)
-      ? (this.#slow.get(`${from}>${to}`) ?? 0)
-      : Number.POSITIVE_INFINITY;
+    return this.reaches(from, to) ? this.#slowMs(from, to) : Number.POSITIVE_INFINITY;
   }
 
   /** Cuts one of the open streams, in each direction at any byte that is in flight. */
@@ -140,8 +138,7 @@ export class PeerFabric {
   /** Draws the latency of one message. */
   drawLatencyMs(sender: string, receiver: string): number {
     const [from, to] = this.options.latencyMs;
-    const drawn = from + this.random.below(to - from + 1);
-    return this.#slow.size === 0 ? drawn : drawn + (this.#slow.get(`${sender}>${receiver}`) ?? 0);
+    return from + this.random.below(to - from + 1) + this.#slowMs(sender, receiver);
   }
 
   nextId(): number {
@@ -207,6 +204,10 @@ export class PeerFabric {
 
   forget(stream: Stream): void {
     this.#streams = this.#streams.filter((other) => other !== stream);
+  }
+
+  #slowMs(from: string, to: string): number {
+    return this.#slow.size === 0 ? 0 : (this.#slow.get(`${from}>${to}`) ?? 0);
   }
 
   #open(dialler: StreamEnd, listener: Listener): void {
