@@ -228,8 +228,9 @@ export class ConnectionChecker implements ConnectionTap {
       const isBehindFollower = this.#host.isBehindFollower(this.serverHost);
       const mayHaveMoved = (): boolean => this.serverHost === '' || moves.mayHaveMovedFrom(this);
       const isAbandoned = (): boolean => this.serverHost !== '' && moves.hasLeft(this);
-      const sent = { write, caller, sentMs: nowMs, isGreedy, isBehindFollower, mayHaveMoved };
-      this.#host.history.noteSent(name, xid, { ...sent, isAbandoned });
+      const sentMs = nowMs;
+      const sent = { write, caller, sentMs, isGreedy, isBehindFollower, mayHaveMoved, isAbandoned };
+      this.#host.history.noteSent(name, xid, sent);
     } else if ('end' in request) {
       this.session.isClosing = true;
     } else if (request.read.kind === 'setWatches' && !this.#host.isPredicted) {

@@ -1,6 +1,7 @@
 /** Finds the end of a member's durable history, without the engine's readers. */
 import { fileHeaderBytes, recordHeadBytes } from '@meerkat/engine';
 import type { SimulatedDisk } from '@meerkat/world';
+import { cachedByNames } from '../members/disk-listing.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 
 /** Where the durable part of a member's history ends. */
@@ -14,33 +15,49 @@ export interface DurableEnd {
 }
 
 /** Reads the newest snapshot's name and the newest log, from `before` on if that is the same. */
-export function durableEnd(
-  { disk, snapshotDirectory, logDirectory }: EnsembleMember,
-  before: DurableEnd | undefined,
-): DurableEnd {
-  let newest = '';
-  let newestNamed = 0;
-  let content = new Uint8Array(0);
-  let zxid = 0;
-  const directories = new Set([snapshotDirectory, logDirectory]);
-  for (const [name, bytes] of [...directories].flatMap((each) => [...disk.durableFiles(each)])) {
-    const dot = name.indexOf('.');
-    const named = Number.parseInt(name.slice(dot + 1), 16);
-    // A misdirected write can leave any name.
-    if (Number.isNaN(named)) continue;
-    if (name.startsWith('snapshot.') && bytes.length > 0) zxid = Math.max(zxid, named);
-    if (!name.startsWith('log.') || (newest !== '' && named < newestNamed)) continue;
-    if (recordEndAt(bytes, fileHeaderBytes) === -1) continue;
-    newestNamed = named;
-    newest = name;
-    content = bytes as Uint8Array<ArrayBuffer>;
-  }
+export function durableEnd(member: EnsembleMember, before: DurableEnd | undefined): DurableEnd {
+  const { disk } = member;
+  const { snapshots, logs } = numberedFilesOf(member);
+  const contentOf = (file: NumberedFile): Uint8Array => disk.durableContent(file.path) ?? nothing;
+  const zxid = Math.max(0, snapshots.findLast((file) => contentOf(file).length > 0)?.zxid ?? 0);
+  const log = logs.findLast((file) => recordEndAt(contentOf(file), fileHeaderBytes) !== -1);
+  const newest = log?.name ?? '';
+  const content = log === undefined ? nothing : contentOf(log);
   const isSame = before?.disk === disk && before.log === newest && before.offset <= content.length;
   const offset = isSame ? before.offset : fileHeaderBytes;
   const logZxid = isSame ? before.logZxid : 0;
   const known = { disk, zxid: Math.max(zxid, logZxid), log: newest, offset, logZxid };
   return readOn(known, content);
 }
+
+interface NumberedFile {
+  readonly path: string;
+  readonly name: string;
+  readonly zxid: number;
+}
+
+/** The durable snapshots and logs by zxid. Only names are cached: contents are read each time. */
+const numberedFilesOf = cachedByNames(({ disk, snapshotDirectory, logDirectory }) => {
+  const snapshots: NumberedFile[] = [];
+  const logs: NumberedFile[] = [];
+  for (const prefix of new Set([`${snapshotDirectory}/`, `${logDirectory}/`])) {
+    for (const path of disk.durablePaths()) {
+      if (!path.startsWith(prefix)) continue;
+      const name = path.slice(prefix.length);
+      const files = name.startsWith('log.')
+        ? logs
+        : name.startsWith('snapshot.')
+          ? snapshots
+          : null;
+      if (files === null) continue;
+      const zxid = Number.parseInt(name.slice(name.indexOf('.') + 1), 16);
+      // A misdirected write can leave any name.
+      if (!Number.isNaN(zxid)) files.push({ path, name, zxid });
+    }
+  }
+  for (const files of [snapshots, logs]) files.sort((a, b) => a.zxid - b.zxid);
+  return { snapshots, logs };
+});
 
 /** Reads the records appended to the same log since the last call. */
 export function readOn(before: DurableEnd, content: Uint8Array): DurableEnd {
@@ -81,3 +98,4 @@ function intAt(bytes: Uint8Array, at: number): number {
 /** The offset of the zxid in a record's body, and the byte that ends the body. */
 const zxidInBody = 12;
 const recordEnd = 0x42;
+const nothing = new Uint8Array(0);

@@ -18,7 +18,7 @@ export class ServiceChecker {
   readonly #patienceMs: number;
   /** When each member was last seen serving. */
   readonly #servedMs = new Map<EnsembleMember, number>();
-  #state = '';
+  #state: readonly number[] = [];
   #sinceMs = 0;
 
   constructor(
@@ -45,8 +45,8 @@ export class ServiceChecker {
 
   /** @throws Violation when a member that could serve has not begun to */
   check(nowMs: number): void {
-    const state = this.#members.map((member) => this.#stateOf(member)).join();
-    if (state !== this.#state || this.#isReconfiguring()) {
+    const state = this.#currentState();
+    if (state.some((value, i) => value !== this.#state[i]) || this.#isReconfiguring()) {
       this.#state = state;
       this.begin(nowMs);
     }
@@ -87,10 +87,19 @@ export class ServiceChecker {
   }
 
   /** Describes everything that can prevent a member from serving. */
-  #stateOf(member: EnsembleMember): string {
-    const { id, isUp, lives, isPaused, diskDelayMs, diskFault, host } = member;
-    const ways = this.#members.map((other) => this.#fabric.delayMs(host, other.host)).join(' ');
-    return `${id} ${isUp} ${lives} ${isPaused} ${diskDelayMs} ${diskFault === fullDisk} ${ways}`;
+  #currentState(): number[] {
+    const state: number[] = [];
+    for (const { isUp, lives, isPaused, diskDelayMs, diskFault, host } of this.#members) {
+      state.push(
+        Number(isUp),
+        lives,
+        Number(isPaused),
+        diskDelayMs,
+        Number(diskFault === fullDisk),
+      );
+      for (const other of this.#members) state.push(this.#fabric.delayMs(host, other.host));
+    }
+    return state;
   }
 
   /**

@@ -1,5 +1,6 @@
 import { demand } from '@meerkat/world';
 import type { ModelHistory } from '../checkers/model-history.ts';
+import { cachedByNames } from '../members/disk-listing.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import type { EnsembleSettings } from '../members/ensemble-settings.ts';
 
@@ -59,14 +60,12 @@ export class SnapshotDeadlines {
 
   /** The snapshot that a member has begun or has to begin; null when there is none. */
   #awaited(member: EnsembleMember): string | null {
-    const names = member.disk.list(member.snapshotDirectory);
-    const unfinished = names.find((name) => name.startsWith('unfinished-'));
+    const { unfinished, newest } = snapshotsOf(member);
     if (unfinished !== undefined) {
       // Snapshots that are due meanwhile are skipped, however many: the count restarts with each.
       this.#seenAt.delete(member);
       return unfinished;
     }
-    const newest = Math.max(0, ...names.map(zxidOfSnapshot));
     const at = member.lastProcessedZxid;
     // The transactions that a member applies between two roles do not count for its schedule.
     const { roleSinceMs } = member;
@@ -87,6 +86,13 @@ interface SeenSnapshot {
   /** The last transaction that the member had applied. */
   readonly at: number;
 }
+
+/** The name of an unfinished snapshot, and the zxid of the newest finished one. */
+const snapshotsOf = cachedByNames(({ disk, snapshotDirectory }) => {
+  const names = disk.list(snapshotDirectory);
+  const unfinished = names.find((name) => name.startsWith('unfinished-'));
+  return { unfinished, newest: Math.max(0, ...names.map(zxidOfSnapshot)) };
+});
 
 function zxidOfSnapshot(name: string): number {
   return name.startsWith('snapshot.') ? Number.parseInt(name.slice('snapshot.'.length), 16) : 0;

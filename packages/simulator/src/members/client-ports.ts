@@ -162,9 +162,18 @@ class SimulatedStream implements Stream, PeerStreamEvents {
     if (this.#isOver) return;
     this.#isOver = true;
     this.#tap.onEnded();
-    this.#handler.onClosed(reason === 'closed by the peer' ? null : new Error(reason));
+    this.#handler.onClosed(reason === 'closed by the peer' ? null : errorOf(reason));
   }
 }
+
+/** Errors are expensive to create, and a stream ends for one of a few reasons. */
+function errorOf(reason: string): Error {
+  const error = errors.get(reason) ?? new Error(reason);
+  errors.set(reason, error);
+  return error;
+}
+
+const errors = new Map<string, Error>();
 
 /** The client core times out much earlier. */
 const dialTimeoutMs = 120_000;

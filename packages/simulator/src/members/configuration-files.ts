@@ -18,6 +18,8 @@ export class ConfigurationFiles {
   /** The folder, below the member's own. */
   readonly folder: string;
   readonly #path: string;
+  /** By text. The checkers read the files at every vote. */
+  readonly #parsed = new Map<string, QuorumConfig>();
 
   constructor(dataDir: string) {
     this.folder = `${dataDir}/conf`;
@@ -38,17 +40,17 @@ export class ConfigurationFiles {
   read(disk: SimulatedDisk): StoredMembers | null {
     const text = readText(disk, this.#path);
     if (text === null) return null;
-    if (!text.startsWith(pointer)) return { members: parseQuorumConfig(text), proposed: null };
+    if (!text.startsWith(pointer)) return { members: this.#parse(text), proposed: null };
     const path = text.slice(pointer.length);
     const version = path.slice(path.lastIndexOf('.') + 1);
-    const members = parseQuorumConfig(`${readText(disk, path)}\nversion=${version}`);
+    const members = this.#parse(`${readText(disk, path)}\nversion=${version}`);
     return { members, proposed: this.readProposed(disk) };
   }
 
   /** Returns the proposed configuration; null when there is none. */
   readProposed(disk: SimulatedDisk): QuorumConfig | null {
     const text = readText(disk, `${this.dynamicFile}.next`);
-    return text === null ? null : parseQuorumConfig(text);
+    return text === null ? null : this.#parse(text);
   }
 
   /** The engine has written a configuration: the next start must find it. */
@@ -62,6 +64,12 @@ export class ConfigurationFiles {
     for (const [name, content] of from.durableFiles(this.folder)) {
       to.place(`${this.folder}/${name}`, content.slice());
     }
+  }
+
+  #parse(text: string): QuorumConfig {
+    const config = this.#parsed.get(text) ?? parseQuorumConfig(text);
+    this.#parsed.set(text, config);
+    return config;
   }
 }
 

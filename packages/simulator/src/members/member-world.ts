@@ -95,9 +95,11 @@ export abstract class MemberWorld {
     // Some injections let time pass. Its events are not part of the fault.
     const { isInjecting } = this;
     this.isInjecting = false;
-    this.catchCrash(() => {
+    try {
       if (!this.clock.step()) throw new Error('virtual time does not advance');
-    });
+    } catch (error) {
+      this.#crashBy(error);
+    }
     this.isInjecting = isInjecting;
     this.onStep?.();
   }
@@ -115,13 +117,18 @@ export abstract class MemberWorld {
     try {
       action();
     } catch (error) {
-      if (error instanceof ProcessDied) return this.crash(error.member, error.how);
-      // An unhandled disk error ends the process, as in production.
-      const path = error instanceof DiskError ? error.path : '';
-      const owner = this.members.find(({ id }) => path.startsWith(`${dataDirOf(id)}/`));
-      if (owner === undefined) throw error;
-      this.logEvent(`${owner.id} ends with ${String(error)}`);
-      this.crash(owner, 'kill');
+      this.#crashBy(error);
     }
+  }
+
+  /** Crashes the member that an error belongs to. Throws any other error again. */
+  #crashBy(error: unknown): void {
+    if (error instanceof ProcessDied) return this.crash(error.member, error.how);
+    // An unhandled disk error ends the process, as in production.
+    const path = error instanceof DiskError ? error.path : '';
+    const owner = this.members.find(({ id }) => path.startsWith(`${dataDirOf(id)}/`));
+    if (owner === undefined) throw error;
+    this.logEvent(`${owner.id} ends with ${String(error)}`);
+    this.crash(owner, 'kill');
   }
 }
