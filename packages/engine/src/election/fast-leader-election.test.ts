@@ -531,3 +531,14 @@ test('votes for a foreign history are ignored and not waited for', () => {
   two.hear(4, { electionEpoch: 2 });
   assert.match(two.takeSent()[0] ?? '', /looking 4 @2/);
 });
+
+test('a member that has left a round still joins the leader that was elected in it', () => {
+  const one = member(1);
+  one.election.startLooking(fresh);
+  one.hear(3, { state: leading });
+  assert.equal(one.elected, `${following} 3 @1 by 1,3`);
+  // After its role has ended, it needs the word of a quorum again.
+  one.election.startLooking(fresh);
+  one.hear(3, { state: leading });
+  assert.equal(one.election.state, looking);
+});

@@ -14,7 +14,7 @@ import { assert } from '@meerkat/protocol';
 import { LateTimer } from '../base/late-timer.ts';
 import type { Clock, TimerListener } from '../base/ports.ts';
 import type { QuorumConfig } from '../quorum/quorum-config.ts';
-import { type QuorumTracker, QuorumView } from '../quorum/quorum-view.ts';
+import type { QuorumTracker, QuorumView } from '../quorum/quorum-view.ts';
 import { AnnouncedConfigs } from './announced-configs.ts';
 import {
   type CandidateState,
@@ -28,6 +28,7 @@ import {
 import type { ElectionOutputs, ElectionTiming, Weight } from './election-outputs.ts';
 import { encodeNotification, type Notification } from './notification.ts';
 import { RecentAnswers } from './recent-answers.ts';
+import { supportersOf } from './settled-votes.ts';
 import { type Candidate, isSameVote, noCandidate, PeerState, type Vote } from './vote.ts';
 
 /** The election algorithm of one member. */
@@ -44,6 +45,8 @@ export class FastLeaderElection implements TimerListener {
   #state: PeerState = PeerState.looking;
   /** The round, incremented with each election (`logicalclock`). */
   #electionEpoch = 0;
+  /** The round in which this member began to look for a leader. */
+  #firstRound = 0;
   /** The candidate that this member votes for in this round. */
   #proposal: Candidate = { leader: noCandidate, zxid: -1, peerEpoch: -1 };
   /** The result of the last election. */
@@ -114,6 +117,7 @@ export class FastLeaderElection implements TimerListener {
     this.#candidateState = standing;
     this.#state = PeerState.looking;
     this.#electionEpoch += 1;
+    if (!this.#isLooking) this.#firstRound = this.#electionEpoch;
     this.#votes.clear();
     this.#settledVotes.clear();
     this.#ignored.clear();
@@ -371,35 +375,24 @@ export class FastLeaderElection implements TimerListener {
   }
 
   #joinIfDecided(votes: ReadonlyMap<number, Vote>, vote: Vote): boolean {
-    // The leader has made sure of its quorums. A configuration proposed here may be unknown to the
-    // others, and its members may not exist. Java waits for them in any case.
-    const tracker = new QuorumView(this.#view.current).newTracker();
-    for (const [sid, other] of votes) if (isSameVote(vote, other)) tracker.addAck(sid);
-    const isDecided = tracker.hasAllQuorums() || this.#isQuorumOfFormerList(tracker.acks, vote);
-    if (!isDecided || !this.#hasLeaderConfirmed(votes, vote)) return false;
-    this.#join(vote, tracker.acks);
-    return true;
+    const supporters = supportersOf(vote, votes, {
+      myId: this.#myId,
+      view: this.#view,
+      electionEpoch: this.#electionEpoch,
+      isSupporter: this.#mayHaveElected(vote),
+      unlisted: this.#announcedConfigs.missingAt(vote.leader),
+    });
+    if (supporters !== null) this.#join(vote, supporters);
+    return supporters !== null;
   }
 
   /**
-   * Whether these voters are a majority of their leader's list, which lacks one voter. Java waits
-   * for a majority of its own list, so an ensemble can grow only if its leader restarts last.
+   * Whether a leader was elected in a round that this member has voted in and left. Without this
+   * member, it may have no quorum, and its followers would wait for one until `initLimit`.
    */
-  #isQuorumOfFormerList(followers: ReadonlySet<number>, { leader }: Vote): boolean {
-    const missing = this.#announcedConfigs.missingAt(leader);
-    const listed = this.#view.current.voters.filter((sid) => sid !== missing);
-    return (
-      missing !== null && 2 * listed.filter((sid) => followers.has(sid)).length > listed.length
-    );
-  }
-
-  /**
-   * Whether the leader itself has said that it leads. Otherwise a dead leader could be elected
-   * again and again.
-   */
-  #hasLeaderConfirmed(votes: ReadonlyMap<number, Vote>, { leader, electionEpoch }: Vote): boolean {
-    if (leader === this.#myId) return electionEpoch === this.#electionEpoch;
-    return votes.get(leader)?.state === PeerState.leading;
+  #mayHaveElected({ electionEpoch, peerEpoch }: Vote): boolean {
+    const isLeft = this.#firstRound <= electionEpoch && electionEpoch < this.#electionEpoch;
+    return isLeft && this.#hasOwnVote() && peerEpoch >= this.#candidateState.currentEpoch;
   }
 
   #join(vote: Vote, supporters: ReadonlySet<number>): void {
