@@ -138,7 +138,7 @@ test('meerkat ensemble runs the folder without changing the data of its members'
   t.after(() => zk.close());
   await assertRestricted(zk);
   const files = readdirSync(join(ensemble.folder, 'zk1/data/version-2'));
-  assert.deepEqual(files.sort(), ['historyId', 'log.1', 'snapshot.0']);
+  assert.deepEqual(files.sort(), ['log.1', 'snapshot.0']);
 });
 
 async function assertRestricted(zk: ZooKeeper): Promise<void> {

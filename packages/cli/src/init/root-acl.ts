@@ -1,6 +1,7 @@
 import { cp, mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type AclEntry, connect, parsePerms, type ZooKeeper } from '@meerkat/client';
+import { historyIdFile } from '@meerkat/engine';
 import { readConfigurationFile, silentLog, startServer } from '@meerkat/server';
 import { escapeValue } from '@meerkat/server/offline';
 import { type InitFolder, writePrivateFile } from './init-folder.ts';
@@ -27,6 +28,8 @@ export async function writeFirstDatabase(
     } finally {
       await server.close();
     }
+    // The copies are kept for years. With an id, each of them could pass for the ensemble's data.
+    await rm(join(scratch, 'version-2', historyIdFile));
     for (const directory of dataDirectories) {
       await mkdir(directory, { recursive: true, mode: 0o700 });
       await cp(join(scratch, 'version-2'), join(directory, 'version-2'), { recursive: true });
