@@ -426,3 +426,12 @@ export const defaultEnsembleLimits: Required<EnsembleLimits> = {
 
 /** Number of names in the path of a new znode. Not in ZooKeeper. */
 export const pathDepthMax = 10_000;
+
+/** Number of forks that a history remembers. Its claim has to fit into `helloBytesMax`. */
+export const lineageMarksMax = 16;
+
+/**
+ * Epochs that a fork skips, so that it is later than the elections that only absent members have
+ * seen. Less than the 50 that a restore skips.
+ */
+export const forkSkippedEpochs = 40;

@@ -2,7 +2,8 @@
  * Decides which history a replica's files are: recovers and proves them, keeps their record
  * (`historyId`), carries out an operator's decision, and reports the files that are set aside.
  */
-import { formatZxid } from '@meerkat/protocol';
+import { formatZxid, utf8 } from '@meerkat/protocol';
+import { crc32 } from '../base/checksums.ts';
 import type { Disk, Ports } from '../base/ports.ts';
 import type { ReplicaConfig } from '../base/replica-config.ts';
 import {
@@ -17,6 +18,8 @@ import {
   listSetAside,
   listSnapshots,
   lossMarkerPath,
+  markFork,
+  noOwner,
   noRecord,
   type RecoveryReport,
   readHistoryRecord,
@@ -96,11 +99,12 @@ export class StoredHistory {
     const doubt = doubtOf(disk, config, database, report);
     if (doubt !== null) {
       if (!isAcceptable(doubt) || !isLossDecided(disk, dataDir, 'accept')) throw doubt;
-      this.update({ acceptedZxid: report.lastZxid, durableZxids: [] });
+      this.update({ acceptedZxid: report.lastZxid, durableZxids: [], owner: noOwner });
       const text = `the tree at ${formatZxid(report.lastZxid)} is accepted by an operator, in spite of this: ${doubt.fault}`;
       this.#notice('loss accepted', text);
     }
-    if (!isMember && report.lastZxid >= 0) this.#beginAlone();
+    this.#endAlone(report.lastZxid);
+    if (!isMember && report.lastZxid >= 0) this.#beginAlone(report.lastZxid);
     return report;
   }
 
@@ -156,10 +160,25 @@ export class StoredHistory {
     this.#record = null;
   }
 
+  /** A member that has made transactions as a standalone server has forked its history. */
+  #endAlone(lastZxid: number): void {
+    const record = this.#record;
+    if (record === null || record.aloneZxid < 0) return;
+    if (lastZxid > record.aloneZxid) {
+      // Copies of these files get the same tag, and the files of other members another one.
+      const tag = (crc32(utf8(`${record.address} ${lastZxid}`)) >>> 0).toString(16);
+      const marks = markFork(record, record.epoch, tag);
+      this.update({ marks, quorumEpoch: record.epoch, memory: {}, owner: noOwner, aloneZxid: -1 });
+    } else if (this.#config.ensemble !== null) this.update({ aloneZxid: -1 });
+  }
+
   /** A standalone server is its own quorum. If it gets other members, they are new. */
-  #beginAlone(): void {
-    const id = this.#record?.id ?? drawHistoryId(this.#ports.random);
-    this.update({ id, isFinal: true, joined: [], keepers: [], durableZxids: [] });
+  #beginAlone(lastZxid: number): void {
+    const record = this.#record ?? noRecord;
+    const id = record.id ?? drawHistoryId(this.#ports.random);
+    const wasMember = record.joined.length > 0 || (record.owner ?? noOwner) !== noOwner;
+    const aloneZxid = wasMember ? lastZxid : record.aloneZxid;
+    this.update({ id, isFinal: true, joined: [], keepers: [], durableZxids: [], aloneZxid });
     removeLossMarkers(this.#disk, this.#config.dataDir);
   }
 

@@ -44,6 +44,8 @@ export interface ElectorEvents {
    */
   onVote(sid: number, vote: Notification): void;
   onElected(election: Election): void;
+  /** A dial has failed, and there is no link. The receiver may start the election again. */
+  onUnreachable?(sid: number): void;
   /** Returns what this member's votes say about its files. Default: nothing. */
   claimText?(): string;
   /** This member cannot take part in elections. ZooKeeper exits with code 14. */
@@ -82,7 +84,10 @@ export class Elector {
       onMessage: (sid, bytes, start, end) => this.#onMessage(sid, bytes, start, end),
       onLinkUp: (sid) => this.#election.onPeerConnected(sid),
       onLinkLost: (sid) => this.#election.onPeerLost(sid),
-      onUnreachable: () => this.#election.onPeerUnreachable(),
+      onUnreachable: (sid) => {
+        events.onUnreachable?.(sid);
+        this.#election.onPeerUnreachable();
+      },
       onNotice: (notice) => events.onNotice(notice),
     });
     this.#links = links;

@@ -138,6 +138,17 @@ export class QuorumTracker {
     return this.#verifiers.every((verifier) => verifier.containsQuorum(this.#acks, connected));
   }
 
+  /**
+   * Whether no quorum of any configuration can have lacked all added members, as with two of four.
+   * An oracle makes a quorum of either half.
+   */
+  meetsEveryQuorum(): boolean {
+    return this.#verifiers.every((verifier) => {
+      if (verifier.oracle !== null) return verifier.containsQuorum(this.#acks);
+      return !verifier.containsQuorum(new Set(verifier.voters.filter((id) => !this.#acks.has(id))));
+    });
+  }
+
   /** The added members. */
   get acks(): ReadonlySet<number> {
     return this.#acks;

@@ -379,6 +379,11 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     elector.count(sid, vote, trust.weigh(sid, vote));
   }
 
+  #onUnreachable(elector: Elector, sid: number): void {
+    if (this.context.trust.hearNothing(sid) === 'same') return;
+    if (this.#state.kind === 'electing') elector.lookForLeader(this.#candidateState());
+  }
+
   #onVoterLooking(sid: number, candidate: Candidate): void {
     const isVoting = this.role === 'leading' || this.role === 'following';
     const running = isVoting ? this.running : null;
@@ -474,6 +479,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
       { clock, peers },
       {
         onVote: (sid, vote) => this.#onVote(elector, sid, vote),
+        onUnreachable: (sid) => this.#onUnreachable(elector, sid),
         onElected: (election) => this.#becomeJoining(election),
         claimText: () => JSON.stringify(trust.claim),
         onListenFailed: (failure) => this.context.onListenFailed(failure),

@@ -282,6 +282,16 @@ export class Tree {
     return node === noNode ? 0 : this.znodes.mzxid(node);
   }
 
+  /** Whether no client has ever changed this tree. */
+  get isUnchanged(): boolean {
+    const { znodes } = this;
+    return ['', '/zookeeper', '/zookeeper/quota'].every((path) => {
+      const node = znodes.findString(path);
+      if (node === noNode) return false;
+      return znodes.mzxid(node) === 0 && znodes.pzxid(node) === 0 && znodes.aversion(node) === 0;
+    });
+  }
+
   /** Overwrites a part of a znode's stat. Only for a tree that no replica serves. */
   overwriteStat(node: NodeId, field: StatField, value: number): void {
     const { nodes } = this.#store;

@@ -122,7 +122,14 @@ export class ServiceChecker {
       ({ isDamaged, isEmpty, isPaused, diskDelayMs, diskFault }) =>
         !isDamaged && !isEmpty && !isPaused && diskDelayMs === 0 && diskFault !== fullDisk,
     );
-    return this.#configurations.isQuorum(working.map(({ id }) => id));
+    // Without all others, an empty voter cannot be told from one that has joined and lost its disk.
+    const epochOf = ({ replica }: EnsembleMember): number =>
+      replica?.member?.context.epochs.currentEpoch ?? 0;
+    const areNewKnown = working.length === this.#members.length || !group.some(epochOf);
+    const counted = working.filter((member) => {
+      return areNewKnown || epochOf(member) > 0 || !member.config.snapshot.dbAutocreate;
+    });
+    return this.#configurations.isQuorum(counted.map(({ id }) => id));
   }
 
   #isWhole({ host: a }: EnsembleMember, { host: b }: EnsembleMember): boolean {

@@ -46,11 +46,15 @@ export function otherVoters(member: EnsembleMember, world: Voters): EnsembleMemb
   return world.members.filter((each) => each !== member && mayVote(each));
 }
 
-/** Whether every quorum has a voter that has recorded that a member has had its history. */
+/**
+ * Whether every quorum has a voter with the final id of the history.
+ *
+ * @param knows what that voter must also have recorded of a member that votes
+ */
 export function isKnownToAll(
   member: EnsembleMember,
   world: Voters,
-  list: 'joined' | 'keepers',
+  knows: (record: HistoryRecord) => boolean = () => true,
 ): boolean {
   const isVoter = world.configurations.possible.some((voters) => voters.has(member.id));
   const others = otherVoters(member, world);
@@ -61,6 +65,6 @@ export function isKnownToAll(
   return others.every((other) => {
     if (other.isDamaged) return true;
     const record = recordOf(other);
-    return record?.isFinal === true && (!isVoter || record[list].includes(member.id));
+    return record?.isFinal === true && (!isVoter || knows(record));
   });
 }

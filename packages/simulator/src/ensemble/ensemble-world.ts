@@ -213,8 +213,8 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
    */
   mayLoseDisk(member: EnsembleMember): boolean {
     const { configurations } = this;
-    // For a voter that has not heard of this member, an empty disk is a member that is new.
-    if (this.settings.dbAutocreate && !isKnownToAll(member, this, 'joined')) return false;
+    // Among voters that know of no history, an empty disk founds one.
+    if (this.settings.dbAutocreate && !isKnownToAll(member, this)) return false;
     const damaged = this.members.filter((each) => {
       const isMissing = each.isDamaged || each.isEmpty || configurations.isObserver(each.id);
       return isMissing && each !== member;

@@ -1,9 +1,9 @@
 /**
  * Gives members wrong disks, at any moment and beside all other faults: the disk of another
- * ensemble, a backup that a tool has restored, an older copy, or one that lacks logs.
+ * ensemble, a backup that a tool has restored, an older copy, a clone, or one that lacks logs.
  *
  * Some of these cannot be survived by any protocol, and are left out: a disk that no voter can tell
- * from that of a new member, and one that has forgotten what some other voter does not have.
+ * from the right one, if it has forgotten what some other voter does not have.
  */
 import {
   compressionOf,
@@ -12,6 +12,7 @@ import {
   listLogs,
   lossMarkerPath,
   noRecord,
+  readHistoryRecord,
   snapshotFileName,
   writeHistoryRecord,
 } from '@meerkat/engine';
@@ -91,11 +92,11 @@ export class ReplacedDisks {
     const draw = this.#random.below(100);
     if (draw < 45) return this.#foreignDisk(member, copy);
     if (draw < 70) return this.#lostLog(member);
-    if (!this.#hasOnlyWhatAllHave(member)) return null;
     const others = otherVoters(member, this.#world);
     const other = others[this.#random.below(others.length)];
     const isOwn = draw < 90 || other === undefined;
     const files = isOwn ? copy : filesOf(other);
+    if (!this.#isRevealed(member, files) && !this.#hasOnlyWhatAllHave(member)) return null;
     const kind = isOwn ? 'an older disk' : "another member's disk";
     return { kind, install: () => replaceFiles(member, files) };
   }
@@ -106,7 +107,7 @@ export class ReplacedDisks {
     const world = this.#world;
     // Observers are not recorded, so only a digest or an id tells their disk from the right one.
     const hasId = random.percent(50) || !world.configurations.isVoter(member.id);
-    if (!isKnownToAll(member, world, 'keepers')) return null;
+    if (!this.#isKeeper(member)) return null;
     const newest = Math.max(...world.members.map(({ epoch }) => epoch));
     const epoch =
       newest + (random.percent(40) ? 0 : 1 + random.below(random.percent(50) ? 3 : 100));
@@ -145,10 +146,24 @@ export class ReplacedDisks {
     return { kind: 'lost a log', install };
   }
 
+  #isKeeper(member: EnsembleMember): boolean {
+    return isKnownToAll(member, this.#world, ({ keepers }) => keepers.includes(member.id));
+  }
+
+  /** Whether every quorum has a voter that can tell these files from the member's latest ones. */
+  #isRevealed(member: EnsembleMember, files: DataFiles): boolean {
+    const copy = readHistoryRecord({ readSmallFile: () => files.get('historyId') ?? null }, '');
+    if (copy === null || copy.owner === null || member.isJava) return false;
+    const epoch = copy.owner === member.id ? copy.epoch : 0;
+    return isKnownToAll(member, this.#world, ({ id, memory }) => {
+      return id === copy.id && (memory[member.id] ?? 0) > epoch;
+    });
+  }
+
   /** Whether every other voter has all that a member has promised and acknowledged. */
   #hasOnlyWhatAllHave(member: EnsembleMember): boolean {
     const own = member.replica?.member?.context;
-    if (own === undefined || !isKnownToAll(member, this.#world, 'keepers')) return false;
+    if (own === undefined || !this.#isKeeper(member)) return false;
     return otherVoters(member, this.#world).every(({ replica, isDamaged }) => {
       const its = replica?.member?.context;
       if (its === undefined || isDamaged || its.durableZxid < own.durableZxid) return false;

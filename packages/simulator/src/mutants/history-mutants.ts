@@ -13,7 +13,7 @@ export const historyMutants: readonly Mutant[] = [
   {
     name: 'history-ids-ignored',
     fault: 'members with different history ids elect each other',
-    detectedBy: { script: 'history-id.test.ts' },
+    detectedBy: { script: 'standings.test.ts' },
     file: 'engine/replication/trust/standings.js',
     find: '(a.isFinal && b.isFinal) || ',
     replace: '',

@@ -147,8 +147,8 @@ export const mutants: readonly Mutant[] = [
     fault: 'a learner serves before a quorum has the history',
     detectedBy: { seed: 1 },
     file: 'engine/replication/leader/leader.js',
-    find: 'if (this.#isEstablished)\n            return this.#startServing(link);',
-    replace: 'this.#startServing(link);',
+    find: 'return this.#serveWhenSynced();',
+    replace: 'return this.#startServing(link), this.#serveWhenSynced();',
   },
   {
     name: 'stale-leader-serves',

@@ -226,12 +226,15 @@ test('an accepted loss ends one wait, and the lost writes are set aside when the
   assert.deepEqual(served(cluster, '/'), []);
 });
 
-test('a voter that has never joined counts', () => {
+test('a voter that has never joined counts once all voters run', () => {
   const cluster = new ScriptedCluster({ config: autocreate }).start(1, 2);
   write(cluster, '/kept');
   cluster.member(2).crash('kill');
   start(cluster, 3);
-  assert.deepEqual(served(cluster, '/kept'), [1, 3]);
+  assert.deepEqual(served(cluster, '/'), []);
+  assert.match(waitText(cluster, 1), /server 3 is not known to have joined.*waits for server 2/);
+  start(cluster, 2);
+  assert.deepEqual(served(cluster, '/kept'), [1, 2, 3]);
 });
 
 test('a standalone server grows to three members, also after it has been one of them', () => {

@@ -6,8 +6,25 @@ import { QuorumView } from '../../quorum/quorum-view.ts';
 import { EpochAgreement } from './epoch-agreement.ts';
 
 const text = [1, 2, 3, 4, 5].map((id) => `server.${id}=host${id}:2888:3888`).join('\n');
-const begin = (): EpochAgreement =>
-  new EpochAgreement(new QuorumView(quorumVerifierOf(parseQuorumConfig(text))), 3);
+
+/** Member 3 leads, and all voters are intact. */
+function begin(view = new QuorumView(quorumVerifierOf(parseQuorumConfig(text)))): EpochAgreement {
+  return new EpochAgreement(3, (sids) => {
+    const tracker = view.newTracker();
+    for (const sid of sids) tracker.addAck(sid);
+    return tracker.hasAllQuorums() ? 'continues' : 'refused';
+  });
+}
+
+test('a fork skips epochs, and stays one when intact voters accept it later', () => {
+  const agreement = new EpochAgreement(3, (sids) => {
+    if (sids.has(1)) return 'continues';
+    return sids.has(2) ? 'forks' : 'refused';
+  });
+  for (const sid of [3, 2]) agreement.addAcceptedEpoch(sid, 4, true);
+  for (const sid of [3, 1]) agreement.addAcceptance(sid);
+  assert.deepEqual([agreement.epoch, agreement.isAccepted, agreement.isFork], [45, true, true]);
+});
 
 test('the epoch is one more than the last one accepted by any member of a quorum', () => {
   const agreement = begin();
@@ -61,7 +78,7 @@ test('during a reconfiguration an epoch needs a quorum of both configurations', 
     return quorumVerifierOf(parseQuorumConfig([...lines, `version=${version}`].join('\n')));
   };
   const view = new QuorumView(verifierOf([1, 2, 3], 1), verifierOf([3, 4, 5], 2));
-  const agreement = new EpochAgreement(view, 3);
+  const agreement = begin(view);
   for (const sid of [1, 2, 3]) {
     agreement.addAcceptedEpoch(sid, 4, true);
     agreement.addAcceptance(sid);

@@ -3,22 +3,24 @@
  * quorum reports the last epoch that each voter has accepted, the leader proposes the next one, and
  * a quorum has to accept it.
  */
-import type { QuorumView } from '../../quorum/quorum-view.ts';
+import { forkSkippedEpochs } from '../../base/limits.ts';
+import type { Admission, NewEpoch } from '../trust/trust.ts';
 
-export class EpochAgreement {
-  readonly #view: QuorumView;
+export class EpochAgreement implements NewEpoch {
   readonly #myId: number;
-  readonly #counts: (sid: number) => boolean;
+  readonly #admit: (sids: ReadonlySet<number>) => Admission;
   readonly #connected = new Set<number>();
   readonly #accepted = new Set<number>();
   #epoch = 0;
-  #isChosen = false;
+  #admission: Admission = 'refused';
 
-  /** @param counts whether a voter still has what it has acknowledged, as far as is known by now */
-  constructor(view: QuorumView, myId: number, counts: (sid: number) => boolean = () => true) {
-    this.#counts = counts;
-    this.#view = view;
+  /**
+   * @param admit must ask for a quorum of each configuration that may be in force. Otherwise a
+   *   leader that knows only the other one could start a later epoch without meeting this one.
+   */
+  constructor(myId: number, admit: (sids: ReadonlySet<number>) => Admission) {
     this.#myId = myId;
+    this.#admit = admit;
   }
 
   /** The proposed epoch. It may still grow while `isChosen` is false. */
@@ -28,12 +30,17 @@ export class EpochAgreement {
 
   /** Whether a quorum has reported its accepted epochs, so that the epoch is final. */
   get isChosen(): boolean {
-    return this.#isChosen;
+    return this.#admission !== 'refused';
   }
 
   /** Whether a quorum, including the leader, has accepted the epoch. */
   get isAccepted(): boolean {
-    return this.#accepted.has(this.#myId) && this.#isQuorum(this.#accepted);
+    return this.#admissionOf(this.#accepted) !== 'refused';
+  }
+
+  /** Whether the epoch needs an operator's decision, because it may lack acknowledged writes. */
+  get isFork(): boolean {
+    return this.#admission === 'forks' || this.#admissionOf(this.#accepted) === 'forks';
   }
 
   /**
@@ -42,11 +49,11 @@ export class EpochAgreement {
    * @param mayVote whether the server counts towards the quorum
    */
   addAcceptedEpoch(sid: number, acceptedEpoch: number, mayVote: boolean): void {
-    if (this.#isChosen) return;
-    if (!mayVote) return;
+    if (this.isChosen || !mayVote) return;
     this.#epoch = Math.max(this.#epoch, acceptedEpoch + 1);
     this.#connected.add(sid);
-    this.#isChosen = this.#connected.has(this.#myId) && this.#isQuorum(this.#connected);
+    this.#admission = this.#admissionOf(this.#connected);
+    if (this.#admission === 'forks') this.#epoch += forkSkippedEpochs;
   }
 
   /** Records that a server has accepted the proposed epoch. */
@@ -54,13 +61,7 @@ export class EpochAgreement {
     this.#accepted.add(sid);
   }
 
-  /**
-   * Needs a quorum of each configuration that may be in force. Otherwise a leader that knows only
-   * the other configuration could start a later epoch without meeting this one.
-   */
-  #isQuorum(sids: ReadonlySet<number>): boolean {
-    const tracker = this.#view.newTracker();
-    for (const sid of sids) if (this.#counts(sid)) tracker.addAck(sid);
-    return tracker.hasAllQuorums();
+  #admissionOf(sids: ReadonlySet<number>): Admission {
+    return sids.has(this.#myId) ? this.#admit(sids) : 'refused';
   }
 }

@@ -7,6 +7,7 @@ import type { HistoryIdentity } from '../../storage/files/history-id.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
 import type { LearnerMaster } from '../learner-master/learner-master.ts';
 import type { MemberContext } from '../state/member-context.ts';
+import type { NewEpoch } from '../trust/trust.ts';
 
 export class LeaderHistory {
   readonly #context: MemberContext;
@@ -20,11 +21,14 @@ export class LeaderHistory {
   }
 
   /** Chooses the identity for a new epoch. */
-  choose(): HistoryIdentity {
+  choose(epoch: NewEpoch): HistoryIdentity {
     const promised = this.#master.learners
       .all()
       .filter(({ stage }) => stage >= LearnerStage.promised);
-    return this.#context.trust.chooseIdentity(promised.flatMap(({ claim }) => claim ?? []));
+    return this.#context.trust.chooseIdentity(
+      promised.flatMap(({ claim }) => claim ?? []),
+      epoch,
+    );
   }
 
   /**
@@ -41,11 +45,11 @@ export class LeaderHistory {
   }
 
   /**
-   * Records the voters that are in sync, before their acknowledgements count. Followers store that
-   * before any later proposal.
+   * Records the voters that are in sync, once they are a quorum, and before their acknowledgements
+   * count. Followers store that before any later proposal.
    */
   recordJoined(): void {
-    const { trust, view, ensemble } = this.#context;
+    const { trust, view, ensemble, epochs } = this.#context;
     this.#view = view;
     const own = trust.claim;
     const synced = this.#master.learners
@@ -54,10 +58,14 @@ export class LeaderHistory {
     const keepers = [ensemble.myId, ...synced.flatMap(({ claim, sid }) => (claim ? sid : []))];
     const tracker = view.newTracker();
     for (const sid of keepers) tracker.addAck(sid);
+    const joined = [ensemble.myId, ...synced.map(({ sid }) => sid)];
+    const epoch = epochs.currentEpoch;
     this.#change({
       isFinal: own.isFinal || tracker.hasAllQuorums(),
-      joined: sorted([...own.joined, ensemble.myId, ...synced.map(({ sid }) => sid)]),
+      joined: sorted([...own.joined, ...joined]),
       keepers: sorted([...own.keepers, ...keepers]),
+      quorumEpoch: epoch,
+      memory: { ...own.memory, ...Object.fromEntries(joined.map((sid) => [sid, epoch])) },
     });
   }
 

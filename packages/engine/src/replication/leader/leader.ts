@@ -77,10 +77,10 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     this.#context = context;
     this.#events = events;
     this.#isDesignated = isDesignated;
-    const { ensemble, view, trust, epochs, state, clock } = context;
+    const { ensemble, trust, epochs, state, clock } = context;
     this.#own = { epoch: epochs.currentEpoch, zxid: epochs.historyEnd(state.lastProcessedZxid) };
     this.#electedMs = clock.monotonicMs();
-    this.#agreement = new EpochAgreement(view, ensemble.myId, (sid) => trust.counts(sid));
+    this.#agreement = new EpochAgreement(ensemble.myId, (sids) => trust.admit(sids));
     this.#master = new LearnerMaster(context, this, {
       toFollowers: new JuteWriter(64 * 1024),
       toObservers: new JuteWriter(1024),
@@ -231,7 +231,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     const refusal = learnerRefusal(this.#context, link, rival, this.#state.kind === 'epoch');
     if (refusal !== null) return refusal;
     const { trust } = this.#context;
-    trust.hearLearner(link.sid, link.claim);
+    trust.hearLearner(link.sid, link.claim ?? 'unknown');
     const foreign = trust.refusalOf(link.claim, !this.isDiscovering);
     if (foreign !== null) return foreign;
     if (trust.isListed(link.sid, link.acceptedEpoch)) {
@@ -261,13 +261,13 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     if (this.#state.kind === 'promise' && mayVote(link, this.#context.view)) {
       const { trust, view } = this.#context;
       const isEmpty = link.peerLastZxid === 0 && currentEpoch === 0;
-      if (link.claim === null && isEmpty) trust.hearLearner(link.sid, 'empty');
-      if (!trust.isLost(link.sid) && hasLongerHistory(link, currentEpoch, this.#own, view)) {
+      if (link.claim === null) trust.hearLearner(link.sid, isEmpty ? 'empty' : 'data');
+      if (trust.isEligible(link.sid) && hasLongerHistory(link, currentEpoch, this.#own, view)) {
         const { sid: voter, peerLastZxid: zxid } = link;
         return this.#end({ code: 'voterAhead', voter, epoch: currentEpoch, zxid });
       }
-      // A voter with a claim is checked when the quorum is counted, by all that is known then.
-      const mayCount = link.claim !== null || (link.peerLastZxid !== -1 && trust.counts(link.sid));
+      // The claims are checked when the quorum is counted, by all that is known then.
+      const mayCount = link.claim !== null || link.peerLastZxid !== -1;
       if (mayCount && isFirstAcceptance(link, currentEpoch, this.epoch, view)) {
         this.#agreement.addAcceptance(link.sid);
       }
@@ -279,10 +279,10 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
   onSynced(link: LearnerHandler): void {
     this.#master.endSynchronising(link);
     this.#laterEpochs.onJoined(link.sid);
-    this.#context.trust.hearLearner(link.sid, null);
+    this.#context.trust.hearLearner(link.sid, 'data');
+    if (!this.#isEstablished) return this.#serveWhenSynced();
     this.#history.recordJoined();
-    if (this.#isEstablished) return this.#startServing(link);
-    this.#serveWhenSynced();
+    this.#startServing(link);
   }
 
   onTouch(link: LearnerHandler, sessionHi: number, sessionLo: number, timeoutMs: number): void {
@@ -431,7 +431,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     }
     // This member's own history is durable: it was recovered from disk, or its log was flushed
     // before the election.
-    this.#context.enterEpoch(this.epoch, this.#history.choose());
+    this.#context.enterEpoch(this.epoch, this.#history.choose(this.#agreement));
     this.#sendLeaderInfo();
     for (const link of this.#learners.all()) {
       if (link.stage === LearnerStage.promised) this.#synchronise(link);

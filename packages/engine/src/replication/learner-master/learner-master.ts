@@ -152,7 +152,7 @@ export class LearnerMaster implements PeerStreamEvents {
     const { trust } = this.#context;
     const refusal = trust.refusalOf(learner.claim, true);
     if (refusal !== null) return this.disconnect(learner, refusal);
-    const isLost = trust.needsWholeHistory(learner.sid, learner.claim);
+    const isLost = trust.needsWholeHistory(learner.sid, learner.claim, learner.peerLastZxid);
     if (this.#sync.search(learner, isLost, resume)) return;
     const configText = formatQuorumConfig(config());
     this.#sendHistory(learner, configText);

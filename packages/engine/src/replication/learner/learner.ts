@@ -327,7 +327,8 @@ export class Learner
   #sendFollowerInfo(): void {
     const { ensemble, epochs, view, state } = this.#context;
     const own = this.#context.trust.claim;
-    this.#takeover.identity = own;
+    // The history of a leader that sends no identity may have other forks.
+    this.#takeover.identity = { ...own, marks: [] };
     writeLearnerInfo(this.#outbox, {
       sid: ensemble.myId,
       type: this.#isObserver ? 'observer' : 'participant',

@@ -136,8 +136,9 @@ export class MemberContext {
     // Another program has run since. It may have cut these logs, and given new disks to the others,
     // so that no quorum has the id any more.
     const isOutdated = history.record.epoch < storedEpoch;
-    const change = isOutdated ? { isFinal: false, keepers: [], durableZxids: [] } : {};
-    history.update({ epoch, ...change });
+    const change = isOutdated ? { isFinal: false, keepers: [], durableZxids: [], owner: null } : {};
+    // The marks may be those of a history that a leader has replaced since.
+    history.update({ epoch, marks: [], ...change });
   }
 
   /**
@@ -159,7 +160,8 @@ export class MemberContext {
     const { forceSync } = this.config.txnLog;
     const { recordedEpochsMax = defaultEnsembleLimits.recordedEpochsMax } = this.ensemble.limits;
     const durableZxids = forceSync ? lastOfEpochs.slice(-recordedEpochsMax) : [];
-    history.update({ address: this.ownAddress, durableZxids, ...change });
+    const owner = this.ensemble.myId;
+    history.update({ address: this.ownAddress, owner, durableZxids, ...change });
   }
 
   /**

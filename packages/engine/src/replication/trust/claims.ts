@@ -4,7 +4,7 @@ import { type Notification, PeerState } from '../../election/index.ts';
 import type { QuorumView } from '../../quorum/quorum-view.ts';
 import { noIdentity, noRecord } from '../../storage/index.ts';
 import { type HistoryClaim, parseClaim } from '../wire/history-claim.ts';
-import { isInEveryQuorum } from './standings.ts';
+import { areForeign, type Heard } from './standings.ts';
 
 /** The member whose claims these are. */
 export interface Claimant {
@@ -12,6 +12,7 @@ export interface Claimant {
   readonly view: QuorumView;
   readonly epochs: { readonly currentEpoch: number };
   readonly storage: ReplicaStorage;
+  readonly state: { readonly tree: { readonly isUnchanged: boolean } };
   readonly durableZxid: number;
   readonly ownAddress: string;
 }
@@ -21,6 +22,7 @@ export const emptyClaim: HistoryClaim = {
   ...noIdentity,
   files: 'empty',
   epoch: 0,
+  ownEpoch: 0,
   acceptsLoss: false,
 };
 
@@ -28,9 +30,7 @@ export class Claims {
   /** Whether an operator has accepted a loss on this member. */
   isLossDecided = false;
   /** See `Evidence`. */
-  readonly heard: Map<number, HistoryClaim> = new Map();
-  /** See `Evidence`. */
-  readonly leaders: Map<number, number> = new Map();
+  readonly heard: Map<number, Heard> = new Map();
   readonly #member: Claimant;
 
   constructor(member: Claimant) {
@@ -39,31 +39,43 @@ export class Claims {
 
   /** The claim of this member. */
   get own(): HistoryClaim {
-    const { storage, epochs, durableZxid, ensemble, view } = this.#member;
-    // The id of a standalone server that has never had a client protects nothing.
-    if (durableZxid === 0 && epochs.currentEpoch === 0) return emptyClaim;
-    const { record } = storage.history;
-    const { id, isFinal, formerId, joined, keepers, epoch } = record ?? noRecord;
+    const { storage, epochs, durableZxid, ensemble, state, ownAddress } = this.#member;
+    const record = storage.history.record ?? noRecord;
     const hasData = durableZxid >= 0;
+    // The id of a standalone server protects nothing while it has only had sessions.
+    if (hasData && epochs.currentEpoch === 0 && (durableZxid === 0 || state.tree.isUnchanged)) {
+      return emptyClaim;
+    }
+    const epoch = Math.max(record.epoch, epochs.currentEpoch);
     // Under a ZooKeeper leader a member gets no id, so its address has to show that the files are
     // its own.
-    const isMarked = isFinal || record?.address === this.#member.ownAddress;
+    const isMarked = record.isFinal || (record !== noRecord && record.address === ownAddress);
+    const { id, isFinal, formerId, joined, keepers, marks, quorumEpoch, memory } = record;
     return {
       id,
       isFinal,
       formerId,
       joined,
       keepers,
+      marks,
+      quorumEpoch,
+      memory,
       files: !hasData ? 'none' : isMarked ? 'marked' : 'unmarked',
       epoch,
-      acceptsLoss: hasData && (this.isLossDecided || isInEveryQuorum(ensemble.myId, view)),
+      ownEpoch: (record.owner ?? ensemble.myId) === ensemble.myId ? epoch : 0,
+      acceptsLoss: hasData && this.isLossDecided,
     };
   }
 
-  /** Records the claim of a server; null when it has made none. */
-  hear(sid: number, claim: HistoryClaim | null): void {
-    if (claim === null || !this.#member.view.isVoter(sid)) this.heard.delete(sid);
-    else this.heard.set(sid, claim);
+  /**
+   * Replaces all that is known of a server.
+   *
+   * @param claim null when it has made none
+   * @param leader the one that it has said it has
+   */
+  hear(sid: number, claim: HistoryClaim | null, leader: number | null = null): void {
+    if (this.#member.view.isVoter(sid)) this.heard.set(sid, { claim, leader, isPresent: true });
+    else this.heard.delete(sid);
   }
 
   /**
@@ -72,17 +84,25 @@ export class Claims {
    */
   hearVote(sid: number, vote: Notification, isElecting: boolean): void {
     const claim = parseClaim(vote.claimText);
-    if (vote.state !== PeerState.looking) this.leaders.set(sid, vote.leader);
-    if (claim !== null || !isElecting || vote.state !== PeerState.looking) this.hear(sid, claim);
-    else if (vote.leader === sid) {
-      this.hear(sid, vote.zxid === 0 && vote.peerEpoch === 0 ? emptyClaim : null);
-    } else if (this.heard.get(sid) !== emptyClaim) this.hear(sid, null);
+    if (vote.state !== PeerState.looking) return this.hear(sid, claim, vote.leader);
+    const last = this.heard.get(sid);
+    const isEmpty =
+      vote.leader === sid ? vote.zxid === 0 && vote.peerEpoch === 0 : last?.claim === emptyClaim;
+    const shown = claim ?? (isElecting && isEmpty ? emptyClaim : null);
+    // Between two leaders, a voter still has the history of the last one.
+    const isOurs = shown !== null && !areForeign(this.own, shown);
+    this.hear(sid, shown, isOurs ? null : last?.leader);
+  }
+
+  /** Records that a voter cannot be reached. It stays a witness. */
+  hearNothing(sid: number): void {
+    const heard = this.heard.get(sid);
+    if (heard !== undefined) this.heard.set(sid, { ...heard, isPresent: false });
   }
 
   /** Forgets the claims of other voters, and the operator's decision. */
   clear(): void {
     this.isLossDecided = false;
     this.heard.clear();
-    this.leaders.clear();
   }
 }

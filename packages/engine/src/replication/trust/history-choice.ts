@@ -1,18 +1,24 @@
 import type { Random } from '../../base/ports.ts';
 import type { QuorumView } from '../../quorum/quorum-view.ts';
-import { drawHistoryId, type HistoryIdentity } from '../../storage/files/history-id.ts';
+import { drawHistoryId, type HistoryIdentity, markFork } from '../../storage/files/history-id.ts';
 import type { HistoryClaim } from '../wire/history-claim.ts';
 import { areForeign } from './standings.ts';
 
+export interface NewEpoch {
+  readonly epoch: number;
+  readonly isFork: boolean;
+}
+
 /**
  * Chooses the identity for a new epoch. An id that a quorum has stored is known to a voter of every
- * later quorum, so the newest one of them is kept.
+ * later quorum, so the newest one of them is kept. The lineage is the leader's, like the history.
  *
  * @param promised the claims of the learners that have accepted the epoch
  */
 export function chooseIdentity(
   own: HistoryClaim,
   promised: readonly HistoryClaim[],
+  { epoch, isFork }: NewEpoch,
   view: QuorumView,
   random: Random,
 ): HistoryIdentity {
@@ -21,12 +27,25 @@ export function chooseIdentity(
   const [best] = withId.sort((a, b) => Number(b.isFinal) - Number(a.isFinal) || b.epoch - a.epoch);
   const voters = (sids: readonly number[]): number[] =>
     view.voters.filter((sid) => sids.includes(sid)).sort((a, b) => a - b);
+  const same = withId.filter(({ id }) => id === best?.id);
+  const remembered = (sid: number): number =>
+    Math.max(...same.map(({ memory }) => memory[sid] ?? 0));
+  const known = voters(same.flatMap(({ memory }) => Object.keys(memory).map(Number)));
+  // Two foundings differ from their beginning, whichever epochs they have got.
+  const forkEpoch = own.epoch === 0 ? 1 : epoch;
+  const alike = compatible.filter(({ marks }) => marks.join() === own.marks.join());
   const restored = compatible.find(({ formerId }) => formerId !== null);
   return {
     id: best?.id ?? drawHistoryId(random),
     isFinal: best?.isFinal ?? false,
     formerId: best?.formerId ?? restored?.formerId ?? null,
     joined: voters(withId.flatMap(({ joined }) => joined)),
-    keepers: voters(withId.flatMap(({ id, keepers }) => (id === best?.id ? keepers : []))),
+    keepers: voters(same.flatMap(({ keepers }) => keepers)),
+    marks:
+      isFork || own.marks.length === 0
+        ? markFork(own, forkEpoch, drawHistoryId(random))
+        : own.marks,
+    quorumEpoch: Math.max(...alike.map(({ quorumEpoch }) => quorumEpoch)),
+    memory: Object.fromEntries(known.map((sid) => [sid, remembered(sid)])),
   };
 }

@@ -10,8 +10,10 @@ import { QuorumView } from '../../quorum/quorum-view.ts';
 import type { HistoryClaim } from '../wire/history-claim.ts';
 import { emptyClaim } from './claims.ts';
 import {
+  type Admission,
+  admit,
   type Evidence,
-  isInEveryQuorum,
+  type Heard,
   ownVote,
   standingsOf,
   weigh,
@@ -31,109 +33,194 @@ const ours: HistoryClaim = {
   isFinal: true,
   joined: all,
   keepers: all,
+  marks: [[1, 'founding']],
+  quorumEpoch: 5,
+  memory: { 1: 5, 2: 5, 3: 5 },
   files: 'marked',
   epoch: 5,
+  ownEpoch: 5,
 };
 const theirs: HistoryClaim = { ...ours, id: 'b' };
-const withoutId: HistoryClaim = { ...emptyClaim, files: 'unmarked' };
+const withoutId: HistoryClaim = { ...emptyClaim, files: 'unmarked', epoch: 5, ownEpoch: 5 };
 const withoutDatabase: HistoryClaim = { ...emptyClaim, files: 'none' };
+const firstData: HistoryClaim = { ...emptyClaim, id: 'a', isFinal: true, files: 'marked' };
+const olderCopy: HistoryClaim = { ...ours, quorumEpoch: 4, memory: {}, epoch: 4, ownEpoch: 4 };
+const aloneSoFar: HistoryClaim = { ...ours, joined: [1], keepers: [1], memory: { 1: 5 } };
 
-function standings(
-  own: HistoryClaim,
-  heard: Record<number, HistoryClaim>,
-  more?: Partial<Evidence>,
-) {
+type Messages = Record<number, HistoryClaim | Partial<Heard>>;
+
+function standings(own: HistoryClaim, heard: Messages, more?: Partial<Evidence>, view = three) {
+  const entries = Object.entries(heard).map(([sid, each]): [number, Heard] => {
+    const given = 'files' in each ? { claim: each } : each;
+    return [Number(sid), { claim: null, leader: null, isPresent: true, ...given }];
+  });
   const evidence: Evidence = {
     myId: 1,
     own,
-    heard: new Map(Object.entries(heard).map(([sid, claim]) => [Number(sid), claim])),
-    leaders: new Map(),
+    heard: new Map(entries),
+    dbAutocreate: true,
     listed: new Map(),
     isOwnEpochForeign: false,
     ...more,
   };
-  return standingsOf(evidence, three);
+  return standingsOf(evidence, view);
 }
 
 function voteFor(leader: number, state: PeerState = PeerState.looking): Notification {
   return { state, leader, zxid: 7, peerEpoch: 5, electionEpoch: 1, version: 2, configText: null };
 }
 
-/** The row of voter 2: what it is, whether its vote for member 1 counts, and whether 3's for it. */
-function row(own: HistoryClaim, heard: Record<number, HistoryClaim>): string {
-  const table = standings(own, heard);
+/**
+ * The row of voter 2: what it is, whether its vote for member 1 counts, whether 3's for it does,
+ * and whether the two may begin an epoch.
+ */
+function row(own: HistoryClaim, heard: Messages, more?: Partial<Evidence>): string {
+  const table = standings(own, heard, more);
   const voter = table.voters.get(2);
   assert.ok(voter !== undefined);
   const counts = weigh(table, 2, voteFor(1)) === 'count';
   const mayLead = weigh(table, 3, voteFor(2)) === 'count';
-  assert.equal(voter.counts, counts, 'an election and a new epoch count the same voters');
-  return [voter.isForeign ? 'foreign' : voter.files, counts, mayLead].join(' ');
+  const files = voter.isForeign ? 'foreign' : voter.files;
+  return [files, counts, mayLead, admit(table, [1, 2], three)].join(' ');
 }
 
-test('row 1: a voter without a claim counts, and may lead', () => {
-  assert.equal(row(ours, {}), 'kept true true');
+test('row 1: a voter without a database is lost', () => {
+  assert.equal(row(aloneSoFar, { 2: withoutDatabase }), 'lost false false refused');
 });
 
-test('row 2: a voter with marked data counts, and may lead', () => {
-  assert.equal(row(ours, { 2: ours }), 'kept true true');
-  assert.equal(row(ours, { 2: { ...withoutId, files: 'marked' } }), 'kept true true');
+test('row 2: a voter whose data lacks the id that it has stored is lost', () => {
+  assert.equal(row(ours, { 2: withoutId }), 'lost false false refused');
 });
 
-test('row 3: a voter with unmarked data counts if it has stored no other id', () => {
-  assert.equal(row({ ...ours, keepers: [1, 3] }, { 2: withoutId }), 'kept true true');
-  assert.equal(row(ours, { 2: { ...withoutId, id: ours.id } }), 'kept true true');
-});
-
-test('row 4: empty voters that know of no history begin one', () => {
-  assert.equal(row(emptyClaim, { 2: emptyClaim }), 'kept true true');
-  assert.equal(ownVote(standings(emptyClaim, { 2: emptyClaim })), 'history');
-});
-
-test('row 5: an empty voter that has never joined counts, but does not lead', () => {
-  assert.equal(row({ ...ours, joined: [1, 3] }, { 2: emptyClaim }), 'blank true false');
-});
-
-test('row 6: an empty voter that has joined does not count, if any voter remembers it', () => {
-  assert.equal(row(ours, { 2: emptyClaim }), 'lost false false');
-  assert.equal(row({ ...ours, joined: [1] }, { 2: emptyClaim, 3: ours }), 'lost false false');
+test('row 3: an empty voter that has joined is lost, if any voter remembers it', () => {
+  assert.equal(row(ours, { 2: emptyClaim }), 'lost false false refused');
+  assert.equal(row(aloneSoFar, { 2: emptyClaim, 3: ours }), 'lost true false refused');
   assert.equal(ownVote(standings(emptyClaim, { 2: ours })), 'none');
 });
 
-test('row 7: a voter whose data lacks the id that it has stored does not count', () => {
-  assert.equal(row(ours, { 2: withoutId }), 'lost false false');
+test('row 4: first data or a clone is not the data of a voter that has joined', () => {
+  assert.equal(row(ours, { 2: firstData }), 'older false false refused');
+  assert.equal(row(ours, { 2: { ...ours, ownEpoch: 0 } }), 'older false false refused');
+  assert.equal(ownVote(standings({ ...ours, ownEpoch: 0 }, {})), 'none');
 });
 
-test('row 8: a voter without a database does not count', () => {
-  assert.equal(row({ ...ours, joined: [1] }, { 2: withoutDatabase }), 'lost false false');
+test('row 5: a voter with an earlier epoch than is remembered has an older copy', () => {
+  assert.equal(row(ours, { 2: olderCopy }), 'older false false refused');
+  const fromBeforeIds = { ...olderCopy, id: null, isFinal: false };
+  assert.equal(row(ours, { 2: fromBeforeIds }), 'older false false refused');
+  assert.equal(row({ ...ours, memory: { 2: 4 } }, { 2: olderCopy }), 'kept true true continues');
 });
 
-test('row 9: a lost voter counts once a voter with data accepts the loss, and never leads', () => {
+test('row 6: a new voter waits for all voters, unless it founds an ensemble', () => {
+  assert.equal(row(aloneSoFar, { 2: emptyClaim }), 'unproven false false refused');
+  for (const third of [theirs, { claim: aloneSoFar, isPresent: false }]) {
+    assert.equal(
+      standings(aloneSoFar, { 2: emptyClaim, 3: third }).voters.get(2)?.files,
+      'unproven',
+    );
+  }
+  const withThird = { ...ours, joined: [1, 3] };
+  assert.equal(row(withThird, { 2: emptyClaim, 3: emptyClaim }), 'unproven false false refused');
+  assert.equal(row(emptyClaim, { 2: emptyClaim }), 'kept true true continues');
+  assert.equal(row(firstData, { 2: firstData }), 'kept true true continues');
+});
+
+test('row 6: without db.autocreate, first data founds an ensemble only with all voters', () => {
+  const strict = { dbAutocreate: false };
+  assert.equal(row(firstData, { 2: firstData }, strict), 'unproven false false refused');
+  assert.equal(row(firstData, { 2: firstData, 3: firstData }, strict), 'kept true true continues');
+});
+
+test('row 6: without db.autocreate, a voter is empty only if its operator has said that it is new', () => {
+  const strict = { dbAutocreate: false };
+  assert.equal(row(emptyClaim, { 2: emptyClaim }, strict), 'kept true true continues');
+  assert.equal(row(aloneSoFar, { 2: emptyClaim }, strict), 'outside true false continues');
+});
+
+test('row 7: a new, empty voter counts once all voters are present, but does not lead', () => {
+  assert.equal(row(aloneSoFar, { 2: emptyClaim, 3: emptyClaim }), 'outside true false continues');
+});
+
+test('row 7: nor does a voter that has passed the epoch of a fork without it', () => {
+  const forked: HistoryClaim = { ...ours, marks: [...ours.marks, [5, 'fork']], memory: {} };
+  assert.equal(row(forked, { 2: { ...olderCopy, epoch: 6 } }), 'outside true false continues');
+  const remembering = { ...forked, memory: { 2: 5 } };
+  assert.equal(
+    row(remembering, { 2: { ...olderCopy, epoch: 6, ownEpoch: 6 } }),
+    'older false false refused',
+  );
+  assert.equal(row(forked, { 2: olderCopy }), 'kept true true continues');
+});
+
+test('row 8: any other voter counts, and may lead', () => {
+  const kept = 'kept true true continues';
+  assert.equal(row(ours, {}), kept);
+  assert.equal(row(ours, { 2: ours }), kept);
+  assert.equal(row(ours, { 2: { ...withoutId, files: 'marked' } }), kept);
+  assert.equal(row({ ...ours, keepers: [1, 3] }, { 2: withoutId }), kept);
+  assert.equal(row(ours, { 2: { ...olderCopy, ownEpoch: null } }), kept);
+});
+
+test('row 9: a lost voter completes a quorum whose intact voters meet every quorum', () => {
+  const admission = (size: number, sids: number[], oracle: Oracle | null = null): Admission => {
+    const view = viewOf(size, oracle);
+    return admit(standings(ours, { 2: emptyClaim, 3: ours, 4: ours }, {}, view), sids, view);
+  };
+  assert.equal(admission(2, [1, 2]), 'continues');
+  assert.equal(admission(2, [1, 2], { isChosen: () => false }), 'refused');
+  assert.equal(admission(4, [1, 2, 3]), 'continues');
+  assert.equal(admission(4, [1, 3]), 'refused');
+  assert.equal(admission(5, [1, 2, 3]), 'refused');
+});
+
+test('row 9: a lost voter votes only while such voters are present, and make claims', () => {
+  const voteWith = (third: Partial<Heard>): string =>
+    ownVote(standings(emptyClaim, { 2: ours, 3: third }, {}, viewOf(4)));
+  const votes = [{ claim: ours }, { claim: ours, isPresent: false }, { claim: null }].map(voteWith);
+  assert.deepEqual(votes, ['nothing', 'none', 'none']);
+});
+
+test('row 10: a lost voter counts for a fork once a voter with data accepts the loss', () => {
   const accepting = { ...ours, acceptsLoss: true };
-  assert.equal(row(accepting, { 2: emptyClaim }), 'lost true false');
+  assert.equal(row(accepting, { 2: emptyClaim }), 'lost true false forks');
+  assert.equal(row(accepting, { 2: ours }), 'kept true true forks');
+  assert.equal(row({ ...accepting, ownEpoch: null }, { 2: ours }), 'kept true true continues');
   assert.equal(ownVote(standings(emptyClaim, { 2: accepting })), 'nothing');
-  assert.equal(row(ours, { 2: { ...withoutId, acceptsLoss: true } }), 'lost false false');
+  assert.equal(admit(standings(ours, { 2: emptyClaim, 3: accepting }), [1, 2], three), 'refused');
 });
 
-test('row 10: a voter is in every quorum of two, unless an oracle can replace it', () => {
-  assert.equal(isInEveryQuorum(1, viewOf(2)), true);
-  assert.equal(isInEveryQuorum(1, viewOf(2, { isChosen: () => false })), false);
-  assert.equal(isInEveryQuorum(1, three), false);
+test('row 11: an operator can choose an older copy, but not the files of another history', () => {
+  assert.equal(row(ours, { 2: { ...olderCopy, acceptsLoss: true } }), 'older true true forks');
+  assert.equal(row(ours, { 2: { ...withoutId, acceptsLoss: true } }), 'lost false false refused');
 });
 
-test('row 11: a voter with another final id does not count, and neither does its memory', () => {
-  assert.equal(row(ours, { 2: theirs }), 'foreign false false');
-  assert.equal(row(ours, { 2: { ...theirs, isFinal: false } }), 'kept true true');
-  const remembered = standings({ ...ours, joined: [1] }, { 2: emptyClaim, 3: theirs });
-  assert.equal(remembered.voters.get(2)?.files, 'blank');
+test('row 12: a voter with another final id does not count, and neither does its memory', () => {
+  assert.equal(row(ours, { 2: theirs }), 'foreign false false refused');
+  assert.equal(row({ ...ours, acceptsLoss: true }, { 2: theirs }), 'foreign false false refused');
+  assert.equal(row(ours, { 2: { ...theirs, isFinal: false } }), 'kept true true continues');
+  const remembered = standings(aloneSoFar, { 2: emptyClaim, 3: theirs });
+  assert.equal(remembered.voters.get(2)?.files, 'unproven');
 });
 
-test('row 12: a restored history and the one that it replaces are foreign to each other', () => {
+test('row 13: a restored history and the one that it replaces are foreign to each other', () => {
   const restored: HistoryClaim = { ...withoutId, files: 'marked', formerId: ours.id };
-  assert.equal(row(ours, { 2: restored }), 'foreign false false');
-  assert.equal(row(restored, { 2: ours }), 'foreign false false');
+  assert.equal(row(ours, { 2: restored }), 'foreign false false refused');
+  assert.equal(row(restored, { 2: ours }), 'foreign false false refused');
+  assert.equal(row(restored, { 2: theirs }), 'foreign false false refused');
+  assert.equal(row(restored, { 2: { ...theirs, formerId: 'c' } }).startsWith('kept'), true);
 });
 
-test('row 13: a member follows the leader of a history that was restored in its place', () => {
+test('row 14: a fork separates members only in the epochs that both know to have had a quorum', () => {
+  const isForeign = (change: Partial<HistoryClaim>): boolean | undefined =>
+    standings(ours, { 2: { ...ours, ...change } }).voters.get(2)?.isForeign;
+  assert.equal(isForeign({ marks: [...ours.marks, [5, 'fork']] }), true);
+  assert.equal(isForeign({ marks: [[1, 'another founding']] }), true);
+  assert.equal(isForeign({ marks: [...ours.marks, [5, 'given up']], quorumEpoch: 4 }), false);
+  assert.equal(isForeign({ marks: [...ours.marks, [46, 'later']], quorumEpoch: 46 }), false);
+  assert.equal(isForeign({ marks: [] }), false);
+});
+
+test('row 15: a member follows the leader of a history that was restored in its place', () => {
   const weightOf = (claim: HistoryClaim): string =>
     weigh(standings(ours, { 2: claim }), 2, voteFor(2, PeerState.leading));
   assert.equal(weightOf({ ...theirs, formerId: ours.id }), 'count');
@@ -141,20 +228,20 @@ test('row 13: a member follows the leader of a history that was restored in its 
   assert.equal(weightOf(theirs), 'answerAndIgnore');
 });
 
-test('row 14: a vote for a listed history is ignored, but not one for another of that voter', () => {
+test('row 16: a vote for a listed history is ignored, but not one for another of that voter', () => {
   const table = standings(ours, {}, { listed: new Map([[2, voteFor(2)]]) });
   assert.equal(weigh(table, 3, voteFor(2)), 'ignore');
   assert.equal(weigh(table, 3, { ...voteFor(2), zxid: 8 }), 'count');
 });
 
-test('row 15: a member does not stand while a quorum runs another history', () => {
-  const voteWith = (...followers: number[]): string =>
-    ownVote(standings(ours, { 2: theirs }, { leaders: new Map(followers.map((id) => [id, 2])) }));
-  assert.equal(voteWith(2, 3), 'none');
-  assert.equal(voteWith(2), 'history');
+test('row 17: a member does not stand while a quorum runs another history', () => {
+  const voteWith = (leader: number | null): string =>
+    ownVote(standings(ours, { 2: { claim: theirs, leader: 2 }, 3: { leader } }));
+  assert.equal(voteWith(2), 'none');
+  assert.equal(voteWith(null), 'history');
 });
 
-test('row 16: a member does not stand with an epoch that is proved foreign', () => {
+test('row 18: a member does not stand with an epoch that is proved foreign', () => {
   assert.equal(ownVote(standings(ours, {}, { isOwnEpochForeign: true })), 'none');
 });
 
@@ -162,5 +249,5 @@ test('an election starts again only for a claim that changes what votes are wort
   const isSameWith = (claim: HistoryClaim): boolean =>
     weighTheSame(standings(ours, {}), standings(ours, { 2: claim }), three);
   assert.deepEqual([ours, withoutDatabase].map(isSameWith), [true, true]);
-  assert.deepEqual([theirs, emptyClaim, withoutId].map(isSameWith), [false, false, false]);
+  assert.deepEqual([theirs, emptyClaim, olderCopy].map(isSameWith), [false, false, false]);
 });

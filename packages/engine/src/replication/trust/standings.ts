@@ -1,155 +1,216 @@
 /**
- * Decides whose vote counts. An election is safe only if each voter of its quorum still has what it
- * has acknowledged, so each voter sends a *claim* about its files (`HistoryClaim`).
+ * Decides whose vote counts. Each voter sends a *claim* about its files (`HistoryClaim`).
+ *
+ * **Memory.** A voter is *intact* if it still has what it has acknowledged, as far as any witness
+ * remembers. A new epoch needs a quorum whose intact voters meet every quorum: one of them then has
+ * each acknowledged write. An operator can waive that, which makes the epoch a *fork*.
+ *
+ * **Lineage.** Members of different histories or forks are *foreign*. They neither elect nor
+ * synchronise each other, and keep their files until an operator decides.
  *
  * - A history has a random id, which is *final* once a quorum has stored it.
  * - A claim lists the voters that have *joined* its history, and the *keepers*, which have its id.
  * - Data is *marked* if it has a final id, or its member has served from it at its address.
- * - The *known* claims are this member's own and those that are not foreign to it.
+ * - The *witnesses* are this member and the voters that are not foreign to it.
+ * - A voter is *new* if it has not joined, and has itself entered no epoch with its files. A voter
+ *   that is absent, foreign, or has joined and is not intact, may have synchronised it unseen.
+ * - Its operator rules that out: with `db.autocreate=true` for a *founding*, at which no witness
+ *   has an epoch; otherwise by the file `initialize`. The first data of `meerkat init` rules out
+ *   nothing, because it is kept and copied.
+ * - A database is *empty* if it has had no epoch, and no transactions but those of sessions.
  * - ZooKeeper sends no claim. If it shows the zxid 0 and the epoch 0, it is taken as empty.
  *
  * ```text
- *      The voter                                                       is       counts  may lead
- *   1  makes no claim, or was not heard yet                            kept     yes     yes
- *   2  has marked data                                                 kept     yes     yes
- *   3  has unmarked data, and is no known keeper of another id         kept     yes     yes
- *   4  is empty, not known to have joined, and no final id is known    kept     yes     yes
- *   5  is empty, not known to have joined, but a final id is known     blank    yes     no
- *   6  is empty, and known to have joined                              lost     no      no
- *   7  has unmarked data, and is a known keeper of another id          lost     no      no
- *   8  has no database, or does not trust its files                    lost     no      no
+ *      The voter                                                       is       intact  may lead
+ *   1  has no database, or does not trust its files                    lost     no      no
+ *   2  has unmarked data of an epoch, and keeps another id             lost     no      no
+ *   3  is empty, and has joined                                        lost     no      no
+ *   4  has data, but has entered no epoch with it, and has joined      older    no      no
+ *   5  has an earlier epoch than a witness remembers for it            older    no      no
+ *   6  is new, and a voter may have synchronised it unseen             unproven no      no
+ *   7  is new and empty beside a final id, or has entered an epoch
+ *      without the fork that a quorum had run by then                  outside  yes     no
+ *   8  is anything else, or makes no claim                             kept     yes     yes
  *
- *      Instead, if the voter
- *   9  is lost, and an operator has accepted that on a voter with data lost     yes     no
- *  10  is lost, and a voter with data is in every quorum (no oracle)   lost     yes     no
- *  11  has a final id, and this member has another one                 foreign  no      no
- *  12  has this member's history from before or after a restore        foreign  no      no
+ *      The voter                                                       counts           may lead
+ *   9  is not intact, but the intact ones present meet every quorum    yes              no
+ *  10  is not intact, and a present voter has accepted a loss          yes              no
+ *  11  is not lost, and has accepted that loss itself                  yes              yes
+ *  12  has a final id, and this member has another one                 no, foreign      no
+ *  13  is on the other side of a restore                               no, foreign      no
+ *  14  differs from this member in a fork that a quorum has run        no, foreign      no
  *
  *      The vote                                                                 counts
- *  13  names the leader of a final history that has replaced this member's (12) yes
- *  14  is for a history that a quorum has run without (`foreign-voters.ts`)     no
- *  15  is this member's, and a quorum (no oracle) has a foreign voter's leader  no
- *  16  is this member's, and a quorum runs an earlier epoch (`foreign-disk.ts`) no
+ *  15  names the leader of a final history that has replaced this member's (13) yes
+ *  16  is for a history that a quorum has run without (`foreign-voters.ts`)     no
+ *  17  is this member's, and a quorum (no oracle) has a foreign voter's leader  no
+ *  18  is this member's, and a quorum runs an earlier epoch (`foreign-disk.ts`) no
  * ```
  *
- * A lost or blank voter is kept again when a leader has synchronised it. A foreign one keeps its
- * files until an operator decides. The functions here read no disk, clock or state.
+ * A voter is kept again when a leader has synchronised it. The functions here read no disk, clock
+ * or state.
  */
 import { type Candidate, type Notification, PeerState, type Weight } from '../../election/index.ts';
 import type { QuorumView } from '../../quorum/quorum-view.ts';
-import type { HistoryIdentity } from '../../storage/index.ts';
+import type { HistoryIdentity, Lineage } from '../../storage/index.ts';
 import type { HistoryClaim } from '../wire/history-claim.ts';
+
+/** The last message of another voter. */
+export interface Heard {
+  /** Null when it makes none. */
+  readonly claim: HistoryClaim | null;
+  /** Its last leader; null when it has shown since that it is not foreign. */
+  readonly leader: number | null;
+  /** False when it could not be reached since. */
+  readonly isPresent: boolean;
+}
 
 /** Everything that a member knows about the files of the voters. */
 export interface Evidence {
   readonly myId: number;
   readonly own: HistoryClaim;
-  /** The last claim of each other voter. */
-  readonly heard: ReadonlyMap<number, HistoryClaim>;
-  /** The last leader that each other voter has said it has. */
-  readonly leaders: ReadonlyMap<number, number>;
-  /** The histories that are proved foreign, by voter (14). */
+  readonly heard: ReadonlyMap<number, Heard>;
+  /** `db.autocreate`. */
+  readonly dbAutocreate: boolean;
+  /** The histories that are proved foreign, by voter (16). */
   readonly listed: ReadonlyMap<number, Candidate>;
-  /** Whether the epoch of this member is proved foreign (16). */
+  /** Whether the epoch of this member is proved foreign (18). */
   readonly isOwnEpochForeign: boolean;
 }
 
 /** One voter's row of the table. */
-export interface Standing {
+export interface Standing extends Heard {
   readonly sid: number;
-  /** Null when it makes none. */
-  readonly claim: HistoryClaim | null;
-  readonly files: 'kept' | 'blank' | 'lost';
+  readonly files: 'lost' | 'older' | 'unproven' | 'outside' | 'kept';
   readonly isForeign: boolean;
-  /** Whether it counts for the quorum of an election or of a new epoch. */
-  readonly counts: boolean;
+  readonly isIntact: boolean;
+  readonly mayLead: boolean;
 }
 
 export interface Standings {
   readonly evidence: Evidence;
-  /** This member, the voters with a claim, then the other voters. */
+  /** This member, the voters that were heard, then the other voters. */
   readonly voters: ReadonlyMap<number, Standing>;
   readonly own: Standing;
-  /** Whether lost voters count (9, 10). */
-  readonly isLossAccepted: boolean;
-  /** Whether a quorum runs another history (15). */
+  /** Whether the voters that are not intact count (9, 10). */
+  readonly doAllCount: boolean;
+  /** Whether a quorum runs another history (17). */
   readonly isOutvoted: boolean;
 }
 
-/** Applies rows 1 to 12, and 15. */
+/** Whether some voters may begin an epoch, and whether it is a fork. */
+export type Admission = 'refused' | 'continues' | 'forks';
+
+/** Applies rows 1 to 14, and 17. */
 export function standingsOf(evidence: Evidence, view: QuorumView): Standings {
   const { myId, own, heard } = evidence;
-  const known = knownClaims(evidence);
-  const isLossAccepted = [...known].some(
-    ([sid, claim]) => claim.acceptsLoss && filesOf(sid, claim, known) !== 'lost',
-  );
-  const rowOf = (sid: number, claim: HistoryClaim | null): Standing => {
-    const files = filesOf(sid, claim, known);
-    const isForeign = claim !== null && areForeign(own, claim);
-    const counts = !isForeign && (files !== 'lost' || isLossAccepted);
-    return { sid, claim, files, isForeign, counts };
+  const witnesses = witnessesOf(evidence);
+  const self: Heard = { claim: own, leader: null, isPresent: true };
+  const isAlien = (claim: HistoryClaim | null): boolean => claim !== null && areForeign(own, claim);
+  const areAllHere = view.voters.every((sid) => {
+    const { claim, isPresent } = sid === myId ? self : (heard.get(sid) ?? unheard);
+    const hasForgotten = hasJoined(sid, witnesses) && filesOf(sid, claim, witnesses) !== 'kept';
+    return isPresent && !isAlien(claim) && !hasForgotten;
+  });
+  const isFounding = witnesses.every(({ epoch }) => epoch === 0);
+  const rowOf = (sid: number, { claim, leader, isPresent }: Heard): Standing => {
+    const isIntended = evidence.dbAutocreate ? isFounding : claim?.files === 'empty';
+    const files = filesOf(sid, claim, witnesses, areAllHere || isIntended);
+    const isForeign = isAlien(claim);
+    const isIntact = !isForeign && (files === 'kept' || files === 'outside');
+    const isChosen = claim?.acceptsLoss === true && files !== 'lost';
+    const mayLead = !isForeign && (files === 'kept' || isChosen);
+    return { sid, claim, leader, isPresent, files, isForeign, isIntact, mayLead };
   };
-  const ownRow = rowOf(myId, own);
+  const ownRow = rowOf(myId, self);
   const voters = new Map([[myId, ownRow]]);
   for (const sid of [...heard.keys(), ...view.voters]) {
-    if (!voters.has(sid)) voters.set(sid, rowOf(sid, heard.get(sid) ?? null));
+    if (!voters.has(sid)) voters.set(sid, rowOf(sid, heard.get(sid) ?? unheard));
   }
-  const isOutvoted = [...voters.values()].some(
-    ({ sid, isForeign }) => isForeign && hasLeaderWithQuorum(sid, evidence, view),
-  );
-  return { evidence, voters, own: ownRow, isLossAccepted, isOutvoted };
+  const rows = [...voters.values()];
+  // A leader that runs ZooKeeper would not check that the intact voters take part.
+  const present = rows.filter(({ isPresent, claim }) => isPresent && claim !== null);
+  const doAllCount = waiverOf(present, view) !== 'refused';
+  const isOutvoted = rows.some((row) => row.isForeign && hasLeaderWithQuorum(row, rows, view));
+  return { evidence, voters, own: ownRow, doAllCount, isOutvoted };
+}
+
+/** Decides whether the voters that have answered a new leader may begin its epoch. */
+export function admit({ voters }: Standings, sids: Iterable<number>, view: QuorumView): Admission {
+  const rows = [...sids].flatMap((sid) => voters.get(sid) ?? []).filter((row) => !row.isForeign);
+  const tracker = view.newTracker();
+  for (const { sid } of rows) tracker.addAck(sid);
+  return tracker.hasAllQuorums() ? waiverOf(rows, view) : 'refused';
 }
 
 /** The claims of this member and of the voters that are not foreign to it. */
-export function knownClaims({ myId, own, heard }: Evidence): Map<number, HistoryClaim> {
-  return new Map([[myId, own], ...[...heard].filter(([, claim]) => !areForeign(own, claim))]);
+export function witnessesOf({ own, heard }: Evidence): HistoryClaim[] {
+  const claims = [...heard.values()].flatMap(({ claim }) => claim ?? []);
+  return [own, ...claims.filter((claim) => !areForeign(own, claim))];
 }
 
-/** Applies rows 1 to 8, also to a server that is no voter. */
+/**
+ * Applies rows 1 to 8, also to a server that is no voter.
+ *
+ * @param areNewTrusted whether no voter can have synchronised a new one unseen
+ */
 export function filesOf(
   sid: number,
   claim: HistoryClaim | null,
-  known: ReadonlyMap<number, HistoryClaim>,
+  witnesses: readonly HistoryClaim[],
+  areNewTrusted = true,
 ): Standing['files'] {
   if (claim === null) return 'kept';
-  const witnesses = [...known.values()];
-  switch (claim.files) {
-    case 'marked':
-      return 'kept';
-    case 'unmarked': {
-      const isReplaced = witnesses.some(({ id, keepers }) => {
-        return id !== claim.id && keepers.includes(sid);
-      });
-      return isReplaced ? 'lost' : 'kept';
-    }
-    case 'empty':
-      if (witnesses.some(({ joined }) => joined.includes(sid))) return 'lost';
-      return witnesses.some(({ isFinal }) => isFinal) ? 'blank' : 'kept';
-    case 'none':
-      return 'lost';
+  const { files, ownEpoch } = claim;
+  const isReplaced = witnesses.some(({ id, keepers }) => id !== claim.id && keepers.includes(sid));
+  if (files === 'none') return 'lost';
+  if (files !== 'empty' && ownEpoch !== 0) {
+    if (files === 'unmarked' && isReplaced) return 'lost';
+    const isOutside = witnesses.some((each) => hasStrayed(claim, each));
+    // An epoch of another branch says nothing about what the voter has of this one.
+    const reached = isOutside ? claim.quorumEpoch : ownEpoch;
+    const isBehind = ({ id, isFinal, memory }: HistoryClaim): boolean =>
+      (isFinal || id === claim.id) && reached !== null && reached < (memory[sid] ?? 0);
+    if (witnesses.some(isBehind)) return 'older';
+    return isOutside ? 'outside' : 'kept';
   }
+  if (hasJoined(sid, witnesses)) {
+    return files === 'empty' ? 'lost' : 'older';
+  }
+  if (!areNewTrusted) return 'unproven';
+  return files === 'empty' && witnesses.some(({ isFinal }) => isFinal) ? 'outside' : 'kept';
 }
 
-/** Whether no write can have been committed without a voter, as with two voters (10). */
-export function isInEveryQuorum(sid: number, view: QuorumView): boolean {
-  const others = new Set(view.voters.filter((other) => other !== sid));
-  return [view.current, view.lastSeen ?? view.current].every((verifier) => {
-    return verifier.oracle === null && !verifier.containsQuorum(others);
+/** Whether two members must neither elect nor synchronise each other (12, 13, 14). */
+export function areForeign(a: HistoryIdentity, b: HistoryIdentity): boolean {
+  if (lacksFork(a, b, a.quorumEpoch) || lacksFork(b, a, b.quorumEpoch)) return true;
+  if (a.id === b.id) return false;
+  return (a.isFinal && b.isFinal) || excludes(a, b) || excludes(b, a);
+}
+
+/**
+ * Whether a history has passed the epoch of a witness's fork without it (7). The fork of a
+ * standalone server does not count, because it has had no quorum of these voters.
+ */
+export function hasStrayed(claim: HistoryClaim, witness: HistoryClaim): boolean {
+  return witness.ownEpoch !== 0 && lacksFork(claim, witness, claim.epoch);
+}
+
+/** Whether a history has reached `epoch` without a fork that a quorum has run in another one. */
+function lacksFork({ marks }: Lineage, other: Lineage, epoch: number): boolean {
+  const first = marks[0]?.[0] ?? Number.POSITIVE_INFINITY;
+  const last = Math.min(epoch, other.quorumEpoch);
+  return other.marks.some(([at, tag]) => {
+    return first <= at && at <= last && !marks.some(([, own]) => own === tag);
   });
 }
 
-/** Whether two members must neither elect nor synchronise each other (11, 12). */
-export function areForeign(a: HistoryIdentity, b: HistoryIdentity): boolean {
-  if (a.id === b.id) return false;
-  return (a.isFinal && b.isFinal) || hasLeft(a, b) || hasLeft(b, a);
-}
-
-/** Whether a quorum has restored `later` in the place of `earlier` (13). */
+/** Whether a quorum has restored `later` in the place of `earlier` (15). */
 export function supersedes(later: HistoryIdentity, earlier: HistoryIdentity): boolean {
   return later.isFinal && hasLeft(later, earlier);
 }
 
-/** Whether a vote for this candidate would elect a history that is proved foreign (14). */
+/** Whether a vote for this candidate would elect a history that is proved foreign (16). */
 export function isListed(candidate: Candidate, listed: Evidence['listed']): boolean {
   const voter = listed.get(candidate.leader);
   return voter?.peerEpoch === candidate.peerEpoch && voter.zxid === candidate.zxid;
@@ -167,41 +228,52 @@ export function weigh(standings: Standings, sid: number, vote: Notification): We
  * loses against every voter with data, or not at all. An outvoted member must not stand, because
  * members that run ZooKeeper know no ids, and could elect it.
  */
-export function ownVote({ own, isOutvoted, evidence }: Standings): 'history' | 'nothing' | 'none' {
-  if (!own.counts || isOutvoted || evidence.isOwnEpochForeign) return 'none';
-  return own.files === 'lost' ? 'nothing' : 'history';
+export function ownVote(standings: Standings): 'history' | 'nothing' | 'none' {
+  const { own, doAllCount, isOutvoted, evidence } = standings;
+  if (isOutvoted || evidence.isOwnEpochForeign) return 'none';
+  if (own.mayLead && evidence.own.files !== 'empty') return 'history';
+  return own.isIntact || doAllCount ? 'nothing' : 'none';
 }
 
 /** Whether the votes of a running election are worth the same under both standings. */
 export function weighTheSame(before: Standings, after: Standings, view: QuorumView): boolean {
-  // The vote of a member without a database shows by itself that it does not count.
-  const isFoundLost = (row: Standing | undefined): boolean =>
-    row?.files === 'lost' && row.claim?.files !== 'none';
-  const countsLost = ({ voters, isLossAccepted }: Standings): boolean =>
-    isLossAccepted && view.voters.some((sid) => voters.get(sid)?.files === 'lost');
-  const isForeign = (row: Standing | undefined): boolean => row?.isForeign === true;
-  const agreeOn = (sids: readonly number[], property: typeof isForeign): boolean =>
-    sids.every((sid) => property(before.voters.get(sid)) === property(after.voters.get(sid)));
-  return (
-    agreeOn([...before.voters.keys(), ...after.voters.keys()], isForeign) &&
-    agreeOn(view.voters, isFoundLost) &&
-    countsLost(before) === countsLost(after) &&
-    (before.own.files === 'kept') === (after.own.files === 'kept') &&
-    before.isOutvoted === after.isOutvoted
-  );
+  const worthOf = ({ voters, doAllCount, isOutvoted, own }: Standings): string => {
+    const worths = view.voters.map((sid) => {
+      const row = voters.get(sid);
+      if (row === undefined || row.isIntact) return 'counts';
+      if (row.isForeign) return 'foreign';
+      if (doAllCount) return row.mayLead ? 'is chosen' : 'is carried';
+      // The vote of a member without a database shows by itself that it does not count.
+      return row.claim?.files === 'none' ? 'counts' : 'waits';
+    });
+    return [...worths, own.mayLead, isOutvoted].join();
+  };
+  return worthOf(before) === worthOf(after);
+}
+
+/** Whether voters that are not intact may complete a quorum with these (9, 10). */
+function waiverOf(rows: readonly Standing[], view: QuorumView): Admission {
+  const tracker = view.newTracker();
+  for (const { sid, isIntact } of rows) if (isIntact) tracker.addAck(sid);
+  const accepting = rows.filter(({ claim, mayLead }) => mayLead && claim?.acceptsLoss);
+  // An operator may know of a loss that no voter shows. 0.3.0 also accepts one without an operator.
+  if (accepting.some(({ claim }) => claim?.ownEpoch !== null)) return 'forks';
+  if (tracker.meetsEveryQuorum()) return 'continues';
+  return accepting.length > 0 ? 'forks' : 'refused';
 }
 
 /** Whether this member takes the vote of a voter that looks for a leader. */
-function takesProposal({ voters, own }: Standings, sid: number, vote: Notification): boolean {
+function takesProposal(standings: Standings, sid: number, vote: Notification): boolean {
+  const { voters, own, doAllCount } = standings;
   const [voter, candidate] = [voters.get(sid), voters.get(vote.leader)];
   if (voter?.isForeign === true || candidate?.isForeign === true) return false;
   // The election itself knows that a member without a database has no vote.
   if (vote.zxid === -1) return true;
-  if (voter?.counts === false) return false;
-  if (candidate === undefined || candidate.files === 'kept') return true;
+  if (voter?.isIntact === false && !doAllCount) return false;
+  if (candidate === undefined || candidate.mayLead) return true;
   // A candidate that stands with nothing loses against this member, if that has data.
   const standsWithNothing = vote.zxid === 0 && vote.peerEpoch === 0;
-  return standsWithNothing && own.files === 'kept' && own.claim?.files !== 'empty';
+  return standsWithNothing && own.mayLead && own.claim?.files !== 'empty';
 }
 
 /** Whether this member takes the vote of a voter that has a leader. */
@@ -211,16 +283,35 @@ function takesOutcome(standings: Standings, sid: number, { leader }: Notificatio
   const isAlien = (row: Standing | undefined): boolean =>
     row?.isForeign === true && row.claim !== null && !supersedes(row.claim, evidence.own);
   if (isAlien(voters.get(sid)) || isAlien(voters.get(leader))) return false;
-  return leader !== own.sid || own.files === 'kept';
+  return leader !== own.sid || own.mayLead;
 }
 
 /** Whether a quorum has said that it has the same leader as this voter. */
-function hasLeaderWithQuorum(sid: number, { leaders }: Evidence, view: QuorumView): boolean {
-  const followers = [...leaders.keys()].filter((other) => leaders.get(other) === leaders.get(sid));
-  return view.current.oracle === null && view.current.containsQuorum(new Set(followers));
+function hasLeaderWithQuorum(
+  { leader }: Standing,
+  rows: readonly Standing[],
+  { current }: QuorumView,
+): boolean {
+  if (leader === null || current.oracle !== null) return false;
+  return current.containsQuorum(
+    new Set(rows.flatMap((row) => (row.leader === leader ? row.sid : []))),
+  );
+}
+
+function hasJoined(sid: number, witnesses: readonly HistoryClaim[]): boolean {
+  return witnesses.some(({ joined }) => joined.includes(sid));
+}
+
+/** Whether `a` is restored, and `b` is the history before that, or one that was never restored. */
+function excludes(a: HistoryIdentity, b: HistoryIdentity): boolean {
+  return (
+    hasLeft(a, b) || (a.id === null && a.formerId !== null && b.isFinal && b.formerId === null)
+  );
 }
 
 /** Whether a restore has put history `a` in the place of `b`. */
 function hasLeft(a: HistoryIdentity, b: HistoryIdentity): boolean {
   return b.id !== null && a.formerId === b.id;
 }
+
+const unheard: Heard = { claim: null, leader: null, isPresent: false };

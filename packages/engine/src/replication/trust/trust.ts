@@ -16,22 +16,27 @@ import {
   type RunningEpoch,
   type VoterId,
 } from './foreign-voters.ts';
-import { chooseIdentity } from './history-choice.ts';
+import { chooseIdentity, type NewEpoch } from './history-choice.ts';
 import {
+  type Admission,
+  admit,
   areForeign,
   type Evidence,
   filesOf,
-  knownClaims,
+  hasStrayed,
   ownVote,
   type Standings,
   standingsOf,
   supersedes,
   weigh,
   weighTheSame,
+  witnessesOf,
 } from './standings.ts';
 import { foreignIdText, type Waiter, waitText } from './wait-texts.ts';
 
 export { isAhead, type RunningEpoch } from './foreign-voters.ts';
+export type { NewEpoch } from './history-choice.ts';
+export type { Admission } from './standings.ts';
 
 /** The parts of `MemberContext` that this class uses. */
 type Host = Claimant &
@@ -69,18 +74,25 @@ export class Trust {
    * Records the claim in a vote. Returns `changed` if the votes so far may be worth more or less.
    */
   hearVote(sid: number, vote: Notification, isElecting: boolean): 'same' | 'changed' {
-    const before = this.#standings();
-    this.#claims.hearVote(sid, vote, isElecting);
-    return weighTheSame(before, this.#standings(), this.#member.view) ? 'same' : 'changed';
+    return this.#compare(() => this.#claims.hearVote(sid, vote, isElecting));
+  }
+
+  /** Records that a voter cannot be reached. Returns the same as `hearVote`. */
+  hearNothing(sid: number): 'same' | 'changed' {
+    return this.#compare(() => this.#claims.hearNothing(sid));
   }
 
   /**
    * Records the claim of a learner.
    *
-   * @param claim `empty` if it makes none but shows an empty database; null to forget its claim
+   * @param claim for one that makes none: what its database shows, or `unknown` until it does
    */
-  hearLearner(sid: number, claim: HistoryClaim | 'empty' | null): void {
-    this.#claims.hear(sid, claim === 'empty' ? emptyClaim : claim);
+  hearLearner(sid: number, claim: HistoryClaim | 'empty' | 'data' | 'unknown'): void {
+    const wasEmpty = this.#claims.heard.get(sid)?.claim === emptyClaim;
+    if (typeof claim !== 'string') this.#claims.hear(sid, claim);
+    else if (claim === 'empty' || (claim === 'unknown' && wasEmpty))
+      this.#claims.hear(sid, emptyClaim);
+    else this.#claims.hear(sid, null);
   }
 
   /**
@@ -163,7 +175,7 @@ export class Trust {
 
   /** Whether the files of this member may become those of all. */
   get mayLead(): boolean {
-    return this.#standings().own.files === 'kept';
+    return this.#standings().own.mayLead;
   }
 
   /** Whether a voter has given a reason to doubt that this member's tree is the ensemble's. */
@@ -181,14 +193,15 @@ export class Trust {
     return this.#foreignDisk.isProved;
   }
 
-  /** Whether a voter counts for the quorum of a new epoch. */
-  counts(sid: number): boolean {
-    return this.#standings().voters.get(sid)?.counts ?? true;
+  /** Decides whether these voters, among them this member, may begin an epoch. */
+  admit(sids: Iterable<number>): Admission {
+    return admit(this.#standings(), sids, this.#member.view);
   }
 
-  /** Whether a voter has lost its history. */
-  isLost(sid: number): boolean {
-    return this.#standings().voters.get(sid)?.files === 'lost';
+  /** Whether the history of a voter could be that of the next epoch. */
+  isEligible(sid: number): boolean {
+    const voter = this.#standings().voters.get(sid);
+    return voter === undefined || (voter.mayLead && voter.claim?.files !== 'empty');
   }
 
   /** Decides what the election does with a vote. */
@@ -213,8 +226,10 @@ export class Trust {
     const { own } = this.#claims;
     if (isEpochChosen && supersedes(own, claim)) return null;
     // A provisional id yields to a final one, unless it is that of a history that begins now.
-    const isNew = this.#member.durableZxid === 0 && claim.isFinal && claim.id !== own.id;
-    if (!isNew && !areForeign(own, claim)) return null;
+    const isFounding = own.quorumEpoch === 0 && own.marks[0]?.[0] === 1;
+    const isNew =
+      (isFounding || this.#member.durableZxid === 0) && claim.isFinal && claim.id !== own.id;
+    if (!isNew && !areForeign(own, claim) && !hasStrayed(own, claim)) return null;
     return `its disk holds another history (${claim.id ?? 'a restored one'}). Its log says what to do`;
   }
 
@@ -223,16 +238,21 @@ export class Trust {
     return this.#foreignVoters.isForeignLearner(sid, acceptedEpoch);
   }
 
-  /** Whether the zxids of a learner mean nothing in this history, so that it needs all of it. */
-  needsWholeHistory(sid: number, claim: HistoryClaim | null): boolean {
+  /**
+   * Whether a learner needs the whole history at once: its zxids mean nothing in this one, or a
+   * part could make it pass for intact.
+   */
+  needsWholeHistory(sid: number, claim: HistoryClaim | null, lastZxid: number): boolean {
     if (claim === null) return false;
     const evidence = this.#evidence();
-    return filesOf(sid, claim, knownClaims(evidence)) === 'lost' || areForeign(evidence.own, claim);
+    if (areForeign(evidence.own, claim) || (claim.files === 'empty' && lastZxid > 0)) return true;
+    const files = filesOf(sid, claim, witnessesOf(evidence));
+    return files === 'lost' || files === 'older';
   }
 
   /** Chooses the identity of a new epoch, from the claims of the learners that have accepted it. */
-  chooseIdentity(promised: readonly HistoryClaim[]): HistoryIdentity {
-    return chooseIdentity(this.claim, promised, this.#member.view, this.#member.random);
+  chooseIdentity(promised: readonly HistoryClaim[], epoch: NewEpoch): HistoryIdentity {
+    return chooseIdentity(this.claim, promised, epoch, this.#member.view, this.#member.random);
   }
 
   /** See `waitText`. */
@@ -244,16 +264,22 @@ export class Trust {
   reportForeign(sid: number): void {
     const voter = this.#standings().voters.get(sid);
     if (voter?.isForeign !== true) return;
-    this.#member.notice('foreign history', sid, foreignIdText(voter, this.claim.id));
+    this.#member.notice('foreign history', sid, foreignIdText(voter, this.claim));
+  }
+
+  #compare(record: () => void): 'same' | 'changed' {
+    const before = this.#standings();
+    record();
+    return weighTheSame(before, this.#standings(), this.#member.view) ? 'same' : 'changed';
   }
 
   #evidence(): Evidence {
-    const { own, heard, leaders } = this.#claims;
+    const { own, heard } = this.#claims;
     return {
       myId: this.#member.ensemble.myId,
       own,
       heard,
-      leaders,
+      dbAutocreate: this.#member.config.snapshot.dbAutocreate,
       listed: this.#foreignVoters.listed,
       isOwnEpochForeign: this.#foreignDisk.isProved,
     };
@@ -268,8 +294,8 @@ export class Trust {
    * id final, but only a leader adds a voter to the keepers.
    */
   #idOf(sid: number): VoterId {
-    const claim = this.#claims.heard.get(sid);
-    if (claim === undefined) return 'unknown';
+    const claim = this.#claims.heard.get(sid)?.claim ?? null;
+    if (claim === null) return 'unknown';
     if (!claim.isFinal) return 'lacking';
     return claim.id === this.claim.id && claim.keepers.includes(sid) ? 'synchronised' : 'unknown';
   }

@@ -3,7 +3,7 @@ import type { ReplicaConfig } from '../../base/replica-config.ts';
 import { isAcceptable } from '../../database/history-proof.ts';
 import type { ReplicaStorage } from '../../database/replica-storage.ts';
 import type { QuorumView } from '../../quorum/quorum-view.ts';
-import { lossCommand } from '../../storage/index.ts';
+import { type HistoryIdentity, lossCommand } from '../../storage/index.ts';
 import type { Standing, Standings } from './standings.ts';
 
 /** The member that waits. */
@@ -26,40 +26,45 @@ export function waitText(
   isEpochAgreed: boolean,
 ): string | null {
   const text = ownText(standings, member) ?? foreignText(standings, member);
-  return text ?? (isEpochAgreed ? null : lostText(standings, member));
+  if (text !== null || isEpochAgreed) return text;
+  return lostText(standings, member) ?? holderText(standings);
 }
 
-/** The log line for a voter with another history id, while this member serves. */
-export function foreignIdText({ sid, claim }: Standing, ownId: string | null): string {
+/** The log line for a voter with another history, while this member serves. */
+export function foreignIdText({ sid, claim }: Standing, own: HistoryIdentity): string {
   return (
     `the disk of server ${sid} contains the history of another ensemble: it has ` +
-    `${historyName(claim?.id ?? null)}, and this ensemble has ${historyName(ownId)}. ` +
+    `${historyName(claim)}, and this ensemble has ${historyName(own)}. ` +
     'The server cannot join, and its vote does not count. To make it give up its data and join, run ' +
     `${lossCommand('discard', null)} with its zoo.cfg`
   );
 }
 
-function ownText(standings: Standings, { storage, view, config }: Waiter): string | null {
-  const { own, voters, evidence } = standings;
+function ownText(standings: Standings, member: Waiter): string | null {
+  const { own, voters } = standings;
+  const { storage, view, config } = member;
   const { doubt } = storage;
-  const { files } = evidence.own;
-  if (own.files !== 'lost' || (doubt === null && files === 'none')) return null;
-  const what = doubt?.fault ?? (files === 'empty' ? emptyCause : unmarkedCause(config));
-  const wait = `this member has no vote until a leader has synchronised it. ${what}`;
-  if (!view.isVoter(own.sid) || standings.isLossAccepted) return wait;
+  if (own.isIntact || own.mayLead) return null;
+  // A member that is late for a founding joins its leader.
+  const hasLeader = ({ leader, isPresent }: Standing): boolean => isPresent && leader !== null;
+  if (own.files === 'unproven' && [...voters.values()].some(hasLeader)) return null;
+  const cause = doubt?.fault ?? causeOf(own, config);
+  const wait = `this member has no vote until a leader has synchronised it. ${cause}`;
+  if (!view.isVoter(own.sid) || standings.doAllCount) return wait;
   const withData = [...voters.values()].filter(hasData).map(({ sid }) => sid);
-  const isBest = withData.length === 0 && doubt !== null && isAcceptable(doubt);
+  const isUsable = doubt === null ? canBeChosen(own) : isAcceptable(doubt);
   const where = withData.length > 0 ? `server ${withData.join(' or ')}` : 'a voter with data';
-  const command = isBest
-    ? `${lossCommand('accept', config)} here, unless another voter has its data`
-    : `${lossCommand('accept', null)} on ${where}`;
+  const command =
+    withData.length === 0 && isUsable
+      ? `${lossCommand('accept', config)} here, unless another voter has newer data`
+      : `${lossCommand('accept', null)} on ${where}`;
   return `${wait}. ${absentText(standings, view)} ${command}`;
 }
 
 function foreignText(standings: Standings, { epochs, config }: Waiter): string | null {
   const foreign = [...standings.voters.values()].filter(({ isForeign }) => isForeign);
   if (foreign.length === 0) return null;
-  const theirs = new Set(foreign.map(({ claim }) => historyName(claim?.id ?? null)));
+  const theirs = new Set(foreign.map(({ claim }) => historyName(claim)));
   const others = `${[...theirs].join(' and ')} is on ${serversText(foreign.map(({ sid }) => sid))}`;
   if (epochs.isRestored) {
     return (
@@ -73,20 +78,40 @@ function foreignText(standings: Standings, { epochs, config }: Waiter): string |
       `join the others, run ${lossCommand('discard', config)}`
     : `To make a member give up its data, run ${lossCommand('discard', null)} with its zoo.cfg`;
   return (
-    `this member has ${historyName(standings.evidence.own.id)}, but ${others}. It keeps its ` +
+    `this member has ${historyName(standings.evidence.own)}, but ${others}. It keeps its ` +
     `files, and waits for a quorum with its own history. ${remedy}`
   );
 }
 
 function lostText(standings: Standings, { view, config }: Waiter): string | null {
-  const lost = view.voters.filter((sid) => standings.voters.get(sid)?.files === 'lost');
-  if (lost.length === 0 || standings.isLossAccepted || !hasData(standings.own)) return null;
-  const what = `${serversText(lost)} ${lost.length > 1 ? 'have' : 'has'} lost the data, and cannot vote`;
-  return `${what}. ${absentText(standings, view)} ${lossCommand('accept', config)} here`;
+  if (standings.doAllCount || !hasData(standings.own)) return null;
+  const faults = Object.entries(voterFaults).flatMap(([files, [one, many]]) => {
+    const sids = view.voters.filter((sid) => standings.voters.get(sid)?.files === files);
+    return sids.length === 0 ? [] : `${serversText(sids)} ${sids.length > 1 ? many : one}`;
+  });
+  if (faults.length === 0) return null;
+  const command = `${lossCommand('accept', config)} here`;
+  return `${faults.join('; ')}, and cannot vote. ${absentText(standings, view)} ${command}`;
 }
 
+/** Names the absent voters that have a history, if no present one may lead it. */
+function holderText({ voters, own }: Standings): string | null {
+  const rows = [...voters.values()];
+  if (own.files !== 'outside' || rows.some((row) => row.isPresent && row.mayLead)) return null;
+  const absent = rows.filter(({ isPresent }) => !isPresent).map(({ sid }) => sid);
+  if (absent.length === 0) return null;
+  return `no running voter has the history of this ensemble. The election waits for ${serversText(absent)}`;
+}
+
+/** Why voters are not intact, for one and for several. */
+const voterFaults = {
+  lost: ['has lost the data', 'have lost the data'],
+  older: ['has a copy instead of its latest data', 'have copies instead of their latest data'],
+  unproven: ['is not known to have joined', 'are not known to have joined'],
+} as const;
+
 function absentText({ voters }: Standings, view: QuorumView): string {
-  const absent = view.voters.filter((sid) => voters.get(sid)?.claim === null);
+  const absent = view.voters.filter((sid) => voters.get(sid)?.isPresent === false);
   const awaited =
     absent.length > 0
       ? `The election waits for ${serversText(absent)}, which may have later writes`
@@ -94,22 +119,39 @@ function absentText({ voters }: Standings, view: QuorumView): string {
   return `${awaited}. To continue and risk the loss of acknowledged writes, run`;
 }
 
-/** Whether a voter has said that it has data of this history. */
-function hasData({ claim, files, isForeign }: Standing): boolean {
-  return claim !== null && claim.files !== 'empty' && files === 'kept' && !isForeign;
+/** Whether a voter is present with its data of this history. */
+function hasData({ claim, isIntact, isPresent }: Standing): boolean {
+  return claim !== null && claim.files !== 'empty' && isIntact && isPresent;
 }
 
-const emptyCause = 'It has been a voter of this ensemble, but its data directory is empty';
+/** Whether an operator can continue from the data of a voter that is not intact. */
+function canBeChosen({ claim, files }: Standing): boolean {
+  return files !== 'lost' && claim?.files !== 'empty';
+}
 
-function unmarkedCause(config: ReplicaConfig): string {
+function causeOf({ files, claim }: Standing, config: ReplicaConfig): string {
+  if (files === 'unproven')
+    return 'It is new, and new voters count only when all voters run with their data';
+  if (files === 'older') {
+    return (
+      'It has been a voter of this ensemble, but its files are an older copy, a copy from another ' +
+      'member, or the first ones of meerkat init'
+    );
+  }
+  if (claim?.files === 'none') return 'It has no database, and db.autocreate is false';
+  if (claim?.files === 'empty') {
+    return 'It has been a voter of this ensemble, but its data directory is empty';
+  }
   return (
     'Its files lack the history id that it has stored as a voter, so they are others. If it does ' +
     `not join a running leader, their epoch is too late: run ${lossCommand('discard', config)}`
   );
 }
 
-function historyName(id: string | null): string {
-  return id === null ? 'a restored history' : `history ${id}`;
+function historyName(identity: HistoryIdentity | null): string {
+  if (identity === null || identity.id === null) return 'a restored history';
+  const [epoch, tag] = identity.marks.at(-1) ?? [];
+  return `history ${identity.id}${tag === undefined ? '' : ` (branch ${tag} of epoch ${epoch})`}`;
 }
 
 function serversText(sids: readonly number[]): string {

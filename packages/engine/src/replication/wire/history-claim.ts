@@ -1,6 +1,6 @@
 /**
  * The claim of a member about its files, as JSON at the end of its votes and of its FOLLOWERINFO or
- * OBSERVERINFO. ZooKeeper and earlier releases neither read nor send it.
+ * OBSERVERINFO. ZooKeeper and releases before 0.3.0 neither read nor send it.
  */
 import type { JuteReader, JuteWriter } from '@meerkat/protocol';
 import { type HistoryIdentity, identityIn, parseFields } from '../../storage/files/history-id.ts';
@@ -11,9 +11,11 @@ export interface HistoryClaim extends HistoryIdentity {
    * a final id, or that the member has served from at its address. `unmarked`: any other data.
    */
   readonly files: 'empty' | 'none' | 'unmarked' | 'marked';
-  /** The epoch in which the member has stored its identity. */
+  /** The last epoch of the files. */
   readonly epoch: number;
-  /** Whether voters that have lost their data may count, because this member's data is enough. */
+  /** The last epoch that this very member has entered with them; 0 for none. Null from 0.3.0. */
+  readonly ownEpoch: number | null;
+  /** Whether an operator has decided that the ensemble may continue from this member's data. */
   readonly acceptsLoss: boolean;
   /** From a learner: it understands the packet of a handover. */
   readonly takesHandover?: true;
@@ -28,13 +30,14 @@ export function parseClaim(text: string | undefined): HistoryClaim | null {
   const fields = text === undefined ? null : parseFields(text);
   const identity = fields === null ? null : identityIn(fields);
   if (fields === null || identity === null) return null;
-  const { epoch, acceptsLoss, files: given } = fields;
+  const { epoch, ownEpoch, acceptsLoss, files: given } = fields;
   const files = fileKinds.find((kind) => kind === given);
   if (files === undefined || typeof epoch !== 'number') return null;
   return {
     ...identity,
     files,
     epoch,
+    ownEpoch: typeof ownEpoch === 'number' ? ownEpoch : null,
     acceptsLoss: acceptsLoss === true,
     ...(fields.takesHandover === true && { takesHandover: true }),
     ...(fields.logsMoves === true && { logsMoves: true }),

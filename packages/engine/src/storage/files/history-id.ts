@@ -1,15 +1,32 @@
 /**
  * The file `historyId`, in `version-2` of both data directories: which history the files beside it
- * belong to. It has one line of JSON and one with the CRC-32 of that line. ZooKeeper ignores it.
+ * belong to. ZooKeeper ignores it.
+ *
+ * Each version of the format adds a line of JSON and one with the CRC-32 of that line. 0.3.0 reads
+ * the first two, and drops the others when it writes the file, which is when they become outdated.
  */
 import { decodeUtf8, sideFormat, utf8 } from '@meerkat/protocol';
 import { crc32 } from '../../base/checksums.ts';
+import { lineageMarksMax } from '../../base/limits.ts';
 import type { Disk, Random } from '../../base/ports.ts';
 import type { DataDirectories } from './data-directories.ts';
 import { requireKnownFormat } from './side-files.ts';
 
+/** An epoch that did not begin from a known quorum of the one before, and a tag of its own. */
+export type LineageMark = readonly [epoch: number, tag: string];
+
+/** The part of an identity that version 2 has added. */
+export interface Lineage {
+  /** The forks of this history, oldest first. Nothing is known about epochs before the first. */
+  readonly marks: readonly LineageMark[];
+  /** The last epoch that is known to have had a quorum. Later marks may still be given up. */
+  readonly quorumEpoch: number;
+  /** By voter: the last epoch with a quorum in which it was synchronised. */
+  readonly memory: Readonly<Record<number, number>>;
+}
+
 /** The part of the file that a leader passes on to its learners. */
-export interface HistoryIdentity {
+export interface HistoryIdentity extends Lineage {
   /** 128 random bits in hexadecimal; null until a leader or a standalone server has chosen them. */
   readonly id: string | null;
   /** Whether a quorum has stored `id`. Until then it yields to the id of any leader. */
@@ -34,7 +51,16 @@ export interface HistoryRecord extends HistoryIdentity {
   readonly fuzzyZxid: number;
   /** The zxid at which an operator has accepted the tree; -1 for none. */
   readonly acceptedZxid: number;
+  /** The server whose acknowledgements these files keep, or `noOwner`; null when it is unknown. */
+  readonly owner: number | null;
+  /** The last zxid when a member's files were started as a standalone server; -1 for none. */
+  readonly aloneZxid: number;
 }
+
+/** The owner of files that were changed outside of their ensemble. */
+export const noOwner = -1;
+
+const noLineage: Lineage = { marks: [], quorumEpoch: 0, memory: {} };
 
 export const noIdentity: HistoryIdentity = {
   id: null,
@@ -42,6 +68,7 @@ export const noIdentity: HistoryIdentity = {
   formerId: null,
   joined: [],
   keepers: [],
+  ...noLineage,
 };
 
 export const noRecord: HistoryRecord = {
@@ -51,6 +78,8 @@ export const noRecord: HistoryRecord = {
   durableZxids: [],
   fuzzyZxid: -1,
   acceptedZxid: -1,
+  owner: null,
+  aloneZxid: -1,
 };
 
 export const historyIdFile = 'historyId';
@@ -77,15 +106,21 @@ export function readHistoryRecord(
   const file = `${directory}/${historyIdFile}`;
   const bytes = disk.readSmallFile(file);
   if (bytes === null) return null;
-  const [line = '', checksum] = decodeUtf8(bytes, 0, bytes.length).split(/\r?\n/);
-  const fields = checksum === checksumOf(line) ? parseFields(line) : null;
-  if (fields === null) return null;
-  const { version, epoch, address, durableZxids, fuzzyZxid, acceptedZxid } = fields;
-  requireKnownFormat(file, version ?? null);
+  const lines = decodeUtf8(bytes, 0, bytes.length).split(/\r?\n/);
+  const [first = null, second] = [0, 2].map((at) => {
+    const line = lines[at] ?? '';
+    return lines[at + 1] === checksumOf(line) ? parseFields(line) : null;
+  });
+  if (first === null) return null;
+  requireKnownFormat(file, first.version ?? null);
+  const fields = { ...first, ...(second?.version === lineageVersion && second) };
+  const { epoch, address, durableZxids, fuzzyZxid, acceptedZxid } = fields;
   const identity = identityIn(fields);
   if (identity === null || !isInteger(epoch) || !isIntegerList(durableZxids)) return null;
   if (typeof address !== 'string' || !isInteger(fuzzyZxid) || !isInteger(acceptedZxid)) return null;
-  return { ...identity, epoch, address, durableZxids, fuzzyZxid, acceptedZxid };
+  const owner = isInteger(fields.owner) ? fields.owner : null;
+  const aloneZxid = isInteger(fields.aloneZxid) ? fields.aloneZxid : -1;
+  return { ...identity, epoch, address, durableZxids, fuzzyZxid, acceptedZxid, owner, aloneZxid };
 }
 
 /**
@@ -97,8 +132,12 @@ export function writeHistoryRecord(
   { logs, snapshots }: Pick<DataDirectories, 'logs' | 'snapshots'>,
   record: HistoryRecord,
 ): void {
-  const line = JSON.stringify({ version: sideFormat, ...record });
-  const bytes = utf8(`${line}\n${checksumOf(line)}\n`);
+  const { marks, quorumEpoch, memory, owner, aloneZxid, ...first } = record;
+  const lines = [
+    JSON.stringify({ version: sideFormat, ...first }),
+    JSON.stringify({ version: lineageVersion, marks, quorumEpoch, memory, owner, aloneZxid }),
+  ];
+  const bytes = utf8(lines.map((line) => `${line}\n${checksumOf(line)}\n`).join(''));
   for (const directory of new Set([logs, snapshots])) {
     disk.replaceSmallFile(`${directory}/${historyIdFile}`, bytes);
   }
@@ -108,6 +147,16 @@ export function writeHistoryRecord(
 export function drawHistoryId(random: Random): string {
   const word = (): string => (2 ** 32 + random.below(2 ** 32)).toString(16).slice(1);
   return word() + word() + word() + word();
+}
+
+/**
+ * Returns the marks of a history that forks in `epoch`. Keeps the newest ones.
+ *
+ * @param tag hexadecimal digits
+ */
+export function markFork({ marks }: Lineage, epoch: number, tag: string): LineageMark[] {
+  const mark: LineageMark = [epoch, tag.padStart(tagLength, '0').slice(-tagLength)];
+  return [...marks.filter(([each]) => each < epoch), mark].slice(-lineageMarksMax);
 }
 
 /** Parses a JSON object; null when the text is none. */
@@ -122,18 +171,28 @@ export function parseFields(text: string): Readonly<Record<string, unknown>> | n
 
 /** Returns an identity without the other fields of its object. */
 export function identityOf(of: HistoryIdentity): HistoryIdentity {
-  const { id, isFinal, formerId, joined, keepers } = of;
-  return { id, isFinal, formerId, joined, keepers };
+  const { id, isFinal, formerId, joined, keepers, marks, quorumEpoch, memory } = of;
+  return { id, isFinal, formerId, joined, keepers, marks, quorumEpoch, memory };
 }
 
 /** Returns the identity among the fields of an object; null when they are not valid. */
-export function identityIn(fields: object): HistoryIdentity | null {
-  const { id, isFinal, formerId, joined, keepers } = fields as Record<string, unknown>;
+export function identityIn(fields: Readonly<Record<string, unknown>>): HistoryIdentity | null {
+  const { id, isFinal, formerId, joined, keepers } = fields;
   if (!isId(id) || !isId(formerId) || !isIntegerList(joined) || !isIntegerList(keepers))
     return null;
   if (typeof isFinal !== 'boolean' || (isFinal && id === null)) return null;
-  return { id, isFinal, formerId, joined, keepers };
+  return { id, isFinal, formerId, joined, keepers, ...lineageIn(fields) };
 }
+
+function lineageIn({ marks, quorumEpoch, memory }: Readonly<Record<string, unknown>>): Lineage {
+  if (!Array.isArray(marks) || marks.length > lineageMarksMax) return noLineage;
+  if (!marks.every(isMark) || !isInteger(quorumEpoch)) return noLineage;
+  return isMemory(memory) ? { marks, quorumEpoch, memory } : noLineage;
+}
+
+const lineageVersion = 2;
+/** Hexadecimal digits. */
+const tagLength = 16;
 
 function checksumOf(line: string): string {
   return (crc32(utf8(line)) >>> 0).toString(16);
@@ -141,6 +200,16 @@ function checksumOf(line: string): string {
 
 function isId(value: unknown): value is string | null {
   return value === null || (typeof value === 'string' && /^[0-9a-f]{32}$/.test(value));
+}
+
+function isMark(value: unknown): value is LineageMark {
+  if (!Array.isArray(value) || value.length !== 2) return false;
+  const [epoch, tag] = value as unknown[];
+  return isInteger(epoch) && typeof tag === 'string' && /^[0-9a-f]{16}$/.test(tag);
+}
+
+function isMemory(value: unknown): value is Lineage['memory'] {
+  return typeof value === 'object' && value !== null && Object.values(value).every(isInteger);
 }
 
 function isIntegerList(value: unknown): value is number[] {

@@ -1,3 +1,4 @@
+import type { Lineage } from '@meerkat/engine';
 import { zxidIn } from '@meerkat/engine';
 import { decodeUtf8 } from '@meerkat/protocol';
 import type { Departure, DiskOperation } from '@meerkat/world';
@@ -97,10 +98,10 @@ export class Transcript {
     const file = short(path);
     if (kind === 'replace' && file.includes('.cut-')) return `disk: ${file} written`;
     if (kind === 'replace') {
-      const content = decodeUtf8(bytes, 0, bytes.length).split('\n', 1)[0] ?? '';
+      const [content = '', , second = '{}'] = decodeUtf8(bytes, 0, bytes.length).split('\n');
       if (file.endsWith('Epoch')) return `disk: ${file} = ${content}`;
       if (file !== 'historyId' || !this.#shown.includes('claims')) return null;
-      const text = `disk: ${file} = ${this.#describeClaim(content)}`;
+      const text = `disk: ${file} = ${this.#describeClaim(content, second)}`;
       return this.#isRepeated(member.host, text) ? null : text;
     }
     if (kind === 'sync' && file.startsWith('log.')) {
@@ -113,12 +114,15 @@ export class Transcript {
   }
 
   /** The short form of a claim, or of the file `historyId`. Ids are named H1, H2 and so on. */
-  #describeClaim(json: string): string {
-    const { files, id, isFinal, joined, acceptsLoss } = JSON.parse(json) as Claim;
+  #describeClaim(json: string, secondLine = '{}'): string {
+    const claim = { ...(JSON.parse(json) as Claim), ...(JSON.parse(secondLine) as object) };
+    const { files, id, isFinal, joined, memory, marks, acceptsLoss } = claim;
     if (id === null) return files === 'empty' ? 'empty' : 'no id';
     if (!this.#histories.includes(id)) this.#histories.push(id);
     const parts = [`H${this.#histories.indexOf(id) + 1}${isFinal ? '' : ' not final'}`];
-    if (joined.length > 0) parts.push(`joined ${joined.join()}`);
+    for (const [epoch] of marks.slice(1)) parts.push(`forked in ${epoch}`);
+    if (joined.length > 0)
+      parts.push(`joined ${joined.map((sid) => `${sid}@${memory[sid]}`).join()}`);
     if (acceptsLoss === true) parts.push('accepts loss');
     return parts.join(', ');
   }
@@ -131,7 +135,7 @@ interface Line {
   readonly text: string;
 }
 
-interface Claim {
+interface Claim extends Pick<Lineage, 'marks' | 'memory'> {
   readonly files?: string;
   readonly id: string | null;
   readonly isFinal: boolean;
