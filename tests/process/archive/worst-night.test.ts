@@ -24,6 +24,8 @@ class Reader {
   constructor(part: 'the shortest way' | 'the rest') {
     const page = readFileSync(join(repositoryRoot, 'docs/recovery.md'), 'utf8');
     const [shortest = [], [signIn = '', ...rest] = []] = page
+      // These sections need whole machines. The journey runs them.
+      .replaceAll(/^### Replace a .*?(?=^##)/gms, '')
       .split('\n## Choose a way back\n')
       .map((text) => text.match(/(?<=```sh\n)[^`]*/g) ?? []);
     this.#signIn = part === 'the rest' ? signIn : '';

@@ -20,6 +20,8 @@ peerTest(
     const leader = Number((await journey.untilHealthy(3)).leaderId);
     const followers = [1, 2, 3].filter((id) => id !== leader);
     await step('restart, the leader last', 1, () => journey.restart([...followers, leader]));
+    await step('replace a disk', 1, () => journey.replaceDisk());
+    await step('replace a machine', 1, () => journey.replaceMachine());
     for (const id of [4, 5]) await step(`add ${id}`, 1, () => journey.addMember(id));
     await step('restart five', 1, () => journey.restart([5, 4, 3, 2, 1]));
     for (const id of [5, 4]) await step(`remove ${id}`, 1, () => journey.removeMember(id));

@@ -16,10 +16,13 @@ interface WriterReport {
   readonly zxid?: string;
 }
 
-/** Follows `docs/production.md`. Each method runs the commands of a section as they are printed. */
+/**
+ * Follows `docs/production.md`, and the replacements of `docs/recovery.md`. Each method runs the
+ * commands of a section as they are printed.
+ */
 export class Journey {
   readonly machines: Machines;
-  /** The scripts of the page that have not been run, as `heading index`. */
+  /** The scripts that have not been run, as `heading index`. */
   readonly unused: Set<string>;
   readonly #scripts = manualScripts();
   /** The variables that the operator has exported. */
@@ -107,6 +110,22 @@ export class Journey {
     await this.untilHealthy(id - 1);
   }
 
+  /** Gives member 1 an empty data directory. */
+  async replaceDisk(): Promise<void> {
+    await this.#follow(1, 'Replace a disk');
+    rmSync(this.machines.path(1, 'var/lib/meerkat/data'), { recursive: true });
+    await this.#follow(1, 'Replace a disk', 1);
+    await this.untilHealthy(3);
+  }
+
+  /** Loses all that member 1 has, and sets it up again from the folder of `meerkat init`. */
+  async replaceMachine(): Promise<void> {
+    await this.machines.run(1, 'systemctl stop meerkat meerkat-backup');
+    await this.machines.run(1, 'rm -r /var/lib/meerkat && : >/etc/default/meerkat');
+    await this.#follow(1, 'Replace a machine');
+    await this.untilHealthy(3);
+  }
+
   /** Loses the data of all three members, restores them, and waits until the backup continues. */
   async recover(): Promise<void> {
     // The last seconds are never in a backup, so the application waits for them.
@@ -177,14 +196,16 @@ export class Journey {
   #script(heading: string, index = 0): string {
     const key = `${heading} ${index}`;
     this.unused.delete(key);
-    return this.#scripts.get(key) ?? assert.fail(`docs/production.md has no script "${key}"`);
+    return this.#scripts.get(key) ?? assert.fail(`the manual has no script "${key}"`);
   }
 }
 
-/** The shell scripts of the page, by their heading and their index below it. */
+/** The shell scripts of the pages, by their heading and their index below it. */
 function manualScripts(): Map<string, string> {
-  const page = readFileSync(join(repositoryRoot, 'docs/production.md'), 'utf8');
-  const entries = page.split(/^##+ /m).flatMap((section) => {
+  const sectionsOf = (page: string): string[] =>
+    readFileSync(join(repositoryRoot, 'docs', page), 'utf8').split(/^##+ /m);
+  const replacements = sectionsOf('recovery.md').filter((text) => text.startsWith('Replace a '));
+  const entries = [...sectionsOf('production.md'), ...replacements].flatMap((section) => {
     const heading = section.slice(0, section.indexOf('\n'));
     const blocks = [...section.matchAll(/^```sh\n(.*?)^```/gms)];
     return blocks.map(([, script = ''], index) => [`${heading} ${index}`, script] as const);
