@@ -105,6 +105,7 @@ export function soakAreas(seed) {
         FUZZ_SEED: `${seed}`,
       },
     },
+    model: folder('model'),
     mutants: { parts: ['series/mutants.'], environment: { MUTANTS: 'all' } },
     branches: { program: ['packages/simulator/dist/branches/simulate-branches.js'] },
     speed: { program: ['bench/release.mjs'] },

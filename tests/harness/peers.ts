@@ -32,6 +32,7 @@ export type PeerName =
   | 'kazoo-suite'
   | 'c-suite'
   | 'gcc'
+  | 'spin'
   | 'libzookeeper_mt'
   | 'keytool'
   | 'chromium'
@@ -110,6 +111,7 @@ const detectors: Record<PeerName, () => boolean> = {
     ['cppunit', 'openssl', 'sasl'].every((name) => existsSync(`/usr/include/${name}`)) &&
     ['make', 'g++'].every((program) => runs(program, ['--version'])),
   gcc: () => process.platform === 'linux' && runs('gcc', ['--version']),
+  spin: () => runs('spin', ['-V']),
   libzookeeper_mt: () =>
     existsSync('/usr/include/zookeeper/zookeeper.h') && runs('gcc', ['--version']),
   chromium: () => existsSync(chromiumPath),

@@ -1,0 +1,100 @@
+/** Checks voting.pml with Spin. README.md explains the model and its parameters. */
+import assert from 'node:assert/strict';
+import { copyFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { runProgram, runProgramOk } from '../../harness/child-processes.ts';
+import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
+import { peerTest } from '../../harness/peers.ts';
+
+const defaults = {
+  N: 3,
+  ELECTIONS: 3,
+  MISHAPS: 2,
+  FOUNDED: 1,
+  COPIES: 0,
+  AUTOCREATE: 0,
+  WITHOUT: 'None',
+};
+type Bounds = Partial<typeof defaults>;
+
+/** The variables that the assertions of the properties (a) to (d) begin with. */
+type Property = 'keepsWrites' | 'keepsForks' | 'staysRelated' | 'elects';
+
+const model = 'voting.pml';
+const timeoutMs = 600_000;
+
+const searches: Record<string, Bounds> = {
+  'three voters that are founded from first files': { FOUNDED: 0 },
+  'three voters that are founded with db.autocreate': { FOUNDED: 0, AUTOCREATE: 1 },
+  'three voters that lose three disks': { MISHAPS: 3 },
+  'three voters with two copies or lost disks': { COPIES: 1, ELECTIONS: 2 },
+  'three voters with one copy in three elections': { COPIES: 1, MISHAPS: 1 },
+  'two voters': { N: 2, FOUNDED: 0, COPIES: 1, ELECTIONS: 4, MISHAPS: 3 },
+  'four voters': { N: 4, ELECTIONS: 2, MISHAPS: 4 },
+};
+
+const oneCopy = { COPIES: 1, ELECTIONS: 2, MISHAPS: 1 };
+const omissions: readonly (readonly [string, Property, Bounds])[] = [
+  ['without memory, an older copy loses a write', 'keepsWrites', { ...oneCopy, WITHOUT: 'Memory' }],
+  ['without an owner, a clone loses a write', 'keepsWrites', { ...oneCopy, WITHOUT: 'Owner' }],
+  ['a new voter that always counts loses a write', 'keepsWrites', { FOUNDED: 0, WITHOUT: 'New' }],
+  [
+    'a new voter that counts beside a lost one loses a write',
+    'keepsWrites',
+    { FOUNDED: 0, WITHOUT: 'Remembered' },
+  ],
+  [
+    'four voters wait in vain if the intact ones have to be a quorum',
+    'elects',
+    { N: 4, ELECTIONS: 2, WITHOUT: 'Meeting' },
+  ],
+  ['without the skip, a member that missed a fork is foreign', 'staysRelated', { WITHOUT: 'Skip' }],
+  ['a foreign witness stops an election', 'elects', { WITHOUT: 'Foreign' }],
+  ['an intact voter that lacks a fork stops an election', 'elects', { WITHOUT: 'Lacking' }],
+  ['a leader that takes a learner of another fork erases it', 'keepsForks', { WITHOUT: 'Refusal' }],
+];
+
+for (const [name, bounds] of Object.entries(searches)) {
+  peerTest(
+    `the rules keep all properties for ${name}`,
+    ['spin', 'gcc'],
+    async (context) => {
+      const { report, steps } = await verify(bounds, '-O2');
+      assert.match(report, /errors: 0$/m, `${report}\n${steps}`);
+      assert.doesNotMatch(report, /Search not completed|search depth too small/);
+      context.diagnostic(/\S+ states, stored/.exec(report)?.[0] ?? report);
+    },
+    { timeoutMs },
+  );
+}
+
+for (const [name, property, bounds] of omissions) {
+  peerTest(
+    name,
+    ['spin', 'gcc'],
+    async (context) => {
+      const { report, steps } = await verify(bounds, '-O0');
+      assert.match(report, new RegExp(`assertion violated \\(*${property}\\b`));
+      context.diagnostic(steps);
+    },
+    { timeoutMs },
+  );
+}
+
+/** Searches all states. Returns the report of the verifier, and the steps to a violation. */
+async function verify(
+  bounds: Bounds,
+  optimisation: string,
+): Promise<{ report: string; steps: string }> {
+  const options = { cwd: temporaryDirectory('model'), timeoutMs };
+  copyFileSync(join(repositoryRoot, 'tests/soak/model', model), join(options.cwd, model));
+  const macros = Object.entries({ ...defaults, ...bounds }).map((pair) => `-D${pair.join('=')}`);
+  await runProgramOk('spin', [...macros, '-a', model], options);
+  const flags = [optimisation, '-w', '-DSAFETY', '-DNOREDUCE', '-DMEMLIM=3000'];
+  await runProgramOk('gcc', [...flags, '-o', 'pan', 'pan.c'], options);
+  const { stdout: report } = await runProgramOk(join(options.cwd, 'pan'), ['-n'], options);
+  if (!report.includes('assertion violated')) return { report, steps: '' };
+  const { stdout } = await runProgram('spin', [...macros, '-t', '-T', '-B', model], options);
+  const lines = stdout.split('\n').filter((line) => line !== '' && !line.startsWith('spin:'));
+  return { report, steps: lines.join('; ') };
+}
