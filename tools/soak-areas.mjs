@@ -42,8 +42,6 @@ const onEveryNode = [
  * @returns {Record<string, Area>} by name, in the order of a run
  */
 export function soakAreas(seed) {
-  /** @param {number} count */
-  const seeds = (count) => `${seed}..${seed + count - 1}`;
   /** @type {(name: string, concurrency?: number) => Area} */
   const folder = (name, concurrency = 1) => ({ parts: [`tests/soak/${name}/`], concurrency });
   const processes = { parts: [...processFolders, ...onEveryNode], concurrency: 2 };
@@ -83,33 +81,47 @@ export function soakAreas(seed) {
       projects: [join(downloads, 'consumers')],
     },
     'fixed-seeds': { parts: ['-simulation.test', 'storage-crash'] },
-    seeds: {
-      parts: [
-        '-simulation.test',
-        'storage-crash',
-        'order-property',
-        'model/model.',
-        'hostile/fuzz',
-        'client/src/recipes/faults.',
-      ],
-      environment: {
-        ENSEMBLE_SEEDS: seeds(1000),
-        RECIPE_SIMULATION_SEEDS: seeds(500),
-        BACKUP_SEEDS: seeds(60),
-        SUBTREE_SEEDS: seeds(300),
-        ELECTION_SEEDS: seeds(500),
-        STORAGE_SEEDS: seeds(100),
-        ORDER_SEEDS: seeds(150),
-        MODEL_SEEDS: seeds(25),
-        RECIPE_FIRST_SEED: `${seed}`,
-        FUZZ_SEED: `${seed}`,
-      },
-    },
+    seeds: newSeeds(seed),
     model: folder('model'),
-    mutants: { parts: ['series/mutants.'], environment: { MUTANTS: 'all' } },
+    explore: { program: ['packages/simulator/dist/explorer/explore.js', '--soak'] },
+    mutants: {
+      parts: ['series/mutants.', 'series/explorer-mutants.'],
+      environment: { MUTANTS: 'all' },
+    },
     branches: { program: ['packages/simulator/dist/branches/simulate-branches.js'] },
     speed: { program: ['bench/release.mjs'] },
     fuzz: { ...folder('fuzz'), environment: { FUZZ_SEED: `${seed}` } },
     chaos: { program: ['tests/dist/chaos/chaos.js', '--minutes', '3', '--seed', `${seed}`] },
+  };
+}
+
+/**
+ * @param {number} seed the first one
+ * @returns {Area}
+ */
+function newSeeds(seed) {
+  /** @param {number} count */
+  const seeds = (count) => `${seed}..${seed + count - 1}`;
+  return {
+    parts: [
+      '-simulation.test',
+      'storage-crash',
+      'order-property',
+      'model/model.',
+      'hostile/fuzz',
+      'client/src/recipes/faults.',
+    ],
+    environment: {
+      ENSEMBLE_SEEDS: seeds(1000),
+      RECIPE_SIMULATION_SEEDS: seeds(500),
+      BACKUP_SEEDS: seeds(60),
+      SUBTREE_SEEDS: seeds(300),
+      ELECTION_SEEDS: seeds(500),
+      STORAGE_SEEDS: seeds(100),
+      ORDER_SEEDS: seeds(150),
+      MODEL_SEEDS: seeds(25),
+      RECIPE_FIRST_SEED: `${seed}`,
+      FUZZ_SEED: `${seed}`,
+    },
   };
 }

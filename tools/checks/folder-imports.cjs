@@ -178,7 +178,7 @@ const layers = {
     files doctor/probes doctor/checks doctor history accept-loss`,
   simulator: `
     model members cluster election faults checkers clients deadlines ensemble
-    branches recorded regressions recipes/world recipes/scenarios recipes subtree mutants backup`,
+    branches recorded regressions recipes/world recipes/scenarios recipes subtree mutants backup explorer`,
 };
 
 /** @type {Record<string, Record<string, readonly string[]>>} */

@@ -1,0 +1,107 @@
+import type { Mutant } from '../mutants/mutant.ts';
+
+/** A rule about the disks of voters, taken out of the engine, and a search that notices it. */
+export interface MissingRule extends Mutant {
+  /** It names the kinds of steps, but not their order. */
+  readonly plan: string;
+  /** The fault that the search has to report. */
+  readonly finding: string;
+}
+
+const standings = 'engine/replication/trust/standings.js';
+const claims = 'engine/replication/trust/claims.js';
+const detectedBy = { script: 'explorer-mutants.test.ts' };
+const lostWrite = 'an acknowledged write is lost';
+
+export const missingRules: readonly MissingRule[] = [
+  {
+    name: 'first-files-vote',
+    fault: 'a voter that has joined still votes with the first files of meerkat init',
+    detectedBy,
+    file: standings,
+    find: "'lost' : 'older'",
+    replace: "'lost' : 'kept'",
+    plan: '3 init-0.3.0; steps first; disks 1; depth 3',
+    finding: lostWrite,
+  },
+  {
+    name: 'epochs-not-remembered',
+    fault: 'a copy from an earlier epoch than the others remember counts as intact',
+    detectedBy,
+    file: standings,
+    find: 'witnesses.some(isBehind)',
+    replace: 'false',
+    plan: '3; steps older-epoch; disks 1; depth 6; from missed-epoch',
+    finding: lostWrite,
+  },
+  {
+    name: 'clones-vote',
+    fault: "a copy of another member's files counts as intact",
+    detectedBy,
+    file: claims,
+    find: '=== ensemble.myId ? epoch : 0',
+    replace: '=== ensemble.myId ? epoch : epoch',
+    plan: '3; steps clone; disks 1; depth 3',
+    finding: lostWrite,
+  },
+  {
+    name: 'new-voters-always-count',
+    fault: 'a voter that no witness remembers counts while another one is down',
+    detectedBy,
+    file: standings,
+    find: 'areAllHere || isIntended',
+    replace: 'true',
+    plan: '3; steps wipe; disks 1; depth 7; from new',
+    finding: lostWrite,
+  },
+  {
+    name: 'accepted-loss-does-not-fork',
+    fault: 'a member that was absent at accept-loss can erase the writes after it',
+    detectedBy,
+    file: standings,
+    find: "? waiverOf(rows, view) : 'refused'",
+    replace: "? waiverOf(rows, view).replace('forks', 'continues') : 'refused'",
+    plan: '3; steps wipe accept; disks 1; depth 5; from missed-epoch',
+    finding: lostWrite,
+  },
+  {
+    name: 'forks-are-not-foreign',
+    fault: 'members of different forks elect each other',
+    detectedBy,
+    file: standings,
+    find: 'return other.marks.some(',
+    replace: 'return [].some(',
+    plan: '3; steps alone-write; disks 1; depth 3',
+    finding: 'a member with another history gives up its writes',
+  },
+  {
+    name: 'outvoted-for-ever',
+    fault: 'a member stays outvoted by a quorum that has given up its data',
+    detectedBy,
+    file: claims,
+    find: 'isOurs ? null : last?.leader',
+    replace: 'last?.leader',
+    plan: '3; steps wipe accept discard; depth 6; from stopped',
+    finding: 'accept-loss does not end the wait',
+  },
+  {
+    name: 'intact-voters-are-a-quorum',
+    fault: 'two intact voters of four are not enough',
+    detectedBy,
+    file: standings,
+    find: 'tracker.meetsEveryQuorum()',
+    replace: 'tracker.hasAllQuorums()',
+    plan: '4; steps wipe; disks 1; depth 3',
+    finding: 'it waits although the intact voters meet every quorum',
+  },
+  {
+    name: 'sessions-are-data',
+    fault: 'servers that were tried alone by clients that only read form no ensemble',
+    detectedBy,
+    file: claims,
+    find: ' || state.tree.isUnchanged',
+    replace: '',
+    plan: '3; steps alone; disks 3; depth 4; from new',
+    finding: 'a new ensemble does not form',
+  },
+];

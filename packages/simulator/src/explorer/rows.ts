@@ -1,0 +1,19 @@
+/** The rows of the table "Lost and damaged disks" in `docs/recovery.md`, by their first words. */
+export const rows = {
+  replacedDiskJoins: 'Voters come back empty',
+  foreignDiskStaysOut: 'A minority gets disks of another ensemble',
+  noQuorum: 'No quorum runs',
+  tooFewIntact: 'A quorum could have lacked all running intact voters',
+  newVoterNeeded: 'The quorum needs a voter that is not known to have joined',
+  twoHistories: 'The quorum needs a voter that cannot tell',
+  listsDiffer: 'The running members have different `server.N` lines',
+  acceptedLoss: 'An operator runs `accept-loss`',
+  otherHistory: 'A majority comes back empty',
+  olderCopy: 'A voter gets an older copy of its own disk',
+  otherProgram: 'A wrong or empty disk',
+} as const;
+
+export type Row = keyof typeof rows;
+
+/** The rows that are not about an ensemble. */
+export const otherRows: readonly string[] = ['The tree of a standalone server'];

@@ -1,0 +1,28 @@
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { fileURLToPath } from 'node:url';
+import { missingRules } from '../explorer/missing-rules.ts';
+import { compiledPathOf, mutate } from '../mutants/mutant.ts';
+
+const program = fileURLToPath(new URL('../explorer/explore.js', import.meta.url));
+const skip = process.env.MUTANTS !== 'all' && 'MUTANTS=all runs it';
+
+test('each rule that the explorer takes out is in the compiled engine', () => {
+  for (const rule of missingRules) {
+    mutate(
+      readFileSync(new URL(`../../../${compiledPathOf(rule)}`, import.meta.url), 'utf8'),
+      rule,
+    );
+  }
+});
+
+test(`the explorer finds a fault without each of ${missingRules.length} rules`, { skip }, () => {
+  for (const { name, finding } of missingRules) {
+    const { stdout } = spawnSync(process.execPath, [program, '--without', name], {
+      encoding: 'utf8',
+    });
+    assert.ok(stdout.includes(`: ${finding}: --replay`), `${name}: ${stdout}`);
+  }
+});
