@@ -22,7 +22,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'archive-trusts-new-epoch',
     fault: 'the archiver takes the first transaction of an epoch for the successor of any other',
-    detectedBy: { seed: 3 },
+    detectedBy: { seed: 7 },
     file: 'archive/base/gaps.js',
     find: 'newest === undefined ? snapshots.length === 0 : newest.zxid <= last',
     replace: 'true',
@@ -30,7 +30,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'archive-ignores-damaged-end',
     fault: 'the archiver takes a damaged record at the end of an epoch for the end of its log',
-    detectedBy: { seed: 9 },
+    detectedBy: { seed: 22 },
     file: 'archive/archiver/member-log.js',
     find: '!ended.some(isDamaged)',
     replace: 'true',
@@ -46,7 +46,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'prune-removes-needed-segment',
     fault: 'a prune removes the segment in which the oldest full backup lies',
-    detectedBy: { seed: 1 },
+    detectedBy: { seed: 3 },
     file: 'archive/store/prune.js',
     find: 'else if (previousKey !== undefined)\n                yield previousKey;',
     replace: 'else\n                yield key;',

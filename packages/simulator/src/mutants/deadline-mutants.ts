@@ -16,7 +16,7 @@ export const deadlineMutants: readonly Mutant[] = [
   {
     name: 'useless-looked-for-once',
     fault: 'a leader looks for unused containers and TTL znodes only once',
-    detectedBy: { seed: 4 },
+    detectedBy: { seed: 5 },
     file: 'engine/requests/leader-duties.js',
     find: 'this.#nextContainerCheckMs = nowMs + container.checkIntervalMs;\n            this',
     replace: 'this.#nextContainerCheckMs = Infinity;\n            this',

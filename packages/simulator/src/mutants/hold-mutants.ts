@@ -5,7 +5,7 @@ export const holdMutants: readonly Mutant[] = [
   {
     name: 'held-write-applied-twice',
     fault: 'a pending write is submitted again although it is in the history',
-    detectedBy: { seed: 1 },
+    detectedBy: { seed: 3 },
     file: 'engine/replication/settle-history.js',
     find: 'if (hold.route === null)',
     replace: 'if (true)',
@@ -13,7 +13,7 @@ export const holdMutants: readonly Mutant[] = [
   {
     name: 'held-write-dropped',
     fault: 'a pending write that is not in the history is forgotten',
-    detectedBy: { seed: 1 },
+    detectedBy: { seed: 3 },
     file: 'engine/requests/write-dispatcher.js',
     find: 'if (connection.phase === ConnectionPhase.closed)',
     replace: 'if (connection.phase === ConnectionPhase.closed || write.type === OpCode.setData)',

@@ -105,7 +105,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'new-leader-acked-at-once',
     fault: 'NEWLEADER is acknowledged before the history is durable',
-    detectedBy: { seed: 6 },
+    detectedBy: { seed: 7 },
     file: 'engine/replication/learner/learner.js',
     find: 'storage.barrier((error) => {\n            if (this.#phase !== ',
     replace: '((done) => done(null))((error) => {\n            if (this.#phase !== ',
@@ -121,7 +121,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'truncation-in-memory-only',
     fault: 'TRUNC reloads the database without truncating the log',
-    detectedBy: { seed: 3 },
+    detectedBy: { seed: 7 },
     file: 'engine/database/replica-storage.js',
     find: 'truncateLog(disk, snapshots, logs, point)',
     replace: 'point',
@@ -145,7 +145,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'uptodate-without-quorum',
     fault: 'a learner serves before a quorum has the history',
-    detectedBy: { seed: 1 },
+    detectedBy: { seed: 2 },
     file: 'engine/replication/leader/leader.js',
     find: 'return this.#serveWhenSynced();',
     replace: 'return this.#startServing(link), this.#serveWhenSynced();',
@@ -153,7 +153,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'stale-leader-serves',
     fault: 'a leader that has lost its quorum keeps serving',
-    detectedBy: { seed: 6 },
+    detectedBy: { seed: 10 },
     file: 'engine/replication/leader/leader.js',
     find: 'if (isWholeTick && !this.#hasQuorum())',
     replace: 'if (isWholeTick && !this.#hasQuorum() && false)',
@@ -169,7 +169,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'election-by-id',
     fault: 'votes are compared by id alone',
-    detectedBy: { seed: 13 },
+    detectedBy: { seed: 31 },
     file: 'engine/election/vote.js',
     find: 'if (a.zxid !== b.zxid)\n        return a.zxid > b.zxid;',
     replace: '',
@@ -217,7 +217,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'ephemerals-stay',
     fault: 'the ephemeral znodes of a session stay when it ends',
-    detectedBy: { seed: 36 },
+    detectedBy: { seed: 47 },
     file: 'engine/transactions/transaction-applier.js',
     find: 'const owned = tree.ephemerals.of(this.#sessionHi, this.#sessionLo);',
     replace: 'const owned = [];',
@@ -273,7 +273,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'watch-dropped-on-reconnect',
     fault: 'a server does not restore the data watches of a reconnecting client',
-    detectedBy: { seed: 2 },
+    detectedBy: { seed: 3 },
     file: 'engine/requests/reads/watch-operations.js',
     find: 'writeNotification(events, event, bytes, start, end, -1);\n        else if (fits(start, end))\n            watches.addData(slot, bytes, start, end);',
     replace: 'writeNotification(events, event, bytes, start, end, -1);',
@@ -281,7 +281,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'missed-events-not-made-up',
     fault: 'a reconnecting client does not receive the events that it missed',
-    detectedBy: { seed: 24 },
+    detectedBy: { seed: 28 },
     file: 'engine/requests/reads/watch-operations.js',
     find: 'if (exists)\n                writeNotification(events, EventType.nodeCreated, bytes, start, end, -1);\n            else if',
     replace: 'if',

@@ -5,7 +5,7 @@ export const promiseMutants: readonly Mutant[] = [
   {
     name: 'vote-before-fsync',
     fault: 'a member stands for election before its log is durable',
-    detectedBy: { seed: 8 },
+    detectedBy: { seed: 9 },
     file: 'engine/replication/settle-history.js',
     find: 'storage.barrier((error) => (error === null ? onDurable() : undefined));',
     replace: 'onDurable();',
@@ -13,7 +13,7 @@ export const promiseMutants: readonly Mutant[] = [
   {
     name: 'foreign-voter-not-stored',
     fault: 'a foreign voter is remembered only until the next restart',
-    detectedBy: { seed: 5 },
+    detectedBy: { script: 'foreign-disk.test.ts' },
     file: 'engine/replication/trust/foreign-voters.js',
     find: 'this.#voters.set(voter.leader, voter);\n        this.#save();',
     replace: 'this.#voters.set(voter.leader, voter);',
@@ -29,7 +29,7 @@ export const promiseMutants: readonly Mutant[] = [
   {
     name: 'replay-from-inside-the-walk',
     fault: 'a recovered server replays events of transactions that its snapshot had in part',
-    detectedBy: { seed: 6 },
+    detectedBy: { seed: 20 },
     file: 'engine/transactions/transaction-applier.js',
     find: 'Math.max(fuzzyUpToZxid, this.#state.lastProcessedZxid)',
     replace: 'this.#state.lastProcessedZxid',
@@ -37,7 +37,7 @@ export const promiseMutants: readonly Mutant[] = [
   {
     name: 'container-check-by-wall-clock',
     fault: 'a leader stops looking for unused znodes when its wall clock goes back by hours',
-    detectedBy: { seed: 9 },
+    detectedBy: { seed: 18 },
     file: 'engine/requests/leader-duties.js',
     find: 'this.#deleteContainers(nowMs));',
     replace: 'this.#deleteContainers(this.#clock.wallMs()));',

@@ -8,7 +8,7 @@ export const rareStateMutants: readonly Mutant[] = [
   {
     name: 'replay-keeps-place',
     fault: 'a replayed creation leaves a znode of the snapshot in its place among its siblings',
-    detectedBy: { seed: 20 },
+    detectedBy: { seed: 25 },
     file: 'engine/tree/tree.js',
     find: 'this.#makeNewest(existing);',
     replace: ';',
@@ -25,7 +25,7 @@ export const rareStateMutants: readonly Mutant[] = [
     name: 'window-drops-proposals',
     fault:
       'the window of recent transactions counts proposals too, and evicts committed ones early',
-    detectedBy: { seed: 19 },
+    detectedBy: { seed: 30 },
     file: 'engine/replication/state/recent-transactions.js',
     find: 'while (this.#committed - this.#head > this.#countMax ||',
     replace: 'while (this.#tail - this.#head > this.#countMax ||',
@@ -98,7 +98,7 @@ export const rareStateMutants: readonly Mutant[] = [
   {
     name: 'closing-session-writes',
     fault: 'a session that is being closed may still write',
-    detectedBy: { seed: 10 },
+    detectedBy: { seed: 25 },
     file: 'engine/requests/writes/write-pipeline.js',
     find: 'if (session.closing)\n            return ErrorCode.sessionExpired;',
     replace: '',
@@ -107,7 +107,7 @@ export const rareStateMutants: readonly Mutant[] = [
     name: 'emptied-container-stays',
     fault:
       'a container that has lost its last child is deleted no sooner than one that never had any',
-    detectedBy: { seed: 4 },
+    detectedBy: { seed: 9 },
     file: 'engine/tree/expiring-znodes.js',
     find: 'const isUsed = znodes.createCounter(node) > 0;',
     replace: 'const isUsed = false;',

@@ -32,7 +32,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'cache-drops-silently',
     fault: 'changes are dropped without a `missed` event',
-    detectedBy: { seed: 3 },
+    detectedBy: { seed: 4 },
     file: 'client/recipes/primitives/event-queue.js',
     find: 'this.#events = [this.#missed];',
     replace: 'this.#events = [];',
@@ -77,7 +77,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'reserved-time-ignored',
     fault: 'the next holder of a worker id ignores the reserved time',
-    detectedBy: { seed: 7 },
+    detectedBy: { seed: 30 },
     file: 'client/recipes/ids/snowflake-ids.js',
     find: 'Math.max(before.untilMs, epochMs)',
     replace: 'epochMs',
