@@ -39,7 +39,7 @@ export interface MalformedNotification {
 
 /** Encodes a notification as a frame with its length, in the format of Java 3.5 and later. */
 export function encodeNotification(notification: Notification): Uint8Array {
-  const writer = new JuteWriter(1024);
+  const writer = scratch.clear();
   const lengthAt = writer.reserve(4);
   writer.writeInt(notification.state);
   writer.writeLongFromDouble(notification.leader);
@@ -81,30 +81,28 @@ export function decodeNotification(
   if (!(electionEpoch >= -1 && electionEpoch <= electionMessageLimits.electionEpochMax)) {
     return { malformed: `its round is ${electionEpoch}` };
   }
-  const vote = { state, leader, zxid, electionEpoch, peerEpoch };
-  if (length <= lengthWithEpoch) return { ...vote, version: 0, configText: null };
-  const version = view.getInt32(36);
-  if (version <= 1) return { ...vote, version, configText: null };
+  const version = length <= lengthWithEpoch ? 0 : view.getInt32(36);
+  const vote: Draft = { state, leader, zxid, electionEpoch, peerEpoch, version, configText: null };
+  if (version <= 1) return vote;
   const textBytes = length < configAt ? -1 : view.getInt32(40);
   if (textBytes < 0 || textBytes > length - configAt) {
     return { malformed: `its configuration has ${textBytes} bytes` };
   }
   const textAt = start + configAt;
-  const configText = decodeUtf8(bytes, textAt, textAt + textBytes);
+  vote.configText = decodeUtf8(bytes, textAt, textAt + textBytes);
   const claimAt = configAt + textBytes + 4;
   const claimBytes = claimAt > length ? -1 : view.getInt32(claimAt - 4);
   const idAt = claimAt + claimBytes;
-  if (claimBytes < 0 || idAt > length) return { ...vote, version, configText };
+  if (claimBytes < 0 || idAt > length) return vote;
+  if (claimBytes > 0) vote.claimText = decodeUtf8(bytes, start + claimAt, start + idAt);
   const senderId = idAt + 8 > length ? -1 : longAt(view, idAt);
-  return {
-    ...vote,
-    version,
-    configText,
-    ...(claimBytes > 0 && { claimText: decodeUtf8(bytes, start + claimAt, start + idAt) }),
-    ...(Number.isSafeInteger(senderId) && senderId >= 0 && { senderId }),
-  };
+  if (Number.isSafeInteger(senderId) && senderId >= 0) vote.senderId = senderId;
+  return vote;
 }
 
+type Draft = { -readonly [Key in keyof Notification]: Notification[Key] };
+
+const scratch = new JuteWriter(1024);
 const notificationVersion = 2;
 const lengthMin = 28;
 const lengthWithEpoch = 40;

@@ -12,9 +12,12 @@ export class QuorumView {
   readonly current: QuorumVerifier;
   /** The last proposed configuration; null when it is the same. */
   readonly lastSeen: QuorumVerifier | null;
+  /** The voters of both configurations. */
+  readonly voters: readonly number[];
   /** The configuration before the current one, as far as this process knows. */
   readonly #former: QuorumConfig | null;
   readonly #knownHosts: ReadonlyMap<number, string>;
+  #memberHosts: readonly string[] | null = null;
 
   /** @param knownHosts by id, for the lines that have a wildcard like `0.0.0.0` as their host */
   constructor(
@@ -25,13 +28,9 @@ export class QuorumView {
   ) {
     this.current = current;
     this.lastSeen = lastSeen;
+    this.voters = [...new Set([...current.voters, ...(lastSeen?.voters ?? [])])];
     this.#former = former;
     this.#knownHosts = knownHosts;
-  }
-
-  /** The voters of both configurations. */
-  get voters(): readonly number[] {
-    return [...new Set([...this.current.voters, ...(this.lastSeen?.voters ?? [])])];
   }
 
   /** Whether a server is a voter in one of the configurations. */
@@ -45,7 +44,8 @@ export class QuorumView {
   /** Returns a member by id, from the configuration in force if it is there. */
   member(id: number): QuorumMember | null {
     const member = this.current.config.members.get(id) ?? this.lastSeen?.config.members.get(id);
-    return member === undefined ? null : { ...member, addresses: this.#addressesOf(member) };
+    if (member === undefined) return null;
+    return this.#knownHosts.has(id) ? { ...member, addresses: this.#addressesOf(member) } : member;
   }
 
   /** Returns the addresses of a member, those in force first. */
@@ -71,14 +71,12 @@ export class QuorumView {
    * @param id null or negative for an observer without an id
    */
   expectedServer(id: number | null): ExpectedServer {
-    const members = [
-      ...this.current.config.members.values(),
-      ...(this.lastSeen?.config.members.values() ?? []),
-    ];
+    const configs = [this.current.config, (this.lastSeen ?? this.current).config];
+    this.#memberHosts ??= this.#hostsOf(configs.flatMap(({ members }) => [...members.values()]));
     return {
       id: id !== null && id >= 0 && Number.isSafeInteger(id) ? id : null,
-      hosts: this.#hostsOf(members.filter((member) => member.id === id)),
-      memberHosts: this.#hostsOf(members),
+      hosts: id === null ? [] : this.#hostsOf(configs.map(({ members }) => members.get(id))),
+      memberHosts: this.#memberHosts,
     };
   }
 
@@ -96,9 +94,10 @@ export class QuorumView {
     return member.addresses.map((own) => (isWildcardHost(own.host) ? { ...own, host } : own));
   }
 
-  #hostsOf(members: readonly QuorumMember[]): string[] {
-    const hosts = members.flatMap((member) => this.#addressesOf(member)).map(({ host }) => host);
-    return [...new Set(hosts.filter((host) => !isWildcardHost(host)))];
+  #hostsOf(members: readonly (QuorumMember | undefined)[]): string[] {
+    const hosts = new Set<string>();
+    for (const member of members) for (const { host } of this.#addressesOf(member)) hosts.add(host);
+    return [...hosts].filter((host) => !isWildcardHost(host));
   }
 }
 

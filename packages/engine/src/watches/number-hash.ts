@@ -9,13 +9,12 @@ import { assert } from '@meerkat/protocol';
 /** A set of numbers, starting at 1, that are found by the hashes of their keys. */
 export class NumberHash {
   readonly #hashOf: (number: number) => number;
-  readonly #parts: Int32Array[] = [];
+  readonly #parts: Int32Array[] = new Array<Int32Array>(partCount).fill(noSlots);
   readonly #counts = new Int32Array(partCount);
 
   /** @param hashOf returns the well-mixed hash of the key that belongs to a number */
   constructor(hashOf: (number: number) => number) {
     this.#hashOf = hashOf;
-    for (let i = 0; i < partCount; i++) this.#parts.push(new Int32Array(slotsAtFirst));
   }
 
   /**
@@ -59,7 +58,7 @@ export class NumberHash {
 
   #grow(part: number): void {
     const old = this.#parts[part] as Int32Array;
-    const slots = new Int32Array(old.length * 2);
+    const slots = new Int32Array(Math.max(slotsAtFirst, old.length * 2));
     for (const number of old) {
       if (number !== 0) place(slots, number, this.#hashOf(number));
     }
@@ -70,6 +69,8 @@ export class NumberHash {
 const partCount = 16;
 const partShift = 32 - Math.log2(partCount);
 const slotsAtFirst = 16;
+/** Every part until its first number. It is never written. */
+const noSlots = new Int32Array(1);
 
 function place(slots: Int32Array, number: number, hash: number): void {
   const mask = slots.length - 1;

@@ -1,7 +1,7 @@
 /** Finds the end of a member's durable history, without the engine's readers. */
 import { fileHeaderBytes, recordHeadBytes } from '@meerkat/engine';
 import type { SimulatedDisk } from '@meerkat/world';
-import { cachedByNames } from '../members/disk-listing.ts';
+import { type NumberedFile, numberedFilesOf } from '../members/disk-listing.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 
 /** Where the durable part of a member's history ends. */
@@ -29,35 +29,6 @@ export function durableEnd(member: EnsembleMember, before: DurableEnd | undefine
   const known = { disk, zxid: Math.max(zxid, logZxid), log: newest, offset, logZxid };
   return readOn(known, content);
 }
-
-interface NumberedFile {
-  readonly path: string;
-  readonly name: string;
-  readonly zxid: number;
-}
-
-/** The durable snapshots and logs by zxid. Only names are cached: contents are read each time. */
-const numberedFilesOf = cachedByNames(({ disk, snapshotDirectory, logDirectory }) => {
-  const snapshots: NumberedFile[] = [];
-  const logs: NumberedFile[] = [];
-  for (const prefix of new Set([`${snapshotDirectory}/`, `${logDirectory}/`])) {
-    for (const path of disk.durablePaths()) {
-      if (!path.startsWith(prefix)) continue;
-      const name = path.slice(prefix.length);
-      const files = name.startsWith('log.')
-        ? logs
-        : name.startsWith('snapshot.')
-          ? snapshots
-          : null;
-      if (files === null) continue;
-      const zxid = Number.parseInt(name.slice(name.indexOf('.') + 1), 16);
-      // A misdirected write can leave any name.
-      if (!Number.isNaN(zxid)) files.push({ path, name, zxid });
-    }
-  }
-  for (const files of [snapshots, logs]) files.sort((a, b) => a.zxid - b.zxid);
-  return { snapshots, logs };
-});
 
 /** Reads the records appended to the same log since the last call. */
 export function readOn(before: DurableEnd, content: Uint8Array): DurableEnd {

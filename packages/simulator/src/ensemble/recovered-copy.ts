@@ -9,6 +9,7 @@ import {
   sha1,
   Violation,
 } from '@meerkat/world';
+import { numberedFilesOf } from '../members/disk-listing.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { plainGzip } from '../members/plain-gzip.ts';
 
@@ -80,35 +81,15 @@ export class RecoveredCopy implements ScriptedServer<SimulatedConnection> {
  * A disk with the input of recovery: the durable parts of the newest snapshot and the logs after
  * it.
  */
-function copyOfNewest(
-  { disk, snapshotDirectory, logDirectory }: EnsembleMember,
-  clock: ManualClock,
-): SimulatedDisk {
+function copyOfNewest(member: EnsembleMember, clock: ManualClock): SimulatedDisk {
   const copy = new SimulatedDisk(clock, { gzip: plainGzip });
-  const snapshots = durableFiles(disk, snapshotDirectory, 'snapshot.');
+  const { snapshots, logs } = numberedFilesOf(member);
   const newest = snapshots.at(-1);
   if (newest === undefined) return copy;
-  copy.place(newest.path, newest.bytes);
-  const logs = durableFiles(disk, logDirectory, 'log.');
   const first = logs.findLastIndex(({ zxid }) => zxid <= newest.zxid);
-  for (const { path, bytes } of logs.slice(Math.max(0, first))) copy.place(path, bytes);
+  for (const { path } of [newest, ...logs.slice(Math.max(0, first))])
+    copy.place(path, member.disk.durableContent(path) as Uint8Array);
   return copy;
-}
-
-/** The durable files of a kind, by zxid. */
-function durableFiles(disk: SimulatedDisk, directory: string, kind: string): DurableFile[] {
-  const files: DurableFile[] = [];
-  for (const [name, bytes] of disk.durableFiles(directory)) {
-    const zxid = Number.parseInt(name.slice(kind.length), 16);
-    if (name.startsWith(kind)) files.push({ path: `${directory}/${name}`, zxid, bytes });
-  }
-  return files.sort((a, b) => a.zxid - b.zxid);
-}
-
-interface DurableFile {
-  readonly path: string;
-  readonly zxid: number;
-  readonly bytes: Uint8Array;
 }
 
 /** Leaves the simulation's own random numbers as they are. */

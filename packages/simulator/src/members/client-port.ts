@@ -118,9 +118,12 @@ export class ClientPort implements Network, PeerListenerEvents, PeerStreamEvents
 }
 
 function framesIn(bytes: Uint8Array, start: number, end: number): number {
-  const view = new DataView(bytes.buffer, bytes.byteOffset);
   let count = 0;
-  for (let at = start; at + 4 <= end; at += 4 + view.getUint32(at)) count++;
+  for (let at = start; at + 4 <= end; count++) {
+    let length = 0;
+    for (const last = at + 4; at < last; at++) length = length * 256 + (bytes[at] as number);
+    at += length;
+  }
   return count;
 }
 

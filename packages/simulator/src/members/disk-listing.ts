@@ -18,3 +18,33 @@ export function cachedByNames<T>(
     return value;
   };
 }
+
+/** A log or a snapshot. */
+export interface NumberedFile {
+  readonly path: string;
+  readonly name: string;
+  readonly zxid: number;
+}
+
+type NumberedFiles = Readonly<Record<'snapshots' | 'logs', readonly NumberedFile[]>>;
+
+/** The durable snapshots and logs by zxid. Only names are cached: contents are read each time. */
+export const numberedFilesOf: (member: EnsembleMember) => NumberedFiles = cachedByNames(
+  ({ disk, snapshotDirectory, logDirectory }) => {
+    const filesOf = (directory: string, kind: string): NumberedFile[] => {
+      const prefix = `${directory}/${kind}.`;
+      const files: NumberedFile[] = [];
+      for (const path of disk.durablePaths()) {
+        if (!path.startsWith(prefix)) continue;
+        const zxid = Number.parseInt(path.slice(prefix.length), 16);
+        // A misdirected write can leave any name.
+        if (!Number.isNaN(zxid)) files.push({ path, name: path.slice(directory.length + 1), zxid });
+      }
+      return files.sort((a, b) => a.zxid - b.zxid);
+    };
+    return {
+      snapshots: filesOf(snapshotDirectory, 'snapshot'),
+      logs: filesOf(logDirectory, 'log'),
+    };
+  },
+);

@@ -1,9 +1,8 @@
 import type { PeerNetwork, PeerStreamEvents, PeerStreamId } from '@meerkat/engine';
-import { ByteArena } from './byte-arena.ts';
 import { type Arrival, Pipe, type PipeFabric, type Route } from './peer-pipe.ts';
 
-/** Stores the bytes that processes are reading. */
-const arena = new ByteArena();
+/** Like the server, processes read all streams into one buffer, which the next read overwrites. */
+const readBuffer = new Uint8Array(64 * 1024);
 
 /** A stream between two ends: two directions. */
 export class Stream {
@@ -136,10 +135,10 @@ export class StreamEnd {
   received(bytes: Uint8Array, arrival: Arrival | null): void {
     const { id } = this;
     const deliver = (events: PeerStreamEvents): void => {
-      const copy = arena.copy(bytes);
-      events.onPeerBytes(id, copy, 0, copy.length);
-      // The server reads all streams into one buffer.
-      copy.fill(0xaa);
+      const buffer = bytes.length > readBuffer.length ? new Uint8Array(bytes.length) : readBuffer;
+      buffer.set(bytes);
+      events.onPeerBytes(id, buffer, 0, bytes.length);
+      buffer.fill(0xaa, 0, bytes.length);
     };
     this.network.notify(this, deliver, arrival);
   }

@@ -58,6 +58,7 @@ export class ProcessClock implements Clock {
 
   cancelTimer(handle: number): void {
     this.#clock.cancelTimer(handle);
+    if (this.#postponed.length === 0) return;
     const index = this.#postponed.findIndex((postponed) => postponed.handle === handle);
     if (index >= 0) this.#postponed.splice(index, 1);
   }

@@ -140,9 +140,7 @@ export class SimulatedDisk implements Disk {
   /** Creates a file that is durable at once. */
   place(path: string, bytes: Uint8Array): void {
     this.makeDirectory(directoryOf(path));
-    const file = new SimulatedFile();
-    file.write(bytes, 0);
-    file.sync();
+    const file = SimulatedFile.of(bytes);
     this.#names.set(path, file);
     this.#durableNames.set(path, file);
   }
@@ -219,10 +217,8 @@ export class SimulatedDisk implements Disk {
 
   replaceSmallFile(path: string, bytes: Uint8Array): void {
     this.#beginOperation('replace', path, 0, bytes);
-    const file = new SimulatedFile();
-    this.#allocate(file, path, 0, bytes.length);
-    file.write(bytes, 0);
-    file.sync();
+    this.#allocate(new SimulatedFile(), path, 0, bytes.length);
+    const file = SimulatedFile.of(bytes);
     file.modifiedMs = this.#clock.wallMs();
     this.#change({ kind: 'set', path, file });
     this.syncDirectory(directoryOf(path));

@@ -19,12 +19,24 @@ export class SimulatedFile {
   /** Whether a failed sync has left bytes that can be read, but never become durable. */
   hasLostWrites = false;
 
-  #seen: Uint8Array = new Uint8Array(0);
+  /** The same array as `#durable` until the first write. */
+  #seen: Uint8Array = nothing;
   #seenBytes = 0;
-  #durable: Uint8Array = new Uint8Array(0);
+  #durable: Uint8Array = nothing;
   #durableBytes = 0;
   #unsynced: UnsyncedWrite[] = [];
   readonly #blocks = new Set<number>();
+
+  /** Returns a file with a durable copy of `bytes`. */
+  static of(bytes: Uint8Array): SimulatedFile {
+    const file = new SimulatedFile();
+    file.#durable = new Uint8Array(bytes);
+    file.#seen = file.#durable;
+    file.#seenBytes = bytes.length;
+    file.#durableBytes = bytes.length;
+    for (let at = 0; at < bytes.length; at += blockBytes) file.#blocks.add(at / blockBytes);
+    return file;
+  }
 
   /** The size visible to the process. */
   get sizeBytes(): number {
@@ -61,6 +73,7 @@ export class SimulatedFile {
     if (bytes.length === 0) return;
     const own = arena.copy(bytes);
     this.#seen = withRoom(this.#seen, position + own.length);
+    if (this.#seen === this.#durable) this.#seen = this.#seen.slice();
     this.#seen.set(own, position);
     this.#seenBytes = Math.max(this.#seenBytes, position + own.length);
     const last = Math.floor((position + own.length - 1) / blockBytes);
@@ -110,7 +123,7 @@ export class SimulatedFile {
    * the last sync.
    */
   afterPowerCut(random: Random): SimulatedFile {
-    const after = this.#durableCopy();
+    const after = SimulatedFile.of(this.durableContent());
     const mood = random.below(4);
     const keepPercent = mood === 0 ? 0 : mood === 1 ? 100 : random.below(101);
     for (const versions of this.#sectorVersions(random).values()) {
@@ -146,7 +159,7 @@ export class SimulatedFile {
 
   /** The file as the next process finds it: the cache outlives the process. */
   afterProcessEnd(): SimulatedFile {
-    const after = this.#durableCopy();
+    const after = SimulatedFile.of(this.durableContent());
     // Data that a failed sync has lost can still be read.
     after.#seen = this.#seen.slice();
     after.#seenBytes = this.#seenBytes;
@@ -154,16 +167,6 @@ export class SimulatedFile {
     after.#unsynced = this.#unsynced.slice();
     after.modifiedMs = this.modifiedMs;
     return after;
-  }
-
-  #durableCopy(): SimulatedFile {
-    const copy = new SimulatedFile();
-    copy.#seen = this.#durable.slice(0, this.#durableBytes);
-    copy.#durable = copy.#seen.slice();
-    copy.#seenBytes = this.#durableBytes;
-    copy.#durableBytes = this.#durableBytes;
-    for (let at = 0; at < this.#durableBytes; at += blockBytes) copy.#blocks.add(at / blockBytes);
-    return copy;
   }
 
   #keep(position: number, bytes: Uint8Array): void {
@@ -178,6 +181,7 @@ interface UnsyncedWrite {
   readonly bytes: Uint8Array;
 }
 
+const nothing = new Uint8Array(0);
 const roomBytesMin = 1024;
 
 function withRoom(bytes: Uint8Array, needed: number): Uint8Array {

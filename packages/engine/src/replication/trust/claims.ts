@@ -26,19 +26,28 @@ export const emptyClaim: HistoryClaim = {
   acceptsLoss: false,
 };
 
+const claimKeys = Object.keys(emptyClaim) as (keyof HistoryClaim)[];
+
 export class Claims {
   /** Whether an operator has accepted a loss on this member. */
   isLossDecided = false;
-  /** See `Evidence`. */
-  readonly heard: Map<number, Heard> = new Map();
+  /** See `Evidence`. Each change replaces it. */
+  heard: ReadonlyMap<number, Heard> = new Map();
   readonly #member: Claimant;
+  #own: HistoryClaim = emptyClaim;
 
   constructor(member: Claimant) {
     this.#member = member;
   }
 
-  /** The claim of this member. */
+  /** The claim of this member: the same object while nothing changes. */
   get own(): HistoryClaim {
+    const claim = this.#claim();
+    if (claimKeys.some((key) => claim[key] !== this.#own[key])) this.#own = claim;
+    return claim === emptyClaim ? claim : this.#own;
+  }
+
+  #claim(): HistoryClaim {
     const { storage, epochs, durableZxid, ensemble, state, ownAddress } = this.#member;
     const record = storage.history.record ?? noRecord;
     const hasData = durableZxid >= 0;
@@ -74,8 +83,10 @@ export class Claims {
    * @param leader the one that it has said it has
    */
   hear(sid: number, claim: HistoryClaim | null, leader: number | null = null): void {
-    if (this.#member.view.isVoter(sid)) this.heard.set(sid, { claim, leader, isPresent: true });
-    else this.heard.delete(sid);
+    const heard = new Map(this.heard);
+    if (this.#member.view.isVoter(sid)) heard.set(sid, { claim, leader, isPresent: true });
+    else heard.delete(sid);
+    this.heard = heard;
   }
 
   /**
@@ -96,13 +107,13 @@ export class Claims {
 
   /** Records that a voter cannot be reached. It stays a witness. */
   hearNothing(sid: number): void {
-    const heard = this.heard.get(sid);
-    if (heard !== undefined) this.heard.set(sid, { ...heard, isPresent: false });
+    const last = this.heard.get(sid);
+    if (last?.isPresent) this.heard = new Map(this.heard).set(sid, { ...last, isPresent: false });
   }
 
   /** Forgets the claims of other voters, and the operator's decision. */
   clear(): void {
     this.isLossDecided = false;
-    this.heard.clear();
+    this.heard = new Map();
   }
 }

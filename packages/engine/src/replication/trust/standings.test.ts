@@ -81,7 +81,7 @@ function row(own: HistoryClaim, heard: Messages, more?: Partial<Evidence>): stri
   const counts = weigh(table, 2, voteFor(1)) === 'count';
   const mayLead = weigh(table, 3, voteFor(2)) === 'count';
   const files = voter.isForeign ? 'foreign' : voter.files;
-  return [files, counts, mayLead, admit(table, [1, 2], three)].join(' ');
+  return [files, counts, mayLead, admit(table, [1, 2])].join(' ');
 }
 
 test('row 1: a voter without a database is lost', () => {
@@ -164,7 +164,7 @@ test('row 8: any other voter counts, and may lead', () => {
 test('row 9: a lost voter completes a quorum whose intact voters meet every quorum', () => {
   const admission = (size: number, sids: number[], oracle: Oracle | null = null): Admission => {
     const view = viewOf(size, oracle);
-    return admit(standings(ours, { 2: emptyClaim, 3: ours, 4: ours }, {}, view), sids, view);
+    return admit(standings(ours, { 2: emptyClaim, 3: ours, 4: ours }, {}, view), sids);
   };
   assert.equal(admission(2, [1, 2]), 'continues');
   assert.equal(admission(2, [1, 2], { isChosen: () => false }), 'refused');
@@ -186,7 +186,7 @@ test('row 10: a lost voter counts for a fork once a voter with data accepts the 
   assert.equal(row(accepting, { 2: ours }), 'kept true true forks');
   assert.equal(row({ ...accepting, ownEpoch: null }, { 2: ours }), 'kept true true continues');
   assert.equal(ownVote(standings(emptyClaim, { 2: accepting })), 'nothing');
-  assert.equal(admit(standings(ours, { 2: emptyClaim, 3: accepting }), [1, 2], three), 'refused');
+  assert.equal(admit(standings(ours, { 2: emptyClaim, 3: accepting }), [1, 2]), 'refused');
 });
 
 test('row 11: an operator can choose an older copy, but not the files of another history', () => {
@@ -247,7 +247,7 @@ test('row 18: a member does not stand with an epoch that is proved foreign', () 
 
 test('an election starts again only for a claim that changes what votes are worth', () => {
   const isSameWith = (claim: HistoryClaim): boolean =>
-    weighTheSame(standings(ours, {}), standings(ours, { 2: claim }), three);
+    weighTheSame(standings(ours, {}), standings(ours, { 2: claim }));
   assert.deepEqual([ours, withoutDatabase].map(isSameWith), [true, true]);
   assert.deepEqual([theirs, emptyClaim, olderCopy].map(isSameWith), [false, false, false]);
 });

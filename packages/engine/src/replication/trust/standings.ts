@@ -89,6 +89,7 @@ export interface Standing extends Heard {
 
 export interface Standings {
   readonly evidence: Evidence;
+  readonly view: QuorumView;
   /** This member, the voters that were heard, then the other voters. */
   readonly voters: ReadonlyMap<number, Standing>;
   readonly own: Standing;
@@ -132,11 +133,11 @@ export function standingsOf(evidence: Evidence, view: QuorumView): Standings {
   const present = rows.filter(({ isPresent, claim }) => isPresent && claim !== null);
   const doAllCount = waiverOf(present, view) !== 'refused';
   const isOutvoted = rows.some((row) => row.isForeign && hasLeaderWithQuorum(row, rows, view));
-  return { evidence, voters, own: ownRow, doAllCount, isOutvoted };
+  return { evidence, view, voters, own: ownRow, doAllCount, isOutvoted };
 }
 
 /** Decides whether the voters that have answered a new leader may begin its epoch. */
-export function admit({ voters }: Standings, sids: Iterable<number>, view: QuorumView): Admission {
+export function admit({ voters, view }: Standings, sids: Iterable<number>): Admission {
   const rows = [...sids].flatMap((sid) => voters.get(sid) ?? []).filter((row) => !row.isForeign);
   const tracker = view.newTracker();
   for (const { sid } of rows) tracker.addAck(sid);
@@ -236,8 +237,8 @@ export function ownVote(standings: Standings): 'history' | 'nothing' | 'none' {
 }
 
 /** Whether the votes of a running election are worth the same under both standings. */
-export function weighTheSame(before: Standings, after: Standings, view: QuorumView): boolean {
-  const worthOf = ({ voters, doAllCount, isOutvoted, own }: Standings): string => {
+export function weighTheSame(before: Standings, after: Standings): boolean {
+  const worthOf = ({ view, voters, doAllCount, isOutvoted, own }: Standings): string => {
     const worths = view.voters.map((sid) => {
       const row = voters.get(sid);
       if (row === undefined || row.isIntact) return 'counts';

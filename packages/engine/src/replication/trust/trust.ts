@@ -53,6 +53,7 @@ export class Trust {
   readonly #claims: Claims;
   readonly #foreignVoters: ForeignVoters;
   readonly #foreignDisk: ForeignDisk;
+  #last: Standings | null = null;
 
   constructor(member: Host) {
     const { ensemble, config, disk } = member;
@@ -195,7 +196,7 @@ export class Trust {
 
   /** Decides whether these voters, among them this member, may begin an epoch. */
   admit(sids: Iterable<number>): Admission {
-    return admit(this.#standings(), sids, this.#member.view);
+    return admit(this.#standings(), sids);
   }
 
   /** Whether the history of a voter could be that of the next epoch. */
@@ -270,7 +271,8 @@ export class Trust {
   #compare(record: () => void): 'same' | 'changed' {
     const before = this.#standings();
     record();
-    return weighTheSame(before, this.#standings(), this.#member.view) ? 'same' : 'changed';
+    const after = this.#standings();
+    return after === before || weighTheSame(before, after) ? 'same' : 'changed';
   }
 
   #evidence(): Evidence {
@@ -286,7 +288,12 @@ export class Trust {
   }
 
   #standings(): Standings {
-    return standingsOf(this.#evidence(), this.#member.view);
+    const [evidence, { view }, last] = [this.#evidence(), this.#member, this.#last];
+    // An oracle can change its answer at any time.
+    const isSameView = last?.view === view && view.current.oracle === null;
+    if (isSameView && isSameEvidence(last.evidence, evidence)) return last;
+    this.#last = standingsOf(evidence, view);
+    return this.#last;
   }
 
   /**
@@ -303,4 +310,8 @@ export class Trust {
   #isDecided(decision: 'accept' | 'discard'): boolean {
     return isLossDecided(this.#member.disk, this.#member.config.dataDir, decision);
   }
+}
+
+function isSameEvidence(a: Evidence, b: Evidence): boolean {
+  return a.own === b.own && a.heard === b.heard && a.isOwnEpochForeign === b.isOwnEpochForeign;
 }

@@ -58,7 +58,8 @@ export class PacketReader {
   #isBusy = false;
   /** A REQUEST that is being skipped. */
   #long: LongRequest | null = null;
-  /** A view of the bytes that are being read. */
+  /** The bytes that were read last, and a view of them. All streams are read into one buffer. */
+  #viewed: Uint8Array = none;
   #view: DataView = new DataView(none.buffer);
 
   constructor(limits: PacketLimits, receiver: PacketReceiver) {
@@ -113,7 +114,10 @@ export class PacketReader {
     const receiver = this.#receiver;
     let at = start;
     this.#isBusy = true;
-    this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+    if (bytes !== this.#viewed) {
+      this.#viewed = bytes;
+      this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+    }
     try {
       while (at < end && !receiver.isPaused) {
         if (receiver.isRaw) {
