@@ -66,6 +66,9 @@ export const chromiumPath: string = process.env.CHROMIUM ?? '/usr/bin/chromium';
 /** Debian's Python, which has Debian's kazoo, independent of the PATH. */
 export const pythonPath = '/usr/bin/python3';
 
+/** Whether `ZOOKEEPER` selects an earlier version than the reference. */
+export const isEarlierZooKeeper: boolean = ['3.8', '3.9'].includes(process.env.ZOOKEEPER ?? '');
+
 /** Whether `ZOOKEEPER=3.8` selects Debian's ZooKeeper instead of the reference version. */
 export const isZooKeeper38: boolean = process.env.ZOOKEEPER === '3.8';
 

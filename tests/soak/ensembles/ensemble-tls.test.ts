@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { connect } from '@meerkat/client';
 import { Ensemble } from '../../harness/ensemble.ts';
-import { peerTest } from '../../harness/peers.ts';
+import { isEarlierZooKeeper, peerTest } from '../../harness/peers.ts';
 import { freePort } from '../../harness/ports.ts';
 import { withClient } from '../../support/clients.ts';
 import { Load } from '../../support/load-client.ts';
@@ -61,6 +61,7 @@ peerTest(
   'Java and Meerkat members lead each other with one purpose per certificate',
   peers,
   async (t) => {
+    if (isEarlierZooKeeper) return t.skip('ZooKeeper has separate stores since 3.10');
     const ensemble = await Ensemble.of(t, {
       voters: ['meerkat', 'java', 'meerkat'],
       hasOwnHosts: true,
