@@ -131,7 +131,7 @@ class Member {
       {
         onElected: (election) => this.#events.emit('elected', election),
         onVote: (sid, vote) => {
-          this.#elector.newerConfigIn(sid, vote);
+          this.#elector.otherConfigIn(sid, vote);
           this.#elector.count(sid, vote, 'count');
         },
         onListenFailed: () => {},

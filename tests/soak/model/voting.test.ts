@@ -1,4 +1,4 @@
-/** Checks voting.pml with Spin. README.md explains the model and its parameters. */
+/** Checks the models with Spin. README.md explains them and their parameters. */
 import assert from 'node:assert/strict';
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,6 +7,7 @@ import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
 import { peerTest } from '../../harness/peers.ts';
 
 const defaults = {
+  model: 'voting.pml',
   N: 3,
   ELECTIONS: 3,
   MISHAPS: 2,
@@ -20,7 +21,6 @@ type Bounds = Partial<typeof defaults>;
 /** The variables that the assertions of the properties (a) to (d) begin with. */
 type Property = 'keepsWrites' | 'keepsForks' | 'staysRelated' | 'elects';
 
-const model = 'voting.pml';
 const timeoutMs = 600_000;
 
 const searches: Record<string, Bounds> = {
@@ -31,6 +31,9 @@ const searches: Record<string, Bounds> = {
   'three voters with one copy in three elections': { COPIES: 1, MISHAPS: 1 },
   'two voters': { N: 2, FOUNDED: 0, COPIES: 1, ELECTIONS: 4, MISHAPS: 3 },
   'four voters': { N: 4, ELECTIONS: 2, MISHAPS: 4 },
+  'two voters that grow to three': { model: 'lists.pml', N: 2 },
+  'three voters that grow to four': { model: 'lists.pml', N: 3 },
+  'four voters that grow to five': { model: 'lists.pml', N: 4 },
 };
 
 const oneCopy = { COPIES: 1, ELECTIONS: 2, MISHAPS: 1 };
@@ -52,6 +55,16 @@ const omissions: readonly (readonly [string, Property, Bounds])[] = [
   ['a foreign witness stops an election', 'elects', { WITHOUT: 'Foreign' }],
   ['an intact voter that lacks a fork stops an election', 'elects', { WITHOUT: 'Lacking' }],
   ['a leader that takes a learner of another fork erases it', 'keepsForks', { WITHOUT: 'Refusal' }],
+  [
+    'half of one list loses a write of another',
+    'keepsWrites',
+    { model: 'lists.pml', N: 4, WITHOUT: 'OtherLists' },
+  ],
+  [
+    'an unlisted voter that always stands back loses a write',
+    'keepsWrites',
+    { model: 'lists.pml', N: 4, WITHOUT: 'Sparing' },
+  ],
 ];
 
 for (const [name, bounds] of Object.entries(searches)) {
@@ -86,9 +99,10 @@ async function verify(
   bounds: Bounds,
   optimisation: string,
 ): Promise<{ report: string; steps: string }> {
+  const { model, ...parameters } = { ...defaults, ...bounds };
   const options = { cwd: temporaryDirectory('model'), timeoutMs };
   copyFileSync(join(repositoryRoot, 'tests/soak/model', model), join(options.cwd, model));
-  const macros = Object.entries({ ...defaults, ...bounds }).map((pair) => `-D${pair.join('=')}`);
+  const macros = Object.entries(parameters).map((pair) => `-D${pair.join('=')}`);
   await runProgramOk('spin', [...macros, '-a', model], options);
   const flags = [optimisation, '-w', '-DSAFETY', '-DNOREDUCE', '-DMEMLIM=3000'];
   await runProgramOk('gcc', [...flags, '-o', 'pan', 'pan.c'], options);

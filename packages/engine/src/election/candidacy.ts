@@ -28,19 +28,11 @@ export function votingZxid({ learnerType, lastZxid }: CandidateState): number {
  * a configuration that it does not know. A member that has a vote in the proposed configuration
  * only leaves the candidacy to the current voters, but does not support a shorter history than its
  * own: that configuration may be in force already.
- *
- * @param isUnlisted whether the list of a voter lacks this member, which then stands back in the
- *   same way: that voter could not follow it
  */
-export function initialCandidate(
-  myId: number,
-  view: QuorumView,
-  state: CandidateState,
-  isUnlisted = false,
-): Candidate {
+export function initialCandidate(myId: number, view: QuorumView, state: CandidateState): Candidate {
   const zxid = votingZxid(state);
   if (zxid === noCandidate || !view.isVoter(myId)) return noVote;
-  const isCandidate = isVoter(view.current.config, myId) && !(isUnlisted && zxid >= 0);
+  const isCandidate = isVoter(view.current.config, myId);
   return { leader: isCandidate ? myId : noCandidate, zxid, peerEpoch: state.currentEpoch };
 }
 

@@ -39,7 +39,7 @@ export const electorDefaults: Omit<ElectorOptions, 'myId' | 'listenAddresses'> =
 /** Receives votes and the results of elections. Both are the last action of the elector's step. */
 export interface ElectorEvents {
   /**
-   * A well-formed vote has arrived. The receiver passes it to `newerConfigIn`, and then to `count`.
+   * A well-formed vote has arrived. The receiver passes it to `otherConfigIn`, and then to `count`.
    * In between, it may start the election again.
    */
   onVote(sid: number, vote: Notification): void;
@@ -144,9 +144,9 @@ export class Elector {
     return !this.#election.isStopped && this.#election.view.isVoter(sid);
   }
 
-  /** See `FastLeaderElection.newerConfigIn`. */
-  newerConfigIn(sid: number, vote: Notification): QuorumConfig | null {
-    return this.#election.newerConfigIn(sid, vote);
+  /** See `FastLeaderElection.otherConfigIn`. */
+  otherConfigIn(sid: number, vote: Notification): QuorumConfig | null {
+    return this.#election.otherConfigIn(sid, vote);
   }
 
   /** Counts or answers a vote. */

@@ -64,8 +64,9 @@ class Member {
     const bytes = said.configText === undefined ? frame.subarray(4, 4 + 40) : frame.subarray(4);
     const heard = decodeNotification(bytes, 0, bytes.length);
     assert.ok(!('malformed' in heard));
-    const newer = this.election.newerConfigIn(sid, heard);
-    if (newer !== null) this.newerConfigs.push([newer.version, sid]);
+    const { version } = this.election.view.current.config;
+    const other = this.election.otherConfigIn(sid, heard);
+    if (other !== null && other.version !== version) this.newerConfigs.push([other.version, sid]);
     const isForeign = `${heard.leader}:${heard.peerEpoch}` === this.foreign;
     this.election.count(sid, heard, isForeign ? 'ignore' : 'count');
     return this;
@@ -456,6 +457,20 @@ test('with an oracle the chosen one of two members leads, and the other follows'
   const lonely = member(2, fresh, two);
   lonely.hear(1, { state: leading, leader: 1, electionEpoch: 6 });
   assert.equal(lonely.elected, null);
+});
+
+test('a member joins a leader with another list if the followers meet every quorum', () => {
+  const listOf = (size: number) =>
+    Array.from({ length: size }, (_, at) => `server.${at + 1}=host${at}:1:2`).join('\n');
+  const electedByTwo = (ownSize: number, leaderSize: number) => {
+    const last = member(ownSize, fresh, listOf(ownSize));
+    const said = { leader: 1, electionEpoch: 6, configText: `${listOf(leaderSize)}\nversion=0` };
+    last.hear(1, { ...said, state: leading }).hear(2, { ...said, state: following });
+    return last.elected;
+  };
+  assert.equal(electedByTwo(4, 3), `${following} 1 @6 by 1,2`);
+  assert.equal(electedByTwo(4, 4), null);
+  assert.equal(electedByTwo(5, 3), null);
 });
 
 test('a different configuration with the same version is reported unless only wildcard hosts differ', () => {

@@ -185,12 +185,12 @@ export class FastLeaderElection implements TimerListener {
   }
 
   /**
-   * Compares the configuration in a vote with this member's. Returns it if it is newer and this
-   * member looks for a leader; else null.
+   * Returns the configuration in a vote if it is another one than this member's: of the same
+   * version, or of a later one while this member looks for a leader.
    */
-  newerConfigIn(sid: number, { configText }: Notification): QuorumConfig | null {
-    const newer = this.#announcedConfigs.take(sid, configText);
-    return this.#isLooking ? newer : null;
+  otherConfigIn(sid: number, { configText }: Notification): QuorumConfig | null {
+    const other = this.#announcedConfigs.take(sid, configText);
+    return this.#isLooking || other?.version === this.#view.current.config.version ? other : null;
   }
 
   /** Handles the vote of another server. */
@@ -285,8 +285,6 @@ export class FastLeaderElection implements TimerListener {
   #takeVote(sid: number, notification: Notification): void {
     const { state, leader, electionEpoch } = notification;
     const isCandidate = this.#view.isVoter(leader);
-    // A voter that does not count this member answers it with the result of its last election.
-    if (state === PeerState.looking && this.#announcedConfigs.missingAt(sid) === this.#myId) return;
     if (state === PeerState.looking && electionEpoch < this.#electionEpoch) {
       if (isCandidate && this.#proposal.leader === noCandidate) {
         // This member has voted for no candidate, so its round means nothing, and it joins that of
@@ -358,8 +356,6 @@ export class FastLeaderElection implements TimerListener {
       this.#votes.set(sid, { ...vote, version: 0 });
       if (this.#joinIfDecided(this.#votes, vote)) return;
     }
-    // To join an existing ensemble, a quorum must follow the leader, and the leader must confirm
-    // it.
     const former = this.#settledVotes.get(sid);
     this.#settledVotes.set(sid, vote);
     if (this.#joinIfDecided(this.#settledVotes, vote)) return;
@@ -380,7 +376,7 @@ export class FastLeaderElection implements TimerListener {
       view: this.#view,
       electionEpoch: this.#electionEpoch,
       isSupporter: this.#mayHaveElected(vote),
-      unlisted: this.#announcedConfigs.missingAt(vote.leader),
+      hasOtherList: this.#announcedConfigs.differsAt(vote.leader),
     });
     if (supporters !== null) this.#join(vote, supporters);
     return supporters !== null;
@@ -548,8 +544,7 @@ export class FastLeaderElection implements TimerListener {
   }
 
   #initialCandidate(): Candidate {
-    const isUnlisted = this.#announcedConfigs.isMissing(this.#myId);
-    return initialCandidate(this.#myId, this.#view, this.#candidateState, isUnlisted);
+    return initialCandidate(this.#myId, this.#view, this.#candidateState);
   }
 
   #initialVote(): Vote {

@@ -10,11 +10,16 @@ export interface Joiner {
   readonly electionEpoch: number;
   /** Whether it adds its own vote to those of the others. */
   readonly isSupporter: boolean;
-  /** The only voter that the list of the leader lacks; null for any other list. */
-  readonly unlisted: number | null;
+  /** Whether its list is not that of the leader. */
+  readonly hasOtherList: boolean;
 }
 
-/** Returns the voters that have the leader of `vote`; null unless that is decided. */
+/**
+ * Returns the voters that have the leader of `vote`; null unless that is decided. It is when they
+ * are a quorum. With another list, this member cannot count the leader's quorum, and it is enough
+ * that no other leader can have one. Java never joins a leader that two of three follow, if its own
+ * list has a fourth voter.
+ */
 export function supportersOf(
   vote: Vote,
   votes: ReadonlyMap<number, Vote>,
@@ -25,17 +30,8 @@ export function supportersOf(
   const tracker = new QuorumView(joiner.view.current).newTracker();
   for (const [sid, other] of votes) if (isSameVote(vote, other)) tracker.addAck(sid);
   if (joiner.isSupporter) tracker.addAck(joiner.myId);
-  const isDecided = tracker.hasAllQuorums() || isQuorumOfFormerList(tracker.acks, joiner);
+  const isDecided = tracker.hasAllQuorums() || (joiner.hasOtherList && tracker.meetsEveryQuorum());
   return isDecided && hasLeaderConfirmed(vote, votes, joiner) ? tracker.acks : null;
-}
-
-/**
- * Whether these voters are a majority of their leader's list, which lacks one voter. Java waits for
- * a majority of its own list, so an ensemble can grow only if its leader restarts last.
- */
-function isQuorumOfFormerList(followers: ReadonlySet<number>, { view, unlisted }: Joiner): boolean {
-  const listed = view.current.voters.filter((sid) => sid !== unlisted);
-  return unlisted !== null && 2 * listed.filter((sid) => followers.has(sid)).length > listed.length;
 }
 
 /**

@@ -140,9 +140,11 @@ export class QuorumTracker {
   /**
    * Whether no quorum of any configuration can have lacked all added members, as with two of four.
    * An oracle makes a quorum of either half.
+   *
+   * @param others further configurations that may have been in force
    */
-  meetsEveryQuorum(): boolean {
-    return this.#verifiers.every((verifier) => {
+  meetsEveryQuorum(others: readonly QuorumVerifier[] = []): boolean {
+    return [...this.#verifiers, ...others].every((verifier) => {
       if (verifier.oracle !== null) return verifier.containsQuorum(this.#acks);
       return !verifier.containsQuorum(new Set(verifier.voters.filter((id) => !this.#acks.has(id))));
     });

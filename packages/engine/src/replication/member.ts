@@ -32,6 +32,7 @@ import {
   PeerState,
 } from '../election/index.ts';
 import { formatQuorumConfig, type QuorumConfig } from '../quorum/quorum-config.ts';
+import { quorumVerifierOf } from '../quorum/quorum-verifier.ts';
 import type { RecoveryReport } from '../storage/index.ts';
 import { ElectionWait } from './election-wait.ts';
 import { JoinAttempts } from './join-attempts.ts';
@@ -365,11 +366,13 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
    */
   #onVote(elector: Elector, sid: number, vote: Notification): void {
     const { trust, hold } = this.context;
-    const newer = elector.newerConfigIn(sid, vote);
-    if (newer !== null) this.#adopt(newer);
+    const other = elector.otherConfigIn(sid, vote);
+    const isNewer = other !== null && other.version > this.view.current.config.version;
+    if (isNewer) this.#adopt(other);
     if (elector.hearsVoter(sid)) {
       hold.onVote(sid, vote);
-      if (trust.hearVote(sid, vote, this.#state.kind === 'electing') === 'changed') {
+      const list = other === null || isNewer ? null : quorumVerifierOf(other, null);
+      if (trust.hearVote(sid, vote, list, this.#state.kind === 'electing') === 'changed') {
         if (this.role !== 'looking') trust.reportForeign(sid);
         else if (trust.isContested) this.#readOnlyMode.stop();
         if (this.#state.kind === 'electing') elector.lookForLeader(this.#candidateState());

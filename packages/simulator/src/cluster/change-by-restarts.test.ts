@@ -49,6 +49,31 @@ class Rollout {
     }
   }
 
+  /**
+   * Adds a member, and restarts only `restarted`. The leader then crashes with a proposal that only
+   * the new member has.
+   */
+  crashWhileGrowing(restarted: readonly number[]): void {
+    const { cluster } = this;
+    const { leader } = cluster;
+    const added = cluster.member(++this.#count);
+    for (const member of [added, ...restarted.map((id) => cluster.member(id))]) {
+      if (member.isUp) this.#stop(member);
+      this.#start(member);
+      this.#write();
+    }
+    const client = cluster.open(leader);
+    for (const other of cluster.members.filter((each) => each !== added))
+      cluster.fabric.setBlocked(leader.host, other.host, true);
+    client.send(...create('/unacknowledged'));
+    cluster.advance(100);
+    leader.crash('kill');
+    cluster.advance(10);
+    cluster.fabric.heal();
+    cluster.advance(1000);
+    this.#write();
+  }
+
   #start(member: EnsembleMember): void {
     const members = memberConfig({ ...quietSettings, voters: this.#count }, 1).ensemble?.members;
     const { config } = member;
@@ -92,6 +117,21 @@ for (const counts of [
         const all = [1, 2, 3, 4, 5].slice(0, counts[4]);
         for (const path of rollout.written) assert.deepEqual(served(rollout.cluster, path), all);
       }
+    }
+  });
+}
+
+for (const [count, restarted] of [
+  [3, [2]],
+  [4, [2]],
+  [4, [2, 3]],
+] as const) {
+  test(`${count} members elect after ${restarted.join(' and ')} got the line of a new one that is ahead`, () => {
+    for (let seed = 1; seed <= 5; seed++) {
+      const rollout = new Rollout(count, count === 3 ? 3 : 4, seed);
+      rollout.crashWhileGrowing(restarted);
+      const running = rollout.cluster.members.flatMap(({ id, isUp }) => (isUp ? id : []));
+      for (const path of rollout.written) assert.deepEqual(served(rollout.cluster, path), running);
     }
   });
 }

@@ -36,7 +36,9 @@ function stepsWhileDown(site: Site, member: EnsembleMember): Step[] {
   const { setup, truth, cluster } = site;
   const { origin, epoch, isOfOtherProgram } = machineOf(truth, member.id).content;
   const isStartable = site.startable.includes(member);
-  const list = stepsIf(member, { list: setup.lists === 'growing' });
+  // A server does not start with a list that lacks itself.
+  const mayChangeList = member.id <= setup.voters + setup.observers || !isStartable;
+  const list = stepsIf(member, { list: setup.lists === 'growing' && mayChangeList });
   if (!isStartable) return list;
   const { older, 'older-epoch': ofEpoch } = site.copies.get(member.id) ?? {};
   const hasDatabase = origin !== 'empty' || setup.origin === 'autocreate';

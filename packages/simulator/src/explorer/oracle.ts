@@ -67,7 +67,7 @@ export function checkAbsent(scene: Scene, leader: Running, served: Content): Res
     if (staysOut(member.machine.content, served)) {
       result.rows.push('foreignDiskStaysOut');
       if (isSilent(member) && !leader.runsZooKeeper) result.faults.push(silentWait);
-    } else if (scene.setup.lists === 'growing' && !leader.voters.includes(member.machine.id)) {
+    } else if (scene.setup.lists === 'growing' && !listEachOther(leader, member)) {
       result.rows.push('listsDiffer');
     } else result.faults.push('a member of this history does not join the leader');
   }
@@ -97,9 +97,11 @@ export function checkService(scene: Scene, served: Content): Result {
 
 function reasonToWait(scene: Scene, group: readonly Running[]): Row | { fault: string } {
   const { setup, truth, running } = scene;
+  const isQuorumOf = ({ voters }: Running): boolean =>
+    2 * group.filter((each) => isKept(each) && voters.includes(each.machine.id)).length >
+    voters.length;
   const haveOneList = new Set(running.map(({ voters }) => voters.join())).size === 1;
-  const doAllRun = running.length === truth.machines.length;
-  if (setup.lists === 'growing' && !haveOneList && !doAllRun) return 'listsDiffer';
+  if (setup.lists === 'growing' && !haveOneList && !running.every(isQuorumOf)) return 'listsDiffer';
   if (!isQuorum(scene, group)) return 'noQuorum';
   const decided = group.filter((each) => !isBetweenHistories(scene, each, group));
   if (!isQuorum(scene, decided)) return 'twoHistories';
@@ -133,7 +135,20 @@ function reasonToLose(scene: Scene, served: Content, lost: readonly string[]): R
   const serving = voters.filter(({ isServing }) => isServing);
   if (serving.some((each) => isUnnoticedCopy(each, serving))) return 'olderCopy';
   if (served.writes.some((write) => scene.truth.lostByCopy.includes(write))) return 'olderCopy';
+  if (isOtherListUnheard(scene)) return 'otherListUnheard';
   return isWrongDiskUnnoticed(serving) ? 'otherProgram' : null;
+}
+
+/**
+ * Whether half of a list has kept its disks during a change, and its running voters all have it.
+ */
+function isOtherListUnheard({ truth, running }: Scene): boolean {
+  if (!truth.machines.some(({ listsSpare }) => listsSpare)) return false;
+  return running.some(({ voters }) => {
+    const listed = running.filter(({ machine }) => voters.includes(machine.id));
+    const haveIt = listed.every((each) => each.voters.length === voters.length);
+    return haveIt && 2 * listed.filter(isKept).length === voters.length;
+  });
 }
 
 /** A restored quorum takes in the members from before, also those of an unfinished restore. */
@@ -156,6 +171,10 @@ function isBetweenHistories(scene: Scene, voter: Running, group: readonly Runnin
     votersOf(scene).includes(id) &&
     group.some(({ machine }) => areForeign(machine.content, content));
   return known.filter(isRival).some(({ content }) => !areForeign(voter.machine.content, content));
+}
+
+function listEachOther(a: Running, b: Running): boolean {
+  return a.voters.includes(b.machine.id) && b.voters.includes(a.machine.id);
 }
 
 function areOpposed(a: Running, b: Running): boolean {

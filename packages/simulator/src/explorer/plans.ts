@@ -3,7 +3,8 @@ import { oneOf, parseSetup, type Setup, stepKinds } from './scenario.ts';
 import type { Plan } from './search.ts';
 
 /** The states in which a search can begin, by name. */
-function rootsOf({ voters }: Setup): Record<string, string> {
+function rootsOf({ voters, lists }: Setup): Record<string, string> {
+  const halfGrown = `start all, list ${voters + 1}, kill 1, list 1`;
   return {
     new: '',
     serving: 'start all',
@@ -11,6 +12,10 @@ function rootsOf({ voters }: Setup): Record<string, string> {
     // The first leader has the highest id.
     'missed-write': 'start all, kill 1, kill all',
     'missed-epoch': `start all, kill ${voters}, write, kill all`,
+    ...(lists === 'growing' && {
+      'half-grown': halfGrown,
+      'growth-undone': `${halfGrown}, kill ${voters}, kill 1, list 1, kill 1`,
+    }),
   };
 }
 
@@ -50,7 +55,8 @@ export const gatePlans: readonly string[] = [
   '3; steps wipe foreign; depth 3; from stopped',
   '3 init-0.3.0; steps first; depth 2; from new missed-write',
   '2+1; steps alone-write restore last-release; depth 2; from stopped',
-  '2 autocreate growing; steps list; depth 2; from serving',
+  '2 autocreate growing; steps list; depth 2; from half-grown',
+  '2 autocreate growing; steps wipe; disks 1; depth 2; from growth-undone',
   '4 init dynamic; steps reconfig; depth 1; from serving',
   '2; steps wipe; depth 2; crashes 2; disks 1; from stopped',
 ];
@@ -72,7 +78,9 @@ export const soakPlans: readonly string[] = [
   '3; steps zookeeper last-release wipe; disks 1; depth 4; from missed-epoch',
   '3 init-0.3.0; steps first accept clone; depth 4; from new missed-epoch',
   '3 init dynamic; steps reconfig first; disks 1; depth 5; from serving',
-  '3 autocreate growing; steps list wipe; disks 1; depth 4; from serving',
+  '2 autocreate growing; steps list wipe; disks 1; depth 5; from serving half-grown',
+  '3 autocreate growing; steps list wipe; disks 1; depth 4; from serving half-grown',
+  '4 autocreate growing; steps list; depth 3; from half-grown',
   '4; steps wipe foreign accept; depth 4; from missed-epoch',
   '4+1 init; steps first clone; disks 1; depth 3; from missed-epoch',
   '5; steps wipe accept; disks 3; depth 4; from missed-epoch',

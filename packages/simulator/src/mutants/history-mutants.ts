@@ -14,7 +14,7 @@ export const historyMutants: readonly Mutant[] = [
     name: 'history-ids-ignored',
     fault: 'members with different history ids elect each other',
     detectedBy: { script: 'standings.test.ts' },
-    file: 'engine/replication/trust/standings.js',
+    file: 'engine/replication/trust/lineage.js',
     find: '(a.isFinal && b.isFinal) || ',
     replace: '',
   },

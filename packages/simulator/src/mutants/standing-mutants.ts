@@ -77,8 +77,8 @@ const rows: readonly (readonly [name: string, fault: string, find: string, repla
   [
     'intact-voters-need-quorum',
     'an ensemble waits although its intact voters meet every quorum',
-    'tracker.meetsEveryQuorum()',
-    'tracker.hasAllQuorums()',
+    ' || intact.meetsEveryQuorum(lists)',
+    '',
   ],
   [
     'absent-voter-vouches',
@@ -146,14 +146,36 @@ const rows: readonly (readonly [name: string, fault: string, find: string, repla
     ' || evidence.isOwnEpochForeign',
     '',
   ],
+  [
+    'unlisted-voter-stands',
+    'a new voter stands for election although another one does not list it',
+    'if (lists.length === 0)',
+    'if (true)',
+  ],
+  [
+    'unlisted-voter-is-always-spared',
+    'a voter that a list lacks stands back although its writes may be needed',
+    " && waiverOf(present, view, listsOf(rows)) === 'continues'",
+    '',
+  ],
+  [
+    'answer-counts-as-vote',
+    'the answer of a voter whose list lacks this member counts as its vote',
+    'isLooking && list',
+    'false && list',
+  ],
 ];
+
+/** The faults that are in `lineage.ts`. */
+const ofLineage =
+  /^(restore-forgotten|forks-forgotten|given-up-fork-separates|provisional-restore-followed)$/;
 
 /** Deliberate faults in the decision whose vote counts. */
 export const standingMutants: readonly Mutant[] = rows.map(([name, fault, find, replace]) => ({
   name,
   fault,
   detectedBy: { script: 'standings.test.ts' },
-  file: 'engine/replication/trust/standings.js',
+  file: `engine/replication/trust/${ofLineage.test(name) ? 'lineage' : 'standings'}.js`,
   find,
   replace,
 }));

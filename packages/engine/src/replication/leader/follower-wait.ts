@@ -1,9 +1,7 @@
 /**
  * Waits until the Java followers have logged the proposals, before the leader ends their links on
  * purpose. They would drop those that still wait for the disk (`java-logs.ts`). A Meerkat follower
- * completes its log by itself, and is waited for only while the ensemble grows by restarts. If
- * the new member then had the longest history, the voters that do not list it could elect no
- * leader.
+ * completes its log by itself.
  */
 import { formatZxid, type Zxid } from '@meerkat/protocol';
 import { defaultEnsembleLimits } from '../../base/limits.ts';
@@ -36,10 +34,7 @@ export class FollowerWait implements TimerListener {
     const { clock, ensemble } = this.#context;
     const { followerWaitMsMax = defaultEnsembleLimits.followerWaitMsMax } = ensemble.limits;
     const learners = this.#master.learners.all();
-    const isGrowing = learners.some((link) => this.#isUnlisted(link));
-    const behind = learners.filter(
-      (link) => (link.isJava || isGrowing) && this.#isBehind(link, zxid),
-    );
+    const behind = learners.filter((link) => link.isJava && this.#isBehind(link, zxid));
     if (behind.length > 0 && this.#state !== 'overdue') {
       if (this.#state === 'idle') this.#timer = clock.startTimer(followerWaitMsMax, this, 0);
       this.#state = 'waiting';
@@ -64,12 +59,6 @@ export class FollowerWait implements TimerListener {
   onTimer(): void {
     this.#state = 'overdue';
     this.#context.endTurn();
-  }
-
-  #isUnlisted({ stage, type, sid }: LearnerHandler): boolean {
-    const { config, view } = this.#context;
-    const isFollowing = stage === LearnerStage.serving && type === 'participant';
-    return isFollowing && !config.reconfigEnabled && !view.isVoter(sid);
   }
 
   #isBehind(link: LearnerHandler, zxid: Zxid): boolean {

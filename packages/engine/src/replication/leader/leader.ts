@@ -64,6 +64,8 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
   readonly #followers: FollowerWait;
   /** The history that this member stood for election with. */
   readonly #own: { readonly epoch: number; readonly zxid: Zxid };
+  /** The voters that have promised with a longer one. Each that may lead ends this role. */
+  readonly #ahead = new Map<number, LeaderEndReason>();
   /** Monotonic time of the election, ms. */
   readonly #electedMs: number;
   #state: LeaderState = { kind: 'epoch' };
@@ -262,9 +264,9 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
       const { trust, view } = this.#context;
       const isEmpty = link.peerLastZxid === 0 && currentEpoch === 0;
       if (link.claim === null) trust.hearLearner(link.sid, isEmpty ? 'empty' : 'data');
-      if (trust.isEligible(link.sid) && hasLongerHistory(link, currentEpoch, this.#own, view)) {
+      if (hasLongerHistory(link, currentEpoch, this.#own, view)) {
         const { sid: voter, peerLastZxid: zxid } = link;
-        return this.#end({ code: 'voterAhead', voter, epoch: currentEpoch, zxid });
+        this.#ahead.set(voter, { code: 'voterAhead', voter, epoch: currentEpoch, zxid });
       }
       // The claims are checked when the quorum is counted, by all that is known then.
       const mayCount = link.claim !== null || link.peerLastZxid !== -1;
@@ -383,8 +385,11 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
   }
 
   #synchroniseWhenAccepted(): void {
-    if (this.#state.kind !== 'promise' || !this.#agreement.isAccepted) return;
-    if (this.#context.trust.mayLead) this.#becomeSync();
+    if (this.#state.kind !== 'promise') return;
+    const { trust } = this.#context;
+    for (const [sid, reason] of this.#ahead) if (trust.isEligible(sid)) return this.#end(reason);
+    if (!this.#agreement.isAccepted) return;
+    if (trust.mayLead) this.#becomeSync();
     else this.#end({ code: 'historyLost' });
   }
 

@@ -4,7 +4,8 @@ import { type Notification, PeerState } from '../../election/index.ts';
 import type { QuorumView } from '../../quorum/quorum-view.ts';
 import { noIdentity, noRecord } from '../../storage/index.ts';
 import { type HistoryClaim, parseClaim } from '../wire/history-claim.ts';
-import { areForeign, type Heard } from './standings.ts';
+import { areForeign } from './lineage.ts';
+import type { Heard } from './standings.ts';
 
 /** The member whose claims these are. */
 export interface Claimant {
@@ -77,14 +78,19 @@ export class Claims {
   }
 
   /**
-   * Replaces all that is known of a server.
+   * Replaces all that is known of a server. Only a vote shows its list, so by default that stays.
    *
    * @param claim null when it has made none
    * @param leader the one that it has said it has
    */
-  hear(sid: number, claim: HistoryClaim | null, leader: number | null = null): void {
+  hear(
+    sid: number,
+    claim: HistoryClaim | null,
+    leader: number | null = null,
+    list: Heard['list'] = this.heard.get(sid)?.list ?? null,
+  ): void {
     const heard = new Map(this.heard);
-    if (this.#member.view.isVoter(sid)) heard.set(sid, { claim, leader, isPresent: true });
+    if (this.#member.view.isVoter(sid)) heard.set(sid, { claim, leader, list, isPresent: true });
     else heard.delete(sid);
     this.heard = heard;
   }
@@ -93,16 +99,16 @@ export class Claims {
    * Records the claim in a vote. Of a voter that makes none, only its vote for itself shows whether
    * it is empty.
    */
-  hearVote(sid: number, vote: Notification, isElecting: boolean): void {
+  hearVote(sid: number, vote: Notification, list: Heard['list'], isElecting: boolean): void {
     const claim = parseClaim(vote.claimText);
-    if (vote.state !== PeerState.looking) return this.hear(sid, claim, vote.leader);
+    if (vote.state !== PeerState.looking) return this.hear(sid, claim, vote.leader, list);
     const last = this.heard.get(sid);
     const isEmpty =
       vote.leader === sid ? vote.zxid === 0 && vote.peerEpoch === 0 : last?.claim === emptyClaim;
     const shown = claim ?? (isElecting && isEmpty ? emptyClaim : null);
     // Between two leaders, a voter still has the history of the last one.
     const isOurs = shown !== null && !areForeign(this.own, shown);
-    this.hear(sid, shown, isOurs ? null : last?.leader);
+    this.hear(sid, shown, isOurs ? null : last?.leader, list);
   }
 
   /** Records that a voter cannot be reached. It stays a witness. */

@@ -2,7 +2,7 @@ import type { Random } from '../../base/ports.ts';
 import type { QuorumView } from '../../quorum/quorum-view.ts';
 import { drawHistoryId, type HistoryIdentity, markFork } from '../../storage/files/history-id.ts';
 import type { HistoryClaim } from '../wire/history-claim.ts';
-import { areForeign } from './standings.ts';
+import { areForeign } from './lineage.ts';
 
 export interface NewEpoch {
   readonly epoch: number;

@@ -5,7 +5,11 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { type Notification, PeerState } from '../../election/index.ts';
 import { parseQuorumConfig } from '../../quorum/quorum-config.ts';
-import { type Oracle, quorumVerifierOf } from '../../quorum/quorum-verifier.ts';
+import {
+  type Oracle,
+  type QuorumVerifier,
+  quorumVerifierOf,
+} from '../../quorum/quorum-verifier.ts';
 import { QuorumView } from '../../quorum/quorum-view.ts';
 import type { HistoryClaim } from '../wire/history-claim.ts';
 import { emptyClaim } from './claims.ts';
@@ -52,7 +56,7 @@ type Messages = Record<number, HistoryClaim | Partial<Heard>>;
 function standings(own: HistoryClaim, heard: Messages, more?: Partial<Evidence>, view = three) {
   const entries = Object.entries(heard).map(([sid, each]): [number, Heard] => {
     const given = 'files' in each ? { claim: each } : each;
-    return [Number(sid), { claim: null, leader: null, isPresent: true, ...given }];
+    return [Number(sid), { claim: null, leader: null, list: null, isPresent: true, ...given }];
   });
   const evidence: Evidence = {
     myId: 1,
@@ -243,6 +247,48 @@ test('row 17: a member does not stand while a quorum runs another history', () =
 
 test('row 18: a member does not stand with an epoch that is proved foreign', () => {
   assert.equal(ownVote(standings(ours, {}, { isOwnEpochForeign: true })), 'none');
+});
+
+test('row 19: a voter that a list lacks stands back while the others can do without it', () => {
+  const shorter = { claim: ours, list: three.current };
+  const fourth = (heard: Messages, size = 4) => standings(ours, heard, {}, viewOf(size));
+  const table = fourth({ 2: shorter, 4: ours });
+  assert.equal(table.voters.get(4)?.files, 'unlisted');
+  assert.equal(weigh(table, 4, voteFor(4)), 'answerAndIgnore');
+  assert.equal(weigh(table, 4, voteFor(1)), 'count');
+  assert.equal(admit(table, [1, 2, 4]), 'continues');
+  const filesWith = (heard: Messages, size = 4) => fourth(heard, size).voters.get(4)?.files;
+  assert.equal(filesWith({ 2: { ...shorter, isPresent: false }, 3: ours, 4: ours }), 'kept');
+  assert.equal(filesWith({ 2: { ...shorter, claim: theirs }, 3: ours, 4: ours }), 'kept');
+  assert.equal(filesWith({ 2: { ...shorter, claim: null }, 4: ours }), 'kept');
+  // Members 3, 4 and 5 may have acknowledged a write.
+  assert.equal(filesWith({ 2: shorter, 4: ours, 5: ours }, 5), 'kept');
+});
+
+test('row 19: a voter whose list has no quorum makes no other one stand back', () => {
+  const lines = [1, 2, 5, 6, 7].map((sid) => `server.${sid}=host${sid}:1:2`).join('\n');
+  const list = quorumVerifierOf(parseQuorumConfig(lines), null);
+  assert.equal(standings(ours, { 2: { claim: ours, list }, 3: ours }).voters.get(3)?.files, 'kept');
+});
+
+test('row 9: half of the voters are not enough if they miss a quorum of a longer list', () => {
+  const admitWith = (list: QuorumVerifier | null): Admission => {
+    const heard = { 2: ours, 3: { claim: emptyClaim, list } };
+    return admit(standings(ours, heard, {}, viewOf(4)), [1, 2, 3]);
+  };
+  assert.equal(admitWith(null), 'continues');
+  assert.equal(admitWith(viewOf(5).current), 'refused');
+});
+
+test('row 20: of a voter whose list lacks this member, only the outcome counts', () => {
+  const table = standings(
+    ours,
+    { 2: { claim: ours, list: three.current } },
+    { myId: 4 },
+    viewOf(4),
+  );
+  assert.equal(weigh(table, 2, voteFor(2)), 'ignore');
+  assert.equal(weigh(table, 2, voteFor(2, PeerState.leading)), 'count');
 });
 
 test('an election starts again only for a claim that changes what votes are worth', () => {

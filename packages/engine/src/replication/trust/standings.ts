@@ -8,6 +8,10 @@
  * **Lineage.** Members of different histories or forks are *foreign*. They neither elect nor
  * synchronise each other, and keep their files until an operator decides.
  *
+ * **Lists.** While `server.N` lines change by restarts, a write may have had a quorum of any list.
+ * So intact voters that are no quorum have to meet every quorum of each list that was heard. A
+ * voter cannot follow one that its list lacks, so that one stands back if the others suffice.
+ *
  * - A history has a random id, which is *final* once a quorum has stored it.
  * - A claim lists the voters that have *joined* its history, and the *keepers*, which have its id.
  * - Data is *marked* if it has a final id, or its member has served from it at its address.
@@ -45,15 +49,23 @@
  *  16  is for a history that a quorum has run without (`foreign-voters.ts`)     no
  *  17  is this member's, and a quorum (no oracle) has a foreign voter's leader  no
  *  18  is this member's, and a quorum runs an earlier epoch (`foreign-disk.ts`) no
+ *
+ *      With different lists
+ *  19  A kept voter that the list of a present witness lacks is unlisted: it is not intact, and
+ *      counts by row 9. That takes other intact voters present that meet every quorum, and are a
+ *      quorum of each such list.
+ *  20  The vote of a looking voter whose list lacks this member does not count. It is only an
+ *      answer, with the result of the last election.
  * ```
  *
  * A voter is kept again when a leader has synchronised it. The functions here read no disk, clock
  * or state.
  */
 import { type Candidate, type Notification, PeerState, type Weight } from '../../election/index.ts';
-import type { QuorumView } from '../../quorum/quorum-view.ts';
-import type { HistoryIdentity, Lineage } from '../../storage/index.ts';
+import type { QuorumVerifier } from '../../quorum/quorum-verifier.ts';
+import type { QuorumTracker, QuorumView } from '../../quorum/quorum-view.ts';
 import type { HistoryClaim } from '../wire/history-claim.ts';
+import { areForeign, hasStrayed, supersedes } from './lineage.ts';
 
 /** The last message of another voter. */
 export interface Heard {
@@ -61,6 +73,8 @@ export interface Heard {
   readonly claim: HistoryClaim | null;
   /** Its last leader; null when it has shown since that it is not foreign. */
   readonly leader: number | null;
+  /** Its list, if that is not this member's and has the same version; else null. */
+  readonly list: QuorumVerifier | null;
   /** False when it could not be reached since. */
   readonly isPresent: boolean;
 }
@@ -81,7 +95,7 @@ export interface Evidence {
 /** One voter's row of the table. */
 export interface Standing extends Heard {
   readonly sid: number;
-  readonly files: 'lost' | 'older' | 'unproven' | 'outside' | 'kept';
+  readonly files: 'lost' | 'older' | 'unproven' | 'outside' | 'unlisted' | 'kept';
   readonly isForeign: boolean;
   readonly isIntact: boolean;
   readonly mayLead: boolean;
@@ -102,11 +116,11 @@ export interface Standings {
 /** Whether some voters may begin an epoch, and whether it is a fork. */
 export type Admission = 'refused' | 'continues' | 'forks';
 
-/** Applies rows 1 to 14, and 17. */
+/** Applies rows 1 to 14, 17 and 19. */
 export function standingsOf(evidence: Evidence, view: QuorumView): Standings {
   const { myId, own, heard } = evidence;
   const witnesses = witnessesOf(evidence);
-  const self: Heard = { claim: own, leader: null, isPresent: true };
+  const self: Heard = { claim: own, leader: null, list: null, isPresent: true };
   const isAlien = (claim: HistoryClaim | null): boolean => claim !== null && areForeign(own, claim);
   const areAllHere = view.voters.every((sid) => {
     const { claim, isPresent } = sid === myId ? self : (heard.get(sid) ?? unheard);
@@ -114,34 +128,33 @@ export function standingsOf(evidence: Evidence, view: QuorumView): Standings {
     return isPresent && !isAlien(claim) && !hasForgotten;
   });
   const isFounding = witnesses.every(({ epoch }) => epoch === 0);
-  const rowOf = (sid: number, { claim, leader, isPresent }: Heard): Standing => {
+  const rowOf = (sid: number, { claim, leader, list, isPresent }: Heard): Standing => {
     const isIntended = evidence.dbAutocreate ? isFounding : claim?.files === 'empty';
     const files = filesOf(sid, claim, witnesses, areAllHere || isIntended);
     const isForeign = isAlien(claim);
     const isIntact = !isForeign && (files === 'kept' || files === 'outside');
     const isChosen = claim?.acceptsLoss === true && files !== 'lost';
     const mayLead = !isForeign && (files === 'kept' || isChosen);
-    return { sid, claim, leader, isPresent, files, isForeign, isIntact, mayLead };
+    return { sid, claim, leader, list, isPresent, files, isForeign, isIntact, mayLead };
   };
-  const ownRow = rowOf(myId, self);
-  const voters = new Map([[myId, ownRow]]);
-  for (const sid of [...heard.keys(), ...view.voters]) {
-    if (!voters.has(sid)) voters.set(sid, rowOf(sid, heard.get(sid) ?? unheard));
-  }
-  const rows = [...voters.values()];
-  // A leader that runs ZooKeeper would not check that the intact voters take part.
-  const present = rows.filter(({ isPresent, claim }) => isPresent && claim !== null);
-  const doAllCount = waiverOf(present, view) !== 'refused';
+  const sids = [...new Set([myId, ...heard.keys(), ...view.voters])];
+  const rows = withLists(
+    sids.map((sid) => rowOf(sid, sid === myId ? self : (heard.get(sid) ?? unheard))),
+    view,
+  );
+  const voters = new Map(rows.map((row) => [row.sid, row]));
+  const doAllCount = waiverOf(rows.filter(takesPart), view, listsOf(rows)) !== 'refused';
   const isOutvoted = rows.some((row) => row.isForeign && hasLeaderWithQuorum(row, rows, view));
-  return { evidence, view, voters, own: ownRow, doAllCount, isOutvoted };
+  return { evidence, view, voters, own: rows[0] as Standing, doAllCount, isOutvoted };
 }
 
 /** Decides whether the voters that have answered a new leader may begin its epoch. */
 export function admit({ voters, view }: Standings, sids: Iterable<number>): Admission {
   const rows = [...sids].flatMap((sid) => voters.get(sid) ?? []).filter((row) => !row.isForeign);
+  const lists = listsOf([...voters.values()]);
   const tracker = view.newTracker();
   for (const { sid } of rows) tracker.addAck(sid);
-  return tracker.hasAllQuorums() ? waiverOf(rows, view) : 'refused';
+  return tracker.hasAllQuorums() ? waiverOf(rows, view, lists) : 'refused';
 }
 
 /** The claims of this member and of the voters that are not foreign to it. */
@@ -182,35 +195,6 @@ export function filesOf(
   return files === 'empty' && witnesses.some(({ isFinal }) => isFinal) ? 'outside' : 'kept';
 }
 
-/** Whether two members must neither elect nor synchronise each other (12, 13, 14). */
-export function areForeign(a: HistoryIdentity, b: HistoryIdentity): boolean {
-  if (lacksFork(a, b, a.quorumEpoch) || lacksFork(b, a, b.quorumEpoch)) return true;
-  if (a.id === b.id) return false;
-  return (a.isFinal && b.isFinal) || excludes(a, b) || excludes(b, a);
-}
-
-/**
- * Whether a history has passed the epoch of a witness's fork without it (7). The fork of a
- * standalone server does not count, because it has had no quorum of these voters.
- */
-export function hasStrayed(claim: HistoryClaim, witness: HistoryClaim): boolean {
-  return witness.ownEpoch !== 0 && lacksFork(claim, witness, claim.epoch);
-}
-
-/** Whether a history has reached `epoch` without a fork that a quorum has run in another one. */
-function lacksFork({ marks }: Lineage, other: Lineage, epoch: number): boolean {
-  const first = marks[0]?.[0] ?? Number.POSITIVE_INFINITY;
-  const last = Math.min(epoch, other.quorumEpoch);
-  return other.marks.some(([at, tag]) => {
-    return first <= at && at <= last && !marks.some(([, own]) => own === tag);
-  });
-}
-
-/** Whether a quorum has restored `later` in the place of `earlier` (15). */
-export function supersedes(later: HistoryIdentity, earlier: HistoryIdentity): boolean {
-  return later.isFinal && hasLeft(later, earlier);
-}
-
 /** Whether a vote for this candidate would elect a history that is proved foreign (16). */
 export function isListed(candidate: Candidate, listed: Evidence['listed']): boolean {
   const voter = listed.get(candidate.leader);
@@ -220,7 +204,10 @@ export function isListed(candidate: Candidate, listed: Evidence['listed']): bool
 /** Applies the table to the vote of another voter. */
 export function weigh(standings: Standings, sid: number, vote: Notification): Weight {
   if (isListed(vote, standings.evidence.listed)) return 'ignore';
-  const isTaken = vote.state === PeerState.looking ? takesProposal : takesOutcome;
+  const isLooking = vote.state === PeerState.looking;
+  const list = standings.voters.get(sid)?.list;
+  if (isLooking && list?.voters.includes(standings.own.sid) === false) return 'ignore';
+  const isTaken = isLooking ? takesProposal : takesOutcome;
   return isTaken(standings, sid, vote) ? 'count' : 'answerAndIgnore';
 }
 
@@ -252,14 +239,47 @@ export function weighTheSame(before: Standings, after: Standings): boolean {
   return worthOf(before) === worthOf(after);
 }
 
-/** Whether voters that are not intact may complete a quorum with these (9, 10). */
-function waiverOf(rows: readonly Standing[], view: QuorumView): Admission {
+/** Applies row 19. */
+function withLists(rows: readonly Standing[], view: QuorumView): readonly Standing[] {
+  const lists = listsOf(rows.filter(({ isPresent }) => isPresent));
+  if (lists.length === 0) return rows;
+  const listed = rows.map((row): Standing => {
+    const isInAll = lists.every(({ voters }) => voters.includes(row.sid));
+    if (isInAll || row.files !== 'kept' || row.claim?.acceptsLoss === true) return row;
+    return { ...row, files: 'unlisted', isIntact: false, mayLead: false };
+  });
+  const present = listed.filter(takesPart);
+  const canElect = lists.every((list) => list.containsQuorum(intactOf(present, view).acks));
+  return canElect && waiverOf(present, view, listsOf(rows)) === 'continues' ? listed : rows;
+}
+
+/** The lists of the witnesses that differ from this member's. */
+function listsOf(rows: readonly Standing[]): QuorumVerifier[] {
+  return rows.flatMap(({ list, isForeign }) => (list === null || isForeign ? [] : list));
+}
+
+function intactOf(rows: readonly Standing[], view: QuorumView): QuorumTracker {
   const tracker = view.newTracker();
   for (const { sid, isIntact } of rows) if (isIntact) tracker.addAck(sid);
+  return tracker;
+}
+
+/** A leader that runs ZooKeeper would not check that the intact voters take part. */
+function takesPart({ isPresent, claim }: Standing): boolean {
+  return isPresent && claim !== null;
+}
+
+/** Whether voters that are not intact may complete a quorum with these (9, 10). */
+function waiverOf(
+  rows: readonly Standing[],
+  view: QuorumView,
+  lists: readonly QuorumVerifier[],
+): Admission {
+  const intact = intactOf(rows, view);
   const accepting = rows.filter(({ claim, mayLead }) => mayLead && claim?.acceptsLoss);
   // An operator may know of a loss that no voter shows. 0.3.0 also accepts one without an operator.
   if (accepting.some(({ claim }) => claim?.ownEpoch !== null)) return 'forks';
-  if (tracker.meetsEveryQuorum()) return 'continues';
+  if (intact.hasAllQuorums() || intact.meetsEveryQuorum(lists)) return 'continues';
   return accepting.length > 0 ? 'forks' : 'refused';
 }
 
@@ -303,16 +323,4 @@ function hasJoined(sid: number, witnesses: readonly HistoryClaim[]): boolean {
   return witnesses.some(({ joined }) => joined.includes(sid));
 }
 
-/** Whether `a` is restored, and `b` is the history before that, or one that was never restored. */
-function excludes(a: HistoryIdentity, b: HistoryIdentity): boolean {
-  return (
-    hasLeft(a, b) || (a.id === null && a.formerId !== null && b.isFinal && b.formerId === null)
-  );
-}
-
-/** Whether a restore has put history `a` in the place of `b`. */
-function hasLeft(a: HistoryIdentity, b: HistoryIdentity): boolean {
-  return b.id !== null && a.formerId === b.id;
-}
-
-const unheard: Heard = { claim: null, leader: null, isPresent: false };
+const unheard: Heard = { claim: null, leader: null, list: null, isPresent: false };

@@ -17,17 +17,16 @@ import {
   type VoterId,
 } from './foreign-voters.ts';
 import { chooseIdentity, type NewEpoch } from './history-choice.ts';
+import { areForeign, hasStrayed, supersedes } from './lineage.ts';
 import {
   type Admission,
   admit,
-  areForeign,
   type Evidence,
   filesOf,
-  hasStrayed,
+  type Heard,
   ownVote,
   type Standings,
   standingsOf,
-  supersedes,
   weigh,
   weighTheSame,
   witnessesOf,
@@ -47,6 +46,8 @@ type Host = Claimant &
     readonly random: Random;
     notice(kind: string, peer: number | null, text: string): void;
   };
+
+type Change = 'same' | 'changed';
 
 export class Trust {
   readonly #member: Host;
@@ -72,14 +73,15 @@ export class Trust {
   }
 
   /**
-   * Records the claim in a vote. Returns `changed` if the votes so far may be worth more or less.
+   * Records the claim and the list in a vote. Returns `changed` if the votes so far may be worth
+   * more or less.
    */
-  hearVote(sid: number, vote: Notification, isElecting: boolean): 'same' | 'changed' {
-    return this.#compare(() => this.#claims.hearVote(sid, vote, isElecting));
+  hearVote(sid: number, vote: Notification, list: Heard['list'], isElecting: boolean): Change {
+    return this.#compare(() => this.#claims.hearVote(sid, vote, list, isElecting));
   }
 
   /** Records that a voter cannot be reached. Returns the same as `hearVote`. */
-  hearNothing(sid: number): 'same' | 'changed' {
+  hearNothing(sid: number): Change {
     return this.#compare(() => this.#claims.hearNothing(sid));
   }
 
@@ -268,7 +270,7 @@ export class Trust {
     this.#member.notice('foreign history', sid, foreignIdText(voter, this.claim));
   }
 
-  #compare(record: () => void): 'same' | 'changed' {
+  #compare(record: () => void): Change {
     const before = this.#standings();
     record();
     const after = this.#standings();

@@ -44,7 +44,7 @@ function ownText(standings: Standings, member: Waiter): string | null {
   const { own, voters } = standings;
   const { storage, view, config } = member;
   const { doubt } = storage;
-  if (own.isIntact || own.mayLead) return null;
+  if (own.isIntact || own.mayLead || own.files === 'unlisted') return null;
   // A member that is late for a founding joins its leader.
   const hasLeader = ({ leader, isPresent }: Standing): boolean => isPresent && leader !== null;
   if (own.files === 'unproven' && [...voters.values()].some(hasLeader)) return null;
