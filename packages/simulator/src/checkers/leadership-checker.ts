@@ -122,7 +122,8 @@ export class LeadershipChecker {
   }
 }
 
-function readEpoch(member: EnsembleMember, name: string): number {
+/** Returns the number in an epoch file of a member; 0 without that file. */
+export function readEpoch(member: EnsembleMember, name: string): number {
   const path = `${member.snapshotDirectory}/${name}`;
   if (member.disk.sizeBytes(path) < 0) return 0;
   return Number(textOf(member.disk.contentOf(path)).trim());

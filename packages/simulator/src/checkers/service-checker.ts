@@ -78,10 +78,10 @@ export class ServiceChecker {
    */
   #isReconfiguring(): boolean {
     const { version } = this.#configurations.inForce;
-    return this.#members.some(({ id, replica }) => {
+    return this.#members.some(({ id, replica, extraVoters }) => {
       const membership = replica?.member?.context.membership;
       if (membership === undefined) return false;
-      if (membership.lastSeen.version > version) return true;
+      if (extraVoters !== 0 || membership.lastSeen.version > version) return true;
       return this.#configurations.has(id) && membership.current.version !== version;
     });
   }

@@ -35,6 +35,7 @@ import { checkFlood } from './flood.ts';
 import { outlastSession } from './held-session-fault.ts';
 import { checkPasswords } from './intruders.ts';
 import { MembershipChanges } from './membership-changes.ts';
+import { OperatorSteps } from './operator-steps.ts';
 import { ReplacedDisks } from './replaced-disks.ts';
 
 /** The result of a simulation. */
@@ -72,6 +73,7 @@ export class EnsembleSimulation extends EnsembleWorld implements OracleHost, Aim
   readonly #variety: SeededRandom;
   readonly #changes: MembershipChanges;
   readonly #replacedDisks: ReplacedDisks;
+  readonly #operator: OperatorSteps;
   readonly #aimed: AimedFaults;
   /** The client that requests reconfigurations; null in ensembles with fixed members. */
   readonly #admin: SimulatedClient | null = null;
@@ -105,6 +107,8 @@ export class EnsembleSimulation extends EnsembleWorld implements OracleHost, Aim
       this.#startLater(member, 4 * this.tickTimeMs);
     });
     this.#replacedDisks = new ReplacedDisks(new SeededRandom(seed + disksSeed), this);
+    const steps = new SeededRandom(seed + operatorSeed);
+    this.#operator = new OperatorSteps(steps, this, this.#replacedDisks);
     this.#aimed = new AimedFaults(new SeededRandom(seed + aimedSeed), this);
     for (const member of this.members) member.unitMs = unitMs;
     const [greedy, admin] = this.clients.slice(this.settings.spares > 0 ? -2 : -1);
@@ -143,6 +147,7 @@ export class EnsembleSimulation extends EnsembleWorld implements OracleHost, Aim
         ...this.#electionFaults.counts,
         ...this.#changes.counts,
         ...this.#replacedDisks.counts,
+        ...this.#operator.counts,
         ...this.#aimed.counts,
       ]),
       hash: this.trace.hash,
@@ -168,6 +173,7 @@ export class EnsembleSimulation extends EnsembleWorld implements OracleHost, Aim
       this.inject(() => this.#javaFaults.injectFault());
       this.inject(() => this.#electionFaults.injectFault());
       this.inject(() => this.#replacedDisks.act());
+      this.inject(() => this.#operator.act());
       moveOracle(this, this.#variety, () => !this.#isStorm);
     }
   }
@@ -255,6 +261,7 @@ export class EnsembleSimulation extends EnsembleWorld implements OracleHost, Aim
     this.#electionFaults.stop();
     this.#changes.stop();
     this.#replacedDisks.stop();
+    this.#operator.stop();
     for (const member of this.members) {
       member.crashAfter(0, 'kill');
       if (this.#changes.wants(member)) this.#startLater(member, 1000);
@@ -440,6 +447,7 @@ const holdSeed = 31_000_003;
 const pairSeed = 37_000_003;
 const tuningSeed = 41_000_003;
 const rareSeed = 43_016_003;
+const operatorSeed = 47_000_003;
 
 /** The default quota of 256 units takes about a millisecond. */
 const unitMs = 0.004;

@@ -195,6 +195,12 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
   /** Crashes a member and damages its disk in a way that may lose acknowledged data. */
   loseDisk(member: EnsembleMember, damage: (member: EnsembleMember) => void): boolean {
     if (!this.mayLoseDisk(member)) return false;
+    this.damageDisk(member, damage);
+    return true;
+  }
+
+  /** Does the same, whatever the other disks have. */
+  damageDisk(member: EnsembleMember, damage: (member: EnsembleMember) => void): void {
     if (member.isUp) {
       this.logEvent(`${member.id} crashes with disk damage`);
       member.crash('power');
@@ -204,7 +210,6 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     this.leadership.onDiskLost(member);
     damage(member);
     this.onDown(member);
-    return true;
   }
 
   /**
@@ -215,6 +220,8 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     const { configurations } = this;
     // Among voters that know of no history, an empty disk founds one.
     if (this.settings.dbAutocreate && !isKnownToAll(member, this)) return false;
+    // Half of a shorter list does not meet every quorum of the longer one.
+    if (this.members.some(({ extraVoters }) => extraVoters < 0)) return false;
     const damaged = this.members.filter((each) => {
       const isMissing = each.isDamaged || each.isEmpty || configurations.isObserver(each.id);
       return isMissing && each !== member;
@@ -388,7 +395,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     const zxid = zxidIn(bytes, 0);
     this.#recovery.onApplied(member, this.nowMs());
     // A repeated transaction: a fuzzy snapshot had it already.
-    if (zxid <= before) return;
+    if (zxid <= before || member.hasOwnWrites) return;
     if (member.isDamaged && member.isStarting) {
       this.#shown.push({ zxid, bytes: bytes.slice(), before });
       return;
@@ -442,6 +449,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
       this.#membership.onServing(member, role === 'leading' ? detail.epoch : 0);
       if (role === 'leading') this.leadership.checkVote(member, voters);
       member.isDamaged = false;
+      member.hasOwnWrites = false;
       member.isEmpty = false;
       member.isGivenMembers = false;
     }

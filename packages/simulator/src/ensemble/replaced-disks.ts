@@ -30,7 +30,7 @@ import {
 import type { EnsembleWorld } from './ensemble-world.ts';
 
 /** A change of the disk of a member that is down. */
-interface WrongDisk {
+export interface WrongDisk {
   readonly kind: string;
   /** Whether the member may be unable to join until an operator acts. */
   readonly isForeign?: boolean;
@@ -63,7 +63,13 @@ export class ReplacedDisks {
       return;
     }
     const wrong = member.isDamaged ? null : this.#draw(member, copy);
-    if (wrong === null || !world.loseDisk(member, () => wrong.install())) return;
+    if (wrong !== null) this.give(member, wrong);
+  }
+
+  /** Crashes a member and changes its disk, unless the ensemble needs that disk. */
+  give(member: EnsembleMember, wrong: WrongDisk): void {
+    const world = this.#world;
+    if (!world.loseDisk(member, () => wrong.install())) return;
     world.logEvent(`${member.id} has ${wrong.kind}`);
     this.counts.set(wrong.kind, (this.counts.get(wrong.kind) ?? 0) + 1);
     if (wrong.isForeign !== true) return;

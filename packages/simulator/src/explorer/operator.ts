@@ -4,10 +4,11 @@ import { type LossDecision, lossMarkerPath, readHistoryId } from '@meerkat/engin
 import { assert } from '@meerkat/protocol';
 import { stoppedMember, withClock } from '../backup/restore-operator.ts';
 import { filesOf, replaceFiles } from '../ensemble/data-files.ts';
+import { rewriteAsLastRelease, runAlone } from '../ensemble/made-disks.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { memberLine } from '../members/ensemble-settings.ts';
 import { create, reconfig } from '../model/operations.ts';
-import { firstFiles, foreignFiles, rewriteAsLastRelease, runAlone } from './disks.ts';
+import { firstFiles, foreignFiles } from './disks.ts';
 import type { Step } from './scenario.ts';
 import type { Copy, Site } from './site.ts';
 import {

@@ -1,9 +1,9 @@
 /** Takes steps on the real engine: lets their effects settle, writes, and asks the oracle. */
 import { forkSkippedEpochs } from '@meerkat/engine';
 import { filesOf } from '../ensemble/data-files.ts';
+import { visit } from '../ensemble/made-disks.ts';
 import { type EnsembleMember, ProcessDied } from '../members/ensemble-member.ts';
 import { create } from '../model/operations.ts';
-import { visit } from './disks.ts';
 import { operate } from './operator.ts';
 import { checkAbsent, checkService, checkWait, type Result } from './oracle.ts';
 import type { Step } from './scenario.ts';

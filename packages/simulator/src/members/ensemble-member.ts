@@ -125,6 +125,10 @@ export class EnsembleMember {
   isDamaged = false;
   /** Files on its disk were damaged. Old ones may still be there once it serves again. */
   hasDamagedFiles = false;
+  /** Its files have transactions of a standalone server, until it takes its state from a leader. */
+  hasOwnWrites = false;
+  /** The number of voters that its `server.N` lines have more than those of the ensemble. */
+  extraVoters = 0;
   /** It has joined with an empty disk, and has not taken its state from a leader yet. */
   isEmpty = false;
   /**

@@ -6,6 +6,13 @@ import { summarize } from '../ensemble/series-summary.ts';
 import { seedRange } from '../testing/seed-range.ts';
 
 const { first, last } = seedRange('ENSEMBLE_SEEDS', 100);
+const operatorSteps = [
+  'its first files',
+  'run as a standalone server',
+  'a run of the last release',
+  'another list',
+  'an accepted loss',
+];
 
 test(`ensembles keep every guarantee under faults, and serve after them: seeds ${first} to ${last}`, async (t) => {
   const outcomes = await runSeries({ from: first, count: last - first + 1 });
@@ -13,6 +20,9 @@ test(`ensembles keep every guarantee under faults, and serve after them: seeds $
   assertKept(outcomes);
   assert.ok(outcomes.length > 0);
   for (const { seed, report } of outcomes) assert.ok((report?.transactions ?? 0) > 0, `${seed}`);
+  if (outcomes.length < 100) return;
+  const drawn = new Set(outcomes.flatMap(({ report }) => [...(report?.faults.keys() ?? [])]));
+  for (const step of operatorSteps) assert.ok(drawn.has(step), `no seed has drawn ${step}`);
 });
 
 test('a standalone server keeps every guarantee under faults', async () => {
