@@ -64,7 +64,7 @@ export type LeaderEndReason =
     }
   /** A voter has accepted a later epoch and can only join that one. */
   | { readonly code: 'laterEpoch'; readonly voter: number; readonly epoch: number }
-  /** A voter knows that this member has had more than its files contain. */
+  /** A voter knows that this member has had more than its files contain, or does not list it. */
   | { readonly code: 'historyLost' }
   /** The tree has another digest than transaction `zxid` of this member's own log. */
   | { readonly code: 'treeDifferent'; readonly zxid: number }

@@ -14,6 +14,8 @@ export interface CandidateState {
   readonly lastZxid: number;
   /** The last epoch that the member took part in. */
   readonly currentEpoch: number;
+  /** Whether it becomes a candidate only if the others have shorter histories. */
+  readonly isReserve?: boolean;
 }
 
 /** Returns the last zxid of a member that votes; `noCandidate` for an observer. */
@@ -32,7 +34,7 @@ export function votingZxid({ learnerType, lastZxid }: CandidateState): number {
 export function initialCandidate(myId: number, view: QuorumView, state: CandidateState): Candidate {
   const zxid = votingZxid(state);
   if (zxid === noCandidate || !view.isVoter(myId)) return noVote;
-  const isCandidate = isVoter(view.current.config, myId);
+  const isCandidate = isVoter(view.current.config, myId) && state.isReserve !== true;
   return { leader: isCandidate ? myId : noCandidate, zxid, peerEpoch: state.currentEpoch };
 }
 

@@ -63,7 +63,7 @@ const texts: {
     `server ${voter} has accepted epoch ${epoch} and can only join a later one: an election starts it`,
   resigned: () => 'a reconfiguration designated another leader',
   historyLost: () =>
-    'a voter knows that this server has had more than its files contain: another voter has to lead',
+    'a voter knows that this server has had more than its files contain, or has no server.N line for it: another voter has to lead',
   treeDifferent: ({ zxid }) =>
     `the tree differs from the digest of transaction ${formatZxid(zxid)} in its own log: the server loads its files again`,
   zxidsExhausted: () => 'the epoch has no zxids left: an election starts the next epoch',

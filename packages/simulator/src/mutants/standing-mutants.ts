@@ -149,20 +149,20 @@ const rows: readonly (readonly [name: string, fault: string, find: string, repla
   [
     'unlisted-voter-stands',
     'a new voter stands for election although another one does not list it',
-    'if (lists.length === 0)',
+    'if (differing.length === 0)',
     'if (true)',
   ],
   [
     'unlisted-voter-is-always-spared',
     'a voter that a list lacks stands back although its writes may be needed',
-    " && waiverOf(present, view, listsOf(rows)) === 'continues'",
+    " && waiverOf(present, view, listsOf(rows, view)) === 'continues'",
     '',
   ],
   [
     'answer-counts-as-vote',
     'the answer of a voter whose list lacks this member counts as its vote',
-    'isLooking && list',
-    'false && list',
+    'isLooking && lacks',
+    'false && lacks',
   ],
 ];
 

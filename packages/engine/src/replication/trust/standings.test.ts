@@ -265,6 +265,31 @@ test('row 19: a voter that a list lacks stands back while the others can do with
   assert.equal(filesWith({ 2: shorter, 4: ours, 5: ours }, 5), 'kept');
 });
 
+test('row 19: a voter that runs ZooKeeper cannot stand back, so its votes count', () => {
+  const heard = { 2: { claim: ours, list: three.current }, 4: { claim: null } };
+  assert.equal(weigh(standings(ours, heard, {}, viewOf(4)), 4, voteFor(4)), 'count');
+});
+
+test('row 19: a voter that the list of ZooKeeper lacks stands as a reserve', () => {
+  const fourth = (list: QuorumVerifier | null) =>
+    standings(ours, { 1: { claim: null, list }, 2: ours }, { myId: 4 }, viewOf(4));
+  assert.deepEqual([three.current, null].map(fourth).map(ownVote), ['reserve', 'history']);
+  assert.equal(weighTheSame(fourth(null), fourth(three.current)), false);
+});
+
+test('rows 19 and 20 leave an observer alone', () => {
+  const voter = { claim: ours, list: three.current };
+  const table = standings(ours, { 1: voter, 2: voter }, { myId: 4 });
+  assert.equal(table.own.files, 'kept');
+  assert.equal(weigh(table, 2, voteFor(2)), 'count');
+});
+
+test('row 9: a list of an earlier version does not count', () => {
+  const list = quorumVerifierOf({ ...viewOf(5).current.config, version: -1 });
+  const heard = { 2: ours, 3: { claim: emptyClaim, list } };
+  assert.equal(admit(standings(ours, heard, {}, viewOf(4)), [1, 2, 3]), 'continues');
+});
+
 test('row 19: a voter whose list has no quorum makes no other one stand back', () => {
   const lines = [1, 2, 5, 6, 7].map((sid) => `server.${sid}=host${sid}:1:2`).join('\n');
   const list = quorumVerifierOf(parseQuorumConfig(lines), null);

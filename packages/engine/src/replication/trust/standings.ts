@@ -51,9 +51,9 @@
  *  18  is this member's, and a quorum runs an earlier epoch (`foreign-disk.ts`) no
  *
  *      With different lists
- *  19  A kept voter that the list of a present witness lacks is unlisted: it is not intact, and
- *      counts by row 9. That takes other intact voters present that meet every quorum, and are a
- *      quorum of each such list.
+ *  19  A kept voter with a claim that the list of a present witness lacks is unlisted: it is not
+ *      intact, and counts by row 9. That takes other intact voters with claims that meet every
+ *      quorum, and are a quorum of each such list. Without them, it stands only as a reserve.
  *  20  The vote of a looking voter whose list lacks this member does not count. It is only an
  *      answer, with the result of the last election.
  * ```
@@ -143,7 +143,7 @@ export function standingsOf(evidence: Evidence, view: QuorumView): Standings {
     view,
   );
   const voters = new Map(rows.map((row) => [row.sid, row]));
-  const doAllCount = waiverOf(rows.filter(takesPart), view, listsOf(rows)) !== 'refused';
+  const doAllCount = waiverOf(rows.filter(takesPart), view, listsOf(rows, view)) !== 'refused';
   const isOutvoted = rows.some((row) => row.isForeign && hasLeaderWithQuorum(row, rows, view));
   return { evidence, view, voters, own: rows[0] as Standing, doAllCount, isOutvoted };
 }
@@ -151,7 +151,7 @@ export function standingsOf(evidence: Evidence, view: QuorumView): Standings {
 /** Decides whether the voters that have answered a new leader may begin its epoch. */
 export function admit({ voters, view }: Standings, sids: Iterable<number>): Admission {
   const rows = [...sids].flatMap((sid) => voters.get(sid) ?? []).filter((row) => !row.isForeign);
-  const lists = listsOf([...voters.values()]);
+  const lists = listsOf([...voters.values()], view);
   const tracker = view.newTracker();
   for (const { sid } of rows) tracker.addAck(sid);
   return tracker.hasAllQuorums() ? waiverOf(rows, view, lists) : 'refused';
@@ -205,27 +205,31 @@ export function isListed(candidate: Candidate, listed: Evidence['listed']): bool
 export function weigh(standings: Standings, sid: number, vote: Notification): Weight {
   if (isListed(vote, standings.evidence.listed)) return 'ignore';
   const isLooking = vote.state === PeerState.looking;
-  const list = standings.voters.get(sid)?.list;
-  if (isLooking && list?.voters.includes(standings.own.sid) === false) return 'ignore';
+  const { voters, own, view } = standings;
+  if (isLooking && lacks(voters.get(sid), own.sid, view)) return 'ignore';
   const isTaken = isLooking ? takesProposal : takesOutcome;
   return isTaken(standings, sid, vote) ? 'count' : 'answerAndIgnore';
 }
 
 /**
  * Applies the table to this member's own vote. It stands with its history, with nothing, so that it
- * loses against every voter with data, or not at all. An outvoted member must not stand, because
- * members that run ZooKeeper know no ids, and could elect it.
+ * loses against every voter with data, or not at all. As a reserve, it loses against an equal
+ * history. An outvoted member must not stand, because members that run ZooKeeper know no ids, and
+ * could elect it.
  */
-export function ownVote(standings: Standings): 'history' | 'nothing' | 'none' {
+export function ownVote(standings: Standings): 'history' | 'reserve' | 'nothing' | 'none' {
   const { own, doAllCount, isOutvoted, evidence } = standings;
   if (isOutvoted || evidence.isOwnEpochForeign) return 'none';
-  if (own.mayLead && evidence.own.files !== 'empty') return 'history';
+  if (own.mayLead && evidence.own.files !== 'empty') {
+    return isReserve(standings) ? 'reserve' : 'history';
+  }
   return own.isIntact || doAllCount ? 'nothing' : 'none';
 }
 
 /** Whether the votes of a running election are worth the same under both standings. */
 export function weighTheSame(before: Standings, after: Standings): boolean {
-  const worthOf = ({ view, voters, doAllCount, isOutvoted, own }: Standings): string => {
+  const worthOf = (standings: Standings): string => {
+    const { view, voters, doAllCount, isOutvoted, own } = standings;
     const worths = view.voters.map((sid) => {
       const row = voters.get(sid);
       if (row === undefined || row.isIntact) return 'counts';
@@ -234,28 +238,43 @@ export function weighTheSame(before: Standings, after: Standings): boolean {
       // The vote of a member without a database shows by itself that it does not count.
       return row.claim?.files === 'none' ? 'counts' : 'waits';
     });
-    return [...worths, own.mayLead, isOutvoted].join();
+    return [...worths, own.mayLead, isReserve(standings), isOutvoted].join();
   };
   return worthOf(before) === worthOf(after);
 }
 
 /** Applies row 19. */
 function withLists(rows: readonly Standing[], view: QuorumView): readonly Standing[] {
-  const lists = listsOf(rows.filter(({ isPresent }) => isPresent));
-  if (lists.length === 0) return rows;
+  const differing = rows.filter((row) => row.isPresent && listOf(row, view) !== null);
+  if (differing.length === 0) return rows;
   const listed = rows.map((row): Standing => {
-    const isInAll = lists.every(({ voters }) => voters.includes(row.sid));
-    if (isInAll || row.files !== 'kept' || row.claim?.acceptsLoss === true) return row;
+    const canStandBack = row.files === 'kept' && row.claim?.acceptsLoss === false;
+    if (!canStandBack || !differing.some((other) => lacks(other, row.sid, view))) return row;
     return { ...row, files: 'unlisted', isIntact: false, mayLead: false };
   });
   const present = listed.filter(takesPart);
-  const canElect = lists.every((list) => list.containsQuorum(intactOf(present, view).acks));
-  return canElect && waiverOf(present, view, listsOf(rows)) === 'continues' ? listed : rows;
+  const { acks } = intactOf(present, view);
+  const canElect = listsOf(differing, view).every((list) => list.containsQuorum(acks));
+  return canElect && waiverOf(present, view, listsOf(rows, view)) === 'continues' ? listed : rows;
 }
 
-/** The lists of the witnesses that differ from this member's. */
-function listsOf(rows: readonly Standing[]): QuorumVerifier[] {
-  return rows.flatMap(({ list, isForeign }) => (list === null || isForeign ? [] : list));
+function isReserve({ voters, own, view }: Standings): boolean {
+  return [...voters.values()].some((row) => row.isPresent && lacks(row, own.sid, view));
+}
+
+/** Whether the list of a witness lacks a voter of this member's list. */
+function lacks(row: Standing | undefined, sid: number, view: QuorumView): boolean {
+  const list = row === undefined ? null : listOf(row, view);
+  return list !== null && view.current.voters.includes(sid) && !list.voters.includes(sid);
+}
+
+/** The list of a witness, if it differs from this member's and no version has replaced it. */
+function listOf({ list, isForeign }: Standing, { current }: QuorumView): QuorumVerifier | null {
+  return isForeign || list?.config.version !== current.config.version ? null : list;
+}
+
+function listsOf(rows: readonly Standing[], view: QuorumView): QuorumVerifier[] {
+  return rows.flatMap((row) => listOf(row, view) ?? []);
 }
 
 function intactOf(rows: readonly Standing[], view: QuorumView): QuorumTracker {

@@ -213,11 +213,15 @@ export class Trust {
   }
 
   /** Returns the history that this member stands for election with, given the end of its own. */
-  candidacy(lastZxid: number): Pick<CandidateState, 'lastZxid' | 'currentEpoch'> {
+  candidacy(lastZxid: number): Omit<CandidateState, 'learnerType'> {
     const { currentEpoch } = this.#member.epochs;
     const vote = ownVote(this.#standings());
     if (vote === 'nothing') return { lastZxid: 0, currentEpoch: 0 };
-    return { lastZxid: vote === 'history' ? lastZxid : -1, currentEpoch };
+    return {
+      lastZxid: vote === 'none' ? -1 : lastZxid,
+      currentEpoch,
+      isReserve: vote === 'reserve',
+    };
   }
 
   /**
@@ -292,7 +296,8 @@ export class Trust {
   #standings(): Standings {
     const [evidence, { view }, last] = [this.#evidence(), this.#member, this.#last];
     // An oracle can change its answer at any time.
-    const isSameView = last?.view === view && view.current.oracle === null;
+    const isSameView =
+      last?.view === view && (view.current.oracle ?? view.lastSeen?.oracle ?? null) === null;
     if (isSameView && isSameEvidence(last.evidence, evidence)) return last;
     this.#last = standingsOf(evidence, view);
     return this.#last;
