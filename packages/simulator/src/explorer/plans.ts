@@ -61,7 +61,7 @@ export const gatePlans: readonly string[] = [
   '2; steps wipe; depth 2; crashes 2; disks 1; from stopped',
 ];
 
-/** About 15 minutes of processor time. */
+/** About 7 minutes of processor time. */
 export const soakPlans: readonly string[] = [
   // All steps.
   '2; depth 4; from stopped',
@@ -78,7 +78,7 @@ export const soakPlans: readonly string[] = [
   '3; steps zookeeper last-release wipe; disks 1; depth 4; from missed-epoch',
   '3 init-0.3.0; steps first accept clone; depth 4; from new missed-epoch',
   '3 init dynamic; steps reconfig first; disks 1; depth 5; from serving',
-  '2 autocreate growing; steps list wipe; disks 1; depth 5; from serving half-grown',
+  '2 autocreate growing; steps list wipe; disks 1; depth 5; from serving half-grown growth-undone',
   '3 autocreate growing; steps list wipe; disks 1; depth 4; from serving half-grown',
   '4 autocreate growing; steps list; depth 3; from half-grown',
   '4; steps wipe foreign accept; depth 4; from missed-epoch',
