@@ -2,7 +2,7 @@
  * Decides which history a replica's files are: recovers and proves them, keeps their record
  * (`historyId`), carries out an operator's decision, and reports the files that are set aside.
  */
-import { formatZxid, utf8 } from '@meerkat/protocol';
+import { asZxid, epochOf, formatZxid, utf8 } from '@meerkat/protocol';
 import { crc32 } from '../base/checksums.ts';
 import type { Disk, Ports } from '../base/ports.ts';
 import type { ReplicaConfig } from '../base/replica-config.ts';
@@ -22,6 +22,7 @@ import {
   noOwner,
   noRecord,
   type RecoveryReport,
+  readCurrentEpoch,
   readHistoryRecord,
   recover,
   recoveryOptionsOf,
@@ -167,8 +168,13 @@ export class StoredHistory {
     if (lastZxid > record.aloneZxid) {
       // Copies of these files get the same tag, and the files of other members another one.
       const tag = (crc32(utf8(`${record.address} ${lastZxid}`)) >>> 0).toString(16);
-      const marks = markFork(record, record.epoch, tag);
-      this.update({ marks, quorumEpoch: record.epoch, memory: {}, owner: noOwner, aloneZxid: -1 });
+      // ZooKeeper leaves the record behind its epoch. Unless it has written after the standalone
+      // server, the fork belongs to that epoch: `loadEpochs` drops the marks of earlier ones.
+      const isLast = epochOf(asZxid(lastZxid)) === epochOf(asZxid(record.aloneZxid));
+      const stored = isLast ? readCurrentEpoch(this.#disk, this.#directories.snapshots) : 0;
+      const epoch = Math.max(record.epoch, stored);
+      const marks = markFork(epoch === record.epoch ? record : noRecord, epoch, tag);
+      this.update({ marks, epoch, quorumEpoch: epoch, memory: {}, owner: noOwner, aloneZxid: -1 });
     } else if (this.#config.ensemble !== null) this.update({ aloneZxid: -1 });
   }
 

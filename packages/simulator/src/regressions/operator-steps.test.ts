@@ -218,6 +218,27 @@ test('a member that has run as a standalone server keeps its writes, and erases 
   assert.ok(hasBytes(cluster.member(1), 'version-2', '/alone'));
 });
 
+test('a run as a standalone server after a run of ZooKeeper erases no writes either', () => {
+  const cluster = new ScriptedCluster({ config: autocreate }).start();
+  const member = cluster.member(1);
+  const path = `${member.snapshotDirectory}/historyId`;
+  const record = member.disk.contentOf(path).slice();
+  kill(cluster, 1, 2, 3);
+  start(cluster, 1, 2, 3);
+  write(cluster, '/before');
+  kill(cluster, 1);
+  // ZooKeeper enters an epoch, and leaves the record as it was.
+  member.disk.place(path, record);
+  write(cluster, '/acknowledged');
+  kill(cluster, 2, 3);
+  runAlone(cluster, member, '/a', '/b', '/c', '/alone');
+  start(cluster, 1, 2);
+  assert.deepEqual(served(cluster, '/'), []);
+  start(cluster, 3);
+  assert.deepEqual(served(cluster, '/acknowledged'), [2, 3]);
+  assert.ok(hasBytes(member, 'version-2', '/alone'));
+});
+
 test('copies of a member that has run as a standalone server form an ensemble', () => {
   const cluster = new ScriptedCluster({ config: autocreate }).start();
   write(cluster, '/before');
