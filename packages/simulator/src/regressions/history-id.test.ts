@@ -290,6 +290,23 @@ test('a damaged file historyId costs a snapshot, and one of a later format stops
   assert.match(cluster.notices.at(-1) ?? '', /has format 2, but this release reads format 1/);
 });
 
+test('a damaged file historyId costs an observer a snapshot too', () => {
+  const cluster = new ScriptedCluster({ config: autocreate, observers: 1 }).start();
+  write(cluster, '/kept');
+  const observer = cluster.member(4);
+  const syncAtNextStart = () => {
+    cluster.takeNotices();
+    start(cluster, 4);
+    return cluster.notices.join('\n');
+  };
+  observer.crash('kill');
+  assert.match(syncAtNextStart(), /observer 4 at \w+ gets a DIFF/);
+  observer.crash('kill');
+  observer.disk.corrupt(`${observer.snapshotDirectory}/historyId`, 25, 0x78);
+  assert.match(syncAtNextStart(), /observer 4 at \w+ gets a SNAP/);
+  assert.deepEqual(served(cluster, '/kept'), [1, 2, 3, 4]);
+});
+
 /** Changes the file `historyId` of a member that is down. */
 function changeRecord(member: EnsembleMember, change: Partial<HistoryRecord>): void {
   const directories = { snapshots: member.snapshotDirectory, logs: member.logDirectory };

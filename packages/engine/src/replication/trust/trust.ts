@@ -253,6 +253,8 @@ export class Trust {
     if (claim === null) return false;
     const evidence = this.#evidence();
     if (areForeign(evidence.own, claim) || (claim.files === 'empty' && lastZxid > 0)) return true;
+    // No witness remembers an observer, so only its own files can show whose they are.
+    if (claim.files === 'unmarked' && !this.#member.view.isVoter(sid)) return true;
     const files = filesOf(sid, claim, witnessesOf(evidence));
     return files === 'lost' || files === 'older';
   }
