@@ -25,7 +25,7 @@ import type { MemberAddress } from '../quorum/member.ts';
 import type { QuorumView } from '../quorum/quorum-view.ts';
 import type { ElectionNotice } from './election-notice.ts';
 import { encodeInitialMessage, type InitialMessage } from './initial-message.ts';
-import { Peer, redialMsMax, redialMsMin, Stream } from './link-state.ts';
+import { Peer, redialMs, Stream } from './link-state.ts';
 import { decodeNotification } from './notification.ts';
 
 /** Options of the links. */
@@ -118,7 +118,6 @@ export class ElectionLinks implements PeerStreamEvents, TimerListener {
     if (this.#isClosed) return;
     const peer = this.#peer(sid);
     peer.pendingMessage = frame;
-    peer.redialMs = redialMsMin;
     if (peer.link !== null) this.#transmit(peer, peer.link);
     else this.connect(sid);
   }
@@ -330,8 +329,7 @@ export class ElectionLinks implements PeerStreamEvents, TimerListener {
   #dialLater(peer: Peer): void {
     if (peer.pendingMessage === null || this.#isUnknown(peer.sid)) return;
     this.#clock.cancelTimer(peer.timer);
-    peer.timer = this.#clock.startTimer(peer.redialMs, this, -1 - peer.sid);
-    peer.redialMs = Math.min(peer.redialMs * 2, redialMsMax);
+    peer.timer = this.#clock.startTimer(redialMs, this, -1 - peer.sid);
   }
 
   #dialNext(peer: Peer): void {

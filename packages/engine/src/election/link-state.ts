@@ -21,9 +21,8 @@ export class Peer {
   pendingMessage: Uint8Array | null = null;
   /** The last sent message, which may have been lost. */
   sentMessage: Uint8Array | null = null;
-  /** The timer of the next attempt, and its delay. */
+  /** The timer of the next attempt. */
   timer = 0;
-  redialMs: number = redialMsMin;
   /** Whether there is no link and the last attempt has failed. */
   isUnreachable = false;
   /** Number of links that were dialled since its last answer. */
@@ -83,10 +82,11 @@ export class Stream {
   }
 }
 
-/** Time until a server is dialled again after a failure, ms. Doubles with each failure. */
-export const redialMsMin = 1000;
-/** The longest such time, ms. */
-export const redialMsMax = 60_000;
+/**
+ * Time until a server is dialled again after a failure, ms. It does not grow, because an outage of
+ * the network would then last that much longer.
+ */
+export const redialMs = 1000;
 /** Number of consecutive links without an answer that a restart or the network can explain. */
 const unansweredLinksMax = 3;
 

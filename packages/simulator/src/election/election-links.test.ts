@@ -192,6 +192,17 @@ test('the newest message waits, and the last is sent again when the link is a ne
   assert.ok(!world.take().includes('2 from 1: new'));
 });
 
+test('a message reaches a server a second after it is back, however long it was away', () => {
+  for (const awayMs of [5000, 70_000, 600_000]) {
+    const world = new World();
+    world.server(1).links.send(2, frame('late'));
+    world.clock.advance(awayMs);
+    world.server(2);
+    world.clock.advance(1100);
+    assert.ok(world.take().includes('2 from 1: late'), `after ${awayMs} ms`);
+  }
+});
+
 test('a server has several addresses, and the next is tried when one does not answer', () => {
   const world = new World();
   world.server(3);
