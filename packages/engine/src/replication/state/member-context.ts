@@ -107,6 +107,11 @@ export class MemberContext {
     return this.membership.view;
   }
 
+  /** See `Trust.claims`. Scripts that inspect a member of 0.3.0 read them here. */
+  get claims(): Trust['claims'] {
+    return this.trust.claims;
+  }
+
   /**
    * Reports that the log was cut or the history replaced: the durable history ends with the tree.
    */

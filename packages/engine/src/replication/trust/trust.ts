@@ -171,6 +171,11 @@ export class Trust {
     return false;
   }
 
+  /** The claims that were made and heard, for inspection. */
+  get claims(): Readonly<Pick<Claims, 'own' | 'heard' | 'isLossDecided'>> {
+    return this.#claims;
+  }
+
   /** The claim of this member. */
   get claim(): HistoryClaim {
     return this.#claims.own;
