@@ -302,6 +302,16 @@ test('a missing record in the newest log is damage if more data follows than a c
   assert.equal(data.recover({ groupBytesMax: 100 * recordBytes(19) }).lastZxid, 18);
 });
 
+test('a full first group whose header has not reached the disk is torn, not damaged', () => {
+  const data = new Directory();
+  data.snapshot(9);
+  const path = data.log(range(10, 29));
+  for (let at = 0; at < 512; at++) data.disk.corrupt(path, at, 0);
+  const lastStart = 19 * recordBytes(10);
+  data.refuses('logRecordDamaged', { groupBytesMax: lastStart - 1 });
+  assert.equal(data.recover({ groupBytesMax: lastStart + 1 }).lastZxid, 9);
+});
+
 test('a misplaced first record of the next epoch is not mistaken for the start of that epoch', () => {
   const [one, two] = [2 ** 32, 2 * 2 ** 32];
   const data = new Directory();

@@ -1,7 +1,7 @@
 import { assert } from '@meerkat/protocol';
 import { adler32 } from '../../base/checksums.ts';
 import { isZero, type LogSource } from './log-file-reader.ts';
-import { bodyBytesMin, recordEnd, recordHeadBytes } from './log-format.ts';
+import { bodyBytesMin, fileHeaderBytes, recordEnd, recordHeadBytes } from './log-format.ts';
 
 /**
  * The bytes after the last good record of the newest log file:
@@ -43,7 +43,9 @@ export function classifyTail(
   tearBytesMax: number,
 ): LogTail {
   const restBytes = disk.sizeBytes(path) - offset;
-  const reachBytes = tearBytesMax + statedBytes(disk, path, offset, restBytes);
+  // The header of a file is written with its first group.
+  const firstBytes = offset === 0 ? fileHeaderBytes : statedBytes(disk, path, offset, restBytes);
+  const reachBytes = tearBytesMax + firstBytes;
   const bytes = disk.readRange(path, offset, Math.min(restBytes, 2 * reachBytes));
   const usedBytes = lengthUsed(bytes);
   if (usedBytes === 0) return { kind: 'clean', usedBytes };
