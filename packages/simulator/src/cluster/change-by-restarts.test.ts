@@ -49,19 +49,23 @@ class Rollout {
     }
   }
 
-  /**
-   * Adds a member, and restarts only `restarted`. The leader then crashes with a proposal that only
-   * the new member has.
-   */
-  crashWhileGrowing(restarted: readonly number[]): void {
+  /** Adds a member, and restarts only `restarted`. */
+  beginToGrow(restarted: readonly number[]): EnsembleMember {
     const { cluster } = this;
-    const { leader } = cluster;
     const added = cluster.member(++this.#count);
     for (const member of [added, ...restarted.map((id) => cluster.member(id))]) {
       if (member.isUp) this.#stop(member);
       this.#start(member);
       this.#write();
     }
+    return added;
+  }
+
+  /** Begins to grow. The leader then crashes with a proposal that only the new member has. */
+  crashWhileGrowing(restarted: readonly number[]): void {
+    const { cluster } = this;
+    const { leader } = cluster;
+    const added = this.beginToGrow(restarted);
     const client = cluster.open(leader);
     for (const other of cluster.members.filter((each) => each !== added))
       cluster.fabric.setBlocked(leader.host, other.host, true);
@@ -135,3 +139,15 @@ for (const [count, restarted] of [
     }
   });
 }
+
+test('a member starts no endless rounds because its candidate votes for one that it does not list', () => {
+  const rollout = new Rollout(4, 4, 1);
+  const { cluster } = rollout;
+  rollout.beginToGrow([2, 3]);
+  cluster.fabric.setBlocked('host1', 'host5', true);
+  cluster.fabric.setBlocked('host5', 'host1', true);
+  for (const id of [3, 4]) cluster.member(id).crash('kill');
+  cluster.advance(5000);
+  const round = cluster.member(1).replica?.member?.proposal?.electionEpoch;
+  assert.ok(round !== undefined && round < 20, `round ${round}`);
+});
