@@ -2,7 +2,7 @@
  * Decides which history a replica's files are: recovers and proves them, keeps their record
  * (`historyId`), carries out an operator's decision, and reports the files that are set aside.
  */
-import { asZxid, epochOf, formatZxid, utf8 } from '@meerkat/protocol';
+import { formatZxid, utf8 } from '@meerkat/protocol';
 import { crc32 } from '../base/checksums.ts';
 import type { Disk, Ports } from '../base/ports.ts';
 import type { ReplicaConfig } from '../base/replica-config.ts';
@@ -104,9 +104,27 @@ export class StoredHistory {
       const text = `the tree at ${formatZxid(report.lastZxid)} is accepted by an operator, in spite of this: ${doubt.fault}`;
       this.#notice('loss accepted', text);
     }
+    if (isMember ? this.#record !== null : report.lastZxid >= 0) this.followEpochFile();
     this.#endAlone(report.lastZxid);
     if (!isMember && report.lastZxid >= 0) this.#beginAlone(report.lastZxid);
     return report;
+  }
+
+  /**
+   * Brings the record up to `currentEpoch`, which only another program leaves ahead of it. That one
+   * may have cut the logs, and given new disks to the others, so that no quorum has the id any more.
+   */
+  followEpochFile(): void {
+    let epoch = 0;
+    try {
+      epoch = readCurrentEpoch(this.#disk, this.#directories.snapshots);
+    } catch (error) {
+      // A member reports this when it loads its epochs, and a standalone server needs none.
+      if (!(error instanceof StorageError)) throw error;
+    }
+    if (epoch <= (this.#record ?? noRecord).epoch) return;
+    const unknown = { marks: [], keepers: [], durableZxids: [], owner: null, aloneZxid: -1 };
+    this.update({ epoch, isFinal: false, ...unknown });
   }
 
   /** Call it before the files are cut after `zxid`, so that a crash then looks like no loss. */
@@ -168,21 +186,21 @@ export class StoredHistory {
     if (lastZxid > record.aloneZxid) {
       // Copies of these files get the same tag, and the files of other members another one.
       const tag = (crc32(utf8(`${record.address} ${lastZxid}`)) >>> 0).toString(16);
-      // ZooKeeper leaves the record behind its epoch. Unless it has written after the standalone
-      // server, the fork belongs to that epoch: `loadEpochs` drops the marks of earlier ones.
-      const isLast = epochOf(asZxid(lastZxid)) === epochOf(asZxid(record.aloneZxid));
-      const stored = isLast ? readCurrentEpoch(this.#disk, this.#directories.snapshots) : 0;
-      const epoch = Math.max(record.epoch, stored);
-      const marks = markFork(epoch === record.epoch ? record : noRecord, epoch, tag);
-      this.update({ marks, epoch, quorumEpoch: epoch, memory: {}, owner: noOwner, aloneZxid: -1 });
-    } else if (this.#config.ensemble !== null) this.update({ aloneZxid: -1 });
+      const { epoch } = record;
+      const marks = markFork(record, epoch, tag);
+      this.update({ marks, quorumEpoch: epoch, memory: {}, owner: noOwner, aloneZxid: -1 });
+    } else if (this.#config.ensemble !== null) {
+      // Files that only ZooKeeper has served from are as they were: no quorum has stored their id.
+      this.update({ aloneZxid: -1, isFinal: record.owner !== null });
+    }
   }
 
   /** A standalone server is its own quorum. If it gets other members, they are new. */
   #beginAlone(lastZxid: number): void {
     const record = this.#record ?? noRecord;
     const id = record.id ?? drawHistoryId(this.#ports.random);
-    const wasMember = record.joined.length > 0 || (record.owner ?? noOwner) !== noOwner;
+    const { joined, owner, epoch } = record;
+    const wasMember = joined.length > 0 || (owner === null ? epoch > 0 : owner !== noOwner);
     const aloneZxid = wasMember ? lastZxid : record.aloneZxid;
     this.update({ id, isFinal: true, joined: [], keepers: [], durableZxids: [], aloneZxid });
     removeLossMarkers(this.#disk, this.#config.dataDir);

@@ -9,7 +9,7 @@ import { readEpoch } from '../checkers/leadership-checker.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { memberLine, membersText } from '../members/ensemble-settings.ts';
 import { create } from '../model/operations.ts';
-import { isKnownToAll, recordOf, replaceFiles } from './data-files.ts';
+import { isKnownToAll, replaceFiles } from './data-files.ts';
 import type { EnsembleWorld } from './ensemble-world.ts';
 import { filesAfterRunAlone, makeFirstFiles, rewriteAsLastRelease } from './made-disks.ts';
 import type { ReplacedDisks } from './replaced-disks.ts';
@@ -64,7 +64,7 @@ export class OperatorSteps {
   }
 
   #runAlone(member: EnsembleMember): void {
-    if (!this.#hasJoined(member) || member.hasDamagedFiles || recordOf(member) === null) return;
+    if (!this.#hasJoined(member) || member.hasDamagedFiles) return;
     const install = (): void => {
       replaceFiles(member, filesAfterRunAlone(member, create(`/alone${member.lives}`)));
       member.hasOwnWrites = true;

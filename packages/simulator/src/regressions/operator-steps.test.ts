@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { ScriptedCluster } from '../cluster/scripted-cluster.ts';
 import { type DataFiles, filesOf, recordOf, replaceFiles } from '../ensemble/data-files.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
+import { behaveLikeJava } from '../members/java-member.ts';
 import { create } from '../model/operations.ts';
 import { foreignFiles } from '../testing/foreign-disk.ts';
 import {
@@ -237,6 +238,38 @@ test('a run as a standalone server after a run of ZooKeeper erases no writes eit
   start(cluster, 3);
   assert.deepEqual(served(cluster, '/acknowledged'), [2, 3]);
   assert.ok(hasBytes(member, 'version-2', '/alone'));
+});
+
+test('a standalone run on files that only ZooKeeper has had erases no writes', () => {
+  const cluster = new ScriptedCluster({ config: autocreate });
+  const member = cluster.member(1);
+  member.java = behaveLikeJava;
+  write(cluster.start(), '/before');
+  kill(cluster, 1);
+  member.java = null;
+  assert.equal(recordOf(member), null);
+  write(cluster, '/acknowledged');
+  kill(cluster, 2, 3);
+  runAlone(cluster, member, '/a', '/b', '/c', '/alone');
+  start(cluster, 1, 2);
+  start(cluster, 3);
+  assert.deepEqual(served(cluster, '/acknowledged'), [2, 3]);
+  assert.ok(hasBytes(member, 'version-2', '/alone'));
+});
+
+test('members of ZooKeeper that were started alone by mistake form their ensemble again', () => {
+  const cluster = new ScriptedCluster({ config: autocreate });
+  for (const member of cluster.members) member.java = behaveLikeJava;
+  write(cluster.start(), '/kept');
+  kill(cluster, 1, 2, 3);
+  for (const member of cluster.members) {
+    const { config } = member;
+    Object.assign(member, { java: null, config: { ...config, ensemble: null } }).start();
+    member.crash('kill');
+    member.config = config;
+  }
+  start(cluster, 1, 2, 3);
+  assert.deepEqual(served(cluster, '/kept'), [1, 2, 3]);
 });
 
 test('copies of a member that has run as a standalone server form an ensemble', () => {

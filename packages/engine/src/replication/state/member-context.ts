@@ -23,7 +23,6 @@ import {
   type HistoryIdentity,
   type HistoryRecord,
   identityOf,
-  readCurrentEpoch,
   StorageError,
 } from '../../storage/index.ts';
 import type { ReplicaState } from '../../transactions/replica-state.ts';
@@ -134,16 +133,12 @@ export class MemberContext {
   loadEpochs(): void {
     const { directories, history } = this.storage;
     assert(directories !== null, 'the directories are known after recovery');
-    const storedEpoch = readCurrentEpoch(this.disk, directories.snapshots);
+    if (history.record !== null) history.followEpochFile();
     this.epochs.load(directories.snapshots, asZxid(Math.max(0, this.state.lastProcessedZxid)));
     const { currentEpoch: epoch } = this.epochs;
     if (history.record === null || history.record.epoch >= epoch) return;
-    // Another program has run since. It may have cut these logs, and given new disks to the others,
-    // so that no quorum has the id any more.
-    const isOutdated = history.record.epoch < storedEpoch;
-    const change = isOutdated ? { isFinal: false, keepers: [], durableZxids: [], owner: null } : {};
     // The marks may be those of a history that a leader has replaced since.
-    history.update({ epoch, marks: [], ...change });
+    history.update({ epoch, marks: [] });
   }
 
   /**
