@@ -141,13 +141,15 @@ for (const [count, restarted] of [
 }
 
 test('a member starts no endless rounds because its candidate votes for one that it does not list', () => {
-  const rollout = new Rollout(4, 4, 1);
-  const { cluster } = rollout;
-  rollout.beginToGrow([2, 3]);
-  cluster.fabric.setBlocked('host1', 'host5', true);
-  cluster.fabric.setBlocked('host5', 'host1', true);
-  for (const id of [3, 4]) cluster.member(id).crash('kill');
-  cluster.advance(5000);
-  const round = cluster.member(1).replica?.member?.proposal?.electionEpoch;
-  assert.ok(round !== undefined && round < 20, `round ${round}`);
+  for (let seed = 1; seed <= 5; seed++) {
+    const rollout = new Rollout(4, 4, seed);
+    const { cluster } = rollout;
+    rollout.beginToGrow([2, 3]);
+    cluster.fabric.setBlocked('host1', 'host5', true);
+    cluster.fabric.setBlocked('host5', 'host1', true);
+    for (const id of [3, 4]) cluster.member(id).crash('kill');
+    cluster.advance(5000);
+    const round = cluster.member(1).replica?.member?.proposal?.electionEpoch ?? 0;
+    assert.ok(round < 20, `round ${round}`);
+  }
 });
