@@ -105,6 +105,11 @@ export class TransactionLog {
     return this.#forming.pendingBytes + this.#leaving.pendingBytes + this.#settling.pendingBytes;
   }
 
+  /** Time for which the disk has worked on the current operation, ms; 0 when there is none. */
+  get busyMs(): number {
+    return this.#step === 'idle' ? 0 : this.#clock.monotonicMs() - this.#stepStartMs;
+  }
+
   /** The zxid of the last appended record, durable or not. */
   get lastZxid(): Zxid {
     return this.#lastZxid;
