@@ -74,6 +74,11 @@ export class Database implements RecoveryState, SnapshotSource {
     this.#skippedZxid = zxid;
   };
 
+  /** The last transaction of each epoch that the recovery has replayed, except for the last one. */
+  get replayedEpochEnds(): readonly Zxid[] {
+    return this.#epochEnds;
+  }
+
   /** Whether the snapshot or the replay has covered a zxid. Valid right after a recovery. */
   hasRecovered(zxid: number): boolean {
     const reaches = (end: Zxid): boolean => end >= zxid && epochOf(end) === epochOf(asZxid(zxid));

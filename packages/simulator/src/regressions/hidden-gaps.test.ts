@@ -67,6 +67,20 @@ test('a lost log is noticed without a digest after it', () => {
   }
 });
 
+test('so is the log of an epoch that ZooKeeper has run, once Meerkat has served from it', () => {
+  const cluster = twoEpochs(['/second'], { config: { digestEnabled: false } });
+  removeIds(cluster);
+  start(cluster, 1, 2, 3);
+  cluster.member(3).crash('kill');
+  removeOldestLog(cluster.member(3));
+  start(cluster, 3);
+  assert.match(
+    cluster.notices.join('\n'),
+    /^3: history not trusted: .*0x100000002, but it is gone/m,
+  );
+  assert.deepEqual(served(cluster, '/first'), [1, 2, 3]);
+});
+
 test('the newest log is missed after an orderly stop', () => {
   const cluster = new ScriptedCluster({ config: autocreate }).start();
   cluster.member(1).crash('kill');

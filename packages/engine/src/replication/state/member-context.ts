@@ -153,7 +153,8 @@ export class MemberContext {
   /** Changes the record of the files, and notes how far they reach, so that a loss shows. */
   recordFiles(change: Partial<HistoryRecord>): void {
     const { history, openedZxid } = this.storage;
-    const all = [...(history.record?.durableZxids ?? []), openedZxid, this.durableZxid];
+    const known = [...(history.record?.durableZxids ?? []), ...this.database.replayedEpochEnds];
+    const all = [...known, openedZxid, this.durableZxid];
     const sorted = all.filter((zxid) => zxid > 0).sort((a, b) => a - b);
     const lastOfEpochs = [...new Map(sorted.map((zxid) => [epochOf(asZxid(zxid)), zxid])).values()];
     // Without syncs, it is normal that a power failure takes the end of the log.
