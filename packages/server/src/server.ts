@@ -24,6 +24,7 @@ import type { Log } from './logging/log.ts';
 import { logProxyHeader } from './logging/security-events.ts';
 import { Inquirer } from './members/inquirer.ts';
 import { InquiryDesk } from './members/inquiry-desk.ts';
+import { keepAddresses } from './members/member-addresses.ts';
 import { stepDown } from './members/step-down.ts';
 import { withDiskAdvice } from './messages/disk-advice.ts';
 import { logEnsemble } from './messages/ensemble-log.ts';
@@ -169,6 +170,9 @@ export class Server implements RunningServer {
       throw error;
     }
     this.#purge.start();
+    const { member, config } = this.replica;
+    if (member !== null)
+      keepAddresses(this.#clock, () => member.view.expectedServer(config.serverId).memberHosts);
     this.#placement.start();
     this.#admin?.monitor.start();
     this.#setUp(true);

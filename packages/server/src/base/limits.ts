@@ -87,6 +87,8 @@ export interface ServerLimits {
   readonly certificateCheckMs: number;
   /** Time limit for a DNS lookup, after which the last known addresses are used, ms. */
   readonly lookupTimeoutMs: number;
+  /** Interval at which the names of all members are looked up, also without a use, ms. */
+  readonly lookupIntervalMs: number;
   /** Maximum number of host names whose addresses are cached. */
   readonly hostNamesMax: number;
   /** SASL failures from one address within `saslDelayMs` after which its answers are delayed. */
@@ -213,7 +215,8 @@ export const serverLimits: ServerLimits = {
   ioExitTimeoutMs: 1000,
   peerTlsHandshakesPerAddressMax: 8,
   certificateCheckMs: 10_000,
-  lookupTimeoutMs: 500,
+  lookupTimeoutMs: 100,
+  lookupIntervalMs: 30_000,
   hostNamesMax: 1000,
   saslFailuresMax: 3,
   saslDelayMs: 1000,

@@ -7,6 +7,7 @@ import type {
   ListeningAddress,
 } from '../configuration/settings/server-config.ts';
 import type { Log } from '../logging/log.ts';
+import { hostNames } from '../ports/host-names.ts';
 
 /** Receives connections and errors. */
 export interface ListeningSocketEvents {
@@ -123,11 +124,12 @@ export class ListeningSocket implements TimerListener {
     };
     server.once('error', fail);
     const options = { port, backlog: backlog < 0 ? serverLimits.listenBacklog : backlog };
-    server.listen(host === null ? options : { ...options, host }, () => {
+    // Resolving a host name takes time, in which the socket can be closed or replaced.
+    const isWanted = (): boolean => !this.#isClosed && this.#server === server;
+    server.once('listening', () => {
       server.off('error', fail);
       server.on('error', (error) => this.#events.onAcceptError(error));
-      // Resolving a host name takes time, in which the socket can be closed or replaced.
-      if (this.#isClosed || this.#server !== server) return void server.close();
+      if (!isWanted()) return void server.close();
       const address = server.address();
       if (address !== null && typeof address === 'object') {
         this.#port = address.port;
@@ -135,6 +137,7 @@ export class ListeningSocket implements TimerListener {
       }
       onOpen();
     });
+    hostNames.listen(server, host === null ? options : { ...options, host }, isWanted);
   }
 }
 

@@ -1,7 +1,5 @@
-import type { LookupAddress } from 'node:dns';
-import { lookup } from 'node:dns/promises';
 import { connect, type Socket } from 'node:net';
-import { callbackify } from 'node:util';
+import { hostNames } from '../ports/host-names.ts';
 import { memberLimits } from './limits.ts';
 import type { Endpoint } from './member-places.ts';
 
@@ -25,7 +23,7 @@ export function askMember(
     bytesMax = memberLimits.memberAnswerBytesMax,
   }: Partial<AnswerLimits> = {},
 ): Promise<MemberAnswer | null> {
-  const socket = connect({ host, port, lookup: callbackify(sharedLookup), autoSelectFamily: true });
+  const socket = connect({ host, port, lookup: hostNames.lookup, autoSelectFamily: true });
   const from = { host, port };
   socket.on('connect', () => (from.host = socket.remoteAddress ?? host));
   return exchange(socket, request, { timeoutMs, bytesMax }).then(
@@ -72,18 +70,4 @@ async function exchange(socket: Socket, request: string, limits: AnswerLimits): 
 /** Whether a member has refused a word that is not in its `4lw.commands.whitelist`. */
 export function isRefusal(text: string): boolean {
   return /^\w{4} is not executed because/.test(text);
-}
-
-/** The running lookups by host: at most one for each member. */
-const lookups = new Map<string, Promise<LookupAddress[]>>();
-
-/**
- * Resolves a host once at a time. A lookup cannot be cancelled, so with a silent name server they
- * would pile up in front of those that an election needs.
- */
-function sharedLookup(host: string, _options: unknown): Promise<LookupAddress[]> {
-  const running =
-    lookups.get(host) ?? lookup(host, { all: true }).finally(() => lookups.delete(host));
-  lookups.set(host, running);
-  return running;
 }

@@ -45,3 +45,18 @@ test('there is one lookup of a name at a time, and a slow one returns the last a
   assert.equal(await ask(names), '10.0.0.1');
   assert.equal(pending.length, 1);
 });
+
+test('a lookup that is overdue already delays no further use of its name', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const now = t.mock.method(performance, 'now', () => 0);
+  const pending: Parameters<Resolver>[1][] = [];
+  const names = new HostNames((_host, done) => pending.push(done), 100);
+  names.refresh(['zk1', '10.0.0.9']);
+  pending.shift()?.(null, [first]);
+  names.refresh(['zk1']);
+  now.mock.mockImplementation(() => 100);
+  const answer = ask(names);
+  t.mock.timers.tick(1);
+  assert.equal(await answer, '10.0.0.1');
+  assert.equal(pending.length, 1);
+});

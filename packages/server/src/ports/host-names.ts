@@ -1,5 +1,5 @@
-import { type LookupAddress, lookup } from 'node:dns';
-import type { LookupFunction } from 'node:net';
+import dns, { type LookupAddress } from 'node:dns';
+import { isIP, type ListenOptions, type LookupFunction, type Server } from 'node:net';
 import { serverLimits } from '../base/limits.ts';
 
 /** Looks up all addresses of a host. */
@@ -12,14 +12,18 @@ export type Resolver = (
 interface CachedName {
   addresses: readonly LookupAddress[] | null;
   /** Callbacks that wait for the current lookup. */
-  waiting: ((error: NodeJS.ErrnoException | null) => void)[];
+  readonly waiting: Set<(error: NodeJS.ErrnoException | null) => void>;
+  /** The start of the current lookup, ms; null if there is none. */
+  askedMs: number | null;
 }
 
 /**
- * Resolves the names of other members for each connection, so that the address of a member can
+ * Resolves the names of members for each use, so that the address of a member can
  * change. While DNS fails or does not answer, the last known addresses are used, as in ZooKeeper
- * (`QuorumServer.recreateSocketAddresses`). There is only one lookup per name at a time, because
- * the system runs only a few in parallel.
+ * (`QuorumServer.recreateSocketAddresses`).
+ *
+ * A lookup cannot be cancelled, so there is only one per name at a time. Lookups run in the thread
+ * pool that writes the log, but libuv gives them at most half of its threads.
  */
 export class HostNames {
   readonly #resolve: Resolver;
@@ -35,10 +39,8 @@ export class HostNames {
   /** The option `lookup` of `net.connect`. */
   readonly lookup: LookupFunction = (host, options, callback) => {
     const name = this.#cacheEntry(host);
-    let isAnswered = false;
     const answer = (error: NodeJS.ErrnoException | null): void => {
-      if (isAnswered) return;
-      isAnswered = true;
+      name.waiting.delete(answer);
       clearTimeout(timer);
       const all = name.addresses ?? [];
       const [first] = all;
@@ -46,15 +48,43 @@ export class HostNames {
       else if (options.all === true) callback(null, [...all]);
       else callback(null, first.address, first.family);
     };
-    const timer = name.addresses === null ? undefined : setTimeout(answer, this.#waitMs, null);
-    name.waiting.push(answer);
-    if (name.waiting.length === 1) this.#start(host, name);
+    // The limit is that of the lookup: an election uses a name several times in a row.
+    const usedMs = name.askedMs === null ? 0 : performance.now() - name.askedMs;
+    const leftMs = Math.max(0, this.#waitMs - usedMs);
+    const timer = name.addresses === null ? undefined : setTimeout(answer, leftMs, null);
+    name.waiting.add(answer);
+    this.#start(host, name);
   };
 
+  /** Looks up names ahead of their use, so that they have addresses when DNS fails later. */
+  refresh(hosts: readonly string[]): void {
+    for (const host of hosts) if (isName(host)) this.#start(host, this.#cacheEntry(host));
+  }
+
+  /**
+   * Like `server.listen`, which has no option `lookup`.
+   *
+   * @param isWanted asked after a lookup, during which the server may have been closed
+   */
+  listen(server: Server, options: ListenOptions, isWanted: () => boolean): void {
+    const { host = '' } = options;
+    if (!isName(host)) return void server.listen(options);
+    this.lookup(host, { all: true }, (error, found) => {
+      if (!isWanted()) return;
+      if (error !== null) return void server.emit('error', error);
+      // As in Node: a link-local address cannot be used without its interface.
+      const all = (found as LookupAddress[]).map(({ address }) => address);
+      server.listen({ ...options, host: all.find((each) => !/^fe[89ab].:/i.test(each)) ?? all[0] });
+    });
+  }
+
   #start(host: string, name: CachedName): void {
+    if (name.askedMs !== null) return;
+    name.askedMs = performance.now();
     this.#resolve(host, (error, addresses) => {
       if (error === null && addresses.length > 0) name.addresses = addresses;
-      for (const answer of name.waiting.splice(0)) answer(error);
+      name.askedMs = null;
+      for (const answer of [...name.waiting]) answer(error);
     });
   }
 
@@ -65,14 +95,21 @@ export class HostNames {
       const [oldest] = this.#names.keys();
       if (oldest !== undefined) this.#names.delete(oldest);
     }
-    const name: CachedName = { addresses: null, waiting: [] };
+    const name: CachedName = { addresses: null, waiting: new Set(), askedMs: null };
     this.#names.set(host, name);
     return name;
   }
 }
 
+/** The names of this thread. All uses share their last addresses. */
+export const hostNames: HostNames = new HostNames();
+
+function isName(host: string): boolean {
+  return host !== '' && isIP(host) === 0;
+}
+
 function resolveAll(host: string, done: Parameters<Resolver>[1]): void {
-  lookup(host, { all: true }, (error, addresses) => done(error, addresses ?? []));
+  dns.lookup(host, { all: true }, (error, addresses) => done(error, addresses ?? []));
 }
 
 function notFound(host: string): NodeJS.ErrnoException {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { EventEmitter, once } from 'node:events';
 import test from 'node:test';
 import type { NetworkAddress, PeerListenerEvents, PeerStreamEvents } from '@meerkat/engine';
+import { mockNameServer } from '../testing/name-server.ts';
 import { NodePeerNetwork } from './node-peer-network.ts';
 import type { PeerSecurity } from './peer-security.ts';
 
@@ -177,4 +178,38 @@ test('failures to connect and to listen are reported with the system error code'
   dialler.order((network) => network.destroy(late));
   const [gone] = (await once(dialler, 'closed')) as [number, string];
   assert.equal(gone, late);
+});
+
+for (const state of ['failing', 'silent'] as const) {
+  test(`a member listens on the last address of its name while DNS is ${state}`, async (t) => {
+    const dns = mockNameServer(t);
+    const member = new Process();
+    t.after(() => member.network.destroyAll());
+    const listen = (): Promise<unknown> => {
+      member.order((network) => network.listen({ host: `${state}.test`, port: 0 }, member));
+      return Promise.race([once(member, 'listening'), once(member, 'failed')]).then(
+        (all) => all[1],
+      );
+    };
+    dns.state = 'failing';
+    assert.equal(await listen(), 'EAI_AGAIN');
+    dns.state = 'up';
+    assert.equal(typeof (await listen()), 'number');
+    dns.state = state;
+    assert.equal(typeof (await listen()), 'number');
+  });
+}
+
+test('a member that has only been accepted can be dialled by its name while DNS fails', async (t) => {
+  const dns = mockNameServer(t);
+  const { dialler, out, acceptor, address } = await connected();
+  t.after(() => {
+    for (const { network } of [dialler, acceptor]) network.destroyAll();
+  });
+  dialler.network.checkPeer(out, { id: 2, hosts: ['accepted.test'], memberHosts: [] });
+  dns.state = 'failing';
+  await Promise.resolve();
+  dialler.network.dial({ host: 'accepted.test', port: address.port }, 5000, dialler);
+  const events = ['opened', 'closed'].map((event) => once(dialler, event).then(() => event));
+  assert.equal(await Promise.race(events), 'opened');
 });

@@ -15,7 +15,7 @@ import { serverLimits } from '../base/limits.ts';
 import { hasProxyHeader } from '../base/proxy-header.ts';
 import { shareReadBuffer, startReading } from '../runtime/static-buffer-socket.ts';
 import { writeAtOnce } from '../runtime/write-at-once.ts';
-import { HostNames } from './host-names.ts';
+import { hostNames } from './host-names.ts';
 import type { AuthenticatedPeer, PeerSecurity } from './peer-security.ts';
 
 /** Streams between members over TCP, with TLS and SASL if they are configured. */
@@ -29,7 +29,6 @@ export class NodePeerNetwork implements PeerNetwork {
   readonly #keepAlive: boolean;
   readonly #onEvent: () => void;
   readonly #security: PeerSecurity | null;
-  readonly #names = new HostNames();
   #lastId = 0;
 
   /**
@@ -85,7 +84,8 @@ export class NodePeerNetwork implements PeerNetwork {
       this.#onEvent();
       events.onPeerListenFailed(id, errorCodeOf(error));
     });
-    server.listen({ host: address.host, port: address.port });
+    const { host, port } = address;
+    hostNames.listen(server, { host, port }, () => this.#listeners.has(id));
     return id;
   }
 
@@ -96,7 +96,7 @@ export class NodePeerNetwork implements PeerNetwork {
 
   dial(target: DialTarget, timeoutMs: number, events: PeerStreamEvents): PeerStreamId {
     const { host, port, hello } = target;
-    const { lookup } = this.#names;
+    const { lookup } = hostNames;
     const socket = connect({ host, port, lookup, noDelay: true, keepAlive: this.#keepAlive });
     const stream = this.#add(socket);
     stream.events = events;
@@ -120,6 +120,8 @@ export class NodePeerNetwork implements PeerNetwork {
     if (stream === undefined) return 'its connection is closed';
     const refusal = stream.peer?.checkClaim(expected) ?? null;
     stream.isLink = refusal === null;
+    // A member that connects may be new or have moved, and may not be dialled before it leads.
+    if (stream.isLink) hostNames.refresh(expected.hosts);
     return refusal;
   }
 
