@@ -1,6 +1,7 @@
 import { resolve as resolvePath } from 'node:path';
 import { AuthorTracker, type DiskError, Replica, type ReplicaEvents } from '@meerkat/engine';
 import { AdminServer } from './admin/admin-server.ts';
+import { httpPorts } from './admin/http-ports.ts';
 import { LastEvents } from './admin/sampling/last-events.ts';
 import type { AuditLog } from './audit/audit-log.ts';
 import { publicName } from './base/public-name.ts';
@@ -18,6 +19,7 @@ import { ReplicaView } from './four-letter-words/replica-view.ts';
 import type { WordContext } from './four-letter-words/word-context.ts';
 import { AuthorLog } from './history/author-log.ts';
 import { ClientListener } from './listener/client-listener.ts';
+import { descriptorBudget } from './listener/descriptors.ts';
 import { NodeNetwork } from './listener/node-network.ts';
 import type { Security } from './load-security.ts';
 import type { Log } from './logging/log.ts';
@@ -102,7 +104,9 @@ export class Server implements RunningServer {
     this.#network = this.#createNetwork();
     this.#tls = this.#createClientTls();
     const [network, clock] = [this.#network, this.#clock];
-    const listener = new ClientListener(config.listener, network, clock, log, this.#tls);
+    const others = Math.max(0, (config.replica.ensemble?.members.members.size ?? 0) - 1);
+    const { clients, perHttpPort } = descriptorBudget(httpPorts(config).length, others);
+    const listener = new ClientListener(config.listener, network, clock, log, this.#tls, clients);
     this.#listener = listener;
     this.#placement = createPlacement(config.listener.ioThreads, { network, listener, clock, log });
     this.#peers = new NodePeerNetwork(
@@ -130,6 +134,7 @@ export class Server implements RunningServer {
       events: this.#events,
       listener: this.#listener,
       network: this.#network,
+      portDescriptors: perHttpPort,
       clock: this.#clock,
       endTurn: () => this.#turn.scheduleEnd(),
       stopServing: () => this.#stopServing(),

@@ -190,6 +190,7 @@ export class AdminServer {
     return {
       ...admin.options,
       ports: this.#ports,
+      portDescriptors: this.#context.portDescriptors,
       version: fullVersion(),
       serverId: replica.serverId,
       dataDir: replica.dataDir,

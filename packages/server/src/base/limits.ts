@@ -6,8 +6,14 @@ export interface ServerLimits {
   readonly closeTimeoutMs: number;
   /** The same for all connections of a server that stops, ms. */
   readonly lastRepliesTimeoutMs: number;
-  /** File descriptors that clients cannot use: for logs, snapshots and operators. */
+  /** File descriptors that no connection can use: for logs, snapshots and Node itself. */
   readonly reservedDescriptors: number;
+  /** File descriptors for the links and inquiries to and from each other member. */
+  readonly memberDescriptors: number;
+  /** File descriptors for each port of the admin thread. */
+  readonly httpPortDescriptors: number;
+  /** The fraction of all descriptors that members get at most, and also all ports for HTTP. */
+  readonly descriptorShareMax: number;
   /**
    * The default of `clientPortListenBacklog`. After a change of leader all clients connect at once,
    * and one that finds the backlog full retries only after 1, 3 and 7 seconds.
@@ -180,6 +186,9 @@ export const serverLimits: ServerLimits = {
   closeTimeoutMs: 5000,
   lastRepliesTimeoutMs: 1000,
   reservedDescriptors: 64,
+  memberDescriptors: 28,
+  httpPortDescriptors: 1536,
+  descriptorShareMax: 1 / 8,
   listenBacklog: 4096,
   tlsHelloBytesMax: 17 * 1024,
   tlsQueueLengthMax: 10_000,

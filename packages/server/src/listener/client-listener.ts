@@ -2,7 +2,6 @@ import type { Socket } from 'node:net';
 import type { Clock } from '@meerkat/engine';
 import { assert } from '@meerkat/protocol';
 import type { ClientStream } from '../base/client-stream.ts';
-import { serverLimits } from '../base/limits.ts';
 import type {
   ListeningAddress,
   PortKind,
@@ -13,7 +12,6 @@ import { logRefusal } from '../logging/security-events.ts';
 import { Fallbacks } from '../runtime/fallbacks.ts';
 import { adoptSocket } from '../runtime/static-buffer-socket.ts';
 import type { ClientConnection, ClientPeer } from './client-connection.ts';
-import { descriptorsMax } from './descriptors.ts';
 import type { ListenerCounters } from './listener-counters.ts';
 import { ListeningSocket } from './listening-socket.ts';
 import { NegotiatingStream } from './negotiating-stream.ts';
@@ -60,13 +58,17 @@ export class ClientListener {
     handshakeTimeouts: 0,
   };
 
-  /** @param network takes over accepted sockets; its `onClosed` must call `onClosed` here */
+  /**
+   * @param network takes over accepted sockets; its `onClosed` must call `onClosed` here
+   * @param descriptors the number that clients and their I/O threads may use
+   */
   constructor(
     config: ListenerConfig,
     network: NodeNetwork,
     clock: Clock,
     log: Log,
     tls: TlsLayer | null,
+    descriptors: number = Number.POSITIVE_INFINITY,
   ) {
     this.#tls = tls;
     this.#config = config;
@@ -74,8 +76,7 @@ export class ClientListener {
     this.#log = log;
     this.#fallbacks = new Fallbacks(log);
     if (tls !== null) this.#fallbacks.checkTls();
-    const reserved = serverLimits.reservedDescriptors + (tls?.descriptors ?? 0);
-    this.#connectionsMax = Math.max(1, descriptorsMax() - reserved);
+    this.#connectionsMax = Math.max(1, descriptors - (tls?.descriptors ?? 0));
     const socketFor = (kind: PortKind): ListeningSocket =>
       new ListeningSocket(config, clock, log, {
         onConnection: (socket) => this.#onConnection(socket, kind),

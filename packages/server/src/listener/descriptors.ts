@@ -1,4 +1,28 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { serverLimits } from '../base/limits.ts';
+
+/** The descriptors that each kind of connection may use. The rest is left for files. */
+export interface DescriptorBudget {
+  /** Includes the I/O threads. */
+  readonly clients: number;
+  readonly perHttpPort: number;
+}
+
+/** Divides the descriptors of the process, so that no kind of connection takes those of the log. */
+export function descriptorBudget(
+  httpPorts: number,
+  otherMembers: number,
+  max: number = descriptorsMax(),
+): DescriptorBudget {
+  const { reservedDescriptors, memberDescriptors, httpPortDescriptors } = serverLimits;
+  const share = Math.floor(max * serverLimits.descriptorShareMax);
+  const members = Math.min(share, otherMembers * memberDescriptors);
+  const http = Math.min(share, httpPorts * httpPortDescriptors);
+  return {
+    clients: max - reservedDescriptors - members - http,
+    perHttpPort: Math.floor(http / Math.max(1, httpPorts)),
+  };
+}
 
 /** Maximum number of open files and sockets of this process; Infinity if unknown. */
 export function descriptorsMax(): number {

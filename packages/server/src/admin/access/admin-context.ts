@@ -39,6 +39,8 @@ export interface ServerParts {
   readonly events: LastEvents;
   readonly listener: ClientListener;
   readonly network: NodeNetwork;
+  /** Number of file descriptors that the connections of each HTTP port may use. */
+  readonly portDescriptors: number;
   /** Its timers end with the server. */
   readonly clock: Clock;
   readonly log: Log;

@@ -6,7 +6,7 @@ export const adminLimits = {
   heapFramesMax: 128,
   /** Size of its part for new objects. */
   youngHeapMegabytesMax: 6,
-  /** Number of open connections of a port. Further ones are answered with 429. */
+  /** Number of open connections of a port, if it has the descriptors. Further ones get 429. */
   connectionsMax: 256,
   /** The same for one address. */
   addressConnectionsMax: 32,

@@ -30,7 +30,7 @@ export class HttpListener {
   readonly #admin: Admin;
   readonly #route: http.RequestListener;
   readonly #rules: RequestRules;
-  readonly #limits = new ConnectionLimits();
+  readonly #limits: ConnectionLimits;
   readonly #connections = new WeakMap<object, Connection>();
   /** It does not listen itself, because a port can have both plain and encrypted connections. */
   readonly #http: http.Server;
@@ -40,6 +40,7 @@ export class HttpListener {
     this.#port = port;
     this.#admin = admin;
     this.#route = route;
+    this.#limits = new ConnectionLimits(admin.settings.portDescriptors);
     this.#rules = new RequestRules(port.kind, admin.settings);
     admin.main.on('memberHosts', (hosts) => this.#rules.setMemberHosts(hosts));
     const { idleTimeoutMs } = admin.settings;
@@ -132,7 +133,7 @@ export class HttpListener {
     // Probes are exempt from the limits: otherwise a flood would get the server restarted.
     const answer = this.#port.kind === 'admin' ? probe(request, health) : null;
     if (answer !== null) return sendJson(response, answer.status, answer.body);
-    if (!connection.isAdmitted) return sendError(response, tooManyConnections());
+    if (!connection.isAdmitted) return sendError(response, tooManyConnections(this.#limits));
     const visitor = recordVisitor(request, connection, settings.usesForwardedFor);
     const addresses = [connection.address, visitor.address];
     const refusal = this.#rules.check(request, addresses, connection.ids.length > 0);
@@ -146,8 +147,8 @@ interface Connection extends Visitor {
   unanswered: number;
 }
 
-function tooManyConnections(): ApiError {
-  const { connectionsMax, addressConnectionsMax } = adminLimits;
+function tooManyConnections({ connectionsMax }: ConnectionLimits): ApiError {
+  const { addressConnectionsMax } = adminLimits;
   return new ApiError(
     'THROTTLEDOP',
     `There are too many connections. The limits are ${connectionsMax}, and ${addressConnectionsMax} from one address.`,
