@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
-import { type Disk, type DiskDone, defaultReplicaConfig } from '@meerkat/engine';
+import { type Disk, type DiskDone, defaultReplicaConfig, type Replica } from '@meerkat/engine';
 import { silentLog } from './logging/log.ts';
 import { NodeDisk } from './ports/node-disk.ts';
 import { PurgeTask } from './purge-task.ts';
@@ -14,6 +14,8 @@ const snapshotBytes = Buffer.from(
   '5a4b534e00000002ffffffffffffffff0000000000000000000000012f',
   'hex',
 );
+
+const replica = { log: null } as Replica;
 
 /** A disk whose deletions a test can wait for. */
 class WatchedDisk extends NodeDisk implements Disk {
@@ -50,7 +52,7 @@ test('a purge at the start and at every interval keeps the newest snapshots and 
   const disk = new WatchedDisk();
   const config = { ...defaultReplicaConfig.snapshot, purgeIntervalMs: 3_600_000 };
   const directories = { snapshots: directory, logs: directory, dataDir: '', dataLogDir: '' };
-  const task = new PurgeTask({ clock, disk }, config, directories, silentLog);
+  const task = new PurgeTask({ clock, disk, replica }, config, directories, silentLog);
   task.start();
   await disk.untilRemoved(3);
   const kept = ['log.3', 'log.4', 'log.5', 'log.6', 'snapshot.3', 'snapshot.4', 'snapshot.5'];
@@ -66,7 +68,33 @@ test('a purge at the start and at every interval keeps the newest snapshots and 
 test('without a purge interval no file is deleted', () => {
   const clock = new ManualClock();
   const directories = { snapshots: '', logs: '', dataDir: '', dataLogDir: '' };
-  const ports = { clock, disk: new NodeDisk() };
+  const ports = { clock, disk: new NodeDisk(), replica };
   new PurgeTask(ports, defaultReplicaConfig.snapshot, directories, silentLog).start();
   assert.equal(clock.timerCount, 0);
+});
+
+test('a growing log on a volume with little space starts a purge before its interval', async (t) => {
+  const directory = temporaryDirectory(t);
+  const clock = new ManualClock();
+  const disk = new WatchedDisk();
+  disk.freeBytes = () => 1;
+  const config = { ...defaultReplicaConfig.snapshot, purgeIntervalMs: 3_600_000 };
+  const directories = { snapshots: directory, logs: directory, dataDir: '', dataLogDir: '' };
+  const log = { path: '', fileBytes: 0, lastZxid: 0 };
+  const busy = { log, isWritingSnapshot: true } as Replica;
+  new PurgeTask({ clock, disk, replica: busy }, config, directories, silentLog).start();
+  for (const zxid of [1, 2, 3, 4]) {
+    writeFileSync(
+      join(directory, `snapshot.${zxid}`),
+      Buffer.concat([
+        snapshotBytes.subarray(0, 16),
+        Buffer.alloc(8192, 1),
+        snapshotBytes.subarray(16),
+      ]),
+    );
+  }
+  log.fileBytes = 100;
+  clock.advance(1000);
+  await disk.untilRemoved(1);
+  assert.deepEqual(readdirSync(directory).sort(), ['snapshot.2', 'snapshot.3', 'snapshot.4']);
 });

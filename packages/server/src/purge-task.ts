@@ -4,25 +4,29 @@ import {
   type Disk,
   type DiskError,
   Purge,
+  type Replica,
   type SnapshotConfig,
   type TimerListener,
 } from '@meerkat/engine';
 import { purgeHistory } from './history/purge-history.ts';
 import type { Log } from './logging/log.ts';
+import { dataVolumes } from './ports/data-volumes.ts';
+import { SpaceKeeper } from './space-keeper.ts';
 
 /**
  * Deletes old snapshots and logs, with their authors and indexes, at the start and then every
- * `autopurge.purgeInterval` (`DatadirCleanupManager.java`).
+ * `autopurge.purgeInterval` (`DatadirCleanupManager.java`), and earlier when space gets short.
  */
 export class PurgeTask implements TimerListener {
   readonly #clock: Clock;
   readonly #config: SnapshotConfig;
   readonly #directories: DataDirectories;
   readonly #purge: Purge;
+  readonly #space: SpaceKeeper;
   #timer = 0;
 
   constructor(
-    ports: { readonly clock: Clock; readonly disk: Disk },
+    ports: { readonly clock: Clock; readonly disk: Disk; readonly replica: Replica },
     config: SnapshotConfig,
     directories: DataDirectories,
     log: Log,
@@ -41,11 +45,26 @@ export class PurgeTask implements TimerListener {
         log.warn('an old file could not be deleted', { path, error: error.message });
       },
     });
+    const { clock, disk, replica } = ports;
+    this.#space = new SpaceKeeper({
+      clock,
+      log,
+      replica,
+      retainCount: config.retainCount,
+      snapshotBytes: () => {
+        const { approximateDataBytes, znodes } = replica.state.tree;
+        return approximateDataBytes + znodes.count * znodeRecordBytes;
+      },
+      measure: () => dataVolumes(disk, directories),
+      purge: (count) => this.#purge.start(directories.snapshots, directories.logs, count),
+    });
   }
 
   /** Does nothing when `autopurge.purgeInterval` is 0. */
   start(): void {
-    if (this.#config.purgeIntervalMs > 0) this.onTimer();
+    if (this.#config.purgeIntervalMs <= 0) return;
+    this.onTimer();
+    this.#space.onTimer();
   }
 
   onTimer(): void {
@@ -58,5 +77,9 @@ export class PurgeTask implements TimerListener {
 
   close(): void {
     this.#clock.cancelTimer(this.#timer);
+    this.#space.close();
   }
 }
+
+/** Size of a znode in a snapshot without its path and data: two lengths, the ACL and the stat. */
+const znodeRecordBytes = 76;

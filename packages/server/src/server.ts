@@ -163,7 +163,7 @@ export class Server implements RunningServer {
       this.#hasStarted = true;
       const report = this.replica.start();
       this.#purge = new PurgeTask(
-        { clock: this.#clock, disk: this.#disk },
+        { clock: this.#clock, disk: this.#disk, replica: this.replica },
         this.#config.replica.snapshot,
         report.directories,
         this.#log,

@@ -172,6 +172,16 @@ export interface ServerLimits {
   readonly authorBatchMs: number;
   /** Length of their unwritten lines, characters. Further lines are dropped. */
   readonly authorCharactersMax: number;
+  /** Interval at which autopurge looks at the growth of the log, ms. */
+  readonly spaceCheckMs: number;
+  /** The fraction of the free space by which the log grows until the space is measured again. */
+  readonly spaceGrowthShare: number;
+  /** Time after which any growth is enough for that, because others also fill a volume, ms. */
+  readonly spaceAgeMsMax: number;
+  /** Size of the logs after a snapshot below which short space causes no further one, bytes. */
+  readonly earlySnapshotLogBytesMin: number;
+  /** The fraction of the snapshots that one early purge keeps. */
+  readonly earlyPurgeKeptShare: number;
   /** Time limit for a server to answer whether it holds the lock of a data directory, ms. */
   readonly lockReplyTimeoutMs: number;
   /** Interval at which a lock is touched, so that other machines notice it, ms. */
@@ -265,6 +275,11 @@ export const serverLimits: ServerLimits = {
   auditCloseTimeoutMs: 5000,
   authorBatchMs: 20,
   authorCharactersMax: 8 * 1024 * 1024,
+  spaceCheckMs: 100,
+  spaceGrowthShare: 1 / 64,
+  spaceAgeMsMax: 10_000,
+  earlySnapshotLogBytesMin: 1024 * 1024,
+  earlyPurgeKeptShare: 0.75,
   lockReplyTimeoutMs: 5000,
   lockHeartbeatMs: 2000,
   lockStaleMs: 10_000,
