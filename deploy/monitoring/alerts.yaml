@@ -65,6 +65,12 @@ groups:
         annotations:
           summary: "server.{{ $labels.member }} acknowledges no writes. Check its disk and its network."
 
+      - alert: MeerkatDiskHangs
+        expr: meerkat_sync_overdue_seconds > 10
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} waits for a sync, and logs no writes. Check its disk."
+
       - alert: MeerkatSlowDisk
         expr: fsynctime{quantile="0.99"} > 100
         for: 5m

@@ -40,6 +40,7 @@ import { Reconfiguration } from './reconfiguration.ts';
 import type { RunningServer } from './running-server.ts';
 import type { MemberSecurity } from './security/members/member-security.ts';
 import { loadedCertificates } from './security/tls/tls-endpoint.ts';
+import { SyncWatch } from './sync-watch.ts';
 import { createPlacement } from './threads/placement/create-placement.ts';
 import type { Placement } from './threads/placement/placement.ts';
 import { ClientTls } from './threads/tls/client-tls.ts';
@@ -54,7 +55,10 @@ export class Server implements RunningServer {
   readonly #authors: AuthorLog | null;
   readonly #locks: readonly DataDirectoryLock[];
   readonly #clock = new NodeClock();
-  readonly #disk = new NodeDisk((bytes) => this.#admin?.health.onRead(bytes));
+  readonly #disk = new NodeDisk(
+    (bytes) => this.#admin?.health.onRead(bytes),
+    (isBlocked) => this.#admin?.health.onDiskCall(isBlocked),
+  );
   readonly #events = new LastEvents(this.#clock);
   readonly #random = new NodeRandom();
   readonly #turn = new Turn(() => this.replica.onTurnEnd());
@@ -67,6 +71,7 @@ export class Server implements RunningServer {
   readonly #view: ReplicaView;
   readonly #words: FourLetterWords;
   readonly #admin: AdminServer | null;
+  readonly #syncs: SyncWatch;
   #purge: PurgeTask | null = null;
   #hasStarted = false;
   #isDirectoryLost = false;
@@ -115,6 +120,8 @@ export class Server implements RunningServer {
       security.members,
     );
     this.replica = this.#createReplica();
+    const warningMs = config.replica.txnLog.fsyncWarningThresholdMs;
+    this.#syncs = new SyncWatch(clock, log, () => this.replica.log?.busyMs ?? 0, warningMs);
     this.#view = new ReplicaView(this.replica, this.#clock, backups);
     const words = this.#createWordContext();
     this.#words = new FourLetterWords(words, log);
@@ -175,6 +182,7 @@ export class Server implements RunningServer {
       throw error;
     }
     this.#purge.start();
+    this.#syncs.onTimer();
     const { member, config } = this.replica;
     if (member !== null)
       keepAddresses(this.#clock, () => member.view.expectedServer(config.serverId).memberHosts);
@@ -290,7 +298,9 @@ export class Server implements RunningServer {
         ...(this.#security.clientSasl?.metrics ?? []),
         ...(this.#audit?.metrics() ?? []),
         ...memberMetrics(this.#config, this.#peers, this.#security.members),
+        ['meerkat_sync_overdue_seconds', this.#syncs.overdueMs / 1000],
       ],
+      syncOverdueMs: () => this.#syncs.overdueMs,
       figures: () => this.#admin?.monitor.figures() ?? [],
       securitySettings: () => loadedCertificates(this.#security.tlsEndpoints),
       connections: () => this.#network.connections,

@@ -77,6 +77,9 @@ export const ClusterMember = Type.Object({
   busyRatio: measured('The share of the time in which the main thread works, 0 to 1'),
   stop: StopAdvice,
   slow: nullable(Slowness),
+  syncOverdueMs: Type.Optional(
+    Type.Number({ description: 'The duration of a sync that is overdue and has not ended' }),
+  ),
 });
 export type ClusterMember = Static<typeof ClusterMember>;
 

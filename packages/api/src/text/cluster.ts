@@ -8,7 +8,7 @@ import type {
   LeaderChange,
 } from '../schemas/cluster.ts';
 import type { Language } from './language.ts';
-import { isServing, memberHint, namesText, slowText } from './members.ts';
+import { isServing, memberHint, namesText, overdueText, slowText } from './members.ts';
 import { bytesText, countText, latencyText } from './quantities.ts';
 import { counted, elapsedText, paragraph } from './wording.ts';
 
@@ -19,8 +19,30 @@ export function healthText(
   cluster: Ensemble,
   language: Language,
 ): { headline: string; detail: string } {
-  const [headline = '', ...details] = healthSentences(cluster, language);
+  const [headline = '', ...details] = withDisks(
+    cluster,
+    healthSentences(cluster, language),
+    language,
+  );
   return { headline, detail: paragraph(details, language) };
+}
+
+/** Adds the members that wait for their disks. Only a missing leader is more urgent. */
+function withDisks(
+  { health, members }: Ensemble,
+  sentences: string[],
+  language: Language,
+): string[] {
+  const disks = members.flatMap((member) => overdueText(member, language)?.sentence ?? []);
+  if (disks.length === 0) return sentences;
+  disks.push(
+    {
+      en: 'A server logs no writes while it waits: check its disk.',
+      zh: '服务器在等待期间无法记录写入，请检查其磁盘。',
+    }[language],
+  );
+  if (health.state === 'notServing') return disks;
+  return sentences.toSpliced(health.state === 'noLeader' ? 1 : 0, 0, ...disks);
 }
 
 function healthSentences(cluster: Ensemble, language: Language): string[] {

@@ -1,6 +1,7 @@
 import type { ClusterMember, MemberState, Slowness, StopAdvice } from '../schemas/members.ts';
 import type { Language } from './language.ts';
 import { countText, latencyText } from './quantities.ts';
+import { elapsedText } from './wording.ts';
 
 /** An answer about a member, for a cell of a table and in full. */
 export interface MemberAnswer {
@@ -56,6 +57,22 @@ function chineseStopTexts(name: string, missing: string): StopTexts {
       `${no}：无法从此处确认 ${missing} 的状态。如果领导者运行 Meerkat，请向它查询；否则请运行 meerkat doctor。`,
     ],
   };
+}
+
+/** Says for how long a member has waited for its disk; null if no sync is overdue. */
+export function overdueText(
+  { name, syncOverdueMs }: Pick<ClusterMember, 'name' | 'syncOverdueMs'>,
+  language: Language,
+): MemberAnswer | null {
+  if (syncOverdueMs === undefined) return null;
+  const time = elapsedText(syncOverdueMs, language);
+  return {
+    en: {
+      short: `disk hangs for ${time}`,
+      sentence: `${name} has waited for its disk for ${time}.`,
+    },
+    zh: { short: `磁盘已挂起 ${time}`, sentence: `${name} 已等待磁盘 ${time}。` },
+  }[language];
 }
 
 /** Says how slow a member is, and why; null if it is not slow. */

@@ -1,5 +1,5 @@
 import type { Cluster, ClusterMember } from '@meerkat/api';
-import { memberHint, slowText, stopText } from '@meerkat/api/text';
+import { memberHint, overdueText, slowText, stopText } from '@meerkat/api/text';
 import { navigate, route, setParameters } from '../base/navigation.ts';
 import { linkTo } from '../base/route.ts';
 import { useShortcuts } from '../base/shortcuts.ts';
@@ -26,7 +26,10 @@ export function MemberScreen({ cluster }: { cluster: Cluster }) {
   useShortcuts({ Escape: () => navigate(linkTo('overview')) });
   if (member === undefined)
     return <Empty icon="member" title={t('The ensemble has no member {id}.', { id })} />;
-  const problem = memberHint(member, language.value) ?? slowText(member, language.value)?.sentence;
+  const problem =
+    overdueText(member, language.value)?.sentence ??
+    memberHint(member, language.value) ??
+    slowText(member, language.value)?.sentence;
   const hasOthers = members.length > 1;
   return (
     <div class="screen">

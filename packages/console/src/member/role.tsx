@@ -21,7 +21,7 @@ export function Role({ member }: { member: ClusterMember }) {
 }
 
 /** How much attention a member needs. */
-export function toneOf({ state, slow }: ClusterMember): Tone {
-  if (state === 'unreachable') return 'critical';
+export function toneOf({ state, slow, syncOverdueMs }: ClusterMember): Tone {
+  if (state === 'unreachable' || syncOverdueMs !== undefined) return 'critical';
   return isServing(state) && slow === null ? 'ok' : 'warning';
 }

@@ -1,5 +1,5 @@
 import type { ClusterMember } from '@meerkat/api';
-import { slowText, stopText } from '@meerkat/api/text';
+import { overdueText, slowText, stopText } from '@meerkat/api/text';
 import { linkTo } from '../base/route.ts';
 import { formatLatency, formatNumber, unknown } from '../language/format.ts';
 import { language, t } from '../language/translate.ts';
@@ -47,13 +47,15 @@ function name({ id, address, host, self }: ClusterMember) {
 }
 
 function role(member: ClusterMember) {
-  const slow = slowText(member, language.value);
+  const overdue = overdueText(member, language.value);
+  const problem = overdue ?? slowText(member, language.value);
+  const tone = overdue ? 'critical' : 'warning';
   return (
     <div class="controls">
       <Role member={member} />
-      {slow && (
-        <Badge tone="warning" icon="warning">
-          {slow.short}
+      {problem && (
+        <Badge tone={tone} icon={tone}>
+          {problem.short}
         </Badge>
       )}
     </div>

@@ -109,6 +109,7 @@ export class AdminServer {
 
   #beat(): void {
     this.health.beat(this.#state());
+    this.health.syncOverdueMs = this.#context.words.syncOverdueMs?.() ?? 0;
     this.health.waitText = this.#context.view.waitText ?? '';
   }
 

@@ -172,6 +172,12 @@ export interface ServerLimits {
   readonly authorBatchMs: number;
   /** Length of their unwritten lines, characters. Further lines are dropped. */
   readonly authorCharactersMax: number;
+  /** Duration from which a sync is overdue, unless `fsync.warningthresholdms` is longer, ms. */
+  readonly syncOverdueMs: number;
+  /** Interval at which the current sync is checked, ms. */
+  readonly syncCheckMs: number;
+  /** Time between two log lines about a sync that is overdue, ms. */
+  readonly syncReminderMs: number;
   /** Interval at which autopurge looks at the growth of the log, ms. */
   readonly spaceCheckMs: number;
   /** The fraction of the free space by which the log grows until the space is measured again. */
@@ -275,6 +281,9 @@ export const serverLimits: ServerLimits = {
   auditCloseTimeoutMs: 5000,
   authorBatchMs: 20,
   authorCharactersMax: 8 * 1024 * 1024,
+  syncOverdueMs: 5000,
+  syncCheckMs: 500,
+  syncReminderMs: 10_000,
   spaceCheckMs: 100,
   spaceGrowthShare: 1 / 64,
   spaceAgeMsMax: 10_000,

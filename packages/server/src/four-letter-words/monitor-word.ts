@@ -11,6 +11,12 @@ export const mntr: Word = whenServing((context) =>
     .join(''),
 );
 
+/** The line of `mntr` about an overdue sync, for a member that does not serve; else nothing. */
+export const overdueSync: Word = ({ view, syncOverdueMs }) => {
+  const seconds = view.serving ? 0 : (syncOverdueMs?.() ?? 0) / 1000;
+  return seconds > 0 ? `zk_meerkat_sync_overdue_seconds\t${seconds}\n` : '';
+};
+
 /**
  * The names and values of `mntr`. Percentiles include all requests, where Java samples 4096.
  *

@@ -14,6 +14,8 @@ export interface WordContext {
   readonly featureMetrics: () => readonly (readonly [string, number])[];
   /** Further ones, from which other members describe this one. They need the admin server. */
   readonly figures?: () => Iterable<readonly [string, number]>;
+  /** `SyncWatch.overdueMs`. */
+  readonly syncOverdueMs?: () => number;
   /** Lines for `conf`. */
   readonly securitySettings: () => readonly string[];
   readonly connections: () => ReadonlyMap<number, ClientConnection>;

@@ -27,9 +27,17 @@ interface FileOptions extends Partial<CreateOptions> {
 /** The file system, through `node:fs`. */
 export class NodeDisk implements Disk {
   readonly #onRead: (bytes: number) => void;
+  readonly #onBlocked: (isBlocked: boolean) => void;
 
-  /** @param onRead receives the progress of reading snapshots and logs */
-  constructor(onRead: (bytes: number) => void = () => {}) {
+  /**
+   * @param onRead receives the progress of reading snapshots and logs
+   * @param onBlocked called before and after each change that blocks the thread, and some reads
+   */
+  constructor(
+    onRead: (bytes: number) => void = () => {},
+    onBlocked: (isBlocked: boolean) => void = () => {},
+  ) {
+    this.#onBlocked = onBlocked;
     this.#onRead = onRead;
   }
 
@@ -43,17 +51,21 @@ export class NodeDisk implements Disk {
   }
 
   sizeBytes(path: string): number {
-    return attempt(path, 'stat', () => fs.statSync(path, { throwIfNoEntry: false })?.size ?? -1);
+    return this.#attempt(
+      path,
+      'stat',
+      () => fs.statSync(path, { throwIfNoEntry: false })?.size ?? -1,
+    );
   }
 
   modifiedMs(path: string): number {
-    return attempt(path, 'stat', () => {
+    return this.#attempt(path, 'stat', () => {
       return fs.statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
     });
   }
 
   makeDirectory(path: string): void {
-    attempt(path, 'create the directory', () => {
+    this.#attempt(path, 'create the directory', () => {
       const first = createDirectories(path);
       if (first !== null) syncDirectory(dirname(first));
     });
@@ -69,7 +81,7 @@ export class NodeDisk implements Disk {
   }
 
   replaceSmallFile(path: string, bytes: Uint8Array): void {
-    attempt(path, 'replace', () => {
+    this.#attempt(path, 'replace', () => {
       const temporary = `${path}.tmp`;
       const file = fs.openSync(temporary, 'w', fileModes.file);
       try {
@@ -84,18 +96,18 @@ export class NodeDisk implements Disk {
   }
 
   remove(path: string): void {
-    attempt(path, 'remove', () => {
+    this.#attempt(path, 'remove', () => {
       fs.unlinkSync(path);
       syncDirectory(dirname(path));
     });
   }
 
   removeDirectory(path: string): void {
-    attempt(path, 'remove', () => fs.rmSync(path, { recursive: true, force: true }));
+    this.#attempt(path, 'remove', () => fs.rmSync(path, { recursive: true, force: true }));
   }
 
   rename(from: string, to: string): void {
-    attempt(from, 'rename', () => {
+    this.#attempt(from, 'rename', () => {
       fs.renameSync(from, to);
       for (const directory of new Set([dirname(to), dirname(from)])) syncDirectory(directory);
     });
@@ -108,7 +120,7 @@ export class NodeDisk implements Disk {
   }
 
   truncate(path: string, sizeBytes: number): void {
-    attempt(path, 'truncate', () => {
+    this.#attempt(path, 'truncate', () => {
       const file = fs.openSync(path, 'r+');
       try {
         fs.ftruncateSync(file, sizeBytes);
@@ -120,7 +132,7 @@ export class NodeDisk implements Disk {
   }
 
   syncFile(path: string): void {
-    attempt(path, 'sync', () => {
+    this.#attempt(path, 'sync', () => {
       const file = fs.openSync(path, 'r+');
       try {
         fs.fsyncSync(file);
@@ -141,7 +153,7 @@ export class NodeDisk implements Disk {
   }
 
   readRange(path: string, position: number, length: number): Uint8Array {
-    return attempt(path, 'read', () => {
+    return this.#attempt(path, 'read', () => {
       const file = fs.openSync(path, 'r');
       try {
         const bytes = new Uint8Array(length);
@@ -172,7 +184,7 @@ export class NodeDisk implements Disk {
   create(path: string, options: FileOptions): WritableFile {
     const compression = options.compression ?? options.packing ?? 'none';
     const flags = options.replace ? 'w' : 'wx';
-    const file = attempt(path, 'create', () => fs.openSync(path, flags, fileModes.file));
+    const file = this.#attempt(path, 'create', () => fs.openSync(path, flags, fileModes.file));
     const plain = new PlainWritableFile(path, file);
     if (compression === 'none') return plain;
     return new CompressedWritableFile(path, plain, compression);
@@ -185,13 +197,16 @@ export class NodeDisk implements Disk {
       return Number.POSITIVE_INFINITY;
     }
   }
-}
 
-function attempt<Result>(path: string, action: string, run: () => Result): Result {
-  try {
-    return run();
-  } catch (error) {
-    throw error instanceof DiskError ? error : toDiskError(error, path, action);
+  #attempt<Result>(path: string, action: string, run: () => Result): Result {
+    this.#onBlocked(true);
+    try {
+      return run();
+    } catch (error) {
+      throw error instanceof DiskError ? error : toDiskError(error, path, action);
+    } finally {
+      this.#onBlocked(false);
+    }
   }
 }
 

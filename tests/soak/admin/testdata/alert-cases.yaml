@@ -147,6 +147,14 @@ tests:
         exp_samples: [{labels: '{job="bad"}', value: 1}]
   - interval: 1m
     input_series:
+      - {series: 'meerkat_sync_overdue_seconds{job="bad"}', values: '0+60x30'}
+      - {series: 'meerkat_sync_overdue_seconds{job="good"}', values: '6x30'}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="MeerkatDiskHangs",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{job="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
       - {series: 'fsynctime{job="bad",quantile="0.99"}', values: '200x30'}
       - {series: 'fsynctime{job="good",quantile="0.99"}', values: '2x30'}
     promql_expr_test:

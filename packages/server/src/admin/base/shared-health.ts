@@ -1,3 +1,4 @@
+import { serverLimits } from '../../base/limits.ts';
 import { adminLimits } from './limits.ts';
 
 /**
@@ -32,6 +33,26 @@ export class SharedHealth {
   /** Bytes of snapshots and logs that the server has read. */
   get readBytes(): number {
     return this.#read(Cell.readBytes);
+  }
+
+  /**
+   * The duration of an overdue sync of the log, or of an overdue call to the disk that blocks the
+   * main thread, ms; 0 if there is neither.
+   */
+  get syncOverdueMs(): number {
+    const sinceMs = this.#read(Cell.diskCallMs);
+    const blockedMs = sinceMs === 0 ? 0 : processTimeMs() - sinceMs;
+    const overdueMs = blockedMs >= serverLimits.syncOverdueMs ? blockedMs : 0;
+    return Math.max(overdueMs, this.#read(Cell.syncOverdueMs));
+  }
+
+  set syncOverdueMs(ms: number) {
+    Atomics.store(this.#cells, Cell.syncOverdueMs, BigInt(ms));
+  }
+
+  /** Records the start or the end of a call to the disk that blocks the main thread. */
+  onDiskCall(isBlocked: boolean): void {
+    Atomics.store(this.#cells, Cell.diskCallMs, BigInt(isBlocked ? processTimeMs() : 0));
   }
 
   /** Why the files of the voters keep the member from serving; empty when they do not. */
@@ -82,7 +103,15 @@ const healthStates = [
 /** The state of a server. It has the name of its role only while it serves clients. */
 export type HealthState = (typeof healthStates)[number];
 
-const Cell = { state: 0, beatMs: 1, readBytes: 2, textVersion: 3, textBytes: 4 } as const;
+const Cell = {
+  state: 0,
+  beatMs: 1,
+  readBytes: 2,
+  textVersion: 3,
+  textBytes: 4,
+  syncOverdueMs: 5,
+  diskCallMs: 6,
+} as const;
 const cellBytes = 8 * Object.keys(Cell).length;
 
 /** A monotonic time that is the same in all threads. */

@@ -9,7 +9,7 @@ export function clusterHealth(
   facts: MemberFacts,
 ): ClusterHealth {
   const voters = members.filter(({ voter }) => voter);
-  const serving = voters.filter(({ state }) => isServing(state));
+  const serving = voters.filter(isWorking);
   const hasGroups = facts.configurations.some((text) => parseQuorumConfig(text).groups !== null);
   const votersNeeded = hasGroups ? null : Math.floor(voters.length / 2) + 1;
   const isSimple = votersNeeded !== null && facts.configurations.length === 1;
@@ -29,11 +29,15 @@ export function clusterHealth(
 }
 
 function stateOf(members: readonly ClusterMember[], facts: MemberFacts): ClusterHealth['state'] {
-  const allServe = members.every(({ state }) => isServing(state));
+  const allServe = members.every(isWorking);
   if (facts.configurations.length === 0) return allServe ? 'standalone' : 'notServing';
   if (!members.some(({ state }) => state === 'leader')) return 'noLeader';
   if (!allServe) return 'degraded';
   return members.some(({ slow }) => slow !== null) ? 'slow' : 'healthy';
+}
+
+function isWorking({ state, syncOverdueMs }: ClusterMember): boolean {
+  return isServing(state) && syncOverdueMs === undefined;
 }
 
 const levels: Record<ClusterHealth['state'], Level> = {

@@ -12,6 +12,7 @@ export function describeMembers(survey: Survey): ClusterMember[] {
     const figure = (key: string): number | null => member.figures.get(key) ?? null;
     const address = member.client ?? member.secureClient;
     const lag = measuredBy(leader, id, 'acks_pending') ?? lagOf(member, leader);
+    const syncOverdueMs = Math.round(1000 * (figure('meerkat_sync_overdue_seconds') ?? 0));
     return {
       id: String(id),
       name,
@@ -35,6 +36,7 @@ export function describeMembers(survey: Survey): ClusterMember[] {
       busyRatio: figure('meerkat_busy_ratio'),
       stop: adviceByState(state) ?? stopAdvice(survey, id),
       slow: slownessOf(survey, member),
+      ...(syncOverdueMs > 0 && { syncOverdueMs }),
     };
   });
 }

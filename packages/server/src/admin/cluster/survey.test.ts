@@ -2,9 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MemberState } from '@meerkat/api';
 import { healthText } from '@meerkat/api/text';
+import { overdueSync } from '../../four-letter-words/monitor-word.ts';
+import { answerText, type WordContext } from '../../four-letter-words/word-context.ts';
 import type { MemberFacts } from '../../members/member-facts.ts';
 import { memberPlaces } from '../../members/member-places.ts';
-import { bareReport } from '../../members/member-report.ts';
+import { bareReport, parseMntr } from '../../members/member-report.ts';
 import { factsOf } from '../../members/testing/member-facts.ts';
 import { clusterHealth } from './cluster-health.ts';
 import { describeMembers } from './describe-members.ts';
@@ -157,5 +159,38 @@ test('the health is explained in English and in Chinese', () => {
   assert.equal(
     healthText(cluster, 'zh').detail,
     '3 个投票成员中有 1 个响应，需要 2 个。请启动 zk2 或 zk3。',
+  );
+});
+
+function healthOf(survey: Survey): string {
+  const members = describeMembers(survey);
+  const health = clusterHealth(members, survey.facts);
+  return `${health.level}: ${healthText({ members, health, nowMs: 0 }, 'en').headline}`;
+}
+
+test('an overdue sync is a warning, and critical if the other voters are no quorum', () => {
+  const hung = { meerkat_sync_overdue_seconds: 12 };
+  const headline = 'zk1 has waited for its disk for 12 s.';
+  assert.equal(
+    healthOf(surveyOf([['leader', hung], 'follower', 'follower'])),
+    `warning: ${headline}`,
+  );
+  assert.equal(
+    healthOf(surveyOf([['leader', hung], ['follower', hung], 'follower'])),
+    `critical: ${headline}`,
+  );
+  const alone = surveyOf([['standalone', hung]]);
+  assert.equal(
+    healthOf({ ...alone, facts: { ...alone.facts, configurations: [] } }),
+    `critical: ${headline}`,
+  );
+});
+
+test('a member that has left its role still reports its overdue sync', () => {
+  const context = { view: { serving: false }, syncOverdueMs: () => 12_000 } as WordContext;
+  const figures = Object.fromEntries(parseMntr(answerText(overdueSync, context)));
+  assert.equal(
+    healthOf(surveyOf(['leader', 'follower', ['looking', figures]])),
+    'warning: zk3 has waited for its disk for 12 s.',
   );
 });

@@ -92,10 +92,12 @@ export class Surveyor {
     const answer = await inTime(main.ask('ownReport'));
     const { state } = health;
     const facts = answer?.facts ?? this.#feed.latest().facts;
-    if (state === 'recovering' || state === 'stopping') return { facts, report: bareReport(state) };
-    if (answer === null) return { facts, report: bareReport('stalled') };
+    const disk = new Map([['meerkat_sync_overdue_seconds', health.syncOverdueMs / 1000]]);
+    const isApart = state === 'recovering' || state === 'stopping';
+    if (isApart || answer === null)
+      return { facts, report: { ...bareReport(isApart ? state : 'stalled'), figures: disk } };
     const report = parseSrvr(answer.srvr);
-    const figures = new Map([...report.figures, ...answer.figures]);
+    const figures = new Map([...report.figures, ...answer.figures, ...disk]);
     return { facts, report: { ...report, version: this.#admin.settings.version, figures } };
   }
 }

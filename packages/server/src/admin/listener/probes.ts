@@ -6,15 +6,20 @@ import type { RequestHead } from './request-rules.ts';
  * Answers `/health/live`, `/health/started` and `/health/ready`; null for other requests.
  *
  * `live` fails only if a restart would help. No probe looks at lag or latency: members would drop
- * out one after another under load.
+ * out one after another under load. An overdue sync fails only `ready`: a process cannot end while
+ * it waits for a disk, and its successor would need the same disk.
  */
 export function probe({ method, url = '' }: RequestHead, health: Health): ProbeAnswer | null {
   const [, name, query] = /^\/health\/(live|started|ready)(?:\?(.*))?$/.exec(url) ?? [];
   if (name === undefined || (method !== 'GET' && method !== 'HEAD')) return null;
-  const { state, silenceMs } = health;
+  const { state, silenceMs, syncOverdueMs = 0 } = health;
+  const disk =
+    syncOverdueMs > 0
+      ? ` A sync has waited for the disk for ${Math.floor(syncOverdueMs / 1000)} s.`
+      : '';
   const answer = (isGood: boolean, reason: string): ProbeAnswer => ({
     status: isGood ? 200 : 503,
-    body: { state, reason },
+    body: { state, reason: reason + disk },
   });
   if (state === 'recovering') {
     const megabytes = (health.readBytes / 2 ** 20).toFixed(1);
@@ -26,12 +31,12 @@ export function probe({ method, url = '' }: RequestHead, health: Health): ProbeA
   const { isReady, reason } = states[state];
   const isAccepted = state === 'read-only' && new URLSearchParams(query).get('accept') === state;
   const wait = isReady || !health.waitText ? '' : ` Waiting: ${health.waitText}.`;
-  return answer(name !== 'ready' || isReady || isAccepted, reason + wait);
+  return answer(name !== 'ready' || ((isReady || isAccepted) && disk === ''), reason + wait);
 }
 
 /** The values that probes depend on. */
 export type Health = Pick<SharedHealth, 'state' | 'silenceMs' | 'readBytes'> &
-  Partial<Pick<SharedHealth, 'waitText'>>;
+  Partial<Pick<SharedHealth, 'waitText' | 'syncOverdueMs'>>;
 
 /** The response to a probe. */
 export interface ProbeAnswer {

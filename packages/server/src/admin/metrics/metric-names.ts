@@ -54,6 +54,7 @@ const descriptions: Readonly<Record<string, string>> = {
   meerkat_sessions_ended_total: 'Sessions that have ended, by their cause.',
   meerkat_stall_seconds: 'Times of 100 ms or more in which the main thread did not react.',
   meerkat_state: 'Always 1. The label has the state of the server.',
+  meerkat_sync_overdue_seconds: 'Duration of a sync that is overdue and has not ended; else 0.',
   meerkat_tls_reload_failed: '1 if changed certificates could not be loaded.',
   process_cpu_seconds_total: 'Processor time of all threads.',
   process_max_fds: 'Limit of open files and sockets.',

@@ -45,6 +45,7 @@ function threadNumbers({ settings, health }: Admin, sample: Sample): Record<stri
     [labelled('meerkat_build_info', 'version', settings.version.replace(/,.*/, ''))]: 1,
     [labelled('meerkat_state', 'state', health.state)]: 1,
     meerkat_sample_age_seconds: Math.max(0, Date.now() - sample.timeMs) / 1000,
+    meerkat_sync_overdue_seconds: health.syncOverdueMs / 1000,
     process_cpu_seconds_total: (user + system) / 1e6,
   };
   if (descriptors !== null) {
