@@ -84,7 +84,9 @@ export class HostNames {
     this.#resolve(host, (error, addresses) => {
       if (error === null && addresses.length > 0) name.addresses = addresses;
       name.askedMs = null;
-      for (const answer of [...name.waiting]) answer(error);
+      // An answer may start the next lookup.
+      const answers = [...name.waiting];
+      for (const answer of answers) answer(error);
     });
   }
 

@@ -188,7 +188,7 @@ for (const state of ['failing', 'silent'] as const) {
     const listen = (): Promise<unknown> => {
       member.order((network) => network.listen({ host: `${state}.test`, port: 0 }, member));
       return Promise.race([once(member, 'listening'), once(member, 'failed')]).then(
-        (all) => all[1],
+        (all: unknown[]) => all[1],
       );
     };
     dns.state = 'failing';

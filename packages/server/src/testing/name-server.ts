@@ -7,7 +7,7 @@ export function mockNameServer(t: TestContext): { state: 'up' | 'failing' | 'sil
   const server: ReturnType<typeof mockNameServer> = { state: 'up' };
   const { lookup } = dns;
   t.mock.method(dns, 'lookup', (host: string, ...rest: unknown[]) => {
-    if (isIP(host) !== 0) return Reflect.apply(lookup, dns, [host, ...rest]);
+    if (isIP(host) !== 0) return void Reflect.apply(lookup, dns, [host, ...rest]);
     const done = rest.at(-1) as (error: Error | null, found?: dns.LookupAddress[]) => void;
     if (server.state === 'up')
       queueMicrotask(() => done(null, [{ address: '127.0.0.1', family: 4 }]));
