@@ -390,6 +390,13 @@ export interface EnsembleLimits {
   readonly handoverMsMax?: number;
   /** Time that a stopping member waits for the answers to the writes of its clients, ms. */
   readonly stopWaitMsMax?: number;
+  /**
+   * Number of handshakes that wait for the next leader. Further ones are refused. Each may be
+   * followed by `backlogBytesMax`, like a held connection.
+   */
+  readonly heldHandshakesMax?: number;
+  /** Size of the ConnectRequest of such a handshake, bytes. Clients send 45. */
+  readonly heldHandshakeBytesMax?: number;
 }
 
 /** The defaults. */
@@ -422,6 +429,8 @@ export const defaultEnsembleLimits: Required<EnsembleLimits> = {
   followerWaitMsMax: 2000,
   handoverMsMax: 500,
   stopWaitMsMax: 500,
+  heldHandshakesMax: 10_000,
+  heldHandshakeBytesMax: 1024,
 };
 
 /** Number of names in the path of a new znode. Not in ZooKeeper. */

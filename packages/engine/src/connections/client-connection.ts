@@ -38,6 +38,8 @@ export class ClientConnection {
   session: Session | null = null;
   /** The negotiated timeout, before the session exists. */
   sessionTimeoutMs = 0;
+  /** Its first frame, while that is held or the leader is asked about its session; else null. */
+  connectRequest: Uint8Array | null = null;
   /** Whether the client's ConnectRequest has the read-only field. The response then has it, too. */
   hasReadOnlyField = false;
   /** The client's identities: its address, then what it has proved. */
@@ -119,6 +121,11 @@ export class ClientConnection {
     this.secure = options.secure;
     this.openedMs = options.openedMs;
     this.authIds = [{ scheme: 'ip', id: options.address }];
+  }
+
+  /** Whether its ConnectRequest waits until the member serves again. */
+  get isHandshakeHeld(): boolean {
+    return this.phase === ConnectionPhase.handshake && this.connectRequest !== null;
   }
 
   /** Returns the queue of waiting requests, and creates it on the first call. */

@@ -70,7 +70,7 @@ export type HoldEndReason =
   | 'leader'
   /** The session has ended or moved, its client has left, or its replies exceeded a limit. */
   | 'session'
-  /** The client was still connecting or signing in. */
+  /** The session was still being created, or its client was signing in. */
   | 'connecting'
   /** The member stops, enters read-only mode, or leads with `leaderServes=no`. */
   | 'notServing';

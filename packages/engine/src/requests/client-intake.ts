@@ -56,6 +56,7 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
   readonly fairService: FairService;
   /** Sessions that were active since the last PING of the leader. */
   readonly touchedSessions: TouchedSessions;
+  readonly opening: SessionOpening;
   readonly sasl: SaslRequests;
   readonly requiredIdentity: RequiredIdentity;
   /** Whether sessions are accepted. A member without a leader accepts none. */
@@ -68,7 +69,6 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
   #isReadOnly = false;
   readonly #flow: RequestFlow;
   readonly #dispatcher: RequestDispatcher;
-  readonly #opening: SessionOpening;
 
   constructor(state: ReplicaState, host: IntakeHost) {
     this.#state = state;
@@ -85,8 +85,8 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
     });
     this.watchEvents = new EventDelivery(state, this, this.connections);
     this.#dispatcher = new RequestDispatcher(state, this);
-    this.#opening = new SessionOpening(state, this, this.#dispatcher);
-    this.#flow = new RequestFlow(state, host.network, this, this.#dispatcher, this.#opening);
+    this.opening = new SessionOpening(state, this, this.#dispatcher);
+    this.#flow = new RequestFlow(state, host.network, this, this.#dispatcher, this.opening);
   }
 
   /** Number of unanswered requests. */
@@ -119,7 +119,7 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
 
   /**
    * Closes all connections and drops their pending requests. Sessions stay, except for those whose
-   * createSession is not committed.
+   * createSession is not committed. So do handshakes, while these are held.
    *
    * @param kept exceptions
    */
@@ -128,7 +128,9 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
     this.#state.audit?.stop();
     this.touchedSessions.clear();
     for (const connection of Array.from(this.connections.all())) {
-      if (!kept.has(connection)) this.close(connection);
+      const mayWait =
+        this.opening.holder !== null && connection.phase === ConnectionPhase.handshake;
+      if (!kept.has(connection) && !mayWait) this.close(connection);
     }
     this.#resetSessions();
   }
@@ -199,6 +201,7 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
     if (session !== null) this.#state.sessions.observer?.onDisconnected(session, by, reason);
     this.counters.connectionsEnded++;
     this.#flow.forget(connection);
+    this.opening.holder?.forget(connection);
     this.#dispatcher.waiting.remove(connection);
     this.sasl.forget(connection);
     this.requiredIdentity.forget(connection);
@@ -297,12 +300,12 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
   ): void {
     this.#state.audit?.onApplied(type, error, this.#state.lastProcessedZxid, body);
     if (connection.phase === ConnectionPhase.closed) {
-      return this.#opening.onAppliedAfterLoss(connection);
+      return this.opening.onAppliedAfterLoss(connection);
     }
     if (error === ErrorCode.sessionMoved) return this.close(connection);
     if (type === OpCode.createSession) {
       // An upgraded session was answered long ago.
-      if (connection.phase === ConnectionPhase.establishing) this.#opening.establish(connection);
+      if (connection.phase === ConnectionPhase.establishing) this.opening.establish(connection);
     } else if (!(type === OpCode.closeSession && connection.isExpiring)) {
       const writer = this.replies.outbox(connection);
       const frame = this.replies.begin(writer, xid, this.#state.lastProcessedZxid);
@@ -319,7 +322,7 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
 
   /** Receives the answer to `WriteRoute.revalidate`: the session, or null when it has ended. */
   revalidated(connection: ClientConnection, session: Session | null): void {
-    this.#opening.revalidated(connection, session);
+    this.opening.revalidated(connection, session);
   }
 
   /** See `ReplySink`: closes the session's connection, which gets no further answers. */

@@ -33,24 +33,30 @@ export type HandshakeOutcome =
   | { readonly kind: 'new' };
 
 /**
- * Checks a ConnectRequest (`ZooKeeperServer.processConnectRequest`). Changes only the
- * negotiated values of the connection.
+ * Reads a ConnectRequest, and sets the negotiated values of the connection.
  *
  * @throws JuteError when the bytes are not a ConnectRequest
  */
-export function checkHandshake(
-  state: ReplicaState,
+export function readHandshake(
+  { config }: ReplicaState,
   connection: ClientConnection,
   reader: JuteReader,
-  mode: HandshakeMode,
-): HandshakeOutcome {
+): ConnectRequest {
   const request = readConnectRequest(reader);
-  const { config } = state;
   connection.hasReadOnlyField = request.readOnly !== null;
   connection.sessionTimeoutMs = Math.min(
     Math.max(request.timeOut, config.minSessionTimeoutMs),
     config.maxSessionTimeoutMs,
   );
+  return request;
+}
+
+/** Checks a ConnectRequest (`ZooKeeperServer.processConnectRequest`). */
+export function checkHandshake(
+  state: ReplicaState,
+  request: ConnectRequest,
+  mode: HandshakeMode,
+): HandshakeOutcome {
   if (mode.isReadOnly && request.readOnly !== true) {
     return {
       kind: 'refused',

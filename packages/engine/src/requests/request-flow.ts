@@ -78,13 +78,12 @@ export class RequestFlow implements FrameReceiver {
   receive(connection: ClientConnection, bytes: Uint8Array, start: number, end: number): void {
     this.#host.clock.refresh();
     const { backlog } = connection;
-    const awaitsLeader = this.#host.isHolding && connection.phase === ConnectionPhase.open;
-    const mustWait = backlog !== null || connection.isOverQuota || awaitsLeader;
+    const mustWait = backlog !== null || connection.isOverQuota || this.#awaitsLeader(connection);
     const at = mustWait ? start : this.#decode(connection, bytes, start, end);
     if (at === end) return;
     connection.backlog ??= new Backlog(connection, this.#host.clock.nowMs, this.#state.limits);
     // Reading shows when the client leaves.
-    if (awaitsLeader) connection.backlog.mayGrow = true;
+    if (this.#awaitsLeader(connection)) connection.backlog.mayGrow = true;
     connection.backlog.append(bytes.subarray(at, end));
     this.#backlogged.add(connection);
     if (!connection.backlog.mayGrow) this.#backpressure.pause(connection);
@@ -134,7 +133,13 @@ export class RequestFlow implements FrameReceiver {
     } else {
       this.#onRequest(connection, this.#request.reset(bytes, start, end, nowMs));
     }
-    return connection.phase !== ConnectionPhase.closed && !connection.isOverQuota;
+    const { phase, isOverQuota } = connection;
+    return phase !== ConnectionPhase.closed && !isOverQuota && !connection.isHandshakeHeld;
+  }
+
+  #awaitsLeader(connection: ClientConnection): boolean {
+    const isOpen = connection.phase === ConnectionPhase.open;
+    return isOpen ? this.#host.isHolding : connection.isHandshakeHeld;
   }
 
   #onRequest(connection: ClientConnection, request: ClientRequest): void {
@@ -188,7 +193,7 @@ export class RequestFlow implements FrameReceiver {
     this.#host.clock.refresh();
     for (const connection of this.#backlogged) {
       const { backlog } = connection;
-      if (backlog === null) continue;
+      if (backlog === null || connection.isHandshakeHeld) continue;
       if (!connection.isOverQuota && !this.#backpressure.isSlow(connection)) {
         const { bytes } = backlog;
         backlog.bytes = bytes.subarray(this.#decode(connection, bytes, 0, bytes.length));

@@ -6,14 +6,21 @@
  * A new connection of a session waits for the transactions of the old one. `handshake.ts` has the
  * rules for the first frame.
  */
-import { assert, JuteError, JuteReader, JuteWriter, OpCode } from '@meerkat/protocol';
+import {
+  assert,
+  type ConnectRequest,
+  JuteError,
+  JuteReader,
+  JuteWriter,
+  OpCode,
+} from '@meerkat/protocol';
 import type { ServerCounters } from '../base/server-counters.ts';
 import type { TurnClock } from '../base/turn-clock.ts';
 import { type ClientConnection, ConnectionPhase } from '../connections/client-connection.ts';
 import type { ConnectionTable } from '../connections/connection-table.ts';
 import type { Session } from '../sessions/session.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
-import { checkHandshake, writeHandshakeAnswer } from './handshake.ts';
+import { checkHandshake, readHandshake, writeHandshakeAnswer } from './handshake.ts';
 import type { ReplyWriter } from './reply-writer.ts';
 import type { RequestDispatcher } from './request-dispatcher.ts';
 
@@ -33,7 +40,17 @@ export interface OpeningHost {
   close(connection: ClientConnection): void;
 }
 
+/** Keeps handshakes until the member serves again (`HandshakeHold`). */
+export interface HandshakeHolder {
+  /** Returns whether a handshake of this size waits. */
+  take(connection: ClientConnection, sizeBytes: number): boolean;
+  /** Removes a closed connection. */
+  forget(connection: ClientConnection): void;
+}
+
 export class SessionOpening {
+  /** Is set from the end of a role until the member serves again. */
+  holder: HandshakeHolder | null = null;
   readonly #state: ReplicaState;
   readonly #host: OpeningHost;
   readonly #dispatcher: RequestDispatcher;
@@ -49,23 +66,56 @@ export class SessionOpening {
   /** Handles the first frame of a connection. */
   begin(connection: ClientConnection, bytes: Uint8Array, start: number, end: number): void {
     this.#host.counters.connectionRequests++;
-    if (!this.#host.isServing)
-      return this.#host.refuse(connection, 'not-serving', 'there is no leader');
-    let outcome: ReturnType<typeof checkHandshake>;
+    this.#open(connection, bytes.subarray(start, end));
+  }
+
+  /** Handles a held handshake like a new one. */
+  resume(connection: ClientConnection): void {
+    const { connectRequest, isHandshakeHeld } = connection;
+    if (connectRequest === null || !isHandshakeHeld) return;
+    connection.connectRequest = null;
+    this.#open(connection, connectRequest);
+  }
+
+  /**
+   * Holds a handshake whose question the lost leader has not answered. The next one is asked again.
+   * A createSession is not repeated, because it may be in the history.
+   */
+  suspend(connection: ClientConnection): void {
+    const { connectRequest } = connection;
+    if (connectRequest !== null && this.holder?.take(connection, connectRequest.length) === true) {
+      connection.phase = ConnectionPhase.handshake;
+    }
+  }
+
+  refuseWithoutLeader(connection: ClientConnection): void {
+    this.#host.refuse(connection, 'not-serving', 'there is no leader');
+  }
+
+  #open(connection: ClientConnection, frame: Uint8Array): void {
+    const { isServing } = this.#host;
+    if (!isServing && this.holder === null) return this.refuseWithoutLeader(connection);
+    let request: ConnectRequest;
     try {
-      const reader = this.#reader.reset(bytes, start, end);
-      outcome = checkHandshake(this.#state, connection, reader, this.#dispatcher.pipeline);
+      request = readHandshake(this.#state, connection, this.#reader.reset(frame, 0, frame.length));
     } catch (error) {
       if (!(error instanceof JuteError)) throw error;
       this.#host.refuse(connection, 'handshake', error.message);
       return;
     }
+    if (!isServing) {
+      if (!this.holder?.take(connection, frame.length)) return this.refuseWithoutLeader(connection);
+      connection.connectRequest = new Uint8Array(frame);
+      return;
+    }
+    const outcome = checkHandshake(this.#state, request, this.#dispatcher.pipeline);
     if (outcome.kind === 'refused')
       return this.#host.refuse(connection, 'handshake', outcome.reason);
     if (!this.#host.admitSession(outcome.kind !== 'new')) {
       return this.#host.refuse(connection, 'throttled', 'too many sessions are being created');
     }
     if (outcome.kind !== 'new') this.#host.counters.connectionRevalidations++;
+    if (outcome.kind === 'asked') connection.connectRequest = new Uint8Array(frame);
     if (outcome.kind === 'new') this.#createSession(connection);
     else if (outcome.kind === 'renewed') this.#renew(connection, outcome.session);
     else if (outcome.kind === 'asked') this.#revalidate(connection, outcome.idHi, outcome.idLo);
@@ -117,6 +167,7 @@ export class SessionOpening {
   /** Receives the answer to `WriteRoute.revalidate`: the session, or null when it has ended. */
   revalidated(connection: ClientConnection, session: Session | null): void {
     if (connection.phase !== ConnectionPhase.establishing) return;
+    connection.connectRequest = null;
     if (session !== null) {
       this.#host.clock.refresh();
       this.#renew(connection, session);

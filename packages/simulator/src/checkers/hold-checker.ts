@@ -1,6 +1,7 @@
 import { formatLong } from '@meerkat/protocol';
 import { demand, type PeerFabric } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
+import { heldHandshakesOf } from './held-handshakes.ts';
 import type { ModelVersion } from './model-history.ts';
 import type { SessionRecord } from './session-record.ts';
 
@@ -42,16 +43,18 @@ export class HoldChecker {
     this.#tickTimeMs = tickTimeMs;
   }
 
-  /** Notes the connections that are held now. A member that was paused could not close them. */
+  /** Notes the held connections and handshakes. A member that was paused could not close them. */
   observe(nowMs: number): void {
     for (const member of this.#members) {
       const delays = this.#members.map(({ host }) => this.#fabric.delayMs(member.host, host));
       if (delays.some((ms) => ms > 0 && Number.isFinite(ms))) this.#slowMs = nowMs;
       const { replica, role, roleSinceMs: sinceMs } = member;
-      if (role !== 'looking' || !replica?.intake.isHolding || member.wasPausedSince(sinceMs))
-        continue;
-      for (const { session } of replica.intake.connections.all()) {
-        const name = session === null ? null : formatLong(session.idHi, session.idLo);
+      if (role !== 'looking' || replica === null || member.wasPausedSince(sinceMs)) continue;
+      const names = heldHandshakesOf(replica).map(({ name }) => name);
+      for (const { session } of replica.intake.isHolding ? replica.intake.connections.all() : []) {
+        if (session !== null) names.push(formatLong(session.idHi, session.idLo));
+      }
+      for (const name of names) {
         const record = this.#clients.find((client) => client.record.name === name)?.record;
         if (record === undefined || record.isGreedy || record.isLocal) continue;
         this.#held.set(record.name, { member, sinceMs, untilMs: nowMs, record });

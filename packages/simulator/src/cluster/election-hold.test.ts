@@ -130,7 +130,7 @@ test('a minority answers nothing, not even pings, and closes each connection in 
   assert.deepEqual([short.isClosed, long.isClosed], [false, false]);
   cluster.advance(20);
   assert.deepEqual([short.isClosed, long.isClosed], [true, false]);
-  assert.equal(cluster.open(near).isClosed, true);
+  assert.equal(cluster.open(near, { timeOut: 4500 }).isClosed, true);
   cluster.advance(500);
   assert.equal(long.isClosed, true);
   assert.deepEqual([short.takeSummary(), long.takeSummary()], [[], []]);

@@ -11,6 +11,7 @@ import { AgreedHistory } from '../checkers/agreed-history.ts';
 import { Configurations } from '../checkers/configurations.ts';
 import type { CheckerHost, ConnectionChecker } from '../checkers/connection-checker.ts';
 import { DurabilityChecker } from '../checkers/durability-checker.ts';
+import { HeldHandshakes } from '../checkers/held-handshakes.ts';
 import { HoldChecker } from '../checkers/hold-checker.ts';
 import { IsolationChecker } from '../checkers/isolation-checker.ts';
 import { LeadershipChecker } from '../checkers/leadership-checker.ts';
@@ -74,6 +75,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
   readonly #membership: MembershipChecker;
   readonly #isolation: IsolationChecker;
   readonly #holds: HoldChecker;
+  readonly #handshakes: HeldHandshakes;
   readonly #service: ServiceChecker;
   readonly #durability: DurabilityChecker;
   readonly #recovery: RecoveryChecker;
@@ -130,6 +132,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     const patienceMs = (syncLimitTicks + 4) * tickTimeMs;
     const { members, fabric } = this;
     this.#isolation = new IsolationChecker(members, configurations, fabric, patienceMs);
+    this.#handshakes = new HeldHandshakes(members);
     this.#holds = new HoldChecker(members, this.clients, fabric, tickTimeMs);
     this.#service = new ServiceChecker(members, configurations, fabric, settings);
     // A member that reaches its leader only for a moment is not cut off continuously.
@@ -379,12 +382,14 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     if (heard === undefined) return;
     const isServing = this.members.some((each) => each.host === arrival.to && each.isServing);
     if (isServing) heard.moves.arrived(arrival.stream);
+    if (record !== heard) this.#handshakes.onArrived(arrival, heard, isServing);
     this.deadlines.onHeard(heard, this.nowMs());
   }
 
   #observe(): void {
     this.#isolation.check(this.nowMs());
     this.#holds.observe(this.nowMs());
+    this.#handshakes.check(this.nowMs());
     this.deadlines.check(this.nowMs());
     this.#recovery.check();
     this.#service.check(this.nowMs());
@@ -448,6 +453,10 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
       checkOrdersOf(member);
       this.#membership.onServing(member, role === 'leading' ? detail.epoch : 0);
       if (role === 'leading') this.leadership.checkVote(member, voters);
+      for (const { record, stream } of this.#handshakes.onServing(member)) {
+        record.moves.arrived(stream);
+        this.deadlines.onHeard(record, this.nowMs());
+      }
       member.isDamaged = false;
       member.hasOwnWrites = false;
       member.isEmpty = false;

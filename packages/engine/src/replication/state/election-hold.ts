@@ -5,6 +5,7 @@
  * transactions: its own uncommitted proposals, then the DIFF of the new leader. Their events, the
  * replies to pending writes among them (`HeldRoute`), and the reads that waited for these collect
  * in the outboxes. When the member serves again, it sends them, and submits the other writes again.
+ * Handshakes wait too (`handshake-hold.ts`).
  *
  * This is safe because of six rules:
  *
@@ -40,6 +41,7 @@ import { type Notification, PeerState } from '../../election/index.ts';
 import type { ClientIntake } from '../../requests/client-intake.ts';
 import { HeldRoute } from '../../requests/writes/held-route.ts';
 import type { TransactionApplier } from '../../transactions/transaction-applier.ts';
+import { HandshakeHold } from './handshake-hold.ts';
 import type { MemberCounters } from './member-counters.ts';
 import type { Membership } from './membership.ts';
 
@@ -59,6 +61,7 @@ export class ElectionHold implements TimerListener {
   /** Whether the leader of the present role logs the moves of sessions. */
   areMovesLogged = false;
   readonly #context: Holder;
+  readonly #handshakes: HandshakeHold;
   #route: HeldRoute | null = null;
   /** The held connections. The last one has the earliest deadline. */
   #held: ClientConnection[] = [];
@@ -77,6 +80,7 @@ export class ElectionHold implements TimerListener {
 
   constructor(context: Holder) {
     this.#context = context;
+    this.#handshakes = new HandshakeHold(context, (timeoutMs) => this.#leftMs(timeoutMs));
   }
 
   /** The longest hold, ms. With 0, members behave like ZooKeeper's. */
@@ -105,6 +109,7 @@ export class ElectionHold implements TimerListener {
     if (state === PeerState.looking) this.#lookingMs.set(sid, this.#context.clock.monotonicMs());
     else if (leader === this.#leaderId) this.#lookingMs.delete(sid);
     if (this.#route !== null) this.#closeOverdue();
+    this.#handshakes.refuseOverdue();
   }
 
   /** Stops serving. Holds the connections for which that is safe, and closes the others. */
@@ -115,7 +120,10 @@ export class ElectionHold implements TimerListener {
     intake.replies.flush();
     this.#sinceMs = clock.monotonicMs();
     this.#configVersion = membership.current.version;
+    intake.opening.holder = this.#handshakes;
     for (const connection of intake.connections.all()) {
+      intake.opening.suspend(connection);
+      if (connection.phase === ConnectionPhase.handshake) continue;
       const reason = this.#obstacleOf(connection);
       if (reason === null) this.#held.push(connection);
       else this.#count(reason);
@@ -127,18 +135,22 @@ export class ElectionHold implements TimerListener {
   }
 
   /**
-   * Continues with the held connections. The member has its new write route.
+   * Continues with the held connections and handshakes. The member has its new write route.
    *
    * @param isBehindFollower whether it observes through a follower. That one has to refuse the
    *   writes of moved sessions in the leader's place, which ZooKeeper does not do.
    */
   onServing(epoch: number, leaderId: number | null, isBehindFollower: boolean): void {
-    const { intake, membership, clock } = this.#context;
-    this.onHeard(clock.monotonicMs());
+    this.onHeard(this.#context.clock.monotonicMs());
     const isNext = epoch === this.#epoch + 1;
     this.#epoch = epoch;
     this.#leaderId = leaderId;
-    if (this.#route === null) return;
+    if (this.#route !== null) this.#continue(isNext, isBehindFollower);
+    this.#handshakes.end();
+  }
+
+  #continue(isNext: boolean, isBehindFollower: boolean): void {
+    const { intake, membership } = this.#context;
     if (!isNext) return this.abandon('epoch');
     if (isBehindFollower && !this.areMovesLogged) return this.abandon('leader');
     if (membership.current.version !== this.#configVersion) return this.abandon('configuration');
@@ -148,8 +160,9 @@ export class ElectionHold implements TimerListener {
     if (this.#route !== null) this.#end();
   }
 
-  /** Closes all held connections. */
+  /** Closes all held connections. Handshakes have seen nothing, and stay if the member may serve. */
   abandon(reason: HoldEndReason): void {
+    if (reason === 'notServing') this.#handshakes.end();
     if (this.#route === null) return;
     while (this.#held.length > 0) this.#closeLast(reason);
     this.#end();
@@ -178,14 +191,19 @@ export class ElectionHold implements TimerListener {
     return Math.max(this.#heardMs, Math.min(this.#sinceMs, ...this.#lookingMs.values()));
   }
 
+  /** For how much longer a client with this session timeout may be held, ms. */
+  #leftMs(sessionTimeoutMs: number): number {
+    const { clock } = this.#context;
+    const elapsedMs = clock.monotonicMs() - this.#sinceMs;
+    const usedMs = Math.max(elapsedMs, clock.monotonicMs() - this.#countFromMs);
+    return Math.min(this.limitMs - elapsedMs, Math.floor(sessionTimeoutMs / 3) - usedMs);
+  }
+
   #closeOverdue(): void {
     const { clock } = this.#context;
     clock.cancelTimer(this.#timer);
-    const elapsedMs = clock.monotonicMs() - this.#sinceMs;
-    const usedMs = Math.max(elapsedMs, clock.monotonicMs() - this.#countFromMs);
     for (let last = this.#held.at(-1); last !== undefined; last = this.#held.at(-1)) {
-      const thirdMs = Math.floor(last.sessionTimeoutMs / 3);
-      const leftMs = Math.min(this.limitMs - elapsedMs, thirdMs - usedMs);
+      const leftMs = this.#leftMs(last.sessionTimeoutMs);
       if (leftMs > 0) {
         this.#timer = clock.startTimer(Math.ceil(leftMs), this, 0);
         return;

@@ -88,7 +88,7 @@ export const ensembleKeys: readonly ConfigurationKey[] = [
     'electionHoldMs',
     integer({ min: 0, unit: 'ms' }),
     '2000',
-    "time for which a member [keeps its connections](guarantees.md#elections) without a leader, at most a third of a session's timeout; 0 closes them at once, as ZooKeeper does; only in Meerkat",
+    "time for which a member [keeps its connections](guarantees.md#elections) and lets new ones wait without a leader, at most a third of a session's timeout; 0 closes them at once, as ZooKeeper does; only in Meerkat",
     'ensemble.electionHoldMs',
   ),
   supported(

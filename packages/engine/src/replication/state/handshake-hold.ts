@@ -1,0 +1,96 @@
+/**
+ * Lets handshakes wait while a member is between two roles. A client that is refused tries the
+ * other members, which have no leader either, and then sleeps for up to a second.
+ *
+ * A held handshake has had no effect here, so it goes on like one that has just arrived, whatever
+ * has happened to the history. Its connection is read meanwhile: the handshake of a client that has
+ * left must not take the session from its next member. It waits as long as a connection with its
+ * timeout would be held (rule 6 of `election-hold.ts`).
+ */
+import type { EnsembleConfig } from '../../base/ensemble-config.ts';
+import { defaultEnsembleLimits } from '../../base/limits.ts';
+import type { Clock, TimerListener } from '../../base/ports.ts';
+import type { ClientConnection } from '../../connections/client-connection.ts';
+import type { ClientIntake } from '../../requests/client-intake.ts';
+import type { HandshakeHolder } from '../../requests/session-opening.ts';
+
+/** The parts of `MemberContext` that are used. */
+interface Holder {
+  readonly ensemble: EnsembleConfig;
+  readonly clock: Clock;
+  readonly intake: ClientIntake;
+  endTurn(): void;
+}
+
+export class HandshakeHold implements HandshakeHolder, TimerListener {
+  readonly #context: Holder;
+  readonly #leftMs: (sessionTimeoutMs: number) => number;
+  /** In the order of their arrival. */
+  readonly #held = new Set<ClientConnection>();
+  /** No held handshake has a shorter timeout. */
+  #shortestMs = Number.POSITIVE_INFINITY;
+  #timer = 0;
+
+  /** @param leftMs returns for how much longer a client with this timeout may be held */
+  constructor(context: Holder, leftMs: (sessionTimeoutMs: number) => number) {
+    this.#context = context;
+    this.#leftMs = leftMs;
+  }
+
+  /** See `HandshakeHolder`. */
+  take(connection: ClientConnection, sizeBytes: number): boolean {
+    const {
+      heldHandshakesMax = defaultEnsembleLimits.heldHandshakesMax,
+      heldHandshakeBytesMax = defaultEnsembleLimits.heldHandshakeBytesMax,
+    } = this.#context.ensemble.limits;
+    const { sessionTimeoutMs } = connection;
+    if (this.#held.size >= heldHandshakesMax || sizeBytes > heldHandshakeBytesMax) return false;
+    const leftMs = this.#leftMs(sessionTimeoutMs);
+    if (leftMs <= 0) return false;
+    this.#held.add(connection);
+    if (sessionTimeoutMs < this.#shortestMs) this.#waitFor(sessionTimeoutMs, leftMs);
+    return true;
+  }
+
+  /** See `HandshakeHolder`. */
+  forget(connection: ClientConnection): void {
+    this.#held.delete(connection);
+  }
+
+  /** Refuses the handshakes whose time is over. */
+  refuseOverdue(): void {
+    if (this.#shortestMs === Number.POSITIVE_INFINITY) return;
+    const leftMs = this.#leftMs(this.#shortestMs);
+    if (leftMs > 0) return this.#waitFor(this.#shortestMs, leftMs);
+    let shortestMs = Number.POSITIVE_INFINITY;
+    for (const connection of this.#held) {
+      const { sessionTimeoutMs } = connection;
+      if (this.#leftMs(sessionTimeoutMs) > 0) shortestMs = Math.min(shortestMs, sessionTimeoutMs);
+      else this.#context.intake.opening.refuseWithoutLeader(connection);
+    }
+    this.#waitFor(shortestMs, this.#leftMs(shortestMs));
+  }
+
+  /** Lets all handshakes go on. They are refused unless the member serves. */
+  end(): void {
+    const { opening } = this.#context.intake;
+    const held = [...this.#held];
+    opening.holder = null;
+    this.#held.clear();
+    this.#waitFor(Number.POSITIVE_INFINITY, 0);
+    for (const connection of held) opening.resume(connection);
+  }
+
+  onTimer(): void {
+    this.refuseOverdue();
+    this.#context.endTurn();
+  }
+
+  #waitFor(shortestMs: number, leftMs: number): void {
+    const { clock } = this.#context;
+    clock.cancelTimer(this.#timer);
+    this.#shortestMs = shortestMs;
+    if (this.#held.size > 0)
+      this.#timer = clock.startTimer(Math.max(1, Math.ceil(leftMs)), this, 0);
+  }
+}
