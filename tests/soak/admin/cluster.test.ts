@@ -64,10 +64,12 @@ peerTest('the cluster is described while its members stop one by one', [], async
 
   await t.test('the last member says which members to start', async () => {
     await leader.kill();
-    const cluster = await untilCluster(url, ({ health }) => health.leaderlessSinceMs !== null);
+    const cluster = await untilCluster(url, ({ explanation }) =>
+      /Start server \d and/.test(explanation),
+    );
     assert.match(
       cluster.explanation,
-      /^No leader for .* 1 of 3 voters answers, 2 are needed. Start server.\d or server.\d.$/,
+      /^No leader for .* 1 of 3 voters answers, 2 are needed. Server \d needs .* refuses the connection/,
     );
     assert.ok(cluster.events.some(({ kind }) => kind === 'leaderLost'));
     assert.match(await safeToStop(url), /^409 .* a quorum needs it to form/);

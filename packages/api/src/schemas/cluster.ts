@@ -15,6 +15,15 @@ export const ClusterHealth = Type.Object({
   votersNeeded: nullable(Type.Integer(), 'The size of a quorum; null with groups and weights'),
   spare: Type.Integer({ description: 'Serving voters that can be stopped together' }),
   leaderlessSinceMs: nullable(TimeMs, 'The time at which the answering member lost its leader'),
+  wait: Type.Optional(
+    Type.Object(
+      {
+        text: Type.String({ description: 'For whom it waits, why, and what to do, in English' }),
+        seemsUnlisted: Type.Boolean({ description: 'Whether the others seem not to list it' }),
+      },
+      { description: 'Present while the answering member waits for a leader' },
+    ),
+  ),
 });
 export type ClusterHealth = Static<typeof ClusterHealth>;
 

@@ -48,6 +48,11 @@ function withDisks(
 function healthSentences(cluster: Ensemble, language: Language): string[] {
   const { health, members } = cluster;
   const hints = members.flatMap((member) => memberHint(member, language) ?? []);
+  if (health.wait?.seemsUnlisted === true) {
+    // It cannot ask the others, so it does not know whether they have a leader.
+    const headline = { en: 'This member has not joined the ensemble.', zh: '本成员尚未加入集群。' };
+    return [headline[language], health.wait.text];
+  }
   switch (health.state) {
     case 'standalone':
       return {
@@ -64,6 +69,7 @@ function healthSentences(cluster: Ensemble, language: Language): string[] {
       return [
         servingText(cluster, language),
         ...hints,
+        ...(health.wait ? [health.wait.text] : []),
         ...members.flatMap((member) => slowText(member, language)?.sentence ?? []),
         spareText(health, language),
       ];
@@ -124,7 +130,7 @@ function noLeaderSentences(cluster: Ensemble, language: Language): string[] {
       `${voters} 个投票成员中有 ${votersAnswering} 个响应${votersNeeded === null ? '' : `，需要 ${votersNeeded} 个`}。`,
     ],
   }[language];
-  return [...sentences, noLeaderRemedy(cluster, language)];
+  return [...sentences, cluster.health.wait?.text ?? noLeaderRemedy(cluster, language)];
 }
 
 function noLeaderRemedy({ health, members }: Ensemble, language: Language): string {

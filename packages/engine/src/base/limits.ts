@@ -314,6 +314,10 @@ export interface EnsembleLimits {
   readonly helloBytesMax: number;
   /** Interval in which a member without a leader logs why, and looks for a decision, ms. */
   readonly waitCheckMs?: number;
+  /** Time after which it first reports for whom it waits, ms. The interval then doubles. */
+  readonly waitReportMsMin?: number;
+  /** The longest interval between these reports, ms. */
+  readonly waitReportMsMax?: number;
   /** Number of epochs for which a member records how far its logs reach. */
   readonly recordedEpochsMax?: number;
   /**
@@ -405,6 +409,8 @@ export const defaultEnsembleLimits: Required<EnsembleLimits> = {
   namelessLearnersMax: 100,
   helloBytesMax: 4096,
   waitCheckMs: 1000,
+  waitReportMsMin: 3000,
+  waitReportMsMax: 60_000,
   recordedEpochsMax: 64,
   outstandingBytesMax: 128 * 1024 * 1024,
   uncommittedBytesMax: 512 * 1024 * 1024,

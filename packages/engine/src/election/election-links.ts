@@ -109,6 +109,14 @@ export class ElectionLinks implements PeerStreamEvents, TimerListener {
     return this.#peers.get(sid)?.isUnreachable ?? false;
   }
 
+  /** Why there is no working link to this server; null if there is one. */
+  failureOf(sid: number): string | null {
+    const peer = this.#peers.get(sid) ?? new Peer(sid);
+    return peer.link === null || (peer.isRefusing && peer.link.address !== null)
+      ? peer.failure
+      : null;
+  }
+
   /**
    * Sends a frame, which replaces a waiting one. Connects if there is no link. The array must not
    * change afterwards.
@@ -169,6 +177,7 @@ export class ElectionLinks implements PeerStreamEvents, TimerListener {
     peer.dialledAddress = stream.address;
     if (peer.sid > this.#options.myId) {
       stream.phase = 'over';
+      peer.failure = 'noReturn';
       this.#network.close(id);
     } else {
       peer.unansweredLinks++;
@@ -200,7 +209,7 @@ export class ElectionLinks implements PeerStreamEvents, TimerListener {
     if (stream?.phase === 'link' && stream.peer !== null) this.#transmit(stream.peer, stream);
   }
 
-  onPeerClosed(id: PeerStreamId, _reason: string): void {
+  onPeerClosed(id: PeerStreamId, reason: string): void {
     const stream = this.#streams.get(id);
     if (stream === undefined) return;
     this.#streams.delete(id);
@@ -209,6 +218,7 @@ export class ElectionLinks implements PeerStreamEvents, TimerListener {
     if (peer === null || this.#isClosed) return;
     if (peer.dialling === stream) {
       peer.dialling = null;
+      peer.failure = reason;
       if (peer.remainingAddresses.length > 0) {
         this.#dialNext(peer);
       } else {
@@ -289,6 +299,7 @@ export class ElectionLinks implements PeerStreamEvents, TimerListener {
     stream.peer = peer;
     peer.link = stream;
     peer.isUnreachable = false;
+    peer.failure = 'closed';
     if (old !== null) this.#drop(old);
     // The last message may have been lost with the old link. A newer one replaces it.
     peer.pendingMessage ??= peer.sentMessage;

@@ -139,6 +139,11 @@ export class Elector {
     return this.#sendsClaims.get(sid) ?? null;
   }
 
+  /** See `ElectionLinks.failureOf`. */
+  failureOf(sid: number): string | null {
+    return this.#links.failureOf(sid);
+  }
+
   /** Whether this elector runs, and a server is a voter for it. */
   hearsVoter(sid: number): boolean {
     return !this.#election.isStopped && this.#election.view.isVoter(sid);

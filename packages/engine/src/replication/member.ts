@@ -22,7 +22,12 @@
 import { assert, type Zxid } from '@meerkat/protocol';
 import { DiskError, type TimerListener } from '../base/ports.ts';
 import type { MemberFailure, RoleEndReason } from '../base/role-end-reason.ts';
-import type { MemberRole, ReplicaEvents, RoleDetail } from '../database/replica-events.ts';
+import type {
+  LeaderWait,
+  MemberRole,
+  ReplicaEvents,
+  RoleDetail,
+} from '../database/replica-events.ts';
 import {
   type Candidate,
   type CandidateState,
@@ -87,7 +92,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     this.#readOnlyMode = new ReadOnlyMode(this.context);
     this.#lastWrites = new LastWrites(this.context);
     this.#attempts = new JoinAttempts(this.context);
-    this.#wait = new ElectionWait(this.context, this, () => {
+    this.#wait = new ElectionWait(this.context, this, parts.events.ensemble, () => {
       // Otherwise the next election takes the operator's decision.
       if (this.#state.kind === 'electing') this.#becomeElecting();
     });
@@ -117,6 +122,11 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
   get proposal(): (Candidate & { readonly electionEpoch: number }) | null {
     const { state, proposal, electionEpoch } = this.#elector;
     return state === PeerState.looking ? { ...proposal, electionEpoch } : null;
+  }
+
+  /** For whom this member waits; null while it serves. */
+  get leaderWait(): LeaderWait | null {
+    return this.#wait.describe(this.#elector);
   }
 
   protected get running(): Leader | Learner | null {
@@ -371,6 +381,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     if (isNewer) this.#adopt(other);
     if (elector.hearsVoter(sid)) {
       hold.onVote(sid, vote);
+      this.#wait.onVote(sid, vote);
       const list = other === null || isNewer ? null : quorumVerifierOf(other, null);
       if (trust.hearVote(sid, vote, list, this.#state.kind === 'electing') === 'changed') {
         if (this.role !== 'looking') trust.reportForeign(sid);

@@ -1,4 +1,4 @@
-import type { ClusterEvent } from '@meerkat/api';
+import type { ClusterEvent, ClusterHealth } from '@meerkat/api';
 
 /** A server's knowledge of itself and of its ensemble. */
 export interface MemberFacts {
@@ -10,6 +10,8 @@ export interface MemberFacts {
   readonly leaderId: number | null;
   /** Milliseconds since 1970; null while it has a leader. */
   readonly leaderlessSinceMs: number | null;
+  /** For whom it waits; absent while it has a leader. */
+  readonly wait?: ClusterHealth['wait'];
   /** The address of its client port; null for all addresses. */
   readonly clientHost: string | null;
   readonly clientPort: number | null;

@@ -4,6 +4,7 @@ import { serverLimits } from '../base/limits.ts';
 import type { Log } from '../logging/log.ts';
 import { withDiskAdvice } from './disk-advice.ts';
 import { reasonText } from './reason-texts.ts';
+import { leaderWaitText } from './wait-text.ts';
 
 /** Receives the events that need more than a log line. */
 export interface EnsembleListener {
@@ -24,6 +25,12 @@ export function logEnsemble(log: Log, myId: number, listener: EnsembleListener):
     onRole(role, detail) {
       logRole(log, myId, role, detail);
       listener.onRole(role, detail);
+    },
+    onFirstElection: () => log.info(`server ${myId} is looking for a leader`),
+    onWaiting(wait) {
+      const seconds = Math.round(wait.waitedMs / 1000);
+      const level = wait.phase === 'synchronization' ? 'info' : 'warn';
+      log[level](`server ${myId} has had no leader for ${seconds} s. ${leaderWaitText(wait)}`);
     },
     onEnsembleNotice(kind, peer, text) {
       const level = routineLevels.get(kind);

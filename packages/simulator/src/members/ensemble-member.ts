@@ -98,6 +98,8 @@ export class EnsembleMember {
   readonly files: ConfigurationFiles;
   disk: SimulatedDisk;
   role: MemberRole = 'looking';
+  /** Receives the reports of a wait for a leader, which are not in the trace. */
+  onWaiting: ((waitedMs: number) => void) | null = null;
   /** When it took that role, on the shared clock. */
   roleSinceMs = 0;
   /** The epoch of the present role. */
@@ -427,6 +429,8 @@ export class EnsembleMember {
             if (kind === 'history not trusted') this.#events.onDistrusted?.(this, text);
             if (linkLosses.has(kind)) this.#events.onLinkLost?.(this, text);
           },
+          onFirstElection: () => this.onWaiting?.(0),
+          onWaiting: ({ waitedMs }) => this.onWaiting?.(waitedMs),
           onListenFailed: (failure) => this.#note(describeReason(failure)),
           onEnsembleFailed: (exitCode, failure) => {
             this.#exit(`exit ${exitCode}: ${describeReason(failure)}`, false);

@@ -25,6 +25,7 @@ export function clusterHealth(
     votersNeeded,
     spare: serving.some(({ stop }) => stop.safe) ? surplus : 0,
     leaderlessSinceMs: facts.leaderlessSinceMs,
+    ...(facts.wait && { wait: facts.wait }),
   };
 }
 

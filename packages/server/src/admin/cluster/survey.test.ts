@@ -147,6 +147,20 @@ test('with a Java leader, the recent syncs of the members are compared', () => {
   ]);
 });
 
+test('a waiting member gives its own reasons instead of a guess', () => {
+  const textOf = (seemsUnlisted: boolean) => {
+    const wait = { text: 'Why.', seemsUnlisted };
+    const survey = surveyOf(['looking', 'unknown', 'unknown'], { wait });
+    const members = describeMembers(survey);
+    return healthText({ members, health: clusterHealth(members, survey.facts), nowMs: 0 }, 'en');
+  };
+  assert.equal(textOf(false).detail, '1 of 3 voters answers, 2 are needed. Why.');
+  assert.deepEqual(textOf(true), {
+    headline: 'This member has not joined the ensemble.',
+    detail: 'Why.',
+  });
+});
+
 test('the health is explained in English and in Chinese', () => {
   const survey = surveyOf(['looking', 'unreachable', 'unreachable'], { leaderlessSinceMs: 0 });
   const members = describeMembers(survey);

@@ -30,12 +30,16 @@ export function certificateRefusal(
     if (expected.hosts.some((host) => certificate.hasHost(host))) return null;
     return `${lacks} ${expected.hosts.join(' or ')}, the host of server.${expected.id}; issue one with that name, correct its id, or put a name of the certificate into that line, because reverse DNS is not used`;
   }
+  const ifNew =
+    expected.id === null || expected.hosts.length > 0
+      ? ''
+      : `; if server ${expected.id} is a new member, this ends when reconfig -add or a server.${expected.id} line adds it`;
   if (allowedNames.length > 0) {
     if (allowedNames.some((name) => hasAllowedName(certificate, name))) return null;
-    return `${lacks} a name of ssl.quorum.allowedNames, ${allowedNames.join(' or ')}`;
+    return `${lacks} a name of ssl.quorum.allowedNames, ${allowedNames.join(' or ')}${ifNew}`;
   }
   if (certificate.hasHost(address)) return null;
-  return `no configuration has a host for it, and ${lacks} its address ${address}; to admit it, set ssl.quorum.allowedNames`;
+  return `no configuration has a host for it, and ${lacks} its address ${address}${ifNew}; to admit servers that stay outside the configuration, set ssl.quorum.allowedNames`;
 }
 
 /**

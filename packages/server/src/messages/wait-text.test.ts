@@ -1,0 +1,81 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import {
+  type LeaderWait,
+  PeerState,
+  parseMember,
+  parseQuorumConfig,
+  QuorumView,
+  quorumVerifierOf,
+  type VoterContact,
+} from '@meerkat/engine';
+import { createLog } from '../logging/create-log.ts';
+import { logEnsemble } from './ensemble-log.ts';
+import { leaderWaitText, seemsUnlisted } from './wait-text.ts';
+
+const linesOf = (...ids: number[]) => ids.map((id) => `server.${id}=zk${id}:2888:3888`).join('\n');
+
+/** The wait of server 3, which knows the same of servers 1 and 2. */
+function waitOf(contact: Partial<VoterContact>, more: Partial<LeaderWait> = {}): LeaderWait {
+  return {
+    waitedMs: 9000,
+    self: parseMember(3, 'zk3:2888:3888'),
+    view: new QuorumView(quorumVerifierOf(parseQuorumConfig(linesOf(1, 2, 3)), null)),
+    phase: 'election',
+    leaderId: null,
+    hasJoined: true,
+    filesText: null,
+    voters: [1, 2].map((sid) => ({ sid, failure: null, vote: null, ...contact })),
+    ...more,
+  };
+}
+
+function voteOf(state: PeerState, ...ids: number[]): Partial<VoterContact> {
+  return { vote: { state, leader: 2, configText: linesOf(...ids), ageMs: 2000 } };
+}
+
+test('each cause of a wait has its own words and remedy', () => {
+  assert.equal(
+    leaderWaitText(waitOf({ failure: 'ECONNREFUSED' })),
+    'Server 3 needs 2 of the voters 1, 2, 3. Of the others, server 1 at zk1:3888 refuses the connection; server 2 at zk2:3888 refuses the connection. Start server 1 and server 2, or open the election port there.',
+  );
+  for (const [wait, expected] of [
+    [waitOf({ failure: 'ETIMEDOUT' }), /does not answer in time\. Check the machine/],
+    [waitOf({ failure: 'ENOTFOUND' }), /does not resolve\. Correct the host/],
+    [waitOf({ failure: 'EHOSTUNREACH' }), /\(EHOSTUNREACH\)\. Check the route/],
+    [waitOf({ failure: 'closed' }), /closes it\. Look for a refusal/],
+    [waitOf({ failure: 'noReturn' }), /does not connect back\. Check that .* can reach/],
+    [waitOf({}), /connected, but silent\. Check that .* frozen/],
+    [waitOf(voteOf(PeerState.leading, 1, 2, 3)), /leads \(heard 2 s ago\)\. .* port, zk1:2888/],
+    [waitOf({}, { leaderId: 2, phase: 'discovery' }), /an epoch of server 2.*port, zk2:2888/],
+    [waitOf({}, { filesText: 'server 1 is empty' }), /Files are in the way: server 1 is empty\.$/],
+  ] as const) {
+    assert.match(leaderWaitText(wait), expected);
+    assert.equal(seemsUnlisted(wait), false);
+  }
+});
+
+test('a new member is told of its reconfig, and not to start the others', () => {
+  for (const wait of [
+    waitOf({ failure: 'closed' }, { hasJoined: false }),
+    waitOf({ failure: 'noReturn' }, { hasJoined: false }),
+    waitOf(voteOf(PeerState.following, 1, 2)),
+  ]) {
+    assert.match(leaderWaitText(wait), /reconfig -add '3=zk3:2888:3888:participant'/);
+    assert.doesNotMatch(leaderWaitText(wait), /Start /);
+  }
+  assert.equal(seemsUnlisted(waitOf({ failure: 'ECONNREFUSED' }, { hasJoined: false })), false);
+});
+
+test('a member logs its first election, and each report of its wait', () => {
+  const lines: string[] = [];
+  const write = (line: string): number => lines.push(line);
+  const log = createLog({ format: 'json', level: 'info', write, monotonicMs: () => 0 });
+  const events = logEnsemble(log, 3, { onRole() {}, onEnsembleFailed() {}, onMembersChanged() {} });
+  events.onFirstElection?.();
+  events.onWaiting?.(waitOf({}));
+  events.onWaiting?.(waitOf({}));
+  assert.equal(lines.length, 3);
+  assert.match(lines[0] ?? '', /server 3 is looking for a leader/);
+  assert.match(lines[2] ?? '', /server 3 has had no leader for 9 s\. Server 3 needs 2 of/);
+});
