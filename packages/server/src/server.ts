@@ -31,6 +31,7 @@ import { stepDown } from './members/step-down.ts';
 import { withDiskAdvice } from './messages/disk-advice.ts';
 import { logEnsemble } from './messages/ensemble-log.ts';
 import { logReplica } from './messages/replica-log.ts';
+import { unlistedText } from './messages/wait-text.ts';
 import { NodeClock } from './ports/node-clock.ts';
 import { NodeDisk } from './ports/node-disk.ts';
 import { NodePeerNetwork } from './ports/node-peer-network.ts';
@@ -318,6 +319,8 @@ export class Server implements RunningServer {
       ensemble: logEnsemble(this.#log, serverId, {
         onRole: (role, detail) => {
           this.#view.member?.onRole(role, detail);
+          const unlisted = role === 'looking' ? null : unlistedText(this.replica.member);
+          if (unlisted !== null) this.#log.warn(unlisted);
           if (detail.leader !== null) this.#authors?.onLeader(detail.epoch, detail.leader);
           this.#admin?.onStateChange();
         },

@@ -21,7 +21,7 @@ export const ClusterHealth = Type.Object({
         text: Type.String({ description: 'For whom it waits, why, and what to do, in English' }),
         seemsUnlisted: Type.Boolean({ description: 'Whether the others seem not to list it' }),
       },
-      { description: 'Present while the answering member waits for a leader' },
+      { description: 'Present while the answering member waits for a leader, or to be added' },
     ),
   ),
 });

@@ -50,7 +50,10 @@ function healthSentences(cluster: Ensemble, language: Language): string[] {
   const hints = members.flatMap((member) => memberHint(member, language) ?? []);
   if (health.wait?.seemsUnlisted === true) {
     // It cannot ask the others, so it does not know whether they have a leader.
-    const headline = { en: 'This member has not joined the ensemble.', zh: '本成员尚未加入集群。' };
+    const headline = {
+      en: 'This server does not seem to be part of the ensemble.',
+      zh: '本服务器似乎未加入集群。',
+    };
     return [headline[language], health.wait.text];
   }
   switch (health.state) {

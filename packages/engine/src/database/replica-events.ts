@@ -84,8 +84,8 @@ export interface VoterContact {
   readonly sid: number;
   /**
    * Null while there is a link. Otherwise the network's reason for the last failed dial, or
-   * `dialling` before the first result, `closed` when a link has ended, or `noReturn` when the voter
-   * has accepted the request to dial this member.
+   * `dialling` before the first result, `closed` when a link has ended, or `noReturn` when the
+   * voter has accepted the request to dial this member.
    */
   readonly failure: string | null;
   /** Its last vote during this wait; null if there is none. `state` is a `PeerState`. */

@@ -298,8 +298,8 @@ export class FastLeaderElection implements TimerListener {
       }
     }
     if (state === PeerState.looking && !isCandidate && this.#proposal.leader === sid) {
-      // The candidate has withdrawn, because it is no longer a member, or supports a voter that only
-      // its own list has. A new round would not change the latter.
+      // The candidate has withdrawn, because it is no longer a member, or supports a voter that
+      // only its own list has. A new round would not change the latter.
       if (!this.#announcedConfigs.differsAt(sid)) return this.startLooking(this.#candidateState);
       this.#votes.delete(sid);
     }

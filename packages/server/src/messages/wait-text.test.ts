@@ -11,7 +11,7 @@ import {
 } from '@meerkat/engine';
 import { createLog } from '../logging/create-log.ts';
 import { logEnsemble } from './ensemble-log.ts';
-import { leaderWaitText, seemsUnlisted } from './wait-text.ts';
+import { leaderWaitText, seemsUnlisted, waitOf as statusOf } from './wait-text.ts';
 
 const linesOf = (...ids: number[]) => ids.map((id) => `server.${id}=zk${id}:2888:3888`).join('\n');
 
@@ -65,6 +65,15 @@ test('a new member is told of its reconfig, and not to start the others', () => 
     assert.doesNotMatch(leaderWaitText(wait), /Start /);
   }
   assert.equal(seemsUnlisted(waitOf({ failure: 'ECONNREFUSED' }, { hasJoined: false })), false);
+});
+
+test('a new member that follows before its reconfig says that it is not listed', () => {
+  const members = parseQuorumConfig(linesOf(1, 2, 3, 4));
+  const statusAt = (myId: number) =>
+    statusOf({ view: waitOf({}).view, leaderWait: null, context: { ensemble: { myId, members } } });
+  assert.equal(statusAt(3), null);
+  assert.equal(statusAt(4)?.seemsUnlisted, true);
+  assert.match(statusAt(4)?.text ?? '', /not in the configuration.*reconfig -add '4=zk4:/);
 });
 
 test('a member logs its first election, and each report of its wait', () => {

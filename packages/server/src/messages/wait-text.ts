@@ -1,11 +1,13 @@
 /** Says for whom a member without a leader waits, why, and what to do. */
 import {
   bracketed,
+  type EnsembleConfig,
   formatMember,
   type LeaderWait,
   PeerState,
   parseQuorumConfig,
   QuorumConfigError,
+  type QuorumMember,
   type QuorumView,
   type VoterContact,
 } from '@meerkat/engine';
@@ -25,6 +27,16 @@ type Finding =
   | 'follows'
   | 'leads';
 
+/** Returns for whom or what a member waits, for its status; null if for nothing. */
+export function waitOf(
+  member: (ListedMember & { readonly leaderWait: LeaderWait | null }) | null,
+): { text: string; seemsUnlisted: boolean } | null {
+  const wait = member?.leaderWait;
+  if (wait) return { text: leaderWaitText(wait), seemsUnlisted: seemsUnlisted(wait) };
+  const text = unlistedText(member);
+  return text === null ? null : { text, seemsUnlisted: true };
+}
+
 /** Returns whole sentences: the voters that are needed, what is known of each, and the remedies. */
 export function leaderWaitText(wait: LeaderWait): string {
   const states = wait.voters.map((voter) => voterText(voter, findingOf(voter, wait), wait.view));
@@ -40,6 +52,28 @@ export function seemsUnlisted(wait: LeaderWait): boolean {
   // A member tells no reason to a server that it does not admit.
   const isTurnedAway = findings.includes('closes') || findings.includes('noReturn');
   return isTurnedAway && !wait.hasJoined && wait.voters.every(({ vote }) => vote === null);
+}
+
+/**
+ * Returns the advice for a server that has a line of its own, but is not in the configuration in
+ * force; else null. It may follow and serve, but the others answer none of its inquiries.
+ */
+export function unlistedText(member: ListedMember | null): string | null {
+  if (member === null) return null;
+  const { myId, members } = member.context.ensemble;
+  const self = members.members.get(myId);
+  if (self === undefined || member.view.member(myId) !== null) return null;
+  return `Server ${myId} is not in the configuration: it has no vote, and cannot see the state of the others. ${additionText(self)} If it was removed, stop it.`;
+}
+
+/** The parts of the engine's `Member` that say whether it is listed. */
+interface ListedMember {
+  readonly view: QuorumView;
+  readonly context: { readonly ensemble: Pick<EnsembleConfig, 'myId' | 'members'> };
+}
+
+function additionText(self: QuorumMember): string {
+  return `If server ${self.id} is new, it waits to be added: run meerkat shell reconfig -add '${self.id}=${formatMember(self)}' against the running members. Without reconfigEnabled, add its line to their zoo.cfg and restart them.`;
 }
 
 function needText({ view, self, phase, leaderId }: LeaderWait): string {
@@ -97,13 +131,10 @@ function voterText({ sid, failure, vote }: VoterContact, found: Finding, view: Q
 function remediesOf(wait: LeaderWait): string[] {
   const { view, self, voters, leaderId, phase, filesText } = wait;
   if (seemsUnlisted(wait)) {
-    return [
-      `If server ${self.id} is new, it waits to be added: run meerkat shell reconfig -add '${self.id}=${formatMember(self)}' against the running members. Without reconfigEnabled, add its line to their zoo.cfg and restart them. If it is listed there, their logs say why they refuse it.`,
-    ];
+    return [additionText(self), 'If the others list it, their logs say why they refuse it.'];
   }
-  // The usual remedies do not end such a wait, or not alone.
-  if (filesText !== null) return [`Files are in the way: ${filesText}.`];
-  if (leaderId !== null && phase !== 'discovery') return [];
+  const files = filesText === null ? [] : [`Files are in the way: ${filesText}.`];
+  if (leaderId !== null && phase !== 'discovery') return files;
   const findings = voters.map((voter) => findingOf(voter, wait));
   const leader = leaderId ?? voters[findings.indexOf('leads')]?.sid;
   const found = Object.entries(remedies).flatMap(([finding, remedy]) => {
@@ -114,6 +145,7 @@ function remediesOf(wait: LeaderWait): string[] {
     const address = addressText(view, leader, 'quorumPort');
     found.push(`Check the leader's quorum port, ${address}, and its log.`);
   }
+  found.push(...files);
   return found.length > 0 ? found : ['Check the quorum ports, and the logs of the others.'];
 }
 

@@ -160,7 +160,9 @@ export class ElectionHold implements TimerListener {
     if (this.#route !== null) this.#end();
   }
 
-  /** Closes all held connections. Handshakes have seen nothing, and stay if the member may serve. */
+  /**
+   * Closes all held connections. Handshakes have seen nothing, and stay if the member may serve.
+   */
   abandon(reason: HoldEndReason): void {
     if (reason === 'notServing') this.#handshakes.end();
     if (this.#route === null) return;

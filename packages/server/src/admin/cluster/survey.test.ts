@@ -156,7 +156,7 @@ test('a waiting member gives its own reasons instead of a guess', () => {
   };
   assert.equal(textOf(false).detail, '1 of 3 voters answers, 2 are needed. Why.');
   assert.deepEqual(textOf(true), {
-    headline: 'This member has not joined the ensemble.',
+    headline: 'This server does not seem to be part of the ensemble.',
     detail: 'Why.',
   });
 });

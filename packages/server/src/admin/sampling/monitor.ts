@@ -2,7 +2,7 @@ import { type Clock, formatQuorumConfig, type Replica, type TimerListener } from
 import type { WordContext } from '../../four-letter-words/word-context.ts';
 import type { Log } from '../../logging/log.ts';
 import type { MemberFacts } from '../../members/member-facts.ts';
-import { leaderWaitText, seemsUnlisted } from '../../messages/wait-text.ts';
+import { waitOf } from '../../messages/wait-text.ts';
 import type { HttpPort } from '../base/admin-settings.ts';
 import { adminLimits } from '../base/limits.ts';
 import type { Sample } from '../base/sample.ts';
@@ -84,9 +84,9 @@ export class Monitor implements TimerListener {
     const quorums = [member?.view.current, member?.view.lastSeen];
     const texts = quorums.flatMap((quorum) => (quorum ? formatQuorumConfig(quorum.config) : []));
     const { listener } = words.config;
-    const wait = member?.leaderWait;
+    const wait = waitOf(member);
     return {
-      ...(wait && { wait: { text: leaderWaitText(wait), seemsUnlisted: seemsUnlisted(wait) } }),
+      ...(wait && { wait }),
       id: config.ensemble?.myId ?? 0,
       configurations: [...new Set(texts)],
       leaderId: events.leaderId,
