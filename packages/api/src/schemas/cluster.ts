@@ -18,7 +18,9 @@ export const ClusterHealth = Type.Object({
   wait: Type.Optional(
     Type.Object(
       {
-        text: Type.String({ description: 'For whom it waits, why, and what to do, in English' }),
+        text: Type.String({
+          description: 'The voters that it needs, why, and the remedy, in English',
+        }),
         seemsUnlisted: Type.Boolean({ description: 'Whether the others seem not to list it' }),
       },
       { description: 'Present while the answering member waits for a leader, or to be added' },

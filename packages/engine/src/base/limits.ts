@@ -314,7 +314,7 @@ export interface EnsembleLimits {
   readonly helloBytesMax: number;
   /** Interval in which a member without a leader logs why, and looks for a decision, ms. */
   readonly waitCheckMs?: number;
-  /** Time after which it first reports for whom it waits, ms. The interval then doubles. */
+  /** Time after which it first reports its wait, ms. The interval then doubles. */
   readonly waitReportMsMin?: number;
   /** The longest interval between these reports, ms. */
   readonly waitReportMsMax?: number;

@@ -1,10 +1,12 @@
 /**
- * Reports for whom a member without a leader waits, logs when the voters' files are the reason, and
+ * Reports the voters that a member is waiting for, logs when the voters' files are the reason, and
  * notices when an operator ends that wait (`meerkat accept-loss`).
  */
+
+import type { LeaderWait } from '../base/leader-wait.ts';
 import { defaultEnsembleLimits } from '../base/limits.ts';
 import type { TimerListener } from '../base/ports.ts';
-import type { EnsembleEvents, LeaderWait } from '../database/replica-events.ts';
+import type { EnsembleEvents } from '../database/replica-events.ts';
 import type { Elector, Notification } from '../election/index.ts';
 import type { MemberContext } from './state/member-context.ts';
 

@@ -20,14 +20,10 @@
  * (`election-hold.ts`), closed or read-only. `trust/standings.ts` decides whose vote counts.
  */
 import { assert, type Zxid } from '@meerkat/protocol';
+import type { LeaderWait } from '../base/leader-wait.ts';
 import { DiskError, type TimerListener } from '../base/ports.ts';
 import type { MemberFailure, RoleEndReason } from '../base/role-end-reason.ts';
-import type {
-  LeaderWait,
-  MemberRole,
-  ReplicaEvents,
-  RoleDetail,
-} from '../database/replica-events.ts';
+import type { MemberRole, ReplicaEvents, RoleDetail } from '../database/replica-events.ts';
 import {
   type Candidate,
   type CandidateState,
@@ -124,7 +120,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     return state === PeerState.looking ? { ...proposal, electionEpoch } : null;
   }
 
-  /** For whom this member waits; null while it serves. */
+  /** The wait for a leader; null while it serves. */
   get leaderWait(): LeaderWait | null {
     return this.#wait.describe(this.#elector);
   }

@@ -10,7 +10,7 @@ export interface MemberFacts {
   readonly leaderId: number | null;
   /** Milliseconds since 1970; null while it has a leader. */
   readonly leaderlessSinceMs: number | null;
-  /** For whom it waits; absent while it is listed and has a leader. */
+  /** The reasons of its wait; absent while it is listed and has a leader. */
   readonly wait?: ClusterHealth['wait'];
   /** The address of its client port; null for all addresses. */
   readonly clientHost: string | null;

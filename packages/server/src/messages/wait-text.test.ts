@@ -55,7 +55,7 @@ test('each cause of a wait has its own words and remedy', () => {
   }
 });
 
-test('a new member is told of its reconfig, and not to start the others', () => {
+test('a new member advises its reconfig, and not to start the others', () => {
   for (const wait of [
     waitOf({ failure: 'closed' }, { hasJoined: false }),
     waitOf({ failure: 'noReturn' }, { hasJoined: false }),

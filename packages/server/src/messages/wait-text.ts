@@ -1,4 +1,4 @@
-/** Says for whom a member without a leader waits, why, and what to do. */
+/** Says which voters a member without a leader waits for, why, and what to do. */
 import {
   bracketed,
   type EnsembleConfig,
@@ -12,7 +12,7 @@ import {
   type VoterContact,
 } from '@meerkat/engine';
 
-/** What is known of a voter. */
+/** The state of a voter, as far as it is known. */
 type Finding =
   | 'refused'
   | 'timedOut'
@@ -27,7 +27,7 @@ type Finding =
   | 'follows'
   | 'leads';
 
-/** Returns for whom or what a member waits, for its status; null if for nothing. */
+/** Returns the wait of a member for its status; null if it is listed and serves. */
 export function waitOf(
   member: (ListedMember & { readonly leaderWait: LeaderWait | null }) | null,
 ): { text: string; seemsUnlisted: boolean } | null {
