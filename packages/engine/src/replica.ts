@@ -103,6 +103,11 @@ export class Replica implements TimerListener {
     return this.#storage.isWritingSnapshot;
   }
 
+  /** The paths of the snapshots that the last recovery could not use. */
+  get damagedSnapshots(): readonly string[] {
+    return this.#storage.damagedSnapshots;
+  }
+
   /** Resets all counters, for `srst`. */
   resetCounters(): void {
     this.intake.counters.reset();

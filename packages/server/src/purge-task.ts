@@ -21,6 +21,7 @@ export class PurgeTask implements TimerListener {
   readonly #clock: Clock;
   readonly #config: SnapshotConfig;
   readonly #directories: DataDirectories;
+  readonly #replica: Replica;
   readonly #purge: Purge;
   readonly #space: SpaceKeeper;
   #timer = 0;
@@ -32,6 +33,7 @@ export class PurgeTask implements TimerListener {
     log: Log,
   ) {
     this.#clock = ports.clock;
+    this.#replica = ports.replica;
     this.#config = config;
     this.#directories = directories;
     this.#purge = new Purge(ports.disk, {
@@ -56,7 +58,7 @@ export class PurgeTask implements TimerListener {
         return approximateDataBytes + znodes.count * znodeRecordBytes;
       },
       measure: () => dataVolumes(disk, directories),
-      purge: (count) => this.#purge.start(directories.snapshots, directories.logs, count),
+      purge: (count) => this.#start(count),
     });
   }
 
@@ -68,8 +70,7 @@ export class PurgeTask implements TimerListener {
   }
 
   onTimer(): void {
-    const { snapshots, logs } = this.#directories;
-    this.#purge.start(snapshots, logs, this.#config.retainCount);
+    this.#start(this.#config.retainCount);
     // The maximum of Node's timers, 24 days.
     const intervalMs = Math.min(this.#config.purgeIntervalMs, 0x7fffffff);
     this.#timer = this.#clock.startTimer(intervalMs, this, 0);
@@ -78,6 +79,11 @@ export class PurgeTask implements TimerListener {
   close(): void {
     this.#clock.cancelTimer(this.#timer);
     this.#space.close();
+  }
+
+  #start(retainCount: number): boolean {
+    const { snapshots, logs } = this.#directories;
+    return this.#purge.start(snapshots, logs, retainCount, this.#replica.damagedSnapshots);
   }
 }
 

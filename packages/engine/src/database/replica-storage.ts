@@ -56,6 +56,7 @@ export class ReplicaStorage {
   #adoption: DiskDone | null = null;
   #unbrokenFrom: Zxid = asZxid(0);
   #openedZxid = 0;
+  #damagedSnapshots: readonly string[] = [];
   #areFilesBehind = false;
 
   constructor(
@@ -84,6 +85,11 @@ export class ReplicaStorage {
    */
   get unbrokenFrom(): Zxid {
     return this.#unbrokenFrom;
+  }
+
+  /** The paths of the snapshots that the last recovery could not use. */
+  get damagedSnapshots(): readonly string[] {
+    return this.#damagedSnapshots;
   }
 
   /** The zxid after which the current log began. */
@@ -174,6 +180,7 @@ export class ReplicaStorage {
     this.history.doubt = null;
     const report = this.history.recover(this.#database);
     this.#directories = report.directories;
+    this.#damagedSnapshots = report.skippedSnapshots.map(({ file }) => file);
     const snapshotZxid = report.snapshot?.zxid ?? 0;
     const acceptedZxid = this.history.record?.acceptedZxid ?? -1;
     // A learner that got these transactions would not get this tree.

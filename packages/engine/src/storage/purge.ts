@@ -13,12 +13,14 @@ export const retainCountMin = 3;
  * directory if the purge is interrupted: oldest first, snapshots before the logs that they need.
  *
  * @param retainCount `autopurge.snapRetainCount`, at least 3
+ * @param damaged the snapshots that a recovery could not use. Most of these look valid.
  */
 export function filesToPurge(
   disk: Disk,
   snapshotDirectory: string,
   logDirectory: string,
   retainCount: number,
+  damaged: readonly string[] = [],
 ): string[] {
   const snapshots = listSnapshots(disk, snapshotDirectory);
   const keep = Math.max(retainCountMin, retainCount);
@@ -26,7 +28,7 @@ export function filesToPurge(
   let oldest = null;
   for (const snapshot of [...snapshots].reverse()) {
     if (whole === keep) break;
-    if (!looksWhole(disk, snapshot)) continue;
+    if (damaged.includes(snapshot.path) || !looksWhole(disk, snapshot)) continue;
     oldest = snapshot;
     whole++;
   }
@@ -69,10 +71,15 @@ export class Purge {
   }
 
   /** Starts to remove the files of `filesToPurge`. Returns false when a purge is running. */
-  start(snapshotDirectory: string, logDirectory: string, retainCount: number): boolean {
+  start(
+    snapshotDirectory: string,
+    logDirectory: string,
+    retainCount: number,
+    damaged: readonly string[] = [],
+  ): boolean {
     if (this.busy) return false;
     try {
-      this.#files = filesToPurge(this.#disk, snapshotDirectory, logDirectory, retainCount);
+      this.#files = filesToPurge(this.#disk, snapshotDirectory, logDirectory, retainCount, damaged);
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
       this.#listener.onPurgeFailed(error.path, error);

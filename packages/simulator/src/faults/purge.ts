@@ -29,7 +29,8 @@ export function purgeFiles(
     },
   });
   member.isPurging = true;
-  return purge.start(member.snapshotDirectory, member.logDirectory, retainCount);
+  const { snapshotDirectory, logDirectory, replica } = member;
+  return purge.start(snapshotDirectory, logDirectory, retainCount, replica?.damagedSnapshots);
 }
 
 /** The files of a member that a purge may remove, by name. */
@@ -60,8 +61,9 @@ function dataFilesOf({ disk, snapshotDirectory, logDirectory }: EnsembleMember):
 function checkPurged(member: EnsembleMember, before: DataFiles, retainCount: number): void {
   // Damaged snapshots do not count, so an unknown number of additional ones is kept.
   if (member.hasDamagedFiles || before.snapshots.length === 0) return;
-  const snapshots = before.snapshots.slice(-retainCount);
-  const from = zxidIn(snapshots[0] as string);
+  const from = zxidIn(before.snapshots.slice(-retainCount)[0] as string);
+  // One zxid can have a plain and a compressed snapshot.
+  const snapshots = before.snapshots.filter((name) => zxidIn(name) >= from);
   const firstLog = before.logs.findLastIndex((name) => zxidIn(name) <= from);
   const kept = new Set([...snapshots, ...before.logs.slice(Math.max(0, firstLog))]);
   const after = dataFilesOf(member);
