@@ -56,6 +56,8 @@ export class SessionOpening {
   readonly #dispatcher: RequestDispatcher;
   readonly #reader = new JuteReader();
   readonly #body = new JuteWriter(4);
+  /** The connections that have asked for a session that may have been local to another member. */
+  readonly #askedEarly = new WeakSet<ClientConnection>();
 
   constructor(state: ReplicaState, host: OpeningHost, dispatcher: RequestDispatcher) {
     this.#state = state;
@@ -79,11 +81,13 @@ export class SessionOpening {
 
   /**
    * Holds a handshake whose question the lost leader has not answered. The next one is asked again.
-   * A createSession is not repeated, because it may be in the history.
+   * A createSession is not repeated, because it may be in the history. Nor is a question to this
+   * member itself, which is an entry of its pending transactions.
    */
   suspend(connection: ClientConnection): void {
-    const { connectRequest } = connection;
-    if (connectRequest !== null && this.holder?.take(connection, connectRequest.length) === true) {
+    const { connectRequest, pendingWrites } = connection;
+    if (connectRequest === null || pendingWrites > 0) return;
+    if (this.holder?.take(connection, connectRequest.length) === true) {
       connection.phase = ConnectionPhase.handshake;
     }
   }
@@ -160,6 +164,9 @@ export class SessionOpening {
    */
   #revalidate(connection: ClientConnection, idHi: number, idLo: number): void {
     this.#host.onSessionEnding(idHi, idLo);
+    const mayBeLocal = this.#state.config.ensemble?.localSessionsEnabled === true;
+    if (mayBeLocal && this.#state.sessions.get(idHi, idLo) === undefined)
+      this.#askedEarly.add(connection);
     connection.phase = ConnectionPhase.establishing;
     this.#dispatcher.pipeline.revalidate(connection, idHi, idLo);
   }
@@ -167,6 +174,10 @@ export class SessionOpening {
   /** Receives the answer to `WriteRoute.revalidate`: the session, or null when it has ended. */
   revalidated(connection: ClientConnection, session: Session | null): void {
     if (connection.phase !== ConnectionPhase.establishing) return;
+    // Writes of its older connection may have come with the upgrade, behind the first question.
+    if (this.#askedEarly.delete(connection) && session !== null) {
+      return this.#revalidate(connection, session.idHi, session.idLo);
+    }
     connection.connectRequest = null;
     if (session !== null) {
       this.#host.clock.refresh();

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { defaultEnsembleLimits } from '@meerkat/engine';
 import { ScriptedClient } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
-import { create } from '../model/operations.ts';
+import { create, exists } from '../model/operations.ts';
 import { ScriptedCluster, type ScriptedClusterOptions } from './scripted-cluster.ts';
 
 const timeOut = 30_000;
@@ -131,4 +131,28 @@ test('read-only mode ends the hold of handshakes, and serves read-only clients',
   cluster.until(() => near.replica?.intake.isReadOnly === true);
   const reader = cluster.open(near, { timeOut, readOnly: true });
   assert.deepEqual([held.isClosed, reader.session?.readOnly], [true, true]);
+});
+
+test('a handshake that comes after all others have left is refused in time too', () => {
+  const { cluster, near, far } = running({ voters: 5 });
+  for (const member of cluster.members) if (member !== near && member !== far) member.crash('kill');
+  cluster.until(() => near.role === 'looking');
+  cluster.open(near, { timeOut }).disconnect();
+  cluster.advance(1000);
+  far.crash('kill');
+  const late = cluster.open(near, { timeOut });
+  assert.equal(late.isClosed, false);
+  cluster.advance(1000);
+  assert.equal(late.isClosed, true);
+});
+
+test('a leader that steps down leaves no half of a question about a session in a connection', () => {
+  const { cluster, leader, near, far } = running();
+  const { session } = cluster.open(near, { timeOut });
+  for (const { host } of [near, far]) cluster.fabric.setSlow(host, leader.host, 100);
+  const client = cluster.open(leader, { timeOut, session });
+  client.send(...exists('/'));
+  leader.replica?.member?.stepDown(null);
+  cluster.advance(1500);
+  assert.ok(client.isClosed || client.takeSummary().includes('#1'));
 });

@@ -175,6 +175,26 @@ for (const role of roles) {
   });
 }
 
+test('a session that is upgraded during its move is accepted only after its older writes', () => {
+  const cluster = running();
+  const [old, other] = cluster.members.filter((member) => member.role === 'following');
+  assert.ok(old !== undefined && other !== undefined);
+  const { leader, fabric } = cluster;
+  const client = cluster.open(old);
+  other.crash('kill');
+  fabric.setBlocked(old.host, leader.host, true);
+  client.send(...create('/late'));
+  client.send(...ephemeral('/e'));
+  cluster.advance(10);
+  const moved = cluster.open(leader, { session: client.session });
+  moved.send(...exists('/late'));
+  // The answer to the leader's PING follows the writes, and their acknowledgements come later.
+  fabric.setSlow(leader.host, old.host, 100);
+  fabric.setBlocked(old.host, leader.host, false);
+  cluster.advance(1000);
+  assert.deepEqual(moved.takeSummary().slice(-1), ['#1']);
+});
+
 test('a request sent before its session ended is not treated as one of a local session', () => {
   const cluster = running();
   const follower = cluster.first('following');

@@ -48,7 +48,8 @@ export class HandshakeHold implements HandshakeHolder, TimerListener {
     const leftMs = this.#leftMs(sessionTimeoutMs);
     if (leftMs <= 0) return false;
     this.#held.add(connection);
-    if (sessionTimeoutMs < this.#shortestMs) this.#waitFor(sessionTimeoutMs, leftMs);
+    const isFirst = this.#held.size === 1;
+    if (isFirst || sessionTimeoutMs < this.#shortestMs) this.#waitFor(sessionTimeoutMs, leftMs);
     return true;
   }
 
