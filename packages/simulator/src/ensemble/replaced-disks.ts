@@ -104,7 +104,9 @@ export class ReplacedDisks {
     const files = isOwn ? copy : filesOf(other);
     if (!this.#isRevealed(member, files) && !this.#hasOnlyWhatAllHave(member)) return null;
     const kind = isOwn ? 'an older disk' : "another member's disk";
-    return { kind, install: () => replaceFiles(member, files) };
+    // The other member may have a foreign disk itself.
+    const isForeign = !isOwn && other.isDamaged;
+    return { kind, isForeign, install: () => replaceFiles(member, files) };
   }
 
   /** The oldest snapshot of a copy under another name, with or without a history id. */
