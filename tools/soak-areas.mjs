@@ -116,6 +116,7 @@ function newSeeds(seed) {
       RECIPE_SIMULATION_SEEDS: seeds(500),
       BACKUP_SEEDS: seeds(60),
       SUBTREE_SEEDS: seeds(300),
+      LIVENESS_SEEDS: seeds(500),
       ELECTION_SEEDS: seeds(500),
       STORAGE_SEEDS: seeds(100),
       ORDER_SEEDS: seeds(150),

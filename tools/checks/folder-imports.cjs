@@ -177,7 +177,7 @@ const layers = {
     shell/friendly shell completion bench init ensemble source subtree backup restore
     files doctor/probes doctor/checks doctor history accept-loss`,
   simulator: `
-    model members cluster election faults checkers clients deadlines ensemble
+    model members cluster election faults checkers clients deadlines ensemble liveness
     branches recorded regressions recipes/world recipes/scenarios recipes subtree mutants backup explorer`,
 };
 

@@ -9,6 +9,7 @@ export const simulateOptions = {
   plain: { type: 'boolean', default: false },
   fault: { type: 'string' },
   backup: { type: 'boolean', default: false },
+  liveness: { type: 'boolean', default: false },
   subtree: { type: 'boolean', default: false },
   recipes: { type: 'boolean', default: false },
   recipe: { type: 'string' },

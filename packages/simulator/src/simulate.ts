@@ -7,6 +7,7 @@ import type { SeedRuns } from './ensemble/seed-runs.ts';
 import { runSeries, type SeedOutcome } from './ensemble/seed-series.ts';
 import { summarize } from './ensemble/series-summary.ts';
 import { traceTraffic } from './ensemble/traffic-trace.ts';
+import { simulateLiveness } from './liveness/liveness-simulation.ts';
 import { isOfSubtrees } from './mutants/mutant.ts';
 import { mutants } from './mutants/mutants.ts';
 import { MutationRun } from './mutants/mutation-run.ts';
@@ -28,6 +29,7 @@ npm run simulate -- --seeds 1000 --from K  runs many, with a line for each that 
   --recipe NAME                            all seeds this one
   --backup                                 with archivers and their store
   --subtree                                restore --path and undo, beside other clients
+  --liveness                               permanent faults outside of a healthy quorum, which has to serve in time
   --until-failure                          ends with the first that fails
   --voters N                               so many voting members; 1 is a server that is alone
   --spares N                               members that may be added; 0 where the members never change
@@ -59,7 +61,8 @@ function runWithFault(name: string): number {
   }
   const subtree = values.subtree || isOfSubtrees(mutant);
   const backup = values.backup || (mutant.file.startsWith('archive/') && !subtree);
-  const options = { recipe: mutant.recipe, ...values, backup, subtree, fault: undefined };
+  const liveness = values.liveness || mutant.isOfLiveness;
+  const options = { recipe: mutant.recipe, ...values, backup, subtree, liveness, fault: undefined };
   const args = Object.entries(options).flatMap(([key, value]) => {
     if (typeof value === 'string') return `--${key}=${value}`;
     return value === true ? `--${key}` : [];
@@ -72,13 +75,14 @@ async function simulate(): Promise<boolean> {
   const { recipe } = values;
   if (
     values.hashes &&
-    (values.subtree || values.backup || values.recipes || recipe !== undefined)
+    (values.subtree || values.backup || values.liveness || values.recipes || recipe !== undefined)
   ) {
     console.error(
-      'Cannot simulate: --hashes is only for ensembles, without recipes, backups or subtrees',
+      'Cannot simulate: --hashes is only for ensembles, without recipes, backups, subtrees or --liveness',
     );
     return false;
   }
+  if (values.liveness) return (await simulateLiveness(runs, overrides)) === 0;
   if (values.subtree) return (await simulateSubtrees(runs)).failed === 0;
   if (values.backup) return (await simulateBackups(runs, overrides)) === 0;
   if (values.recipes || recipe !== undefined) {

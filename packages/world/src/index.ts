@@ -4,7 +4,7 @@ export { isDeepEqual } from './base/deep-equal.ts';
 export { onUnhandledRejection, settlePromises } from './base/event-loop.ts';
 export { digestIdOf, sha1 } from './base/sha1.ts';
 export { ByteArena } from './ports/byte-arena.ts';
-export type { PeerFabricOptions } from './ports/fabric-options.ts';
+export type { Obstacles, PeerFabricOptions } from './ports/fabric-options.ts';
 export { ManualClock } from './ports/manual-clock.ts';
 export type { Arrival, Route } from './ports/peer-pipe.ts';
 export type { Departure } from './ports/peer-stream.ts';

@@ -69,6 +69,10 @@ export interface EnsembleConfig {
    * gives ZooKeeper's behaviour at a stop as well. `electionHoldMs`. Absent means 0.
    */
   readonly electionHoldMs?: number;
+  /**
+   * A leader hands over to a healthy follower with a higher one. `leaderPriority`. Absent means 0.
+   */
+  readonly leaderPriority?: number;
   /** Whether to listen for other members on every interface. `quorumListenOnAllIPs`. */
   readonly listenOnAllIps: boolean;
   readonly election: ElectionConfig;

@@ -394,6 +394,14 @@ export interface EnsembleLimits {
   readonly handoverMsMax?: number;
   /** Time that a stopping member waits for the answers to the writes of its clients, ms. */
   readonly stopWaitMsMax?: number;
+  /** Silence that a joining member bears when it has to hurry, ms (`patience.ts`). */
+  readonly joinSilenceMs?: number;
+  /** Time that a failed leader leaves the others for an election, ms (`stand-back.ts`). */
+  readonly standBackMs?: number;
+  /** Time for which a follower with a higher priority has to keep up before it leads, ms. */
+  readonly preferredAfterMs?: number;
+  /** Size of the transactions that wait for a member's disk, bytes. Above it, its role ends. */
+  readonly unloggedBytesMax?: number;
   /**
    * Number of handshakes that wait for the next leader. Further ones are refused. Each may be
    * followed by `backlogBytesMax`, like a held connection.
@@ -435,6 +443,10 @@ export const defaultEnsembleLimits: Required<EnsembleLimits> = {
   followerWaitMsMax: 2000,
   handoverMsMax: 500,
   stopWaitMsMax: 500,
+  joinSilenceMs: 800,
+  standBackMs: 500,
+  preferredAfterMs: 30_000,
+  unloggedBytesMax: 256 * 1024 * 1024,
   heldHandshakesMax: 10_000,
   heldHandshakeBytesMax: 1024,
 };

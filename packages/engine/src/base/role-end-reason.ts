@@ -6,13 +6,11 @@ export type RoleEndReason = LearnerEndReason | LeaderEndReason;
 
 /** Why a member stopped following or observing `leader`. */
 export type LearnerEndReason =
+  | StuckDisk
   /** No connection could be opened. `cause` is the system's error code. */
   | { readonly code: 'leaderUnreachable'; readonly leader: number; readonly cause: string }
   | { readonly code: 'leaderDisconnected'; readonly leader: number; readonly cause: string }
-  /**
-   * No packet arrived for this many ticks: `syncLimit`, or `initLimit` before the member is in
-   * sync.
-   */
+  /** No packet arrived for this many ticks: `syncLimit` once the member is in sync. */
   | { readonly code: 'leaderSilent'; readonly leader: number; readonly ticks: number }
   | { readonly code: 'packetMalformed'; readonly leader: number; readonly cause: string }
   /** A packet that the protocol does not allow in this phase. */
@@ -47,9 +45,10 @@ export type LearnerEndReason =
 /** Why a member stopped leading, or never began to serve. */
 export type LeaderEndReason =
   | ListenFailure
-  /** No quorum connected within `initLimit` to agree on an epoch. */
+  | StuckDisk
+  /** No quorum connected in time to agree on an epoch. */
   | { readonly code: 'epochTimeout' }
-  /** No quorum was in sync within `initLimit`. */
+  /** The synchronisation of a quorum made no progress. */
   | { readonly code: 'syncTimeout' }
   /** Fewer than a quorum of followers are in sync. */
   | { readonly code: 'quorumLost' }
@@ -72,9 +71,17 @@ export type LeaderEndReason =
   | { readonly code: 'resigned' }
   /** An operator has asked for another leader. */
   | { readonly code: 'steppedDown' }
+  /** A follower has a higher `leaderPriority`. */
+  | { readonly code: 'followerPreferred'; readonly follower: number }
   /** The epoch's 32-bit counter is used up: an election begins the next epoch. */
   | { readonly code: 'zxidsExhausted' }
   | { readonly code: 'epochsExhausted' };
+
+/** The log has waited for one operation of its disk for `waitedMs`, or is too far behind. */
+export interface StuckDisk {
+  readonly code: 'diskStuck';
+  readonly waitedMs: number;
+}
 
 /**
  * One of a member's own addresses cannot be listened on. `cause` is the system's error code, such
@@ -93,3 +100,9 @@ export interface ListenFailure {
 export type MemberFailure =
   | ListenFailure
   | { readonly code: 'storageFailed'; readonly cause: string };
+
+/** Returns the leader whose silence has ended a role; null if the reason is another one. */
+export function silentLeaderOf(reason: RoleEndReason | null): number | null {
+  if (reason?.code === 'leaderUnreachable' && reason.cause === 'timed out') return reason.leader;
+  return reason?.code === 'leaderSilent' ? reason.leader : null;
+}

@@ -112,8 +112,7 @@ export class StoredHistory {
 
   /**
    * Brings the record up to `currentEpoch`, which only another program leaves ahead of it. That one
-   * may have cut the logs, and given new disks to the others, so that no quorum has the id any
-   * more.
+   * may have cut the logs, and replaced the others' disks, so that no quorum has the id any more.
    */
   followEpochFile(): void {
     let epoch = 0;

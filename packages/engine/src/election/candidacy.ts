@@ -16,6 +16,10 @@ export interface CandidateState {
   readonly currentEpoch: number;
   /** Whether it becomes a candidate only if the others have shorter histories. */
   readonly isReserve?: boolean;
+  /** Whether it does not even then. */
+  readonly standsBack?: boolean;
+  /** The leader that has just been silent to it. */
+  readonly silentLeader?: number | null;
 }
 
 /** Returns the last zxid of a member that votes; `noCandidate` for an observer. */
@@ -34,7 +38,7 @@ export function votingZxid({ learnerType, lastZxid }: CandidateState): number {
 export function initialCandidate(myId: number, view: QuorumView, state: CandidateState): Candidate {
   const zxid = votingZxid(state);
   if (zxid === noCandidate || !view.isVoter(myId)) return noVote;
-  const isCandidate = isVoter(view.current.config, myId) && state.isReserve !== true;
+  const isCandidate = isVoter(view.current.config, myId) && !state.isReserve && !state.standsBack;
   return { leader: isCandidate ? myId : noCandidate, zxid, peerEpoch: state.currentEpoch };
 }
 
@@ -48,11 +52,19 @@ export function isReserveCandidate({ leader, zxid }: Candidate): boolean {
  * itself. Otherwise the ensemble would wait for a candidate that does not exist. A member that has
  * taken part in an epoch has everything that the epoch began with, regardless of its last
  * transaction.
+ *
+ * @returns `own` if it has more, and stands back
  */
-export function voteOfReserve(myId: number, own: Candidate, candidate: Candidate): Candidate {
+export function voteOfReserve(
+  myId: number,
+  { standsBack }: CandidateState,
+  own: Candidate,
+  candidate: Candidate,
+): Candidate {
   const zxid = Math.max(candidate.zxid, candidate.peerEpoch * zxidsOfEpoch);
   const hasLess = isBetter({ ...own, leader: candidate.leader }, { ...candidate, zxid }, 1);
-  return hasLess ? { ...own, leader: myId } : candidate;
+  if (!hasLess) return candidate;
+  return standsBack === true ? own : { ...own, leader: myId };
 }
 
 /**

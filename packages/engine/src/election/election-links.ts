@@ -142,6 +142,24 @@ export class ElectionLinks implements PeerStreamEvents, TimerListener {
     for (const sid of this.#peers.keys()) this.connect(sid);
   }
 
+  /**
+   * Dials each voter again that has said nothing on its link since the last call. A link is idle
+   * while there is a leader, so a firewall may have forgotten it. It stays until the new one is
+   * open, on which both sides repeat their last message.
+   */
+  replaceSilent(): void {
+    for (const peer of this.#peers.values()) {
+      const isSilent = peer.link !== null && !peer.hasSpoken && this.#view.isVoter(peer.sid);
+      if (isSilent && peer.dialling === null) this.#startDialling(peer);
+    }
+    this.listenAnew();
+  }
+
+  /** Forgets which servers have spoken. */
+  listenAnew(): void {
+    for (const peer of this.#peers.values()) peer.hasSpoken = false;
+  }
+
   /** Whether no message waits for at least one server (`haveDelivered`). */
   hasEmptyQueue(): boolean {
     for (const peer of this.#peers.values()) if (peer.pendingMessage === null) return true;
@@ -376,6 +394,7 @@ export class ElectionLinks implements PeerStreamEvents, TimerListener {
         else if (stream.address !== null) this.#checkSender(stream, bytes, start, end);
         const { peer, address } = stream;
         if (peer === null || stream.phase !== 'link') return false;
+        peer.hasSpoken = true;
         if (address !== null) peer.onAnswered(address);
         this.#events.onMessage(peer.sid, bytes, start, end);
         return stream.phase === 'link';

@@ -1,5 +1,5 @@
 import { defaultElectionLimits } from '../base/limits.ts';
-import type { Clock, NetworkAddress, PeerNetwork } from '../base/ports.ts';
+import type { Clock, NetworkAddress, PeerNetwork, TimerListener } from '../base/ports.ts';
 import type { ListenFailure } from '../base/role-end-reason.ts';
 import type { QuorumConfig } from '../quorum/quorum-config.ts';
 import type { QuorumView } from '../quorum/quorum-view.ts';
@@ -10,7 +10,7 @@ import type { Election, ElectionTiming, Weight } from './election-outputs.ts';
 import { ElectionPort } from './election-port.ts';
 import { FastLeaderElection } from './fast-leader-election.ts';
 import { decodeNotification, type Notification } from './notification.ts';
-import type { Candidate, PeerState, Vote } from './vote.ts';
+import { type Candidate, PeerState, type Vote } from './vote.ts';
 
 /** Options of an elector. */
 export interface ElectorOptions extends ElectionLinkOptions, ElectionTiming {
@@ -59,9 +59,10 @@ export interface ElectorEvents {
  * A member's part in elections. Connects the election port, the links to other members and the
  * algorithm.
  */
-export class Elector {
+export class Elector implements TimerListener {
   readonly #options: ElectorOptions;
   readonly #events: ElectorEvents;
+  readonly #clock: Clock;
   readonly #links: ElectionLinks;
   readonly #port: ElectionPort;
   readonly #election: FastLeaderElection;
@@ -71,6 +72,8 @@ export class Elector {
    * The state for an election that starts once other members can connect; null when there is none.
    */
   #postponed: CandidateState | null = null;
+  /** Runs during an election, to replace the links that are silent. */
+  #timer = 0;
 
   constructor(
     options: ElectorOptions,
@@ -80,6 +83,7 @@ export class Elector {
   ) {
     this.#options = options;
     this.#events = events;
+    this.#clock = ports.clock;
     const links = new ElectionLinks(options, view, ports, {
       onMessage: (sid, bytes, start, end) => this.#onMessage(sid, bytes, start, end),
       onLinkUp: (sid) => this.#election.onPeerConnected(sid),
@@ -177,7 +181,7 @@ export class Elector {
    * to this one, it could be elected, but no learner would reach it.
    */
   lookForLeader(standing: CandidateState): void {
-    if (this.#port.isListening) this.#election.startLooking(standing);
+    if (this.#port.isListening) this.#startLooking(standing);
     else this.#postponed = standing;
   }
 
@@ -209,8 +213,21 @@ export class Elector {
     this.#election.withdraw();
   }
 
+  /** Stops naming the leader of the last election, because the role has ended. */
+  forgetOutcome(): void {
+    this.#election.forgetOutcome();
+  }
+
+  onTimer(delayMs: number): void {
+    this.#timer = 0;
+    if (this.#election.isStopped || this.state !== PeerState.looking) return;
+    this.#links.replaceSilent();
+    this.#watchLinks(Math.min(2 * delayMs, silentLinkMsMax));
+  }
+
   /** Closes the election port and all links. */
   close(): void {
+    this.#clock.cancelTimer(this.#timer);
     this.#postponed = null;
     this.#election.close();
     this.#port.close();
@@ -232,6 +249,23 @@ export class Elector {
   #startPostponed(): void {
     const standing = this.#postponed;
     this.#postponed = null;
-    if (standing !== null) this.#election.startLooking(standing);
+    if (standing !== null) this.#startLooking(standing);
+  }
+
+  #startLooking(standing: CandidateState): void {
+    if (this.#timer === 0 || this.state !== PeerState.looking) {
+      this.#links.listenAnew();
+      this.#watchLinks(silentLinkMsMin);
+    }
+    this.#election.startLooking(standing);
+  }
+
+  #watchLinks(delayMs: number): void {
+    this.#clock.cancelTimer(this.#timer);
+    this.#timer = this.#clock.startTimer(delayMs, this, delayMs);
   }
 }
+
+/** Time for which a link may be silent during an election, ms. It doubles for a slow network. */
+const silentLinkMsMin = 250;
+const silentLinkMsMax = 2000;

@@ -26,7 +26,7 @@ import {
   votingZxid,
 } from './candidacy.ts';
 import type { ElectionOutputs, ElectionTiming, Weight } from './election-outputs.ts';
-import { encodeNotification, type Notification } from './notification.ts';
+import { encodeNotification, type Notification, voteOf } from './notification.ts';
 import { RecentAnswers } from './recent-answers.ts';
 import { supportersOf } from './settled-votes.ts';
 import { type Candidate, isSameVote, noCandidate, PeerState, type Vote } from './vote.ts';
@@ -45,8 +45,6 @@ export class FastLeaderElection implements TimerListener {
   #state: PeerState = PeerState.looking;
   /** The round, incremented with each election (`logicalclock`). */
   #electionEpoch = 0;
-  /** The round in which this member began to look for a leader. */
-  #firstRound = 0;
   /** The candidate that this member votes for in this round. */
   #proposal: Candidate = { leader: noCandidate, zxid: -1, peerEpoch: -1 };
   /** The result of the last election. */
@@ -117,7 +115,6 @@ export class FastLeaderElection implements TimerListener {
     this.#candidateState = standing;
     this.#state = PeerState.looking;
     this.#electionEpoch += 1;
-    if (!this.#isLooking) this.#firstRound = this.#electionEpoch;
     this.#votes.clear();
     this.#settledVotes.clear();
     this.#ignored.clear();
@@ -143,15 +140,20 @@ export class FastLeaderElection implements TimerListener {
     this.#finish(this.#voteFor({ leader, zxid, peerEpoch }), new Set(), true);
   }
 
+  /** Like `close` and `forgetOutcome`. */
+  withdraw(): void {
+    this.close();
+    this.forgetOutcome();
+  }
+
   /** Stops taking part until the next `startLooking`. */
   close(): void {
     this.#phase = 'stopped';
     this.#stopTimer();
   }
 
-  /** Like `close`, and nothing that this member has said so far is sent again. */
-  withdraw(): void {
-    this.close();
+  /** Names no leader any more, and sends nothing again that this member has said so far. */
+  forgetOutcome(): void {
     this.#currentVote = null;
     this.#outputs.clearMessages();
   }
@@ -246,6 +248,10 @@ export class FastLeaderElection implements TimerListener {
     }
   }
 
+  get #isLate(): boolean {
+    return this.#intervalMs >= lateIntervals * this.#timing.notificationIntervalMinMs;
+  }
+
   get #isLooking(): boolean {
     return this.#phase === 'waiting' || this.#phase === 'finalizing';
   }
@@ -261,9 +267,8 @@ export class FastLeaderElection implements TimerListener {
 
   /** Sends the vote again after a time without messages, because any message may be lost. */
   #resendProposal(): void {
-    const isLate = this.#intervalMs >= lateIntervals * this.#timing.notificationIntervalMinMs;
     // A candidate that is gone cannot withdraw. No voter proposes it in the next round.
-    if (isLate && this.#outputs.isUnreachable(this.#proposal.leader)) {
+    if (this.#isLate && this.#outputs.isUnreachable(this.#proposal.leader)) {
       return this.startLooking(this.#candidateState);
     }
     if (this.#outputs.hasEmptyQueue()) this.#sendProposal();
@@ -285,6 +290,7 @@ export class FastLeaderElection implements TimerListener {
   #takeVote(sid: number, notification: Notification): void {
     const { state, leader, electionEpoch } = notification;
     const isCandidate = this.#view.isVoter(leader);
+    if (state === PeerState.looking) this.#settledVotes.delete(sid);
     if (state === PeerState.looking && electionEpoch < this.#electionEpoch) {
       if (isCandidate && this.#proposal.leader === noCandidate) {
         // This member has voted for no candidate, so its round means nothing, and it joins that of
@@ -319,16 +325,18 @@ export class FastLeaderElection implements TimerListener {
       const initial = this.#initialCandidate();
       const isTheirsBetter = this.#isBetter(notification, initial);
       // A round that no other member knows is no reason to abandon one that is nearly decided.
-      if (this.#phase === 'finalizing' && !this.#isBetter(notification, this.#proposal)) return;
+      this.#votes.delete(sid);
+      const isDecided = this.#phase === 'finalizing' && this.#trackerOfProposal().hasAllQuorums();
+      if (isDecided && !this.#isBetter(notification, this.#proposal)) return;
       this.#electionEpoch = electionEpoch;
       this.#votes.clear();
-      if (isReserveCandidate(initial))
-        this.#propose(voteOfReserve(this.#myId, initial, notification));
+      if (isReserveCandidate(initial)) this.#propose(this.#asReserve(initial, notification));
       else this.#propose(isTheirsBetter ? notification : initial);
     } else if (this.#isBetter(notification, this.#proposal)) {
       this.#propose(notification);
     } else if (isReserveCandidate(this.#proposal)) {
-      this.#propose(voteOfReserve(this.#myId, this.#proposal, notification));
+      const proposal = this.#asReserve(this.#proposal, notification);
+      if (proposal !== this.#proposal) this.#propose(proposal);
     } else if (this.#isBetter(this.#proposal, notification) || !this.#votes.has(sid)) {
       // The sender does not know this member's vote in this round. In Java it waits until the vote
       // is sent again.
@@ -373,24 +381,19 @@ export class FastLeaderElection implements TimerListener {
   }
 
   #joinIfDecided(votes: ReadonlyMap<number, Vote>, vote: Vote): boolean {
+    const { currentEpoch, silentLeader } = this.#candidateState;
+    // Its other followers are about to give up too. They would take turns, and never elect another.
+    if (vote.leader === silentLeader && !this.#isLate) return false;
     const supporters = supportersOf(vote, votes, {
       myId: this.#myId,
       view: this.#view,
       electionEpoch: this.#electionEpoch,
-      isSupporter: this.#mayHaveElected(vote),
+      // It may not hear the leader's other followers, or the leader may have no quorum without it.
+      isSupporter: this.#hasOwnVote() && vote.peerEpoch >= currentEpoch,
       hasOtherList: this.#announcedConfigs.differsAt(vote.leader),
     });
     if (supporters !== null) this.#join(vote, supporters);
     return supporters !== null;
-  }
-
-  /**
-   * Whether a leader was elected in a round that this member has voted in and left. Without this
-   * member, it may have no quorum, and its followers would wait for one until `initLimit`.
-   */
-  #mayHaveElected({ electionEpoch, peerEpoch }: Vote): boolean {
-    const isLeft = this.#firstRound <= electionEpoch && electionEpoch < this.#electionEpoch;
-    return isLeft && this.#hasOwnVote() && peerEpoch >= this.#candidateState.currentEpoch;
   }
 
   #join(vote: Vote, supporters: ReadonlySet<number>): void {
@@ -521,6 +524,10 @@ export class FastLeaderElection implements TimerListener {
     });
   }
 
+  #asReserve(own: Candidate, candidate: Candidate): Candidate {
+    return voteOfReserve(this.#myId, this.#candidateState, own, candidate);
+  }
+
   #isBetter(a: Candidate, b: Candidate): boolean {
     return isPreferred(a, b, this.#view);
   }
@@ -581,8 +588,3 @@ export class FastLeaderElection implements TimerListener {
 
 /** An election is late when the interval between its messages has grown by this factor. */
 const lateIntervals = 8;
-
-function voteOf(notification: Notification): Vote {
-  const { leader, zxid, peerEpoch, electionEpoch, state, version } = notification;
-  return { leader, zxid, peerEpoch, electionEpoch, state, version };
-}

@@ -25,6 +25,8 @@ export class Peer {
   timer = 0;
   /** Whether there is no link and the last attempt has failed. */
   isUnreachable = false;
+  /** Whether a message has arrived since `replaceSilent` last asked. */
+  hasSpoken = false;
   /** Why there is no link, if there is none; see `VoterContact.failure`. */
   failure = 'dialling';
   /** Number of links that were dialled since its last answer. */

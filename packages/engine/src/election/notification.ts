@@ -1,6 +1,6 @@
 import { decodeUtf8, JuteWriter } from '@meerkat/protocol';
 import { electionMessageLimits } from '../base/limits.ts';
-import { type Candidate, noCandidate, PeerState } from './vote.ts';
+import { type Candidate, noCandidate, PeerState, type Vote } from './vote.ts';
 
 /**
  * A message of an election (`FastLeaderElection.buildMsg`):
@@ -98,6 +98,12 @@ export function decodeNotification(
   const senderId = idAt + 8 > length ? -1 : longAt(view, idAt);
   if (Number.isSafeInteger(senderId) && senderId >= 0) vote.senderId = senderId;
   return vote;
+}
+
+/** Returns the vote in a notification. */
+export function voteOf(notification: Notification): Vote {
+  const { leader, zxid, peerEpoch, electionEpoch, state, version } = notification;
+  return { leader, zxid, peerEpoch, electionEpoch, state, version };
 }
 
 type Draft = { -readonly [Key in keyof Notification]: Notification[Key] };

@@ -22,13 +22,14 @@
 import { assert, type Zxid } from '@meerkat/protocol';
 import type { LeaderWait } from '../base/leader-wait.ts';
 import { DiskError, type TimerListener } from '../base/ports.ts';
-import type { MemberFailure, RoleEndReason } from '../base/role-end-reason.ts';
+import { type MemberFailure, type RoleEndReason, silentLeaderOf } from '../base/role-end-reason.ts';
 import type { MemberRole, ReplicaEvents, RoleDetail } from '../database/replica-events.ts';
 import {
   type Candidate,
   type CandidateState,
   type Election,
   Elector,
+  isReserveCandidate,
   type Notification,
   PeerState,
 } from '../election/index.ts';
@@ -93,6 +94,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
       if (this.#state.kind === 'electing') this.#becomeElecting();
     });
     this.#elector = this.#newElector();
+    this.context.standBack.onChanged = () => this.#electAgain();
   }
 
   /** See `MemberStatus`. */
@@ -148,7 +150,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
 
   /**
    * Leaves the ensemble, then calls `done`. The writes of its clients are answered first, and a
-   * leader lets its followers finish.
+   * leader hands over.
    */
   stop(done: () => void): void {
     this.#onStopped = done;
@@ -215,20 +217,27 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
   onRoleEnded(reason: RoleEndReason, nextLeader: number | null): void {
     if (this.#state.kind === 'closed') return;
     if (this.#onStopped !== null) return this.close();
-    const { storage, applier, trust } = this.context;
+    const { storage, applier, trust, patience, standBack, hold, clock, state } = this.context;
     const { running } = this;
     assert(running !== null, 'only a running role ends');
     const isStale = storage.areFilesBehind || (running instanceof Learner && running.isMemoryStale);
     // The recovery finds out whether the files are wrong as well.
     const mustReload = isStale || applier.isContradicted;
-    const hasServed = this.#state.kind === 'serving';
+    const from = this.#state;
     this.#becomeSettling(nextLeader);
-    if (hasServed) this.context.attempt(() => trust.forget());
+    if (from.kind === 'joining') patience.onAttemptFailed(clock.monotonicMs() - from.sinceMs);
+    else {
+      this.context.attempt(() => trust.forget());
+      patience.onLeaderLost(hold.unheardMs);
+      standBack.onServed(state.lastProcessedZxid, running instanceof Leader);
+    }
+    if (running instanceof Leader) standBack.onLeadershipEnded(reason);
+    this.#elector.forgetOutcome();
     this.#attempts.onRoleEnded();
     this.#reason = reason;
     this.#reportRole({ electionMs: 0, syncMs: 0, sync: 'none' });
     this.context.duties.stop();
-    this.context.hold.begin();
+    hold.begin();
     this.#settle(mustReload, () => {
       const pauseMs = nextLeader === null ? this.#attempts.drawPauseMs(this.#isObserver) : 0;
       if (pauseMs > 0) this.#becomePausing(pauseMs);
@@ -310,6 +319,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     if (this.#state !== electing) return;
     if (mustReload) return this.#reload(nextLeader);
     this.#readOnlyMode.startWaiting();
+    this.context.standBack.onLooking();
     const standing = this.#candidateState();
     // A configuration may have been proposed since the elector was created. A running election
     // starts again with it, and a single vote may decide that one.
@@ -325,6 +335,8 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     assert(this.#state.kind === 'electing', 'a role follows an election');
     assert(context.recent.outstandingCount === 0, 'a role begins with a settled history');
     this.#readOnlyMode.stop();
+    context.patience.onAttempt(vote);
+    context.standBack.onElected(vote);
     const sinceMs = context.clock.monotonicMs();
     const electionMs = sinceMs - this.#state.sinceMs;
     // A leader may refuse a restored member for its newer configuration, and never send its epoch.
@@ -362,6 +374,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     this.context.hold.abandon('notServing');
     this.#readOnlyMode.stop();
     this.#wait.stop();
+    this.context.standBack.close();
     this.#elector.close();
     this.running?.close();
   }
@@ -371,12 +384,15 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
    * the election counts it, in a step that nothing interrupts.
    */
   #onVote(elector: Elector, sid: number, vote: Notification): void {
-    const { trust, hold } = this.context;
+    const { trust, hold, patience, standBack } = this.context;
     const other = elector.otherConfigIn(sid, vote);
     const isNewer = other !== null && other.version > this.view.current.config.version;
     if (isNewer) this.#adopt(other);
     if (elector.hearsVoter(sid)) {
       hold.onVote(sid, vote);
+      patience.onVote(sid, vote);
+      this.running?.onVote(sid, vote);
+      if (this.#state.kind === 'electing') standBack.onVote(sid, vote, elector.electionEpoch);
       this.#wait.onVote(sid, vote);
       const list = other === null || isNewer ? null : quorumVerifierOf(other, null);
       if (trust.hearVote(sid, vote, list, this.#state.kind === 'electing') === 'changed') {
@@ -394,7 +410,13 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     if (this.#state.kind === 'electing') elector.lookForLeader(this.#candidateState());
   }
 
-  #onVoterLooking(sid: number, candidate: Candidate): void {
+  #electAgain(): void {
+    if (this.#state.kind === 'electing') this.#elector.lookForLeader(this.#candidateState());
+  }
+
+  #onVoterLooking(sid: number, vote: Candidate): void {
+    // A voter that names no candidate shows its own history too.
+    const candidate = isReserveCandidate(vote) ? { ...vote, leader: sid } : vote;
     const isVoting = this.role === 'leading' || this.role === 'following';
     const running = isVoting ? this.running : null;
     this.context.attempt(() => this.context.trust.hearCandidate(sid, candidate, running));
@@ -460,9 +482,12 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
   }
 
   #candidateState(): CandidateState {
-    const { epochs, state, trust } = this.context;
+    const { epochs, state, trust, standBack } = this.context;
     const learnerType = this.#isObserver ? 'observer' : 'participant';
-    return { learnerType, ...trust.candidacy(epochs.historyEnd(state.lastProcessedZxid)) };
+    const lastZxid = standBack.neededZxid(epochs.historyEnd(state.lastProcessedZxid));
+    const candidacy = trust.candidacy(lastZxid);
+    const silentLeader = silentLeaderOf(this.#reason);
+    return { learnerType, silentLeader, standsBack: standBack.isActive, ...candidacy };
   }
 
   #reportRole(joining: Pick<RoleDetail, 'electionMs' | 'syncMs' | 'sync'>): void {

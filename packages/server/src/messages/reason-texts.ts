@@ -53,8 +53,12 @@ const texts: {
   handedOver: ({ leader, successor }) =>
     `the leader, server ${leader}, has handed over to server ${successor}`,
   steppedDown: () => 'an operator has asked for another leader',
-  epochTimeout: () => 'no quorum of servers connected within initLimit',
-  syncTimeout: () => 'no quorum of servers was in sync within initLimit',
+  epochTimeout: () =>
+    'no quorum of servers connected to this leader in time. If it happens again, check that they reach its quorum port',
+  syncTimeout: () => 'the synchronisation of a quorum of servers made no progress',
+  followerPreferred: ({ follower }) => `server ${follower} has a higher leaderPriority`,
+  diskStuck: ({ waitedMs }) =>
+    `the disk does not keep up with the transaction log, which has waited ${waitedMs} ms for a write. This server takes part again when it has caught up. Check the disk`,
   quorumLost: () => 'this leader lost its quorum: too few followers are in sync',
   voterLooking: ({ voter }) => `server ${voter} is looking for a leader again`,
   voterAhead: ({ voter, epoch, zxid }) =>

@@ -45,6 +45,8 @@ export class ServiceChecker {
 
   /** @throws Violation when a member that could serve has not begun to */
   check(nowMs: number): void {
+    // The simulation of liveness knows these faults, and demands more.
+    if (this.#fabric.obstacles !== null) return this.begin(nowMs);
     const state = this.#currentState();
     if (state.some((value, i) => value !== this.#state[i]) || this.#isReconfiguring()) {
       this.#state = state;

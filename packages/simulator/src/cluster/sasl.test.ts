@@ -12,6 +12,7 @@ function setUp(localSessionsEnabled: boolean) {
   const access = { ...defaultReplicaConfig.access, saslEnabled: true, requiredSchemes: ['sasl'] };
   const cluster = new ScriptedCluster({
     observers: 1,
+    resetMs: saslStepMs / 5,
     config: { access, readOnlyModeEnabled: true },
     ensemble: () => ({ localSessionsEnabled }),
   }).start();

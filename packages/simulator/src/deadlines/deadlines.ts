@@ -51,7 +51,7 @@ export class Deadlines {
   }
 
   /** A packet that a client has sent on the connection of this session has arrived at a member. */
-  onHeard(record: SessionRecord, nowMs: number): void {
+  onHeard(record: Pick<SessionRecord, 'name'>, nowMs: number): void {
     this.#sessions.onHeard(record, nowMs);
   }
 

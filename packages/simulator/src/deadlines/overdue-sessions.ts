@@ -26,7 +26,7 @@ export class OverdueSessions {
   }
 
   /** A packet that the client of a session has sent has arrived at a member. */
-  onHeard({ name }: SessionRecord, nowMs: number): void {
+  onHeard({ name }: Pick<SessionRecord, 'name'>, nowMs: number): void {
     if (name !== '') this.#heardMs.set(name, nowMs);
   }
 

@@ -6,7 +6,7 @@
 import type { HostPort } from '@meerkat/client/browser';
 import { defaultEnsembleConfig, listSnapshots, type RoleDetail, zxidIn } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
-import { type Arrival, demand, SeededRandom } from '@meerkat/world';
+import { type Arrival, demand, type PeerFabricOptions, SeededRandom } from '@meerkat/world';
 import { AgreedHistory } from '../checkers/agreed-history.ts';
 import { Configurations } from '../checkers/configurations.ts';
 import type { CheckerHost, ConnectionChecker } from '../checkers/connection-checker.ts';
@@ -82,8 +82,12 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
   #exhaustedEpochs = 0;
 
   /** @param random draws latencies and the state of disks after a crash */
-  constructor(settings: EnsembleSettings, random: SeededRandom) {
-    super(settings, random);
+  constructor(
+    settings: EnsembleSettings,
+    random: SeededRandom,
+    network: Partial<PeerFabricOptions> = {},
+  ) {
+    super(settings, random, network);
     this.#random = random;
     this.history = new ModelHistory(settings.maxNeverUsedMs);
     this.history.mayThrottle = settings.areTight;
@@ -361,7 +365,12 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     const locate = ({ host, port }: HostPort): HostPort => {
       return { host, port: this.members.find((each) => each.host === host)?.clientPort ?? port };
     };
-    const onConnectionLost = ({ name }: ConnectionChecker): void => {
+    const onConnectionLost = ({ name, serverHost }: ConnectionChecker): void => {
+      // `request_throttle_max_requests` asks for one queue, in which a greedy client delays all.
+      const { inProcess = 0 } =
+        this.members.find(({ host }) => host === serverHost)?.replica?.intake ?? {};
+      const { requestsInProcessMax } = this.settings;
+      if (requestsInProcessMax > 0 && inProcess >= requestsInProcessMax) return;
       // A leader closes its clients before it waits for Java followers, and steps down after that.
       const newestZxid = this.leader?.replica?.log?.lastZxid ?? 0;
       const isUsedUp = newestZxid % 2 ** 32 >= this.settings.epochTransactionsMax;

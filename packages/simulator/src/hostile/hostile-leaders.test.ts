@@ -3,12 +3,14 @@ import test from 'node:test';
 import { defaultEnsembleLimits, PacketType } from '@meerkat/engine';
 import { JuteWriter } from '@meerkat/protocol';
 import type { ScriptedCluster } from '../cluster/scripted-cluster.ts';
+import { behaveLikeJava } from '../members/java-member.ts';
 import { createTxn, HostilePeer, leaderInfo, packet, zxidOf } from '../testing/hostile-peer.ts';
 import { commit, exposedCluster, untilServing } from '../testing/hostile-scripts.ts';
 
 /**
  * Three members, of which 3 is elected, but a hostile peer has taken its port for learners. Members
- * 1 and 2 follow that peer and receive `greeting` and the packets after it.
+ * 1 and 2 follow that peer and receive `greeting` and the packets after it. Member 3 runs
+ * ZooKeeper, so that it does not stand back and is elected again.
  */
 function replacedLeader(...greeting: readonly Uint8Array[]): {
   cluster: ScriptedCluster;
@@ -16,6 +18,7 @@ function replacedLeader(...greeting: readonly Uint8Array[]): {
   listener: number;
 } {
   const cluster = exposedCluster([]);
+  cluster.member(3).java = behaveLikeJava;
   const peer = new HostilePeer(cluster, 'host3');
   peer.greeting = Buffer.concat(greeting);
   const listener = peer.listen();

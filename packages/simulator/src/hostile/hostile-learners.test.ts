@@ -234,10 +234,11 @@ test('a voter that has accepted a later epoch rejoins through a new epoch', () =
   voter.start();
   untilServing(cluster, 3);
   assert.equal(cluster.leader.epoch, 8);
-  const claims = cluster
-    .takeNotices()
-    .filter((line) => /that it has accepted epoch 7, later than/.test(line));
-  assert.equal(claims.length, 2);
+  const notices = cluster.takeNotices();
+  assert.match(notices.join('\n'), /that it has accepted epoch 7, later than/);
+  const believedAt = notices.findIndex((line) => line.includes('laterEpoch'));
+  const refusals = notices.slice(0, believedAt).filter((line) => line.startsWith('1: looking'));
+  assert.equal(refusals.length, 2);
 });
 
 test('a refused learner does not disturb the quorum that is connecting', () => {

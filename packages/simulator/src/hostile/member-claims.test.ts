@@ -75,7 +75,7 @@ test('a peer at an announced address has to prove the configured host', () => {
   assert.deepEqual(intruder.streams, []);
 });
 
-test('a member whose links are refused dials less and less often, and joins once it is admitted', () => {
+test('a member whose links are refused dials each voter about once a second, and joins once it is admitted', () => {
   const cluster = provingCluster([1, 2]);
   let refusals = 0;
   cluster.fabric.canProve = (host) => {
@@ -84,7 +84,7 @@ test('a member whose links are refused dials less and less often, and joins once
   };
   cluster.member(3).start();
   cluster.advance(60_000);
-  assert.ok(refusals > 0 && refusals < 100, `${refusals} refusals`);
+  assert.ok(refusals > 100 && refusals < 200, `${refusals} refusals`);
   cluster.fabric.canProve = () => true;
   untilServing(cluster, 3);
 });

@@ -104,8 +104,8 @@ const leastLimits: Partial<Limits> = {
 
 const leastEnsembleLimits: Partial<EnsembleLimits> = {
   namelessLearnersMax: 10,
-  // A FOLLOWERINFO with the claim of a member that knows ten voters and all the forks that it may.
-  helloBytesMax: 1200,
+  // A FOLLOWERINFO with a padded claim.
+  helloBytesMax: 1700,
   endedSessionsMax: 1,
   outstandingBytesMax: 2000,
   recentBytesMax: 100,

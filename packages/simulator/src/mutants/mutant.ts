@@ -18,6 +18,8 @@ export interface Mutant {
   readonly replace: string;
   /** The recipe whose simulation must detect it; default: the ensemble simulation. */
   readonly recipe?: string;
+  /** Whether the simulation of liveness must detect it instead. */
+  readonly isOfLiveness?: true;
 }
 
 /** Whether the simulation of `restore --path` and `undo` must detect a mutant. */

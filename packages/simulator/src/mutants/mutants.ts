@@ -5,6 +5,7 @@ import { endlessMutants } from './endless-mutants.ts';
 import { historyMutants } from './history-mutants.ts';
 import { holdMutants } from './hold-mutants.ts';
 import { javaMutants } from './java-mutants.ts';
+import { livenessMutants } from './liveness-mutants.ts';
 import { membershipMutants } from './membership-mutants.ts';
 import type { Mutant } from './mutant.ts';
 import { promiseMutants } from './promise-mutants.ts';
@@ -155,16 +156,16 @@ export const mutants: readonly Mutant[] = [
     fault: 'a leader that has lost its quorum keeps serving',
     detectedBy: { seed: 10 },
     file: 'engine/replication/leader/leader.js',
-    find: 'if (isWholeTick && !this.#hasQuorum())',
-    replace: 'if (isWholeTick && !this.#hasQuorum() && false)',
+    find: "return this.#end({ code: 'quorumLost' });",
+    replace: 'return;',
   },
   {
     name: 'stale-follower-serves',
     fault: 'a follower with a silent leader keeps serving',
     detectedBy: { script: 'ended-sessions.test.ts' },
     file: 'engine/replication/learner/learner.js',
-    find: 'this.#silentHalfTicks > 2 * ticks',
-    replace: 'this.#silentHalfTicks > 2000 * ticks',
+    find: 'return ensemble.syncLimitTicks',
+    replace: 'return 1000 * ensemble.syncLimitTicks',
   },
   {
     name: 'election-by-id',
@@ -305,6 +306,7 @@ export const mutants: readonly Mutant[] = [
   ...historyMutants,
   ...standingMutants,
   ...holdMutants,
+  ...livenessMutants,
   ...javaMutants,
   ...boundMutants,
   ...deadlineMutants,

@@ -108,6 +108,7 @@ export class MutationRun {
       '1',
     ];
     if (recipe !== undefined) limits.push('--recipe', recipe);
+    if (mutant.isOfLiveness) limits.push('--liveness');
     if (mutant.file.startsWith('archive/'))
       limits.push(isOfSubtrees(mutant) ? '--subtree' : '--backup');
     const { stdout, status } = await runNode([this.#main, ...limits]);

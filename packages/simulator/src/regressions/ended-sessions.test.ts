@@ -56,7 +56,9 @@ test('a follower of an isolated leader tells no client that its session has expi
 });
 
 test('a leader that is cut off does not deny a session that began under the next one', () => {
-  const cluster = new ScriptedCluster().start();
+  // Its clock is slower than those of the others.
+  const ensemble = (id: number) => (id === 3 ? { syncLimitTicks: 6 } : {});
+  const cluster = new ScriptedCluster({ ensemble }).start();
   const old = cluster.leader;
   cluster.isolate(old);
   cluster.until(() => cluster.members.some(({ role }) => role === 'looking'));

@@ -9,3 +9,21 @@ export interface PeerFabricOptions {
   /** Interval in which a blocked dial is repeated, like a SYN, ms. Default: it times out. */
   readonly redialMs?: number;
 }
+
+/** Faults that depend on more than the two hosts. */
+export interface Obstacles {
+  /**
+   * Decides the outcome of a dial. `lost`: nothing answers. `proxied`: it opens, and is closed at
+   * once if nothing listens. An error code ends it at once.
+   */
+  onDial(from: string, to: string, port: number): 'open' | 'lost' | 'proxied' | `E${string}`;
+  /** Returns the error code with which a host cannot listen; null when it can. */
+  onListen(host: string): string | null;
+  /**
+   * Whether a packet arrives. Those behind it wait, as in TCP.
+   *
+   * @param bytes 0 for the end of the stream
+   * @param openedMs when its stream was opened
+   */
+  passes(from: string, to: string, port: number, bytes: number, openedMs: number): boolean;
+}

@@ -1,5 +1,5 @@
 import type { PeerStreamId, Random } from '@meerkat/engine';
-import type { PeerFabricOptions } from './fabric-options.ts';
+import type { Obstacles, PeerFabricOptions } from './fabric-options.ts';
 import type { ManualClock } from './manual-clock.ts';
 
 /** One direction of a stream. Owns its bytes in flight, in order. */
@@ -9,6 +9,7 @@ export class Pipe {
   readonly #to: PipeEnd;
   readonly #port: number;
   readonly #isFromDialler: boolean;
+  readonly #openedMs: number;
   #items: (Uint8Array | 'end')[] = [];
   /** For each item, the message that it completes; null for the first part of a message. */
   #arrivals: (Arrival | null)[] = [];
@@ -32,6 +33,7 @@ export class Pipe {
     this.#to = to;
     this.#port = port;
     this.#isFromDialler = isFromDialler;
+    this.#openedMs = fabric.clock.monotonicMs();
   }
 
   /** Bytes in flight. */
@@ -53,8 +55,9 @@ export class Pipe {
 
   push(item: Uint8Array | 'end'): void {
     if (this.#isCut) return;
-    // A chunk may be split at any byte.
-    if (item !== 'end' && item.length > 1 && this.#fabric.random.below(4) === 0) {
+    // A chunk may be split at any byte. Its parts would pass an obstacle that it does not.
+    const maySplit = item !== 'end' && item.length > 1 && this.#fabric.obstacles === null;
+    if (maySplit && this.#fabric.random.below(4) === 0) {
       const at = 1 + this.#fabric.random.below(item.length - 1);
       this.#launch(item.subarray(0, at), false);
       this.#launch(item.subarray(at), true);
@@ -82,6 +85,7 @@ export class Pipe {
   }
 
   cut(): void {
+    if (!this.#passes('end')) return;
     const kept = this.#isFree() ? this.#survivorCount() : 0;
     this.#isCut = true;
     const torn = kept > 0 ? this.#items[kept] : undefined;
@@ -129,7 +133,13 @@ export class Pipe {
 
   #isFree(): boolean {
     const isBlocked = !this.#fabric.reaches(this.#from.network.host, this.#to.network.host);
-    return this.#isCut || (!isBlocked && this.#to.isListening);
+    return this.#isCut || (!isBlocked && this.#to.isListening && this.#passes(this.#items[0]));
+  }
+
+  #passes(item: Uint8Array | 'end' = 'end'): boolean {
+    const [from, to] = [this.#from.network.host, this.#to.network.host];
+    const bytes = item === 'end' ? 0 : item.length;
+    return this.#fabric.obstacles?.passes(from, to, this.#port, bytes, this.#openedMs) ?? true;
   }
 }
 
@@ -155,6 +165,7 @@ export interface PipeFabric {
   readonly clock: ManualClock;
   readonly random: Random;
   readonly options: PeerFabricOptions;
+  readonly obstacles: Obstacles | null;
   readonly onDelivered: ((route: Route, sentMs: number) => void) | null;
   drawLatencyMs(sender: string, receiver: string): number;
   reaches(from: string, to: string): boolean;

@@ -11,7 +11,7 @@ import type {
 } from '@meerkat/engine';
 import { assert } from '@meerkat/protocol';
 import { ByteArena } from './byte-arena.ts';
-import type { PeerFabricOptions } from './fabric-options.ts';
+import type { Obstacles, PeerFabricOptions } from './fabric-options.ts';
 import type { ManualClock } from './manual-clock.ts';
 import type { Arrival, Route } from './peer-pipe.ts';
 import { type Departure, Stream, StreamEnd } from './peer-stream.ts';
@@ -43,6 +43,7 @@ export class PeerFabric {
    * can.
    */
   canProve: (host: string, expected: ExpectedServer) => boolean = () => true;
+  obstacles: Obstacles | null = null;
   readonly #listeners = new Map<string, Listener>();
   readonly #blocked = new Set<string>();
   readonly #slow = new Map<string, number>();
@@ -180,7 +181,9 @@ export class PeerFabric {
     const host = address.host.replace(/^(host\d+)\..*$/, '$1');
     const to = { host: this.#misdirected.get(host) ?? host, port: address.port };
     const isOpen = this.reaches(from.host, to.host) && this.reaches(to.host, from.host);
-    if (!isOpen) {
+    const fate = this.obstacles?.onDial(from.host, to.host, to.port) ?? 'open';
+    if (fate.startsWith('E')) return end.ended(fate);
+    if (!isOpen || fate === 'lost') {
       const waitMs = Math.min(timeoutMs, this.options.redialMs ?? timeoutMs);
       this.clock.after(waitMs, () => {
         if (waitMs === timeoutMs || end.isOver) end.ended('timed out');
@@ -191,9 +194,10 @@ export class PeerFabric {
     this.clock.after(this.drawLatencyMs(from.host, to.host), () => {
       const listener = this.#listeners.get(`${to.host}:${to.port}`);
       if (listener === undefined) {
-        this.clock.after(this.drawLatencyMs(to.host, from.host), () =>
-          end.ended('connection refused'),
-        );
+        this.clock.after(this.drawLatencyMs(to.host, from.host), () => {
+          if (fate === 'proxied') from.notify(end, (events) => events.onPeerOpened(end.id));
+          end.ended(fate === 'proxied' ? 'closed by the peer' : 'connection refused');
+        });
         return;
       }
       const { claim } = address;
@@ -263,8 +267,10 @@ export class SimulatedPeerNetwork implements PeerNetwork {
     this.#listeners.set(listener.id, listener);
     this.#later(() => {
       if (!this.#listeners.has(listener.id)) return;
-      if (this.#fabric.addListener(listener)) events.onPeerListening(listener.id, address.port);
-      else events.onPeerListenFailed(listener.id, 'EADDRINUSE');
+      const error = this.#fabric.obstacles?.onListen(this.host) ?? null;
+      if (error === null && this.#fabric.addListener(listener)) {
+        events.onPeerListening(listener.id, address.port);
+      } else events.onPeerListenFailed(listener.id, error ?? 'EADDRINUSE');
     });
     return listener.id;
   }

@@ -3,6 +3,7 @@ import { epochOf } from '@meerkat/protocol';
 import { isVoter } from '../../quorum/quorum-config.ts';
 import type { QuorumView } from '../../quorum/quorum-view.ts';
 import type { LearnerHandler } from '../learner-master/learner-handler.ts';
+import type { MemberContext } from '../state/member-context.ts';
 
 /**
  * Whether a learner takes part in the agreement on the epoch. An observer does if it votes by a
@@ -21,7 +22,7 @@ export function mayVote({ sid, type }: LearnerHandler, view: QuorumView): boolea
  * @param own the history that this member stood for election with
  */
 export function hasLongerHistory(
-  { sid, peerLastZxid }: LearnerHandler,
+  { sid, peerLastZxid, claim }: LearnerHandler,
   currentEpoch: number,
   own: { readonly epoch: number; readonly zxid: number },
   view: QuorumView,
@@ -29,7 +30,8 @@ export function hasLongerHistory(
   if (currentEpoch === -1) {
     return !isVoter(view.current.config, sid) && epochOf(peerLastZxid) > own.epoch;
   }
-  return currentEpoch > own.epoch || (currentEpoch === own.epoch && peerLastZxid > own.zxid);
+  const zxid = claim?.neededZxid ?? peerLastZxid;
+  return currentEpoch > own.epoch || (currentEpoch === own.epoch && zxid > own.zxid);
 }
 
 /**
@@ -46,4 +48,14 @@ export function isFirstAcceptance(
   view: QuorumView,
 ): boolean {
   return currentEpoch !== -1 || (!isVoter(view.current.config, sid) && acceptedEpoch < epoch);
+}
+
+/** Whether a voter has accepted a later epoch than `epoch`, so that it cannot join. */
+export function hasLaterEpoch(
+  link: LearnerHandler,
+  epoch: number,
+  { view, ensemble }: Pick<MemberContext, 'view' | 'ensemble'>,
+): boolean {
+  const ahead = link.acceptedEpoch - epoch;
+  return mayVote(link, view) && ahead > 0 && ahead <= ensemble.limits.epochsAheadMax;
 }

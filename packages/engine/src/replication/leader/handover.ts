@@ -6,10 +6,12 @@
  */
 import { defaultEnsembleLimits } from '../../base/limits.ts';
 import type { TimerListener } from '../../base/ports.ts';
+import { type Notification, PeerState } from '../../election/index.ts';
 import { isVoter } from '../../quorum/quorum-config.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
 import type { LearnerHandlers } from '../learner-master/learner-handlers.ts';
 import type { MemberContext } from '../state/member-context.ts';
+import { lagMs } from './leader-watch.ts';
 
 /** Why a member cannot hand its leadership over. */
 export type HandoverRefusal =
@@ -32,7 +34,8 @@ export class Handover implements TimerListener {
   readonly #wanted: number | null;
   readonly #isStaying: boolean;
   #timer = 0;
-  #isOverdue = false;
+  /** Whether the successor serves, or has had its time. */
+  #isOver = false;
 
   /**
    * @param wanted null for the follower that has all proposals first
@@ -65,15 +68,17 @@ export class Handover implements TimerListener {
   }
 
   /**
-   * Takes the next step. Returns false when the successor has left this leader, when there is none,
-   * or after `handoverMsMax`.
+   * Takes the next step. Returns false when there is no successor, after `handoverMsMax`, or when
+   * the successor has left this leader. One that does not stay keeps its clients until the
+   * successor serves, so that they find a member that takes them.
    */
   mustWait(): boolean {
-    const { clock, ensemble, recent } = this.#context;
-    const { handoverMsMax = defaultEnsembleLimits.handoverMsMax } = ensemble.limits;
-    if (this.#isOverdue) return false;
-    if (this.#timer === 0) this.#timer = clock.startTimer(handoverMsMax, this, 0);
-    if (this.successor !== null) return this.#followers().some(({ sid }) => sid === this.successor);
+    const { clock, recent } = this.#context;
+    if (this.#isOver) return false;
+    if (this.#timer === 0) this.#timer = clock.startTimer(this.#limitMs, this, 0);
+    if (this.successor !== null) {
+      return !this.#isStaying || this.#followers().some(({ sid }) => sid === this.successor);
+    }
     if (this.refusal !== null) return false;
     const ready = this.#candidates().find(
       ({ ackedZxid, syncedZxid, askedRound, answeredRound }) =>
@@ -83,12 +88,18 @@ export class Handover implements TimerListener {
     return true;
   }
 
+  /** Notices that the successor serves: its vote then has a new epoch. */
+  onVote(sid: number, { state, peerEpoch }: Notification): void {
+    const isServing = state === PeerState.leading && peerEpoch > this.#context.epochs.currentEpoch;
+    if (sid === this.successor && isServing) this.#isOver = true;
+  }
+
   close(): void {
     this.#context.clock.cancelTimer(this.#timer);
   }
 
   onTimer(): void {
-    this.#isOverdue = true;
+    this.#isOver = true;
     this.#context.endTurn();
   }
 
@@ -99,12 +110,23 @@ export class Handover implements TimerListener {
     );
   }
 
-  /** As in elections, a member with the weight 0 does not lead. */
+  /**
+   * As in elections, a member with the weight 0 does not lead. A follower that keeps up goes before
+   * those with a lower priority.
+   */
   #candidates(): LearnerHandler[] {
-    const { current } = this.#context.view;
-    return this.#followers().filter(
-      ({ sid }) => (this.#wanted ?? sid) === sid && current.weightOf(sid) > 0,
+    const { view, clock } = this.#context;
+    const all = this.#followers().filter(
+      ({ sid }) => (this.#wanted ?? sid) === sid && view.current.weightOf(sid) > 0,
     );
+    const priorityOf = ({ claim }: LearnerHandler): number => claim?.priority ?? 0;
+    const prompt = all.filter((link) => lagMs(link, clock.monotonicMs()) < this.#limitMs / 2);
+    const highest = Math.max(0, ...prompt.map(priorityOf));
+    return all.filter((link) => priorityOf(link) >= highest);
+  }
+
+  get #limitMs(): number {
+    return this.#context.ensemble.limits.handoverMsMax ?? defaultEnsembleLimits.handoverMsMax;
   }
 
   #announce(successor: number): void {

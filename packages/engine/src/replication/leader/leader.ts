@@ -22,7 +22,7 @@ import { assert, asZxid, JuteWriter, makeZxid, type Zxid } from '@meerkat/protoc
 import { defaultEnsembleLimits } from '../../base/limits.ts';
 import type { TimerListener } from '../../base/ports.ts';
 import type { LeaderEndReason, ListenFailure } from '../../base/role-end-reason.ts';
-import type { Candidate } from '../../election/index.ts';
+import type { Candidate, Notification } from '../../election/index.ts';
 import type { LearnerDeadlines } from '../learner-master/learner-deadlines.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
 import type { LearnerHandlers } from '../learner-master/learner-handlers.ts';
@@ -32,13 +32,14 @@ import type { MemberContext, RoleEvents } from '../state/member-context.ts';
 import { isAhead, type RunningEpoch } from '../trust/trust.ts';
 import type { ReceivedPacket } from '../wire/quorum-packet.ts';
 import { AcknowledgementTimes } from './acknowledgement-times.ts';
-import { hasLongerHistory, isFirstAcceptance, mayVote } from './discovery.ts';
+import { hasLaterEpoch, hasLongerHistory, isFirstAcceptance, mayVote } from './discovery.ts';
 import { EpochAgreement } from './epoch-agreement.ts';
 import { FollowerWait } from './follower-wait.ts';
 import { Handover, type HandoverRefusal } from './handover.ts';
 import { LaterEpochReports } from './later-epoch-reports.ts';
 import { LeaderBroadcast } from './leader-broadcast.ts';
 import { LeaderHistory } from './leader-history.ts';
+import { LeaderWatch, type WatchedLeader } from './leader-watch.ts';
 
 type LeaderState =
   | { readonly kind: 'epoch' | 'promise' | 'sync' | 'broadcast' | 'resigning' | 'ended' }
@@ -49,7 +50,7 @@ type LeaderState =
       readonly onFinished: () => void;
     };
 
-export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
+export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, WatchedLeader {
   readonly ackTimes: AcknowledgementTimes = new AcknowledgementTimes();
   readonly #context: MemberContext;
   readonly #events: RoleEvents;
@@ -62,6 +63,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
   readonly #history: LeaderHistory;
   readonly #laterEpochs: LaterEpochReports;
   readonly #followers: FollowerWait;
+  readonly #watch: LeaderWatch;
   /** The history that this member stood for election with. */
   readonly #own: { readonly epoch: number; readonly zxid: Zxid };
   /** The voters that have promised with a longer one. Each that may lead ends this role. */
@@ -95,6 +97,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     this.#followers = new FollowerWait(context, this.#master);
     this.#broadcast = new LeaderBroadcast(context, this.#master, this.#followers, events);
     this.#history = new LeaderHistory(context, this.#master);
+    this.#watch = new LeaderWatch(context, this.#master, this);
     this.#laterEpochs = new LaterEpochReports(ensemble.initLimitTicks * context.config.tickTimeMs);
   }
 
@@ -129,31 +132,36 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     hold.areMovesLogged = hold.limitMs > 0;
     this.#master.listen(null);
     this.#timer = clock.startTimer(config.tickTimeMs / 2, this, 0);
+    this.#watch.silence.start();
     this.#agreement.addAcceptedEpoch(ensemble.myId, epochs.acceptedEpoch, true);
     this.#proposeEpochWhenAgreed();
   }
 
   /**
-   * Closes the connections of clients, and calls `onFinished` when this member may stop, possibly
-   * at once. Replaces the callback of an earlier call. It is not called after `close`.
+   * Holds the connections of clients, and calls `onFinished` when a successor serves or there is
+   * none, possibly at once. Replaces the callback of an earlier call. It is not called after
+   * `close`.
    */
   stop(onFinished: () => void): void {
-    const { hold, intake } = this.#context;
+    const { hold } = this.#context;
     if (!this.#isEstablished) return onFinished();
     if (!this.#isActive || hold.limitMs <= 0)
       return this.#becomeFinishing(this.#handover, onFinished);
-    intake.stopServing();
     this.#broadcast.ping();
     this.#becomeFinishing(new Handover(this.#context, this.#learners, null, false), onFinished);
   }
 
   /** See `Member.stepDown`. */
-  handOver(successor: number | null): HandoverRefusal | null {
+  handOver(
+    successor: number | null,
+    reason: LeaderEndReason = { code: 'steppedDown' },
+  ): HandoverRefusal | null {
     if (!this.#isActive || this.#broadcast.hasResigned) return 'notLeader';
-    const handover = new Handover(this.#context, this.#learners, successor, true);
+    const isStaying = reason.code !== 'diskStuck';
+    const handover = new Handover(this.#context, this.#learners, successor, isStaying);
     if (handover.refusal !== null) return handover.refusal;
     this.#broadcast.ping();
-    this.#becomeFinishing(handover, () => this.#end({ code: 'steppedDown' }));
+    this.#becomeFinishing(handover, () => this.#end(reason));
     return null;
   }
 
@@ -197,6 +205,18 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     this.#broadcast.confirmQuorum(onConfirmed);
   }
 
+  /** Handles the vote of a voter, after `Patience` has. */
+  onVote(sid: number, vote: Notification): void {
+    if (!this.#isEstablished) this.#watch.silence.check();
+    this.#handover?.onVote(sid, vote);
+  }
+
+  /** See `WatchedLeader`. */
+  onQuorumSilent(): void {
+    if (this.#isEstablished) return this.#end({ code: 'quorumLost' });
+    this.#end({ code: this.#state.kind === 'epoch' ? 'epochTimeout' : 'syncTimeout' });
+  }
+
   /** Reacts to a voter that looks for a leader and votes for `candidate`. */
   onVoterLooking(sid: number, candidate: Candidate): void {
     // Only a voter's vote for itself shows its history.
@@ -225,7 +245,9 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     this.#resignIfReplaced();
   }
 
-  onDisconnected(): void {}
+  onDisconnected(link: LearnerHandler): void {
+    this.#watch.onDisconnected(link);
+  }
 
   /** See `LearnerHandlerEvents`. */
   onHello(link: LearnerHandler): string | null {
@@ -243,7 +265,8 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
       link.sendEpoch(this.epoch);
       return null;
     }
-    if (this.#isEstablished && this.#hasLaterEpoch(link)) return this.#handleLaterEpoch(link);
+    const isLater = this.#isEstablished && hasLaterEpoch(link, this.epoch, this.#context);
+    if (isLater) return this.#handleLaterEpoch(link);
     this.#master.replaceOlder(link);
     this.#agreement.addAcceptedEpoch(
       link.sid,
@@ -265,6 +288,8 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
       const isEmpty = link.peerLastZxid === 0 && currentEpoch === 0;
       if (link.claim === null) trust.hearLearner(link.sid, isEmpty ? 'empty' : 'data');
       if (hasLongerHistory(link, currentEpoch, this.#own, view)) {
+        // One that stands back is taken for late: a quorum without it has every committed write.
+        if (link.claim?.neededZxid !== undefined) return this.#watch.onVoterAhead(link.sid);
         const { sid: voter, peerLastZxid: zxid } = link;
         this.#ahead.set(voter, { code: 'voterAhead', voter, epoch: currentEpoch, zxid });
       }
@@ -330,18 +355,19 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     this.#master.disconnectOverdue(this.#context.recent.newestZxid);
     if (this.#broadcast.hasResigned) return this.#end({ code: 'resigned' });
     if (this.#isEstablished) {
-      if (isWholeTick && !this.#hasQuorum()) return this.#end({ code: 'quorumLost' });
+      if (isWholeTick && !this.#watch.hasQuorum()) return this.onQuorumSilent();
       // An oracle may stand in for a follower that was dropped.
       this.onPacketsHandled();
       const sentMs = clock.monotonicMs();
       this.#broadcast.confirmQuorum(() => hold.onHeard(sentMs));
       this.#broadcast.ping();
-    } else if (this.#state.kind === 'sync' && this.#hasQuorum(true)) {
+      if (this.#state.kind === 'broadcast') this.#giveWay();
+    } else if (this.#state.kind === 'sync' && this.#watch.hasQuorum(true)) {
       // Learners that have the history wait for the others, and must hear something meanwhile. An
       // answer to a PING could be counted for a later round.
       this.#master.announceHistory();
     } else if (this.#deadlines.tick >= this.#context.ensemble.initLimitTicks) {
-      return this.#end({ code: this.#state.kind === 'epoch' ? 'epochTimeout' : 'syncTimeout' });
+      return this.onQuorumSilent();
     }
     this.#context.endTurn();
   }
@@ -354,14 +380,17 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     return asZxid(Math.max(this.#context.recent.newestZxid, this.epochZxid));
   }
 
-  /** Whether a voter has accepted a later epoch than this one, so that it cannot join. */
-  #hasLaterEpoch(link: LearnerHandler): boolean {
-    const ahead = link.acceptedEpoch - this.epoch;
-    return (
-      mayVote(link, this.#context.view) &&
-      ahead > 0 &&
-      ahead <= this.#context.ensemble.limits.epochsAheadMax
-    );
+  /** Lets another member lead if this one's disk is stuck, or a follower is preferred. */
+  #giveWay(): void {
+    const { stuckDisk, preference, clock } = this.#context;
+    if (stuckDisk !== null) {
+      if (this.handOver(null, stuckDisk) !== null) this.#finishThenEnd(stuckDisk);
+      return;
+    }
+    const follower = this.#watch.preferredFollower();
+    if (follower === null) return;
+    const refusal = this.handOver(follower, { code: 'followerPreferred', follower });
+    if (refusal === null) preference.onHandover(follower, clock.monotonicMs());
   }
 
   /**
@@ -394,7 +423,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
   }
 
   #serveWhenSynced(): void {
-    if (this.#state.kind === 'sync' && this.#hasQuorum()) this.#becomeBroadcast();
+    if (this.#state.kind === 'sync' && this.#watch.hasQuorum()) this.#becomeBroadcast();
   }
 
   #resignIfReplaced(): void {
@@ -418,6 +447,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     assert(this.#state.kind === 'epoch', 'a leader proposes one epoch');
     assert(this.epoch > this.#own.epoch, 'a new epoch is later than the history', this.epoch);
     epochs.accept(this.epoch);
+    this.#watch.silence.start();
     this.#state = { kind: 'promise' };
     this.#agreement.addAcceptance(ensemble.myId);
     this.#sendLeaderInfo();
@@ -453,7 +483,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     // A quorum has this history, so no committed transaction is missing in the tree.
     applier.compareDigestsFrom(state.lastProcessedZxid + 1);
     applier.differingZxid = 0;
-    this.#broadcast.begin(this.epoch, this.#syncedVoters());
+    this.#broadcast.begin(this.epoch, this.#watch.syncedVoters());
     this.#servingSinceMs = clock.monotonicMs();
     this.#events.onServing({ epoch: this.epoch, sync: 'none' });
     for (const link of this.#learners.all()) {
@@ -496,6 +526,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     this.#state = { kind: 'ended' };
     clock.cancelTimer(this.#timer);
     duties.stop();
+    this.#watch.silence.stop();
     this.#followers.close();
     handover?.close();
     this.#master.close();
@@ -560,27 +591,6 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch {
     }
     this.#broadcast.startServing(link);
     this.#deadlines.beginPace(link);
-  }
-
-  /** @param countsProgress whether learners count that are still getting the history */
-  #hasQuorum(countsProgress = false): boolean {
-    const tracker = this.#context.view.newTracker();
-    for (const sid of this.#syncedVoters()) tracker.addAck(sid);
-    for (const { sid, progressReports } of this.#learners.all()) {
-      if (countsProgress && progressReports > 0) tracker.addAck(sid);
-    }
-    return tracker.hasAllQuorums();
-  }
-
-  /** The servers whose history is durable up to NEWLEADER, including this member. */
-  #syncedVoters(): Set<number> {
-    const synced = new Set([this.#context.ensemble.myId]);
-    // An observer counts where the proposed configuration makes it a voter
-    // (`Leader.waitForNewLeaderAck`).
-    for (const { stage, sid } of this.#learners.all()) {
-      if (stage >= LearnerStage.synced) synced.add(sid);
-    }
-    return synced;
   }
 }
 

@@ -5,6 +5,7 @@
  */
 import type { Zxid } from '@meerkat/protocol';
 import type { EnsembleConfig } from '../../base/ensemble-config.ts';
+import type { Clock } from '../../base/ports.ts';
 import { type LearnerHandler, LearnerStage } from './learner-handler.ts';
 
 interface LearnerTimes {
@@ -14,9 +15,13 @@ interface LearnerTimes {
   /** The last proposal when its progress was last checked, and the tick of that check. */
   paceZxid: number;
   paceTick: number;
+  /** Monotonic times of its last sign of life, and of its last report of progress, ms. */
+  heardMs: number;
+  reportedMs: number;
 }
 
 export class LearnerDeadlines {
+  readonly #clock: Clock;
   readonly #syncLimitTicks: number;
   readonly #initLimitTicks: number;
   readonly #times = new WeakMap<LearnerHandler, LearnerTimes>();
@@ -25,9 +30,11 @@ export class LearnerDeadlines {
 
   /** @param initLimitTicks time to get the history, ticks */
   constructor(
+    clock: Clock,
     { syncLimitTicks, initLimitTicks: initLimit }: EnsembleConfig,
     initLimitTicks: number = initLimit,
   ) {
+    this.#clock = clock;
     this.#syncLimitTicks = syncLimitTicks;
     this.#initLimitTicks = initLimitTicks;
   }
@@ -52,6 +59,7 @@ export class LearnerDeadlines {
   onHeard(link: LearnerHandler): void {
     this.#timesOf(link).lastHeardHalfTick = this.#halfTicks;
     if (link.stage >= LearnerStage.synced) this.extend(link);
+    else this.#timesOf(link).heardMs = this.#clock.monotonicMs();
   }
 
   /**
@@ -70,13 +78,22 @@ export class LearnerDeadlines {
   /** Extends the deadline of a learner that connects, makes progress or sends something. */
   extend(link: LearnerHandler): void {
     const isSettled = link.stage >= LearnerStage.synced;
-    this.#timesOf(link).deadlineTick =
-      this.#tick + (isSettled ? this.#syncLimitTicks : this.#initLimitTicks);
+    const times = this.#timesOf(link);
+    times.deadlineTick = this.#tick + (isSettled ? this.#syncLimitTicks : this.#initLimitTicks);
+    times.heardMs = this.#clock.monotonicMs();
+  }
+
+  /** Returns the monotonic time until which a learner has answered, and logged its proposals. */
+  aliveMs(link: LearnerHandler, nowMs: number): number {
+    const { heardMs, reportedMs } = this.#timesOf(link);
+    return Math.min(heardMs, Math.max(reportedMs, nowMs - link.ackTime.stuckMs(nowMs)));
   }
 
   /** Starts to expect acknowledgements of proposals from a learner that serves. */
   beginPace(link: LearnerHandler): void {
-    this.#timesOf(link).paceTick = this.#tick;
+    const times = this.#timesOf(link);
+    times.paceTick = this.#tick;
+    times.reportedMs = this.#clock.monotonicMs();
   }
 
   /**
@@ -100,7 +117,14 @@ export class LearnerDeadlines {
   #timesOf(link: LearnerHandler): LearnerTimes {
     let times = this.#times.get(link);
     if (times === undefined) {
-      times = { deadlineTick: 0, lastHeardHalfTick: 0, paceZxid: 0, paceTick: 0 };
+      times = {
+        deadlineTick: 0,
+        lastHeardHalfTick: 0,
+        paceZxid: 0,
+        paceTick: 0,
+        heardMs: 0,
+        reportedMs: 0,
+      };
       this.#times.set(link, times);
     }
     return times;

@@ -54,7 +54,7 @@ export class LearnerMaster implements PeerStreamEvents {
     this.#context = context;
     this.#role = role;
     this.learners = new LearnerHandlers(context, role, options, options.catchUpBytesMax ?? 0);
-    this.deadlines = new LearnerDeadlines(context.ensemble, options.initLimitTicks);
+    this.deadlines = new LearnerDeadlines(context.clock, context.ensemble, options.initLimitTicks);
     this.#acceptor = new LearnerAcceptor(context, this);
     this.#sync = new LearnerSync(context);
   }
@@ -193,9 +193,9 @@ export class LearnerMaster implements PeerStreamEvents {
   /** @param configText the configuration of the NEWLEADER that follows; null when none does */
   #sendHistory(learner: LearnerHandler, configText: string | null): void {
     if (learner.claim === null) return;
-    const { trust, hold } = this.#context;
+    const { trust, hold, patience } = this.#context;
     const claim = { ...trust.claim, logsMoves: hold.areMovesLogged, takesProgress: true } as const;
-    writeLeaderClaim(learner.outbox, claim, configText);
+    writeLeaderClaim(learner.outbox, claim, configText, configText !== null && patience.isPadding);
   }
 
   /** See `JavaLogs`. */
@@ -233,11 +233,20 @@ export class LearnerMaster implements PeerStreamEvents {
    */
   disconnectOverdue(newestZxid: Zxid): void {
     for (const learner of this.learners.all()) {
-      // It has nothing to say, or is not read from.
-      if (learner.isPaused || this.#sync.isSearching(learner)) this.deadlines.extend(learner);
+      if (this.#isExcused(learner)) this.deadlines.extend(learner);
       const reason = this.deadlines.overdueText(learner, newestZxid);
       if (reason !== null) this.disconnect(learner, reason);
     }
+  }
+
+  /** See `LearnerDeadlines`. */
+  aliveMs(learner: LearnerHandler, nowMs: number): number {
+    return this.#isExcused(learner) ? nowMs : this.deadlines.aliveMs(learner, nowMs);
+  }
+
+  /** Whether a learner has nothing to say, or is not read from. */
+  #isExcused(learner: LearnerHandler): boolean {
+    return learner.isPaused || this.#sync.isSearching(learner);
   }
 
   /** Closes a learner's connection, and logs why. Does nothing when it is closed. */

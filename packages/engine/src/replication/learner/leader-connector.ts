@@ -1,6 +1,8 @@
 /**
  * Connects to the elected leader (`Learner.connectToLeader`). Dials all its addresses at once, up
- * to five times, within `connectToLearnerMasterLimit`. The first stream that opens is used.
+ * to five times, within `connectToLearnerMasterLimit`. The first stream that opens is used. A proxy
+ * opens streams in the place of a leader that does not listen yet, so an attempt has succeeded only
+ * when the leader has answered.
  */
 
 import type { EnsembleConfig } from '../../base/ensemble-config.ts';
@@ -78,11 +80,12 @@ export class LeaderConnector implements TimerListener {
       this.#context.peers.destroy(stream);
       return false;
     }
-    this.close();
+    for (const other of this.#open) this.#context.peers.destroy(other);
+    this.#open = new Set([stream]);
     return true;
   }
 
-  /** Handles a failed attempt. */
+  /** Handles a stream that has not opened, or has ended before the leader's answer. */
   onClosed(stream: PeerStreamId, reason: string): void {
     if (!this.#open.delete(stream) || this.#isOver || this.#open.size > 0) return;
     const { clock, ensemble, hold } = this.#context;

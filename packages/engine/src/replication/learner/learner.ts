@@ -20,6 +20,7 @@ import {
 } from '@meerkat/protocol';
 import type { PeerStreamEvents, PeerStreamId, TimerListener } from '../../base/ports.ts';
 import type { RoleEndReason } from '../../base/role-end-reason.ts';
+import { Silence, type SilenceWatcher } from '../../base/silence.ts';
 import { isVoter as isVoterOf } from '../../quorum/quorum-config.ts';
 import { identityOf } from '../../storage/files/history-id.ts';
 import type { MemberContext, RoleEvents } from '../state/member-context.ts';
@@ -32,6 +33,7 @@ import { dataReader, type ReceivedPacket, writeBarePacket } from '../wire/quorum
 import { schemeList } from '../wire/scheme-list.ts';
 import { readOverdueMs, readRevalidation } from '../wire/session-packets.ts';
 import {
+  type LearnerInfo,
   readConfigAfterClaim,
   readNewLeaderConfig,
   writeAckEpoch,
@@ -67,6 +69,7 @@ export class Learner
     PeerStreamEvents,
     PacketReceiver,
     TimerListener,
+    SilenceWatcher,
     TakeoverEvents,
     BroadcastHost,
     RunningEpoch
@@ -85,15 +88,16 @@ export class Learner
   #phase: Phase = 'dialling';
   #stream: PeerStreamId = 0;
   #timer = 0;
-  /**
-   * Half ticks since the last packet of the leader. Each timer call counts as one, however long
-   * this process has paused: packets that arrived during the pause are read after the call.
-   */
-  #silentHalfTicks = 0;
+  readonly #silence: Silence;
+  /** Monotonic time at which the leader was last heard, or this member last did not listen, ms. */
+  #heardMs = 0;
+  /** Whether a stream to the leader has opened. */
+  #hasConnected = false;
   /** Whether the leader understands reports of progress. */
   #mayReport = false;
   /** Whether bytes have arrived or the log has advanced since the last timer call. */
   #hasProgressed = false;
+  #wasPinged = false;
   #epoch = 0;
   #hasReportedDifference = false;
   /**
@@ -124,6 +128,7 @@ export class Learner
       this,
     );
     const port = master === null ? null : context.ensemble.observerMasterPort;
+    this.#silence = new Silence(context.clock, context.config.tickTimeMs / 2, this);
     this.#connector = new LeaderConnector(context, master ?? leader, port, this);
   }
 
@@ -158,6 +163,7 @@ export class Learner
     const { clock, config } = this.#context;
     this.#timer = clock.startTimer(config.tickTimeMs / 2, this, 0);
     this.#context.hold.areMovesLogged = false;
+    this.#silence.start();
     this.#connector.start();
   }
 
@@ -167,6 +173,7 @@ export class Learner
     this.#phase = 'ended';
     const { clock, peers } = this.#context;
     clock.cancelTimer(this.#timer);
+    this.#silence.stop();
     this.#connector.close();
     this.#takeover.close();
     this.#broadcast.observerMaster?.close();
@@ -201,6 +208,10 @@ export class Learner
   /** Handles a connection that was closed by the leader or the network. */
   onPeerClosed(stream: PeerStreamId, reason: string): void {
     if (this.#phase === 'ended') return;
+    if (stream === this.#stream && this.#phase === 'registering' && this.#heardMs === 0) {
+      this.#stream = 0;
+      this.#phase = 'dialling';
+    }
     if (stream !== this.#stream) return this.#connector.onClosed(stream, reason);
     this.disconnect({ code: 'leaderDisconnected', leader: this.#leader, cause: reason });
   }
@@ -209,14 +220,14 @@ export class Learner
     if (this.#phase === 'ended' || !this.#connector.onOpened(stream)) return;
     this.#stream = stream;
     this.#phase = 'registering';
-    this.#silentHalfTicks = 0;
+    this.#hasConnected = true;
     this.#sendFollowerInfo();
     this.#context.endTurn();
   }
 
   onPeerBytes(stream: PeerStreamId, bytes: Uint8Array, start: number, end: number): void {
     if (stream !== this.#stream || this.#phase === 'ended') return;
-    this.#silentHalfTicks = 0;
+    this.#heardMs = this.#context.clock.monotonicMs();
     this.#hasProgressed = true;
     this.#context.intake.beginCommit();
     this.#guard(() => this.#reader.push(bytes, start, end));
@@ -227,37 +238,62 @@ export class Learner
 
   /** Handles a leader that could not be reached in time. */
   onUnreachable(reason: string): void {
-    this.disconnect({ code: 'leaderUnreachable', leader: this.#leader, cause: reason });
+    const code = this.#hasConnected ? 'leaderDisconnected' : 'leaderUnreachable';
+    this.disconnect({ code, leader: this.#leader, cause: reason });
   }
 
-  /** Checks that the leader is still active. */
+  /** Handles the vote of a voter, after `Patience` has. */
+  onVote(): void {
+    if (!this.#isSettled) this.#silence.check();
+  }
+
+  /** See `SilenceWatcher`. While its own disk works, this member reads nothing from the leader. */
+  heardMs(): number {
+    return this.isPaused ? this.#context.clock.monotonicMs() : this.#heardMs;
+  }
+
+  limitMs(): number {
+    const { patience, ensemble, config } = this.#context;
+    if (this.#isSettled) return ensemble.syncLimitTicks * config.tickTimeMs;
+    // The history begins with the leader's claim.
+    return this.#mayReport ? patience.longestMs : patience.limitMs(this.#phase === 'dialling');
+  }
+
+  onSilent(): void {
+    if (this.#phase === 'dialling') return this.onUnreachable('timed out');
+    const ticks = Math.round((10 * this.limitMs()) / this.#context.config.tickTimeMs) / 10;
+    this.disconnect({ code: 'leaderSilent', leader: this.#leader, ticks });
+  }
+
+  /** Runs twice per tick. */
   onTimer(): void {
     if (this.#phase === 'ended') return;
-    const { clock, config, ensemble } = this.#context;
+    const { clock, config, stuckDisk } = this.#context;
     this.#timer = clock.startTimer(config.tickTimeMs / 2, this, 0);
-    const isSettled = this.#phase === 'synced' || this.#phase === 'serving';
-    const ticks = isSettled ? ensemble.syncLimitTicks : ensemble.initLimitTicks;
     if (this.#takeover.isOverLimit) {
       return this.disconnect({ code: 'snapshotTooLarge', leader: this.#leader });
     }
-    // While its own disk works, this member reads nothing from the leader.
-    const isBusy = this.#takeover.isDiskBusy || this.#phase === 'persisting';
-    if (isBusy || this.#phase === 'dialling') this.#silentHalfTicks = 0;
-    else this.#silentHalfTicks++;
-    if (this.#silentHalfTicks > 2 * ticks) {
-      this.disconnect({ code: 'leaderSilent', leader: this.#leader, ticks });
-    } else if (this.#mayReport && this.#phase !== 'serving') this.#reportProgress();
+    if (stuckDisk !== null && this.#phase === 'serving') return this.disconnect(stuckDisk);
+    if (this.#mayReport) this.#reportProgress();
   }
 
   /**
-   * Tells the leader that this member has received or stored more of the history, so that its time
-   * limits begin again. A member whose disk hangs reads nothing, and so reports nothing.
+   * Tells the leader that this member has received or stored more, so that its time limits begin
+   * again. On a slow link, PINGs wait behind the data. A member whose disk hangs reports nothing.
    */
   #reportProgress(): void {
-    if (!this.#hasProgressed) return;
+    const { storage, config } = this.#context;
+    const isWorking = this.#hasProgressed && !this.#wasPinged;
     this.#hasProgressed = false;
+    this.#wasPinged = false;
+    if (!isWorking || (storage.log?.busyMs ?? 0) > config.tickTimeMs / 2) return;
     writeProgress(this.#outbox);
     this.#context.endTurn();
+  }
+
+  /** Whether this member has the leader's history. */
+  get #isSettled(): boolean {
+    return this.#phase === 'synced' || this.#phase === 'serving';
   }
 
   /** See `PacketReceiver`: a snapshot does not consist of packets. */
@@ -325,19 +361,26 @@ export class Learner
   }
 
   #sendFollowerInfo(): void {
-    const { ensemble, epochs, view, state } = this.#context;
+    const { ensemble, epochs, view, state, standBack } = this.#context;
+    const { leaderPriority: priority = 0 } = ensemble;
     const own = this.#context.trust.claim;
     // The history of a leader that sends no identity may have other forks.
     this.#takeover.identity = { ...own, marks: [] };
-    writeLearnerInfo(this.#outbox, {
+    const info: LearnerInfo = {
       sid: ensemble.myId,
       type: this.#isObserver ? 'observer' : 'participant',
       acceptedEpoch: epochs.acceptedEpoch,
       protocolVersion: zabVersion,
       configVersion: view.current.config.version,
       schemes: schemeList(state),
-      claim: { ...own, takesHandover: true },
-    });
+      claim: {
+        ...own,
+        takesHandover: true,
+        ...(priority > 0 && { priority }),
+        ...(standBack.isActive && { neededZxid: standBack.neededZxid(state.lastProcessedZxid) }),
+      },
+    };
+    writeLearnerInfo(this.#outbox, info, this.#context.patience.isPadding);
   }
 
   /** Takes the identity of the leader's history. It is stored only beside that history. */
@@ -384,6 +427,7 @@ export class Learner
     // Accepting one epoch twice could give it two leaders.
     const isNew = epoch > epochs.acceptedEpoch;
     if (isNew) epochs.accept(epoch);
+    this.#silence.start();
     this.#epoch = epoch;
     const lastZxid = asZxid(state.lastProcessedZxid);
     // A voter whose history ends at the start of its epoch has everything that the epoch began
@@ -456,6 +500,7 @@ export class Learner
 
   #onPing(packet: ReceivedPacket): void {
     const { hold, clock } = this.#context;
+    this.#wasPinged = true;
     hold.onHeard(clock.monotonicMs() - readOverdueMs(packet));
     this.#forwardedWrites.answerPing(packet.zxid);
   }
@@ -519,6 +564,7 @@ export class Learner
 
   /** Handles the packets that arrived during a pause, and ends the turn. */
   #resumeReading(): void {
+    this.#heardMs = this.#context.clock.monotonicMs();
     this.#guard(() => this.#reader.resume());
     if (!this.isPaused) this.#context.peers.setReading(this.#stream, true);
     this.#context.endTurn();

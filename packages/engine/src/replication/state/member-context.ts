@@ -10,7 +10,12 @@ import {
   type Random,
 } from '../../base/ports.ts';
 import type { ReplicaConfig } from '../../base/replica-config.ts';
-import type { ListenFailure, MemberFailure, RoleEndReason } from '../../base/role-end-reason.ts';
+import type {
+  ListenFailure,
+  MemberFailure,
+  RoleEndReason,
+  StuckDisk,
+} from '../../base/role-end-reason.ts';
 import type { Summary } from '../../base/summary.ts';
 import type { Database } from '../../database/database.ts';
 import type { HoldReport, ReplicaEvents } from '../../database/replica-events.ts';
@@ -34,7 +39,10 @@ import { ElectionHold } from './election-hold.ts';
 import { EpochStore } from './epoch-store.ts';
 import { MemberCounters } from './member-counters.ts';
 import { Membership, type MembershipChange } from './membership.ts';
+import { Patience } from './patience.ts';
+import { Preference } from './preference.ts';
 import { RecentTransactions } from './recent-transactions.ts';
+import { StandBack } from './stand-back.ts';
 
 /** State and services that all roles of a member share. Outlives each role. */
 export class MemberContext {
@@ -53,6 +61,9 @@ export class MemberContext {
   readonly epochs: EpochStore;
   readonly trust: Trust;
   readonly hold: ElectionHold = new ElectionHold(this);
+  readonly patience: Patience = new Patience(this);
+  readonly standBack: StandBack = new StandBack(this);
+  readonly preference: Preference;
   readonly recent: RecentTransactions;
   readonly packetLimits: LearnerHandlerLimits;
   readonly counters: MemberCounters = new MemberCounters();
@@ -87,6 +98,7 @@ export class MemberContext {
       this.config.limits.recentBlockBytes,
     );
     this.trust = new Trust(this);
+    this.preference = new Preference(ensemble);
     this.packetLimits = {
       dataBytesMax: limits.frameBytesMax + limits.extraBytesMax,
       authIdsMax: ensemble.limits.forwardedIdsMax,
@@ -118,6 +130,16 @@ export class MemberContext {
     this.durableZxid = asZxid(this.state.lastProcessedZxid);
     // A loaded tree has the configuration of its snapshot, not this member's (ZOOKEEPER-2819).
     this.writeConfigNode();
+  }
+
+  /** Why the disk keeps this member from serving; null when it does not. */
+  get stuckDisk(): StuckDisk | null {
+    const { syncLimitTicks, limits } = this.ensemble;
+    const { unloggedBytesMax = defaultEnsembleLimits.unloggedBytesMax } = limits;
+    const { busyMs = 0, pendingBytes = 0 } = this.storage.log ?? {};
+    const isOverdue = busyMs >= syncLimitTicks * this.config.tickTimeMs;
+    if (!isOverdue && pendingBytes <= unloggedBytesMax) return null;
+    return { code: 'diskStuck', waitedMs: Math.round(busyMs) };
   }
 
   /** The quorum addresses of this member. */

@@ -19,6 +19,10 @@ export interface HistoryClaim extends HistoryIdentity {
   readonly acceptsLoss: boolean;
   /** From a learner: it understands the packet of a handover. */
   readonly takesHandover?: true;
+  /** From a learner: its `leaderPriority`, unless that is 0. */
+  readonly priority?: number;
+  /** From a learner that stands back: the end of the history that counts (`stand-back.ts`). */
+  readonly neededZxid?: number;
   /** To a learner: the leader logs the moves of sessions (`ElectionHold`). */
   readonly logsMoves?: boolean;
   /** To a learner: the leader understands the packet that reports progress. */
@@ -40,15 +44,21 @@ export function parseClaim(text: string | undefined): HistoryClaim | null {
     ownEpoch: typeof ownEpoch === 'number' ? ownEpoch : null,
     acceptsLoss: acceptsLoss === true,
     ...(fields.takesHandover === true && { takesHandover: true }),
+    ...(typeof fields.priority === 'number' && { priority: fields.priority }),
+    ...(typeof fields.neededZxid === 'number' && { neededZxid: fields.neededZxid }),
     ...(fields.logsMoves === true && { logsMoves: true }),
     ...(fields.takesProgress === true && { takesProgress: true }),
   };
 }
 
-/** Appends a claim to a packet. */
-export function writeClaim(writer: JuteWriter, claim: HistoryClaim): void {
+/**
+ * Appends a claim to a packet.
+ *
+ * @param isPadded whether spaces make it longer than an Ethernet frame, so that a wrong MTU shows
+ */
+export function writeClaim(writer: JuteWriter, claim: HistoryClaim, isPadded = false): void {
   writer.writeInt(marker);
-  writer.writeString(JSON.stringify(claim));
+  writer.writeString(JSON.stringify(claim).padEnd(isPadded ? ethernetFrameBytes : 0));
 }
 
 /** Reads the rest of a packet. Returns null unless it starts with a claim. */
@@ -60,6 +70,7 @@ export function readClaim(reader: JuteReader): HistoryClaim | null {
   return parseClaim(reader.readString());
 }
 
+const ethernetFrameBytes = 1500;
 const fileKinds = ['empty', 'none', 'unmarked', 'marked'] as const;
 /** `hid1` in ASCII. Distinguishes a claim from fields that ZooKeeper may add. */
 const marker = 0x68696431;

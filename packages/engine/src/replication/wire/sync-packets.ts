@@ -36,14 +36,14 @@ export interface LearnerInfo {
   readonly claim: HistoryClaim | null;
 }
 
-export function writeLearnerInfo(writer: JuteWriter, info: LearnerInfo): void {
+export function writeLearnerInfo(writer: JuteWriter, info: LearnerInfo, isPadded = false): void {
   const type = info.type === 'observer' ? PacketType.observerInfo : PacketType.followerInfo;
   const packet = beginPacket(writer, type, makeZxid(info.acceptedEpoch, 0));
   writer.writeLongFromDouble(info.sid);
   writer.writeInt(info.protocolVersion);
   writer.writeLongFromDouble(info.configVersion);
   if (info.schemes !== null) writeSchemeList(writer, info.schemes);
-  if (info.claim !== null) writeClaim(writer, info.claim);
+  if (info.claim !== null) writeClaim(writer, info.claim, isPadded);
   endPacket(writer, packet, null);
 }
 
@@ -96,9 +96,10 @@ export function writeLeaderClaim(
   writer: JuteWriter,
   claim: HistoryClaim,
   configText: string | null,
+  isPadded = false,
 ): void {
   const packet = beginPacket(writer, PacketType.claim, 0);
-  writeClaim(writer, claim);
+  writeClaim(writer, claim, isPadded);
   if (configText !== null) writer.writeString(configText);
   endPacket(writer, packet, null);
 }

@@ -106,7 +106,9 @@ export class LastEvents {
       this.#learners.clear();
       if (this.leaderId === null) return;
       this.leaderLostMs = this.#clock.wallMs();
-      const handedOver = reason?.code === 'handedOver' || reason?.code === 'steppedDown';
+      const handedOver = ['handedOver', 'steppedDown', 'followerPreferred'].includes(
+        reason?.code ?? '',
+      );
       this.add('leaderLost', { member: String(this.leaderId), handedOver, ...this.#earlyHold });
       this.#earlyHold = {};
     }

@@ -28,7 +28,7 @@ export const ensembleKeys: readonly ConfigurationKey[] = [
     'initLimit',
     ticks,
     null,
-    'time within which a learner must connect to the leader and synchronise, or between Meerkat members make progress; required in an ensemble',
+    'time within which a learner must connect to the leader and synchronise, or between Meerkat members make progress; these [give up a silent leader](guarantees.md#time-without-a-leader) sooner; required in an ensemble',
     (draft, value) => {
       draft.initLimitTicks = value === 0 ? null : value;
     },
@@ -46,7 +46,7 @@ export const ensembleKeys: readonly ConfigurationKey[] = [
     'connectToLearnerMasterLimit',
     atLeast(0, integer({ unit: 'ticks' })),
     '0',
-    'time within which a learner must connect to the leader; 0 means `initLimit`',
+    'time within which a learner must connect to the leader, if it does not give up sooner; 0 means `initLimit`',
     'ensemble.connectLimitTicks',
   ),
   supported(
@@ -90,6 +90,13 @@ export const ensembleKeys: readonly ConfigurationKey[] = [
     '2000',
     "time for which a member [keeps its connections](guarantees.md#elections) and lets new ones wait without a leader, at most a third of a session's timeout; 0 closes them at once, as ZooKeeper does; only in Meerkat",
     'ensemble.electionHoldMs',
+  ),
+  supported(
+    'leaderPriority',
+    integer({ min: 0 }),
+    '0',
+    'a leader [hands over](guarantees.md#preferred-leaders) to a healthy follower with a higher number; only in Meerkat',
+    'ensemble.leaderPriority',
   ),
   supported(
     'cnxTimeout',
@@ -141,7 +148,7 @@ export const ensembleKeys: readonly ConfigurationKey[] = [
     'leader.maxTimeToWaitForEpoch',
     atLeast(-1, orDefault(decodedInteger({ unit: 'ms' }))),
     '-1',
-    'a leader that has no quorum for its epoch gives up after this time if a voter looks for a leader again; -1 means never',
+    'a leader that has no quorum for its epoch gives up after this time if a voter looks for a leader again; -1 leaves that to [its patience](guarantees.md#time-without-a-leader)',
     'ensemble.epochWaitMs',
   ),
   supported(

@@ -1,0 +1,230 @@
+/** Failures that leave a member running. The seeds of `--liveness` combine them. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { defaultEnsembleLimits } from '@meerkat/engine';
+import type { Obstacles } from '@meerkat/world';
+import { filesOf, replaceFiles } from '../ensemble/data-files.ts';
+import { electionPort, quorumPort } from '../members/ensemble-member.ts';
+import { create, exists } from '../model/operations.ts';
+import { autocreate, decide, served, start, write } from '../testing/wrong-disks.ts';
+import { ScriptedCluster, type ScriptedClusterOptions } from './scripted-cluster.ts';
+
+const syncLimitMs = 10_000;
+
+/**
+ * Member 3 leads, or member 5 of five. `initLimit` is ten minutes, so that nothing waits for it.
+ */
+function started(options: ScriptedClusterOptions = {}): ScriptedCluster {
+  const ensemble = (id: number) => ({ initLimitTicks: 300, ...options.ensemble?.(id) });
+  const cluster = new ScriptedCluster({ electionHoldMs: 2000, resetMs: 5, ...options, ensemble });
+  write(cluster.start(), '/before');
+  assert.equal(cluster.leader.id, options.voters ?? 3);
+  return cluster;
+}
+
+function obstruct(cluster: ScriptedCluster, obstacles: Partial<Obstacles>): void {
+  cluster.fabric.obstacles = {
+    onDial: () => 'open',
+    onListen: () => null,
+    passes: () => true,
+    ...obstacles,
+  };
+}
+
+/** Waits until these members serve in a later epoch. */
+function untilElected(cluster: ScriptedCluster, ids: readonly number[], withinMs: number): void {
+  const members = ids.map((id) => cluster.member(id));
+  const before = Math.max(...members.map(({ epoch }) => epoch));
+  cluster.until(
+    () => members.every(({ isServing, epoch }) => isServing && epoch > before),
+    withinMs,
+  );
+}
+
+test('members elect although a firewall has forgotten their idle election links', () => {
+  const cluster = started();
+  const forgottenMs = cluster.clock.monotonicMs();
+  obstruct(cluster, {
+    passes: (_from, _to, port, _bytes, openedMs) => port !== electionPort || openedMs > forgottenMs,
+  });
+  cluster.leader.crash('kill');
+  untilElected(cluster, [1, 2], 1000);
+  assert.deepEqual(served(cluster, '/before'), [1, 2]);
+});
+
+test('a proxy that accepts in the place of a leader that does not listen yet costs no election', () => {
+  const cluster = started();
+  obstruct(cluster, { onDial: () => 'proxied' });
+  // Member 2 learns late that it is elected.
+  cluster.leader.crash('kill');
+  cluster.until(() => cluster.member(1).replica?.member?.phase === 'discovery');
+  cluster.member(2).pause(50);
+  untilElected(cluster, [1, 2], 500);
+  assert.equal(cluster.roles.filter((role) => role === '1 looking').length, 1);
+});
+
+test('a member with a closed quorum port is elected once, and then stands back', () => {
+  const cluster = started();
+  obstruct(cluster, {
+    onDial: (_from, to, port) => (to === 'host2' && port === quorumPort ? 'lost' : 'open'),
+  });
+  cluster.member(3).crash('kill');
+  cluster.advance(100);
+  assert.equal(cluster.member(1).replica?.member?.leaderId, 2);
+  cluster.member(3).start();
+  untilElected(cluster, [1, 2, 3], syncLimitMs / 2 + 1000);
+  assert.equal(cluster.leader.id, 3);
+});
+
+test('a leader whose large packets are lost is not elected again, though its log is longer', () => {
+  const cluster = started();
+  const client = cluster.open(cluster.leader);
+  obstruct(cluster, { passes: (from, _to, _port, bytes) => from !== 'host3' || bytes <= 1400 });
+  client.send(...create('/large', { data: 'x'.repeat(4000) }));
+  untilElected(cluster, [1, 2], syncLimitMs + 2000);
+  assert.equal(cluster.leader.id, 2);
+  // It follows once it has given up the padding of its handshake.
+  cluster.until(() => cluster.member(3).role === 'following', 4 * syncLimitMs);
+  assert.deepEqual([served(cluster, '/before'), served(cluster, '/large')], [[1, 2, 3], []]);
+});
+
+test('a leader that has failed is elected again if no other running voter has its last commit', () => {
+  const cluster = started();
+  cluster.member(1).crash('kill');
+  write(cluster, '/acknowledged');
+  cluster.member(2).crash('kill');
+  cluster.until(() => !cluster.member(3).isServing);
+  cluster.member(1).start();
+  untilElected(cluster, [1, 3], 1000);
+  assert.equal(cluster.leader.id, 3);
+  assert.deepEqual(served(cluster, '/acknowledged'), [1, 3]);
+});
+
+test('so is one that a voter with an empty disk needs as its witness', () => {
+  const cluster = started({ config: autocreate });
+  cluster.member(2).crash('kill');
+  write(cluster, '/acknowledged');
+  cluster.member(1).crash('kill');
+  cluster.member(1).wipe();
+  cluster.until(() => !cluster.member(3).isServing);
+  for (const id of [1, 2]) cluster.member(id).start();
+  untilElected(cluster, [1, 2, 3], syncLimitMs + 2000);
+  assert.deepEqual(served(cluster, '/acknowledged'), [1, 2, 3]);
+});
+
+test('a failed leader does not stand back from a quorum in which a disk was set back', () => {
+  const cluster = started();
+  cluster.member(2).crash('kill');
+  const copy = filesOf(cluster.member(1));
+  write(cluster, '/acknowledged');
+  cluster.member(1).crash('kill');
+  replaceFiles(cluster.member(1), copy);
+  cluster.until(() => !cluster.member(3).isServing);
+  start(cluster, 1, 2);
+  assert.deepEqual(served(cluster, '/acknowledged'), [1, 2, 3]);
+});
+
+test('nor from a member with less history that has accepted a loss', () => {
+  const cluster = started({ voters: 5 });
+  cluster.member(4).crash('kill');
+  write(cluster, '/acknowledged');
+  for (const member of cluster.members.slice(0, 3)) {
+    member.crash('kill');
+    member.wipe();
+  }
+  cluster.until(() => !cluster.member(5).isServing);
+  decide(cluster, 4, 'accept');
+  start(cluster, 1, 2, 3, 4);
+  assert.deepEqual(served(cluster, '/acknowledged'), [1, 2, 3, 4, 5]);
+});
+
+test('a member whose dials take a second joins again after a silent leader', () => {
+  const cluster = started();
+  const { fabric, clock } = cluster;
+  const connect = fabric.connect.bind(fabric);
+  fabric.connect = (...dial) => clock.after(1000, () => connect(...dial));
+  cluster.isolate(cluster.member(1));
+  cluster.until(() => !cluster.member(1).isServing);
+  fabric.heal();
+  cluster.until(() => cluster.member(1).isServing, syncLimitMs);
+  assert.equal(cluster.leader.epoch, 1);
+});
+
+test('a candidate that hears only one of five voters does not keep the others from electing', () => {
+  const cluster = started({ voters: 5 });
+  for (const host of ['host1', 'host2']) {
+    cluster.fabric.setBlocked('host4', host, true);
+    cluster.fabric.setBlocked(host, 'host4', true);
+  }
+  cluster.member(5).crash('kill');
+  untilElected(cluster, [1, 2, 3], syncLimitMs);
+  assert.equal(cluster.leader.id, 3);
+});
+
+test('members whose small files take longer than syncLimit elect a leader within initLimit', () => {
+  const cluster = started();
+  cluster.leader.crash('kill');
+  for (const id of [1, 2]) cluster.member(id).diskDelayMs = syncLimitMs + 1000;
+  untilElected(cluster, [1, 2], 40 * syncLimitMs);
+  assert.equal(cluster.members.filter(({ role }) => role === 'leading').length, 1);
+});
+
+test('an observer stays connected while the PINGs wait behind a burst on its slow link', () => {
+  const cluster = started({ observers: 1 });
+  const client = cluster.open(cluster.leader);
+  let allowedBytes = 0;
+  obstruct(cluster, {
+    passes: (_from, to, port, bytes) => {
+      if (to !== 'host4' || port !== quorumPort) return true;
+      if (bytes > allowedBytes) return false;
+      allowedBytes -= bytes;
+      return true;
+    },
+  });
+  for (let i = 0; i < 40; i++) client.call(...create(`/${i}`, { data: 'x'.repeat(5000) }));
+  for (let ms = 0; ms < 3 * syncLimitMs; ms += 500) {
+    allowedBytes += 4000;
+    cluster.fabric.heal();
+    cluster.advance(500);
+  }
+  assert.ok(!cluster.roles.includes('4 looking'), cluster.notices.join('\n'));
+  assert.equal(cluster.member(4).lastProcessedZxid, cluster.leader.lastProcessedZxid);
+});
+
+test('a leader whose disk hangs hands over, and the clients of its followers stay connected', () => {
+  const cluster = started();
+  const client = cluster.open(cluster.member(1), { timeOut: 40_000 });
+  cluster.leader.diskDelayMs = 1e7;
+  assert.equal(client.call(...create('/without-the-leader')).err, 0);
+  untilElected(cluster, [1, 2], syncLimitMs + 2000);
+  assert.match(cluster.notices.join('\n'), /^1: looking handedOver/m);
+  cluster.advance(1000);
+  assert.match(cluster.notices.join('\n'), /^3: looking diskStuck/m);
+  assert.equal(client.call(...exists('/without-the-leader')).err, 0);
+});
+
+test('no member collects more transactions for a hung disk than its limit', () => {
+  const limits = { ...defaultEnsembleLimits, unloggedBytesMax: 50_000 };
+  for (const id of [3, 4]) {
+    const cluster = started({ observers: 1, ensemble: () => ({ limits }) });
+    const client = cluster.open(cluster.member(1));
+    cluster.member(id).diskDelayMs = 1e7;
+    for (let i = 0; i < 50; i++) {
+      client.send(...create(`/${i}`, { data: 'x'.repeat(5000) }));
+      cluster.advance(100);
+    }
+    // The limit, and the writes of half a tick.
+    assert.ok((cluster.member(id).replica?.log?.pendingBytes ?? 0) < 110_000);
+    assert.equal(client.call(...exists('/49')).err, 0);
+  }
+});
+
+test('a stopping leader closes its clients only when its successor serves', () => {
+  const cluster = started();
+  const old = cluster.leader;
+  const client = cluster.open(old);
+  cluster.member(1).diskDelayMs = cluster.member(2).diskDelayMs = 20;
+  old.stop(() => {});
+  cluster.until(() => client.isClosed, 500);
+  assert.ok(cluster.members.some((each) => each !== old && each.role === 'leading'));
+});

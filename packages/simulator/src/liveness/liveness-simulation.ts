@@ -1,0 +1,214 @@
+/**
+ * Checks the promise of liveness (`guarantees.md`). A seed chooses a healthy quorum, gives the
+ * other members faults that never end, and demands writes within `syncLimit` and two seconds. All
+ * checkers of safety run meanwhile.
+ */
+import { defaultEnsembleConfig } from '@meerkat/engine';
+import { demand, ProcessClock, pick, SeededRandom } from '@meerkat/world';
+import { EnsembleWorld } from '../ensemble/ensemble-world.ts';
+import { runSeeds, type SeedRuns } from '../ensemble/seed-runs.ts';
+import { type EnsembleMember, electionPort, quorumPort } from '../members/ensemble-member.ts';
+import { type EnsembleSettings, quietSettings } from '../members/ensemble-settings.ts';
+import { PermanentFaults } from './permanent-faults.ts';
+import { Writer } from './writer.ts';
+
+export class LivenessSimulation extends EnsembleWorld {
+  /** The longest time without an acknowledged write, as a share of the promised one. */
+  longestShare = 0;
+  readonly #random: SeededRandom;
+  readonly #faults: PermanentFaults;
+  readonly #writers: readonly Writer[];
+  readonly #boundMs: number;
+
+  /** @param overrides settings that are not drawn */
+  constructor(seed: number, overrides: Partial<EnsembleSettings> = {}) {
+    const random = new SeededRandom(seed);
+    // As the kernel repeats a SYN.
+    super({ ...drawSettings(random), ...overrides }, random, { redialMs: 1000, resetMs: 20 });
+    this.#random = random;
+    this.#faults = new PermanentFaults(this, random);
+    this.#boundMs = defaultEnsembleConfig.syncLimitTicks * this.tickTimeMs + 2000;
+    const network = this.fabric.networkOf('writers', new ProcessClock(this.clock));
+    this.#writers = this.members.map(({ host }) => new Writer(this, network, host, random));
+    for (const member of random.percent(25) ? this.members : []) {
+      const { ensemble } = member.config;
+      const leaderPriority = random.below(3);
+      if (ensemble !== null)
+        member.config = { ...member.config, ensemble: { ...ensemble, leaderPriority } };
+    }
+    this.logEvent(`seed ${seed}: ${JSON.stringify(this.settings)}`);
+  }
+
+  /** @throws Violation when a guarantee was broken */
+  run(): void {
+    const random = this.#random;
+    for (const member of this.members) this.start(member);
+    this.#untilAllServe();
+    this.fabric.obstacles = this.#faults;
+    this.#faults.isProxied = random.percent(30);
+    for (let steps = random.below(4); steps > 0; steps--) this.#disturb();
+    this.#writeFor(random.below(3000));
+    const healthy = this.#strikeOutsideOfQuorum();
+    this.#demandWrites();
+    // A fault of a follower may show only at the next election.
+    for (let steps = 1 + random.below(2); steps > 0; steps--) {
+      this.#shake(healthy);
+      this.#demandWrites();
+    }
+    this.#heal();
+  }
+
+  /** Causes a fault that passes, so that the permanent ones meet members in any state. */
+  #disturb(): void {
+    const random = this.#random;
+    const member = (random.percent(50) ? this.leader : undefined) ?? pick(random, this.members);
+    const others = this.members.filter(() => random.percent(70));
+    const isCrash = random.percent(50);
+    this.logEvent(`${member.id} is ${isCrash ? 'down' : 'partitioned'} for a while`);
+    if (isCrash) this.crash(member, 'kill');
+    for (const { host } of isCrash ? [] : others) {
+      this.fabric.setBlocked(member.host, host, true);
+      this.fabric.setBlocked(host, member.host, true);
+    }
+    this.#writeFor(random.below(2 * this.#boundMs));
+    this.fabric.heal();
+    if (!member.isUp) this.start(member);
+  }
+
+  /** Returns the healthy quorum. More often than not, the leader is outside of it. */
+  #strikeOutsideOfQuorum(): EnsembleMember[] {
+    const random = this.#random;
+    const healthy = this.members.filter(({ isVoter }) => isVoter);
+    const faultyMax = Math.floor((healthy.length - 1) / 2);
+    for (let left = faultyMax - Number(random.percent(20)); left > 0; left--) {
+      const leader = healthy.find((each) => each === this.leader && random.percent(60));
+      // Of equal histories, the highest id is elected.
+      const member = leader ?? (random.percent(50) ? healthy.at(-1) : pick(random, healthy));
+      if (member === undefined) break;
+      healthy.splice(healthy.indexOf(member), 1);
+      this.inject(() => this.#faults.strike(member));
+      if (random.percent(20)) this.inject(() => this.#faults.strike(member));
+    }
+    if (random.percent(40)) this.#forget(electionPort);
+    return healthy;
+  }
+
+  /** Makes an election necessary, and leaves the quorum healthy. */
+  #shake(healthy: readonly EnsembleMember[]): void {
+    const random = this.#random;
+    if (random.percent(40)) this.#forget(electionPort);
+    if (random.percent(30)) return this.#forget(quorumPort);
+    const member = this.leader ?? pick(random, healthy);
+    if (healthy.includes(member) && random.percent(25)) {
+      this.logEvent(`${member.id} is told to step down`);
+      return this.inject(() => member.replica?.member?.stepDown(null));
+    }
+    if (this.#faults.faulty.has(member)) return this.inject(() => this.#faults.strike(member));
+    this.crash(member, 'kill');
+    this.#writeFor(random.below(random.percent(50) ? 50 : 3000));
+    this.start(member);
+  }
+
+  #forget(port: number): void {
+    this.logEvent(`the network forgets all streams to port ${port}`);
+    this.#faults.forget(port);
+  }
+
+  /**
+   * Demands a write within the bound after each other one, until the ensemble has been steady for
+   * as long. A wrong MTU shows only at a large write, so each faulty member may delay that one
+   * once.
+   */
+  #demandWrites(): void {
+    const beganMs = this.nowMs();
+    const largeBoundMs = (this.#faults.faulty.size + 2) * this.#boundMs;
+    const lastMs = (kind: 'any' | 'large'): number =>
+      Math.max(beganMs, ...this.#writers.map(({ succeededMs }) => succeededMs[kind]));
+    const steadyMs = (): number => Math.max(beganMs, this.leader?.roleSinceMs ?? this.nowMs());
+    while (lastMs('large') < steadyMs() + this.#boundMs) {
+      this.#writeFor(stepMs);
+      const nowMs = this.nowMs();
+      const waitedMs = nowMs - lastMs('any');
+      this.longestShare = Math.max(this.longestShare, waitedMs / this.#boundMs);
+      const describe = (): string => `after ${waitedMs} ms: ${this.describeMembers()}`;
+      demand(waitedMs <= this.#boundMs, 'a healthy quorum takes writes in time', describe);
+      demand(
+        nowMs - lastMs('large') <= largeBoundMs,
+        'a healthy quorum takes large writes',
+        describe,
+      );
+      demand(nowMs - beganMs <= 3 * largeBoundMs, 'the leadership comes to rest', describe);
+    }
+  }
+
+  #writeFor(ms: number): void {
+    for (let passedMs = 0; passedMs < ms; passedMs += stepMs) {
+      for (const writer of this.#writers) writer.step();
+      this.runFor(stepMs);
+    }
+  }
+
+  /** Ends all faults. All members must then have the same history. */
+  #heal(): void {
+    this.logEvent('the faults end');
+    for (const writer of this.#writers) writer.close();
+    for (const member of this.#faults.faulty) {
+      this.crash(member, 'power');
+      member.diskDelayMs = 0;
+    }
+    this.fabric.obstacles = null;
+    this.fabric.heal();
+    for (const member of this.members) if (!member.isUp) this.start(member);
+    this.#untilAllServe();
+    for (let count = -1; count !== this.agreed.length; this.runFor(this.tickTimeMs)) {
+      count = this.agreed.length;
+      this.#untilAllServe();
+    }
+    this.checkEnd();
+  }
+
+  #untilAllServe(): void {
+    const areAllServing = (): boolean => this.members.every(({ isServing }) => isServing);
+    const describe = (): string => this.describeMembers();
+    this.runUntil(areAllServing, 2 * this.#boundMs, 'all members serve without faults', describe);
+  }
+}
+
+/** Runs seeds, and prints a summary. Returns how many have failed. */
+export async function simulateLiveness(
+  runs: SeedRuns,
+  overrides: Partial<EnsembleSettings> = {},
+): Promise<number> {
+  let longestShare = 0;
+  const { seeds, failed } = await runSeeds(
+    runs,
+    (seed) => new LivenessSimulation(seed, overrides),
+    async (simulation) => {
+      simulation.run();
+      longestShare = Math.max(longestShare, simulation.longestShare);
+    },
+  );
+  const percent = Math.round(100 * longestShare);
+  runs.print(`${seeds} seeds, ${failed} failed; the longest wait took ${percent} % of its bound`);
+  return failed;
+}
+
+/** Keeps the defaults that the promise assumes, and draws what it does not depend on. */
+function drawSettings(random: SeededRandom): EnsembleSettings {
+  const separateLogs = random.percent(50);
+  return {
+    ...quietSettings,
+    voters: pick(random, [3, 3, 3, 4, 5, 5, 5, 7]),
+    observers: random.percent(20) ? 1 : 0,
+    tickTimeMs: pick(random, [1000, 2000]),
+    latencyMs: [1, 1 + random.below(10)],
+    diskLatencyMs: random.below(3) / 4,
+    separateLogs,
+    onlyLogsGetSlow: separateLogs,
+    electionHoldMs: defaultEnsembleConfig.electionHoldMs ?? 0,
+    rare: { ensemble: { initLimitTicks: pick(random, [10, 300]) } },
+  };
+}
+
+/** The interval in which the writers act, ms. */
+const stepMs = 20;

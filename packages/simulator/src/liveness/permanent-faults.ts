@@ -1,0 +1,104 @@
+/** Faults of members and of the network that last until the end of a simulation. */
+import { type Obstacles, pick, type SeededRandom } from '@meerkat/world';
+import { type EnsembleMember, electionPort, quorumPort } from '../members/ensemble-member.ts';
+import type { MemberWorld } from '../members/member-world.ts';
+
+export class PermanentFaults implements Obstacles {
+  /** The members that have a fault. */
+  readonly faulty: Set<EnsembleMember> = new Set();
+  /** Whether each member has a proxy that accepts all connections. */
+  isProxied = false;
+  readonly #world: MemberWorld;
+  readonly #random: SeededRandom;
+  /** The outcome of a dial, by `host:port`. */
+  readonly #closedPorts = new Map<string, 'lost' | 'ECONNREFUSED'>();
+  readonly #unresolved = new Set<string>();
+  /** The hosts whose large packets are lost, as `host>` for sent ones and `>host` for received. */
+  readonly #narrow = new Set<string>();
+  /** By port, or `host:port`: the streams that were opened before this time swallow all bytes. */
+  readonly #forgottenMs = new Map<string, number>();
+
+  constructor(world: MemberWorld, random: SeededRandom) {
+    this.#world = world;
+    this.#random = random;
+  }
+
+  /** Gives a member a fault, and returns its name. */
+  strike(member: EnsembleMember): string {
+    const [name, inject] = pick(this.#random, Object.entries(this.#faultsOf(member)));
+    this.faulty.add(member);
+    this.#world.logEvent(`permanent fault of ${member.id}: ${name}`);
+    inject();
+    return name;
+  }
+
+  /** Lets the open streams to a port swallow all bytes, as behind a firewall that forgets them. */
+  forget(port: number, host = ''): void {
+    this.#forgottenMs.set(`${host}:${port}`, this.#world.nowMs());
+  }
+
+  onDial(from: string, to: string, port: number): ReturnType<Obstacles['onDial']> {
+    if (!isMember(from)) return 'open';
+    if (this.#unresolved.has(from) || this.#unresolved.has(to)) return 'EAI_AGAIN';
+    return this.#closedPorts.get(`${to}:${port}`) ?? (this.isProxied ? 'proxied' : 'open');
+  }
+
+  onListen(host: string): string | null {
+    return this.#unresolved.has(host) ? 'EAI_AGAIN' : null;
+  }
+
+  passes(from: string, to: string, port: number, bytes: number, openedMs: number): boolean {
+    if (!isMember(from) || !isMember(to)) return true;
+    const isNarrow = this.#narrow.has(`${from}>`) || this.#narrow.has(`>${to}`);
+    if (isNarrow && bytes > packetBytesMax) return false;
+    return ['', from, to].every(
+      (host) => openedMs > (this.#forgottenMs.get(`${host}:${port}`) ?? -1),
+    );
+  }
+
+  #faultsOf(member: EnsembleMember): Record<string, () => void> {
+    const world = this.#world;
+    const random = this.#random;
+    const { host } = member;
+    const others = world.members.filter((each) => each !== member).map((each) => each.host);
+    const block = (hosts: readonly string[], isOut: boolean, isIn: boolean): void => {
+      for (const other of hosts) {
+        if (isOut) world.fabric.setBlocked(host, other, true);
+        if (isIn) world.fabric.setBlocked(other, host, true);
+      }
+    };
+    const some = (): string[] => others.filter(() => random.percent(60));
+    const close = (port: number): void => {
+      this.#closedPorts.set(`${host}:${port}`, random.percent(70) ? 'lost' : 'ECONNREFUSED');
+      if (random.percent(50)) this.forget(port, host);
+    };
+    return {
+      crash: () => world.crash(member, 'kill'),
+      'frozen process': () => member.pause(foreverMs),
+      'hung disk': () => {
+        member.diskDelayMs = foreverMs;
+      },
+      'cut off': () => block(others, true, true),
+      'only sends': () => block(others, false, true),
+      'only receives': () => block(others, true, false),
+      'reaches only some': () => block(some(), true, true),
+      'some directions': () => {
+        block(some(), true, false);
+        block(some(), false, true);
+      },
+      'closed quorum port': () => close(quorumPort),
+      'closed election port': () => close(electionPort),
+      'sends no large packets': () => this.#narrow.add(`${host}>`),
+      'receives no large packets': () => this.#narrow.add(`>${host}`),
+      'unresolved name': () => this.#unresolved.add(host),
+    };
+  }
+}
+
+/** The largest packet that passes a wrong MTU. */
+export const packetBytesMax = 1400;
+const foreverMs = 1e8;
+
+function isMember(host: string): boolean {
+  return host.startsWith('host');
+}
