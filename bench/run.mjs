@@ -15,6 +15,9 @@ import { buildAll, installWhenNeeded } from '../tools/set-up.mjs';
  * @property {number} sessions
  * @property {number} znodes
  * @property {number} failovers
+ * @property {string[] | undefined} rows
+ * @property {string[] | undefined} systems
+ * @property {string | undefined} logs
  * @property {string[] | undefined} floods
  * @property {string | undefined} quota
  * @property {string[] | undefined} threadParts
@@ -51,6 +54,7 @@ Scenarios (default: throughput):
   startup     from the start of node to the first answer
   executable  the same for the single executable, which is built first (Linux)
   all         all of these
+  failures    time without writes after faults of network and disk, beside Java and etcd (Linux)
   report      writes docs/performance.md: ensembles, throughput, floor, costs, tail, footprint (Linux)
 
 Options:
@@ -65,13 +69,17 @@ Options:
   --sessions <n>       that expire in tail (10000); each takes a descriptor in two processes: see ulimit -n
   --report-parts <a,b> measures only these parts of report, and keeps the others of the same day
   --failovers <n>      rounds of elections (10)
+  --rows <a,b>         of failures: kill, proxies, firewall, closed-port, mtu, dns, disk, cut-off (all)
+  --systems <a,b>      of failures: meerkat, java, etcd (all)
+  --logs <directory>   keeps the logs of the members in failures
   --floods <a,b>       large-writes, long-lists, reads, writes, multis, watches, connections (all)
   --quota <n>          fairServiceQuota during floods; 0 turns fair service off
   --thread-parts <a,b> of threads: plain, tls, fed, alone, saturated, idle (all)
   --tls-clients <n>    of tls-storm (2000)
 
 The load runs on the same machine, so leave it alone meanwhile. The Java server is that of the tests
-(.ci/install-peers gate), or the class path in ZOOKEEPER_CLASSPATH.
+(.ci/install-peers gate), or the class path in ZOOKEEPER_CLASSPATH. For failures, run
+.ci/install-peers bench.
 `;
 
 const { values, positionals } = parseArgs({
@@ -88,6 +96,9 @@ const { values, positionals } = parseArgs({
     znodes: { type: 'string', default: '1100000' },
     sessions: { type: 'string', default: '10000' },
     failovers: { type: 'string', default: '10' },
+    rows: { type: 'string' },
+    systems: { type: 'string' },
+    logs: { type: 'string' },
     floods: { type: 'string' },
     quota: { type: 'string' },
     'thread-parts': { type: 'string' },
@@ -118,6 +129,7 @@ async function runScenarios(names) {
   const { executableStartup, startup } = await import('./startup.mjs');
   const { ensemble } = await import('./ensemble.mjs');
   const { elections } = await import('./elections.mjs');
+  const { failures } = await import('./failures.mjs');
   const { restore } = await import('./restore.mjs');
   const { sizing } = await import('./sizing.mjs');
   const { archiver, fullBackup } = await import('./backup.mjs');
@@ -153,9 +165,11 @@ async function runScenarios(names) {
     threads,
     ...tls,
   };
+  /** @type {typeof scenarios} */
+  const withOthers = { ...scenarios, failures, report };
   const settings = readSettings();
   for (const name of names.includes('all') ? Object.keys(scenarios) : chosen) {
-    const scenario = name === 'report' ? report : scenarios[name];
+    const scenario = withOthers[name];
     if (scenario === undefined)
       throw new Error(`Cannot run "${name}": no such scenario\n\n${usage}`);
     await scenario(settings);
@@ -179,6 +193,9 @@ function readSettings() {
     failovers: Number(values.failovers),
     tlsClients: Number(values['tls-clients']),
     znodes: Number(values.znodes),
+    rows: values.rows?.split(','),
+    systems: values.systems?.split(','),
+    logs: values.logs === undefined ? undefined : resolve(values.logs),
     floods: values.floods?.split(','),
     threadParts: values['thread-parts']?.split(','),
     quota: values.quota,

@@ -154,7 +154,7 @@ export function withEnsembles(parent, [variant, ...others], use) {
  * @param {ServerOptions} options
  * @returns {import('../tests/dist/harness/server-process.js').ServerOptions}
  */
-function asInProduction({ config, nodeArguments = [], executable, heap = '1g', ...others }) {
+export function asInProduction({ config, nodeArguments = [], executable, heap = '1g', ...others }) {
   return {
     ...others,
     config: { tickTime: 2000, preAllocSize: undefined, forceSync: 'yes', ...config },

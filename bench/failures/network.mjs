@@ -1,0 +1,179 @@
+// The network of a trial: machines on a bridge, their firewalls, and a name server.
+import { execFile } from 'node:child_process';
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
+import { existsSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+
+/** @import { Command } from '../../tests/dist/harness/running-program.js' */
+
+const subnet = '10.77.0';
+/** The address of the writers and the name server. */
+const bridgeAddress = `${subnet}.254`;
+/** Time for which an answer of the name server may be cached. */
+export const nameLifeSeconds = 1;
+
+/** @param {Command} command */
+async function run([program, ...args]) {
+  return (await promisify(execFile)(program, args)).stdout;
+}
+
+/** @param {string} words */
+function ip(words) {
+  return run(['ip', ...words.split(' ')]);
+}
+
+/** Creates the bridge. There is no route to any other network. */
+export async function createBridge() {
+  await ip('link set lo up');
+  await ip('link add name lan up type bridge');
+  await ip(`address add ${bridgeAddress}/24 dev lan`);
+}
+
+/** @param {number} id */
+export function addressOf(id) {
+  return `${subnet}.${id}`;
+}
+
+/** @param {number} id */
+export function hostNameOf(id) {
+  return `member${id}.test`;
+}
+
+/** A network namespace on the bridge. */
+export class Machine {
+  /**
+   * @param {number} id
+   * @param {string} directory gets the file that holds the namespace
+   */
+  constructor(id, directory) {
+    this.id = id;
+    this.address = addressOf(id);
+    this.namespace = join(directory, `network-${id}`);
+    /** Executes a command on this machine. @type {Command} */
+    this.launcher = ['nsenter', `--net=${this.namespace}`];
+  }
+
+  async create() {
+    writeFileSync(this.namespace, '');
+    await run(['unshare', `--net=${this.namespace}`, 'true']);
+    const pair = `link add name to${this.id} up master lan type veth peer name eth0 netns`;
+    await run(['ip', ...pair.split(' '), this.namespace]);
+    const address = `address add ${this.address}/24 dev eth0`;
+    for (const words of ['link set lo up', address, 'link set eth0 up']) {
+      await run([...this.launcher, 'ip', ...words.split(' ')]);
+    }
+    await this.#nft([
+      'add table ip faults',
+      'add chain ip faults input { type filter hook input priority 0; }',
+      'add chain ip faults output { type filter hook output priority 0; }',
+    ]);
+  }
+
+  /**
+   * Silently drops arriving packets.
+   * @param {string[]} matches expressions of nft
+   */
+  async drop(matches) {
+    if (matches.length === 0) return;
+    await this.#nft(matches.map((match) => `add rule ip faults input ${match} drop`));
+  }
+
+  /** Silently drops all packets from and to other machines. */
+  async cutOff() {
+    await this.#nft([
+      'add rule ip faults input iif eth0 drop',
+      'add rule ip faults output oif eth0 drop',
+    ]);
+  }
+
+  /**
+   * Leads the connections of other machines to another port.
+   * @param {number} port
+   * @param {number} newPort
+   */
+  async redirect(port, newPort) {
+    await this.#nft([
+      'add chain ip faults redirects { type nat hook prerouting priority -100; }',
+      `add rule ip faults redirects iif eth0 tcp dport ${port} redirect to :${newPort}`,
+    ]);
+  }
+
+  /**
+   * Returns a match for `drop` for each connection with another machine that has had no packet.
+   * @param {number} idleMs
+   */
+  async idleConnections(idleMs) {
+    const text = await run([...this.launcher, 'ss', '-HOtin', 'state', 'established']);
+    return text.split('\n').flatMap((line) => {
+      // Java's sockets have addresses such as [::ffff:10.77.0.1]:3888.
+      const [local, peer] = line.matchAll(/(\d+\.\d+\.\d+\.\d+)\]?:(\d+)/g);
+      if (!local || !peer || [local[1], bridgeAddress].includes(peer[1])) return [];
+      // A time of 0 is left out.
+      const agesMs = ['lastsnd', 'lastrcv', 'lastack'].map((name) =>
+        Number(new RegExp(`${name}:(\\d+)`).exec(line)?.[1] ?? 0),
+      );
+      if (Math.min(...agesMs) < idleMs) return [];
+      return [`ip saddr ${peer[1]} tcp sport ${peer[2]} tcp dport ${local[2]}`];
+    });
+  }
+
+  /** @param {string[]} commands */
+  #nft(commands) {
+    return run([...this.launcher, 'nft', commands.join('; ')]);
+  }
+}
+
+/** Resolves the names of the machines for all processes of the trial. */
+export class NameServer {
+  /** Whether each query gets SERVFAIL. */
+  isDown = false;
+  #machines;
+
+  /** @param {Machine[]} machines */
+  constructor(machines) {
+    this.#machines = machines;
+  }
+
+  /** @param {string} directory gets the files that replace those in /etc */
+  async start(directory) {
+    const files = {
+      'resolv.conf': `nameserver ${bridgeAddress}\n`,
+      'nsswitch.conf': 'passwd: files\ngroup: files\nhosts: files dns\n',
+    };
+    for (const [name, text] of Object.entries(files)) {
+      writeFileSync(join(directory, name), text);
+      await run(['mount', '--bind', join(directory, name), `/etc/${name}`]);
+    }
+    // The C library would ask this daemon, which is outside of the namespace.
+    if (existsSync('/run/nscd')) await run(['mount', '-t', 'tmpfs', 'none', '/run/nscd']);
+    const socket = createSocket('udp4');
+    socket.on('message', (query, { port, address }) => {
+      socket.send(this.#replyTo(query), port, address);
+    });
+    await once(socket.bind(53, bridgeAddress), 'listening');
+  }
+
+  /** The format is that of RFC 1035, section 4.1. @param {Buffer} query */
+  #replyTo(query) {
+    const labels = [];
+    let offset = 12;
+    for (let length = query.readUInt8(offset++); length > 0; length = query.readUInt8(offset++)) {
+      labels.push(query.toString('latin1', offset, offset + length));
+      offset += length;
+    }
+    const name = labels.join('.');
+    const machine = this.#machines.find(({ id }) => hostNameOf(id) === name);
+    const reply = Buffer.from(query.subarray(0, offset + 4)).fill(0, 6, 12);
+    const [recursiveReply, serverFailure, noSuchName] = [0x8180, 2, 3];
+    const code = machine === undefined ? noSuchName : 0;
+    reply.writeUInt16BE(recursiveReply | (this.isDown ? serverFailure : code), 2);
+    const asksForIpv4 = query.readUInt16BE(offset) === 1;
+    if (this.isDown || machine === undefined || !asksForIpv4) return reply;
+    reply.writeUInt16BE(1, 6);
+    // A pointer to the name in the question, type A, class IN, the time to live, and the length.
+    const record = [0xc0, 12, 0, 1, 0, 1, 0, 0, 0, nameLifeSeconds, 0, 4];
+    return Buffer.from([...reply, ...record, ...machine.address.split('.').map(Number)]);
+  }
+}

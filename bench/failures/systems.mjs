@@ -1,0 +1,158 @@
+// The members of Meerkat, ZooKeeper and etcd behind one interface, with equal timeouts.
+import { execFileSync, spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { meerkatPath, repositoryRoot } from '../../tests/dist/harness/paths.js';
+import { hasPeer, javaZooKeeperVersion } from '../../tests/dist/harness/peers.js';
+import { RunningProgram } from '../../tests/dist/harness/running-program.js';
+import { ServerProcess } from '../../tests/dist/harness/server-process.js';
+import { asInProduction } from '../servers.mjs';
+import { addressOf, hostNameOf, nameLifeSeconds } from './network.mjs';
+import { askEtcd, etcdWrite, zooKeeperWrite } from './writers.mjs';
+
+/** @import { Command } from '../../tests/dist/harness/running-program.js' */
+
+/**
+ * @typedef {object} MemberOptions
+ * @property {number} id
+ * @property {string} directory
+ * @property {Command} launcher
+ * @property {boolean} hasHostNames whether the members know each other by name
+ * @property {boolean} listensOnAllAddresses for other members
+ */
+
+/**
+ * @typedef {object} Server
+ * @property {() => void} start
+ * @property {() => Promise<void>} kill
+ * @property {() => boolean} isRunning
+ * @property {() => Promise<boolean>} isLeader
+ * @property {(data: Buffer) => import('./writers.mjs').Write} writeOf
+ * @property {() => string} log
+ */
+
+/**
+ * @typedef {object} System
+ * @property {string} name as in --systems
+ * @property {string} title
+ * @property {[number, ...number[]]} memberPorts the first one carries the writes
+ * @property {() => string} version throws if the system is not installed
+ * @property {(options: MemberOptions) => Server} create
+ */
+
+export const memberIds = [1, 2, 3];
+const tickTimeMs = 1000;
+const syncLimitTicks = 5;
+export const timeoutMs = syncLimitTicks * tickTimeMs;
+
+/** @type {System[]} */
+export const systems = [
+  {
+    name: 'meerkat',
+    title: 'Meerkat',
+    memberPorts: [2888, 3888],
+    version: () => execFileSync(process.execPath, [meerkatPath, '--version'], { encoding: 'utf8' }),
+    create: (options) => zooKeeperServer('meerkat', options),
+  },
+  {
+    name: 'java',
+    title: 'ZooKeeper',
+    memberPorts: [2888, 3888],
+    version: () => (hasPeer('zookeeper.jar') ? javaZooKeeperVersion() : missing('ZooKeeper')),
+    create: (options) => zooKeeperServer('java', options),
+  },
+  {
+    name: 'etcd',
+    title: 'etcd',
+    memberPorts: [2380],
+    version: () => execFileSync(findEtcd(), ['--version'], { encoding: 'utf8' }),
+    create: etcdServer,
+  },
+];
+
+/** @param {string} title @returns {never} */
+function missing(title) {
+  throw new Error(
+    `Cannot compare: no ${title} here. Run .ci/install-peers bench, or leave it out of --systems`,
+  );
+}
+
+/** Debian's is newer than that of `.ci/conda-tools`. */
+function findEtcd() {
+  const paths = ['etcd', join(repositoryRoot, '.build/conda/bin/etcd')];
+  return paths.find((path) => spawnSync(path, ['--version']).status === 0) ?? missing('etcd');
+}
+
+/**
+ * @param {import('../servers.mjs').Target} target
+ * @param {MemberOptions} options
+ * @returns {Server}
+ */
+function zooKeeperServer(target, { id, directory, launcher, hasHostNames, listensOnAllAddresses }) {
+  const hostOf = hasHostNames ? hostNameOf : addressOf;
+  const config = {
+    tickTime: tickTimeMs,
+    syncLimit: syncLimitTicks,
+    initLimit: 10,
+    maxSessionTimeout: undefined,
+    quorumListenOnAllIPs: String(listensOnAllAddresses),
+    ...Object.fromEntries(memberIds.map((n) => [`server.${n}`, `${hostOf(n)}:2888:3888`])),
+  };
+  const usual = asInProduction({ target, dataDirectory: join(directory, 'data'), config });
+  const javaOptions = [
+    ...(usual.javaOptions ?? []),
+    // Java keeps an address for 30 s, whatever DNS says. This spares the trial that wait.
+    `-Dsun.net.inetaddr.ttl=${nameLifeSeconds}`,
+    // These files are named by process ids, which other namespaces use too.
+    '-XX:-UsePerfData',
+  ];
+  const host = addressOf(id);
+  const server = new ServerProcess(2181, { ...usual, id, host, directory, launcher, javaOptions });
+  return {
+    start: () => server.start(),
+    kill: () => server.kill(),
+    isRunning: () => server.isRunning,
+    isLeader: async () => (await server.mode()) === 'leader',
+    writeOf: (data) => zooKeeperWrite(host, server.port, data),
+    log: () => server.log,
+  };
+}
+
+/**
+ * @param {MemberOptions} options
+ * @returns {Server}
+ */
+function etcdServer({ id, directory, launcher, hasHostNames }) {
+  const peerUrlOf = (/** @type {number} */ n) =>
+    `http://${hasHostNames ? hostNameOf(n) : addressOf(n)}:2380`;
+  const url = `http://${addressOf(id)}:2379`;
+  const args = [
+    `--name=m${id}`,
+    `--data-dir=${join(directory, 'data')}`,
+    `--listen-client-urls=${url}`,
+    `--advertise-client-urls=${url}`,
+    // It cannot listen on a name.
+    '--listen-peer-urls=http://0.0.0.0:2380',
+    `--initial-advertise-peer-urls=${peerUrlOf(id)}`,
+    `--initial-cluster=${memberIds.map((n) => `m${n}=${peerUrlOf(n)}`).join(',')}`,
+    `--election-timeout=${timeoutMs}`,
+    `--heartbeat-interval=${tickTimeMs / 2}`,
+    '--pre-vote',
+  ];
+  /** @type {Command} */
+  const command = [...launcher, findEtcd()];
+  /** @type {RunningProgram[]} */
+  const programs = [];
+  return {
+    start: () => void programs.push(new RunningProgram(args, directory, command)),
+    kill: async () => programs.at(-1)?.close('SIGKILL'),
+    isRunning: () => programs.at(-1)?.ending === null,
+    isLeader: async () => {
+      const status = /** @type {{ leader?: string, header: { member_id: string } } | null} */ (
+        await askEtcd(`${url}/v3/maintenance/status`, {})
+      );
+      return status !== null && status.leader === status.header.member_id;
+    },
+    writeOf: (data) => etcdWrite(url, data),
+    log: () => programs.map(({ output }) => output).join('--- restart\n'),
+  };
+}

@@ -1,0 +1,138 @@
+// Writes to one member, and records the longest time without an acknowledgement.
+import { Agent, request } from 'node:http';
+import { connect } from 'node:net';
+import { json } from 'node:stream/consumers';
+import { OpCode, writeSetDataRequest } from '@meerkat/protocol';
+import { connectFrame, requestFrame } from '../frames.mjs';
+
+/** @import { Socket } from 'node:net' */
+
+/**
+ * Makes one attempt, on an idle connection or a new one. Resolves to whether it was acknowledged.
+ * @typedef {() => Promise<boolean>} Write
+ */
+
+/** Attempts do not wait for earlier ones, so this is the resolution, whatever their timeout. */
+export const writeIntervalMs = 25;
+const attemptMsMax = 1000;
+
+export class Writer {
+  /** The time of the last acknowledgement. */
+  #acknowledgedMs = Number.NEGATIVE_INFINITY;
+  /** The time of the first acknowledgement after the last outage. */
+  #resumedMs = 0;
+  #longestMs = 0;
+
+  /** Writes until the process ends. @param {Write} write */
+  constructor(write) {
+    setInterval(() => {
+      void write().then((isAcknowledged) => isAcknowledged && this.#onAcknowledged());
+    }, writeIntervalMs);
+  }
+
+  /** The longest time without an acknowledgement since `reset`, including the present one. */
+  get longestMs() {
+    return Math.max(this.#longestMs, performance.now() - this.#acknowledgedMs);
+  }
+
+  /** Time for which writes have succeeded without an outage; 0 during one. */
+  get steadyMs() {
+    const isOutage = performance.now() - this.#acknowledgedMs > attemptMsMax;
+    return isOutage ? 0 : this.#acknowledgedMs - this.#resumedMs;
+  }
+
+  reset() {
+    this.#longestMs = 0;
+  }
+
+  #onAcknowledged() {
+    const nowMs = performance.now();
+    if (nowMs - this.#acknowledgedMs > attemptMsMax) this.#resumedMs = nowMs;
+    this.#longestMs = this.longestMs;
+    this.#acknowledgedMs = nowMs;
+  }
+}
+
+/**
+ * Sets the data of the root. Each connection has a session of its own.
+ * @param {string} host
+ * @param {number} port
+ * @param {Buffer} data
+ * @returns {Write}
+ */
+export function zooKeeperWrite(host, port, data) {
+  /** @type {Socket[]} */
+  const idle = [];
+  let xid = 0;
+  return async () => {
+    let known = idle.pop();
+    while (known?.destroyed) known = idle.pop();
+    const socket = known ?? connect({ host, port, noDelay: true }).on('error', () => {});
+    const timer = setTimeout(() => socket.destroy(), attemptMsMax);
+    const frame = () =>
+      requestFrame(++xid, OpCode.setData, (writer) =>
+        writeSetDataRequest(writer, { path: '/', data, version: -1 }),
+      );
+    const hasSession = known !== undefined || (await exchange(socket, connectFrame())) !== null;
+    const reply = hasSession ? await exchange(socket, frame()) : null;
+    clearTimeout(timer);
+    // The error code follows the length, the xid and the zxid.
+    const isAcknowledged = reply?.readInt32BE(16) === 0;
+    if (isAcknowledged) idle.push(socket);
+    else socket.destroy();
+    return isAcknowledged;
+  };
+}
+
+/**
+ * Sends a frame and returns the next one; null if the connection closes before.
+ * @param {Socket} socket
+ * @param {Uint8Array} frame
+ * @returns {Promise<Buffer | null>}
+ */
+function exchange(socket, frame) {
+  if (socket.destroyed) return Promise.resolve(null);
+  return new Promise((resolve) => {
+    let bytes = Buffer.alloc(0);
+    const onClose = () => resolve(null);
+    const onData = (/** @type {Buffer} */ chunk) => {
+      bytes = Buffer.concat([bytes, chunk]);
+      if (bytes.length < 4 || bytes.length < 4 + bytes.readInt32BE(0)) return;
+      socket.off('data', onData).off('close', onClose);
+      resolve(bytes);
+    };
+    socket.on('data', onData).on('close', onClose).write(frame);
+  });
+}
+
+/**
+ * Puts one key.
+ * @param {string} url of the member
+ * @param {Buffer} data
+ * @returns {Write}
+ */
+export function etcdWrite(url, data) {
+  const body = { key: btoa('bench'), value: data.toString('base64') };
+  return async () => (await askEtcd(`${url}/v3/kv/put`, body)) !== null;
+}
+
+const agent = new Agent({ keepAlive: true, noDelay: true });
+
+/**
+ * Calls the HTTP gateway of etcd. Returns null after an error or the timeout.
+ * @param {string} url
+ * @param {object} body
+ * @returns {Promise<unknown>}
+ */
+export function askEtcd(url, body) {
+  return new Promise((resolve) => {
+    const options = { method: 'POST', agent, signal: AbortSignal.timeout(attemptMsMax) };
+    const call = request(url, options, (response) => {
+      json(response).then(
+        (reply) => resolve(response.statusCode === 200 ? reply : null),
+        () => resolve(null),
+      );
+    });
+    call.on('error', () => resolve(null)).end(JSON.stringify(body));
+  });
+}
