@@ -27,6 +27,7 @@ import { timeoutMs } from './systems.mjs';
  * @property {(scene: Scene) => Promise<void>} strike
  * @property {number} [lateId] a member that starts when the others serve, and therefore follows
  * @property {number} [faultyId] a follower that is not healthy
+ * @property {number} [pauseMs] without writes before the fault, so that all histories are equal
  * @property {number} [writeBytes]
  * @property {number} [watchMs] for a fault that may interrupt the writes only later
  * @property {boolean} [hasHostNames]
@@ -63,6 +64,7 @@ export const situations = [
     // The highest id wins an election among equal histories.
     lateId: 3,
     faultyId: 3,
+    pauseMs: 500,
     prepare: async ({ machine }, { memberPorts }) => {
       if (machine.id === 3) await machine.drop([`tcp dport ${memberPorts[0]}`]);
     },

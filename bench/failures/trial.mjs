@@ -83,7 +83,7 @@ async function createMember(id, parent, system, situation) {
  * @param {number} limitMs
  */
 async function measure(members, names, situation, limitMs) {
-  const { lateId, faultyId, writeBytes = 100, watchMs = 0 } = situation;
+  const { lateId, faultyId, pauseMs, writeBytes = 100, watchMs = 0 } = situation;
   const data = Buffer.alloc(writeBytes, 'x');
   await start(
     members.filter(({ machine }) => machine.id !== lateId),
@@ -106,6 +106,7 @@ async function measure(members, names, situation, limitMs) {
     );
   }
 
+  if (pauseMs !== undefined) await Promise.all(writers.map((writer) => writer.pause(pauseMs)));
   for (const writer of writers) writer.reset();
   await situation.strike(scene);
   const struckMs = performance.now();

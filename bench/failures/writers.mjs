@@ -2,6 +2,7 @@
 import { Agent, request } from 'node:http';
 import { connect } from 'node:net';
 import { json } from 'node:stream/consumers';
+import { setTimeout as delay } from 'node:timers/promises';
 import { OpCode, writeSetDataRequest } from '@meerkat/protocol';
 import { connectFrame, requestFrame } from '../frames.mjs';
 
@@ -22,10 +23,12 @@ export class Writer {
   /** The time of the first acknowledgement after the last outage. */
   #resumedMs = 0;
   #longestMs = 0;
+  #isPaused = false;
 
   /** Writes until the process ends. @param {Write} write */
   constructor(write) {
     setInterval(() => {
+      if (this.#isPaused) return;
       void write().then((isAcknowledged) => isAcknowledged && this.#onAcknowledged());
     }, writeIntervalMs);
   }
@@ -39,6 +42,17 @@ export class Writer {
   get steadyMs() {
     const isOutage = performance.now() - this.#acknowledgedMs > attemptMsMax;
     return isOutage ? 0 : this.#acknowledgedMs - this.#resumedMs;
+  }
+
+  /**
+   * Starts no write for a time, which does not count as an outage.
+   * @param {number} ms
+   */
+  async pause(ms) {
+    this.#isPaused = true;
+    await delay(ms);
+    this.#isPaused = false;
+    this.#acknowledgedMs = performance.now();
   }
 
   reset() {
