@@ -104,6 +104,7 @@ export class StoredHistory {
       const text = `the tree at ${formatZxid(report.lastZxid)} is accepted by an operator, in spite of this: ${doubt.fault}`;
       this.#notice('loss accepted', text);
     }
+    this.#setAheadAside(report);
     if (isMember ? this.#record !== null : report.lastZxid >= 0) this.followEpochFile();
     this.#endAlone(report.lastZxid);
     if (!isMember && report.lastZxid >= 0) this.#beginAlone(report.lastZxid);
@@ -177,6 +178,19 @@ export class StoredHistory {
     }
     for (const path of this.#existing([historyIdFile])) disk.remove(path);
     this.#record = null;
+  }
+
+  /**
+   * Sets the snapshots aside that have a part of a transaction that was cut. Once the logs have
+   * grown past its zxid, nothing would show that.
+   */
+  #setAheadAside({ skippedSnapshots }: RecoveryReport): void {
+    const ahead = skippedSnapshots.filter(({ isAhead }) => isAhead);
+    if (ahead.length === 0) return;
+    this.settingAside(() => {
+      const aside = new SetAside(this.#disk, 'cut', this.#directories);
+      for (const { file } of ahead) aside.move(file);
+    });
   }
 
   /** A member that has made transactions as a standalone server has forked its history. */

@@ -122,6 +122,8 @@ export interface SkippedSnapshot {
   readonly zxid: Zxid;
   readonly reason: string;
   readonly offset: number;
+  /** Whether it is whole, but has a part of a transaction that no log has. */
+  readonly isAhead?: true;
 }
 
 /** Java gives up after as many (`FileSnap.deserialize`). */
@@ -177,11 +179,10 @@ class Recovery {
     if (replay.lastZxid < lastInPart(loaded)) {
       const last = formatZxid(replay.lastZxid);
       const part = formatZxid(lastInPart(loaded));
-      return this.#skip(
-        file,
-        `it contains a part of ${part}, but the logs end at ${last}`,
-        loaded.bytes,
-      );
+      const reason = `it contains a part of ${part}, but the logs end at ${last}`;
+      const { path, zxid } = file;
+      this.#skipped.push({ file: path, zxid, reason, offset: loaded.bytes, isAhead: true });
+      return null;
     }
     return this.#report(replay.lastZxid, loaded, replay, file);
   }

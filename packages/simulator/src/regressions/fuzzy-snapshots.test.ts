@@ -120,3 +120,27 @@ function drawChanges(paths: readonly string[], random: SeededRandom): readonly M
   if (choice === 2) return [remove(path)];
   return [remove(path), { ...create(path), acl }];
 }
+
+test('a snapshot with a part of a transaction that was cut is never used again', () => {
+  const ensemble = new ScriptedEnsemble({ snapshotSliceBytes: 50, snapshotDelayMs: 30 }).begin();
+  const old = ensemble.theLeader();
+  const client = ensemble.client(1, old);
+  ensemble.write(client, 'n', 200);
+  ensemble.cutOff(old);
+  client.submit(Array.from({ length: 20 }, (_, i) => setData(`/n${10 * i}`, 'never committed')));
+  // It applies its proposals when its role ends, in the middle of the snapshot.
+  ensemble.runFor(9000);
+  assert.ok(old.replica?.beginSnapshot());
+  ensemble.runUntil(
+    () => old.replica?.isWritingSnapshot === false,
+    600_000,
+    'a snapshot ends',
+    () => '',
+  );
+  ensemble.fabric.heal();
+  ensemble.untilServing();
+  ensemble.write(ensemble.client(2, ensemble.theLeader()), 'later');
+  ensemble.runFor(100);
+  ensemble.crash(old, 'kill');
+  ensemble.finish();
+});
