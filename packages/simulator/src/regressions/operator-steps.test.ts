@@ -257,6 +257,17 @@ test('a standalone run on files that only ZooKeeper has had erases no writes', (
   assert.ok(hasBytes(member, 'version-2', '/alone'));
 });
 
+test('a voter that has never joined does not win with the data of another ensemble', () => {
+  const cluster = new ScriptedCluster({ config: autocreate }).start(1, 2);
+  write(cluster, '/acknowledged');
+  kill(cluster, 1, 2);
+  replaceFiles(cluster.member(3), foreignFiles(5, 1, false));
+  start(cluster, 3, 1);
+  assert.deepEqual(served(cluster, '/'), []);
+  start(cluster, 2);
+  assert.deepEqual(served(cluster, '/acknowledged'), [1, 2, 3]);
+});
+
 test('members of ZooKeeper that were started alone by mistake form their ensemble again', () => {
   const cluster = new ScriptedCluster({ config: autocreate });
   for (const member of cluster.members) member.java = behaveLikeJava;

@@ -31,7 +31,8 @@
  *   3  is empty, and has joined                                        lost     no      no
  *   4  has data, but has entered no epoch with it, and has joined      older    no      no
  *   5  has an earlier epoch than a witness remembers for it            older    no      no
- *   6  is new, and a voter may have synchronised it unseen             unproven no      no
+ *   6  is new, and a voter may have synchronised it unseen; or has not
+ *      joined a final id, and has unmarked data of the latest epoch    unproven no      no
  *   7  is new and empty beside a final id, or has entered an epoch
  *      without the fork that a quorum had run by then                  outside  yes     no
  *   8  is anything else, or makes no claim                             kept     yes     yes
@@ -180,6 +181,7 @@ export function filesOf(
   if (files === 'none') return 'lost';
   if (files !== 'empty' && ownEpoch !== 0) {
     if (files === 'unmarked' && isReplaced) return 'lost';
+    if (files === 'unmarked' && isStranger(sid, claim, witnesses)) return 'unproven';
     const isOutside = witnesses.some((each) => hasStrayed(claim, each));
     // An epoch of another branch says nothing about what the voter has of this one.
     const reached = isOutside ? claim.quorumEpoch : ownEpoch;
@@ -336,6 +338,17 @@ function hasLeaderWithQuorum(
   return current.containsQuorum(
     new Set(rows.flatMap((row) => (row.leader === leader ? row.sid : []))),
   );
+}
+
+/**
+ * Whether another voter could win against a final history with data that no witness has seen (6).
+ * Such a member itself still votes with its history, which is how a leader proves it foreign (16).
+ */
+function isStranger(sid: number, claim: HistoryClaim, witnesses: readonly HistoryClaim[]): boolean {
+  if (claim === witnesses[0]) return false;
+  const others = witnesses.filter((each) => each !== claim);
+  const isAhead = others.every(({ epoch }) => epoch <= claim.epoch);
+  return isAhead && others.some(({ isFinal }) => isFinal) && !hasJoined(sid, witnesses);
 }
 
 function hasJoined(sid: number, witnesses: readonly HistoryClaim[]): boolean {
