@@ -149,6 +149,7 @@ export const defaultEnsembleConfig: Omit<EnsembleConfig, 'myId' | 'members'> = {
   epochWaitMs: -1,
   redialDelayMs: 100,
   electionHoldMs: 2000,
+  leaderPriority: 0,
   listenOnAllIps: false,
   election: {
     connectTimeoutMs: 5000,

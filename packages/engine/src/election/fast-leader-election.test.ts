@@ -453,8 +453,8 @@ test('with an oracle the chosen one of two members leads, and the other follows'
   other.hear(1, { state: following, leader: 1, electionEpoch: 6 });
   assert.equal(other.elected, null);
   other.hear(1, { state: leading, leader: 1, electionEpoch: 6 });
-  assert.equal(other.elected, `${following} 1 @6 by 1`);
-  const lonely = member(2, fresh, two);
+  assert.equal(other.elected, `${following} 1 @6 by 1,2`);
+  const lonely = member(2, { ...fresh, lastZxid: -1 }, two);
   lonely.hear(1, { state: leading, leader: 1, electionEpoch: 6 });
   assert.equal(lonely.elected, null);
 });
@@ -463,7 +463,8 @@ test('a member joins a leader with another list if the followers meet every quor
   const listOf = (size: number) =>
     Array.from({ length: size }, (_, at) => `server.${at + 1}=host${at}:1:2`).join('\n');
   const electedByTwo = (ownSize: number, leaderSize: number) => {
-    const last = member(ownSize, fresh, listOf(ownSize));
+    // Without a database, it cannot add its own vote.
+    const last = member(ownSize, { ...fresh, lastZxid: -1 }, listOf(ownSize));
     const said = { leader: 1, electionEpoch: 6, configText: `${listOf(leaderSize)}\nversion=0` };
     last.hear(1, { ...said, state: leading }).hear(2, { ...said, state: following });
     return last.elected;
@@ -547,13 +548,15 @@ test('votes for a foreign history are ignored and not waited for', () => {
   assert.match(two.takeSent()[0] ?? '', /looking 4 @2/);
 });
 
-test('a member that has left a round still joins the leader that was elected in it', () => {
+test('a member joins a leader that has a quorum with it, but not at once if that was silent', () => {
   const one = member(1);
   one.election.startLooking(fresh);
   one.hear(3, { state: leading });
   assert.equal(one.elected, `${following} 3 @1 by 1,3`);
-  // After its role has ended, it needs the word of a quorum again.
-  one.election.startLooking(fresh);
+  one.election.startLooking({ ...fresh, silentLeader: 3 });
   one.hear(3, { state: leading });
   assert.equal(one.election.state, looking);
+  one.clock.advance(1400);
+  one.hear(3, { state: leading });
+  assert.equal(one.election.state, following);
 });

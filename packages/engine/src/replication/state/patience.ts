@@ -11,7 +11,8 @@
  *  initLimit                  a voter runs ZooKeeper, which does not stand back
  *  nothing                    the leader has given up
  *  its share of that time     a faulty voter may still win, and no history has arrived yet
- *  joinSilenceMs              another voter has given up, and no history has arrived yet
+ *  joinSilenceMs              another voter has given up, and no history has arrived yet; it
+ *                             doubles with each election after those of the faulty voters
  *  initLimit                  syncLimit was too short twice, so the ensemble seems to be slow
  *  syncLimit                  otherwise
  * ```
@@ -42,6 +43,8 @@ export class Patience {
   #goneLeader: number | null = null;
   /** Number of attempts that have failed since this member last served. */
   #failures = { all: 0, asLeader: 0, long: 0 };
+  /** Number of elections since then. To join the same leader again takes none. */
+  #elections = 0;
 
   constructor(member: Joiner) {
     this.#member = member;
@@ -61,11 +64,10 @@ export class Patience {
     const suspects = faultyVotersMax(view) - Number(isOneGone);
     const leftMs = (longestMs - this.#spentMs) / (isDialling ? 2 : 1);
     const shareMs = Math.max(leftMs / suspects, joinSilenceMs / Math.min(2, suspects));
-    // Any voter that looks for a leader would keep a slow one from its quorum.
-    const isLeft = this.#deserters.size > 0 && !(this.#isSlow && this.#isLeading);
+    const hurryMs = joinSilenceMs * 2 ** Math.max(0, this.#elections - faultyVotersMax(view) - 1);
     return Math.min(
       this.#failures.all < suspects ? shareMs : longestMs,
-      isLeft ? joinSilenceMs : longestMs,
+      this.#deserters.size > 0 ? hurryMs : longestMs,
       longestMs,
     );
   }
@@ -97,6 +99,7 @@ export class Patience {
 
   /** Records the result of an election. */
   onAttempt(vote: Vote): void {
+    if (vote.electionEpoch !== this.#attempt.electionEpoch) this.#elections++;
     this.#attempt = vote;
     this.#deserters.clear();
   }
@@ -124,6 +127,7 @@ export class Patience {
     // A leader that works is heard twice per tick.
     const wasSilent = unheardMs > this.#member.config.tickTimeMs;
     this.#failures = { all: 0, asLeader: 0, long: 0 };
+    this.#elections = 0;
     this.#spentMs = wasSilent ? unheardMs : 0;
     this.#goneLeader = wasSilent && !this.#isLeading ? this.#attempt.leader : null;
   }
