@@ -137,6 +137,8 @@ export class LivenessSimulation extends EnsembleWorld {
         'a healthy quorum takes large writes',
         describe,
       );
+      const busyMs = this.leader?.isPaused === false ? (this.leader.replica?.log?.busyMs ?? 0) : 0;
+      demand(busyMs <= this.#boundMs, 'a leader whose disk hangs gives way', describe);
       demand(nowMs - beganMs <= 3 * largeBoundMs, 'the leadership comes to rest', describe);
     }
   }

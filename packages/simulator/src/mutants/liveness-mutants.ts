@@ -7,7 +7,7 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'silent-links-trusted',
     fault: 'a member that looks for a leader keeps links that a firewall has forgotten',
-    detectedBy: { seed: 1 },
+    detectedBy: { seed: 4 },
     file: 'engine/election/elector.js',
     find: 'this.#links.replaceSilent();',
     replace: '',
@@ -16,7 +16,7 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'proxy-taken-for-leader',
     fault: 'a stream that ends before the handshake ends the role',
-    detectedBy: { seed: 1 },
+    detectedBy: { seed: 49 },
     file: 'engine/replication/learner/learner.js',
     find: "this.#phase === 'registering' && this.#heardMs === 0",
     replace: 'false',
@@ -25,7 +25,7 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'failed-leader-stands-again',
     fault: 'a member whose leadership has failed wins the next election too',
-    detectedBy: { seed: 1 },
+    detectedBy: { seed: 6 },
     file: 'engine/replication/state/stand-back.js',
     find: 'this.#turns === 0 || this.#isNeeded',
     replace: 'true',
@@ -34,7 +34,7 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'failed-leader-never-stands',
     fault: 'a member stands back although the others need its history',
-    detectedBy: { seed: 1 },
+    detectedBy: { seed: 120 },
     file: 'engine/replication/state/stand-back.js',
     find: 'this.#isNeeded = true;',
     replace: '',
@@ -43,7 +43,7 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'vain-election-unnoticed',
     fault: 'a candidate that hears too few voters to lead does not stand back',
-    detectedBy: { seed: 1 },
+    detectedBy: { seed: 18 },
     file: 'engine/replication/state/stand-back.js',
     find: 'this.#following.set(sid, electionEpoch);',
     replace: '',
@@ -52,7 +52,7 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'uncommitted-proposals-count',
     fault: 'a failed leader supports no candidate that lacks its uncommitted proposals',
-    detectedBy: { seed: 1 },
+    detectedBy: { seed: 18 },
     file: 'engine/replication/state/stand-back.js',
     find: 'return Math.min(lastZxid, zxid);',
     replace: 'return lastZxid;',
@@ -61,7 +61,7 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'joining-waits-for-init-limit',
     fault: 'members wait for a silent leader as long as ZooKeeper does',
-    detectedBy: { seed: 1 },
+    detectedBy: { seed: 6 },
     file: 'engine/replication/state/patience.js',
     find: 'return this.#member.view.voters.some(',
     replace: 'return true || this.#member.view.voters.some(',
@@ -70,7 +70,7 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'patience-not-shared',
     fault: 'each faulty candidate gets the whole of syncLimit',
-    detectedBy: { seed: 1 },
+    detectedBy: { seed: 6 },
     file: 'engine/replication/state/patience.js',
     find: 'this.#failures.all < suspects',
     replace: 'false',
@@ -79,7 +79,7 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'handshake-not-padded',
     fault: 'a member with a wrong MTU begins to lead',
-    detectedBy: { seed: 1 },
+    detectedBy: { seed: 6 },
     file: 'engine/replication/wire/history-claim.js',
     find: 'isPadded ? ethernetFrameBytes : 0',
     replace: '0',
@@ -88,7 +88,7 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'silent-quorum-noticed-late',
     fault: 'a leader notices a silent quorum only when it has dropped its followers',
-    detectedBy: { seed: 1 },
+    detectedBy: { seed: 11 },
     file: 'engine/replication/leader/leader-watch.js',
     find: 'this.#leader.onQuorumSilent();',
     replace: 'if (this.#leader.servingSinceMs === 0) this.#leader.onQuorumSilent();',
@@ -123,9 +123,10 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'hung-disk-ignored',
     fault: 'a member collects all transactions for a disk that hangs',
-    detectedBy: { script: 'unclean-failures.test.ts' },
+    detectedBy: { seed: 12 },
     file: 'engine/replication/state/member-context.js',
     find: '!isOverdue && pendingBytes <= unloggedBytesMax',
     replace: 'true',
+    isOfLiveness,
   },
 ];
