@@ -106,7 +106,12 @@ export class ReplacedDisks {
     const kind = isOwn ? 'an older disk' : "another member's disk";
     // The other member may have a foreign disk itself.
     const isForeign = !isOwn && other.isDamaged;
-    return { kind, isForeign, install: () => replaceFiles(member, files) };
+    const hasOwnWrites = !isOwn && other.hasOwnWrites;
+    const install = (): void => {
+      replaceFiles(member, files);
+      member.hasOwnWrites = hasOwnWrites;
+    };
+    return { kind, isForeign, install };
   }
 
   /** The oldest snapshot of a copy under another name, with or without a history id. */
