@@ -97,7 +97,7 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'joiner-does-not-count-itself',
     fault: 'a member joins no leader whose other followers it cannot hear',
-    detectedBy: { seed: 1 },
+    detectedBy: { seed: 313 },
     file: 'engine/election/fast-leader-election.js',
     find: 'isSupporter: this.#hasOwnVote()',
     replace: 'isSupporter: false',
@@ -106,7 +106,7 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'silent-leader-joined-again',
     fault: 'followers return in turns to a leader that was silent to all of them',
-    detectedBy: { seed: 1 },
+    detectedBy: { seed: 856 },
     file: 'engine/election/fast-leader-election.js',
     find: 'vote.leader === silentLeader && !this.#isLate',
     replace: 'false',
