@@ -105,7 +105,7 @@ groups:
           summary: "The disk of {{ $labels.directory }} on {{ $labels.instance }} is almost full. Set autopurge.purgeInterval."
 
       - alert: MeerkatDescriptorsAlmostUsed
-        expr: open_file_descriptor_count / process_max_fds > 0.9
+        expr: open_file_descriptor_count / process_max_fds > 0.7
         for: 5m
         labels: { severity: critical }
         annotations:

@@ -61,7 +61,7 @@ test('a new member advises its reconfig, and not to start the others', () => {
     waitOf({ failure: 'noReturn' }, { hasJoined: false }),
     waitOf(voteOf(PeerState.following, 1, 2)),
   ]) {
-    assert.match(leaderWaitText(wait), /reconfig -add '3=zk3:2888:3888:participant'/);
+    assert.match(leaderWaitText(wait), /reconfig -add '3=zk3:2888:3888:participant;<clientPort>'/);
     assert.doesNotMatch(leaderWaitText(wait), /Start /);
   }
   assert.equal(seemsUnlisted(waitOf({ failure: 'ECONNREFUSED' }, { hasJoined: false })), false);

@@ -11,6 +11,7 @@ import {
   type QuorumView,
   type VoterContact,
 } from '@meerkat/engine';
+import { shellWord } from '@meerkat/protocol';
 
 /** The state of a voter, as far as it is known. */
 type Finding =
@@ -73,7 +74,10 @@ interface ListedMember {
 }
 
 function additionText(self: QuorumMember): string {
-  return `If server ${self.id} is new, it waits to be added: run meerkat shell reconfig -add '${self.id}=${formatMember(self)}' against the running members. Without reconfigEnabled, add its line to their zoo.cfg and restart them.`;
+  const line = `${self.id}=${formatMember(self)}`;
+  // A reconfiguration needs the client port, which a `zoo.cfg` may have in a key of its own.
+  const word = shellWord(line.includes(';') ? line : `${line};<clientPort>`);
+  return `If server ${self.id} is new, it waits to be added: run meerkat shell reconfig -add ${word} against the running members. Without reconfigEnabled, add its line to their zoo.cfg and restart them.`;
 }
 
 function needText({ view, self, phase, leaderId }: LeaderWait): string {
