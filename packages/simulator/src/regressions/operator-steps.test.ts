@@ -257,6 +257,22 @@ test('a standalone run on files that only ZooKeeper has had erases no writes', (
   assert.ok(hasBytes(member, 'version-2', '/alone'));
 });
 
+test('nor does it while no quorum has stored a history id', () => {
+  const cluster = new ScriptedCluster({ config: autocreate });
+  for (const member of cluster.members) member.java = behaveLikeJava;
+  write(cluster.start(), '/before');
+  kill(cluster, 1);
+  write(cluster, '/acknowledged');
+  kill(cluster, 2, 3);
+  for (const member of cluster.members) member.java = null;
+  runAlone(cluster, cluster.member(1), '/a', '/b', '/c', '/alone');
+  start(cluster, 1, 2);
+  assert.deepEqual(served(cluster, '/'), []);
+  start(cluster, 3);
+  assert.deepEqual(served(cluster, '/acknowledged').slice(-2), [2, 3]);
+  assert.deepEqual(served(cluster, '/alone'), []);
+});
+
 test('a voter that has never joined does not win with the data of another ensemble', () => {
   const cluster = new ScriptedCluster({ config: autocreate }).start(1, 2);
   write(cluster, '/acknowledged');

@@ -29,10 +29,11 @@
  *   1  has no database, or does not trust its files                    lost     no      no
  *   2  has unmarked data of an epoch, and keeps another id             lost     no      no
  *   3  is empty, and has joined                                        lost     no      no
- *   4  has data, but has entered no epoch with it, and has joined      older    no      no
+ *   4  has data, but has entered no epoch with it, and has joined, or
+ *      has forked a witness's epoch as a standalone server             older    no      no
  *   5  has an earlier epoch than a witness remembers for it            older    no      no
  *   6  is new, and a voter may have synchronised it unseen; or has not
- *      joined a final id, and has unmarked data of the latest epoch    unproven no      no
+ *      joined a final id, and has unmarked data of a later epoch       unproven no      no
  *   7  is new and empty beside a final id, or has entered an epoch
  *      without the fork that a quorum had run by then                  outside  yes     no
  *   8  is anything else, or makes no claim                             kept     yes     yes
@@ -193,6 +194,7 @@ export function filesOf(
   if (hasJoined(sid, witnesses)) {
     return files === 'empty' ? 'lost' : 'older';
   }
+  if (hasRunAlone(claim, witnesses)) return 'older';
   if (!areNewTrusted) return 'unproven';
   return files === 'empty' && witnesses.some(({ isFinal }) => isFinal) ? 'outside' : 'kept';
 }
@@ -347,8 +349,18 @@ function hasLeaderWithQuorum(
 function isStranger(sid: number, claim: HistoryClaim, witnesses: readonly HistoryClaim[]): boolean {
   if (claim === witnesses[0]) return false;
   const others = witnesses.filter((each) => each !== claim);
-  const isAhead = others.every(({ epoch }) => epoch <= claim.epoch);
-  return isAhead && others.some(({ isFinal }) => isFinal) && !hasJoined(sid, witnesses);
+  const isAhead = others.every(({ epoch }) => epoch < claim.epoch);
+  const isKept = others.some(({ isFinal, keepers }) => isFinal && keepers.length > 0);
+  return isAhead && isKept && !hasJoined(sid, witnesses);
+}
+
+/** Whether a standalone server has forked an epoch that a witness has run as a member (4). */
+function hasRunAlone({ marks, epoch }: HistoryClaim, witnesses: readonly HistoryClaim[]): boolean {
+  const [at, tag] = marks.at(-1) ?? [];
+  if (epoch === 0 || at !== epoch) return false;
+  return witnesses.some((each) => {
+    return (each.ownEpoch ?? each.epoch) >= epoch && !each.marks.some(([, its]) => its === tag);
+  });
 }
 
 function hasJoined(sid: number, witnesses: readonly HistoryClaim[]): boolean {
