@@ -4,6 +4,7 @@ import { ErrorCode } from '@meerkat/protocol';
 import { ScriptedCluster, type ScriptedClusterOptions } from '../cluster/scripted-cluster.ts';
 import { replaceFiles } from '../ensemble/data-files.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
+import { behaveLikeJava } from '../members/java-member.ts';
 import { create } from '../model/operations.ts';
 import { foreignFiles } from '../testing/foreign-disk.ts';
 import { has } from '../testing/wrong-disks.ts';
@@ -85,6 +86,23 @@ test('a foreign member wins no election when the leader fails or returns, or all
       assert.equal(cluster.member(1).role, 'looking');
     }
   }
+});
+
+test('nor does one that has joined as ZooKeeper, so that only the list of foreign voters shows it', () => {
+  const cluster = living();
+  const member = cluster.member(1);
+  member.java = behaveLikeJava;
+  cluster.start(1);
+  member.crash('kill');
+  replaceFiles(member, later);
+  member.start();
+  cluster.advance(1000);
+  cluster.leader.crash('kill');
+  cluster.advanceTicks(30);
+  assert.deepEqual(
+    cluster.members.filter(({ isServing }) => isServing).map(({ id }) => id),
+    [],
+  );
 });
 
 test('the member joins with the state of the ensemble once its foreign files are moved away', () => {

@@ -173,6 +173,7 @@ test('a member that proposed a change alone joins the others, which continued wi
   // The other members of that configuration are gone forever.
   ensemble.begin([leader]);
   assert.equal(leader.role, 'following');
+  assert.equal(leader.replica?.member?.view.lastSeen, null);
   // Nor does it wait for them when it becomes the leader.
   ensemble.write(ensemble.client(1, leader), 'all-three', 2);
   ensemble.crashAll(ensemble.belonging);
