@@ -359,7 +359,9 @@ function hasRunAlone({ marks, epoch }: HistoryClaim, witnesses: readonly History
   const [at, tag] = marks.at(-1) ?? [];
   if (epoch === 0 || at !== epoch) return false;
   return witnesses.some((each) => {
-    return (each.ownEpoch ?? each.epoch) >= epoch && !each.marks.some(([, its]) => its === tag);
+    const isJustRestored = each.id === null && each.formerId !== null;
+    const hasRun = !isJustRestored && (each.ownEpoch ?? each.epoch) >= epoch;
+    return hasRun && !each.marks.some(([, its]) => its === tag);
   });
 }
 
