@@ -58,7 +58,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'oracle-outvotes-follower',
     fault: 'a leader that the oracle has chosen commits without its connected follower',
-    detectedBy: { seed: 48 },
+    detectedBy: { seed: 125 },
     file: 'engine/replication/leader/commit-rule.js',
     find: 'tracker.hasAllQuorums(acked)',
     replace: 'tracker.hasAllQuorums()',
@@ -282,7 +282,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'missed-events-not-made-up',
     fault: 'a reconnecting client does not receive the events that it missed',
-    detectedBy: { seed: 28 },
+    detectedBy: { seed: 2 },
     file: 'engine/requests/reads/watch-operations.js',
     find: 'if (exists)\n                writeNotification(events, EventType.nodeCreated, bytes, start, end, -1);\n            else if',
     replace: 'if',

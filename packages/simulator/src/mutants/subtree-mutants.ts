@@ -77,7 +77,7 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'last-session-stays',
     fault: 'a resume or roll-back does not end the session of the interrupted run',
-    detectedBy: { seed: 33 },
+    detectedBy: { seed: 2 },
     file: 'archive/subtree/run-plan.js',
     find: 'if (progress.session === undefined)',
     replace: 'if (true)',
