@@ -417,12 +417,15 @@ export function drawnSettings(
   const limits = drawLimits(new SeededRandom(seed + limitsSeed));
   const members = drawSettings(random);
   // Sessions whose end does not name their znodes cannot be replayed over a snapshot that was
-  // written meanwhile [ZOOKEEPER-3145].
+  // written or sent meanwhile [ZOOKEEPER-3145].
   const { snapshotSliceBytes, snapshotDelayMs } = plainStorage;
-  const atOnce = members.closeSessionTxnEnabled ? {} : { snapshotSliceBytes, snapshotDelayMs };
+  const { streamAheadBytes: _, ...ensembleLimits } = limits.ensembleLimits;
+  const atOnce = members.closeSessionTxnEnabled
+    ? {}
+    : { snapshotSliceBytes, snapshotDelayMs, ensembleLimits };
   const electionHoldMs = drawHoldMs(new SeededRandom(seed + holdSeed));
   const pair = 'voters' in overrides ? {} : drawPair(new SeededRandom(seed + pairSeed), members);
-  const drawnOnes = { ...members, ...storage, ...atOnce, ...limits, ...pair, electionHoldMs };
+  const drawnOnes = { ...members, ...storage, ...limits, ...atOnce, ...pair, electionHoldMs };
   const tuning = drawTuning(new SeededRandom(seed + tuningSeed), members.tickTimeMs);
   const rare = drawRareSettings(new SeededRandom(seed + rareSeed), tuning);
   const settings = { ...drawnOnes, tuning, rare, ...overrides };

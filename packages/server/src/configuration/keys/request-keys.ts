@@ -83,7 +83,7 @@ export const requestKeys: readonly ConfigurationKey[] = [
     'closeSessionTxn.enabled',
     lenientBoolean,
     'true',
-    'a closeSession lists the deleted znodes in the log',
+    'a closeSession lists the deleted znodes in the log. Without the list, a session that ends during a snapshot can leave an old pzxid in a parent, as in ZooKeeper',
     'server.replica.closeSessionTxnEnabled',
   ),
   supported(
