@@ -1,3 +1,4 @@
+import { shellWord } from '@meerkat/protocol';
 import type { RunServerOptions } from '@meerkat/server';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { acceptLossCommand } from './accept-loss/accept-loss-command.ts';
@@ -65,7 +66,18 @@ export async function runProgram(argv: readonly string[]): Promise<void> {
     .addCommand(testServerCommand());
   for (const command of [...adminCommands(), ...operationCommands()]) program.addCommand(command);
   program.addCommand(completionCommand(program));
+  await refuseShellCommand(program, argv.slice(2));
   await program.parseAsync([...argv]);
+}
+
+/** Points from `meerkat get /app` to the shell. */
+async function refuseShellCommand(program: Command, words: readonly string[]): Promise<void> {
+  const [name = ''] = words;
+  if (program.commands.some((command) => command.name() === name)) return;
+  const { shellCommands } = await import('@meerkat/shell');
+  if (!shellCommands.has(name)) return;
+  const line = words.map(shellWord).join(' ');
+  program.error(`error: ${name} is a command of the shell. Run: ${commandName} shell ${line}`);
 }
 
 function serverCommand(): Command {

@@ -21,8 +21,14 @@ export {
 } from './base/java-text.ts';
 export { shellLimits } from './base/limits.ts';
 export { parseProperties } from './base/properties.ts';
+export { visitSubtree } from './base/subtree.ts';
 export { checkPath } from './base/znode-path.ts';
 export { commandNames, ownCommands, shellCommands } from './commands/command-table.ts';
-export { getCommand } from './commands/get.ts';
+export { createCommand, createZnode } from './commands/create.ts';
+export { deleteAllCommand, deleteSubtree } from './commands/delete.ts';
+export { getCommand, statCommand } from './commands/get.ts';
+export { lsCommand } from './commands/ls.ts';
+export { setCommand, setZnode } from './commands/set.ts';
 export { Shell, type ShellPorts } from './shell.ts';
+export { hasUnpairedQuote } from './words.ts';
 export { zkCliDialect } from './zkcli-dialect.ts';

@@ -106,14 +106,19 @@ export class Shell {
     const words = splitWords(line);
     if (words.length === 0) return;
     this.#history.set(this.#commandCount, line);
-    await this.execute(words);
+    await this.execute(words, line);
     this.#commandCount++;
   }
 
-  /** Executes a command, prints its error, and sets the exit code. */
-  async execute(words: readonly string[]): Promise<void> {
+  /**
+   * Executes a command, prints its error, and sets the exit code.
+   *
+   * @param line the text of the words, if this shell has split it
+   */
+  async execute(words: readonly string[], line?: string): Promise<void> {
     this.#interruption = new AbortController();
     try {
+      this.dialect.check?.(words, line);
       this.exitCode = await this.#run(words);
     } catch (error) {
       if (!(error instanceof CliError)) throw error;
@@ -153,7 +158,7 @@ export class Shell {
     const words = splitWords(line);
     if (words[0] === 'redo') throw new CliError('No redoing redos');
     this.#history.set(this.#commandCount, line);
-    await this.execute(words);
+    await this.execute(words, line);
     return this.exitCode;
   }
 

@@ -13,3 +13,8 @@ export function splitWords(line: string): string[] {
     return isQuoted ? text.slice(1, -1) : text;
   });
 }
+
+/** Whether `splitWords` drops a quote of the line, because it has no partner. */
+export function hasUnpairedQuote(line: string): boolean {
+  return line.trim().replace(word, '') !== '';
+}

@@ -1,5 +1,5 @@
 import { readdir } from 'node:fs/promises';
-import { childPath } from '@meerkat/protocol';
+import { posix } from 'node:path';
 import { ownCommands, type ShellClient, type ShellCommand, shellLimits } from '@meerkat/shell';
 import { printable } from '../terminal/printable.ts';
 
@@ -11,6 +11,7 @@ export async function completeLine(
   line: string,
   client: ShellClient | undefined,
   commands: ReadonlyMap<string, ShellCommand>,
+  workingPath?: string,
 ): Promise<[string[], string]> {
   // The last word may be empty, or lack its closing quote.
   const words: string[] = line.match(/"[^"]*"?|'[^']*'?|\S+/g) ?? [];
@@ -26,7 +27,9 @@ export async function completeLine(
   if (kind === 'command') return choose([...commands.keys(), ...ownCommands.keys()].sort());
   if (kind === 'text') return [[], word];
   const prefix = word.replace(/^(["'])(.*?)\1?$/, '$2');
-  const search = kind === 'file' ? filesWith(prefix) : pathsWith(prefix || '/', client);
+  // At the root, an empty word becomes an absolute path.
+  const start = prefix || ((workingPath ?? '/') === '/' ? '/' : '');
+  const search = kind === 'file' ? filesWith(prefix) : pathsWith(start, client, workingPath);
   // A parent that does not exist or cannot be read has no candidates.
   return [asWords(await search.catch(() => [])), word];
 }
@@ -42,14 +45,18 @@ function kindAfter(words: readonly string[], command: ShellCommand | undefined) 
 }
 
 /** A path that is complete continues with its children. */
-async function pathsWith(prefix: string, client: ShellClient | undefined): Promise<string[]> {
-  if (client === undefined || !prefix.startsWith('/')) return [];
-  const parent = prefix.slice(0, prefix.lastIndexOf('/')) || '/';
+async function pathsWith(
+  prefix: string,
+  client: ShellClient | undefined,
+  workingPath: string | undefined,
+): Promise<string[]> {
+  if (client === undefined || (workingPath === undefined && !prefix.startsWith('/'))) return [];
+  const typedParent = prefix.slice(0, prefix.lastIndexOf('/') + 1);
+  const parent = posix.resolve(workingPath ?? '/', typedParent);
   const names = await client.getChildren(parent, { timeoutMs: shellLimits.completionTimeoutMs });
-  const paths = names
-    .map((name) => childPath(parent, name))
-    .filter((path) => path.startsWith(prefix));
-  return paths.length === 1 && paths[0] === prefix ? pathsWith(`${prefix}/`, client) : paths;
+  const paths = names.map((name) => typedParent + name).filter((path) => path.startsWith(prefix));
+  const isComplete = paths.length === 1 && paths[0] === prefix;
+  return isComplete ? pathsWith(`${prefix}/`, client, workingPath) : paths;
 }
 
 async function filesWith(prefix: string): Promise<string[]> {
@@ -67,6 +74,10 @@ function asWords(names: readonly string[]): string[] {
     .filter((name) => printable(name) === name && !(hasSpaces && name.includes('"')))
     .sort();
   // The first and the last word determine the common prefix that readline inserts.
-  words.splice(shellLimits.candidatesMax - 1, words.length - shellLimits.candidatesMax);
+  const hiddenCount = words.length - shellLimits.candidatesMax + 1;
+  if (hiddenCount > 1) {
+    const at = shellLimits.candidatesMax - 2;
+    words.splice(at, hiddenCount, `${words[at]} and ${hiddenCount - 1} more`);
+  }
   return hasSpaces ? words.map((word) => `"${word}"`) : words;
 }

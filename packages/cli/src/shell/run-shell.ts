@@ -5,6 +5,7 @@ import { displayOf } from '../terminal/table.ts';
 import { Cluster } from './friendly/base/cluster.ts';
 import { additionalCommands } from './friendly/command-table.ts';
 import { friendlyDialect } from './friendly/friendly-dialect.ts';
+import { scriptDialect } from './friendly/script-dialect.ts';
 import { nodePlatform } from './node-platform.ts';
 import { shellHelp } from './shell-help.ts';
 import { parseStartOptions, type StartOptions } from './start-options.ts';
@@ -29,17 +30,19 @@ export async function runShell(args: readonly string[]): Promise<number> {
 }
 
 async function start(options: StartOptions): Promise<number> {
-  const { connectString, client, waitForConnection, words } = options;
+  const { connectString, client, waitForConnection, words, scriptForm } = options;
   const { stdin, stdout, stderr } = process;
-  const terminal = stdin.isTTY && stdout.isTTY ? new Terminal(stdin, stdout) : undefined;
+  const isAtTerminal = stdin.isTTY && stdout.isTTY && scriptForm === undefined;
+  const terminal = isAtTerminal ? new Terminal(stdin, stdout) : undefined;
   const output = terminal ?? stdout;
   const errorOutput = stderr.isTTY ? (terminal ?? stderr) : stderr;
   const write = (text: string): void => void output.write(text);
   const cluster = new Cluster(options, () => terminal?.write(''));
   const isFriendly = usesFriendlyDialect(options, terminal !== undefined && stderr.isTTY);
-  const dialect = isFriendly
-    ? friendlyDialect({ cluster, terminal, write, display: displayOf(stdout) })
-    : zkCliDialect;
+  let dialect = zkCliDialect;
+  if (scriptForm) dialect = scriptDialect(scriptForm, cluster, (part) => void stdout.write(part));
+  else if (isFriendly)
+    dialect = friendlyDialect({ cluster, terminal, write, display: displayOf(stdout) });
   const ports: ShellPorts = {
     platform: nodePlatform,
     open: (target) => open(target, client),
@@ -49,18 +52,20 @@ async function start(options: StartOptions): Promise<number> {
       void errorOutput.write(withTlsHint(text, client, options.connection.file)),
   };
   const shell = new Shell(connectString, ports, dialect);
-  if (!isFriendly) write(`Connecting to ${connectString}\n`);
-  else if (words.length > 0) shell.muteWatches();
+  if (dialect === zkCliDialect) write(`Connecting to ${connectString}\n`);
+  else if (words.length > 0 || scriptForm) shell.muteWatches();
   await shell.connect();
   if (words.length > 0) {
     await shell.execute(words);
+  } else if (scriptForm) {
+    await runScript(shell, true);
   } else {
     write(
       isFriendly
         ? 'help lists the commands, Tab completes, Ctrl-D exits.\n'
         : 'Welcome to ZooKeeper!\n',
     );
-    if (terminal === undefined) await runScript(shell);
+    if (terminal === undefined) await runScript(shell, false);
     else await terminal.run(shell);
   }
   await closeSession(shell, terminal !== undefined && words.length === 0);
@@ -80,15 +85,16 @@ function withTlsHint(error: string, { tls }: ConnectOptions, file: string | unde
 /** A single command that zkCli lacks works without a terminal too: `export /app | gzip`. */
 function usesFriendlyDialect({ isZkCli, words }: StartOptions, isAtTerminal: boolean): boolean {
   if (isZkCli === true) return false;
+  if (words[0] === 'ls' && words.some((word) => /^-\w*l/.test(word))) return true;
   return isAtTerminal || additionalCommands.some(({ name }) => name === words[0]);
 }
 
 /** Executes the lines of stdin. */
-async function runScript(shell: Shell): Promise<void> {
+async function runScript(shell: Shell, stopsAtFailure: boolean): Promise<void> {
   try {
     for await (const line of readLines(process.stdin)) {
       await shell.executeLine(line);
-      if (shell.hasQuit) return;
+      if (shell.hasQuit || (stopsAtFailure && shell.exitCode !== 0)) return;
     }
   } catch (error) {
     if (!(error instanceof FileContentError)) throw error;

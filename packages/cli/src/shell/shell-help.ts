@@ -33,6 +33,8 @@ export const startOptionTable: readonly StartOption[] = [
     description: 'wait for the connection, and fail if there is none',
   },
   { flags: ['--zkcli'], description: 'behave like zkCli, also at a terminal' },
+  { flags: ['--bare'], description: 'for scripts: print only the value, names or path' },
+  { flags: ['--json'], description: 'for scripts: print one line of JSON for each command' },
   {
     flags: ['--url', '--admin'],
     value: '<url>',
@@ -73,6 +75,7 @@ ${signInHelp}
 Examples:
   meerkat shell                                    interactive shell
   meerkat shell -server zoo1:2181 tree /app        single command
+  url=$(meerkat shell --bare get /app/url)         a value
   echo 'create /a 1' | meerkat shell               script
 
 ${commandList(additionalCommands)}

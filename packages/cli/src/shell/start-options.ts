@@ -4,11 +4,13 @@ import type { Environment } from '../connection/client-file.ts';
 import { Connection } from '../connection/connection.ts';
 import { rgbOf } from './friendly/base/badge.ts';
 import type { ClusterOptions } from './friendly/base/cluster.ts';
+import type { ScriptForm } from './friendly/script-dialect.ts';
 
 /** The options that zkCli does not have. */
 interface Appearance extends Omit<ClusterOptions, 'connection'> {
   /** Whether a terminal gets the output of zkCli too. */
   readonly isZkCli?: boolean;
+  readonly scriptForm?: ScriptForm;
 }
 
 /** The parsed options of `meerkat shell`. */
@@ -57,12 +59,14 @@ export function parseStartOptions(
     else if (name === 'waitforconnection') waitForConnection = true;
     else if (name === 'h' || name === 'help') showHelp = true;
     else if (name === 'zkcli') appearance = { ...appearance, isZkCli: true };
+    else if (name === 'bare' || name === 'json') appearance = { ...appearance, scriptForm: name };
     else if (name === 'admin' || name === 'url')
       appearance = { ...appearance, adminUrl: valueOf(option) };
     else if (name === 'name') appearance = { ...appearance, name: valueOf(option) };
     else if (name === 'color') appearance = { ...appearance, color: checkColor(valueOf(option)) };
     else throw usageError(`Error: unknown option ${option}. See meerkat shell --help`);
   }
+  checkOneOutput(args.slice(0, at));
   const connection = new Connection({ server, clientConfiguration }, { environment, javaFlags });
   // Scripts that export the password for `restore` must not send it to every address they type.
   const signsIn = server === undefined && connection.server !== undefined;
@@ -75,6 +79,12 @@ export function parseStartOptions(
     showHelp,
     words: args.slice(at),
   };
+}
+
+function checkOneOutput(options: readonly string[]): void {
+  const outputs = options.filter((option) => /^--?(zkcli|bare|json)$/.test(option));
+  if (outputs.length < 2 || outputs.every((option) => option.endsWith('zkcli'))) return;
+  throw usageError(`Cannot start the shell: choose one of ${outputs.join(' and ')}`);
 }
 
 function sessionTimeout(text: string): ConnectOptions {

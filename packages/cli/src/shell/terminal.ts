@@ -28,7 +28,8 @@ export class Terminal implements Dialogue {
 
   /** Reads and executes lines until `quit` or Ctrl-D. */
   async run(shell: Shell): Promise<void> {
-    const complete = (line: string) => completeLine(line, shell.client, shell.dialect.commands);
+    const complete = (line: string) =>
+      completeLine(line, shell.client, shell.dialect.commands, shell.dialect.workingPath);
     const readline = createInterface({
       input: this.#input,
       output: this.#output,

@@ -12,6 +12,7 @@ export type ShellClient = Pick<
   ZooKeeper,
   | 'addAuth'
   | 'addWatch'
+  | 'chroot'
   | 'close'
   | 'connected'
   | 'create'

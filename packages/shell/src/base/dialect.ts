@@ -10,6 +10,10 @@ export interface Dialect {
   readonly quitsOnInterrupt: boolean;
   /** Whether a command without a session prints `Not connected` and succeeds. */
   readonly ignoresMissingSession: boolean;
+  /** The znode at which relative paths begin, if the dialect has them. */
+  readonly workingPath?: string;
+  /** Throws a `CliError` for words that would not do what was typed. */
+  check?(words: readonly string[], line: string | undefined): void;
   prompt(host: string, client: ShellClient | undefined, commandCount: number): string;
   /** Prepares the output of a command for printing. */
   output(text: string): string;

@@ -1,4 +1,4 @@
-import type { CreateMode } from '@meerkat/client/browser';
+import { type CreateMode, NodeExistsError } from '@meerkat/client/browser';
 import { ErrorCode } from '@meerkat/protocol';
 import { parseAcl } from '../base/acl-text.ts';
 import { CliError, isCodedError, keeperMessage } from '../base/cli-error.ts';
@@ -18,32 +18,46 @@ export const createCommand: ShellCommand = {
       { name: 's', description: 'sequential' },
       { name: 'c', description: 'container' },
       { name: 't', takesValue: true, description: 'ttl' },
+      // zkCli lacks this option, so the syntax in its usage text does too.
+      { name: 'p', description: 'create missing parents, with the same ACL' },
     ],
   },
   argsMin: 1,
   async run(parsed, context) {
-    const ttlMs = ttlOf(parsed);
-    const mode = modeOf(parsed);
-    const [, path = '', data = null, aclText] = parsed.args;
-    const isSequential = parsed.options.has('s');
-    if (isSequential) checkSequentialPath(path);
-    else checkPath(path);
-    const acl = aclText === undefined ? undefined : parseAcl(aclText, context.err);
-    const options = {
-      mode,
-      ...(acl === undefined ? {} : { acl }),
-      ...(ttlMs === undefined ? {} : { ttlMs }),
-    };
-    try {
-      const created = await context.client.create(path, data, options);
-      if (parsed.options.has('e')) context.markEphemeralOwner();
-      context.err(`Created ${created}`);
-    } catch (error) {
-      explain(error, context);
-      throw error;
-    }
+    const { path, isNew } = await createZnode(parsed, context);
+    if (isNew) context.err(`Created ${path}`);
   },
 };
+
+/** Like `mkdir -p`, `create -p` with nothing but a path accepts a znode that exists. */
+export async function createZnode(
+  parsed: ParsedCommandLine,
+  context: CommandContext,
+): Promise<{ path: string; isNew: boolean }> {
+  const ttlMs = ttlOf(parsed);
+  const mode = modeOf(parsed);
+  const [, path = '', data = null, aclText] = parsed.args;
+  if (parsed.options.has('s')) checkSequentialPath(path);
+  else checkPath(path);
+  const acl = aclText === undefined ? undefined : parseAcl(aclText, context.err);
+  const hasParents = parsed.options.has('p');
+  const options = {
+    mode,
+    ...(acl === undefined ? {} : { acl }),
+    ...(ttlMs === undefined ? {} : { ttlMs }),
+    ...(hasParents ? { parents: 'persistent' as const } : {}),
+  };
+  try {
+    const created = await context.client.create(path, data, options);
+    if (parsed.options.has('e')) context.markEphemeralOwner();
+    return { path: created, isNew: true };
+  } catch (error) {
+    const mayExist = hasParents && data === null && mode === 'persistent';
+    if (mayExist && error instanceof NodeExistsError) return { path, isNew: false };
+    explain(error, context);
+    throw error;
+  }
+}
 
 function ttlOf({ options }: ParsedCommandLine): number | undefined {
   const text = options.get('t');

@@ -1,6 +1,13 @@
 import { ErrorCode, utf8Bytes } from '@meerkat/protocol';
 import { CliError, type CodedError, describeError, isCodedError } from '../base/cli-error.ts';
-import { intOption, parseWhole, type ShellClient, type ShellCommand } from '../base/command.ts';
+import {
+  type CommandContext,
+  intOption,
+  parseWhole,
+  type ShellClient,
+  type ShellCommand,
+} from '../base/command.ts';
+import type { ParsedCommandLine } from '../base/command-line.ts';
 import { shellLimits } from '../base/limits.ts';
 import { listSubtree } from '../base/subtree.ts';
 import { checkPath } from '../base/znode-path.ts';
@@ -32,23 +39,12 @@ export const deleteAllCommand: ShellCommand = {
   syntax: 'path [-b batch size]',
   options: { options: [{ name: 'b', takesValue: true, description: 'batch size' }] },
   argsMin: 1,
-  async run(parsed, { client, err, signal }) {
-    const batchSize = parseWhole(parsed.options.get('b') ?? '1000');
-    if (batchSize === undefined) throw new CliError('-b argument must be an int value');
-    const [, path = ''] = parsed.args;
-    checkPath(path);
-    const tree = await listSubtree(client, path, signal);
-    // Children first: a znode with children cannot be deleted.
-    tree.reverse();
-    if (batchSize <= 0) {
-      for (const each of tree) await client.delete(each, { signal });
-      return;
-    }
-    const failure = await deleteInBatches(client, batchesOf(tree, batchSize), signal);
+  async run(parsed, context) {
+    const failure = await deleteSubtree(parsed, context);
     if (failure === null) return;
     const message = 'Failed to delete some node(s) in the subtree!';
     // As in zkCli, a znode that the server refuses to delete leaves the exit status at 0.
-    if (failure.code !== ErrorCode.connectionLoss) return err(message);
+    if (failure.code !== ErrorCode.connectionLoss) return context.err(message);
     // A server answers a request that is too large by closing the connection.
     throw new CliError(
       `${message} ${describeError(failure)}. A batch may exceed jute.maxbuffer: try again with a smaller -b.`,
@@ -56,20 +52,53 @@ export const deleteAllCommand: ShellCommand = {
   },
 };
 
+/**
+ * Deletes the subtree of a `deleteall`. Returns the error of the first batch that fails.
+ *
+ * @param onDeleted gets the number of znodes of each deletion that succeeds
+ */
+export async function deleteSubtree(
+  parsed: ParsedCommandLine,
+  { client, signal }: CommandContext,
+  onDeleted: (count: number) => void = () => {},
+): Promise<CodedError | null> {
+  const batchSize = parseWhole(parsed.options.get('b') ?? '1000');
+  if (batchSize === undefined) throw new CliError('-b argument must be an int value');
+  const [, path = ''] = parsed.args;
+  checkPath(path);
+  const tree = await listSubtree(client, path, signal);
+  // Children first: a znode with children cannot be deleted.
+  tree.reverse();
+  if (batchSize > 0) return deleteInBatches(client, batchesOf(tree, batchSize), signal, onDeleted);
+  for (const each of tree) {
+    await client.delete(each, { signal });
+    onDeleted(1);
+  }
+  return null;
+}
+
 /** Deletes znodes in concurrent transactions. Stops after the first failure and returns it. */
 async function deleteInBatches(
   client: ShellClient,
   batches: Iterable<readonly string[]>,
   signal: AbortSignal,
+  onDeleted: (count: number) => void,
 ): Promise<CodedError | null> {
   const failures: CodedError[] = [];
   const running = new Set<Promise<void>>();
   for (const paths of batches) {
     if (failures.length > 0) break;
-    signal.throwIfAborted();
+    if (signal.aborted) {
+      // The batches under way still count.
+      await Promise.all(running);
+      signal.throwIfAborted();
+    }
     const operations = paths.map((path) => ({ op: 'delete' as const, path }));
     const batch: Promise<void> = client.multi(operations).then(
-      () => void running.delete(batch),
+      () => {
+        running.delete(batch);
+        onDeleted(paths.length);
+      },
       (error: unknown) => {
         running.delete(batch);
         if (!isCodedError(error)) throw error;

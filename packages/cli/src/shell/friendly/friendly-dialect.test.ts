@@ -27,9 +27,9 @@ test('errors are plain sentences with a remedy', async (t) => {
       'ls /',
     ),
     `/a/x does not exist. See its siblings with: ls /a
-The parent /x does not exist. Create it first.
+The parent /x does not exist. Create it too with: create -p
 /a has children. Delete them too with: deleteall /a
-Unrecognized option: -z. Usage: ls [-s] [-w] [-R] path
+Unrecognized option: -z. Usage: ls [-l] [-s] [-w] [-R] [path]
 An argument is missing. Usage: mv path new-path
 "/c" is one argument too many. Usage: mv path new-path
 The session has ended. Open a new one with: connect
@@ -136,4 +136,75 @@ test('every argument is completed by its kind', async (t) => {
   assert.deepEqual(await complete('find -name '), []);
   assert.deepEqual(await complete('help tr'), ['tree ']);
   assert.deepEqual(await complete(`import -n /x ${file.slice(0, -3)}`), [file]);
+});
+
+test('no argument and no quote is dropped', async (t) => {
+  const { run, other } = await friendlyScript(t, { '/a': 'old', '/b': '' });
+  assert.match(
+    await run('set /a {"a": 1}'),
+    /^"1}" is one argument too many. Put text with spaces/,
+  );
+  assert.match(await run('set /a "new'), /^A quote is not closed/);
+  assert.match(await run('create /c two words'), /Put data with spaces in quotes.\n$/);
+  for (const line of ['delete /a /b', 'delete /a 7', 'deleteall /a /b', 'get /a /b', 'ls /a /b']) {
+    assert.match(await run(line), /^"(\/b|7)" is one argument too many. Usage/, line);
+  }
+  assert.equal(await run('get /a', 'ls /'), 'old\n[a, b, zookeeper]\n');
+  assert.equal(await run(`set /a '{"a": 1}'`, `set /b it's`), '');
+  assert.equal(Buffer.from((await other.getData('/a')).data ?? []).toString(), '{"a": 1}');
+  assert.match(await run('get /b true'), /deprecated.*\nit's\n$/);
+  assert.match(await run('history /a'), /For the changes of a znode, run: .* history \/a\n$/);
+});
+
+test('deleteall says how many znodes it has taken, and how to get them back', async (t) => {
+  const { run, shell } = await friendlyScript(t, { '/a b': '', '/a b/c': '', '/a b/d': '' });
+  assert.match(
+    await run('deleteall "/a b"'),
+    /^Deleted 3 znodes. To undo this: .* undo '\/a b'\n$/,
+  );
+  await run('create /x "" world:anyone:cr', 'create -p /x/y/z');
+  assert.match(await run('deleteall /x -b 1'), /^Deleted 1 znode\. .*\n.*does not allow this/);
+  assert.equal(shell.exitCode, 1);
+});
+
+test('create -p makes persistent parents, and accepts an existing znode only without data', async (t) => {
+  const { run, shell } = await friendlyScript(t);
+  assert.equal(await run('create -p /a/b/c x', 'create -p /a/b'), 'Created /a/b/c\n');
+  assert.equal(shell.exitCode, 0);
+  assert.match(await run('create -p /a/b/c y'), /exists already/);
+  assert.match(await run('create -p -e /a/b/c'), /exists already/);
+  assert.equal(await run('create -p -s /q/n-', 'get /a/b/c'), 'Created /q/n-0000000000\nx\n');
+});
+
+test('after cd, paths, defaults, the prompt and Tab begin at that znode', async (t) => {
+  const { run, shell, client } = await friendlyScript(t, { '/a': '', '/a/db': 'x', '/b': 'y' });
+  assert.equal(await run('cd a/', 'ls', 'get db', 'get ../b', 'find'), '[db]\nx\ny\n/a\n/a/db\n');
+  assert.equal(shell.prompt, 'orders zoo:2181 /a> ');
+  const { commands, workingPath } = shell.dialect;
+  assert.deepEqual((await completeLine('get ', client, commands, workingPath))[0], ['db']);
+  assert.deepEqual((await completeLine('get ../b', client, commands, workingPath))[0], []);
+  assert.deepEqual((await completeLine('ls ../z', client, commands, workingPath))[0], [
+    '../zookeeper',
+  ]);
+  assert.match(await run('cd nope'), /^\/a\/nope does not exist/);
+  assert.equal(await run('deleteall ""'), 'Path length must be > 0\n');
+  assert.equal(await run('set db ../b', 'get db', 'cd', 'ls'), '../b\n[a, b, zookeeper]\n');
+});
+
+test('ls -l has a row for each child', async (t) => {
+  const { run } = await friendlyScript(t, { '/a': '', '/a/db': 'xyz', '/a/db/url': '' });
+  await run('set /a/db four', 'create -e /a/member');
+  const rows = (await run('ls -l /a')).replace(/\d{4}-\S+Z/g, 'time').replace(/0x\w+/, 'id');
+  assert.equal(
+    rows.replace(/ +/g, ' '),
+    'NAME CHILDREN BYTES VERSION MODIFIED OWNER\ndb 1 4 1 time -\nmember 0 0 0 time id\n',
+  );
+  assert.match(await run('ls -lR /a'), /^\/a\/db\/url /m);
+});
+
+test('Tab says how many names it leaves out', async (t) => {
+  const names = Array.from({ length: 300 }, (_, at) => [`/n${100 + at}`, '']);
+  const { shell, client } = await friendlyScript(t, Object.fromEntries(names));
+  const [words] = await completeLine('ls /n', client, shell.dialect.commands);
+  assert.deepEqual([words.length, ...words.slice(-2)], [200, '/n298 and 100 more', '/n399']);
 });

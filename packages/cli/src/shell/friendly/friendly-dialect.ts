@@ -1,34 +1,41 @@
 import { type ConnectionState, isFinal, type WatchEventType } from '@meerkat/client';
+import { shellWord } from '@meerkat/protocol';
 import {
   CliError,
   type Dialect,
+  hasUnpairedQuote,
   type ShellCommand,
-  shellCommands,
   UsageError,
 } from '@meerkat/shell';
+import { commandName } from '../../base/invocation.ts';
 import { printable } from '../../terminal/printable.ts';
 import { badge } from './base/badge.ts';
 import { printableText } from './base/data-text.ts';
 import type { FriendlyCommand, Surroundings } from './base/friendly-command.ts';
 import { plainError } from './base/plain-error.ts';
 import { unknownCommandText } from './base/unknown-command.ts';
-import { additionalCommands } from './command-table.ts';
-import { formattedGetCommand } from './commands/get.ts';
+import { resolvePath, type WorkingPath } from './base/working-path.ts';
+import { additionalCommands, friendlyCommands, operandsOf } from './command-table.ts';
 import { helpCommand } from './commands/help.ts';
 
 /** The dialect for people: more commands, plain words, colours, and no raw control characters. */
-export function friendlyDialect(surroundings: Surroundings): Dialect {
+export function friendlyDialect(
+  surroundings: Surroundings,
+  table: readonly FriendlyCommand[] = friendlyCommands,
+): Dialect {
   const { cluster, display } = surroundings;
   const { style } = display;
-  const own = [formattedGetCommand, ...additionalCommands].map((one) => bind(one, surroundings));
-  const commands = new Map(
-    [...shellCommands.values(), ...own].map((one) => [one.name, requireSession(one)]),
-  );
+  const workingPath: WorkingPath = { current: '/' };
+  const commands = new Map(table.map((one) => [one.name, bind(one, surroundings, workingPath)]));
   commands.set('help', helpCommand(commands, additionalCommands));
   return {
     commands,
     quitsOnInterrupt: false,
     ignoresMissingSession: false,
+    get workingPath() {
+      return workingPath.current;
+    },
+    check,
     prompt(host, client) {
       const { name, color } = cluster.labelOf(host, client);
       const place =
@@ -36,7 +43,8 @@ export function friendlyDialect(surroundings: Surroundings): Dialect {
           ? badge(shorten(host), color, style)
           : `${badge(name, color, style)} ${printable(shorten(host))}`;
       const note = stateNotes[client?.state.status ?? 'closed'];
-      return `${place}${note && style('yellow', ` (${note})`)}> `;
+      const path = workingPath.current === '/' ? '' : ` ${printable(workingPath.current)}`;
+      return `${place}${path}${note && style('yellow', ` (${note})`)}> `;
     },
     output: printableText,
     unknownCommand: (name) => unknownCommandText(name, commands),
@@ -50,24 +58,45 @@ export function friendlyDialect(surroundings: Surroundings): Dialect {
   };
 }
 
-function bind(command: FriendlyCommand, { write, ...surroundings }: Surroundings): ShellCommand {
-  const show = (lines: readonly string[]): void => write(lines.map((line) => `${line}\n`).join(''));
-  return {
-    ...command,
-    run(parsed, context) {
-      const extra = command.operands && parsed.args[command.operands.length + 1];
-      if (extra !== undefined) throw new UsageError(`"${extra}" is one argument too many`);
-      return command.run(parsed, { ...context, ...surroundings, show });
-    },
-  };
+function check([name, first]: readonly string[], line: string | undefined): void {
+  if (line !== undefined && hasUnpairedQuote(line)) {
+    throw new CliError(
+      'A quote is not closed. Close it, or put the word in the other kind of quotes.',
+    );
+  }
+  if (name === 'history' && first !== undefined) {
+    throw new CliError(
+      `history lists the typed commands. For the changes of a znode, run: ${commandName} history ${shellWord(first)}`,
+    );
+  }
 }
 
-function requireSession(command: ShellCommand): ShellCommand {
+/** Gives a command its context and whole paths. Refuses the arguments that zkCli would drop. */
+function bind(
+  command: FriendlyCommand,
+  { write, ...surroundings }: Surroundings,
+  workingPath: WorkingPath,
+): ShellCommand {
+  const show = (lines: readonly string[]): void => write(lines.map((line) => `${line}\n`).join(''));
+  const operands = operandsOf(command);
   return {
     ...command,
-    run(parsed, context) {
+    operands,
+    // zkCli takes any second argument of a read for the old form of -w.
+    adjust: (words, parsed, context) =>
+      parsed.args.at(-1) === 'true' ? (command.adjust?.(words, parsed, context) ?? words) : words,
+    run({ args, options }, context) {
       if (isFinal(context.client.state)) throw new CliError(`The session has ended. ${reconnect}`);
-      return command.run(parsed, context);
+      const extra = args[operands.length + 1];
+      if (extra !== undefined) {
+        const hint = operands.includes('text') ? '. Put text with spaces in quotes' : '';
+        throw new UsageError(`"${extra}" is one argument too many${hint}`);
+      }
+      const resolved = args.map((word, at) =>
+        operands[at - 1] === 'path' ? resolvePath(workingPath.current, word) : word,
+      );
+      const friendlyContext = { ...context, ...surroundings, workingPath, show };
+      return command.run({ args: resolved, options }, friendlyContext);
     },
   };
 }

@@ -1,16 +1,21 @@
 import type { CommandContext, ParsedCommandLine, ShellCommand } from '@meerkat/shell';
 import type { Display } from '../../../terminal/table.ts';
 import type { Cluster } from './cluster.ts';
+import type { WorkingPath } from './working-path.ts';
 
-/** A command of the friendly dialect. It accepts no more arguments than it has `operands`. */
+/**
+ * A command of the friendly dialect. It accepts no more arguments than it has `operands`, and gets
+ * its paths resolved.
+ */
 export interface FriendlyCommand extends Omit<ShellCommand, 'run'> {
-  /** Its line in the help. */
-  readonly summary: string;
-  readonly run: (parsed: ParsedCommandLine, context: FriendlyContext) => Promise<void>;
+  readonly run: (parsed: ParsedCommandLine, context: FriendlyContext) => Promise<void> | void;
+  /** Its line in the help, if zkCli lacks the command. */
+  readonly summary?: string;
 }
 
 /** The context of a friendly command. Its `out`, `write` and `err` escape control characters. */
 export interface FriendlyContext extends CommandContext, Omit<Surroundings, 'write'> {
+  readonly workingPath: WorkingPath;
   /** Writes lines with colours to stdout. All text in them must have passed `printable`. */
   readonly show: (lines: readonly string[]) => void;
 }

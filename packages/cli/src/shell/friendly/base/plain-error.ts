@@ -24,7 +24,7 @@ export function plainError(error: unknown, command?: ShellCommand): string {
 const explanations: Readonly<Record<number, (path: string, command?: string) => string>> = {
   [ErrorCode.noNode]: (path, command) =>
     command === 'create'
-      ? `The parent ${parentOf(path)} does not exist. Create it first.`
+      ? `The parent ${parentOf(path)} does not exist. Create it too with: create -p`
       : `${path} does not exist. See its siblings with: ls ${parentOf(path)}`,
   [ErrorCode.nodeExists]: (path) => `${path} exists already. Change it with set or edit.`,
   [ErrorCode.notEmpty]: (path) => `${path} has children. Delete them too with: deleteall ${path}`,
@@ -34,7 +34,7 @@ const explanations: Readonly<Record<number, (path: string, command?: string) => 
   [ErrorCode.noChildrenForEphemerals]: (path) =>
     `${parentOf(path)} is ephemeral, so it cannot have children.`,
   [ErrorCode.invalidAcl]: (path) =>
-    `The ACL for ${path} is not valid. Write it like world:anyone:r, or auth::cdrwa after addauth.`,
+    `The ACL for ${path} is not valid. Write it like world:anyone:r, or auth::cdrwa after addauth. Put data with spaces in quotes.`,
   [ErrorCode.quotaExceeded]: (path) =>
     `${path} would exceed a quota, or the tree is full. See the quotas with: tree /zookeeper/quota`,
   [ErrorCode.notReadOnly]: () =>

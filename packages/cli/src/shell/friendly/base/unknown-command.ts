@@ -29,7 +29,7 @@ const synonyms = new Map([
   ['cat', 'get'],
   ['grep', 'find -data'],
   ['ls2', 'ls -s'],
-  ['mkdir', 'create'],
+  ['mkdir', 'create -p'],
   ['rm', 'delete'],
   ['rmr', 'deleteall'],
   ['touch', 'create'],

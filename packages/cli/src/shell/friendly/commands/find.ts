@@ -15,7 +15,8 @@ export const findCommand: FriendlyCommand = {
   },
   argsMin: 0,
   operands: ['path'],
-  async run({ args: [, root = '/'], options }, context) {
+  async run({ args, options }, context) {
+    const [, root = context.workingPath.current] = args;
     const text = options.get('data');
     let isFound = false;
     for await (const { path, name, stat } of walkSubtree(context, root)) {

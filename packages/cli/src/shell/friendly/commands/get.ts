@@ -4,7 +4,6 @@ import type { FriendlyCommand } from '../base/friendly-command.ts';
 
 export const formattedGetCommand: FriendlyCommand = {
   ...getCommand,
-  summary: 'show data as text, JSON or a hex dump',
   async run(parsed, context) {
     const { args, options } = parsed;
     if (options.has('b') || options.has('x')) return getCommand.run(parsed, context);

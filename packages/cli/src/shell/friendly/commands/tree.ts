@@ -13,7 +13,7 @@ export const treeCommand: FriendlyCommand = {
   argsMin: 0,
   operands: ['path'],
   async run(parsed, context) {
-    const [, root = '/'] = parsed.args;
+    const [, root = context.workingPath.current] = parsed.args;
     const depthMax = intOption(parsed, 'L', Number.POSITIVE_INFINITY);
     const { style } = context.display;
     const margins: string[] = [];
