@@ -55,9 +55,9 @@ data:
     server.1=meerkat-0.meerkat-peers:2888:3888
     server.2=meerkat-1.meerkat-peers:2888:3888
     server.3=meerkat-2.meerkat-peers:2888:3888
-  # The id of a member is the number of its pod plus one.
+  # The id of a member is the number of its pod plus the first id of its StatefulSet.
   start.sh: |
-    export ZOO_MY_ID=$((${HOSTNAME##*-} + 1))
+    export ZOO_MY_ID=$((${HOSTNAME##*-} + ${1:-1}))
     exec /docker-entrypoint.sh zkServer.sh start-foreground
   # Waits up to a minute until the other members are a quorum without this one.
   before-stop.sh: |
@@ -68,7 +68,7 @@ data:
 
 ---
 # Source: meerkat/templates/services.yaml
-# The service for clients: all members that are ready.
+# The service for clients: all voters that are ready.
 apiVersion: v1
 kind: Service
 metadata:

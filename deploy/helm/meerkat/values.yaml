@@ -1,5 +1,15 @@
-# Number of members: 3 tolerate one failure, 5 tolerate two. 1 is a standalone server.
+# Number of voters: 3 tolerate one failure, 5 tolerate two. 1 is a standalone server.
 replicaCount: 3
+
+# Members that serve clients and do not vote. Their clients notice no restart of the voters.
+observers:
+  count: 0
+  # Default: those of the voters.
+  resources: {}
+
+# An upgrade is refused while a voter is not ready, because the rollout would stop a second one.
+# Set this for the one upgrade that repairs the voter.
+upgradeWhileDown: false
 
 image:
   repository: meerkat

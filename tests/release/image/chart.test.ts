@@ -78,6 +78,22 @@ condaTest('members admit new pods by name, unless the values have other rules', 
   assert.equal(await namesWith('hostnameVerification=false'), null);
 });
 
+condaTest('observers have pods of their own, without a hook or an archiver', [], async () => {
+  const values = `${allValues} --set observers.count=2,observers.resources.limits.memory=7Gi`;
+  const text = await output(`helm template zk ${chart} ${values}`);
+  assert.match(
+    text,
+    /server\.102=zk-meerkat-observers-1\.zk-meerkat-observers:2888:3888:observer$/m,
+  );
+  const [voters = '', observers = ''] = text
+    .split('---')
+    .filter((part) => /kind: StatefulSet/.test(part));
+  assert.match(observers, /replicas: 2\n.*start\.sh, "101"\].*memory: 7Gi/s);
+  assert.doesNotMatch(observers, /preStop|name: archiver|io\/name: meerkat,/);
+  assert.match(voters, /replicas: 5\n.*preStop.*name: archiver/s);
+  assert.doesNotMatch(voters, /7Gi|observer/);
+});
+
 condaTest('a single replica is a standalone server that stops at once', [], async () => {
   const text = await output(`helm template ${chart} --set replicaCount=1`);
   assert.doesNotMatch(text, /server\.1|preStop/);
@@ -86,6 +102,7 @@ condaTest('a single replica is a standalone server that stops at once', [], asyn
 condaTest('the chart refuses values that cannot work', [], async () => {
   for (const [value, message] of Object.entries({
     'replicaCount=2': /replicaCount/,
+    'replicaCount=1,observers.count=1': /Cannot add observers/,
     'replicas=5': /'replicas' not allowed/,
     'config.dataLogDir=/datalog': /Cannot set config.dataLogDir/,
     'config.clientPort=null': /Cannot serve clients/,
@@ -114,18 +131,43 @@ condaTest('Kubernetes accepts the chart', ['network-namespaces'], async (t) => {
       kubectl label namespace strict pod-security.kubernetes.io/warn=restricted`);
     const create = 'kubectl create -n strict --validate=strict --warnings-as-errors -f -';
     t.diagnostic(await succeed(`${create} <deploy/kubernetes/meerkat.yaml`));
-    await succeed(`helm template ${'a'.repeat(53)} ${chart} ${allValues} | ${create}`);
+    await succeed(
+      `helm template ${'a'.repeat(53)} ${chart} ${allValues} --set observers.count=2 | ${create}`,
+    );
     const root = '--set podSecurityContext.runAsUser=0';
     const { code, stderr } = await run(`helm template ${chart} ${root} | ${create}`);
     assert.equal(code, 1);
     assert.match(stderr, /would violate PodSecurity/);
   });
 
+  const setReady = (count: number) =>
+    succeed(`kubectl patch statefulset meerkat --subresource status --type merge \\
+      -p '{"status": {"replicas": ${count}, "readyReplicas": ${count}}}'`);
+
+  await t.test(
+    'an upgrade is refused while a voter is down, unless a value allows it',
+    async () => {
+      assert.match(await succeed(`helm install meerkat ${chart}`), /meerkat-peers\.default:2181/);
+      const upgrade = `helm upgrade meerkat ${chart} --set observers.count=1`;
+      assert.match((await run(upgrade)).stderr, /Cannot upgrade: 0 of 3 voters are ready/);
+      await setReady(2);
+      assert.match((await run(upgrade)).stderr, /Cannot upgrade: 2 of 3 voters are ready/);
+      assert.match(
+        await succeed(`${upgrade},upgradeWhileDown=true`),
+        /meerkat-observers\.default:/,
+      );
+      await setReady(3);
+      await succeed(upgrade);
+    },
+  );
+
   await t.test('an upgrade adds only one member at a time', async () => {
-    assert.match(await succeed(`helm install meerkat ${chart}`), /meerkat-peers\.default:2181/);
     const upgrade = `helm upgrade meerkat ${chart} --set replicaCount`;
     assert.match((await run(`${upgrade}=5`)).stderr, /Cannot change replicaCount from 3 to 5/);
-    await succeed(`${upgrade}=4 && ${upgrade}=5`);
+    for (const count of [4, 5]) {
+      await succeed(`${upgrade}=${count}`);
+      await setReady(count);
+    }
   });
 
   await t.test('the next change waits until all pods have the last one', async () => {

@@ -11,7 +11,9 @@ import { renderPod, startPod, untilReady } from './support/pod.ts';
 /* Runs the pods of the chart with TLS on every port and with archivers. */
 
 const values = '--values tests/release/image/testdata/secure-values.yaml';
-const names = [0, 1, 2, 3].map((number) => `meerkat-${number}.meerkat-peers`);
+const voterNames = [0, 1, 2, 3].map((number) => `meerkat-${number}.meerkat-peers`);
+const observerName = 'meerkat-observers-0.meerkat-observers';
+const names = [...voterNames, observerName];
 /** Prints the log for the message of a failure. */
 const archives = "cat /tmp/archiver.log && grep -Eq 'archiving|standby' /tmp/archiver.log";
 const key = 'MEERKAT_KEY_FILE=/secrets/backup.key';
@@ -22,9 +24,10 @@ condaTest(
   async (t) => {
     const shared = { secrets: await createSecret(), backup: createVolume() };
     const hosts = await createNetwork(t, names);
-    const pods = await Promise.all(hosts.map((host) => Container.create(t, host)));
-    const [first, second, third, fourth] = pods;
-    assert.ok(first && second && third && fourth);
+    const containers = await Promise.all(hosts.map((host) => Container.create(t, host)));
+    const [first, second, third, fourth, observer] = containers;
+    assert.ok(first && second && third && fourth && observer);
+    const pods = [first, second, third, fourth];
     const three = [first, second, third];
     const replaced = { ...shared, data: createVolume() };
     let spec = await renderPod(values);
@@ -69,6 +72,22 @@ condaTest(
       }
       for (const pod of pods) await pod.until(archives);
       await writeAndFindInStore('/grown');
+    });
+
+    await t.test('an observer joins, and serves the tree', async () => {
+      const options = `${values} --set replicaCount=4,observers.count=1`;
+      const observerSpec = await renderPod(options, true);
+      await startPod(observer, observerSpec, shared);
+      spec = await renderPod(options);
+      for (const pod of pods.toReversed()) {
+        await stop(pod);
+        await startPod(pod, spec, pod === first ? replaced : shared);
+        await untilReady(pod, spec);
+      }
+      await untilReady(observer, observerSpec);
+      const client = `-server ${observerName}:2281 -client-configuration /secrets/client.properties`;
+      assert.equal(await observer.output(`meerkat shell --bare ${client} get /grown`), 'stored');
+      assert.equal(await observer.output('cat /data/myid'), '101\n');
     });
   },
   { timeoutMs: 900_000 },

@@ -105,6 +105,42 @@ peerTest(
 );
 
 peerTest(
+  'the clients of observers notice nothing while all voters restart twice, with the default hold',
+  ['java', 'javac', 'curator', 'openssl'],
+  async (t) => {
+    const { ensemble } = await startEnsemble(t, {
+      observers: ['meerkat', 'meerkat'],
+      config: () => ({ sslQuorum: 'true', electionHoldMs: 2000 }),
+    });
+    const voters = ensemble.members.slice(0, 3);
+    const observers = ensemble.members.slice(3);
+    const tier = observers.map(({ connectString }) => connectString).join(',');
+    const args = [...(await javaArguments('CuratorPartner', 'curator')), tier];
+    await Partner.with('java', args, async (curator) => {
+      await curator.ask('latch', '/latch', 'first');
+      assert.equal(await curator.ask('leads', '/latch', 60_000), 'true');
+      const writers = await startWriters(t, { members: observers });
+      // First the leader last, as the manual advises; then always the leader, if it is still due.
+      for (const stopsLeader of [false, true]) {
+        for (let due = voters; due.length > 0; ) {
+          const leader = await ensemble.leader();
+          const voter = due.find((one) => (one === leader) === stopsLeader) ?? due[0];
+          assert.ok(voter !== undefined);
+          due = due.filter((one) => one !== voter);
+          await voter.stop();
+          await voter.restart();
+          await ensemble.untilServing();
+          for (const writer of writers) await writer.assertUndisturbed();
+        }
+      }
+      assert.equal(await curator.ask('leads', '/latch', 0), 'true');
+      assert.equal(await curator.ask('states'), 'CONNECTED');
+    });
+  },
+  long,
+);
+
+peerTest(
   'a Java follower accepts the logged moves of clients that reconnect under writes',
   ['java', 'zookeeper.jar'],
   async (t) => {

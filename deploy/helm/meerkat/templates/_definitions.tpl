@@ -8,6 +8,34 @@
 { app.kubernetes.io/name: meerkat, app.kubernetes.io/instance: {{ quote .Release.Name }} }
 {{- end -}}
 
+{{/* Empty without observers. */}}
+{{- define "meerkat.observersName" -}}
+{{- if (.Values.observers).count }}{{ include "meerkat.name" . | trunc 42 | trimSuffix "-" }}-observers{{ end -}}
+{{- end -}}
+
+{{/* These differ from the voters' labels, so that no selector of the voters matches an observer. */}}
+{{- define "meerkat.observerLabels" -}}
+{ app.kubernetes.io/name: meerkat-observer, app.kubernetes.io/instance: {{ quote .Release.Name }} }
+{{- end -}}
+
+{{/* The voters and the observers, if there are any: a StatefulSet each. Read it with fromYamlArray. */}}
+{{- define "meerkat.tiers" -}}
+- name: {{ include "meerkat.name" . | quote }}
+  service: {{ include "meerkat.name" . }}-peers
+  labels: {{ include "meerkat.labels" . | quote }}
+  count: {{ .Values.replicaCount }}
+  firstId: 1
+  votes: true
+{{- with include "meerkat.observersName" . }}
+- name: {{ . }}
+  service: {{ . }}
+  labels: {{ include "meerkat.observerLabels" $ | quote }}
+  count: {{ $.Values.observers.count }}
+  firstId: 101
+  votes: false
+{{- end }}
+{{- end -}}
+
 {{/* Empty for the default account. After helm upgrade --reuse-values, a section can be missing. */}}
 {{- define "meerkat.serviceAccountName" -}}
 {{- with .Values.serviceAccount -}}
@@ -81,10 +109,12 @@ quorumListenOnAllIPs=true
 {{- $hasNameRules := regexMatch `(?i)ssl\.quorum\.(allowedNames|clientAuth":"?none|\w*hostnameVerification":"?false)` $config }}
 {{- if and (contains "ssl.quorum.keyStore" $config) (not $hasNameRules) }}
 # Admits a new member before the others have restarted with its line.
-ssl.quorum.allowedNames=*.{{ $name }}-peers
+ssl.quorum.allowedNames=*.{{ $name }}-peers{{ with include "meerkat.observersName" . }},*.{{ . }}{{ end }}
 {{- end }}
-{{- range until (int .Values.replicaCount) }}
-server.{{ add1 . }}={{ $name }}-{{ . }}.{{ $name }}-peers:2888:3888
+{{- range $tier := include "meerkat.tiers" . | fromYamlArray }}
+{{- range until (int $tier.count) }}
+server.{{ add $tier.firstId . }}={{ $tier.name }}-{{ . }}.{{ $tier.service }}:2888:3888{{ if not $tier.votes }}:observer{{ end }}
+{{- end }}
 {{- end }}
 {{- end }}
 {{- end -}}

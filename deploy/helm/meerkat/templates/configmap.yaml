@@ -9,9 +9,9 @@ metadata:
 data:
   zoo.cfg: |
     {{- include "meerkat.zooCfg" . | nindent 4 }}
-  # The id of a member is the number of its pod plus one.
+  # The id of a member is the number of its pod plus the first id of its StatefulSet.
   start.sh: |
-    export ZOO_MY_ID=$((${HOSTNAME##*-} + 1))
+    export ZOO_MY_ID=$((${HOSTNAME##*-} + ${1:-1}))
     exec /docker-entrypoint.sh zkServer.sh start-foreground
   # Waits up to a minute until the other members are a quorum without this one.
   before-stop.sh: |

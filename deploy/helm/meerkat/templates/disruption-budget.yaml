@@ -1,9 +1,12 @@
+{{- range include "meerkat.tiers" . | fromYamlArray }}
+---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ include "meerkat.name" . }}
-  labels: {{ include "meerkat.labels" . }}
+  name: {{ .name }}
+  labels: {{ .labels }}
 spec:
   maxUnavailable: 1
   selector:
-    matchLabels: {{ include "meerkat.labels" . }}
+    matchLabels: {{ .labels }}
+{{- end }}

@@ -1,23 +1,29 @@
-{{- if .Values.networkPolicy.enabled -}}
+{{- if .Values.networkPolicy.enabled }}
+{{- $tiers := include "meerkat.tiers" . | fromYamlArray }}
+{{- range $tiers }}
+---
 # Members may use all ports, clients only the client ports and the admin server.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
-  name: {{ include "meerkat.name" . }}
-  labels: {{ include "meerkat.labels" . }}
+  name: {{ .name }}
+  labels: {{ .labels }}
 spec:
   podSelector:
-    matchLabels: {{ include "meerkat.labels" . }}
+    matchLabels: {{ .labels }}
   ingress:
     - from:
+        {{- range $tiers }}
         - podSelector:
-            matchLabels: {{ include "meerkat.labels" . }}
+            matchLabels: {{ .labels }}
+        {{- end }}
     - ports:
-        {{- range include "meerkat.clientPorts" . | fromYaml }}
+        {{- range include "meerkat.clientPorts" $ | fromYaml }}
         - port: {{ . }}
         {{- end }}
         - port: 8080
-      {{- with .Values.networkPolicy.clients }}
+      {{- with $.Values.networkPolicy.clients }}
       from: {{- toYaml . | nindent 8 }}
       {{- end }}
+{{- end }}
 {{- end }}

@@ -1,21 +1,24 @@
-{{- $scheme := include "meerkat.adminScheme" . | upper -}}
+{{- $scheme := include "meerkat.adminScheme" . | upper }}
+{{- range $tier := include "meerkat.tiers" . | fromYamlArray }}
+{{- with $ }}
+---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ include "meerkat.name" . }}
-  labels: {{ include "meerkat.labels" . }}
+  name: {{ $tier.name }}
+  labels: {{ $tier.labels }}
   # The number of members in zoo.cfg, which kubectl scale does not change.
   annotations: { meerkat/members: {{ quote .Values.replicaCount }} }
 spec:
-  serviceName: {{ include "meerkat.name" . }}-peers
-  replicas: {{ .Values.replicaCount }}
+  serviceName: {{ $tier.service }}
+  replicas: {{ int $tier.count }}
   # Start all pods at once: a single member never becomes ready.
   podManagementPolicy: Parallel
   selector:
-    matchLabels: {{ include "meerkat.labels" . }}
+    matchLabels: {{ $tier.labels }}
   template:
     metadata:
-      labels: {{ include "meerkat.labels" . }}
+      labels: {{ $tier.labels }}
       annotations:
         checksum/config: {{ include "meerkat.zooCfg" . | sha256sum }}
         meerkat/members: {{ quote .Values.replicaCount }}
@@ -47,11 +50,11 @@ spec:
               podAffinityTerm:
                 topologyKey: kubernetes.io/hostname
                 labelSelector:
-                  matchLabels: {{ include "meerkat.labels" . }}
+                  matchLabels: {{ $tier.labels }}
       {{- end }}
       containers:
         - name: meerkat
-          command: [tini, --, bash, /conf/start.sh]
+          command: [tini, --, bash, /conf/start.sh{{ if not $tier.votes }}, {{ quote $tier.firstId }}{{ end }}]
           {{- include "meerkat.container" . | nindent 10 }}
           {{- with .Values.extraEnv }}
           env: {{- toYaml . | nindent 12 }}
@@ -78,13 +81,13 @@ spec:
             httpGet: { path: /health/ready, port: admin, scheme: {{ $scheme }} }
             periodSeconds: 5
             timeoutSeconds: 5
-          {{- if gt (int .Values.replicaCount) 1 }}
+          {{- if and $tier.votes (gt (int .Values.replicaCount) 1) }}
           lifecycle:
             preStop:
               exec: { command: [bash, /conf/before-stop.sh] }
           {{- end }}
-          resources: {{- toYaml .Values.resources | nindent 12 }}
-        {{- if (.Values.backup).store }}
+          resources: {{- and (not $tier.votes) .Values.observers.resources | default .Values.resources | toYaml | nindent 12 }}
+        {{- if and $tier.votes (.Values.backup).store }}
         - name: archiver
           # With -g, signals also reach the commands of the script.
           command: [tini, -g, --, bash, /conf/archiver.sh]
@@ -122,3 +125,5 @@ spec:
         resources:
           requests:
             storage: {{ .Values.persistence.size }}
+{{- end }}
+{{- end }}

@@ -9,6 +9,10 @@
 {{- fail "Cannot serve clients: set config.clientPort or config.secureClientPort." }}
 {{- end }}
 
+{{- if and (.Values.observers).count (eq (int .Values.replicaCount) 1) }}
+{{- fail "Cannot add observers to a standalone server. Set replicaCount to 3 or more, or observers.count to 0." }}
+{{- end }}
+
 {{- with .Values.backup }}
 {{- if and .store (not .clientConfiguration) (not (include "meerkat.plainPort" $)) }}
 {{- fail "Cannot run the archiver: its member has only a port with TLS. Set backup.clientConfiguration to a file with the TLS properties of a client, such as /secrets/client.properties." }}
@@ -28,5 +32,11 @@
 {{- if gt (max (sub $after $before) (sub $before $after)) 1 }}
 {{- fail (printf "Cannot change replicaCount from %d to %d: old and new members could form separate quorums and lose writes. Change it by one, and wait for the rollout." (int $before) $after) }}
 {{- end }}
+{{- end }}
+
+{{- /* With the policy Parallel, a rollout stops a ready pod although another one is down. */}}
+{{- $ready := dig "status" "readyReplicas" 0 . }}
+{{- if and (gt (int .spec.replicas) 1) (lt (int $ready) (int .spec.replicas)) (not $.Values.upgradeWhileDown) }}
+{{- fail (printf "Cannot upgrade: %d of %d voters are ready, and the rollout would stop another one, which can end the quorum. Repair the voter or wait for the last rollout: kubectl -n %s get pods. If this upgrade is the repair, add --set upgradeWhileDown=true." (int $ready) (int .spec.replicas) $.Release.Namespace) }}
 {{- end }}
 {{- end }}

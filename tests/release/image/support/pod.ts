@@ -23,33 +23,34 @@ interface ServerSpec extends ContainerSpec {
 }
 
 interface StatefulSet {
-  readonly spec: { template: { spec: { containers: [ServerSpec, ContainerSpec] } } };
+  readonly spec: { template: { spec: { containers: [ServerSpec, ContainerSpec?] } } };
 }
 
-/** A pod of the chart, with an archiver. */
+/** A pod of the chart. */
 export interface PodSpec {
   /** The content of the ConfigMap. */
   readonly files: Readonly<Record<string, string>>;
   readonly server: ServerSpec;
-  readonly archiver: ContainerSpec;
+  readonly archiver: ContainerSpec | undefined;
 }
 
-/** Renders the chart as the release `meerkat`. */
-export async function renderPod(helmOptions: string): Promise<PodSpec> {
-  const render = async <T>(template: string): Promise<T> => {
+/** Renders the chart as the release `meerkat`. Returns the pod of a voter or of an observer. */
+export async function renderPod(helmOptions: string, isObserver = false): Promise<PodSpec> {
+  const render = async <T>(template: string, index = 0): Promise<T> => {
     // kubectl only converts the YAML.
     const line = `helm template meerkat deploy/helm/meerkat ${helmOptions} -s templates/${template} |
       kubectl patch --local -f - --type merge -p {} -o json`;
-    return JSON.parse((await runProgramOk('sh', ['-c', line], withCondaTools)).stdout) as T;
+    const { stdout } = await runProgramOk('sh', ['-c', line], withCondaTools);
+    return JSON.parse(stdout.split(/^(?=\{)/m)[index] ?? '') as T;
   };
-  const { spec } = await render<StatefulSet>('statefulset.yaml');
+  const { spec } = await render<StatefulSet>('statefulset.yaml', isObserver ? 1 : 0);
   const { data } = await render<{ data: PodSpec['files'] }>('configmap.yaml');
   const [server, archiver] = spec.template.spec.containers;
   return { files: data, server, archiver };
 }
 
 /**
- * Starts both containers of a pod, in the same namespaces. The archiver writes to
+ * Starts the containers of a pod, in the same namespaces. The archiver writes to
  * /tmp/archiver.log.
  *
  * @param folders the folders of this machine for some volumes, by name
@@ -60,12 +61,13 @@ export async function startPod(
   folders: Readonly<Record<string, string>>,
 ): Promise<void> {
   for (const [name, text] of Object.entries(files)) writeFileSync(`${pod.root}/conf/${name}`, text);
-  assert.deepEqual(archiver.volumeMounts, server.volumeMounts);
   const volumes = server.volumeMounts.map(({ name, mountPath }) => {
     mkdirSync(pod.root + mountPath, { recursive: true });
     return name in folders ? `${folders[name]}:${mountPath}` : mountPath;
   });
   pod.start({ command: server.command, isReadOnly: true, volumes });
+  if (archiver === undefined) return;
+  assert.deepEqual(archiver.volumeMounts, server.volumeMounts);
   const { env = [], command, args = [] } = archiver;
   const words = [...env.map(({ name, value }) => `${name}=${value}`), ...command, ...args];
   await pod.until(`TINI_SUBREAPER=1 ${words.join(' ')} &>/tmp/archiver.log &`);
@@ -75,7 +77,7 @@ export async function startPod(
  * Waits until the probes succeed. Like the kubelet, it avoids loopback and checks no certificate.
  */
 export async function untilReady(pod: Container, { server }: PodSpec): Promise<void> {
-  const host = '$HOSTNAME.meerkat-peers';
+  const host = '$(grep -o "$HOSTNAME\\..*" /etc/hosts)';
   for (const { httpGet } of [server.startupProbe, server.livenessProbe, server.readinessProbe]) {
     await pod.until(`curl -f --insecure ${httpGet.scheme}://${host}:8080${httpGet.path}`);
   }
