@@ -69,6 +69,17 @@ export function installWhenNeeded(folder = root) {
 export function buildAll() {
   buildPlaygroundWhenNeeded();
   compile();
+  linkClient();
+}
+
+/** Lets programs in the clone import `meerkat/client`, as after an installation. */
+export function linkClient() {
+  const folder = join(root, '.build', 'package');
+  const files = ['index', 'recipes', 'opentelemetry', 'browser'].map((name) => ({
+    path: join(folder, 'client', `${name}.js`),
+    contents: `export * from '@meerkat/client${name === 'index' ? '' : `/${name}`}';\n`,
+  }));
+  replaceFiles(folder, files);
 }
 
 /**

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
-import { connect } from '@meerkat/client';
-import { ConfigCenter } from '@meerkat/client/recipes';
+import { connect } from 'meerkat/client';
+import { ConfigCenter } from 'meerkat/client/recipes';
 import { Events } from '../support/events.ts';
 import { expect, withZooKeeper } from '../support/zookeeper.ts';
 import { MariadbServer } from './mariadb-server.ts';

@@ -1,5 +1,5 @@
 import { createServer, type Server } from 'node:http';
-import type { ConfigCenter, ConfigKey } from '@meerkat/client/recipes';
+import type { ConfigCenter, ConfigKey } from 'meerkat/client/recipes';
 import type { PoolHolder } from './pool-holder.ts';
 import type { PoolSettings } from './settings.ts';
 

@@ -1,4 +1,4 @@
-import type { StandardResult, StandardSchema } from '@meerkat/client/recipes';
+import type { StandardResult, StandardSchema } from 'meerkat/client/recipes';
 
 /** The database settings, stored in the znode as JSON. */
 export interface PoolSettings {

@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { connect } from '@meerkat/client';
-import { Mutex } from '@meerkat/client/recipes';
+import { connect } from 'meerkat/client';
+import { Mutex } from 'meerkat/client/recipes';
 import { expect, withZooKeeper } from '../support/zookeeper.ts';
 
 /* Twenty clerks with a client each sell from a stock of ten items. */

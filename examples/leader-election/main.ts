@@ -1,5 +1,5 @@
-import { connect, NoNodeError, runWithSession, type ZooKeeper } from '@meerkat/client';
-import { LeaderLatch, type Lease } from '@meerkat/client/recipes';
+import { connect, NoNodeError, runWithSession, type ZooKeeper } from 'meerkat/client';
+import { LeaderLatch, type Lease } from 'meerkat/client/recipes';
 import { expect, withZooKeeper } from '../support/zookeeper.ts';
 
 /*

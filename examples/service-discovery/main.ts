@@ -1,8 +1,8 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
-import { connect } from '@meerkat/client';
-import { ServiceProvider, uriOf } from '@meerkat/client/recipes';
+import { connect } from 'meerkat/client';
+import { ServiceProvider, uriOf } from 'meerkat/client/recipes';
 import { expect, withZooKeeper } from '../support/zookeeper.ts';
 
 /* A consumer distributes its calls among three providers. Then one of them is killed. */

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { runWithSession } from '@meerkat/client';
-import { ServiceRegistration } from '@meerkat/client/recipes';
+import { runWithSession } from 'meerkat/client';
+import { ServiceRegistration } from 'meerkat/client/recipes';
 
 /* An HTTP server that registers itself. Arguments: connect string, base path, id. */
 

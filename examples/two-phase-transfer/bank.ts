@@ -1,4 +1,4 @@
-import type { Transaction, TransactionHandlers } from '@meerkat/client/recipes';
+import type { Transaction, TransactionHandlers } from 'meerkat/client/recipes';
 
 /** The payload of a transaction. */
 export interface Transfer {

@@ -1,5 +1,5 @@
-import { connect } from '@meerkat/client';
-import { TransactionCoordinator, TransactionParticipant } from '@meerkat/client/recipes';
+import { connect } from 'meerkat/client';
+import { TransactionCoordinator, TransactionParticipant } from 'meerkat/client/recipes';
 import { expect, withZooKeeper } from '../support/zookeeper.ts';
 import { Bank, type Transfer } from './bank.ts';
 

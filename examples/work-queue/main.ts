@@ -1,5 +1,5 @@
-import { connect, runWithSession, type SessionWork, type ZooKeeper } from '@meerkat/client';
-import { WorkQueue } from '@meerkat/client/recipes';
+import { connect, runWithSession, type SessionWork, type ZooKeeper } from 'meerkat/client';
+import { WorkQueue } from 'meerkat/client/recipes';
 import { expect, withZooKeeper } from '../support/zookeeper.ts';
 
 /* Three workers process twenty images. One of them crashes during its first image. */

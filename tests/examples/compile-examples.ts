@@ -128,7 +128,9 @@ function moduleOf(code: string): string {
     Object.keys(library)
       .filter((name) => names.has(name) && !imported.has(name))
       .join(', ');
-  return `${own.replaceAll("'@meerkat/client'", "'./client-of-examples.ts'")}
+  // The manual has the name of an installation, which has no types in the clone.
+  const inClone = own.replaceAll("'meerkat/client", "'@meerkat/client");
+  return `${inClone.replaceAll("'@meerkat/client'", "'./client-of-examples.ts'")}
 import { ${missing(client)} } from './client-of-examples.ts';
 import { ${missing(recipes)} } from '@meerkat/client/recipes';
 import { ${missing(opentelemetry)} } from '@meerkat/client/opentelemetry';

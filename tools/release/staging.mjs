@@ -16,6 +16,7 @@ import { buildPlaygroundWhenNeeded, commandModules, root } from '../set-up.mjs';
  * @property {string} [type]
  * @property {object} [repository]
  * @property {object} [engines]
+ * @property {string[]} [files]
  * @property {object} [exports]
  * @property {object} [imports]
  * @property {object} [typesVersions]

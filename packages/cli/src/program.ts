@@ -4,6 +4,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { acceptLossCommand } from './accept-loss/accept-loss-command.ts';
 import { backupCommand } from './backup/backup-command.ts';
 import { commandName } from './base/invocation.ts';
+import { manualFolder } from './base/manual-folder.ts';
 import { packageVersion } from './base/package-version.ts';
 import { benchCommand } from './bench/bench-command.ts';
 import { completionCommand } from './completion/completion-command.ts';
@@ -20,7 +21,7 @@ import { testServerCommand } from './test-server/test-server-command.ts';
 
 const examples = `
 Examples:
-  meerkat server conf/standalone.cfg       run a server with a zoo.cfg
+  meerkat server zoo.cfg                   run a server with a zoo.cfg
   meerkat ensemble                         run three servers on this machine
   meerkat init --user orders               create a secure ensemble with certificates
   meerkat shell                            open a shell on localhost:2181
@@ -40,7 +41,7 @@ error, 2 invalid arguments or configuration, 3 unusable data directory, 4 the ad
 not start, 14 the election port cannot be opened.
 
 Examples:
-  meerkat server conf/standalone.cfg
+  meerkat server zoo.cfg
   meerkat server 2181 ./data
 `;
 
@@ -54,7 +55,7 @@ export async function runProgram(argv: readonly string[]): Promise<void> {
     .version(packageVersion(), '-V, --version', 'print the version')
     .helpOption('-h, --help', 'print this help, or the help of a command')
     .configureHelp({ subcommandTerm: (command) => command.name() })
-    .addHelpText('after', examples)
+    .addHelpText('after', () => `${examples}\n${manualHelp()}`)
     .showHelpAfterError('See: meerkat --help')
     .enablePositionalOptions()
     .addCommand(serverCommand())
@@ -68,6 +69,11 @@ export async function runProgram(argv: readonly string[]): Promise<void> {
   program.addCommand(completionCommand(program));
   await refuseShellCommand(program, argv.slice(2));
   await program.parseAsync([...argv]);
+}
+
+function manualHelp(): string {
+  const folder = manualFolder() ?? 'the repository of Meerkat';
+  return `Messages refer to the manual in docs/. It is in ${folder}, beside the alerts in deploy/.\n`;
 }
 
 /** Points from `meerkat get /app` to the shell. */

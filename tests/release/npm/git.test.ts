@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
@@ -54,6 +55,11 @@ async function assertWorks(
   const server = start(
     'server --log-format pretty -D clientPortAddress=127.0.0.1 -D admin.serverPort=0 0 served',
   );
+  const help = await project.run(...variables, ...command, '--help');
+  const folder = /It is in (.*), beside/.exec(help.stdout)?.[1] ?? '';
+  for (const file of ['docs/recovery.md', 'conf/standalone.cfg', 'deploy/monitoring/alerts.yaml']) {
+    assert.ok(existsSync(join(folder, file)), `${file} is in ${folder}`);
+  }
   const hint = await server.printed(/Next: (.*)\n/);
   assert.ok(hint.startsWith(`${command.join(' ')} shell `), hint);
   const { stdout } = await project.run(...variables, 'sh', '-c', `${hint} ls /`);

@@ -46,7 +46,19 @@ async function commonFiles() {
     `usr/lib/systemd/system/${name}`,
     source(`deploy/systemd/${name}`),
   ]);
+  const manual = ['docs', 'deploy/monitoring'].flatMap((folder) =>
+    readdirSync(join(root, folder))
+      .filter((name) => name.includes('.'))
+      .map(
+        (name) =>
+          /** @type {[string, string]} */ ([
+            `${documents}/${folder}/${name}`,
+            source(`${folder}/${name}`),
+          ]),
+      ),
+  );
   return {
+    ...Object.fromEntries(manual),
     'etc/default/meerkat': source('deploy/debian/default'),
     'etc/meerkat/zoo.cfg': source('deploy/debian/zoo.cfg'),
     ...Object.fromEntries(units),

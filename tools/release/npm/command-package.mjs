@@ -41,10 +41,11 @@ export async function stageCommand(dist) {
   };
 }
 
-/** The entry points of an installation from git (tools/prepare.mjs), moved to `dist`. */
+/** The files and entry points of an installation from git (tools/prepare.mjs), moved to `dist`. */
 function entryFields() {
-  const { exports, typesVersions } = manifestOf(root);
+  const { exports, typesVersions, files = [] } = manifestOf(root);
   const fields = {
+    files: files.map((path) => (path === '.build/package' ? 'dist' : path)),
     exports: { ...exports, './dist/*': './dist/*' },
     typesVersions,
   };

@@ -23,6 +23,9 @@ export async function buildPackages(output) {
     writeFileSync(join(folder, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`);
     cpSync(join(root, 'LICENSE'), join(folder, 'LICENSE'));
     cpSync(join(root, 'packages', workspace, 'README.md'), join(folder, 'README.md'));
+    for (const path of manifest.files) {
+      if (path !== 'dist') cpSync(join(root, path), join(folder, path), { recursive: true });
+    }
     folders.push(folder);
   }
   await run('npm', ['pack', '--loglevel=error', '--pack-destination', output, ...folders]);
