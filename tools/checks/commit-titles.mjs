@@ -6,7 +6,7 @@ import { root } from '../set-up.mjs';
  * The rule holds for the commits behind this one. A published title cannot be mended: after a
  * mistake, name the commit that has it.
  */
-const lastUnchecked = 'f3e4a70f6b91f677f7508aae4f2c34247e5abd6a';
+const lastUnchecked = '5a0458d4bfdd4ea945f9cd8de85d71fe1309b418';
 
 const maxCharacters = 72;
 const form = /^([a-z][a-z-]*(, [a-z][a-z-]*)*: \S|Revert "|(fixup|squash|amend)! )/;

@@ -23,13 +23,13 @@ export class UsageError extends CliError {
 }
 
 /** The common fields of the client's errors. */
-export interface CodedError {
+export interface CodedError extends Error {
   readonly code: number;
   readonly path: string | null;
 }
 
 /** Whether a thrown value is an error of the client with a ZooKeeper error code. */
-export function isCodedError(error: unknown): error is Error & CodedError {
+export function isCodedError(error: unknown): error is CodedError {
   return error instanceof Error && 'code' in error && typeof error.code === 'number';
 }
 

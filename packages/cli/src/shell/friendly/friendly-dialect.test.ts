@@ -203,7 +203,7 @@ test('ls -l has a row for each child', async (t) => {
 });
 
 test('Tab says how many names it leaves out', async (t) => {
-  const names = Array.from({ length: 300 }, (_, at) => [`/n${100 + at}`, '']);
+  const names = Array.from({ length: 300 }, (_, at) => [`/n${100 + at}`, ''] as const);
   const { shell, client } = await friendlyScript(t, Object.fromEntries(names));
   const [words] = await completeLine('ls /n', client, shell.dialect.commands);
   assert.deepEqual([words.length, ...words.slice(-2)], [200, '/n298 and 100 more', '/n399']);

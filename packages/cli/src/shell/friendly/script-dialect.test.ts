@@ -1,11 +1,21 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import type { ZnodeStat } from '@meerkat/api';
 import { Shell } from '@meerkat/shell';
 import { Connection } from '../../connection/connection.ts';
 import { friendlyScript } from '../../testing/friendly-script.ts';
 import { nodePlatform } from '../node-platform.ts';
 import { Cluster } from './base/cluster.ts';
 import { type ScriptForm, scriptDialect } from './script-dialect.ts';
+
+interface Result {
+  data: string;
+  encoding: string;
+  stat: ZnodeStat;
+  children: Result[];
+  acl: unknown;
+  code: string;
+}
 
 async function script(t: TestContext, form: ScriptForm) {
   const { client } = await friendlyScript(t, { '/a': '{"b":1}', '/a/x y': '', '/a/b': '' });
@@ -47,7 +57,7 @@ test('--json prints one line for each command, and an error with its code', asyn
   const json = async (line: string) => {
     const { text } = await run(line);
     assert.match(text, /^[^\n]+\n$/, line);
-    return JSON.parse(text);
+    return JSON.parse(text) as Result;
   };
   const { data, encoding, stat } = await json('get /binary');
   assert.deepEqual(
@@ -57,7 +67,7 @@ test('--json prints one line for each command, and an error with its code', asyn
   assert.match(stat.mzxid, /^0x[\da-f]+$/);
   assert.deepEqual(await json('stat /binary'), { stat });
   assert.deepEqual((await json('ls /a')).children, ['b', 'x y']);
-  assert.equal((await json('ls -l /')).children[1].stat.mzxid, stat.mzxid);
+  assert.equal((await json('ls -l /')).children[1]?.stat.mzxid, stat.mzxid);
   assert.equal((await json('set /a 2')).stat.version, 1);
   assert.deepEqual(await json('create -p /c/d'), { path: '/c/d' });
   assert.deepEqual((await json('getAcl /c')).acl, [
@@ -66,5 +76,5 @@ test('--json prints one line for each command, and an error with its code', asyn
   assert.deepEqual(await json('find /c'), { lines: ['/c', '/c/d'] });
   assert.deepEqual(await json('delete /c/d'), { lines: [] });
   const { text, errors, code } = await run('set -v 7 /a 3');
-  assert.deepEqual([text, JSON.parse(errors).code, code], ['', 'BADVERSION', 1]);
+  assert.deepEqual([text, (JSON.parse(errors) as Result).code, code], ['', 'BADVERSION', 1]);
 });

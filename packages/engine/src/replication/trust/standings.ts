@@ -182,7 +182,7 @@ export function filesOf(
   if (files === 'none') return 'lost';
   if (files !== 'empty' && ownEpoch !== 0) {
     if (files === 'unmarked' && isReplaced) return 'lost';
-    if (files === 'unmarked' && isStranger(sid, claim, witnesses)) return 'unproven';
+    if (files === 'unmarked' && mayBeForeign(sid, claim, witnesses)) return 'unproven';
     const isOutside = witnesses.some((each) => hasStrayed(claim, each));
     // An epoch of another branch says nothing about what the voter has of this one.
     const reached = isOutside ? claim.quorumEpoch : ownEpoch;
@@ -346,7 +346,11 @@ function hasLeaderWithQuorum(
  * Whether another voter could win against a final history with data that no witness has seen (6).
  * Such a member itself still votes with its history, which is how a leader proves it foreign (16).
  */
-function isStranger(sid: number, claim: HistoryClaim, witnesses: readonly HistoryClaim[]): boolean {
+function mayBeForeign(
+  sid: number,
+  claim: HistoryClaim,
+  witnesses: readonly HistoryClaim[],
+): boolean {
   if (claim === witnesses[0]) return false;
   const others = witnesses.filter((each) => each !== claim);
   const isAhead = others.every(({ epoch }) => epoch < claim.epoch);
