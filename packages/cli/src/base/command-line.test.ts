@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
+import { userInfo } from 'node:os';
 import { test } from 'node:test';
 import { printable } from '../terminal/printable.ts';
-import { commandLine, completeCommands } from './command-line.ts';
+import { asSameUser, commandLine, completeCommands } from './command-line.ts';
 import { commandName } from './invocation.ts';
 
 test('a printed command has only the options with a value, and no needless quotes', () => {
@@ -40,4 +41,22 @@ test('advice gets the arguments of the running command, and keeps the unknown pl
     `Run \`${commandName} backup join '$& <store>' --store s3://b --key-file 'my key'\` in <store>.`,
   );
   assert.equal(completeCommands(advice, {}), advice.replace('meerkat', commandName));
+});
+
+test('a command for another machine repeats the sudo -u of this one', {
+  skip: !process.getuid,
+}, (t) => {
+  const uid = t.mock.method(process as { getuid(): number }, 'getuid', () => 999);
+  const environment = process.env;
+  t.after(() => {
+    process.env = environment;
+  });
+  process.env = {};
+  assert.equal(asSameUser('meerkat restore'), 'meerkat restore');
+  process.env = { SUDO_USER: 'ann' };
+  const sudo = `sudo -u ${userInfo().username}`;
+  assert.equal(asSameUser('meerkat restore'), `${sudo} meerkat restore`);
+  assert.equal(asSameUser('KEY=a meerkat restore'), `${sudo} env KEY=a meerkat restore`);
+  uid.mock.mockImplementation(() => 0);
+  assert.equal(asSameUser('meerkat restore'), 'meerkat restore');
 });

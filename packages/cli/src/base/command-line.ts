@@ -1,3 +1,4 @@
+import { userInfo } from 'node:os';
 import { shellWord } from '@meerkat/protocol';
 import { commandName } from './invocation.ts';
 
@@ -7,6 +8,23 @@ export type OptionValues = Readonly<Record<string, string | boolean | null | und
 /** Returns a command of this program that a user can paste into a shell. */
 export function commandLine(words: readonly string[], options: OptionValues = {}): string {
   return [commandName, ...[...words, ...optionWords(options)].map(shellWord)].join(' ');
+}
+
+/** If this program was started with `sudo -u`, returns a command that does the same. */
+export function asSameUser(command: string): string {
+  const uid = process.getuid?.() ?? 0;
+  if (process.env.SUDO_USER === undefined || uid === 0) return command;
+  // sudo may refuse to set a variable itself.
+  return `sudo -u ${shellWord(userName(uid))} ${/^\w+=/.test(command) ? 'env ' : ''}${command}`;
+}
+
+function userName(uid: number): string {
+  try {
+    return userInfo().username;
+  } catch {
+    // The user has no entry in the password file.
+    return `#${uid}`;
+  }
 }
 
 /** The arguments of the running command that advice can repeat. */
