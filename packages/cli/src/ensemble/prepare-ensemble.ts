@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import type { ConnectOptions } from '@meerkat/client';
 import { shellWord } from '@meerkat/protocol';
 import { commandName } from '../base/invocation.ts';
-import { clientProperties } from '../init/client-properties.ts';
+import { adminUrlKey, serverKey } from '../connection/client-file.ts';
+import { type Addresses, clientProperties } from '../init/client-properties.ts';
 import { InitFolder, writePrivateFile } from '../init/init-folder.ts';
 import { superuser } from '../init/manifest.ts';
 import { writeFirstDatabase } from '../init/root-acl.ts';
@@ -24,6 +25,8 @@ export interface PreparedEnsemble {
   /** The options with which a client can connect. */
   readonly client: ConnectOptions;
   readonly shellCommand: string;
+  /** The `client.properties` with the addresses of all members and their admin servers. */
+  readonly clientFile: string;
   readonly consoleAdvice?: string;
 }
 
@@ -41,7 +44,7 @@ export async function prepareEnsemble(
   port: number,
 ): Promise<PreparedEnsemble> {
   const folder = new InitFolder(options.folder);
-  if (!folder.hasManifest) return writeMembers(options, port);
+  if (!folder.hasManifest) return withPlainClientFile(await writeMembers(options, port));
   const manifest = await folder.readManifest();
   const storeDirectories = manifest.members.map(({ id }) => folder.member(id));
   const local = join(folder.path, 'local');
@@ -54,28 +57,39 @@ export async function prepareEnsemble(
     await writeFirstDatabase(folder, manifest, dataDirectories);
   }
   const user = manifest.users[0] ?? superuser;
-  const { connectString, members } = prepared.plan;
-  const addresses = {
-    server: connectString,
-    adminUrl: members.map(({ consoleUrl }) => consoleUrl).join(','),
-  };
   const file = join(local, 'client.properties');
-  await writePrivateFile(file, clientProperties(addresses, userStores(`../clients/${user}/`)));
+  const stores = userStores(`../clients/${user}/`);
+  await writePrivateFile(file, clientProperties(addressesOf(prepared.plan), stores));
   return {
     ...prepared,
+    clientFile: file,
     client: { tls: folder.superuserTls },
     shellCommand: `${prepared.shellCommand} -client-configuration ${shellWord(file)}`,
     consoleAdvice: `the browser needs a certificate: see ${folder.user(user, 'connect.txt')}`,
   };
 }
 
-async function writeMembers(options: EnsembleOptions, port: number): Promise<PreparedEnsemble> {
+type Members = Omit<PreparedEnsemble, 'clientFile'>;
+
+async function writeMembers(options: EnsembleOptions, port: number): Promise<Members> {
   checkEnsembleFolder(options);
   const count = options.members + options.observers;
   const plan = planEnsemble(options, await choosePorts(port, count));
   writeEnsemble(plan);
   const shellCommand = `${commandName} shell -server ${plan.connectString}`;
   return { options, plan, client: {}, shellCommand };
+}
+
+/** With `--folder .`, a file named client.properties could be the user's own. */
+async function withPlainClientFile(prepared: Members): Promise<PreparedEnsemble> {
+  const { server, adminUrl } = addressesOf(prepared.plan);
+  const clientFile = join(prepared.options.folder, 'ensemble.properties');
+  await writePrivateFile(clientFile, `${serverKey}=${server}\n${adminUrlKey}=${adminUrl}\n`);
+  return { ...prepared, clientFile };
+}
+
+function addressesOf({ connectString, members }: EnsemblePlan): Addresses {
+  return { server: connectString, adminUrl: members.map(({ consoleUrl }) => consoleUrl).join(',') };
 }
 
 /** Many programs use port 8080, so the consoles take the next free ones. */

@@ -1,4 +1,5 @@
 import { connect, ZooKeeperError } from '@meerkat/client';
+import { shellWord } from '@meerkat/protocol';
 import { InitError } from '../init/init-error.ts';
 import { EnsembleFolderError } from './ensemble-folder.ts';
 import type { EnsembleOptions } from './ensemble-plan.ts';
@@ -87,7 +88,7 @@ class RunningEnsemble {
   /** Prints the connect string once a client can use the ensemble. */
   async #announce(): Promise<void> {
     this.#isAnnounced = true;
-    const { plan, client, shellCommand, consoleAdvice } = this.#ensemble;
+    const { plan, client, shellCommand, clientFile, consoleAdvice } = this.#ensemble;
     const { connectString } = plan;
     try {
       const zk = await connect(connectString, {
@@ -106,6 +107,7 @@ class RunningEnsemble {
     print(`the ensemble is ready at ${connectString} (process ids: ${pids})`);
     print(`consoles: ${plan.members.map(({ consoleUrl }) => consoleUrl).join(' ')}`);
     if (consoleAdvice !== undefined) print(consoleAdvice);
+    print(`for all commands: export MEERKAT_CLIENT_CONFIGURATION=${shellWord(clientFile)}`);
     print(`to connect, run: ${shellCommand}`);
   }
 
