@@ -175,7 +175,7 @@ const layers = {
   cli: `
     terminal base connection status test-server playground shell/friendly/base shell/friendly/commands
     shell/friendly shell completion bench init ensemble source subtree backup restore
-    files doctor/probes doctor/checks doctor history accept-loss`,
+    files doctor/probes doctor/checks doctor history undo accept-loss`,
   simulator: `
     model members cluster election faults checkers clients deadlines ensemble liveness
     branches recorded regressions recipes/world recipes/scenarios recipes subtree mutants backup explorer`,

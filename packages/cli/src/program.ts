@@ -16,8 +16,8 @@ import { initCommand } from './init/init-command.ts';
 import { playgroundCommand } from './playground/playground-command.ts';
 import { drillCommand, restoreCommand } from './restore/restore-commands.ts';
 import { adminCommands } from './status/admin-commands.ts';
-import { undoCommand } from './subtree/subtree-commands.ts';
 import { testServerCommand } from './test-server/test-server-command.ts';
+import { undoCommand } from './undo/undo-command.ts';
 
 const examples = `
 Examples:

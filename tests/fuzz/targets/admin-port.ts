@@ -67,6 +67,7 @@ const seeds = [
   seed('GET /api/v1/znodes/zookeeper?children&limit=10&prefix=q&after=a&stat'),
   seed('GET /api/v1/past/znodes/zookeeper?at=0x0&children&stat'),
   seed('GET /api/v1/changes?path=/zookeeper&from=0x1&limit=5'),
+  seed('GET /api/v1/revisions?path=/&recursive&fold&only=set,delete&from=0x1&to=-0s&limit=5'),
   seed('GET /api/v1/sessions?ended&limit=5'),
   seed('GET /api/v1/locks?path=/zookeeper'),
   seed('GET /api/v1/watches?path=/zookeeper'),
@@ -78,6 +79,7 @@ const seeds = [
     [json],
     '[{"op":"create","path":"/a","data":"b"},{"op":"delete","path":"/a","version":0}]',
   ),
+  seed('POST /api/v1/undo', [json], '{"path":"/","apply":false,"raise":true}'),
 ];
 
 function seed(start: string, headers: readonly string[] = [], body = ''): Buffer {

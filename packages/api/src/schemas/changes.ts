@@ -58,6 +58,16 @@ export const ChangesQuery = Type.Object({
 });
 export type ChangesQuery = Static<typeof ChangesQuery>;
 
+/** The deletions of one session for which the newest of them stands. */
+export const Folded = Type.Object({
+  path: { ...Path, description: 'The root of the subtree in which they were' },
+  descendants: Type.Integer({ description: 'Number of deleted znodes below it' }),
+  withRoot: Type.Boolean({ description: 'Whether the root itself was deleted' }),
+  from: { ...HexId, description: 'The first of the transactions' },
+  time: { ...TimeMs, description: 'The time of that transaction, ms since 1970' },
+});
+export type Folded = Static<typeof Folded>;
+
 /** A change in the transaction log. */
 export const Change = Type.Object({
   zxid: HexId,

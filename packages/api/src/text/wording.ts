@@ -36,6 +36,14 @@ export function counted(count: number, noun: string): string {
   return `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
 }
 
+/** Returns identities as `x509:CN=admin (superuser)`. That of a superuser has no name. */
+export function usersText(users: readonly string[], language: Language): string {
+  const names = users.filter((user) => user !== 'super:').join(', ');
+  if (!users.includes('super:')) return names;
+  const role = language === 'en' ? 'superuser' : '超级用户';
+  return names === '' ? role : `${names} (${role})`;
+}
+
 /** Joins sentences to a paragraph, and leaves out those that are null. */
 export function paragraph(sentences: readonly (string | null)[], language: Language): string {
   return sentences.filter((sentence) => sentence !== null).join(language === 'en' ? ' ' : '');

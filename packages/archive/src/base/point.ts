@@ -18,3 +18,9 @@ export function includes(point: Point, { zxid, timeMs }: Stamp): boolean {
   if (point.kind === 'latest') return true;
   return point.kind === 'zxid' ? zxid <= point.zxid : timeMs <= point.timeMs;
 }
+
+/** Returns the last point that excludes a zxid or time. */
+export function pointBefore(point: Point): Point {
+  if (point.kind === 'zxid') return { kind: 'zxid', zxid: (point.zxid - 1) as Zxid };
+  return point.kind === 'time' ? { kind: 'time', timeMs: point.timeMs - 1 } : point;
+}

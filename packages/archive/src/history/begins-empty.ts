@@ -3,6 +3,13 @@ import { linkBetween } from '../base/gaps.ts';
 import { archiveLimits } from '../base/limits.ts';
 import { readRootCreations } from '../base/root-creations.ts';
 import type { Source } from '../source/source.ts';
+import type { Gap } from './log-search.ts';
+
+/** Whether a gap of a search is only the start of the history, and hides no change. */
+export async function isStartOfHistory(gap: Gap, source: Source): Promise<boolean> {
+  const { afterZxid, beforeZxid } = gap;
+  return afterZxid === 0 && source.earlierName === undefined && beginsEmpty(source, beforeZxid);
+}
 
 /**
  * Whether a transaction directly follows a tree that has never had a znode of a client. The members

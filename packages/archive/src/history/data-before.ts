@@ -6,17 +6,18 @@ import { searchSnapshots } from './snapshot-search.ts';
 
 /**
  * Returns the data that existing znodes had before a transaction: that of their newest record, or
- * else of a snapshot. A path is left out if the source has neither, or beyond `oldDataBytesMax`.
+ * else of a snapshot. A path is left out if the source has neither, or beyond `bytesMax`.
  */
 export async function dataBefore(
   search: LogSearch,
   wanted: Iterable<string>,
   zxid: number,
+  bytesMax: number = archiveLimits.oldDataBytesMax,
 ): Promise<Map<string, Value>> {
   const found = new Map<string, Value>();
   const missing = new Set(wanted);
   if (missing.size === 0) return found;
-  const copy = limitedCopies();
+  const copy = limitedCopies(bytesMax);
   const baseZxid = search.snapshotBefore(zxid - 1)?.zxid ?? Infinity;
   let snapshots = search.snapshots.filter((file) => file.zxid >= baseZxid);
   // Index files answer faster than a snapshot, and logs without one slower.
@@ -45,8 +46,8 @@ export async function dataBefore(
   return new Map([...found, ...stored]);
 }
 
-function limitedCopies(): (data: Value) => Value | undefined {
-  let bytesLeft: number = archiveLimits.oldDataBytesMax;
+function limitedCopies(bytesMax: number): (data: Value) => Value | undefined {
+  let bytesLeft = bytesMax;
   return (data) => {
     bytesLeft -= data?.length ?? 0;
     return bytesLeft < 0 ? undefined : data && new Uint8Array(data);

@@ -10,11 +10,13 @@ import { pathTransactions } from './path-transactions.ts';
  * the old data is looked up: for the first transaction alone, then for growing batches.
  *
  * @param compared the types of changes that need their old data
+ * @param oldDataBytesMax the limit for the old data of one batch
  */
 export async function* revisions(
   search: LogSearch,
   query: HistoryQuery,
   compared: readonly ('set' | 'delete')[] = [],
+  oldDataBytesMax: number = archiveLimits.oldDataBytesMax,
 ): AsyncGenerator<Revision | Gap> {
   const ordered = <Item>(items: Item[]) => (query.newestFirst ? items.reverse() : items);
   const batch: Transaction[] = [];
@@ -23,7 +25,7 @@ export async function* revisions(
   const takeBatch = async () => {
     batchBytes = 0;
     if (compared.length > 0) lengthMax = Math.min(8 * lengthMax, archiveLimits.batchLengthMax);
-    return ordered(await withOldData(search, ordered(batch.splice(0)), compared));
+    return ordered(await withOldData(search, ordered(batch.splice(0)), compared, oldDataBytesMax));
   };
   for await (const result of pathTransactions(search, query)) {
     if (isGap(result)) {
@@ -39,6 +41,17 @@ export async function* revisions(
   yield* await takeBatch();
 }
 
+/** Drops the data of some revisions, so that a fold does not keep it in memory. */
+export async function* withoutData(
+  results: AsyncIterable<Revision | Gap>,
+  isDropped: (revision: Revision) => boolean,
+): AsyncGenerator<Revision | Gap> {
+  for await (const result of results) {
+    if (isGap(result) || !('data' in result.change) || !isDropped(result)) yield result;
+    else yield { ...result, change: { ...result.change, data: null }, before: undefined };
+  }
+}
+
 /** A change with its transaction. */
 export interface Revision {
   readonly transaction: Omit<Transaction, 'changes'>;
@@ -52,13 +65,14 @@ async function withOldData(
   search: LogSearch,
   transactions: readonly Transaction[],
   compared: readonly Change['type'][],
+  bytesMax: number,
 ): Promise<Revision[]> {
   const firstTypes = new Map<string, Change['type']>();
   for (const { type, path } of transactions.flatMap(({ changes }) => changes)) {
     if (type !== 'setAcl' && !firstTypes.has(path)) firstTypes.set(path, type);
   }
   const paths = [...firstTypes].flatMap(([path, type]) => (compared.includes(type) ? path : []));
-  const values = await dataBefore(search, paths, transactions[0]?.zxid ?? 0);
+  const values = await dataBefore(search, paths, transactions[0]?.zxid ?? 0, bytesMax);
   return transactions.flatMap(({ changes, ...transaction }) =>
     changes.map((change) => {
       const before = compared.includes(change.type) ? values.get(change.path) : undefined;

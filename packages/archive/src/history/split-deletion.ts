@@ -1,12 +1,14 @@
-import type { Zxid } from '@meerkat/protocol';
+import { asZxid, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import { archiveLimits } from '../base/limits.ts';
 import { findBoundary } from '../source/find-boundary.ts';
 import type { Source } from '../source/source.ts';
+import type { EditPlan } from '../subtree/edit-plan.ts';
+import type { UndoRequest } from '../subtree/plan-undo.ts';
 import { type Fold, foldDeletions, slowPauseMsMax } from './fold-deletions.ts';
 import { selectSubtree } from './index/path-selection.ts';
 import { type Gap, isGap, LogSearch } from './log-search.ts';
-import { type Revision, revisions } from './revisions.ts';
+import { type Revision, revisions, withoutData } from './revisions.ts';
 
 /**
  * Finds a deletion in a subtree that has begun at `zxid`, and goes on after it. Returns null if the
@@ -17,6 +19,17 @@ export function findSplitDeletion(source: Source, root: string, zxid: Zxid): Pro
     if (error instanceof ArchiveError) return null;
     throw error;
   });
+}
+
+/** Like `findSplitDeletion`, for the deletion of which an undo would bring back only the end. */
+export async function splitByUndo(
+  source: Source,
+  { path, firstZxid }: UndoRequest,
+  { edits }: EditPlan,
+): Promise<Fold | null> {
+  const returning = edits.find(({ type }) => type === 'create')?.path;
+  if (returning === undefined) return null;
+  return findSplitDeletion(source, path ?? `/${returning.split('/')[1]}`, asZxid(firstZxid - 1));
 }
 
 async function find(source: Source, root: string, zxid: Zxid): Promise<Fold | null> {
@@ -37,7 +50,7 @@ async function find(source: Source, root: string, zxid: Zxid): Promise<Fold | nu
   }
   if (throughZxid === zxid) return null;
   const query = { paths, afterZxid: await zxidAt(-lookBackMs), throughZxid, newestFirst: true };
-  return earliestFoldAcross(foldDeletions(revisions(search, query)), zxid);
+  return earliestFoldAcross(foldDeletions(withoutData(revisions(search, query), () => true)), zxid);
 }
 
 /**

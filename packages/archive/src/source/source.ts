@@ -58,7 +58,7 @@ export function nullIfIncomplete(error: unknown): null {
 }
 
 /** Returns a sentence about the line before a source, after a space; empty if there is none. */
-export function earlierLineHint({ earlierName }: Source): string {
+export function earlierLineHint({ earlierName }: Pick<Source, 'earlierName'>): string {
   return earlierName === undefined
     ? ''
     : ` For the time before this line, pass --source ${shellWord(earlierName)}.`;

@@ -2,6 +2,7 @@ import { type Acl, childPath, type ErrorCode, type Zxid } from '@meerkat/protoco
 import { ArchiveError } from '../base/archive-error.ts';
 import { archiveLimits } from '../base/limits.ts';
 import { beginPhase } from '../base/phases.ts';
+import { SubtreeTooLargeError } from '../source/replay-subtree.ts';
 import type { Content, Numbers } from './edit.ts';
 
 /** A session with a running ensemble. Its methods reject when the connection fails. */
@@ -50,20 +51,25 @@ export interface Refusal {
   readonly write: Write;
 }
 
-/** The znodes that were read from a running ensemble, up to `archiveLimits.subtreeBytesMax`. */
+/** The znodes that were read from a running ensemble, up to a limit of memory. */
 export class Present {
   readonly znodes: Map<string, LiveZnode> = new Map();
   readonly #tree: LiveTree;
+  readonly #bytesMax: number;
   #bytes = 0;
 
-  private constructor(tree: LiveTree) {
+  private constructor(tree: LiveTree, bytesMax: number) {
     this.#tree = tree;
+    this.#bytesMax = bytesMax;
   }
 
   /** Returns an empty set, whose reads show all writes that were committed before. */
-  static async synced(tree: LiveTree): Promise<Present> {
+  static async synced(
+    tree: LiveTree,
+    bytesMax: number = archiveLimits.subtreeBytesMax,
+  ): Promise<Present> {
     await tree.sync();
-    return new Present(tree);
+    return new Present(tree, bytesMax);
   }
 
   /** Adds the znodes at these paths that exist. */
@@ -80,8 +86,8 @@ export class Present {
       if (znode === null) return;
       this.znodes.set(path, znode);
       this.#bytes += znodeOverheadBytes + path.length + (znode.data?.length ?? 0);
-      if (this.#bytes <= archiveLimits.subtreeBytesMax) return;
-      throw new ArchiveError(
+      if (this.#bytes <= this.#bytesMax) return;
+      throw new SubtreeTooLargeError(
         `The present znodes need too much memory at ${path}. Choose a smaller subtree.`,
       );
     });

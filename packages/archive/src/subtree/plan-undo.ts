@@ -5,6 +5,7 @@ import { decodeTransaction, type Transaction } from '../base/transaction.ts';
 import type { PastZnode } from '../base/znode.ts';
 import { requireElections } from '../source/elections.ts';
 import { readRecords, replayRecords, type ZxidRange } from '../source/read-records.ts';
+import { SubtreeTooLargeError } from '../source/replay-subtree.ts';
 import { resolvePoint } from '../source/resolve-point.ts';
 import type { Source } from '../source/source.ts';
 import { subtreeAt } from '../source/subtree.ts';
@@ -24,6 +25,14 @@ export interface UndoRequest {
   readonly session?: string;
 }
 
+/** The size of an undo. */
+export interface UndoLimits {
+  /** Number of znodes that its transactions have changed. */
+  readonly pathsMax: number;
+  /** Estimated memory of their past state, and of their present one. */
+  readonly bytesMax: number;
+}
+
 /**
  * Plans the edits that take transactions back. Each znode goes directly from its state after them
  * to its state before them, so clients never see the states in between again.
@@ -34,12 +43,13 @@ export async function planUndo(
   source: Source,
   tree: LiveTree,
   request: UndoRequest,
+  limits: UndoLimits = defaultLimits,
 ): Promise<EditPlan> {
   const throughZxid = (await resolvePoint(source, { kind: 'zxid', zxid: request.lastZxid })).zxid;
   const afterZxid = (
     await resolvePoint(source, { kind: 'zxid', zxid: (request.firstZxid - 1) as Zxid })
   ).zxid;
-  const spans = await readSpans(source, { afterZxid, throughZxid }, request);
+  const spans = await readSpans(source, { afterZxid, throughZxid }, request, limits);
   const notes: PlanNote[] = [];
   const inverses: Edit[] = [];
   const returning: PastZnode[] = [];
@@ -54,7 +64,7 @@ export async function planUndo(
     throw refusal(request, 'only ephemeral znodes were changed, which belong to their sessions');
   }
   const later = await LaterChanges.read(source, afterZxid, returning);
-  const present = await Present.synced(tree);
+  const present = await Present.synced(tree, limits.bytesMax);
   await present.read(inverses.map(({ path }) => path));
   const fitted = await fitEdits(
     inverses.map((edit) => merged(edit, present, notes)),
@@ -62,6 +72,11 @@ export async function planUndo(
   );
   return { ...fitted, minimums: withoutAclVersions(later.minimums), curtain: null, notes };
 }
+
+const defaultLimits: UndoLimits = {
+  pathsMax: archiveLimits.undonePathsMax,
+  bytesMax: archiveLimits.subtreeBytesMax,
+};
 
 /** A znode before its first selected change, and after its last one. */
 interface Span {
@@ -73,9 +88,10 @@ async function readSpans(
   source: Source,
   range: Required<ZxidRange>,
   request: UndoRequest,
+  { pathsMax, bytesMax }: UndoLimits,
 ): Promise<Map<string, Span>> {
-  const paths = await changedPaths(source, range, request);
-  const state = await subtreeAt(source, request.path ?? '/', range.afterZxid, { paths });
+  const paths = await changedPaths(source, range, request, pathsMax);
+  const state = await subtreeAt(source, request.path ?? '/', range.afterZxid, { paths, bytesMax });
   const spans = new Map<string, Span>();
   const { elections } = await replayRecords(source, range, ({ bytes, start, end }) => {
     const transaction = decodeTransaction(bytes, start, end);
@@ -102,6 +118,7 @@ async function changedPaths(
   source: Source,
   range: ZxidRange,
   request: UndoRequest,
+  pathsMax: number,
 ): Promise<Set<string>> {
   const paths = new Set<string>();
   await readRecords(source, range, ({ bytes, start, end }) => {
@@ -116,11 +133,9 @@ async function changedPaths(
         `${formatZxid(transaction.zxid)} has changed the members. Use reconfig, or exclude it with --path`,
       );
     }
-    if (paths.size > archiveLimits.undonePathsMax) {
-      throw refusal(
-        request,
-        `more than ${archiveLimits.undonePathsMax} znodes were changed. Choose a shorter range`,
-      );
+    if (paths.size > pathsMax) {
+      const reason = `more than ${pathsMax} znodes were changed. Choose a shorter range`;
+      throw new SubtreeTooLargeError(refusal(request, reason).message);
     }
   });
   if (paths.size > 0) return paths;

@@ -36,6 +36,20 @@ export function storeAsSource(command: Command): void {
   }
 }
 
+/**
+ * Whether a command asks an admin server instead of reading files. `--url` prevails over
+ * `MEERKAT_STORE`, and is an error together with a typed source.
+ *
+ * @param ignoresVariable whether `MEERKAT_STORE` never counts
+ */
+export function asksMember(command: Command, ignoresVariable = false): boolean {
+  const isTyped = (name: string): boolean => command.getOptionValueSource(name) === 'cli';
+  if (!isTyped('source') && !isTyped('store'))
+    return ignoresVariable || isTyped('url') || !command.getOptionValue('source');
+  if (isTyped('url')) command.error("error: option '--url' cannot be used with a source or store");
+  return false;
+}
+
 /** Parses a point of the command line. */
 export function pointArgument(text: string): Point {
   return parsePoint(text, Date.now());
@@ -48,12 +62,6 @@ export function parsePoint(text: string, nowMs: number): Point {
   const timeMs = parseTime(text, nowMs);
   if (timeMs !== undefined) return { kind: 'time', timeMs };
   throw new InvalidArgumentError(pointHelp);
-}
-
-/** Returns the last point that excludes a zxid or time. */
-export function pointBefore(point: Point): Point {
-  if (point.kind === 'zxid') return { kind: 'zxid', zxid: (point.zxid - 1) as Zxid };
-  return point.kind === 'time' ? { kind: 'time', timeMs: point.timeMs - 1 } : point;
 }
 
 /** Parses a zxid in hexadecimal. */

@@ -4,6 +4,8 @@ export const cliLimits = {
   runningMemberTimeoutMs: 3000,
   /** Time for a running server to take the decision of `accept-loss`, ms. */
   decisionTimeoutMs: 10_000,
+  /** Time for an answer about the past: a little more than a server grants an undo. */
+  pastTimeoutMs: 660_000,
   /** Length of an answer of the admin server. */
   adminAnswerBytesMax: 67_108_864,
   /** Time in which a restore or undo must reach a server. */

@@ -12,6 +12,11 @@ export function clientConfigurationOption(): Option {
   return new Option('--client-configuration <file>', 'addresses and identity: a client.properties');
 }
 
+/** Returns `--url`, for the commands that read files or ask an admin server. */
+export function adminUrlOption(): Option {
+  return new Option('--url <url>', 'without a source: admin servers of members, with commas');
+}
+
 /** A hook that removes what commander has filled in for the help: `Connection` has the order. */
 export function dropUntypedAddresses(command: Command): void {
   for (const name of ['server', 'url']) {

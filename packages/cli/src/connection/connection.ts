@@ -84,6 +84,11 @@ export class Connection {
     return server;
   }
 
+  /** Whether the admin servers are named, and not derived from the client addresses. */
+  get hasAdminUrls(): boolean {
+    return Boolean(firstSourceWith(['url', 'server'], this.#sources)?.url);
+  }
+
   /** The stores and rules for TLS; undefined without TLS. */
   get tls(): TlsOptions | undefined {
     const { tls } = clientOptionsOf(this.#properties);

@@ -4,12 +4,12 @@ import {
   findBoundary,
   openAhead,
   openLogFile,
+  pointBefore,
   type Source,
 } from '@meerkat/archive';
 import { fileHeaderBytes, logsFrom } from '@meerkat/engine';
 import { JuteError } from '@meerkat/protocol';
 import { NodeDisk } from '@meerkat/server/offline';
-import { pointBefore } from '../base/arguments.ts';
 import { openSource } from '../source/open-source.ts';
 import { chopLog, type RecoverOptions, recoverLog } from './copy-log.ts';
 import { transactionJson } from './file-json.ts';

@@ -1,3 +1,4 @@
+import { usersText } from '@meerkat/api/text';
 import type { Author, Revision } from '@meerkat/archive';
 import { stampJson } from '../base/time-text.ts';
 import type { AuthorLookup } from './member-authors.ts';
@@ -27,7 +28,7 @@ export interface Authorship {
 export function authorText({ session, author }: Authorship): string {
   if (session === noSession) return 'the server';
   if (author === null) return `session ${session}`;
-  const names = author.ids.join(', ') || 'anonymous';
+  const names = usersText(author.ids, 'en') || 'anonymous';
   return author.address === null ? names : `${names} from ${author.address}`;
 }
 

@@ -1,5 +1,5 @@
 import { counted } from '@meerkat/api/text';
-import type { Change, Fold, Revision } from '@meerkat/archive';
+import type { Change, Fold, Gap, Revision } from '@meerkat/archive';
 import { maskedEntry } from '@meerkat/engine';
 import { type Acl, formatAcl, formatZxid, OpCode } from '@meerkat/protocol';
 import { cliLimits } from '../base/limits.ts';
@@ -12,6 +12,11 @@ export type DescribedChange = (Revision | Fold) & {
   readonly authorship: Authorship;
   readonly diff: DataDiff | null;
 };
+
+/** A gap with the note that is printed for it. */
+export interface ExplainedGap extends Gap {
+  readonly text: string;
+}
 
 /** Returns the line of `meerkat history`. */
 export function historyLine(described: DescribedChange, isFull = false): string {

@@ -1,8 +1,19 @@
 import type { Change } from '@meerkat/archive';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { sessionId, wholeNumber, znodePath } from '../base/argument-parsers.ts';
-import { pointArgument, pointHelp, sourceOption, storeAsSource } from '../base/arguments.ts';
+import {
+  asksMember,
+  pointArgument,
+  pointHelp,
+  sourceOption,
+  storeAsSource,
+} from '../base/arguments.ts';
 import { runOperation } from '../base/run-operation.ts';
+import {
+  adminUrlOption,
+  clientConfigurationOption,
+  signInHelp,
+} from '../connection/connection-options.ts';
 import type { ChangesOptions } from './print-changes.ts';
 import type { StateOptions } from './print-state.ts';
 
@@ -16,11 +27,23 @@ function historyCommand(): Command {
     .description('List the changes of a znode with their authors, newest first')
     .option('--only <type,...>', `only these changes: ${changeTypes.join(', ')}`, typesArgument)
     .option('--no-fold', 'list each znode of a recursive delete')
-    .action((path: string, options: ChangesOptions) =>
-      runOperation(options, async () => {
-        await (await import('./print-changes.ts')).printHistory(path, options);
-      }),
-    );
+    .option('--server <host:port,...>', 'without a source: members by their client addresses')
+    .addOption(adminUrlOption())
+    .addOption(clientConfigurationOption())
+    .addHelpText(
+      'after',
+      `Without a source, an admin server is asked, as a superuser.\n${signInHelp}`,
+    )
+    .action((path: string, options: ChangesOptions, command: Command) => {
+      const isAsked = asksMember(
+        command,
+        (options.server ?? options.clientConfiguration) !== undefined,
+      );
+      return runOperation(options, async () => {
+        const { printAskedHistory, printHistory } = await import('./print-changes.ts');
+        await (isAsked ? printAskedHistory : printHistory)(path, options);
+      });
+    });
 }
 
 function diffCommand(): Command {

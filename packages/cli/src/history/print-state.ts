@@ -5,13 +5,13 @@ import {
   linesOf,
   type PastZnode,
   type Point,
+  pointBefore,
   resolvePoint,
   type Source,
   subtreeAt,
   valueText,
 } from '@meerkat/archive';
 import { formatZxid } from '@meerkat/protocol';
-import { pointBefore } from '../base/arguments.ts';
 import { printJson } from '../base/run-operation.ts';
 import { stampText, timeText } from '../base/time-text.ts';
 import { znodeJson } from '../files/file-json.ts';

@@ -6,10 +6,10 @@ import { isBucket } from '@meerkat/archive/node';
 import { votersOf } from '@meerkat/engine';
 import { formatZxid, shellWord } from '@meerkat/protocol';
 import { filesOfMembers } from '../backup/other-members.ts';
-import { commandLine, type OptionValues } from '../base/command-line.ts';
+import { asSameUser, commandLine, type OptionValues } from '../base/command-line.ts';
 import { printJson, printLine } from '../base/run-operation.ts';
 import { stampJson, stampText } from '../base/time-text.ts';
-import { splitJson, splitWarning } from '../source/split-deletion.ts';
+import { splitJson, splitOf, splitWarning } from '../source/split-deletion.ts';
 import { storeCommand } from '../source/store-commands.ts';
 import type { RestoreOptions } from './restore-options.ts';
 
@@ -77,7 +77,7 @@ function planNotes(plan: RestorePlan, { file, options }: Report): (string | fals
     `${counted(plan.znodeCount, 'znode')} in epoch ${plan.epoch}; ${digestTexts[target.digest]}`,
     `${counted(plan.sessionCount, 'session')} and ${counted(plan.ephemerals.length, 'ephemeral')} left out`,
     raisedText(plan),
-    plan.splitDeletion !== null && splitWarning(plan.splitDeletion),
+    plan.splitDeletion !== null && splitWarning(splitOf(plan.splitDeletion)),
     gap !== null &&
       `the backup has a gap between ${formatZxid(gap.afterZxid)} and ${formatZxid(gap.beforeZxid)}; ` +
         `for the state before it, pass --at ${formatZxid(gap.afterZxid)}`,
@@ -172,7 +172,7 @@ function commandsOfOthers(report: Report, state: OptionValues): string[] {
   };
   const command = (state.source ?? state.store) === undefined ? commandLine : storeCommand;
   return filesOfMembers(file, member.config.serverId, missingVoters(report)).map(
-    (each) => `  ${command(['restore', each], values)}`,
+    (each) => `  ${asSameUser(command(['restore', each], values))}`,
   );
 }
 
@@ -230,7 +230,7 @@ function planJson(plan: RestorePlan): object {
     tornLog: target.tornLogPath,
     unstored: unstored && stampJson(unstored),
     gap: gap && { after: formatZxid(gap.afterZxid), before: formatZxid(gap.beforeZxid) },
-    splitDeletion: splitJson(plan.splitDeletion),
+    splitDeletion: splitJson(plan.splitDeletion && splitOf(plan.splitDeletion)),
     digest: target.digest,
     znodeCount,
     sessionCount,

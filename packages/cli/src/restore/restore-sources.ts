@@ -5,6 +5,7 @@ import {
   gapsBetween,
   type Line,
   lostEndOf,
+  pointBefore,
   type Repository,
   type RestoreRequest,
   returnDamage,
@@ -16,7 +17,6 @@ import {
 import { compressionOf, listSnapshots, readHistoryId } from '@meerkat/engine';
 import { asZxid } from '@meerkat/protocol';
 import { NodeDisk } from '@meerkat/server';
-import { pointBefore } from '../base/arguments.ts';
 import { isStore, openRepository, splitPlace, storeSource } from '../source/open-repository.ts';
 import { dataFolders, openSource } from '../source/open-source.ts';
 import { chooseLine, type StoredLine } from './choose-line.ts';

@@ -57,7 +57,8 @@ export function printFailure(error: unknown, options: AdminOptions): void {
   process.exitCode = code === 'UNKNOWNSESSION' ? ExitStatus.no : ExitStatus.noAnswer;
 }
 
-function commandHint({ code, message }: AdminError): string {
+/** Returns the advice for a failure that only a command has, after a space. */
+export function commandHint({ code, message }: AdminError): string {
   if (code === 'CONNECTIONLOSS') return ' Use --url to ask another member.';
   if (code !== 'NOTSIGNEDIN') return '';
   return /certificate|x509/.test(message)

@@ -1,20 +1,18 @@
 import { bytesText, counted } from '@meerkat/api/text';
 import {
-  type CheckedPlan,
   type Edit,
   type EditConflict,
-  type Fold,
   type KeyChange,
   type PlanNote,
+  type PlanReport,
   type ResolvedPoint,
-  writesBytes,
   zxidRangeText,
 } from '@meerkat/archive';
 import { formatZxid, type Zxid } from '@meerkat/protocol';
 import { cliLimits } from '../base/limits.ts';
 import { printJson, printLine } from '../base/run-operation.ts';
 import { stampJson, stampText } from '../base/time-text.ts';
-import { splitJson, splitWarning } from '../source/split-deletion.ts';
+import { type SplitDeletion, splitJson, splitWarning } from '../source/split-deletion.ts';
 import type { WritingOptions } from './subtree-options.ts';
 import type { UndoHint } from './undo-hint.ts';
 
@@ -22,16 +20,11 @@ import type { UndoHint } from './undo-hint.ts';
 export interface PlannedPast {
   /** Only of a restore. */
   readonly target?: ResolvedPoint;
-  /** The result of `findSplitDeletion`. */
-  readonly splitDeletion?: Fold | null;
+  readonly splitDeletion?: SplitDeletion | null;
 }
 
 /** Prints a plan. Only JSON has all paths. */
-export function printPlan(
-  plan: CheckedPlan,
-  options: WritingOptions,
-  past: PlannedPast = {},
-): void {
+export function printPlan(plan: PlanReport, options: WritingOptions, past: PlannedPast = {}): void {
   const { target, splitDeletion } = past;
   if (options.json) return printJson({ plan: planJson(plan, past) });
   if (target !== undefined) {
@@ -47,20 +40,20 @@ export function printPlan(
       listed(editsOf(plan, type).map(({ path }) => `${verb} ${path}`)),
     ),
     ...noteLines(plan),
-    ...conflictLines(plan.conflicts).map((line) => `skipped: ${line}`),
+    ...conflictLines(plan.skipped).map((line) => `skipped: ${line}`),
     sizeLine(plan, options.server),
   ];
   for (const line of lines) printLine(`       ${line}`);
   if (splitDeletion)
     printLine(splitWarning(splitDeletion, target ? undefined : 'begin the range at'));
-  const hasWork = plan.schedule.parts.length > 0 || options.resume || options.rollBack;
+  const hasWork = plan.parts > 0 || options.resume || options.rollBack;
   if (hasWork && !options.apply)
     printLine('Nothing is written yet. Next: the same command with --apply');
 }
 
 /** Prints the result of at least one transaction. */
 export function printResult(
-  plan: CheckedPlan,
+  plan: PlanReport,
   zxids: readonly Zxid[],
   { json }: WritingOptions,
   undo: UndoHint | null,
@@ -90,7 +83,7 @@ export function listed(lines: readonly string[]): string[] {
     : [...lines];
 }
 
-function summary(plan: CheckedPlan): string {
+function summary(plan: PlanReport): string {
   return [
     `create ${editsOf(plan, 'create').length}, change ${editsOf(plan, 'set').length}`,
     ...ifAny(editsOf(plan, 'delete'), (count) => `delete ${count}`),
@@ -99,14 +92,11 @@ function summary(plan: CheckedPlan): string {
       notesOf(plan, 'ephemeral'),
       (count) => `leave out ${counted(count, 'ephemeral')} (their owners make them again)`,
     ),
-    ...ifAny(
-      plan.schedule.raisedCounters,
-      (count) => `raise ${counted(count, 'sequence counter')}`,
-    ),
+    ...ifAny(plan.raisedCounters, (count) => `raise ${counted(count, 'sequence counter')}`),
   ].join(', ');
 }
 
-function noteLines(plan: CheckedPlan): string[] {
+function noteLines(plan: PlanReport): string[] {
   const merges = plan.notes.flatMap((note) =>
     note.type === 'merged'
       ? [
@@ -128,7 +118,7 @@ function noteLines(plan: CheckedPlan): string[] {
         `the source shows no deletion of ${counted(count, 'znode')}, so it may lack the last versions and sequence numbers`,
     ),
     ...ifAny(
-      plan.schedule.lowVersions,
+      plan.lowVersions,
       (count) =>
         `${counted(count, 'version')} will be lower than before: raising versions needs a superuser, and Meerkat as leader`,
     ),
@@ -140,17 +130,16 @@ function keyText({ key, after }: KeyChange): string {
   return `${key} goes back${after.length > cliLimits.listedValueCharactersMax ? '' : ` to ${after}`}`;
 }
 
-function sizeLine(plan: CheckedPlan, server: string): string {
-  const { length } = plan.schedule.parts;
-  if (length === 0) return `${server} needs no change`;
-  const size = `${bytesText(bytesOf(plan))} to ${server}`;
-  return length === 1
+function sizeLine({ parts, bytes }: PlanReport, server: string): string {
+  if (parts === 0) return `${server} needs no change`;
+  const size = `${bytesText(bytes)} to ${server}`;
+  return parts === 1
     ? `1 transaction of ${size}: all or nothing`
-    : `not atomic: ${length} parts, ${size}`;
+    : `not atomic: ${parts} parts, ${size}`;
 }
 
-function planJson(plan: CheckedPlan, { target, splitDeletion }: PlannedPast): object {
-  const { parts, raisedCounters, lowVersions } = plan.schedule;
+function planJson(plan: PlanReport, { target, splitDeletion }: PlannedPast): object {
+  const { edits, notes, skipped, raisedCounters, lowVersions, parts, bytes } = plan;
   return {
     target: target && {
       zxid: formatZxid(target.zxid),
@@ -158,25 +147,21 @@ function planJson(plan: CheckedPlan, { target, splitDeletion }: PlannedPast): ob
       firstOut: target.firstOut && stampJson(target.firstOut),
     },
     splitDeletion: splitJson(splitDeletion),
-    edits: plan.edits.map(({ type, path }) => ({ type, path })),
-    notes: plan.notes,
-    skipped: plan.conflicts,
+    edits,
+    notes,
+    skipped,
     raisedCounters,
     lowVersions,
-    parts: parts.length,
-    bytes: bytesOf(plan),
+    parts,
+    bytes,
   };
 }
 
-function bytesOf({ schedule }: CheckedPlan): number {
-  return schedule.parts.reduce((sum, { writes }) => sum + writesBytes(writes), 0);
-}
-
-function editsOf({ edits }: CheckedPlan, type: string): Edit[] {
+function editsOf({ edits }: PlanReport, type: string): PlanReport['edits'] {
   return edits.filter((edit) => edit.type === type);
 }
 
-function notesOf({ notes }: CheckedPlan, type: PlanNote['type']): PlanNote[] {
+function notesOf({ notes }: PlanReport, type: PlanNote['type']): PlanNote[] {
   return notes.filter((note) => note.type === type);
 }
 

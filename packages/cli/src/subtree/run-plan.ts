@@ -13,6 +13,7 @@ import {
   planAgainAdvice,
   type RunResult,
   refuse,
+  reportOf,
 } from '@meerkat/archive';
 import { connect } from '@meerkat/client';
 import type { Zxid } from '@meerkat/protocol';
@@ -44,12 +45,7 @@ export async function runPlan(
   subject: string,
   planner: Planner,
 ): Promise<number> {
-  const { server } = options;
-  if (server.includes('/')) {
-    throw new ArchiveError(
-      `Cannot connect: --server is ${server}, expected no chroot, because the log has whole paths.`,
-    );
-  }
+  refuseChroot(options.server);
   observePhases(terminalProgress());
   const folder = new PlanFolder(options, subject);
   const lock = options.apply ? await folder.lock() : null;
@@ -58,6 +54,14 @@ export async function runPlan(
   } finally {
     lock?.release();
   }
+}
+
+/** @throws ArchiveError if client addresses end with a path */
+export function refuseChroot(server: string | undefined): void {
+  if (!server?.includes('/')) return;
+  throw new ArchiveError(
+    `Cannot connect: --server is ${server}, expected no chroot, because the log has whole paths.`,
+  );
 }
 
 async function runInFolder(
@@ -94,14 +98,14 @@ async function runInFolder(
       connect: (session) => connect(server, { ...connectOptions, session }),
       historyCommand: (path) => historyCommand(path, options),
       conflictLines,
-      show: (plan) => printPlan(plan, options),
+      show: (plan) => printPlan(reportOf(plan), options),
     };
     const { plan, zxids } = await (journal === null
       ? begin(run, planner)
       : finishRun(run, journal));
     if (zxids.length > 0) {
       const undo = journal === null ? await undoHint(zxids, client.sessionId, options) : null;
-      printResult(plan, zxids, options, undo);
+      printResult(reportOf(plan), zxids, options, undo);
     }
     return options.apply && plan.conflicts.length > 0 ? 1 : 0;
   } finally {
@@ -128,7 +132,7 @@ async function begin(run: Run, planner: Planner): Promise<RunResult> {
   }
   const show = (checked: CheckedPlan): void => {
     if (!options.apply) folder.saveShown(shownPlanOf(checked, past.target?.zxid));
-    printPlan(checked, options, past);
+    printPlan(reportOf(checked), options, past);
   };
   return beginRun({ ...run, show }, plan);
 }

@@ -2,18 +2,22 @@ import {
   AbsentSubtreeError,
   ArchiveError,
   findSplitDeletion,
+  LogSearch,
+  latestChange,
   planSubtree,
   planUndo,
+  pointBefore,
   resolvePoint,
+  splitByUndo,
   zxidRangeText,
 } from '@meerkat/archive';
-import { asZxid, type Zxid } from '@meerkat/protocol';
-import { pointBefore } from '../base/arguments.ts';
+import { printLine } from '../base/run-operation.ts';
 import { openSource } from '../source/open-source.ts';
+import { splitOf } from '../source/split-deletion.ts';
 import { historyCommand } from '../source/store-commands.ts';
 import { refusingUnverified } from '../source/unverified.ts';
 import { runPlan } from './run-plan.ts';
-import type { RestoreSubtreeOptions, UndoOptions } from './subtree-options.ts';
+import type { RestoreSubtreeOptions, UndoOptions, UndoSubject } from './subtree-options.ts';
 
 /** `meerkat restore --server`: returns the exit status. */
 export function restoreSubtree(options: RestoreSubtreeOptions): Promise<number> {
@@ -37,18 +41,30 @@ export function restoreSubtree(options: RestoreSubtreeOptions): Promise<number> 
         throw error;
       },
     );
-    return { plan, target, splitDeletion: await findSplitDeletion(source, path, zxid) };
+    const split = await findSplitDeletion(source, path, zxid);
+    return { plan, target, splitDeletion: split && splitOf(split) };
   });
 }
 
-/** `meerkat undo`: returns the exit status. */
-export function undo([firstZxid, lastZxid]: [Zxid, Zxid], options: UndoOptions): Promise<number> {
-  return runPlan(options, zxidRangeText(firstZxid, lastZxid), async (tree) => {
+/** `meerkat undo` with a source: returns the exit status. */
+export function undo(subject: UndoSubject, options: UndoOptions): Promise<number> {
+  return runPlan(options, subjectText(subject), async (tree) => {
     const source = refusingUnverified(await openSource(options.source), options);
-    const plan = await planUndo(source, tree, { ...options, firstZxid, lastZxid });
-    const returning = plan.edits.find(({ type }) => type === 'create')?.path;
-    if (returning === undefined) return { plan };
-    const root = options.path ?? `/${returning.split('/')[1]}`;
-    return { plan, splitDeletion: await findSplitDeletion(source, root, asZxid(firstZxid - 1)) };
+    const request =
+      typeof subject === 'string'
+        ? await latestChange(source, await LogSearch.open(source), subject)
+        : { ...options, firstZxid: subject[0], lastZxid: subject[1] };
+    if (typeof subject === 'string' && !options.json)
+      printLine(`undo:  ${zxidRangeText(request.firstZxid, request.lastZxid)} in ${subject}`);
+    const plan = await planUndo(source, tree, request);
+    const split = await splitByUndo(source, request, plan);
+    return { plan, splitDeletion: split && splitOf(split) };
   });
+}
+
+/** Names the subject of an undo, for messages and for the folder of its plan. */
+export function subjectText(subject: UndoSubject): string {
+  return typeof subject === 'string'
+    ? `the latest change of ${subject}`
+    : zxidRangeText(...subject);
 }

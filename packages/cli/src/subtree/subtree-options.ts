@@ -1,4 +1,5 @@
 import type { Point, SubtreeRequest, UndoRequest } from '@meerkat/archive';
+import type { Zxid } from '@meerkat/protocol';
 import type { ConnectionOptions } from '../connection/connection-options.ts';
 import type { UnverifiedOptions } from '../source/unverified.ts';
 
@@ -25,6 +26,9 @@ export interface RestoreSubtreeOptions
 
 /** The options of `meerkat undo`. */
 export interface UndoOptions extends WritingOptions, Pick<UndoRequest, 'path' | 'session'> {}
+
+/** The argument of `meerkat undo`: a path for its latest change, or a range of transactions. */
+export type UndoSubject = string | readonly [first: Zxid, last: Zxid];
 
 /** The default of `jute.maxbuffer`. */
 export const defaultMaxBuffer = 1_048_575;

@@ -13,12 +13,14 @@ import { lockRoutes } from './locks/routes.ts';
 import { historyRoute, metricsRoute } from './metrics/routes.ts';
 import { PastThread } from './past/past-thread.ts';
 import { pastRoutes } from './past/routes.ts';
+import { UndoRoutes } from './past/undo-routes.ts';
 import type { Services } from './services.ts';
 import { EndedSessions } from './sessions/ended-sessions.ts';
 import { OpenSessions } from './sessions/open-sessions.ts';
 import { sessionRoutes } from './sessions/routes.ts';
 import { SessionLists } from './sessions/session-lists.ts';
 import { writeRoutes } from './writes/routes.ts';
+import { WriteSessions } from './writes/write-sessions.ts';
 import { readRoutes } from './znodes/routes.ts';
 import { TreeReader } from './znodes/tree-reader.ts';
 
@@ -26,6 +28,7 @@ import { TreeReader } from './znodes/tree-reader.ts';
 export async function createRoutes(services: Services): Promise<Api> {
   const { admin, others } = services;
   const identities = new Identities(admin);
+  const sessions = new WriteSessions(admin, identities);
   const tree = new TreeReader(admin.main);
   const log = new CommittedLog(admin.settings, () => admin.main.ask('logHead'));
   const past = new PastThread(admin);
@@ -45,9 +48,10 @@ export async function createRoutes(services: Services): Promise<Api> {
     signInRoutes(api, admin, identities);
     wordRoutes(api, admin);
     readRoutes(api, admin, tree);
-    writeRoutes(api, admin, identities, tree);
+    writeRoutes(api, admin, sessions, tree);
     changeRoutes(api, admin, log, authors, (...args) => past.ask('pastData', ...args));
     pastRoutes(api, admin, log, past);
+    new UndoRoutes(admin, { log, past, authors, sessions }).add(api);
     sessionRoutes(api, admin, new SessionLists(admin.main, open, ended));
     lockRoutes(api, admin.main, open, log);
   };

@@ -59,6 +59,7 @@ const statusByCode: Readonly<Record<string, number>> = {
   NODEEXISTS: 409,
   NOTEMPTY: 409,
   NOHANDOVER: 409,
+  CANNOTUNDO: 409,
   TOOOLD: 410,
   BADVERSION: 412,
   TOOLARGE: 413,

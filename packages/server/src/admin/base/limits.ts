@@ -139,6 +139,16 @@ export const adminLimits = {
   pastQueryMsMax: 120_000,
   /** Time without queries after which the thread for past states ends, ms. */
   pastThreadIdleMs: 30_000,
+  /** Size of the data and paths after which a page of revisions ends. */
+  revisionsBytesMax: 4_194_304,
+  /** Old data that a search for revisions holds at a time. Further data is reported as unknown. */
+  oldDataBytesMax: 67_108_864,
+  /** Number of znodes of an undo, and the estimated memory of their past or present state. */
+  undo: { pathsMax: 100_000, bytesMax: 134_217_728 },
+  /** Number of undos and their previews that run or wait. More are answered with 429. */
+  undosMax: 4,
+  /** Time for planning and writing an undo, ms. */
+  undoMsMax: 600_000,
   /** Number of paths in one query for permissions. */
   checkedPathsMax: 1000,
   /** Number of missing ancestors up to which the permission for a path is checked. */

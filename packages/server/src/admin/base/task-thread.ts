@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { Worker, type WorkerOptions } from 'node:worker_threads';
+import { type MessagePort, Worker, type WorkerOptions } from 'node:worker_threads';
 
 /** A thread for long work on files, which would block clients or probes. */
 export class TaskThread {
@@ -13,8 +13,8 @@ export class TaskThread {
   }
 
   /** Sends a message. It waits if the thread is still starting. */
-  send(message: unknown): void {
-    this.#worker.postMessage(message);
+  send(message: unknown, ports: MessagePort[] = []): void {
+    this.#worker.postMessage(message, ports);
   }
 
   /** Returns the next message. Rejects with the error of the thread, or when `signal` aborts. */

@@ -1,4 +1,6 @@
 import type { AdminContext } from '../access/admin-context.ts';
+import { auditCommand } from '../access/operator-actions.ts';
+import { isSuperuser } from '../access/visitor-access.ts';
 import { ApiError } from '../base/api-error.ts';
 import type { Sliced } from '../base/query-types.ts';
 import type { Visibility, Visitor } from '../base/visitor.ts';
@@ -36,6 +38,28 @@ export class ChangeAnswers {
     access.requireAdmitted(visitor);
     commits.requireCommittedAcls();
     return access.mayRead(visitor, path);
+  }
+
+  /**
+   * Returns the zxid after which a visitor may read the log without a check of each znode. Old data
+   * and ACLs are secrets, so others than superusers may only as far back as all znodes were public.
+   * To undo, they also need a server that lets every visitor write.
+   */
+  readableAfter(visitor: Visitor, purpose: 'read' | 'undo'): number {
+    const context = this.#context;
+    const { access, commits, config } = context;
+    access.requireAdmitted(visitor);
+    commits.requireCommittedAcls();
+    if (isSuperuser(visitor)) return 0;
+    const isOpen = purpose === 'read' || config.admin.options.writes === 'open';
+    if (isOpen && access.publicSinceZxid !== Infinity) return access.publicSinceZxid;
+    if (purpose === 'undo') auditCommand(context, visitor, 'undo', 'failure');
+    const open = isOpen ? '' : ' For development, admin.writes=open admits all visitors.';
+    throw new ApiError(
+      visitor.ids.length > 1 ? 'NOAUTH' : 'NOTSIGNEDIN',
+      `Only a superuser can ${purpose === 'read' ? 'read old values' : 'undo changes'} over HTTP.`,
+      `Sign in as one, or run the command on a member with --source and its zoo.cfg.${open}`,
+    );
   }
 
   *visibilities(visitor: Visitor, znodes: readonly PastZnode[]): Sliced<Visibility[]> {

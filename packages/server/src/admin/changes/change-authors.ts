@@ -1,6 +1,6 @@
 import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { Authors, authorFilesOf, type Transaction } from '@meerkat/archive';
+import { Authors, authorFilesOf } from '@meerkat/archive';
 import { authorsFileName, historyDirectory } from '@meerkat/engine';
 import { adminLimits } from '../base/limits.ts';
 import { Sequence } from '../base/sequence.ts';
@@ -30,7 +30,7 @@ export class ChangeAuthors {
    *
    * @param silentMembers keeps the members without an answer between the calls for one request
    */
-  async find(
+  async find<Transaction extends Stamp>(
     transactions: readonly Transaction[],
     silentMembers: Set<number> = new Set(),
   ): Promise<Map<Transaction, Author | undefined>> {

@@ -9,6 +9,7 @@ import { commandResponse, type JsonObject } from '../base/jackson.ts';
 import { adminLimits } from '../base/limits.ts';
 import type { Visitor } from '../base/visitor.ts';
 import type { Admin } from '../channel/admin.ts';
+import { patiently } from '../http/idle-timeout.ts';
 import { endBodyDeadline } from '../listener/body-deadline.ts';
 import type { OperatorCommandName } from './command-table.ts';
 
@@ -91,15 +92,6 @@ async function* limitedBody(
     }
     yield chunk;
   }
-}
-
-/** Keeps the connection open while the server works, which can take minutes. */
-function patiently<Result>(
-  { admin, request }: CommandCall,
-  work: Promise<Result>,
-): Promise<Result> {
-  request.socket.setTimeout(0);
-  return work.finally(() => request.socket.setTimeout(admin.settings.idleTimeoutMs));
 }
 
 /** The end of a restore restarts the server, and this thread with it. */

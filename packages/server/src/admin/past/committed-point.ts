@@ -1,7 +1,8 @@
 import type { Point } from '@meerkat/archive';
-import { formatZxid } from '@meerkat/protocol';
+import { formatZxid, type Zxid } from '@meerkat/protocol';
 import { ApiError } from '../base/api-error.ts';
 import type { LogHead } from '../changes/answers.ts';
+import { parseBound } from '../changes/change-selection.ts';
 import type { CommittedLog } from '../changes/committed-log.ts';
 import type { PastThread } from './past-thread.ts';
 import type { Verification } from './past-worker.ts';
@@ -16,6 +17,7 @@ export async function committedPoint(
   past: PastThread,
   log: CommittedLog,
   point: Point,
+  hint: string = 'Choose a later time, ask another member, or run "meerkat show" on a backup.',
 ): Promise<CommittedPoint> {
   const head = await log.settledHead();
   const wanted =
@@ -29,12 +31,9 @@ export async function committedPoint(
   for await (const { baseZxid } of log.backwards(head, zxid)) oldestZxid = baseZxid;
   if (oldestZxid <= zxid) return { head, zxid, unverifiedZxid: wanted.unverifiedZxid };
   const oldest = formatZxid(oldestZxid);
-  throw new ApiError(
-    'TOOOLD',
-    `The log of this member reaches back only to ${oldest}.`,
-    'Choose a later time, ask another member, or run "meerkat show" on a backup.',
-    { details: { oldest } },
-  );
+  throw new ApiError('TOOOLD', `The log of this member reaches back only to ${oldest}.`, hint, {
+    details: { oldest },
+  });
 }
 
 /** A committed state, and the end of the log at the time of the request. */
@@ -47,4 +46,10 @@ export interface CommittedPoint extends Verification {
 export function unverifiedField(...parts: Verification[]): { unverifiedElection?: string } {
   const zxid = Math.max(...parts.map(({ unverifiedZxid }) => unverifiedZxid ?? 0));
   return zxid === 0 ? {} : { unverifiedElection: formatZxid(zxid) };
+}
+
+/** Reads a parameter that is a zxid or a time. @throws ApiError BADARGUMENTS */
+export function pointOf(name: string, text: string): Point {
+  const { zxid, timeMs = 0 } = parseBound(name, text);
+  return zxid === undefined ? { kind: 'time', timeMs } : { kind: 'zxid', zxid: zxid as Zxid };
 }

@@ -1,9 +1,11 @@
+import { MessagePort } from 'node:worker_threads';
 import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
 import { Sequence } from '../base/sequence.ts';
 import { TaskThread } from '../base/task-thread.ts';
 import type { Admin } from '../channel/admin.ts';
-import type { PastFolders, PastQueries, PastReply, PastRequest } from './past-worker.ts';
+import type { PastFolders } from './past-files.ts';
+import type { PastQueries, PastReply, PastRequest } from './past-worker.ts';
 
 /**
  * Reads past states in a thread of their own: a snapshot would block probes. The thread starts for
@@ -11,6 +13,7 @@ import type { PastFolders, PastQueries, PastReply, PastRequest } from './past-wo
  */
 export class PastThread {
   readonly #folders: PastFolders;
+  readonly #queryMsMax: number;
   readonly #requests = new Sequence();
   #thread: TaskThread | undefined;
   /** Aborts when `#thread` is stopped. Each thread has its own. */
@@ -18,11 +21,15 @@ export class PastThread {
   #timer: NodeJS.Timeout | undefined;
   #isClosed = false;
 
-  constructor({ main, settings: { dataDir, dataLogDir } }: Admin) {
+  constructor(
+    { main, settings: { dataDir, dataLogDir } }: Admin,
+    queryMsMax: number = adminLimits.pastQueryMsMax,
+  ) {
+    this.#queryMsMax = queryMsMax;
     this.#folders = { dataDir, dataLogDir };
     main.on('close', () => {
       this.#isClosed = true;
-      this.#stop();
+      this.stop();
     });
   }
 
@@ -37,6 +44,7 @@ export class PastThread {
     ...args: Parameters<PastQueries[Name]>
   ): Promise<Awaited<ReturnType<PastQueries[Name]>>> {
     const reply = await this.#requests.run(() => this.#send({ name, args }));
+    if ('code' in reply) throw new ApiError(reply.code, reply.message, reply.hint);
     if ('failure' in reply) throw errorOf(reply.failure);
     return reply.value as Awaited<ReturnType<PastQueries[Name]>>;
   }
@@ -44,8 +52,11 @@ export class PastThread {
   async #send(request: PastRequest): Promise<PastReply> {
     if (this.#isClosed) throw errorOf('stopped');
     this.#thread ??= this.#start();
-    this.#thread.send(request);
-    this.#stopAfter(adminLimits.pastQueryMsMax);
+    this.#thread.send(
+      request,
+      request.args.filter((each) => each instanceof MessagePort),
+    );
+    this.#stopAfter(this.#queryMsMax);
     const { signal } = this.#stopped;
     try {
       const reply = await this.#thread.receive<PastReply>(signal);
@@ -53,8 +64,9 @@ export class PastThread {
       return reply;
     } catch (error) {
       if (signal.aborted) throw errorOf('stopped');
-      this.#stop();
-      throw error;
+      this.stop();
+      const isFull = (error as NodeJS.ErrnoException).code === 'ERR_WORKER_OUT_OF_MEMORY';
+      throw isFull ? errorOf('memory') : error;
     }
   }
 
@@ -71,10 +83,11 @@ export class PastThread {
 
   #stopAfter(delayMs: number): void {
     clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => this.#stop(), delayMs).unref();
+    this.#timer = setTimeout(() => this.stop(), delayMs).unref();
   }
 
-  #stop(): void {
+  /** Ends the running query. The next one starts a new thread. */
+  stop(): void {
     clearTimeout(this.#timer);
     this.#stopped.abort();
     this.#thread?.stop();
@@ -94,6 +107,11 @@ const failures = {
     'Choose a later time, or run "meerkat show" on a backup.',
   ],
   tooLarge: ['TOOLARGE', 'the children of the znode need too much memory', 'Run "meerkat show".'],
+  memory: ['TOOLARGE', 'it needs too much memory', 'Run the command with --source or --store.'],
   disk: ['NOTSERVING', 'a file was purged meanwhile, or is unreadable', 'Try again.'],
-  stopped: ['OPERATIONTIMEOUT', 'it takes too long, or the server stops', 'Run "meerkat show".'],
+  stopped: [
+    'OPERATIONTIMEOUT',
+    'it takes too long, or the server stops',
+    'Run "meerkat show" or "meerkat history" with --source.',
+  ],
 } as const;

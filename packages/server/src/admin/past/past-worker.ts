@@ -1,28 +1,24 @@
 /** The program of the thread that reads whole snapshots and logs, for one request at a time. */
-import { resolve } from 'node:path';
-import { parentPort, workerData } from 'node:worker_threads';
+import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
 import {
   ArchiveError,
   dataBefore,
-  folderSource,
-  IndexFolder,
-  LogSearch,
   type PastZnode,
   type Point,
   type ResolvedPoint,
   resolvePoint,
-  type Source,
   SubtreeTooLargeError,
   subtreeAt,
   type Value,
 } from '@meerkat/archive';
-import { DiskError, type ReplicaConfig, versionDirectory } from '@meerkat/engine';
+import { DiskError } from '@meerkat/engine';
 import { asZxid } from '@meerkat/protocol';
-import { NodeDisk } from '../../ports/node-disk.ts';
+import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
-
-/** The data that the thread starts with. */
-export type PastFolders = Pick<ReplicaConfig, 'dataDir' | 'dataLogDir'>;
+import { listRevisions, type RevisionList, type RevisionsRequest } from './list-revisions.ts';
+import { PastFiles, type PastFolders, type Reach } from './past-files.ts';
+import { portTree } from './port-tree.ts';
+import { runUndo, type UndoJob, type UndoResult } from './run-undo.ts';
 
 /** The queries that it answers. */
 export type PastQueries = typeof answers;
@@ -36,6 +32,7 @@ export interface PastRequest {
 /** Its answer. Any other error ends the thread. */
 export type PastReply =
   | { readonly value: unknown }
+  | Pick<ApiError, 'code' | 'message' | 'hint'>
   | { readonly failure: 'missing' | 'tooLarge' | 'disk' };
 
 /** The state of the elections on which an answer depends. */
@@ -55,25 +52,12 @@ export interface PastLevel extends Verification {
   readonly parents: Uint8Array;
 }
 
-const { dataDir, dataLogDir } = workerData as PastFolders;
-const disk = new NodeDisk();
-const files = folderSource(disk, {
-  snapshots: resolve(dataDir, versionDirectory),
-  logs: resolve(dataLogDir, versionDirectory),
-});
-/** The first zxid after the last unverified election that the current request has crossed. */
-let unverifiedZxid: number | null = null;
-const source: Source = {
-  ...files,
-  onUnverified({ firstZxid }) {
-    unverifiedZxid = firstZxid;
-  },
-};
-const indexes = new IndexFolder(disk, resolve(dataLogDir), 'read');
+const files = new PastFiles(workerData as PastFolders);
+const { source } = files;
 
 const answers = {
   async pastPoint(point: Point): Promise<ResolvedPoint & Verification> {
-    return { ...(await resolvePoint(source, point)), unverifiedZxid };
+    return { ...(await resolvePoint(source, point)), unverifiedZxid: files.unverifiedZxid };
   },
 
   /** Null if the znode did not exist. Fails with `tooLarge` beyond `pastLevelBytesMax`. */
@@ -84,7 +68,7 @@ const answers = {
     const nameStart = path === '/' ? 1 : path.length + 1;
     return {
       znode,
-      unverifiedZxid,
+      unverifiedZxid: files.unverifiedZxid,
       names: children.map((child) => `${child.path.slice(nameStart)}/`).join(''),
       ephemerals: Uint8Array.from(children, ({ kind }) => Number(kind === 'ephemeral')),
       // The server makes the children of /zookeeper without counting them.
@@ -96,8 +80,23 @@ const answers = {
 
   /** The data of a znode before a transaction; undefined if the files do not prove it. */
   async pastData(path: string, zxid: number): Promise<Value | undefined> {
-    const found = await dataBefore(await LogSearch.open(source, indexes), [path], zxid);
-    return unverifiedZxid === null ? found.get(path) : undefined;
+    const found = await dataBefore(await files.search(), [path], zxid);
+    return files.unverifiedZxid === null ? found.get(path) : undefined;
+  },
+
+  async pastRevisions(
+    request: RevisionsRequest,
+    reach: Reach,
+  ): Promise<RevisionList & Verification> {
+    return {
+      ...(await listRevisions(files, request, reach)),
+      unverifiedZxid: files.unverifiedZxid,
+    };
+  },
+
+  /** @param port leads to the visitor's session */
+  undo(job: UndoJob, port: MessagePort, requestBytesMax: number): Promise<UndoResult> {
+    return runUndo(files, portTree(port, requestBytesMax), job);
   },
 };
 
@@ -106,10 +105,12 @@ parentPort?.on('message', (request: PastRequest) => {
 });
 
 async function answer({ name, args }: PastRequest): Promise<PastReply> {
-  unverifiedZxid = null;
+  files.unverifiedZxid = null;
   try {
     return { value: await (answers[name] as (...args: unknown[]) => unknown)(...args) };
   } catch (error) {
+    if (error instanceof ApiError)
+      return { code: error.code, message: error.message, hint: error.hint };
     if (error instanceof SubtreeTooLargeError) return { failure: 'tooLarge' };
     if (error instanceof ArchiveError) return { failure: 'missing' };
     if (error instanceof DiskError) return { failure: 'disk' };

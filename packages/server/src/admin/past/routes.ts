@@ -10,20 +10,18 @@ import {
   PastZnodeQuery,
   ZnodeParams,
 } from '@meerkat/api';
-import type { Point } from '@meerkat/archive';
 import { listSnapshots, versionDirectory } from '@meerkat/engine';
-import { formatZxid, type Zxid } from '@meerkat/protocol';
+import { formatZxid } from '@meerkat/protocol';
 import { Type } from 'typebox';
 import { adminLimits } from '../base/limits.ts';
 import { Slots } from '../base/slots.ts';
 import type { Visitor } from '../base/visitor.ts';
 import { ChangeFilter } from '../changes/change-filter.ts';
-import { parseBound } from '../changes/change-selection.ts';
 import type { CommittedLog } from '../changes/committed-log.ts';
 import type { Admin } from '../channel/admin.ts';
 import type { Api } from '../http/api.ts';
 import { validPath } from '../znodes/znode-errors.ts';
-import { committedPoint, unverifiedField } from './committed-point.ts';
+import { committedPoint, pointOf, unverifiedField } from './committed-point.ts';
 import type { PastThread } from './past-thread.ts';
 import { PastTree } from './past-tree.ts';
 
@@ -46,7 +44,7 @@ export function pastRoutes(
   );
   api.get('/past/point', { schema: schemas.point }, ({ visitor, query }) =>
     admitted(visitor, async () => {
-      const point = await committedPoint(past, log, pointOf(query.at));
+      const point = await committedPoint(past, log, pointOf('at', query.at));
       const time = (await log.find(point.head, point.zxid))?.timeMs ?? null;
       return { zxid: formatZxid(point.zxid), time, ...unverifiedField(point) };
     }),
@@ -54,16 +52,11 @@ export function pastRoutes(
   api.get('/past/znodes/*', { schema: schemas.znode }, ({ visitor, query, params }) =>
     admitted(visitor, async () => {
       const path = validPath(`/${params['*']}`);
-      const point = await committedPoint(past, log, pointOf(query.at));
+      const point = await committedPoint(past, log, pointOf('at', query.at));
       if (isSet(query.children)) return tree.children(visitor, path, point, query);
       return tree.znode(visitor, path, point);
     }),
   );
-}
-
-function pointOf(text: string): Point {
-  const { zxid, timeMs = 0 } = parseBound('at', text);
-  return zxid === undefined ? { kind: 'time', timeMs } : { kind: 'zxid', zxid: zxid as Zxid };
 }
 
 async function oldestSnapshotMs(dataDir: string): Promise<number | null> {

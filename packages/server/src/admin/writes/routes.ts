@@ -21,7 +21,6 @@ import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
 import type { Admin } from '../channel/admin.ts';
 import type { Api } from '../http/api.ts';
-import type { Identities } from '../identity/identities.ts';
 import { requireWriter } from '../identity/require-writer.ts';
 import { badContentType } from '../listener/request-rules.ts';
 import { firstNames } from '../znodes/first-names.ts';
@@ -38,19 +37,19 @@ import {
   operationOf,
   refuseCreateOptions,
 } from './write-arguments.ts';
-import { WriteSessions } from './write-sessions.ts';
+import type { WriteSessions } from './write-sessions.ts';
 
 /** Adds `PUT` and `DELETE /znodes/{path}`, `/multi` and `/import`. */
 export function writeRoutes(
   api: Api,
   admin: Admin,
-  identities: Identities,
+  sessions: WriteSessions,
   reader: TreeReader,
 ): void {
   const requestBytesMax = admin.settings.frameBytesMax;
   const parts: WriteParts = {
     reader,
-    sessions: new WriteSessions(admin, identities),
+    sessions,
     onRequest: (request) => requireWriter(admin, request),
     requestBytesMax,
     jsonBytesMax: 2 * requestBytesMax + adminLimits.bodyBytesMax,

@@ -1,0 +1,65 @@
+import { type Static, Type } from 'typebox';
+import { ZnodeChange } from './changes.ts';
+import { HexId, noOtherFields, nullable, Path } from './common.ts';
+
+/** The body of `POST /undo`. Without `from`, it selects the latest deletion or change of `path`. */
+export const UndoBody = Type.Object(
+  {
+    path: Type.Optional(Path),
+    from: Type.Optional({ ...HexId, description: 'The first transaction; `path` then limits it' }),
+    to: Type.Optional({ ...HexId, description: 'The last transaction. Default: `from`' }),
+    session: Type.Optional({ ...HexId, description: 'With `from`: only those of this session' }),
+    apply: Type.Optional(Type.Boolean({ description: 'Writes. Default: only the plan is made' })),
+    digest: Type.Optional(Type.String({ description: 'Of a preview: another plan is refused' })),
+    raise: Type.Optional(Type.Boolean({ description: 'false: versions and counters start again' })),
+    unverifiedIsFine: Type.Optional(
+      Type.Boolean({ description: 'Accepts an election that no digest in the log can verify' }),
+    ),
+  },
+  noOtherFields,
+);
+export type UndoBody = Static<typeof UndoBody>;
+
+const Conflict = Type.Object({
+  path: Path,
+  reason: Type.String({ description: 'The rest of a sentence that starts with the path' }),
+});
+
+const KeyChange = Type.Object({
+  key: Type.String(),
+  before: nullable(Type.String()),
+  after: nullable(Type.String()),
+});
+
+const Note = Type.Union([
+  Type.Object({ type: Type.Literal('ephemeral'), path: Path }, { description: 'Does not return' }),
+  Type.Object(
+    { type: Type.Literal('merged'), path: Path, keys: Type.Array(KeyChange) },
+    { description: 'Other JSON keys have changed since, so only these go back' },
+  ),
+]);
+
+/** The answer to `POST /undo`. */
+export const UndoReport = Type.Object({
+  selection: Type.Object(
+    { from: HexId, to: HexId, path: Type.Optional(Path), session: Type.Optional(HexId) },
+    { description: 'The changes that are taken back, as fields for a further request' },
+  ),
+  plan: Type.Object({
+    edits: Type.Array(Type.Pick(ZnodeChange, ['type', 'path'])),
+    notes: Type.Array(Note),
+    raisedCounters: Type.Array(Path, { description: 'Their sequence counters are raised' }),
+    lowVersions: Type.Array(Path, { description: 'Their versions will be lower than before' }),
+    parts: Type.Integer({ description: 'Number of transactions. One is atomic' }),
+    bytes: Type.Integer(),
+  }),
+  digest: Type.String({ description: 'Changes with the plan, and with the znodes that it edits' }),
+  conflicts: Type.Array(Conflict, { description: 'If there is one, nothing is written' }),
+  splitDeletion: nullable(
+    Type.Object({ path: Path, from: HexId, time: Type.Number() }),
+    'A deletion that has begun before the selection, and returns only in part',
+  ),
+  written: Type.Array(HexId, { description: 'The transactions of the undo' }),
+  writer: { ...HexId, description: 'Their session' },
+});
+export type UndoReport = Static<typeof UndoReport>;

@@ -1,0 +1,62 @@
+import { formatZxid } from '@meerkat/protocol';
+import { ArchiveError } from '../base/archive-error.ts';
+import type { Transaction } from '../base/transaction.ts';
+import { IncompleteSourceError, type Source } from '../source/source.ts';
+import type { UndoRequest } from '../subtree/plan-undo.ts';
+import { isStartOfHistory } from './begins-empty.ts';
+import { foldDeletions } from './fold-deletions.ts';
+import { selectPaths, selectSubtree } from './index/path-selection.ts';
+import { isGap, type LogSearch } from './log-search.ts';
+import { pathTransactions } from './path-transactions.ts';
+import { revisions, withoutData } from './revisions.ts';
+
+/**
+ * Selects the latest deletion or change of a znode. A recursive delete is one change.
+ *
+ * Creations are passed over. Applications create a lost parent again at once, and an undo that is
+ * repeated must not delete what it has brought back.
+ *
+ * @throws NoChangeError; IncompleteSourceError if the change may be older than the logs
+ */
+export async function latestChange(
+  source: Source,
+  search: LogSearch,
+  path: string,
+  throughZxid: number = Infinity,
+): Promise<Required<UndoRequest>> {
+  const { zxid: lastZxid, session, changes } = await lastEdit(source, search, path, throughZxid);
+  const request = { firstZxid: lastZxid, lastZxid, path, session };
+  if (changes.at(-1)?.type !== 'delete') return request;
+  const query = { paths: selectSubtree(path), throughZxid: lastZxid, newestFirst: true };
+  for await (const fold of foldDeletions(withoutData(revisions(search, query), () => true))) {
+    if (!('first' in fold) || fold.change.path !== path) continue;
+    const firstZxid = fold.first.zxid;
+    if (firstZxid !== (await source.logs())[0]?.zxid) return { ...request, firstZxid };
+    throw new IncompleteSourceError(
+      `The deletion of ${path} may have begun before ${formatZxid(firstZxid)}, where ${source.name} starts.`,
+    );
+  }
+  return request;
+}
+
+/** A znode has never been deleted or changed. */
+export class NoChangeError extends ArchiveError {}
+
+async function lastEdit(
+  source: Source,
+  search: LogSearch,
+  path: string,
+  throughZxid: number,
+): Promise<Transaction> {
+  const query = { paths: selectPaths(new Set([path])), throughZxid, newestFirst: true };
+  for await (const result of pathTransactions(search, query)) {
+    if (isGap(result)) {
+      if (await isStartOfHistory(result, source)) break;
+      throw new IncompleteSourceError(
+        `${path} was not deleted or changed since ${formatZxid(result.beforeZxid)}, and ${source.name} reaches back no further.`,
+      );
+    }
+    if (result.changes[0]?.type !== 'create') return result;
+  }
+  throw new NoChangeError(`${path} was never deleted or changed.`);
+}

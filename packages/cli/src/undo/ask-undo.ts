@@ -1,0 +1,136 @@
+import { type UndoBody, UndoReport } from '@meerkat/api';
+import { ArchiveError, planAgainAdvice, refuse, zxidRangeText } from '@meerkat/archive';
+import { asZxid, formatZxid, parentOf, type Zxid } from '@meerkat/protocol';
+import { commandLine } from '../base/command-line.ts';
+import { printLine } from '../base/run-operation.ts';
+import { timeText } from '../base/time-text.ts';
+import { Connection } from '../connection/connection.ts';
+import { askHistory } from '../history/ask-history.ts';
+import { historyLine } from '../history/change-lines.ts';
+import { type AdminClient, AdminError } from '../status/admin-client.ts';
+import { withMembers } from '../status/past-client.ts';
+import { PlanFolder } from '../subtree/plan-folder.ts';
+import { conflictLines, printPlan, printResult } from '../subtree/plan-output.ts';
+import { refuseChroot } from '../subtree/run-plan.ts';
+import { subjectText } from '../subtree/run-subtree.ts';
+import type { UndoOptions, UndoSubject } from '../subtree/subtree-options.ts';
+
+/** The options of `meerkat undo` without a source. Only those that were typed name addresses. */
+export type AskedUndoOptions = Omit<UndoOptions, 'server'> & { readonly server?: string };
+
+/** `meerkat undo` through an admin server, which plans from its own files and also writes. */
+export function askUndo(subject: UndoSubject, options: AskedUndoOptions): Promise<void> {
+  refuseChroot(new Connection(options).server);
+  return withMembers(options, async (first, others) => {
+    const flags = { raise: options.raise, unverifiedIsFine: options.unverifiedIsFine === true };
+    const body = { ...selectionOf(subject, options), ...flags };
+    const { client, preview } = await previewOf(first, others, body);
+    const { selection, digest } = preview;
+    // A later run may reach another member first.
+    const server = [first, ...others].map(({ url }) => url).sort();
+    const folder = new PlanFolder({ ...options, server: server.join() }, subjectText(subject));
+    if (typeof subject === 'string' && !options.json) await printChange(client, selection);
+    refuse(conflictLines(preview.conflicts), conflictAdvice(preview, options));
+    const shown = options.apply ? folder.readShown() : null;
+    if (shown !== null && shown.hashes.get('/') !== digest) {
+      refuse([`The plan differs from that of ${timeText(shown.timeMs)}.`], planAgainAdvice);
+    }
+    const output = { ...options, server: client.url };
+    const plan = { ...preview.plan, skipped: [] };
+    printPlan(plan, output, { splitDeletion: splitOf(preview) });
+    if (!options.apply) {
+      const hashes = new Map([['/', digest]]);
+      return folder.saveShown({ timeMs: Date.now(), words: '', zxid: undefined, hashes });
+    }
+    folder.remove();
+    if (plan.parts === 0) return;
+    const { written, writer } = await write(client, { ...selection, ...flags, digest }, options);
+    const [from = '', to = from] = [written[0], written.at(-1)];
+    // Other sessions may have written between the parts.
+    const back = { from, to, ...(written.length > 1 && { session: writer }) };
+    const undo = { command: undoCommandLine(back, options), hasSource: true };
+    printResult(plan, written.map(zxidOf), output, undo);
+  });
+}
+
+function selectionOf(subject: UndoSubject, { path, session }: AskedUndoOptions): UndoBody {
+  if (typeof subject === 'string') return { path: subject };
+  const [from, to] = [formatZxid(subject[0]), formatZxid(subject[1])];
+  return { from, to, ...(path && { path }), ...(session && { session }) };
+}
+
+/** Members purge their files at different times, and a new one has none of the past. */
+async function previewOf(
+  client: AdminClient,
+  others: readonly AdminClient[],
+  body: UndoBody,
+): Promise<{ client: AdminClient; preview: UndoReport }> {
+  try {
+    return { client, preview: await client.post('/undo', UndoReport, body) };
+  } catch (error) {
+    if (!(error instanceof AdminError) || error.code !== 'TOOOLD') throw error;
+    for (const other of others) {
+      const preview = await other.post('/undo', UndoReport, body).catch(() => null);
+      if (preview !== null) return { client: other, preview };
+    }
+    throw error;
+  }
+}
+
+/** Prints the change that a path stands for, as `history` does. */
+async function printChange(client: AdminClient, selection: UndoReport['selection']): Promise<void> {
+  const { path = '/', session } = selection;
+  const pointOf = (text: string) => ({ kind: 'zxid', zxid: zxidOf(text) }) as const;
+  const [from, to] = [pointOf(selection.from), pointOf(selection.to)];
+  const filter = { from, to, ...(session && { session }), recursive: true, fold: true };
+  for await (const change of askHistory(client, path, filter)) {
+    if ('change' in change && change.change.path === path)
+      return printLine(`undo:  ${historyLine(change)}`);
+  }
+}
+
+async function write(
+  client: AdminClient,
+  body: UndoBody & UndoReport['selection'],
+  options: AskedUndoOptions,
+): Promise<UndoReport> {
+  try {
+    const report = await client.post('/undo', UndoReport, { ...body, apply: true });
+    refuse(conflictLines(report.conflicts), planAgainAdvice);
+    return report;
+  } catch (error) {
+    if (!(error instanceof AdminError) || error.code !== 'OPERATIONTIMEOUT') throw error;
+    // A path could now stand for the undo itself.
+    throw new ArchiveError(
+      `${error.message}\nSome or all of it may be written. This shows what is left: ${undoCommandLine(body, options)}`,
+    );
+  }
+}
+
+function conflictAdvice({ conflicts: [first] }: UndoReport, options: AskedUndoOptions): string {
+  const path = first?.path ?? '/';
+  if (first?.reason.includes('parent')) {
+    const undo = commandLine(['undo', parentOf(path)], addressOptions(options));
+    return `If the parent was deleted too, \`${undo}\` brings it back.`;
+  }
+  const history = commandLine(['history', path], addressOptions(options));
+  return `\`${history}\` shows the later changes. Undo them first, or undo the zxids with a smaller --path.`;
+}
+
+function undoCommandLine(selection: UndoReport['selection'], options: AskedUndoOptions): string {
+  const { from, to, path, session } = selection;
+  const words = ['undo', zxidRangeText(zxidOf(from), zxidOf(to))];
+  return commandLine(words, { path, session, ...addressOptions(options) });
+}
+
+function addressOptions({ server, url, clientConfiguration }: AskedUndoOptions) {
+  return { server, url, 'client-configuration': clientConfiguration };
+}
+
+function splitOf({ splitDeletion: split }: UndoReport) {
+  return split && { path: split.path, first: { zxid: zxidOf(split.from), timeMs: split.time } };
+}
+
+function zxidOf(text: string): Zxid {
+  return asZxid(Number(text));
+}

@@ -1,0 +1,75 @@
+import type { Zxid } from '@meerkat/protocol';
+import { Command, InvalidArgumentError } from 'commander';
+import { sessionId, znodePath } from '../base/argument-parsers.ts';
+import {
+  asksMember,
+  sourceOption,
+  unverifiedOption,
+  withStoreOption,
+  zxidArgument,
+} from '../base/arguments.ts';
+import { runOperation } from '../base/run-operation.ts';
+import {
+  adminUrlOption,
+  dropUntypedAddresses,
+  signInHelp,
+} from '../connection/connection-options.ts';
+import { writingOptions } from '../subtree/subtree-commands.ts';
+import type { UndoOptions, UndoSubject } from '../subtree/subtree-options.ts';
+
+const help = `
+A path stands for the latest deletion or change of that znode; a recursive delete is one change.
+Without a source, an admin server plans and writes the undo, for a superuser.
+
+${signInHelp}
+
+Examples:
+  meerkat undo /billing            shows the plan
+  meerkat undo /billing --apply    writes it
+  meerkat undo 0x5000a0c11 --source zoo.cfg --server zk1:2181
+`;
+
+/** Returns `meerkat undo`. */
+export function undoCommand(): Command {
+  const command = withStoreOption(new Command('undo'))
+    .description('Take a deletion or other changes back in a running ensemble')
+    .argument('<path|zxid[..zxid]>', 'a znode, or transactions from meerkat history', undoSubject)
+    .addOption(sourceOption())
+    .hook('preAction', dropUntypedAddresses)
+    .option('--server <host:port,...>', 'the ensemble to write to', 'localhost:2181')
+    .addOption(adminUrlOption().conflicts(['resume', 'rollBack']))
+    .option('--path <path>', 'with zxids: only the changes in this subtree', znodePath)
+    .option('--session <id>', 'with zxids: only the transactions of this session', sessionId)
+    .addOption(unverifiedOption())
+    .option('--apply', 'write; without it, only the plan is shown')
+    .option('--json', 'print the plan and the result as JSON')
+    .addHelpText('after', help)
+    .action((subject: UndoSubject, options: UndoOptions) => {
+      if (typeof subject === 'string' && (options.path ?? options.session) !== undefined)
+        command.error('error: --path and --session limit zxids, and cannot be used with a path');
+      // A store lags behind, so the latest change of a path in it may not be the latest one.
+      const isAsked = asksMember(command, typeof subject === 'string');
+      return runOperation(options, async (): Promise<number> => {
+        if (isAsked && !options.resume && !options.rollBack) {
+          await (await import('./ask-undo.ts')).askUndo(subject, options);
+          return 0;
+        }
+        const { Connection } = await import('../connection/connection.ts');
+        const server = new Connection(options).server ?? 'localhost:2181';
+        return (await import('../subtree/run-subtree.ts')).undo(subject, { ...options, server });
+      });
+    });
+  for (const option of writingOptions()) command.addOption(option);
+  return command;
+}
+
+function undoSubject(text: string): UndoSubject {
+  if (text.startsWith('/')) return znodePath(text);
+  if (!/^0x/i.test(text))
+    throw new InvalidArgumentError(
+      'Expected a path that starts with /, or a zxid as in 0x5000a1f14.',
+    );
+  const [first, last = first, ...rest] = text.split('..').map(zxidArgument) as [Zxid, ...Zxid[]];
+  if (rest.length === 0 && first > 0 && first <= last) return [first, last];
+  throw new InvalidArgumentError('Expected a zxid above 0, or the first and the last: 0x5a..0x7f.');
+}

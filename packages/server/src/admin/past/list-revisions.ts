@@ -1,0 +1,128 @@
+import type { Revision as Listed } from '@meerkat/api';
+import { encodeData } from '@meerkat/api/transfer';
+import {
+  type ChangeFilter,
+  type Fold,
+  foldDeletions,
+  type Gap,
+  historyQuery,
+  isGap,
+  isSelected,
+  isStartOfHistory,
+  type Revision,
+  revisions,
+  withoutData,
+} from '@meerkat/archive';
+import { maskedEntry } from '@meerkat/engine';
+import { formatPerms, formatZxid, OpCode } from '@meerkat/protocol';
+import { adminLimits } from '../base/limits.ts';
+import { foldedField, oldestZxidOf } from '../changes/folded.ts';
+import type { PastFiles, Reach } from './past-files.ts';
+
+/** The parameters of `GET /revisions`, parsed. */
+export interface RevisionsRequest extends ChangeFilter {
+  readonly path: string;
+  readonly fold: boolean;
+  readonly limit: number;
+}
+
+/** Revisions without their authors, newest first. */
+export interface RevisionList {
+  readonly revisions: Omit<Listed, 'address' | 'users'>[];
+  /** The newest transaction of the next page. */
+  nextZxid: number | null;
+  /** The end of the list, if earlier transactions exist. */
+  missing: { readonly beforeZxid: number; readonly isHidden: boolean } | null;
+}
+
+/** Lists a page of revisions. It ends between two transactions, and at the first gap. */
+export async function listRevisions(
+  files: PastFiles,
+  request: RevisionsRequest,
+  reach: Reach,
+): Promise<RevisionList> {
+  const { source } = files;
+  const wanted = await historyQuery(source, request.path, request);
+  const afterZxid = Math.max(wanted.afterZxid, reach.afterZxid);
+  const throughZxid = Math.min(wanted.throughZxid, reach.throughZxid);
+  const query = { ...wanted, afterZxid, throughZxid, newestFirst: true };
+  const compared = request.only?.includes('set') === false ? [] : (['set'] as const);
+  const all = revisions(await files.search(), query, compared, adminLimits.oldDataBytesMax);
+  const list: RevisionList = { revisions: [], nextZxid: null, missing: null };
+  const page = { list, bytes: 0 };
+  const read = untilFull(
+    withoutData(all, (revision) => !isSelected(revision, request)),
+    page,
+  );
+  let oldestZxid = Infinity;
+  for await (const result of request.fold ? foldDeletions(read) : read) {
+    if (isGap(result)) {
+      const missing = { beforeZxid: result.beforeZxid, isHidden: false };
+      return {
+        ...list,
+        nextZxid: null,
+        missing: (await isStartOfHistory(result, source)) ? null : missing,
+      };
+    }
+    if (!isSelected(result, request)) continue;
+    const { zxid } = result.transaction;
+    if (list.revisions.length >= request.limit && zxid < oldestZxid)
+      return { ...list, nextZxid: zxid };
+    list.revisions.push(listed(result));
+    page.bytes += revisionBytes + result.change.path.length;
+    oldestZxid = Math.min(oldestZxid, oldestZxidOf(result));
+  }
+  const isHidden = afterZxid > wanted.afterZxid && (await files.hides(reach));
+  if (isHidden && list.nextZxid === null) list.missing = { beforeZxid: afterZxid + 1, isHidden };
+  return list;
+}
+
+/** Counts the data before it is folded, because a fold keeps the changes in between in memory. */
+async function* untilFull(
+  results: AsyncIterable<Revision | Gap>,
+  page: { readonly list: RevisionList; bytes: number },
+): AsyncGenerator<Revision | Gap> {
+  let lastZxid = Infinity;
+  for await (const result of results) {
+    if (isGap(result)) {
+      yield result;
+      return;
+    }
+    const { transaction, change, before } = result;
+    if (transaction.zxid < lastZxid && page.bytes >= adminLimits.revisionsBytesMax) {
+      page.list.nextZxid = transaction.zxid;
+      return;
+    }
+    lastZxid = transaction.zxid;
+    // The old values of one multi can be far larger than the multi.
+    const isKept = page.bytes < 2 * adminLimits.revisionsBytesMax;
+    page.bytes += ('data' in change ? (change.data?.length ?? 0) : 0) + (before?.length ?? 0);
+    yield isKept ? result : { ...result, before: undefined };
+  }
+}
+
+function listed(revision: Revision | Fold): RevisionList['revisions'][number] {
+  const { transaction, change, before } = revision;
+  const { type, path, version } = change;
+  return {
+    zxid: formatZxid(transaction.zxid),
+    time: transaction.timeMs,
+    session: transaction.session,
+    sessionEnded: transaction.type === OpCode.closeSession,
+    type,
+    path,
+    version,
+    ...('kind' in change && { kind: change.kind }),
+    ...('acl' in change && {
+      acl: change.acl
+        .map(maskedEntry)
+        .map(({ id, perms }) => ({ ...id, permissions: formatPerms(perms) })),
+    }),
+    ...(before !== undefined && { before: encodeData(before) }),
+    ...('data' in change && { after: encodeData(change.data) }),
+    ...foldedField(revision),
+  };
+}
+
+/** The size of a listed revision without its path and data. */
+const revisionBytes = 300;

@@ -1,0 +1,219 @@
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import { RevisionsPage, UndoReport } from '@meerkat/api';
+import { connect, type ZooKeeper } from '@meerkat/client';
+import { Check } from 'typebox/value';
+import { runMeerkat } from '../../harness/meerkat.ts';
+import { temporaryDirectory } from '../../harness/paths.ts';
+import { until } from '../../harness/until.ts';
+import { type AdminServer, startAdminServer } from '../../support/admin/admin-servers.ts';
+import { ApiUser, accepted, aclFor, refused } from '../../support/admin/api-user.ts';
+import { superuserKey } from '../../support/admin/superuser.ts';
+
+/** Runs `meerkat` as on an operator's machine, which knows only the admin server. */
+function operator(url: string, auth = '') {
+  const env = {
+    TZ: 'UTC',
+    MEERKAT_ADMIN_URL: url,
+    MEERKAT_AUTH: auth,
+    XDG_STATE_HOME: temporaryDirectory('plans'),
+  };
+  const run = async (line: string, expectedCode: number): Promise<string> => {
+    const { code, stdout, stderr } = await runMeerkat(line.split(' '), { env });
+    assert.equal(code, expectedCode, stdout + stderr);
+    return expectedCode === 0 ? stdout : stderr;
+  };
+  return { output: (line: string) => run(line, 0), refusal: (line: string) => run(line, 1) };
+}
+
+async function createTree(zk: ZooKeeper, root: string, count: number, data = 'x'): Promise<void> {
+  await zk.create(root, 'root');
+  await Promise.all(Array.from({ length: count }, (_, at) => zk.create(`${root}/${at}`, data)));
+}
+
+async function textOf(zk: ZooKeeper, path: string): Promise<string> {
+  return Buffer.from((await zk.getData(path)).data ?? []).toString();
+}
+
+describe('history and undo through the admin server', () => {
+  let admin: AdminServer;
+  let zk: ZooKeeper;
+  let root: ApiUser;
+  let meerkat: ReturnType<typeof operator>;
+  const auditFile = join(temporaryDirectory('audit'), 'audit.log');
+  const undo = (json: object, user = root) => user.send('POST', '/undo', { json });
+  before(async () => {
+    admin = await startAdminServer({
+      ...superuserKey,
+      'audit.enable': 'true',
+      'audit.file': auditFile,
+    });
+    root = new ApiUser(admin.url).as('super:s3');
+    meerkat = operator(admin.url, 'digest super:s3');
+    const auth = [{ scheme: 'digest', auth: 'ann:secret' }];
+    zk = await connect(admin.server.connectString, { auth });
+    await zk.create('/secret', 'old', { acl: aclFor('ann:secret') });
+    await zk.setData('/secret', 'new');
+  });
+  after(async () => {
+    await zk?.close();
+    await admin?.server.stop();
+  });
+
+  test('a path undoes a whole recursive delete, and a second run changes nothing', async () => {
+    await createTree(zk, '/billing', 30);
+    await zk.setAcl('/billing/7', aclFor('ann:secret'));
+    await zk.setData('/billing/3', 'changed');
+    await zk.deleteTree('/billing');
+    const line = /deleted \/billing and 30 below it {2}by digest:ann from 127\.0\.0\.1/;
+    assert.match(await meerkat.output('history -r /billing --only delete'), line);
+    const preview = await meerkat.output('undo /billing');
+    assert.match(preview, line);
+    assert.match(preview, /plan: {2}create 31, change 0\n.*Nothing is written yet/s);
+    assert.equal(await zk.exists('/billing'), null);
+
+    assert.match(await meerkat.output('undo /billing --apply'), /created 31 znodes at 0x/);
+    assert.equal((await zk.getChildren('/billing')).length, 30);
+    assert.equal(await textOf(zk, '/billing/3'), 'changed');
+    assert.deepEqual((await zk.getAcl('/billing/7')).acl, aclFor('ann:secret'));
+    assert.match(await meerkat.output('undo /billing --apply'), /needs no change/);
+    assert.match(await meerkat.output('history /billing -n 1'), /by digest:super \(superuser\)/);
+    await until('the audit log names the visitor', () =>
+      readFileSync(auditFile, 'utf8')
+        .split('\n')
+        .some((entry) => entry.includes('/billing/29') && entry.includes('super')),
+    );
+  });
+
+  test('a value goes back, and the printed command takes the undo back', async () => {
+    await zk.create('/config', '{"max":40}');
+    await zk.setData('/config', '{"max":4000}');
+    const output = await meerkat.output('undo /config --apply');
+    assert.match(output, /^undo: .* set \/config .* max: 40 -> 4000\n/);
+    assert.equal(await textOf(zk, '/config'), '{"max":40}');
+    await meerkat.output(`${/To take it back: .*(undo .*)/.exec(output)?.[1]} --apply`);
+    assert.equal(await textOf(zk, '/config'), '{"max":4000}');
+  });
+
+  test('history prints the same as from the files, also across pages', async () => {
+    await createTree(zk, '/paged', 1200);
+    await zk.setData('/paged/1', 'y');
+    await zk.setAcl('/paged/2', aclFor('ann:secret'));
+    await zk.deleteTree('/paged');
+    const source = `--source ${join(admin.server.directory, 'zoo.cfg')}`;
+    for (const line of ['history -r /paged', 'history -r /paged --json --since -1h']) {
+      assert.equal(await meerkat.output(line), await meerkat.output(`${line} ${source}`));
+    }
+    const page = await root.get<RevisionsPage>('/revisions?path=/paged&recursive&fold&limit=2');
+    assert.ok(Check(RevisionsPage, page));
+    assert.deepEqual(
+      page.revisions.map(({ type }) => type),
+      ['delete', 'setAcl'],
+    );
+    assert.equal(page.revisions[1]?.acl?.[0]?.id, 'ann:x');
+    const local = await meerkat.output(
+      `undo /paged ${source} --server ${admin.server.connectString}`,
+    );
+    assert.match(local, /plan: {2}create 1201,/);
+  });
+
+  test('nothing is written after a conflict, or if the plan is not the one shown', async () => {
+    await createTree(zk, '/jobs', 2);
+    await zk.deleteTree('/jobs');
+    await meerkat.output('undo /jobs');
+    await zk.create('/jobs', 'other');
+    const conflict = await meerkat.refusal('undo /jobs --apply');
+    assert.match(conflict, /^\/jobs exists again\nNothing is written\. `.*history \/jobs`/);
+    const report = await accepted<UndoReport>(undo({ path: '/jobs', apply: true }));
+    assert.ok(Check(UndoReport, report));
+    assert.deepEqual([report.written, await zk.getChildren('/jobs')], [[], []]);
+
+    await zk.setData('/jobs', 'first');
+    await meerkat.output('undo /jobs');
+    const { digest } = await accepted<UndoReport>(undo({ path: '/jobs' }));
+    await zk.setData('/jobs', 'second');
+    assert.match(await meerkat.refusal('undo /jobs --apply'), /The plan differs from that of/);
+    await refused(undo({ path: '/jobs', apply: true, digest }), 412, 'BADVERSION');
+    assert.equal(await textOf(zk, '/jobs'), 'second');
+  });
+
+  test('a deletion that is larger than a request returns in parts', async () => {
+    await createTree(zk, '/large', 12, 'x'.repeat(300_000));
+    await zk.deleteTree('/large');
+    assert.match(await meerkat.output('undo /large --apply'), /not atomic: 4 parts/);
+    assert.equal((await textOf(zk, '/large/11')).length, 300_000);
+  });
+
+  test('anonymous and ordinary users are refused', async () => {
+    const anonymous = new ApiUser(admin.url);
+    for (const [user, status, code] of [
+      [anonymous, 401, 'NOTSIGNEDIN'],
+      [anonymous.as('ann:secret'), 403, 'NOAUTH'],
+      [anonymous.as('super:wrong'), 403, 'NOAUTH'],
+    ] as const) {
+      await refused(user.send('GET', '/revisions?path=/secret'), status, code);
+      await refused(undo({ path: '/secret' }, user), status, code);
+      await refused(undo({ path: '/secret', apply: true }, user), status, code);
+    }
+    assert.match(await operator(admin.url).refusal('undo /secret'), /superuser.*MEERKAT_AUTH/s);
+    assert.equal(await textOf(zk, '/secret'), 'new');
+  });
+
+  test('a request that selects nothing says why', async () => {
+    for (const json of [
+      {},
+      { to: '0x2' },
+      { from: '0x3', to: '0x2' },
+      { path: '/a/' },
+      { path: '/a', dryRun: true },
+    ]) {
+      await refused(undo(json), 400, 'BADARGUMENTS');
+    }
+    await refused(undo({ from: '0x7fffffff' }), 404, 'NOTFOUND');
+    await refused(undo({ from: '0x1' }), 409, 'CANNOTUNDO');
+    assert.match(await meerkat.refusal('undo /typo'), /\/typo was never deleted or changed/);
+  });
+});
+
+test('a server for development needs no sign-in, as far back as nothing was secret', async (t) => {
+  const { server, url } = await startAdminServer({ 'admin.writes': 'open' });
+  t.after(() => server.stop());
+  const zk = await connect(server.connectString, { auth: [{ scheme: 'digest', auth: 'ann:a' }] });
+  t.after(() => zk.close());
+  const meerkat = operator(url);
+  await createTree(zk, '/app', 3);
+  await zk.deleteTree('/app');
+  assert.match(await meerkat.output('undo /app --apply'), /created 4 znodes/);
+
+  await zk.create('/secret', 'password', { acl: aclFor('ann:a') });
+  assert.match(await meerkat.refusal('history /app'), /Only a superuser/);
+  await zk.delete('/secret');
+  await zk.setData('/app', 'later');
+  assert.doesNotMatch(await meerkat.output('history -r / --full'), /secret|password/);
+  assert.match(await meerkat.refusal('undo /secret --apply'), /only to a superuser/);
+  assert.equal(await zk.exists('/secret'), null);
+});
+
+test('a deletion that is older than the files is answered with the store', async (t) => {
+  const { server, url } = await startAdminServer({ ...superuserKey, snapCount: 10 });
+  t.after(() => server.stop());
+  const zk = await connect(server.connectString);
+  t.after(() => zk.close());
+  const store = temporaryDirectory('store');
+  const meerkat = operator(url, 'digest super:s3');
+  await meerkat.output(`backup init ${join(server.directory, 'zoo.cfg')} --store ${store}`);
+  await zk.create('/old');
+  await zk.delete('/old');
+  const folder = join(server.dataDirectory, 'version-2');
+  await until('a second log', async () => {
+    await zk.setData('/', '');
+    return readdirSync(folder).filter((name) => name.startsWith('log.')).length > 1;
+  });
+  rmSync(join(folder, 'log.1'));
+  for (const subject of ['/old', '0x3']) {
+    const refusal = await meerkat.refusal(`undo ${subject}`);
+    assert.ok(refusal.includes(`run the command with --store ${store}.`), refusal);
+  }
+});
